@@ -37,15 +37,16 @@ void MemberTable::begin_as(const MemberTable& base) {
 // --- Queries ---------------------------------------------------------------------------------
 
 std::optional<Slot> MemberTable::find(std::string_view name) const {
-  return find(key_of(name));
+  return find(name, hash_bytes(name));
 }
 
-std::optional<Slot> MemberTable::find(const NameKey& key) const {
-  const auto found = by_name_.find(key);
-  if (found != by_name_.end()) return found->second;
+std::optional<Slot> MemberTable::find(std::string_view name, std::uint64_t name_hash) const {
+  for (auto [next, end] = by_name_hash_.equal_range(name_hash); next != end; ++next) {
+    if (at(next->second).name == name) return next->second;
+  }
   if (base_ == nullptr) return std::nullopt;
-  const auto shared = base_->find(key);
-  const bool holds = shared && is_used(*shared) && at(*shared).name == key.name;
+  const auto shared = base_->find(name, name_hash);
+  const bool holds = shared && is_used(*shared) && at(*shared).name == name;
   return holds ? shared : std::nullopt;
 }
 
@@ -161,8 +162,8 @@ Slot MemberTable::take_free_slot() {
 }
 
 Slot MemberTable::put(Record record) {
-  const NameKey key = key_of(record.name);
-  const auto known = find(key);
+  const std::uint64_t name_hash = hash_bytes(record.name);
+  const auto known = find(record.name, name_hash);
   const Slot slot = known ? *known : take_free_slot();
   Entry& entry = own_entry(slot);
   const bool stays_linked = known && share_indexes(entry.record, record);
@@ -172,16 +173,11 @@ Slot MemberTable::put(Record record) {
   } else if (known) {
     unlink(slot);
   }
-  if (known) {
-    // The name string stays where it is, for by_name_ views it; all else is replaced.
-    std::swap(record.name, entry.record.name);
-    std::swap(record, entry.record);
-    std::swap(record.name, entry.record.name);
-  } else {
-    entry.record = std::move(record);
-    entry.name_hash = key.hash;
+  entry.record = std::move(record);
+  if (!known) {
+    entry.name_hash = name_hash;
     entry.used = true;
-    by_name_.emplace(NameKey{key.hash, entry.record.name}, slot);
+    by_name_hash_.emplace(name_hash, slot);
     ++size_;
   }
   if (stays_linked) {
@@ -212,7 +208,11 @@ void MemberTable::erase(Slot slot) {
   facts_.erase(slot);
   unlink(slot);
   Entry& entry = own_entry(slot);
-  by_name_.erase({entry.name_hash, entry.record.name});
+  const auto [first, end] = by_name_hash_.equal_range(entry.name_hash);
+  const auto indexed =
+      std::find_if(first, end, [slot](const auto& one) { return one.second == slot; });
+  // A name that came with the base is in the base's index only.
+  if (indexed != end) by_name_hash_.erase(indexed);
   entry.used = false;
   entry.record = Record{};
   free_.push_back(slot);

@@ -98,17 +98,7 @@ class MemberTable {
     bool changed = false;
   };
 
-  struct NameKey {
-    std::uint64_t hash = 0;
-    std::string_view name;
-    bool operator==(const NameKey&) const = default;
-  };
-  struct NameKeyHash {
-    std::size_t operator()(const NameKey& key) const { return key.hash; }
-  };
-  [[nodiscard]] static NameKey key_of(std::string_view name) { return {hash_bytes(name), name}; }
-
-  [[nodiscard]] std::optional<Slot> find(const NameKey& key) const;
+  [[nodiscard]] std::optional<Slot> find(std::string_view name, std::uint64_t name_hash) const;
   [[nodiscard]] bool is_shared(Slot slot) const { return index_of(slot) < shared_; }
   [[nodiscard]] const Entry& entry(Slot slot) const {
     if (!is_shared(slot)) return entries_[index_of(slot) - shared_];
@@ -132,12 +122,12 @@ class MemberTable {
   /// Slots below it are the base's, unless they are in overlay_.
   std::size_t shared_ = 0;
   std::size_t size_ = 0;
-  // Looked up only, never iterated. Names are viewed by by_name_, so entries stay put.
+  // Looked up only, never iterated. Entries stay put: at() returns references to them.
   std::unordered_map<Slot, Entry> overlay_;
   std::deque<Entry> entries_;
   std::vector<Slot> free_;
   // What is not in these may still be in the base's; what was found there is compared.
-  std::unordered_map<NameKey, Slot, NameKeyHash> by_name_;
+  std::unordered_multimap<std::uint64_t, Slot> by_name_hash_;
   std::unordered_map<LifeId, Slot> by_life_;
   std::unordered_map<Address, Slot> by_address_;
   SlotList live_;

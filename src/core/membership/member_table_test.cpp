@@ -3,6 +3,8 @@
 #include "core/membership/member_table.hpp"
 
 #include <algorithm>
+#include <map>
+#include <memory>
 #include <numeric>
 #include <set>
 #include <string>
@@ -22,6 +24,14 @@ Record record_of(const std::string& name, std::uint64_t life, State state = Stat
   record.address = Address::v4(10, 0, 0, static_cast<std::uint8_t>(life & 0xFFU),
                                static_cast<std::uint16_t>(7000 + life));
   return record;
+}
+
+/// Names of 2 to 128 bytes: short strings store their bytes inline, longer ones on the heap.
+std::string host_name_of(std::uint64_t number) {
+  const std::vector<std::string> prefixes = {"n", "ip-172-31-20-1", "ip-172-31-20-10",
+                                             "gke-prod-europe-west3-default-pool-5f8a9c1d-x7k",
+                                             std::string(126, 'h')};
+  return prefixes[number % prefixes.size()] + std::to_string(number);
 }
 
 /// What the table says must follow from its records, computed from scratch.
@@ -47,7 +57,7 @@ TEST(MemberTableTest, KeepsEveryIndexTrueThroughRandomChanges) {
   MemberTable table;
   Prng prng(1);
   for (int step = 0; step < 3000; ++step) {
-    const std::string name = "n" + std::to_string(prng.below(40));
+    const std::string name = host_name_of(prng.below(40));
     if (const auto slot = table.find(name); slot && prng.chance(0.2)) {
       table.erase(*slot);
     } else {
@@ -57,6 +67,39 @@ TEST(MemberTableTest, KeepsEveryIndexTrueThroughRandomChanges) {
     if (step % 100 == 0) expect_consistent(table);
   }
   expect_consistent(table);
+}
+
+TEST(MemberTableTest, FindsWhatAPlainMapFinds) {
+  MemberTable table;
+  std::map<std::string, Life> model;
+  Prng prng(3);
+  for (std::uint64_t life = 1; life < 3000; ++life) {
+    const Record record =
+        record_of(host_name_of(prng.below(40)), life, static_cast<State>(prng.below(4)));
+    const auto slot = table.find(record.name);
+    ASSERT_EQ(slot.has_value(), model.contains(record.name)) << record.name;
+    if (slot && prng.chance(0.2)) {
+      EXPECT_EQ(table.at(*slot).life, model.at(record.name));
+      table.erase(*slot);
+      model.erase(record.name);
+    } else {
+      table.put(record);
+      model[record.name] = record.life;
+    }
+    ASSERT_EQ(table.size(), model.size());
+  }
+}
+
+TEST(MemberTableTest, ACopyOutlivesItsOriginal) {
+  auto original = std::make_unique<MemberTable>();
+  for (std::uint64_t life = 1; life <= 10; ++life)
+    original->put(record_of(host_name_of(life), life));
+
+  const MemberTable copy = *original;
+  original.reset();
+
+  EXPECT_EQ(copy.size(), 10U);
+  expect_consistent(copy);
 }
 
 /// The names of the live members, in the order of the ring.
@@ -87,7 +130,7 @@ void expect_same(const MemberTable& one, const MemberTable& other) {
 }
 
 void change_at_random(Prng& prng, std::uint64_t life, const std::vector<MemberTable*>& tables) {
-  const std::string name = "n" + std::to_string(prng.below(60));
+  const std::string name = host_name_of(prng.below(60));
   const bool erases = prng.chance(0.2);
   const auto state = static_cast<State>(prng.below(4));
   for (MemberTable* table : tables) {
