@@ -47,6 +47,17 @@ TEST_F(QueriesTest, AreAnsweredByCommands) {
   EXPECT_THAT(none.err, AllOf(HasSubstr("query:other=COMMAND"), HasSubstr("on n2, n3")));
 }
 
+TEST_F(QueriesTest, CommandsGetTheEnvironmentWithoutTheKey) {
+  agents_ = {&start(
+      {.name = "ip-172-31-20-101.ec2.internal",
+       .flags = {"--handler", "query:env=echo ${ROLLCALL_KEY-unset} $AWS_REGION"},
+       .environment = {"ROLLCALL_KEY=" + rollcall({"keygen"}).out, "AWS_REGION=eu-west-1"}})};
+  ASSERT_TRUE(eventually([&] { return agents_.front()->status_of("/readyz") == 200; }));
+
+  EXPECT_EQ(ask({"env"}).out, "ip-172-31-20-101.ec2.internal: unset eu-west-1\n");
+  EXPECT_EQ(agents_.front()->get("/v1/status")["security"]["sealed"], true);
+}
+
 TEST_F(QueriesTest, AreAnsweredByAUrl) {
   auto server = http::Server::bind("127.0.0.1:0", {});
   ASSERT_TRUE(server.has_value());

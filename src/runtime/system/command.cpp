@@ -9,6 +9,7 @@
 #include <cstring>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fcntl.h>
 #include <poll.h>
@@ -32,6 +33,16 @@ constexpr int kill_wait_ms = 200;
 
 CommandResult command_failure(std::string_view what, int error) {
   return {.exit_code = {}, .output = std::string(what) + ": " + std::strerror(error)};
+}
+
+/// This process's environment without the cluster's key, terminated by a null pointer.
+std::vector<char*> environment_without_key() {
+  std::vector<char*> variables;
+  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
+    if (!std::string_view(*entry).starts_with("ROLLCALL_KEY=")) variables.push_back(*entry);
+  }
+  variables.push_back(nullptr);
+  return variables;
 }
 
 /// What posix_spawn(3) is told, freed at the end.
@@ -67,7 +78,8 @@ class SpawnPlan {
     std::string shell = "sh";
     std::string flag = "-c";
     const std::array<char*, 4> words = {shell.data(), flag.data(), line.data(), nullptr};
-    return ::posix_spawn(&pid, "/bin/sh", &actions_, &attributes_, words.data(), environ);
+    return ::posix_spawn(&pid, "/bin/sh", &actions_, &attributes_, words.data(),
+                         environment_without_key().data());
   }
 
  private:

@@ -32,7 +32,8 @@ struct CommandResult {
   std::string output = {};
 };
 
-/// Runs a command line in its own process group, and waits until it exits.
+/// Runs a command line in its own process group, and waits until it exits. It inherits the
+/// environment except for ROLLCALL_KEY, because the output of checks and handlers is published.
 ///
 /// Errors: none; the result says what went wrong.
 /// Limits: output beyond CommandPlan::output_max is read and dropped. `stop` is a descriptor that
