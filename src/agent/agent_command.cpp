@@ -184,7 +184,6 @@ class Process {
       trim_at_ = rested;
       return;
     }
-    if (std::exchange(is_starting_, false)) release_start_code();
     release_free_memory();
     trim_at_ = trim_due_ = now + trim_interval;
   }
@@ -258,7 +257,6 @@ class Process {
   /// When memory is given back next, and when it would have been if all had been quiet.
   Clock::time_point trim_at_;
   Clock::time_point trim_due_;
-  bool is_starting_ = true;
 };
 
 /// From the log to the end. Failures to start are said on standard error and to the starter.

@@ -7,12 +7,6 @@ namespace rollcall::agent {
 /// Makes the allocator prefer little memory to many threads. Call before any thread starts.
 void prefer_little_memory();
 
-/// Unmaps code and constants, most of which only the start needs. What the agent still uses comes
-/// back from the page cache at its next use.
-///
-/// Threads: any; the others go on.
-void release_start_code();
-
 /// Gives the free pages of the heap back to the system: a moment with many members or clients
 /// leaves more of them than the allocator gives back by itself.
 ///
