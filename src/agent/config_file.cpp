@@ -9,6 +9,7 @@
 
 #include "agent/config_services.hpp"
 #include "documents/documents.hpp"
+#include "documents/yaml.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -146,9 +147,11 @@ class Flattener {
   std::set<std::string> seen_;
 };
 
-RawConfig unreadable(const std::string& file, std::string message) {
+RawConfig unreadable(const std::string& file, std::string message, documents::Place place = {}) {
+  const Origin origin{
+      .source = Origin::Source::file, .name = file, .line = place.line, .column = place.column};
   RawConfig raw;
-  raw.problems.push_back({{.source = Origin::Source::file, .name = file}, "", std::move(message)});
+  raw.problems.push_back({origin, "", std::move(message)});
   return raw;
 }
 
@@ -181,15 +184,10 @@ std::string to_text(const ConfigProblem& problem) {
 }
 
 RawConfig parse_config_text(const std::string& text, const std::string& file) {
+  const auto root = documents::parse_yaml(text);
+  if (!root) return unreadable(file, root.error().message, root.error().place);
   Flattener flattener(file);
-  try {
-    flattener.add_root(YAML::Load(text));
-    if (const auto second = documents::second_document(text)) {
-      flattener.problem(*second, "", "found a second document; allowed: one");
-    }
-  } catch (const YAML::Exception& error) {
-    flattener.problem(error.mark, "", documents::yaml_problem(text, error));
-  }
+  flattener.add_root(*root);
   return flattener.take();
 }
 

@@ -189,6 +189,8 @@ INSTANTIATE_TEST_SUITE_P(
         {"TagWithEquals", "tag: {a=b: c}\n", "found 'a=b'; allowed: a key without '='"},
         {"NoYaml", "name: [a\n", "this is not YAML"},
         {"NoMap", "- a\n- b\n", "agent.yaml:1:1: expected a map"},
+        {"UnclosedQuote", "tag:\n  role: \"db\nkey-file: k\ntoken-file: t\n",
+         "agent.yaml:2:9: the quote that opens here is not closed"},
         {"TwoDocuments", "name: a\n---\nname: b\n", "found a second document"},
         {"DeepMaps", "a: {b: {c: {d: {e: {f: g}}}}}\n", "nested too deeply"},
     }),

@@ -11,6 +11,7 @@
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
 #include "documents/values.hpp"
+#include "documents/yaml.hpp"
 #include "launcher/layout.hpp"
 #include "launcher/network_faults.hpp"
 
@@ -258,18 +259,11 @@ std::string to_text(const ScenarioAction& action) {
 }
 
 std::expected<ClusterScenario, Problems> parse_cluster_scenario(const std::string& text) {
+  const auto root = documents::parse_yaml(text);
+  if (!root) return std::unexpected(Problems{root.error()});
   ClusterScenario scenario;
   Problems problems;
-  try {
-    const YAML::Node root = YAML::Load(text);
-    if (const auto second = documents::second_document(text)) {
-      problems.push_back(
-          {documents::place_of(*second), "", "found a second document; allowed: one"});
-    }
-    read_top(root, scenario, problems);
-  } catch (const YAML::Exception& error) {
-    problems.push_back({documents::place_of(error.mark), "", documents::yaml_problem(text, error)});
-  }
+  read_top(*root, scenario, problems);
   if (problems.empty()) return scenario;
   return std::unexpected(std::move(problems));
 }

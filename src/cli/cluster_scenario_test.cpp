@@ -76,6 +76,7 @@ INSTANTIATE_TEST_SUITE_P(
         BadScenario{"steps: [{remove: {node: 'node1,node2', at: node1}}]", "found 2 nodes"},
         BadScenario{"steps: [{history: {views: none}}]", "a list of lists of nodes"},
         BadScenario{"nodes: 0\nsteps: [{heal: }]", "nodes"},
+        BadScenario{"steps: [{heal: }]\nname: 'x\n", "the quote that opens here is not closed"},
         BadScenario{"steps: [{heal: }]\n---\nsteps: []", "second document"}));
 
 TEST(ClusterScenarioTest, TheFilesThatAreInstalledCanBeRead) {

@@ -5,41 +5,9 @@
 #include <fstream>
 
 #include <gtest/gtest.h>
-#include <yaml-cpp/yaml.h>
 
 namespace rollcall::documents {
 namespace {
-
-TEST(SecondDocumentTest, IsFoundWhereItBegins) {
-  EXPECT_FALSE(second_document("a: 1\n").has_value());
-  EXPECT_FALSE(second_document("").has_value());
-  const auto second = second_document("a: 1\n---\nb: 2\n");
-  ASSERT_TRUE(second.has_value());
-  EXPECT_EQ(second->line, 1);
-}
-
-TEST(SecondDocumentTest, AStrayCommaIsOneAndNotThousands) {
-  EXPECT_TRUE(second_document("{},").has_value());
-}
-
-/// What people do not see in their own file.
-TEST(YamlProblemTest, NamesTheSlip) {
-  const auto problem = [](const std::string& text) {
-    try {
-      YAML::Load(text);
-    } catch (const YAML::Exception& error) {
-      return yaml_problem(text, error);
-    }
-    return std::string("none");
-  };
-  EXPECT_EQ(problem("a:\n\tb: 1\n"), "this is not YAML: line 2 begins with a tab; allowed: spaces");
-  EXPECT_EQ(problem("a: 1\nb:\u00A0x\nc: 2\n"),
-            "this is not YAML: line 2 has a no-break space, as text copied from web pages does; "
-            "allowed: spaces");
-  EXPECT_EQ(problem("```yaml\na: 1\n```\n"),
-            "this is not YAML: line 1 is the fence of a Markdown code block; leave it out");
-  EXPECT_EQ(problem("a: [1\n").substr(0, 18), "this is not YAML: ");
-}
 
 class ReadTextTest : public testing::Test {
  protected:

@@ -10,6 +10,7 @@
 #include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
+#include "documents/yaml.hpp"
 #include "lab/scenario_check.hpp"
 #include "lab/scenario_faults.hpp"
 #include "lab/scenario_settings.hpp"
@@ -19,7 +20,6 @@ namespace rollcall::lab {
 namespace {
 
 using documents::MapReader;
-using documents::place_of;
 using documents::Problem;
 using documents::Problems;
 using documents::Read;
@@ -194,18 +194,12 @@ Problems unreadable(std::string message) {
 }  // namespace
 
 std::expected<Scenario, Problems> parse_scenario(const std::string& text) {
+  const auto root = documents::parse_yaml(text);
+  if (!root) return std::unexpected(Problems{root.error()});
+  if (root->IsNull()) return std::unexpected(unreadable("is empty"));
   Scenario scenario;
   Problems problems;
-  try {
-    const YAML::Node root = YAML::Load(text);
-    if (root.IsNull()) return std::unexpected(unreadable("is empty"));
-    if (const auto second = documents::second_document(text)) {
-      problems.push_back({place_of(*second), "", "found a second document; allowed: one"});
-    }
-    read_top(root, scenario, problems);
-  } catch (const YAML::Exception& error) {
-    problems.push_back({place_of(error.mark), "", documents::yaml_problem(text, error)});
-  }
+  read_top(*root, scenario, problems);
   // What could not be read is not looked at twice.
   if (problems.empty()) problems = check_scenario(scenario);
   if (problems.empty()) return scenario;

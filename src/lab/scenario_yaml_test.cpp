@@ -208,6 +208,9 @@ const std::vector<Misuse> misuses = {
     {"- a",
      "a.yaml:1:1: found a list; allowed: a map with the keys name, summary, cluster, "
      "network, duration, faults, measure, checks and expect"},
+    {"summary: \"one crash\nfaults: [{power-off: n3, at: 1s}]\n",
+     "a.yaml:1:10: the quote that opens here is not closed; add the missing \" (a value of several "
+     "lines must be indented more than its key)"},
     {"a: b: c", "a.yaml:1:5: this is not YAML: illegal map value"},
     {"clustr: {}", "a.yaml:1:1: clustr: unknown key; did you mean cluster?"},
     {"name: a\nname: b", "a.yaml:2:1: name: given twice; allowed: once"},

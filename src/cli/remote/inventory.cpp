@@ -16,6 +16,7 @@
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
 #include "documents/values.hpp"
+#include "documents/yaml.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -189,19 +190,12 @@ class InventoryReader {
 
 std::expected<Inventory, Problems> parse_inventory(const std::string& text, const std::string& file,
                                                    const std::filesystem::path& own_program) {
+  const auto root = documents::parse_yaml(text);
+  if (!root) return std::unexpected(Problems{root.error()});
   Inventory inventory{.file = file};
   Problems problems;
-  try {
-    if (const auto second = documents::second_document(text)) {
-      return std::unexpected(Problems{
-          {documents::place_of(*second), "", "found a second document; allowed: one inventory"}});
-    }
-    const std::filesystem::path directory = std::filesystem::absolute(file).parent_path();
-    InventoryReader(directory, own_program, problems).read(YAML::Load(text), inventory);
-  } catch (const YAML::Exception& error) {
-    return std::unexpected(
-        Problems{{documents::place_of(error.mark), "", documents::yaml_problem(text, error)}});
-  }
+  const std::filesystem::path directory = std::filesystem::absolute(file).parent_path();
+  InventoryReader(directory, own_program, problems).read(*root, inventory);
   if (!problems.empty()) return std::unexpected(std::move(problems));
   return inventory;
 }

@@ -86,5 +86,15 @@ TEST(Inventory, NeedsHosts) {
   EXPECT_THAT(wrong("hosts: ["), HasSubstr("YAML"));
 }
 
+TEST(InventoryQuoteTest, IsRefusedWhereItOpens) {
+  const auto inventory = parse_inventory(
+      "hosts: [db1.example.org]\nsettings:\n  log-file: \"/var/log/r\n  allow: 10.0.0.0/8\n",
+      "hosts.yaml", "rollcall");
+
+  ASSERT_FALSE(inventory.has_value());
+  EXPECT_THAT(to_text(inventory.error().front(), "hosts.yaml"),
+              testing::StartsWith("hosts.yaml:3:13: the quote that opens here is not closed"));
+}
+
 }  // namespace
 }  // namespace rollcall::cli

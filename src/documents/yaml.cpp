@@ -1,0 +1,138 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "documents/yaml.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include <yaml-cpp/eventhandler.h>
+
+#include "documents/map_reader.hpp"
+#include "documents/yaml_quotes.hpp"
+
+namespace rollcall::documents {
+namespace {
+
+Problem problem_at_byte(std::string_view text, std::size_t at, std::string message) {
+  const std::string_view before = text.substr(0, at);
+  return {.place = {.line = static_cast<int>(std::ranges::count(before, '\n')) + 1,
+                    .column = static_cast<int>(at - (before.rfind('\n') + 1)) + 1},
+          .message = std::move(message)};
+}
+
+Problem quote_problem(std::string_view text, std::size_t quote) {
+  return problem_at_byte(text, quote,
+                         std::string("the quote that opens here is not closed; add the missing ") +
+                             text[quote] +
+                             " (a value of several lines must be indented more than its key)");
+}
+
+/// Follows the parser, and records the first place at which YAML::Load() would drop text.
+class LossFinder final : public YAML::EventHandler {
+ public:
+  /// The text must outlive this object.
+  explicit LossFinder(std::string_view text) : text_(text) {}
+
+  void OnDocumentStart(const YAML::Mark& mark) override {
+    if (std::exchange(has_document_, true) && !problem_) {
+      problem_ = {.place = place_of(mark), .message = "found a second document; allowed: one"};
+    }
+  }
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t,
+                const std::string& value) override {
+    if (problem_) return;
+    if (const auto quote = unclosed_quote_of(text_, static_cast<std::size_t>(mark.pos))) {
+      problem_ = quote_problem(text_, *quote);
+    } else if (value.empty() && tag.size() > 1 && tag.starts_with('!')) {
+      problem_ = {.place = place_of(mark),
+                  .message =
+                      "YAML reads a word that begins with '!' as an empty value; remove the '!', "
+                      "or put the word in quotes"};
+    }
+  }
+  void OnDocumentEnd() override {}
+  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
+  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                       YAML::EmitterStyle::value) override {}
+  void OnSequenceEnd() override {}
+  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
+                  YAML::EmitterStyle::value) override {}
+  void OnMapEnd() override {}
+
+  [[nodiscard]] const std::optional<Problem>& problem() const { return problem_; }
+
+ private:
+  std::string_view text_;
+  bool has_document_ = false;
+  std::optional<Problem> problem_;
+};
+
+/// Throws YAML::Exception at a syntax error.
+std::optional<Problem> find_loss(std::string_view text) {
+  std::istringstream stream{std::string(text)};
+  YAML::Parser parser(stream);
+  LossFinder finder(text);
+  // Not to the end: a stray comma, as in "{},", makes an endless series of documents.
+  if (parser.HandleNextDocument(finder) && !finder.problem()) parser.HandleNextDocument(finder);
+  return finder.problem();
+}
+
+/// A slip that people do not see, and that YAML's reader takes for something else; empty: none.
+std::string_view slip_in(std::string_view line) {
+  constexpr std::string_view no_break_space = "\u00A0";
+  const std::string_view indent = line.substr(0, line.find_first_not_of(" \t"));
+  if (indent.size() < line.size() && indent.contains('\t')) {
+    return "begins with a tab; allowed: spaces";
+  }
+  if (line.contains(no_break_space)) {
+    return "has a no-break space, as text copied from web pages does; allowed: spaces";
+  }
+  if (line.starts_with("```")) return "is the fence of a Markdown code block; leave it out";
+  return {};
+}
+
+std::string cause_of(std::string_view text, const YAML::Exception& error) {
+  int number = 0;
+  for (std::size_t begin = 0; begin < text.size() && number <= error.mark.line; ++number) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    const std::string_view slip = slip_in(text.substr(begin, end - begin));
+    if (!slip.empty()) return "line " + std::to_string(number + 1) + " " + std::string(slip);
+    begin = end + 1;
+  }
+  return error.msg;
+}
+
+Problem syntax_problem(std::string_view text, const YAML::Exception& error) {
+  if (const auto quote = unclosed_quote_before(text, static_cast<std::size_t>(error.mark.pos))) {
+    return quote_problem(text, *quote);
+  }
+  return {.place = place_of(error.mark), .message = "this is not YAML: " + cause_of(text, error)};
+}
+
+}  // namespace
+
+std::expected<YAML::Node, Problem> parse_yaml(std::string_view text) {
+  // The parser's positions do not count a byte-order mark.
+  constexpr std::string_view byte_order_mark = "\uFEFF";
+  while (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  // yaml-cpp takes NUL for an escape or for another encoding, and Ctrl-D for the end of the text.
+  const std::size_t control = std::min(text.find('\0'), text.find('\4'));
+  if (control != std::string_view::npos) {
+    return std::unexpected(problem_at_byte(
+        text, control,
+        "this is not YAML: found a control character; allowed: text in UTF-8 or UTF-16"));
+  }
+  try {
+    if (auto problem = find_loss(text)) return std::unexpected(*std::move(problem));
+    return YAML::Load(std::string(text));
+  } catch (const YAML::Exception& error) {
+    return std::unexpected(syntax_problem(text, error));
+  }
+}
+
+}  // namespace rollcall::documents

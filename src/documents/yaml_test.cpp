@@ -1,0 +1,107 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "documents/yaml.hpp"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <gmock/gmock.h>
+
+namespace rollcall::documents {
+namespace {
+
+using testing::EndsWith;
+using testing::StartsWith;
+using TextPairs = std::vector<std::pair<std::string, std::string>>;
+
+std::string refusal_of(const std::string& text) {
+  const auto root = parse_yaml(text);
+  return root ? "" : to_text(root.error(), "f");
+}
+
+TEST(ParseYamlTest, NamesWhereAnUnclosedQuoteOpens) {
+  const TextPairs places = {
+      {"tag:\n  role: \"db\nkey-file: k\ntoken-file: t\n", "2:9"},
+      {"tag:\r\n  role: 'db\r\nkey-file: k\r\n", "2:9"},
+      {"role: \"db", "1:7"},
+      {"role: \"db\n\n  ", "1:7"},
+      {"role: \"db'\nkey-file: k\n", "1:7"},
+      {"role: 'db''\nkey-file: k\n", "1:7"},
+      {"role: \"db\\\"\nkey-file: k\n", "1:7"},
+      {"\uFEFFcity: Zürich\nrole: \"db\nkey-file: k\n", "2:7"},
+      {"role: &a !!str # why\n  \"db\nkey-file: k\n", "2:3"},
+      {"name: web\n\"role: db\nkey-file: k\n", "2:1"},
+      {"role: \"db\nkey-file: k\n---\n", "1:7"},
+      {"tag: {role: \"db}\nkey-file: k\n", "1:13"},
+      // A later quote seems to close it.
+      {"role: \"db\nkey-file: k\nzone: eu\"\n", "1:7"},
+      {"role: \"db\nkey-file: k\nzone: \"eu\"\n", "1:7"},
+      {"role: \"db\nkey-file: k\nchannel: \"#ops\"\n", "1:7"},
+      {"role: 'db\nkey-file: k\n# the operators'\n", "1:7"},
+      {"# it's: 'fine\nrole: 'db\n# the cluster's key\nkey-file: k\n", "2:7"},
+      {"hosts:\n  - \"db1\n  - db2\"\n", "2:5"},
+      {"- name: \"db1\n  ssh: admin@db1\"\n", "1:9"},
+      {"{\n\t\"role\": \"db,\n\t\"key-file\": \"k\"\n}\n", "2:10"},
+  };
+  for (const auto& [text, place] : places) {
+    EXPECT_THAT(refusal_of(text), StartsWith("f:" + place + ": the quote that opens here is not"))
+        << text;
+  }
+}
+
+TEST(ParseYamlTest, AcceptsQuotesThatAreClosedOrAreText) {
+  const TextPairs values = {
+      {"a: it's 19\" wide # or 'so\n", "it's 19\" wide"},
+      {"a: 'it''s'\n", "it's"},
+      {"a: ''\n", ""},
+      {"a: 'C:\\'\n", "C:\\"},
+      {"a: \"C:\\\\\"\n", "C:\\"},
+      {"a: \"curl -H\n  Accept: text\" # why\n", "curl -H Accept: text"},
+      {"a:\n  \"curl -H\n  Accept: text\"\n", "curl -H Accept: text"},
+      {"a: \"not\nindented\"\n", "not indented"},
+      {"a: |\n  \"open\n  b: 'open\nc: d\n", "\"open\nb: 'open\n"},
+      {"a: the\n  '90s\n", "the '90s"},
+      {"{\"a\":\"b\",\n\"c\":\"d\"}", "b"},
+  };
+  for (const auto& [text, value] : values) {
+    const auto root = parse_yaml(text);
+    ASSERT_TRUE(root.has_value()) << text << refusal_of(text);
+    EXPECT_EQ((*root)["a"].Scalar(), value);
+  }
+}
+
+TEST(ParseYamlTest, RefusesCharactersThatWouldEndTheText) {
+  for (const char control : {'\0', '\4'}) {
+    EXPECT_THAT(refusal_of(std::string("name: web\n") + control + "key-file: k\n"),
+                StartsWith("f:2:1: this is not YAML: found a control character"));
+  }
+}
+
+TEST(ParseYamlTest, RefusesAValueThatWouldBeReadAsAType) {
+  EXPECT_THAT(refusal_of("allow: !10.0.0.0/8\nname: web\n"),
+              StartsWith("f:1:8: YAML reads a word"));
+  EXPECT_EQ(refusal_of("a: '!b'\nc: !!str ''\n"), "");
+}
+
+TEST(ParseYamlTest, RefusesASecondDocument) {
+  EXPECT_EQ(refusal_of("a: 1\n"), "");
+  EXPECT_EQ(refusal_of(""), "");
+  EXPECT_EQ(refusal_of("a: 1\n---\nb: 2\n"), "f:2:1: found a second document; allowed: one");
+  EXPECT_EQ(refusal_of("{},"), "f:1:3: found a second document; allowed: one");
+}
+
+TEST(ParseYamlTest, NamesSlipsThatPeopleDoNotSee) {
+  EXPECT_THAT(refusal_of("a:\n\tb: 1\n"),
+              EndsWith("this is not YAML: line 2 begins with a tab; allowed: spaces"));
+  EXPECT_THAT(refusal_of("a: 1\nb:\u00A0x\nc: 2\n"),
+              EndsWith("this is not YAML: line 2 has a no-break space, as text copied from web "
+                       "pages does; allowed: spaces"));
+  EXPECT_THAT(
+      refusal_of("```yaml\na: 1\n```\n"),
+      EndsWith("this is not YAML: line 1 is the fence of a Markdown code block; leave it out"));
+  EXPECT_THAT(refusal_of("a: [1\n"), testing::HasSubstr("this is not YAML: "));
+}
+
+}  // namespace
+}  // namespace rollcall::documents
