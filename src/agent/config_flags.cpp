@@ -8,7 +8,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "agent/config_sources.hpp"
-#include "base/empty_values.hpp"
+#include "base/flags.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
@@ -56,12 +56,12 @@ std::string help_of(const Key& key) {
 }
 
 /// --probe_interval is --probe-interval, as in a file.
-void use_hyphens(std::string& argument) {
-  if (!argument.starts_with("--")) return;
-  const std::size_t end = std::min(argument.find('='), argument.size());
-  const Key* const key = schema::find_key(std::string_view(argument).substr(2, end - 2));
-  const bool has_alias = key == nullptr || argument.find('_') > end;
-  if (!has_alias) argument.replace(2, end - 2, flag_name(argument.substr(2, end - 2)));
+std::optional<KnownFlag> find_agent_flag(const std::string& name) {
+  if (name == "h" || name == "help") return KnownFlag{.name = "help"};
+  if (name == "config") return KnownFlag{.name = name, .takes_value = true};
+  const Key* const key = schema::find_key(name);
+  if (key == nullptr) return std::nullopt;
+  return KnownFlag{.name = flag_name(name), .takes_value = !is_plain_switch(*key)};
 }
 
 void shape(CLI::Option* option, const std::string& value) {
@@ -100,16 +100,17 @@ class FlagParser {
     }
   }
 
-  ParsedFlags parse(std::vector<std::string> arguments) {
+  ParsedFlags parse(const std::vector<std::string>& arguments) {
     ParsedFlags parsed;
-    std::ranges::for_each(arguments, use_hyphens);
-    arguments = with_empty_values(std::move(arguments), [this](const std::string& name) {
-      const CLI::Option* const option = app_.get_option_no_throw(name);
-      return option != nullptr && option->get_items_expected_max() > 0;
-    });
-    std::ranges::reverse(arguments);  // as CLI11 wants them
+    auto words = normalize_flags(arguments, find_agent_flag);
+    if (!words) {
+      parsed.raw.problems.push_back({flag(""), "", std::move(words).error()});
+      return parsed;
+    }
+    std::ranges::reverse(*words);  // as CLI11 wants them
+    app_.set_help_flag("--help");  // with -h, a mistyped -htp would ask for help
     try {
-      app_.parse(std::move(arguments));
+      app_.parse(*std::move(words));
     } catch (const CLI::CallForHelp&) {
       parsed.help = true;
       return parsed;
@@ -144,9 +145,12 @@ class FlagParser {
   /// An unknown flag becomes an assignment to an unknown key, which is refused with all others.
   /// What stands behind it may be its value, and is passed over.
   static void add_extra(RawConfig& raw, const std::string& extra) {
-    if (extra.starts_with("-") && extra.size() > 1) {
-      const std::size_t begin = std::min(extra.find_first_not_of('-'), extra.size());
-      const std::string name = extra.substr(begin, extra.find('=') - begin);
+    const std::size_t begin = std::min(extra.find_first_not_of('-'), extra.size());
+    const std::string name = extra.substr(begin, extra.find('=') - begin);
+    if (begin > 0 && find_agent_flag(name)) {
+      // An assignment would empty a list.
+      raw.problems.push_back({flag(name), name, "found more than two dashes, or '--', before it"});
+    } else if (begin > 0 && extra.size() > 1) {
       raw.assignments.push_back({.key = name, .value = {}, .origin = flag(name)});
     } else if (raw.assignments.empty() || !raw.assignments.back().value.items.empty()) {
       const bool is_switch = parse_switch(extra, "true", "false").has_value();

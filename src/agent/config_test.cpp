@@ -256,6 +256,30 @@ TEST(ConfigTest, RefusesBadFlags) {
   }
 }
 
+TEST(ConfigTest, ReadsOneDashAsTwo) {
+  const auto config =
+      from_flags({"-allow=10.0.0.0/24", "-introducer", "10.0.0.1:7420", "-is-introducer",
+                  "-handler", "all=true", "-token_file=t", "-log-file", "-out.log"});
+
+  ASSERT_TRUE(config.has_value()) << problems_of(config);
+  EXPECT_THAT(config->settings.allow, testing::ElementsAre("10.0.0.0/24"));
+  EXPECT_THAT(config->settings.seeds, testing::ElementsAre("10.0.0.1:7420"));
+  EXPECT_TRUE(config->settings.agreement.is_introducer);
+  EXPECT_EQ(config->settings.handlers, (Tags{{"all", "true"}}));
+  EXPECT_EQ(config->settings.token_file, "t");
+  EXPECT_EQ(config->settings.log_file, "-out.log");
+  EXPECT_EQ(parse_flags({"-config", "x.yaml"}).config_file, "x.yaml");
+  EXPECT_TRUE(parse_flags({"-h"}).help);
+}
+
+TEST(ConfigTest, DropsNoFlagSilently) {
+  EXPECT_THAT(problems_of(from_flags({"---allow=10.0.0.0/24"})), HasSubstr("more than two dashes"));
+  EXPECT_THAT(problems_of(from_flags({"-htp=off"})), HasSubstr("did you mean http?"));
+  EXPECT_THAT(problems_of(from_flags({"--log-file", "--key-file=k"})),
+              HasSubstr("--log-file needs a value"));
+  EXPECT_THAT(problems_of(from_flags({"--accept-unsigned="})), HasSubstr("has nothing after '='"));
+}
+
 TEST(ConfigTest, KnowsHelpAndTheFile) {
   EXPECT_TRUE(parse_flags({"--help"}).help);
   EXPECT_EQ(parse_flags({"--config", "x.yaml"}).config_file, "x.yaml");

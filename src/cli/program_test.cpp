@@ -199,5 +199,16 @@ TEST(CliProgram, TellsItsVersion) {
   EXPECT_EQ(run({"--version"}).out, result.out);
 }
 
+TEST(CliProgram, ReadsOneDashAsTwo) {
+  const Result one = run(split_words("config dump -json -handler all=true -allow=10.0.0.0/24"));
+  const Result two = run(split_words("config dump --json --handler all=true --allow=10.0.0.0/24"));
+
+  EXPECT_EQ(one.status, 0) << one.err;
+  EXPECT_THAT(one.out, HasSubstr("\"10.0.0.0/24\""));
+  EXPECT_EQ(one.out, two.out);
+  EXPECT_THAT(run(split_words("cluster -driver ssh up -help")).out, HasSubstr("--encrypt"));
+  EXPECT_THAT(run(split_words("members -htp=x")).err, HasSubstr("did you mean --http?"));
+}
+
 }  // namespace
 }  // namespace rollcall::cli

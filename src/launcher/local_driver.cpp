@@ -44,7 +44,9 @@ void add_cut_from(Json& faults, const NetworkFaults& network, const NodeRecord& 
 }  // namespace
 
 bool allows_faults(const ClusterState& state) {
-  return state.allow_faults || std::ranges::find(state.extra, permission) != state.extra.end();
+  return state.allow_faults || std::ranges::any_of(state.extra, [](const std::string& word) {
+           return word == permission || "-" + word == permission;
+         });
 }
 
 std::string fault_document(const ClusterState& state, const NodeRecord& node) {

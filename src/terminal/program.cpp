@@ -7,12 +7,13 @@
 #include <exception>
 #include <iostream>
 #include <optional>
+#include <utility>
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
-#include "base/empty_values.hpp"
+#include "base/flags.hpp"
 #include "base/suggest.hpp"
 #include "base/version.hpp"
 #include "terminal/text.hpp"
@@ -77,12 +78,30 @@ Failure unknown_command(const CLI::App& app, const std::string& word) {
                                 : "did you mean 'rollcall" + family + " " + meant + "'?"};
 }
 
+/// Finds the long flags of a command and of its families.
+FlagLookup long_flags_of(const CLI::App& command) {
+  return [&command](const std::string& name) -> std::optional<KnownFlag> {
+    for (const CLI::App* app = &command; app != nullptr; app = app->get_parent()) {
+      if (const CLI::Option* const option = app->get_option_no_throw("--" + name)) {
+        return KnownFlag{.name = name, .takes_value = option->get_items_expected_max() > 0};
+      }
+    }
+    return std::nullopt;
+  };
+}
+
 /// How many words a flag of the family itself takes; 0: it has none of that name.
 std::size_t words_of_flag(const CLI::App& app, const std::string& word) {
-  const std::size_t equals = word.find('=');
-  const CLI::Option* const option = app.get_option_no_throw(word.substr(0, equals));
-  if (option == nullptr) return 0;
-  return option->get_expected_min() > 0 && equals == std::string::npos ? 2 : 1;
+  const auto flag = flag_in(word == "-h" ? "--help" : word, long_flags_of(app));
+  if (!flag) return 0;
+  return flag->takes_value && !word.contains('=') ? 2 : 1;
+}
+
+Failure misuse_of(const CLI::App& command, std::string why) {
+  return {.code = ExitCode::usage,
+          .what = what_of(command),
+          .why = std::move(why),
+          .todo = "'" + program_path(command) + " --help' shows what is allowed"};
 }
 
 Failure missing_command(const CLI::App& app, const Words& words) {
@@ -124,8 +143,9 @@ Words take_rest(Words words, Invocation& invocation) {
 }
 
 bool asks_for_help(const Words& words) {
-  return std::ranges::any_of(
-      words, [](const std::string& word) { return word == "-h" || word == "--help"; });
+  return std::ranges::any_of(words, [](const std::string& word) {
+    return word == "-h" || word == "-help" || word == "--help";
+  });
 }
 
 int show_version() {
@@ -163,7 +183,9 @@ class Run {
     const std::string& first = words.front();
     if (first == "help") return show_help(Words(words.begin() + 1, words.end()));
     if (asks_for_help(words)) return show_help(words);
-    if (first == "version" || first == "--version" || first == "-V") return show_version();
+    if (first == "version" || first == "-version" || first == "--version" || first == "-V") {
+      return show_version();
+    }
 
     if (const auto failure = parse(words)) return fail(*failure);
     if (invocation_.has_rest) {
@@ -215,21 +237,18 @@ class Run {
     const Outcome<CLI::App*> command = find_command(words);
     if (!command) return command.error();
     if (!command_names(**command).empty()) return missing_command(**command, words);
+    // Help has been handled. CLI11 would read -handler as -h and more short flags.
+    for (CLI::App* app = *command; app != nullptr; app = app->get_parent())
+      app->set_help_flag("--help");
+    const auto all = normalize_flags(words, long_flags_of(**command));
+    if (!all) return misuse_of(**command, all.error());
     try {
-      const auto takes_value = [&command](const std::string& name) {
-        const CLI::Option* const option = (*command)->get_option_no_throw(name);
-        return option != nullptr && option->get_items_expected_max() > 0;
-      };
-      const Words all = with_empty_values(words, takes_value);
       // CLI11 reads a list from its end.
-      app_.parse(Words(all.rbegin(), all.rend()));
+      app_.parse(Words(all->rbegin(), all->rend()));
     } catch (const CLI::ExtrasError&) {
       return unknown_words(**command, app_.remaining(/*recurse=*/true));
     } catch (const CLI::ParseError& error) {
-      return Failure{.code = ExitCode::usage,
-                     .what = what_of(**command),
-                     .why = error.what(),
-                     .todo = "'" + program_path(**command) + " --help' shows what is allowed"};
+      return misuse_of(**command, error.what());
     }
     return std::nullopt;
   }
