@@ -7,12 +7,14 @@
 #include <chrono>
 #include <cstring>
 #include <fstream>
+#include <iterator>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
 #include "agent/certificate_watch.hpp"
 #include "agent/config_agreement.hpp"
+#include "agent/config_protections.hpp"
 #include "agent/event_handlers.hpp"
 #include "agent/token_gate.hpp"
 #include "agent/value_json.hpp"
@@ -63,11 +65,23 @@ class Resolver {
       problems_.push_back({assignment.origin, assignment.key, unknown_key_message(assignment.key)});
       return;
     }
+    const bool was_protected = is_protected_by(*key);
     if (auto assigned = schema::assign(config_.settings, *key, assignment.value); !assigned) {
       problems_.push_back({assignment.origin, assignment.key, std::move(assigned).error()});
       return;
     }
+    if (was_protected && !is_protected_by(*key)) {
+      problems_.push_back({assignment.origin, assignment.key,
+                           "is empty, which would switch off the protection of " +
+                               agent::to_text(config_.origin_of(key->name)) +
+                               "; give a value, or remove it there"});
+      return;
+    }
     config_.origins.insert_or_assign(std::string(key->name), assignment.origin);
+  }
+
+  [[nodiscard]] bool is_protected_by(const Key& key) const {
+    return is_protection(key) && !schema::value_text(config_.settings, key).empty();
   }
 
   /// Who asks only for a shorter interval should not be told that the default timeout is longer.
@@ -215,11 +229,15 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
     }
     config->settings.keys = std::move(*key);
   }
+  std::ranges::move(empty_protections(*config, own_variables),
+                    std::back_inserter(config->warnings));
   return config;
 }
 
 std::expected<Config, ConfigProblems> load_config_file(const std::string& file) {
-  return resolve({read_config_file(file)});
+  auto config = resolve({read_config_file(file)});
+  if (config) config->warnings = empty_protections(*config, {});
+  return config;
 }
 
 std::string dump_yaml(const Config& config) {

@@ -7,6 +7,7 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "agent/config_protections.hpp"
 #include "agent/config_services.hpp"
 #include "documents/documents.hpp"
 #include "documents/yaml.hpp"
@@ -60,7 +61,9 @@ class Flattener {
     const bool takes_map = key != nullptr && std::holds_alternative<schema::TagsField>(key->field);
     const bool takes_services =
         key != nullptr && std::holds_alternative<schema::ServiceListField>(key->field);
-    if (value.IsMap() && !takes_map && !takes_services) {
+    // An empty map continues no name, so the setting would vanish.
+    const bool is_empty_protection = key != nullptr && is_protection(*key) && value.size() == 0;
+    if (value.IsMap() && !takes_map && !takes_services && !is_empty_protection) {
       if (depth >= depth_max) return problem(mark, name, "maps are nested too deeply");
       return add_map(value, name + ".", depth + 1);
     }
@@ -188,7 +191,9 @@ RawConfig parse_config_text(const std::string& text, const std::string& file) {
   if (!root) return unreadable(file, root.error().message, root.error().place);
   Flattener flattener(file);
   flattener.add_root(*root);
-  return flattener.take();
+  RawConfig raw = flattener.take();
+  if (raw.problems.empty()) raw.problems = swallowed_protections(text, file, raw);
+  return raw;
 }
 
 RawConfig read_config_file(const std::string& file) {

@@ -123,6 +123,12 @@ void add_set(CLI::App& family, Invocation& invocation) {
 
 // --- check and dump ------------------------------------------------------------------------------
 
+void print_config_warnings(const agent::Config& config, std::string_view command) {
+  for (const std::string& warning : config.warnings) {
+    std::cerr << "rollcall: " << command << ": " << printable(warning) << '\n';
+  }
+}
+
 void add_check(CLI::App& family, Invocation& invocation) {
   auto& check = add_command(family, "check", "Check a configuration file");
   auto file = std::make_shared<std::string>();
@@ -136,6 +142,7 @@ void add_check(CLI::App& family, Invocation& invocation) {
       }
       const auto problems = agent::problems_at_start(*config);
       if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
+      print_config_warnings(*config, "config check");
       std::cout << *file << " is in order\n";
       return ExitCode::done;
     };
@@ -146,9 +153,7 @@ Outcome<ExitCode> run_dump(const std::vector<std::string>& arguments, bool as_js
   const auto config = agent::load_config(agent::parse_flags(arguments),
                                          agent::process_environment(), agent::own_variables());
   if (!config) return std::unexpected(failure_of(config.error(), "config dump"));
-  for (const std::string& warning : config->warnings) {
-    std::cerr << "rollcall: config dump: " << printable(warning) << '\n';
-  }
+  print_config_warnings(*config, "config dump");
   if (as_json) {
     print_json(agent::config_json(*config));
   } else {
