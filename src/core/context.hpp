@@ -32,6 +32,9 @@ struct Context {
         prng(seed),
         now(start),
         cluster(wire::cluster_hash(config.cluster)) {}
+  // own_record points into the table.
+  Context(const Context&) = delete;
+  Context& operator=(const Context&) = delete;
 
   Config config;
   Prng prng;

@@ -32,6 +32,9 @@ class DnsDatagrams {
   static constexpr std::size_t answer_bytes_max = 8192;
 
   DnsDatagrams();
+  // Its message headers point into its own arrays.
+  DnsDatagrams(const DnsDatagrams&) = delete;
+  DnsDatagrams& operator=(const DnsDatagrams&) = delete;
 
   /// Has the socket, which is bound, say where a datagram came to.
   static void prepare(int socket, runtime::Family family);

@@ -57,6 +57,11 @@ class LeaseKeeper {
   /// they end even where the caller is late each time.
   static constexpr Duration credit_max = std::chrono::seconds(10);
 
+  LeaseKeeper() = default;
+  // Its deadlines view the keys of its own maps.
+  LeaseKeeper(const LeaseKeeper&) = delete;
+  LeaseKeeper& operator=(const LeaseKeeper&) = delete;
+
   void on_leading(const Registry& registry, Instant now);
   void on_following();
   void on_applied(const Applied& applied, const Registry& registry, Instant now);

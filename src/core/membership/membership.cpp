@@ -213,7 +213,7 @@ void Membership::learn_new_name(const wire::Update& told, Provenance provenance)
     context_.publish(EventKind::member_suspect, record, context_.name_of(record.witness));
   }
   listener_.on_member_changed(slot);
-  spread(slot, *update, provenance);
+  spread(slot, update->state, update->age, provenance);
 }
 
 void Membership::learn_known(Slot slot, const wire::Update& told, Provenance provenance) {
@@ -294,6 +294,7 @@ void Membership::replace(Slot slot, const wire::Update& update, Provenance prove
     if (after.failed_elsewhere) after.unfit = before.unfit;
   }
   const std::uint64_t digest_before = context_.table.digest();
+  // This node's own findings view the old record: from here on, their name and tags are invalid.
   context_.table.put(std::move(after));
   if (context_.table.digest() != digest_before) context_.last_change = context_.now;
   const Record& now_known = context_.table.at(slot);
@@ -303,7 +304,7 @@ void Membership::replace(Slot slot, const wire::Update& update, Provenance prove
   note_flap(before, now_known);
   publish_change(before, now_known);
   listener_.on_member_changed(slot);
-  spread(slot, update, provenance);
+  spread(slot, update.state, update.age, provenance);
 }
 
 /// Whatever makes a member come and go: a failure, whether or not it comes back; an accusation that
@@ -350,14 +351,14 @@ void Membership::publish_live_change(const Record& before, const Record& after,
   if (is_changed && !is_new_life) context_.publish(EventKind::member_update, after);
 }
 
-void Membership::spread(Slot slot, const wire::Update& update, Provenance provenance) {
+void Membership::spread(Slot slot, State state, wire::Age age, Provenance provenance) {
   switch (provenance) {
     case Provenance::own:
       // A node that hears nobody cannot know whether it is they who are gone.
-      if (update.state == State::suspect && context_.hears_nobody()) return;
+      if (state == State::suspect && context_.hears_nobody()) return;
       return gossip_.announce(slot, wire::Age::news);
     case Provenance::datagram:
-      return gossip_.announce(slot, update.age);
+      return gossip_.announce(slot, age);
     case Provenance::sync:
       return gossip_.mention(slot);
     case Provenance::join:

@@ -40,6 +40,9 @@ class SettingsKeeper {
   static constexpr Duration reminder_spacing = std::chrono::milliseconds(20);
 
   SettingsKeeper(Context& context, Gossip& gossip, SettingsListener& listener);
+  // Context::settings views its members.
+  SettingsKeeper(const SettingsKeeper&) = delete;
+  SettingsKeeper& operator=(const SettingsKeeper&) = delete;
 
   [[nodiscard]] const VersionedSettings& in_force() const { return in_force_; }
   /// Takes over settings kept from an earlier life, without telling anybody.

@@ -32,6 +32,11 @@ class HeldDatagrams {
   static constexpr std::size_t datagrams_max = 4096;
   static constexpr std::size_t bytes_max = std::size_t{4} << 20U;
 
+  HeldDatagrams() = default;
+  // It holds iterators into its own queue.
+  HeldDatagrams(const HeldDatagrams&) = delete;
+  HeldDatagrams& operator=(const HeldDatagrams&) = delete;
+
   /// False, and nothing is held, if there is no room.
   bool hold(HeldDatagram datagram, Instant due);
   /// As above, but it comes sooner if take_overtaken() asks for it. One a line.
