@@ -312,7 +312,7 @@ def weigh(subject: str, running: Sequence[processes.Process],
     shares = [(process.cpu_seconds() - at) / IDLE_SECONDS * 100
               for process, at in zip(running, before)]
     memory = [process.memory() for process in running]
-    emit("resident", subject, "MB", statistics.median(m[0] for m in memory) / 1e6, arguments,
+    emit("anonymous", subject, "MB", statistics.median(m[0] for m in memory) / 1e6, arguments,
          largest=max(m[0] for m in memory) / 1e6)
     emit("proportional", subject, "MB", statistics.median(m[1] for m in memory) / 1e6, arguments)
     emit("idle", subject, "% of a core", statistics.median(shares), arguments)

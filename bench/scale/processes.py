@@ -56,12 +56,12 @@ class Process:
         self._popen.wait()
 
     def memory(self) -> tuple[int, int]:
-        """(resident, proportional) bytes."""
+        """(anonymous, proportional) bytes."""
         sizes = {}
         for line in pathlib.Path(f"/proc/{self.id}/smaps_rollup").read_text().splitlines()[1:]:
             name, size = line.split()[:2]
             sizes[name] = int(size) * 1024
-        return sizes["Rss:"], sizes["Pss:"]
+        return sizes["Anonymous:"], sizes["Pss:"]
 
     def cpu_seconds(self) -> float:
         """Time on a processor so far, of all threads, to the nanosecond."""

@@ -132,7 +132,7 @@ def idle(arguments: argparse.Namespace, kinds: Kinds = OPEN_AND_SEALED) -> None:
                 for process, at in zip(running, before)]
     compare(arguments, "idle", "% of a core", arguments.members, kinds, measure)
     for subject, megabytes in zip(kinds, memory):
-        emit("resident", subject, "MB", megabytes, arguments)
+        emit("anonymous", subject, "MB", megabytes, arguments)
 
 
 def joins(arguments: argparse.Namespace) -> None:
