@@ -45,8 +45,9 @@ TEST_F(ProtectionsTest, SurviveEverySingleTypingMistake) {
                               "}",  "[", "]", "&",  "*",    "!",  "%",  "?",  "-", ":", ","}) {
       mistakes.push_back(std::string(yaml).insert(at, typed));
     }
-    for (const std::string& mistake : mistakes)
+    for (const std::string& mistake : mistakes) {
       EXPECT_FALSE(starts_unprotected(mistake)) << mistake;
+    }
   }
 }
 

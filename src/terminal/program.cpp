@@ -238,8 +238,9 @@ class Run {
     if (!command) return command.error();
     if (!command_names(**command).empty()) return missing_command(**command, words);
     // Help has been handled. CLI11 would read -handler as -h and more short flags.
-    for (CLI::App* app = *command; app != nullptr; app = app->get_parent())
+    for (CLI::App* app = *command; app != nullptr; app = app->get_parent()) {
       app->set_help_flag("--help");
+    }
     const auto all = normalize_flags(words, long_flags_of(**command));
     if (!all) return misuse_of(**command, all.error());
     try {

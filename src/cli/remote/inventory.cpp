@@ -22,7 +22,6 @@ namespace rollcall::cli {
 namespace {
 
 using documents::MapReader;
-using documents::Problem;
 using documents::Problems;
 
 constexpr std::size_t file_bytes_max = std::size_t{1} << 20U;

@@ -92,8 +92,9 @@ TEST(MemberTableTest, FindsWhatAPlainMapFinds) {
 
 TEST(MemberTableTest, ACopyOutlivesItsOriginal) {
   auto original = std::make_unique<MemberTable>();
-  for (std::uint64_t life = 1; life <= 10; ++life)
+  for (std::uint64_t life = 1; life <= 10; ++life) {
     original->put(record_of(host_name_of(life), life));
+  }
 
   const MemberTable copy = *original;
   original.reset();
@@ -105,6 +106,7 @@ TEST(MemberTableTest, ACopyOutlivesItsOriginal) {
 /// The names of the live members, in the order of the ring.
 std::vector<std::string> ring_names(const MemberTable& table) {
   std::vector<std::string> names;
+  names.reserve(table.ring().size());
   for (std::size_t i = 0; i < table.ring().size(); ++i) {
     names.push_back(table.at(table.ring()[i]).name);
   }
