@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/network/exchanges.hpp"
 #include "runtime/network/fault_layer.hpp"
+#include "runtime/network/frame_stream.hpp"
 #include "runtime/network/inbound_streams.hpp"
 #include "runtime/network/watches.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/test_support.hpp"
+#include "seal/keys_test.hpp"
 
 /// What a cut and a freeze do to streams.
 namespace rollcall::runtime {
@@ -106,6 +108,35 @@ TEST_F(FaultStreamsTest, ThePeerDoesNotSeeAStreamClosedAcrossACut) {
 
   heal();
   EXPECT_TRUE(run_until(io_, [&] { return peer.is_ended(); }));
+}
+
+TEST_F(FaultStreamsTest, AnEncryptedStreamCanBeClosedAcrossACutDuringAWrite) {
+  const auto keys = std::make_shared<KeysInForce>(
+      std::make_shared<const seal::KeyRing>(seal::ring(seal::key_one)));
+  ByteBudget budget{.left = wire::frame_bytes_max};
+  const auto opener = std::make_shared<FrameStream>(io_, budget);
+  opener->obey(&faults_, peer_.address);
+  opener->seal(keys, peer_.address);
+  bool is_connected = false;
+  opener->connect(loopback(), peer_.address, [&](auto failure) { is_connected = !failure; });
+  UniqueFd accepted;
+  ASSERT_TRUE(run_until(io_, [&] {
+    accepted = UniqueFd(::accept4(peer_.tcp.get(), nullptr, nullptr, SOCK_NONBLOCK));
+    return accepted.is_open();
+  }));
+  const auto acceptor = std::make_shared<FrameStream>(io_, budget, std::move(accepted), true);
+  acceptor->seal(keys);
+  ByteVector arrived;
+  acceptor->read([&](auto frame) { arrived.assign(frame.value().begin(), frame.value().end()); });
+  ASSERT_TRUE(run_until(io_, [&] { return is_connected; }));
+
+  // The write completes at once, so closing cannot cancel its handler.
+  opener->write(question_, [](auto) { ADD_FAILURE() << "a closed stream called back"; });
+  cut(peer_.address);
+  opener->close();
+
+  EXPECT_TRUE(run_until(io_, [&] { return arrived == question_ && opener.use_count() == 1; }));
+  acceptor->close();
 }
 
 TEST_F(FaultStreamsTest, WhoOpensAStreamIsKnownByHisLife) {

@@ -331,7 +331,8 @@ Connection FrameStream::release() {
 
 void FrameStream::close() {
   if (is_closed()) return;
-  release_frame();
+  // frame_ stays: a callback may be reading it, and a queued handler may still write into it.
+  budget_->left += std::exchange(charged_, 0);
   budget_ = nullptr;
   on_expired_ = nullptr;
   timer_.cancel();
@@ -340,7 +341,7 @@ void FrameStream::close() {
   if (faults_ != nullptr) {
     faults_->forget(this);
     if (socket_.raw().is_open() && faults_->any() && faults_->holds(Passage::out, peer())) {
-      faults_->keep_open(peer(), socket_.release().socket);
+      faults_->keep_open(peer(), socket_.release_descriptor());
     }
     faults_ = nullptr;
   }

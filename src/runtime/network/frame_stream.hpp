@@ -88,8 +88,8 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   /// Connects, from the IP of the given address unless that is unspecified.
   void connect(const Address& from, const Address& to, Done done);
   void write(ByteVector frame, Done done);
-  /// Reads one whole frame; the bytes given are valid until the next read() or close(). Calls
-  /// on_head, if given, when the length of the frame is known.
+  /// Reads one whole frame. Its bytes are valid until the next read(), wait_for_end() or finish(),
+  /// also after close(). Calls on_head, if given, when the length of the frame is known.
   void read(OnFrame done, std::function<void(std::size_t)> on_head = nullptr);
   /// Waits until the other side closes the stream; any data instead is malformed.
   void wait_for_end(Done done);

@@ -253,7 +253,7 @@ void PeerLinks::Link::close() {
   Error ignored;
   if (socket_.raw().is_open() && owner_->faults_of(*this).is_out_cut) {
     if (owner_->kept_open_.size() >= closed_kept_max) owner_->kept_open_.pop_front();
-    owner_->kept_open_.push_back({address_, socket_.release().socket});
+    owner_->kept_open_.push_back({address_, socket_.release_descriptor()});
   }
   socket_.raw().close(ignored);
   owner_ = nullptr;

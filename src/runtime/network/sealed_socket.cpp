@@ -249,10 +249,12 @@ void SealedSocket::write_rest(Bytes bytes, std::size_t written, Done done) {
 // --- From one place to another ---------------------------------------------------------------
 
 Connection SealedSocket::release() {
+  return {.socket = release_descriptor(), .line = std::move(line_), .key = std::move(key_)};
+}
+
+UniqueFd SealedSocket::release_descriptor() {
   Error ignored;
-  return {.socket = UniqueFd(socket_.release(ignored)),
-          .line = std::move(line_),
-          .key = std::move(key_)};
+  return UniqueFd(socket_.release(ignored));
 }
 
 bool SealedSocket::assign(Connection connection, bool is_v4) {

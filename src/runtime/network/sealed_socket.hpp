@@ -69,7 +69,10 @@ class SealedSocket {
   /// What the stream began with, as both ends know it; empty where it is not sealed.
   [[nodiscard]] Bytes greetings() const { return line_ ? line_->seal.greetings() : Bytes(); }
 
+  /// No operation may be under way.
   [[nodiscard]] Connection release();
+  /// Gives away only the descriptor. The buffers stay, for handlers that are already queued.
+  [[nodiscard]] UniqueFd release_descriptor();
   [[nodiscard]] bool assign(Connection connection, bool is_v4);
 
   static Error no_common_key();
