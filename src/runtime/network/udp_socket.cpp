@@ -113,6 +113,7 @@ Bytes UdpSocket::received(std::size_t i) const {
 
 void UdpSocket::send(const Address& to, Bytes bytes) {
   if (!can_reach(family_, to) || to.port == 0) {
+    flush();  // this call does not fill the batch, yet its caller reuses a buffer for it
     report(to, core::Unreachable::network);
     return;
   }

@@ -83,7 +83,8 @@ class UdpSocket {
     return count;
   }
 
-  /// Queues a datagram; the bytes must stay in place until flush().
+  /// Queues a datagram. The bytes must stay in place until flush(), or until
+  /// DatagramBatch::size_max more calls have returned.
   void send(const Address& to, Bytes bytes);
   void flush();
 

@@ -76,6 +76,22 @@ TEST_F(UdpSocketTest, DeliversWhatWasSentInOrder) {
   EXPECT_EQ(from_, a.address);
 }
 
+TEST_F(UdpSocketTest, ABufferCanBeReusedAfterABatchOfUnreachableAddresses) {
+  End a = open();
+  End b = open();
+  std::string buffer = "for the IPv4 member";
+
+  a.socket.send(b.address, as_bytes(buffer));
+  for (std::size_t i = 0; i < DatagramBatch::size_max; ++i) {
+    a.socket.send(loopback_v6(7420), as_bytes("for an IPv6 member"));
+  }
+  buffer.replace(0, 3, "new");
+  a.socket.flush();
+
+  ASSERT_TRUE(receive(b.socket, 1));
+  EXPECT_EQ(received_.front(), "for the IPv4 member");
+}
+
 TEST_F(UdpSocketTest, SendsMoreThanOneBatch) {
   End a = open();
   End b = open();
