@@ -73,6 +73,24 @@ bool may_begin_scalar(std::string_view text, std::size_t at) {
   return previous == nowhere || is_at(text, previous, "\n:-,[{");
 }
 
+/// Whether a block of text begins here: "|" or ">", with at most modifiers and a comment behind it.
+bool begins_block(std::string_view text, std::size_t at) {
+  if (!is_at(text, at, "|>") || !may_begin_scalar(text, at)) return false;
+  return is_at(text, text.find_first_not_of("+-123456789 \t", at + 1), "\r\n#");
+}
+
+/// The end of the last line of the block that begins at `header`.
+std::size_t block_end(std::string_view text, std::size_t header) {
+  const std::size_t indent_min = continuation_indent(text, header);
+  std::size_t end = text.find('\n', header);
+  while (end != nowhere) {
+    const std::size_t next = text.find_first_not_of(white_space, end);
+    if (next == nowhere || next - line_begin(text, next) < indent_min) return end;
+    end = text.find('\n', next);
+  }
+  return text.size();
+}
+
 }  // namespace
 
 std::optional<std::size_t> unclosed_quote_of(std::string_view text, std::size_t scalar) {
@@ -89,6 +107,8 @@ std::optional<std::size_t> unclosed_quote_before(std::string_view text, std::siz
   for (std::size_t at = 0; at < text.size() && at <= error; ++at) {
     if (text[at] == '#' && (at == 0 || is_at(text, at - 1, white_space))) {
       at = std::min(text.find('\n', at), text.size());
+    } else if (begins_block(text, at)) {
+      at = block_end(text, at);
     } else if (is_at(text, at, "\"'") && may_begin_scalar(text, at)) {
       if (is_unclosed(text, at)) return at;
       at = closing_quote(text, at);

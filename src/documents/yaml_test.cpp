@@ -71,6 +71,14 @@ TEST(ParseYamlTest, AcceptsQuotesThatAreClosedOrAreText) {
   }
 }
 
+TEST(ParseYamlTest, BlamesNoQuoteInABlockForALaterError) {
+  const std::string script = "handler:\n  view: |- # why\n    echo \"one\n\n    \"two\n";
+
+  EXPECT_THAT(refusal_of(script + "cluster: a: b\n"), StartsWith("f:6:11: this is not YAML"));
+  EXPECT_THAT(refusal_of(script + "  all: \"true\ncluster: \"eu\"\n"),
+              StartsWith("f:6:8: the quote that opens here is not closed"));
+}
+
 TEST(ParseYamlTest, RefusesCharactersThatWouldEndTheText) {
   for (const char control : {'\0', '\4'}) {
     EXPECT_THAT(refusal_of(std::string("name: web\n") + control + "key-file: k\n"),
