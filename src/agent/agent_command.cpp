@@ -89,6 +89,7 @@ void prepare_daemon(Launch& launch) {
   if (!file) file = launch.environment("ROLLCALL_CONFIG");
   if (file) make_absolute(*file);
   launch.config.file = file.value_or("");
+  for (const std::string& warning : launch.config.warnings) complain("agent: " + warning);
   if (settings.log_file.empty()) {
     complain("agent: without --log-file, the log of this daemon is discarded");
     settings.log_file = "/dev/null";
@@ -143,7 +144,7 @@ class Process {
   }
 
   std::optional<StartFailure> start() {
-    for (const std::string& warning : launch_.config.warnings) log_.write(LogLevel::warn, warning);
+    for (const std::string& warning : launch_.config.warnings) log_.warn_always(warning);
     auto agent = RunningAgent::start(launch_.config, launch_.seeds, log_, loop_);
     if (!agent) {
       // On standard error it is said anyhow.
@@ -234,8 +235,8 @@ class Process {
         continue;
       }
       if (key.reload == Reload::at_start) {
-        log_.write(LogLevel::warn, "this change takes effect only at the next start",
-                   {{"key", key.name}, {"value", value}});
+        log_.warn_always("this change takes effect only at the next start",
+                         {{"key", key.name}, {"value", value}});
         continue;
       }
       const std::string text = schema::value_text(loaded.settings, key);

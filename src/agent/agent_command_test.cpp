@@ -261,6 +261,22 @@ TEST_F(AgentCommandTest, ReadsItsConfigurationAgainOnSighup) {
   EXPECT_EQ(agent.wait_for_code(), 0);
 }
 
+TEST_F(AgentCommandTest, WarnsOfAProtectionThatIsOffAtEveryLogLevel) {
+  const std::string name = "ip-172-31-20-101.ec2.internal";
+  const auto file = directory_ / "agent.yaml";
+  std::ofstream(file) << "log-level: error\nallow: []\n";
+  const AgentChild& agent = start(name, {"--config", file.string(), "--is-introducer"});
+  EXPECT_EQ(
+      wait_for(name, file.string() + ":2:1: allow is empty, so this protection is off")["level"],
+      "warn");
+
+  std::ofstream(file) << "log-level: error\nallow: 10.0.0.0/8\n";
+  agent.signal(SIGHUP);
+
+  EXPECT_EQ(wait_for(name, "this change takes effect only at the next start")["key"], "allow");
+  EXPECT_FALSE(logged(name, "agent started"));
+}
+
 TEST_F(AgentCommandTest, CrashesWhenAskedTo) {
   AgentChild& agent = start("a", {"--crash-after", "200ms"});
   const auto end = agent.wait();

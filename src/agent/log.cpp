@@ -3,6 +3,7 @@
 #include "agent/log.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -118,13 +119,14 @@ class Log::Impl {
         is_json_(is_json),
         sink_(std::make_shared<spdlog::sinks::dist_sink_mt>()),
         logger_("rollcall", sink_),
-        records_(record_logger, sink_) {
+        records_(record_logger, sink_),
+        least_(spd_level(level)) {
     for (spdlog::logger* logger : {&logger_, &records_}) {
+      logger->set_level(spdlog::level::trace);
       logger->flush_on(spdlog::level::trace);
       // The library's own words about a line that it could not write go nowhere: there is nowhere.
       logger->set_error_handler([](const std::string&) {});
     }
-    set_level(level);
   }
 
   std::expected<void, std::string> open_sink() {
@@ -147,15 +149,11 @@ class Log::Impl {
     }
   }
 
-  void set_level(LogLevel level) {
-    const auto least = spd_level(level);
-    logger_.set_level(least);
-    records_.set_level(least);
-  }
+  void set_level(LogLevel level) { least_ = spd_level(level); }
+  [[nodiscard]] bool is_enabled(LogLevel level) const { return spd_level(level) >= least_; }
 
   void write(LogLevel level, std::string_view message, const LogFields& fields) {
     const auto severity = spd_level(level);
-    if (!logger_.should_log(severity)) return;
     if (is_json_) {
       logger_.log(severity, spdlog::string_view_t(json_line(level, message, fields)));
       return;
@@ -169,7 +167,6 @@ class Log::Impl {
 
   void record(LogLevel level, LogFields fields) {
     const auto severity = spd_level(level);
-    if (!records_.should_log(severity)) return;
     fields["time"] = time_text(std::chrono::system_clock::now());
     records_.log(severity, spdlog::string_view_t(dump(fields)));
   }
@@ -180,6 +177,7 @@ class Log::Impl {
   std::shared_ptr<spdlog::sinks::dist_sink_mt> sink_;
   spdlog::logger logger_;
   spdlog::logger records_;
+  std::atomic<spdlog::level::level_enum> least_;
 };
 
 Log::Log(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -195,11 +193,15 @@ std::expected<Log, std::string> Log::open(const schema::Settings& settings) {
 }
 
 void Log::write(LogLevel level, std::string_view message, const LogFields& fields) const {
-  impl_->write(level, message, fields);
+  if (impl_->is_enabled(level)) impl_->write(level, message, fields);
+}
+
+void Log::warn_always(std::string_view message, const LogFields& fields) const {
+  impl_->write(LogLevel::warn, message, fields);
 }
 
 void Log::record(LogLevel level, LogFields fields) const {
-  impl_->record(level, std::move(fields));
+  if (impl_->is_enabled(level)) impl_->record(level, std::move(fields));
 }
 
 std::expected<void, std::string> Log::reopen() {

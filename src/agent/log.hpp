@@ -32,6 +32,8 @@ class Log {
   ~Log();
 
   void write(LogLevel level, std::string_view message, const LogFields& fields = {}) const;
+  /// Writes a warning at every log level. For a configuration that does not do what it says.
+  void warn_always(std::string_view message, const LogFields& fields = {}) const;
 
   /// A record for programs: a line of JSON alone, in a log of text too, with its "time" last.
   void record(LogLevel level, LogFields fields) const;

@@ -57,6 +57,16 @@ TEST_F(DaemonTest, DetachesAndEndsWhenItIsTold) {
   EXPECT_TRUE(eventually([&] { return ask("status").status == 3; }));
 }
 
+TEST_F(DaemonTest, WarnsOfItsConfigurationBeforeItDetaches) {
+  std::vector<std::string> words = command();
+  words.emplace_back("--allow=");
+
+  const RunResult started = rollcall(words);
+
+  EXPECT_EQ(started.status, 0) << started.err;
+  EXPECT_THAT(started.err, testing::HasSubstr("allow is empty, so this protection is off"));
+}
+
 TEST_F(DaemonTest, RefusesASecondOneWithTheSamePidFile) {
   ASSERT_EQ(rollcall(command()).status, 0);
   ASSERT_TRUE(eventually([&] { return ask("status").status == 0; })) << read_file(log_file());
