@@ -50,6 +50,8 @@ struct Launch {
   Config config;
   /// As they were read, to tell what has changed when they are read again.
   Settings as_read;
+  /// As they were read first: still in force where a change needs a restart.
+  Settings at_start;
   std::vector<std::string> seeds;
 };
 
@@ -113,7 +115,7 @@ std::expected<Launch, int> read_launch(const std::vector<std::string>& arguments
     const bool may_pass = seeds && std::ranges::all_of(problems, &ConfigProblem::may_pass);
     return std::unexpected(may_pass ? exit_refused : exit_bad_usage);
   }
-  launch.as_read = config->settings;
+  launch.at_start = launch.as_read = config->settings;
   launch.config = std::move(*config);
   launch.seeds = std::move(*seeds);
   return launch;
@@ -226,7 +228,8 @@ class Process {
     Config next = *agent_->config().get();
     for (const Key& key : schema::all_keys()) {
       const auto value = value_json(loaded.settings, key);
-      if (value == value_json(launch_.as_read, key)) continue;
+      const Settings& before = key.reload == Reload::at_start ? launch_.at_start : launch_.as_read;
+      if (value == value_json(before, key)) continue;
       if (key.reload == Reload::live) {
         log_.write(
             LogLevel::warn,

@@ -277,6 +277,25 @@ TEST_F(AgentCommandTest, WarnsOfAProtectionThatIsOffAtEveryLogLevel) {
   EXPECT_FALSE(logged(name, "agent started"));
 }
 
+TEST_F(AgentCommandTest, AsksForARestartAsLongAsTheFileDiffersFromWhatRuns) {
+  const std::string name = "ip-172-31-20-101.ec2.internal";
+  const auto file = directory_ / "agent.yaml";
+  std::ofstream(file) << "allow: 127.0.0.0/8\n";
+  const AgentChild& agent = start(name, {"--config", file.string(), "--is-introducer"});
+  ASSERT_FALSE(wait_for(name, "agent started").is_null());
+  const auto asks_for_restart = [&](const std::string& text) {
+    std::ofstream(file) << text;
+    std::filesystem::remove(log_file(name));
+    agent.signal(SIGHUP);
+    EXPECT_FALSE(wait_for(name, "reloaded").is_null());
+    return logged(name, "this change takes effect only at the next start").has_value();
+  };
+
+  EXPECT_TRUE(asks_for_restart("allow: 10.0.0.0/8\n"));
+  EXPECT_TRUE(asks_for_restart("allow: 10.0.0.0/8\n"));
+  EXPECT_FALSE(asks_for_restart("allow: 127.0.0.0/8\n"));
+}
+
 TEST_F(AgentCommandTest, CrashesWhenAskedTo) {
   AgentChild& agent = start("a", {"--crash-after", "200ms"});
   const auto end = agent.wait();
