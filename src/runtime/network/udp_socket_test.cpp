@@ -96,6 +96,7 @@ TEST_F(UdpSocketTest, SendsMoreThanOneBatch) {
   End a = open();
   End b = open();
   std::vector<std::string> sent;
+  sent.reserve(200);
   for (int i = 0; i < 200; ++i) sent.push_back("datagram " + std::to_string(i));
 
   for (const std::string& text : sent) a.socket.send(b.address, as_bytes(text));
