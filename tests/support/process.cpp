@@ -176,7 +176,13 @@ RunResult run(const std::vector<std::string>& command,
   Child child({.command = command, .out = out, .err = err, .environment = environment});
   const std::optional<int> status = child.wait();
   if (!status) child.signal(SIGKILL);
-  return {.status = status.value_or(128 + SIGKILL), .out = read_file(out), .err = read_file(err)};
+  RunResult result{
+      .status = status.value_or(128 + SIGKILL), .out = read_file(out), .err = read_file(err)};
+  if (!status) {
+    result.err +=
+        "killed by the test: still running after " + std::to_string(patience.count()) + " s\n";
+  }
+  return result;
 }
 
 bool await_listener(const FreePort& port) {

@@ -95,7 +95,8 @@ struct RunResult {
   std::string out;
   std::string err;
 };
-/// Runs a command to its end; one that does not end in time is killed and has status 137.
+/// Runs a command to its end; one that does not end in time is killed, has status 137, and the
+/// reason in `err`.
 RunResult run(const std::vector<std::string>& command,
               const std::vector<std::string>& environment = {});
 
