@@ -3,9 +3,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """Rolls a cluster out to machines of namespaces over ssh, upgrades it, and breaks things meanwhile.
 
-db1 is also the operator's machine. Prints how long the roll-out and the rolling upgrade take. While
-the upgrade runs, a client writes all the time: nothing that was acknowledged may be missing later,
-and no member may have been taken for failed.
+Runs one scenario, on new machines. db1 is also the operator's machine. In every scenario, no member
+may be taken for failed. Standard error gets each command as it starts, with the seconds so far.
+
+"upgrade" prints how long the roll-out and the rolling upgrade take. While the upgrade runs, a
+client writes all the time: nothing that was acknowledged may be missing later.
 """
 import argparse
 import itertools
@@ -40,9 +42,11 @@ class Operator:
 
     def __init__(self, machines: Machines) -> None:
         self.machines = machines
+        self.started = time.monotonic()
 
     def type(self, command: str, machine: str = "db1", code: int = 0) -> str:
         """What the command printed; ends the program if it ends with another code."""
+        print(f"{time.monotonic() - self.started:5.1f} s {machine}$ {command}", file=sys.stderr)
         enter = self.machines.all[machine].enter("bash", "--login", "-c", command)
         result = subprocess.run(enter, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                                 stderr=subprocess.STDOUT, text=True, check=False)
@@ -54,6 +58,10 @@ class Operator:
     def cluster(self, command: str, code: int = 0) -> str:
         return self.type(f"{PROGRAM} cluster --driver ssh --inventory hosts.yaml {command}",
                          code=code)
+
+    def change_program(self) -> None:
+        """The same program with other bytes."""
+        self.type(f"cp {PROGRAM} next; echo >>next; mv next {PROGRAM}")
 
     def write_inventory(self, hosts: Sequence[str | dict[str, Any]],
                         level: str = "info") -> None:
@@ -92,8 +100,6 @@ def break_things(operator: Operator, names: list[str]) -> None:
     operator.write_inventory([*names[:-1], {"name": last, "program": "/root/other"}])
     expect(operator.cluster("setup", code=1), f"{last}: this machine is", "for riscv64")
     operator.write_inventory(names)
-    # What a login shell says must not get into the key.
-    operator.type("echo 'echo Welcome' >~/.bashrc")
     operator.cluster("setup")
     keys = {operator.machines.all[name].files("/etc/rollcall/cluster.key").read_text()
             for name in names}
@@ -114,7 +120,7 @@ def interrupt(operator: Operator) -> None:
 def interrupt_upgrade(operator: Operator, names: list[str]) -> None:
     """An agent that still runs the old program is not forgotten."""
     last = names[-1]
-    operator.type(f"cp {PROGRAM} next; echo x >>next; mv next {PROGRAM}")
+    operator.change_program()
     operator.type(f"cp /usr/local/bin/rollcall new; scp -q db1:{PROGRAM} new; "
                   "touch /etc/rollcall/.restart; mv new /usr/local/bin/rollcall", last)
     operator.cluster("up")
@@ -150,8 +156,7 @@ def fail_in_the_middle(operator: Operator, names: list[str]) -> None:
 def upgrade(operator: Operator, names: list[str]) -> float:
     """Returns how long it took."""
     first = operator.machines.all["db1"]
-    # The same program with other bytes, and another setting.
-    operator.type(f"cp {PROGRAM} next; echo >>next; mv next {PROGRAM}")
+    operator.change_program()
     operator.write_inventory(names, level="debug")
     writer = subprocess.Popen(first.enter("bash", "--login", "-c", f"{TOKEN}\n{WRITER}"))
     started = time.monotonic()
@@ -195,16 +200,7 @@ def check_absences(operator: Operator, names: list[str]) -> None:
             sys.exit(f"more than one member was away at a time: {absences}")
 
 
-def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
-    machines = Machines(place, options.program.resolve(), options.machines)
-    machines.replace()
-    names = list(machines.all)
-    operator = Operator(machines)
-    operator.type(f"strip -o {PROGRAM} /usr/local/sbin/rollcall")
-    if not options.figures:
-        break_things(operator, names)
-        operator.cluster("down --purge")
-        interrupt(operator)
+def roll_out(operator: Operator, names: list[str]) -> None:
     operator.write_inventory(names)
     started = time.monotonic()
     operator.cluster("up")
@@ -212,21 +208,56 @@ def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
     status = json.loads(operator.cluster("status --json"))
     if any(host["alive"] != sorted(names) for host in status["hosts"]):
         sys.exit(f"not all see each other: {status}")
+
+
+def broken_setup(operator: Operator, names: list[str]) -> None:
+    break_things(operator, names)
+    operator.cluster("down --purge")
+    interrupt(operator)
+    roll_out(operator, names)
+
+
+def rolling_upgrade(operator: Operator, names: list[str]) -> None:
+    roll_out(operator, names)
     print(f"rolling upgrade of {len(names)} machines: {upgrade(operator, names):.1f} s")
     check_absences(operator, names)
-    if not options.figures:
-        interrupt_upgrade(operator, names)
-        fail_in_the_middle(operator, names)
+
+
+def interrupted_upgrade(operator: Operator, names: list[str]) -> None:
+    roll_out(operator, names)
+    interrupt_upgrade(operator, names)
+    # 'cluster up' has given the others the new program, and has not restarted them.
+    expect(operator.cluster("upgrade"), *(f"{name}: restarts" for name in names[:-1]))
+
+
+def failed_upgrade(operator: Operator, names: list[str]) -> None:
+    roll_out(operator, names)
+    operator.change_program()
+    fail_in_the_middle(operator, names)
+
+
+SCENARIOS = {"broken_setup": broken_setup, "upgrade": rolling_upgrade,
+             "interrupted_upgrade": interrupted_upgrade, "failed_upgrade": failed_upgrade}
+
+
+def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
+    machines = Machines(place, options.program.resolve(), options.machines)
+    machines.replace()
+    names = list(machines.all)
+    operator = Operator(machines)
+    operator.type(f"strip -o {PROGRAM} /usr/local/sbin/rollcall")
+    # What a login shell says must not get into the key, or into any other answer.
+    operator.type("echo 'echo Welcome' >~/.bashrc")
+    SCENARIOS[options.scenario](operator, names)
     check_failures(operator, names)
-    operator.cluster("upgrade")
     expect(operator.cluster("upgrade"), *(f"{name}: is up to date" for name in names))
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("scenario", choices=SCENARIOS)
     parser.add_argument("--machines", type=int, default=4)
-    parser.add_argument("--figures", action="store_true", help="only measure; break nothing")
     parser.add_argument("--program", default=SOURCE / "build/dev/rollcall", type=pathlib.Path)
     options = parser.parse_args()
     return isolated.run(lambda place: inside(options, place))

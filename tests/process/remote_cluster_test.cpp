@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <string>
+
 #include <gtest/gtest.h>
 #include <unistd.h>
 
@@ -10,16 +12,23 @@ namespace rollcall::test {
 namespace {
 
 /// Over real ssh, to machines of network namespaces (tests/manual/rollout.py).
-TEST(RemoteClusterTest, IsRolledOutUpgradedAndMendedOverSsh) {
+class RemoteClusterTest : public testing::TestWithParam<const char*> {};
+
+TEST_P(RemoteClusterTest, EndsUpToDateWithoutAFailedMember) {
   if (::geteuid() != 0) GTEST_SKIP() << "only root may make network namespaces";
   const RunResult refused = run({"unshare", "--net", "--pid", "--fork", "true"});
   if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
 
   const RunResult result = run({"/usr/bin/python3", ROLLCALL_SOURCE_DIR "/tests/manual/rollout.py",
-                                "--program", program_under_test()});
+                                GetParam(), "--program", program_under_test()});
 
   EXPECT_EQ(result.status, 0) << result.out << result.err;
 }
+
+INSTANTIATE_TEST_SUITE_P(OverSsh, RemoteClusterTest,
+                         testing::Values("broken_setup", "upgrade", "interrupted_upgrade",
+                                         "failed_upgrade"),
+                         [](const auto& scenario) { return std::string(scenario.param); });
 
 }  // namespace
 }  // namespace rollcall::test
