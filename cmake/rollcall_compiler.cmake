@@ -77,11 +77,12 @@ elseif(ROLLCALL_LLD)
   add_link_options(-fuse-ld=lld)
 endif()
 
-# Ten sources are one compilation: three times faster from cold. So a name in an anonymous namespace is
-# seen by the room's other files, and must be the only one of its kind in its room.
+# Many sources are one compilation, because most of the time goes into the templates of Asio, CLI11 and
+# nlohmann/json, once for each compilation. So a name in an anonymous namespace is seen by the module's
+# other files, and must be unique in its module.
 if(ROLLCALL_UNITY)
   set(CMAKE_UNITY_BUILD ON)
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 10)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE ${ROLLCALL_BATCH_SIZE})
 endif()
 
 # --- precompiled headers -----------------------------------------------------------------------
@@ -109,4 +110,10 @@ function(rollcall_use_pch target set)
   if(ROLLCALL_PCH)
     target_precompile_headers(${target} REUSE_FROM rollcall_pch_${set})
   endif()
+endfunction()
+
+# For test code that waits more than it computes: optimising it takes longer than running it. Such a
+# target uses no precompiled header, which is made with the build's own optimisation.
+function(rollcall_do_not_optimise target)
+  target_compile_options(${target} PRIVATE -O0)
 endfunction()

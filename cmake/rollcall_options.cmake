@@ -12,6 +12,8 @@ option(ROLLCALL_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_FUZZ "Build libFuzzer targets (clang only) in place of their corpus replays" OFF)
 option(ROLLCALL_IPO "Optimise across translation units" OFF)
 option(ROLLCALL_UNITY "Compile the sources of a target in batches, not each file alone" ON)
+set(ROLLCALL_BATCH_SIZE 60 CACHE STRING
+    "Sources in a batch; a smaller one needs less memory and rebuilds sooner after a change")
 option(ROLLCALL_PCH "Precompile the headers that nearly every file includes" ON)
 set(ROLLCALL_SANITIZE "" CACHE STRING "Sanitizers: 'address,undefined' or 'thread'")
 

@@ -28,7 +28,7 @@ using http::Request;
 using http::Responder;
 using http::StreamState;
 using Json = nlohmann::ordered_json;
-using Asked = std::expected<std::size_t, Error>;
+using AskedCount = std::expected<std::size_t, Error>;
 
 std::string text_of(const Json& json) {
   using Handler = Json::error_handler_t;
@@ -79,7 +79,7 @@ class News {
     const std::lock_guard lock(mutex_);
     answers_.push_back(answer);
   }
-  void end(const Asked& asked) {
+  void end(const AskedCount& asked) {
     const std::lock_guard lock(mutex_);
     asked_ = asked;
   }
@@ -102,7 +102,7 @@ class News {
     return std::exchange(whole_, std::nullopt);
   }
   /// What has come since, and the end if there is nothing more to come.
-  std::pair<std::vector<QueryAnswer>, std::optional<Asked>> take() {
+  std::pair<std::vector<QueryAnswer>, std::optional<AskedCount>> take() {
     const std::lock_guard lock(mutex_);
     return {std::exchange(answers_, {}), asked_};
   }
@@ -111,7 +111,7 @@ class News {
   mutable std::mutex mutex_;
   bool has_reader_ = true;
   std::vector<QueryAnswer> answers_;
-  std::optional<Asked> asked_;
+  std::optional<AskedCount> asked_;
   std::optional<http::Response> whole_;
 };
 
@@ -183,7 +183,7 @@ void answer_query(const ApiContext& context, const Request& request, const std::
   const auto is_wanted = [news] { return news->has_reader(); };
   if (!*follows) {
     const auto done = [=, later = context.run_later,
-                       wake = context.wake_streams](const Asked& asked) {
+                       wake = context.wake_streams](const AskedCount& asked) {
       news->end(asked);
       // All answers together may take long to write.
       later([=] {
@@ -214,7 +214,7 @@ void answer_query(const ApiContext& context, const Request& request, const std::
                                      add(answer);
                                    },
                                .done =
-                                   [=, wake = context.wake_streams](const Asked& asked) {
+                                   [=, wake = context.wake_streams](const AskedCount& asked) {
                                      if (!asked && !*is_begun) {
                                        return responder.respond(failure_response(asked.error()));
                                      }

@@ -7,14 +7,15 @@
 
 namespace rollcall {
 
-std::string to_text(const LifeId& id) {
-  static constexpr std::string_view digits = "0123456789abcdef";
-  std::string text(32, '0');
-  for (std::size_t i = 0; i < 16; ++i) {
-    text[15 - i] = digits[(id.high >> (4 * i)) & 0xFU];
-    text[31 - i] = digits[(id.low >> (4 * i)) & 0xFU];
-  }
+std::string hex_text(std::uint64_t word) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string text(16, '0');
+  for (auto at = text.rbegin(); word != 0; ++at, word >>= 4U) *at = digits[word & 0xFU];
   return text;
+}
+
+std::string to_text(const LifeId& id) {
+  return hex_text(id.high) + hex_text(id.low);
 }
 
 std::optional<LifeId> parse_life_id(std::string_view text) {

@@ -35,6 +35,8 @@ struct Life {
 /// How a life is held to be. Values are those on the wire.
 enum class LifeState : std::uint8_t { alive = 0, suspect = 1, failed = 2, left = 3 };
 
+/// 16 lower-case hexadecimal digits.
+std::string hex_text(std::uint64_t word);
 /// 32 lower-case hexadecimal digits.
 std::string to_text(const LifeId& id);
 /// What to_text() gives; nothing for anything else.

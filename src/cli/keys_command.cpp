@@ -33,7 +33,7 @@ using Clock = std::chrono::steady_clock;
 constexpr std::chrono::seconds follow_time_max{10};
 constexpr std::chrono::seconds save_time_max{2};
 constexpr std::chrono::seconds news_time_max{5};
-constexpr std::chrono::milliseconds look_pause{20};
+constexpr std::chrono::milliseconds keys_poll_interval{20};
 
 struct KeysOptions {
   AgentOptions agent;
@@ -126,7 +126,7 @@ Outcome<Json> wait_for_members(const KeysOptions& options) {
       return report;
     }
     if (Clock::now() < deadline) {
-      std::this_thread::sleep_for(look_pause);
+      std::this_thread::sleep_for(keys_poll_interval);
       continue;
     }
     std::string behind;
@@ -152,7 +152,7 @@ void wait_for_news(const KeysOptions& options) {
   while (Clock::now() < deadline) {
     const auto report = ask_for_keys(options);
     if (!report || std::ranges::all_of(member_rows(*report), is_known)) return;
-    std::this_thread::sleep_for(look_pause);
+    std::this_thread::sleep_for(keys_poll_interval);
   }
 }
 

@@ -15,7 +15,7 @@ namespace rollcall::agent {
 
 namespace {
 
-using Outcome = std::expected<std::string, std::string>;
+using SearchOutcome = std::expected<std::string, std::string>;
 
 }  // namespace
 
@@ -26,7 +26,7 @@ LogAnswers::LogAnswers(const schema::Settings& settings, Agent& agent) {
 
   subscriptions_.push_back(agent.answer_in_parts(
       std::string(log_search_query), [this, searchable](const ReceivedQuery& query) {
-        return jobs_.start([searchable, payload = query.payload](PartSink& sink) -> Outcome {
+        return jobs_.start([searchable, payload = query.payload](PartSink& sink) -> SearchOutcome {
           const auto question = parse_log_question(payload);
           if (!question) return std::unexpected(question.error());
           return search_logs(searchable, *question, sink);
@@ -35,12 +35,13 @@ LogAnswers::LogAnswers(const schema::Settings& settings, Agent& agent) {
   subscriptions_.push_back(agent.answer_in_parts(
       std::string(log_generate_query),
       [this, directory, name = settings.name](const ReceivedQuery& query) {
-        return jobs_.start([directory, name, payload = query.payload](PartSink& sink) -> Outcome {
-          auto order = parse_log_order(payload);
-          if (!order) return std::unexpected(order.error());
-          order->recipe.member = name;
-          return generate_log(directory, *order, sink);
-        });
+        return jobs_.start(
+            [directory, name, payload = query.payload](PartSink& sink) -> SearchOutcome {
+              auto order = parse_log_order(payload);
+              if (!order) return std::unexpected(order.error());
+              order->recipe.member = name;
+              return generate_log(directory, *order, sink);
+            });
       }));
 }
 

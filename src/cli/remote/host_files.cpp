@@ -65,16 +65,16 @@ std::expected<agent::Config, Problems> resolve(const std::string& text, const Re
   return *std::move(config);
 }
 
-using Lines = std::map<std::string, std::string, std::less<>>;
+using SettingLines = std::map<std::string, std::string, std::less<>>;
 
-std::string text_of(const Lines& lines) {
+std::string text_of(const SettingLines& lines) {
   std::string text;
   for (const auto& [key, value] : lines) text.append(key).append(": ").append(value).append("\n");
   return text;
 }
 
-Lines given_lines(const RemoteHost& host) {
-  Lines lines;
+SettingLines given_lines(const RemoteHost& host) {
+  SettingLines lines;
   for (const auto& [key, given] : host.settings) lines.emplace(key, given.value);
   return lines;
 }
@@ -131,7 +131,7 @@ std::expected<std::string, Problems> member_address(const RemoteHost& host,
 std::expected<std::string, Problems> remote_config(const Inventory& inventory,
                                                    const RemoteHost& host,
                                                    const std::vector<std::string>& members) {
-  Lines lines = given_lines(host);
+  SettingLines lines = given_lines(host);
   YAML::Emitter join;
   join << YAML::Flow << members;
   lines.insert({{"cluster", "'" + inventory.cluster + "'"},

@@ -24,10 +24,10 @@ namespace {
 using documents::MapReader;
 using documents::Problems;
 
-constexpr std::size_t file_bytes_max = std::size_t{1} << 20U;
+constexpr std::size_t inventory_bytes_max = std::size_t{1} << 20U;
 constexpr std::size_t ssh_port_max = 65'535;
-constexpr std::array<std::string_view, 6> top_keys = {"cluster",    "program",  "package",
-                                                      "ssh-config", "settings", "hosts"};
+constexpr std::array<std::string_view, 6> inventory_keys = {"cluster",    "program",  "package",
+                                                            "ssh-config", "settings", "hosts"};
 constexpr std::array<std::string_view, 5> host_keys = {"name", "ssh", "address", "program",
                                                        "settings"};
 /// What the inventory says itself, and where the files are on every host.
@@ -45,7 +45,7 @@ documents::Read<std::string> read_name(std::string_view text) {
 }
 
 /// A word for a command line: it must not be read as a flag.
-documents::Read<std::string> read_word(std::string_view text) {
+documents::Read<std::string> read_inventory_word(std::string_view text) {
   const bool is_word = !text.empty() && !text.starts_with('-') &&
                        text.find_first_of(" \t\r\n'\"") == std::string_view::npos;
   if (is_word) return std::string(text);
@@ -68,7 +68,7 @@ class InventoryReader {
         problems_(problems) {}
 
   void read(const YAML::Node& root, Inventory& inventory) {
-    const MapReader top(root, "", top_keys, problems_);
+    const MapReader top(root, "", inventory_keys, problems_);
     top.read("cluster", inventory.cluster, read_name);
     read_path(top, "program", program_);
     read_path(top, "package", inventory.package);
@@ -140,9 +140,9 @@ class InventoryReader {
       map.problem("name", "found none; allowed: the host's name, which is also the member's");
     }
     host.ssh = host.name;
-    map.read("ssh", host.ssh, read_word);
+    map.read("ssh", host.ssh, read_inventory_word);
     split_port(map, host);
-    map.read("address", host.address, read_word);
+    map.read("address", host.address, read_inventory_word);
     if (map.has("program") && has_package_) {
       map.problem("program", "found beside a 'package' for all hosts; allowed: one of the two");
     }
@@ -201,7 +201,7 @@ std::expected<Inventory, Problems> parse_inventory(const std::string& text, cons
 
 std::expected<Inventory, Problems> read_inventory(const std::string& file,
                                                   const std::filesystem::path& own_program) {
-  const auto text = documents::read_text(file, file_bytes_max);
+  const auto text = documents::read_text(file, inventory_bytes_max);
   if (!text) return std::unexpected(Problems{{{}, "", text.error()}});
   return parse_inventory(*text, file, own_program);
 }

@@ -37,7 +37,8 @@ return $status
 )sh";
 
 /// What the package says when it leaves the old agent running (deploy/debian/after-upgrade).
-constexpr std::string_view refusal = "rollcall: restart: the agent of the old version runs on";
+constexpr std::string_view restart_refusal =
+    "rollcall: restart: the agent of the old version runs on";
 
 /// Reads the program in the package $1.
 constexpr const char* hash_commands =
@@ -46,7 +47,7 @@ constexpr std::size_t sum_digits = 64;
 
 /// What is missing, or what dpkg says, stands before apt's last words.
 std::string why_not(const RemoteResult& result) {
-  const std::size_t refused = result.out.find(refusal);
+  const std::size_t refused = result.out.find(restart_refusal);
   if (refused != std::string::npos) {
     return result.out.substr(refused, result.out.find('\n', refused) - refused);
   }
@@ -89,7 +90,7 @@ std::expected<void, std::string> RemotePackage::install(const Ssh& ssh) const {
   if (auto copied = ssh.copy(file_, copied_to); !copied) return copied;
   const auto result = ssh.run(agent_environment() + "deb=" + copied_to + install_commands);
   if (!result) return std::unexpected(result.error());
-  if (result->status == 0 && !result->out.contains(refusal)) return {};
+  if (result->status == 0 && !result->out.contains(restart_refusal)) return {};
   return std::unexpected("the package cannot be installed: " + why_not(*result));
 }
 

@@ -3,12 +3,11 @@
 #include "runtime/agreement/agent_tags.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cstdint>
-#include <cstdio>
 #include <utility>
 
+#include "base/ids.hpp"
 #include "base/version.hpp"
 #include "wire/messages.hpp"
 
@@ -16,12 +15,6 @@ namespace rollcall::runtime {
 namespace {
 
 constexpr std::size_t voter_digits = 16;
-
-std::string hex_text(std::uint64_t word) {
-  std::array<char, voter_digits + 1> text{};
-  std::snprintf(text.data(), text.size(), "%016llx", static_cast<unsigned long long>(word));
-  return text.data();
-}
 
 template <class Number>
 std::optional<Number> parse_number(std::string_view text, int base) {

@@ -25,7 +25,7 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using boost::system::error_code;
 
-constexpr std::size_t read_bytes_max = std::size_t{4} << 10U;
+constexpr std::size_t probe_read_bytes_max = std::size_t{4} << 10U;
 /// A timer as late as this means that this process was stopped.
 constexpr Duration late_timeout = std::chrono::milliseconds(500);
 
@@ -168,7 +168,7 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
   std::unique_ptr<ByteStream> stream_;
   std::unique_ptr<ClientQuestion> question_;
   std::string words_;
-  std::array<char, read_bytes_max> heard_{};
+  std::array<char, probe_read_bytes_max> heard_{};
   std::size_t heard_bytes_ = 0;
   Done done_;
 };

@@ -30,7 +30,7 @@ constexpr std::string_view maker_fact = "maker";
 constexpr std::string_view life_fact = "life";
 
 /// What a member may tell, and the name of the maker.
-constexpr std::size_t kept_bytes_max = std::size_t{80} << 10U;
+constexpr std::size_t keyring_bytes_max = std::size_t{80} << 10U;
 
 constexpr std::size_t names_shown_max = 5;
 /// Each takes 52 bytes of the parcel, which must fit the facts of one member.
@@ -447,12 +447,12 @@ std::string KeyKeeper::kept() const {
   facts.erase(std::string(unsaved_fact));
   facts.emplace(maker_fact, made_at_);
   facts.emplace(life_fact, to_text(latest_.maker));
-  const auto encoded = wire::encode_tags(facts, kept_bytes_max);
+  const auto encoded = wire::encode_tags(facts, keyring_bytes_max);
   return encoded ? std::string(as_text(*encoded)) : std::string();
 }
 
 bool KeyKeeper::restore(std::string_view kept) {
-  const auto facts = wire::decode_tags(as_bytes(kept), kept_bytes_max);
+  const auto facts = wire::decode_tags(as_bytes(kept), keyring_bytes_max);
   if (!facts) return false;
   const auto fact = [&](std::string_view key) {
     const auto found = facts->find(key);

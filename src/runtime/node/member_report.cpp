@@ -23,7 +23,7 @@ constexpr unsigned seconds_max = 3600;
 /// A question that is never answered takes up a place all the time.
 constexpr std::chrono::minutes life_time_max{2};
 /// Leaves room for the rest within an answer.
-constexpr std::size_t event_bytes_max = QueryHandlers::answer_bytes_max - 1024;
+constexpr std::size_t report_event_bytes_max = QueryHandlers::answer_bytes_max - 1024;
 constexpr std::array told_types = {EventType::member_join, EventType::member_alive,
                                    EventType::member_suspect, EventType::member_failed,
                                    EventType::member_leave};
@@ -78,7 +78,7 @@ std::string events_json(const EventLog& log, WallClock::time_point since) {
     if (event->time < since) continue;
     std::string text = event_json(*event);
     bytes += text.size() + 1;
-    is_whole = bytes <= event_bytes_max;
+    is_whole = bytes <= report_event_bytes_max;
     if (!is_whole) break;
     texts.push_back(std::move(text));
   }

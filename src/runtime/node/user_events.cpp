@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/ids.hpp"
 #include "base/text.hpp"
 #include "runtime/system/errors.hpp"
 #include "wire/tags.hpp"
@@ -29,13 +30,6 @@ std::int64_t microseconds_of(UserEvents::WallTime time) {
 }
 
 /// 16 digits, so that greater numbers are greater texts.
-std::string hex_text(std::uint64_t number) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text(16, '0');
-  for (auto at = text.rbegin(); number != 0; ++at, number >>= 4U) *at = digits[number & 0xFU];
-  return text;
-}
-
 std::optional<UserEvent> decode_event(std::string_view encoded) {
   const auto tags = wire::decode_tags(as_bytes(encoded), event_bytes_max);
   if (!tags) return std::nullopt;
