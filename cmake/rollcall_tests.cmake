@@ -1,14 +1,17 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# ctest labels: what a test is (unit, scenario, simulation, process, fuzz), and under which sanitizers
-# it can find something that the other builds cannot (asan, tsan).
+# ctest labels: what a test is (unit, scenario, simulation, fuzz, process, system), and under which
+# sanitizers it can find something that the other builds cannot (asan, tsan).
 include(GoogleTest)
 set(ROLLCALL_UNIT_SECONDS_MAX 120)
 set(ROLLCALL_SIMULATION_SECONDS_MAX 300)
 set(ROLLCALL_PROCESS_SECONDS_MAX 180)
 set(ROLLCALL_FUZZ_SECONDS_MAX 120)
 set(ROLLCALL_EMBEDDING_SECONDS_MAX 1200)
+# Processes mostly wait for one another, so scripts/test gives ctest this many slots for each core. A
+# test that needs a whole core takes as many (PROCESSORS).
+set(ROLLCALL_SLOTS_PER_CORE 3)
 
 # Helpers that tests of several kinds share.
 if(ROLLCALL_TESTS)
@@ -30,6 +33,8 @@ endif()
 
 # The rooms that start threads.
 set(rooms_with_threads runtime http agent launcher)
+# The rooms whose tests run simulations and are worth optimising.
+set(rooms_with_simulations core consensus registry sim lab)
 
 # rollcall_asan_tests and rollcall_tsan_tests build what the labels asan and tsan run.
 add_custom_target(rollcall_asan_tests)
@@ -40,16 +45,10 @@ function(rollcall_sanitized_test target)
   endforeach()
 endfunction()
 
-# rollcall_test_program(NAME LABEL label SECONDS n SOURCES file… LINKS target… [SHARDS n]
-#                       [SANITIZERS asan tsan] [NO_SUPPORT])
-# One GoogleTest program. ctest runs it as SHARDS processes, each with its share of the tests, for a
-# process a test costs more than most tests do; without SHARDS each test is a test of ctest.
-# NO_SUPPORT leaves out the helpers, and with them the core.
-function(rollcall_test_program name)
-  cmake_parse_arguments(test "NO_SUPPORT" "LABEL;SECONDS;SHARDS" "SOURCES;LINKS;SANITIZERS" ${ARGN})
-  if(NOT test_SOURCES)
-    return()
-  endif()
+# rollcall_test_executable(NAME SOURCES file… LINKS target… [NO_SUPPORT] [UNOPTIMISED])
+# One GoogleTest program. NO_SUPPORT leaves out the helpers, and with them the core.
+function(rollcall_test_executable name)
+  cmake_parse_arguments(test "NO_SUPPORT;UNOPTIMISED" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${test_SOURCES})
   if(NOT test_NO_SUPPORT)
     list(APPEND test_LINKS rollcall_test_support)
@@ -59,14 +58,25 @@ function(rollcall_test_program name)
   target_compile_definitions(${name} PRIVATE
     ROLLCALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
     $<$<TARGET_EXISTS:rollcall>:ROLLCALL_BINARY="$<TARGET_FILE:rollcall>">)
-  rollcall_use_pch(${name} test)
-  rollcall_sanitized_test(${name} ${test_SANITIZERS})
-  string(REGEX REPLACE "^rollcall_(.*)_tests$" "\\1" prefix ${name})
-  if(NOT test_SHARDS)
-    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST TEST_PREFIX "${prefix}."
-      PROPERTIES LABELS ${test_LABEL} TIMEOUT ${test_SECONDS})
+  if(test_UNOPTIMISED)
+    rollcall_do_not_optimise(${name})
+  else()
+    rollcall_use_pch(${name} test)
+  endif()
+endfunction()
+
+# rollcall_test_program(NAME LABEL label SECONDS n SHARDS n SOURCES file… LINKS target…
+#                       [SANITIZERS asan tsan] [OPTIONS NO_SUPPORT UNOPTIMISED])
+# A rollcall_test_executable that ctest runs as SHARDS processes, each with its share of the tests,
+# because a process for each test costs more than most tests do.
+function(rollcall_test_program name)
+  cmake_parse_arguments(test "" "LABEL;SECONDS;SHARDS" "SOURCES;LINKS;SANITIZERS;OPTIONS" ${ARGN})
+  if(NOT test_SOURCES)
     return()
   endif()
+  rollcall_test_executable(${name} SOURCES ${test_SOURCES} LINKS ${test_LINKS} ${test_OPTIONS})
+  rollcall_sanitized_test(${name} ${test_SANITIZERS})
+  string(REGEX REPLACE "^rollcall_(.*)_tests$" "\\1" prefix ${name})
   math(EXPR last "${test_SHARDS} - 1")
   foreach(shard RANGE ${last})
     add_test(NAME ${prefix}.${shard} COMMAND ${name})
@@ -92,20 +102,54 @@ if(ROLLCALL_TESTS)
     if(room IN_LIST rooms_with_threads)
       list(APPEND sanitizers tsan)
     endif()
+    set(options UNOPTIMISED)
+    if(room IN_LIST rooms_with_simulations)
+      set(options "")
+    endif()
     rollcall_test_program(rollcall_${room}_tests LABEL unit SECONDS ${ROLLCALL_UNIT_SECONDS_MAX}
-                          SHARDS 4 SANITIZERS ${sanitizers}
+                          SHARDS 4 SANITIZERS ${sanitizers} OPTIONS ${options}
                           SOURCES ${sources} LINKS rollcall_${room} ${links})
   endforeach()
   rollcall_test_folder(scenario SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 1 SANITIZERS asan
                        LINKS rollcall_sim)
   rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
                        SANITIZERS asan LINKS rollcall_lab)
-  rollcall_test_folder(process SECONDS ${ROLLCALL_PROCESS_SECONDS_MAX}
-                       LINKS rollcall_launcher rollcall_http rollcall_runtime Boost::headers
-                             nlohmann_json::nlohmann_json Threads::Threads)
-  if(TARGET rollcall_process_tests AND TARGET rollcall)
-    add_dependencies(rollcall_process_tests rollcall rollcall-lab)
-  endif()
+endif()
+
+# rollcall_real_tests(KIND [FILE…]): all of tests/KIND as one program that starts real processes.
+function(rollcall_real_tests kind)
+  file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${kind}/*.cpp")
+  rollcall_test_executable(rollcall_${kind}_tests UNOPTIMISED SOURCES ${sources} ${ARGN}
+                           LINKS rollcall_launcher rollcall_http rollcall_runtime Boost::headers
+                                 nlohmann_json::nlohmann_json Threads::Threads)
+  add_dependencies(rollcall_${kind}_tests rollcall rollcall-lab)
+endfunction()
+
+# rollcall_discover(KIND FILTER PROPERTY VALUE…): each test of the filter is a test of ctest.
+function(rollcall_discover kind filter)
+  gtest_discover_tests(rollcall_${kind}_tests DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60
+    TEST_PREFIX "${kind}." TEST_FILTER "${filter}"
+    PROPERTIES TIMEOUT ${ROLLCALL_PROCESS_SECONDS_MAX} ${ARGN})
+endfunction()
+
+if(ROLLCALL_TESTS)
+  # A suite whose name ends in SoloTest measures time or keeps a core busy, so it gets a whole core.
+  # Under a sanitizer it would find a slow program, not a fault.
+  rollcall_real_tests(process)
+  rollcall_discover(process "-*SoloTest.*" LABELS process)
+  rollcall_discover(process "*SoloTest.*" LABELS process-solo PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
+
+  # Packages, containers, the browser and the manual. The packages are made once for all of them.
+  rollcall_real_tests(system "${PROJECT_SOURCE_DIR}/tests/process/agents.cpp"
+                      "${PROJECT_SOURCE_DIR}/tests/process/etcd_cluster.cpp")
+  rollcall_discover(system "*" LABELS system PROCESSORS ${ROLLCALL_SLOTS_PER_CORE}
+                    FIXTURES_REQUIRED packages)
+  cmake_path(GET PROJECT_BINARY_DIR FILENAME preset)
+  add_test(NAME system.packages
+           COMMAND "${PROJECT_SOURCE_DIR}/scripts/package" --preset ${preset} --no-build --quick
+                   --to "${PROJECT_BINARY_DIR}/packages")
+  set_tests_properties(system.packages PROPERTIES LABELS system FIXTURES_SETUP packages
+                       TIMEOUT ${ROLLCALL_PROCESS_SECONDS_MAX})
 endif()
 
 # tests/embedding/parent has this source as a part of its own build, which compiles the library anew.
@@ -119,8 +163,8 @@ if(ROLLCALL_TESTS)
                    --build-generator "${CMAKE_GENERATOR}" --build-noclean
                    --build-options "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
                    --test-command "${CMAKE_CTEST_COMMAND}" --output-on-failure)
-  set_tests_properties(embedding.subproject PROPERTIES LABELS process
-                       TIMEOUT ${ROLLCALL_EMBEDDING_SECONDS_MAX})
+  set_tests_properties(embedding.subproject PROPERTIES LABELS system
+                       PROCESSORS ${ROLLCALL_SLOTS_PER_CORE} TIMEOUT ${ROLLCALL_EMBEDDING_SECONDS_MAX})
 endif()
 
 # tests/simulation/known_bad is linked with a core that can be told to be wrong: the same sources
@@ -135,7 +179,7 @@ if(ROLLCALL_TESTS)
   rollcall_use_pch(rollcall_core_mutable std)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/*.cpp")
   rollcall_test_program(rollcall_known_bad_tests LABEL simulation
-                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 NO_SUPPORT
+                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
                         SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim>
                         LINKS rollcall_core_mutable rollcall_consensus)
 endif()
@@ -153,7 +197,7 @@ if(ROLLCALL_TESTS)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/raft/*.cpp")
   rollcall_test_program(rollcall_raft_known_bad_tests LABEL simulation
-                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 NO_SUPPORT
+                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
                         SOURCES ${sources}
                                 "${PROJECT_SOURCE_DIR}/src/consensus/raft/raft_world_test.cpp"
                                 "${PROJECT_SOURCE_DIR}/src/consensus/raft/raft_trials_test.cpp"
@@ -173,7 +217,7 @@ if(ROLLCALL_TESTS)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/agreement/*.cpp")
   rollcall_test_program(rollcall_agreement_known_bad_tests LABEL simulation
-                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 NO_SUPPORT
+                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
                         SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim>
                                 $<TARGET_OBJECTS:rollcall_registry_mutable>
                         LINKS rollcall_consensus_mutable rollcall_core)

@@ -18,13 +18,8 @@ const std::filesystem::path build = std::filesystem::path(ROLLCALL_BINARY).paren
 
 class PackageTest : public testing::Test {
  protected:
-  /// The packages of this build, as scripts/package makes them, but compressed less.
-  void SetUp() override {
-    const RunResult made = run({source / "scripts/package", "--preset", build.filename(),
-                                "--no-build", "--quick", "--to", packages()});
-    ASSERT_EQ(made.status, 0) << made.err;
-  }
-  [[nodiscard]] std::filesystem::path packages() const { return directory_.path() / "packages"; }
+  /// The packages of this build. ctest makes them first, as the test system.packages.
+  static std::filesystem::path packages() { return build / "packages"; }
   [[nodiscard]] const std::filesystem::path& directory() const { return directory_.path(); }
 
  private:
@@ -115,7 +110,6 @@ TEST_F(InstalledLibraryTest, IsFoundAfterCmakeInstall) {
 }
 
 TEST_F(InstalledLibraryTest, IsFoundInTheDebianPackage) {
-  PackageTest::SetUp();
   const std::filesystem::path tree = directory() / "tree";
   ASSERT_EQ(
       run({"sh", "-c", "dpkg-deb -x \"$0\"/librollcall-dev_*.deb \"$1\"", packages(), tree}).status,
