@@ -42,7 +42,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   return setup;
 }
 
-AgreementSetup agreement_setup(const Options& options, const Address& source, Prng& prng) {
+AgreementSetup agreement_setup(const Options& options, const LocalEnd& from, Prng& prng) {
   AgreementSetup setup;
   setup.config.self = options.name;
   setup.config.cluster = agreed_cluster_id(options.cluster);
@@ -51,7 +51,7 @@ AgreementSetup agreement_setup(const Options& options, const Address& source, Pr
   setup.directory = options.data_dir;
   setup.links.cluster = wire::cluster_hash(options.cluster);
   setup.links.self = options.name;
-  setup.links.from = source;
+  setup.links.from = from;
   setup.links.seed = prng.next();
   setup.seed = prng.next();
   return setup;
@@ -104,10 +104,10 @@ std::optional<Error> check_agreement(const AgreementOptions& options) {
 }
 
 std::expected<std::shared_ptr<AgreementLoop>, Error> open_agreement(
-    const Options& options, const consensus::LogId& kept_log, const Address& source,
+    const Options& options, const consensus::LogId& kept_log, const LocalEnd& from,
     std::shared_ptr<KeysInForce> keys, StreamIdentity identity) {
   Prng prng(random_seed());
-  AgreementSetup setup = agreement_setup(options, source, prng);
+  AgreementSetup setup = agreement_setup(options, from, prng);
   setup.links.keys = std::move(keys);
   setup.links.identity = std::move(identity);
   auto loop = std::make_shared<AgreementLoop>(setup);

@@ -17,12 +17,12 @@ namespace rollcall::runtime {
 /// What is wrong with the options of it, if anything.
 std::optional<Error> check_agreement(const AgreementOptions& options);
 
-/// Opens the log that the options ask for. Checked options, names and addresses filled in; `source`
+/// Opens the log that the options ask for. Checked options, names and addresses filled in; `from`
 /// is where streams to others come from, `keys` what they are sealed with, `identity` who this
 /// member is; `kept_log` is Store::log().
 /// Errors: storage, or invalid_option with the field. Nothing was started.
 std::expected<std::shared_ptr<AgreementLoop>, Error> open_agreement(
-    const Options& options, const consensus::LogId& kept_log, const Address& source,
+    const Options& options, const consensus::LogId& kept_log, const LocalEnd& from,
     std::shared_ptr<KeysInForce> keys, StreamIdentity identity);
 
 /// What each is told of the other's matters. A loop may end before the other.

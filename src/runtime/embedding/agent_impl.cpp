@@ -189,9 +189,8 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
 
   std::shared_ptr<runtime::AgreementLoop> agreement;
   if (checked->options.agreement.enabled) {
-    auto opened = runtime::open_agreement(checked->options, kept_log,
-                                          setup.sockets.source.value_or(Address{}), setup.keys,
-                                          setup.identity);
+    auto opened = runtime::open_agreement(checked->options, kept_log, setup.sockets.local_end(),
+                                          setup.keys, setup.identity);
     if (!opened) return std::unexpected(opened.error());
     agreement = std::move(*opened);
   }

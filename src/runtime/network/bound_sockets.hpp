@@ -21,10 +21,12 @@ struct BoundSockets {
   /// The address bound, with the real port.
   Address address;
   Family family = Family::v4;
-  /// Where datagrams are sent from, if not from wherever the system thinks best.
+  /// Where datagrams and streams leave from, if not from wherever the system thinks best.
   std::optional<Address> source;
   /// Whose datagrams and streams are heard on them.
   AllowList allowed = {};
+
+  [[nodiscard]] LocalEnd local_end() const { return {.bound = address, .source = source}; }
 };
 
 /// Binds both. Port 0 takes a port that is free for UDP and TCP alike.

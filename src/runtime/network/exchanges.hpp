@@ -28,7 +28,7 @@ class Exchanges {
   static constexpr Duration idle_time_max = std::chrono::seconds(30);
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  Exchanges(boost::asio::io_context& io, const Address& from, ExchangeHost& host);
+  Exchanges(boost::asio::io_context& io, const LocalEnd& from, ExchangeHost& host);
   ~Exchanges() { close_all(); }
   Exchanges(const Exchanges&) = delete;
   Exchanges& operator=(const Exchanges&) = delete;
@@ -53,7 +53,7 @@ class Exchanges {
   FrameStream* find(core::ExchangeId id);
 
   boost::asio::io_context& io_;
-  Address from_;
+  LocalEnd from_;
   ExchangeHost& host_;
   ByteBudget budget_;
   std::map<core::ExchangeId, std::shared_ptr<FrameStream>> streams_;

@@ -123,14 +123,14 @@ void FrameStream::learn_peer(Bytes frame) {
 
 // --- Work ------------------------------------------------------------------------------------
 
-void FrameStream::connect(const Address& from, const Address& to, Done done) {
+void FrameStream::connect(const LocalEnd& from, const Address& to, Done done) {
   pass(Passage::connect, [this, from, to, done = std::move(done)]() mutable {
     start_connect(from, to, std::move(done));
   });
 }
 
-void FrameStream::start_connect(const Address& from, const Address& to, Done done) {
-  if (!can_reach(family_of(from), to) || to.port == 0 || !open_for(from, to)) {
+void FrameStream::start_connect(const LocalEnd& from, const Address& to, Done done) {
+  if (!from.reaches(to) || to.port == 0 || !open_for(from, to)) {
     post_failure(std::move(done), StreamFailure::unreachable);
     return;
   }
@@ -155,18 +155,16 @@ void FrameStream::on_connected(const error_code& error, Done done) {
   });
 }
 
-bool FrameStream::open_for(const Address& from, const Address& to) {
+bool FrameStream::open_for(const LocalEnd& from, const Address& to) {
   const Family family = family_of(to);
   UniqueFd fd(::socket(family == Family::v6 ? AF_INET6 : AF_INET,
                        SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
   if (!fd.is_open()) return false;
   set_socket_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
-  if (!from.is_unspecified() && family_of(from) == family) {
+  if (const auto source = from.source_for(to)) {
     // The port is chosen at connect time, so that sources to several hosts can share one.
     set_socket_option(fd.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
-    Address source = from;
-    source.port = 0;
-    const RawAddress raw = to_raw(source, family);
+    const RawAddress raw = to_raw(*source, family);
     if (::bind(fd.get(), raw.data(), raw.size) != 0) return false;
   }
   return socket_.assign({.socket = std::move(fd)}, family == Family::v4);

@@ -21,6 +21,7 @@
 #include "core/node.hpp"
 #include "runtime/network/fault_layer.hpp"
 #include "runtime/network/sealed_socket.hpp"
+#include "runtime/system/socket_address.hpp"
 #include "runtime/system/unique_fd.hpp"
 #include "wire/messages.hpp"
 
@@ -85,8 +86,7 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   /// SealedSocket::greetings().
   [[nodiscard]] Bytes greetings() const { return socket_.greetings(); }
 
-  /// Connects, from the IP of the given address unless that is unspecified.
-  void connect(const Address& from, const Address& to, Done done);
+  void connect(const LocalEnd& from, const Address& to, Done done);
   void write(ByteVector frame, Done done);
   /// Reads one whole frame. Its bytes are valid until the next read(), wait_for_end() or finish(),
   /// also after close(). Calls on_head, if given, when the length of the frame is known.
@@ -123,11 +123,11 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   void resume();
   [[nodiscard]] std::optional<Address> peer() const;
   void learn_peer(Bytes frame);
-  void start_connect(const Address& from, const Address& to, Done done);
+  void start_connect(const LocalEnd& from, const Address& to, Done done);
   void on_connected(const boost::system::error_code& error, Done done);
   void start_write(Done done);
   void give_frame(std::expected<Bytes, StreamFailure> frame, OnFrame done);
-  bool open_for(const Address& from, const Address& to);
+  bool open_for(const LocalEnd& from, const Address& to);
   void post_failure(Done done, StreamFailure failure);
   void read_body(std::size_t frame_bytes, OnFrame done);
   bool grow_for(std::size_t frame_bytes);

@@ -20,6 +20,7 @@
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/frame_stream.hpp"
 #include "runtime/network/stream_identity.hpp"
+#include "runtime/system/socket_address.hpp"
 #include "wire/messages.hpp"
 
 namespace rollcall::runtime {
@@ -75,8 +76,7 @@ class PeerLinks {
     std::uint32_t cluster = 0;  // wire::cluster_hash() of its name
     std::string self;
     LifeId life;
-    /// Where connections come from; unspecified leaves it to the system.
-    Address from;
+    LocalEnd from;
     std::uint64_t seed = 0;
     Times times;
     /// What streams are sealed with; null: they are open.

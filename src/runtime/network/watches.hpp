@@ -25,7 +25,7 @@ class Watches {
   static constexpr std::size_t watches_max = 64;
 
   /// from: the local address to connect from; unspecified leaves it to the system.
-  Watches(boost::asio::io_context& io, const Address& from, StreamHost& host);
+  Watches(boost::asio::io_context& io, const LocalEnd& from, StreamHost& host);
   ~Watches() { close_all(); }
   Watches(const Watches&) = delete;
   Watches& operator=(const Watches&) = delete;
@@ -44,7 +44,7 @@ class Watches {
   void fail_later(core::WatchId id);
 
   boost::asio::io_context& io_;
-  Address from_;
+  LocalEnd from_;
   StreamHost& host_;
   ByteBudget budget_;
   std::map<core::WatchId, std::shared_ptr<FrameStream>> streams_;

@@ -25,7 +25,7 @@ class WatchesTest : public testing::Test {
 
   boost::asio::io_context io_;
   RecordingHost host_;
-  Watches watches_{io_, loopback(), host_};
+  Watches watches_{io_, {loopback()}, host_};
   BoundSockets peer_ = bound();
   ByteVector greeting_ = frame_of(wire::WatchAck{});
 };
@@ -85,7 +85,7 @@ TEST_F(WatchesTest, TellsThatNoGreetingCame) {
 
 TEST_F(WatchesTest, TellsThatThePeerIsNoMember) {
   open(peer_.address);
-  RawPeer peer = RawPeer::accept_from(peer_.tcp.get());
+  const RawPeer peer = RawPeer::accept_from(peer_.tcp.get());
   peer.say(as_bytes("220 mail.example.org ESMTP ready when you are, go on\r\n"));
 
   ASSERT_TRUE(until_reported("watch 1 closed: other"));

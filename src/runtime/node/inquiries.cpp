@@ -72,7 +72,7 @@ std::expected<void, Error> check_query(const Query& query) {
   return {};
 }
 
-Inquiries::Inquiries(boost::asio::io_context& io, const Address& from, std::string self,
+Inquiries::Inquiries(boost::asio::io_context& io, const LocalEnd& from, std::string self,
                      StreamHost& host, const StreamIdentity& identity, QueryHandlers& handlers)
     : io_(io),
       self_(std::move(self)),

@@ -51,7 +51,7 @@ class Inquiries final : private ExchangeHost {
   };
 
   /// `host` is the node loop, which knows this member's name and how streams are sealed.
-  Inquiries(boost::asio::io_context& io, const Address& from, std::string self, StreamHost& host,
+  Inquiries(boost::asio::io_context& io, const LocalEnd& from, std::string self, StreamHost& host,
             const StreamIdentity& identity, QueryHandlers& handlers);
   ~Inquiries() { close_all(); }
   Inquiries(const Inquiries&) = delete;

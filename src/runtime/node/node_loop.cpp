@@ -60,8 +60,8 @@ NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, std::shared_ptr<NoticeBoar
             .allowed = allowed_,
             .prng = Prng(setup.seed + 1)},
            loop.batch()),
-      exchanges_(loop.io(), setup.sockets.address, *this),
-      watches_(loop.io(), setup.sockets.address, *this),
+      exchanges_(loop.io(), setup.sockets.local_end(), *this),
+      watches_(loop.io(), setup.sockets.local_end(), *this),
       inbound_(loop.io(), std::move(setup.sockets.tcp), *this, {}),
       timer_(loop.io()),
       key_file_timer_(loop.io()),
@@ -78,7 +78,7 @@ NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, std::shared_ptr<NoticeBoar
                      [this](core::StreamId id, const wire::Answer& answer, core::AfterReply then) {
                        reply_to_question(id, answer, then);
                      }),
-      inquiries_(loop.io(), setup.sockets.address, setup.config.name, *this, identity_,
+      inquiries_(loop.io(), setup.sockets.local_end(), setup.config.name, *this, identity_,
                  query_handlers_),
       surveyor_(setup.seed + 4) {
   for (const auto& [key, value] : setup.config.tags) {

@@ -45,6 +45,26 @@ inline bool can_reach(Family family, const Address& to) {
   return family == Family::v6 || to.is_v4();
 }
 
+/// This host's end of the streams that a member opens.
+struct LocalEnd {
+  /// What the member listens on. Its family says which peers can be reached.
+  Address bound;
+  /// The address that the member advertises, if `bound` is unspecified and this host has it.
+  std::optional<Address> source = {};
+
+  [[nodiscard]] bool reaches(const Address& to) const { return can_reach(family_of(bound), to); }
+
+  /// The address that a stream to that peer leaves from; nothing leaves the choice to the system.
+  [[nodiscard]] std::optional<Address> source_for(const Address& to) const {
+    Address from = source.value_or(bound);
+    if (from.is_unspecified() || family_of(from) != family_of(to)) return std::nullopt;
+    // No other host can be reached from loopback, and the peer can say best why the join fails.
+    if (source && from.is_loopback() && !to.is_loopback()) return std::nullopt;
+    from.port = 0;
+    return from;
+  }
+};
+
 /// The address for a socket of that family; it must be reachable from it (can_reach).
 RawAddress to_raw(const Address& address, Family family);
 Address from_raw(const RawAddress& raw);
