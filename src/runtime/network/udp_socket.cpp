@@ -89,6 +89,7 @@ std::size_t UdpSocket::receive_batch() {
 bool UdpSocket::hears(const Address& from) {
   if (allowed_.allows(from)) return true;
   ++counters_.not_allowed;
+  not_allowed_ = from;
   return false;
 }
 

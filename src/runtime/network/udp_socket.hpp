@@ -98,6 +98,10 @@ class UdpSocket {
 
   /// Whether a datagram that came another way is heard; counted if not.
   [[nodiscard]] bool hears(const Address& from);
+  /// The last sender that was not heard, if there was one since the last call.
+  [[nodiscard]] std::optional<Address> take_not_allowed() {
+    return std::exchange(not_allowed_, {});
+  }
   /// Whether the drop rate takes a datagram that came another way; it is counted then.
   [[nodiscard]] bool drops_one();
   /// For sending otherwise than by send().
@@ -126,6 +130,7 @@ class UdpSocket {
 
   boost::asio::posix::stream_descriptor descriptor_;
   Source source_;
+  std::optional<Address> not_allowed_;
   Family family_;
   AllowList allowed_;
   DatagramBatch& batch_;

@@ -217,6 +217,7 @@ bool NodeLoop::receive_batch() {
   const Instant now = current_instant();
   const std::size_t count = udp_.receive(
       [this, now](const Address& from, Bytes datagram) { receive(from, datagram, now); });
+  if (const auto dropped = udp_.take_not_allowed()) warn_not_allowed(*dropped);
   if (count > 0 || udp_.has_reports()) settle();
   return count == DatagramBatch::size_max;
 }
@@ -612,7 +613,19 @@ bool NodeLoop::hears_stream(const Address& from) {
   if (allowed_.allows(from)) return true;
   ++streams_not_allowed_;
   publish_numbers();
+  if (warn_not_allowed(from)) publish();
   return false;
+}
+
+/// Returns whether it warned: once in ten minutes at most.
+bool NodeLoop::warn_not_allowed(const Address& from) {
+  constexpr Duration interval = std::chrono::minutes(10);
+  const Instant now = current_instant();
+  if (now < next_allow_warning_) return false;
+  next_allow_warning_ = now + interval;
+  add_warning("dropped traffic from " + to_text(from) +
+              ", which the allow list does not cover; if that is a member, add its IP address");
+  return true;
 }
 
 void NodeLoop::on_no_descriptor() {

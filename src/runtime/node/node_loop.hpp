@@ -239,6 +239,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   [[nodiscard]] std::optional<Error> objection_to_keys() const;
   void on_keys_told(const std::string& name);
   void note_user_events(const std::string& name);
+  bool warn_not_allowed(const Address& from);
   void survey();
   void answer_paths();
   void look_at_paths(const AnswerQuery& answer);
@@ -322,6 +323,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   Services services_;
   Store::ServiceRows registered_;  // of these, what is kept over restarts
   std::uint64_t streams_not_allowed_ = 0;
+  Instant next_allow_warning_{};
   std::uint64_t streams_of_another_version_ = 0;
   JoinNews join_news_;
   std::uint64_t join_troubles_ = 0;
