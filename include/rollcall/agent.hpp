@@ -190,6 +190,8 @@ class Agent {
   /// Registers a service, or changes the one with this id. All members learn of it within
   /// milliseconds, and forget it when this member fails or leaves. At most 60 KiB for all services
   /// of a member.
+  /// With a data directory, this call and the next two succeed only once the change is stored.
+  /// Errors: storage or timeout, if it is in effect but not stored; the agent keeps trying.
   std::expected<void, Error> register_service(const Service& service);
   void register_service(const Service& service, DoneCallback done);
   /// Errors: invalid_option, if this member has no service with that id.

@@ -14,7 +14,8 @@ enum class ErrorCode : std::uint8_t {
   address_in_use,    // another process has the port; nothing was started
   cannot_bind,       // not an address of this host, not permitted, or a name that cannot be looked
                      // up now; nothing was started
-  storage,           // the data directory cannot be used; nothing was started
+  storage,           // the data directory cannot be used; nothing was started, or a change is not
+                     // stored
   name_in_use,       // another live member has this name; this member is up, outside the cluster
   join_failed,       // no seed could be joined; this member is up, and otherwise unchanged
   timeout,           // not done in time; it may still happen

@@ -180,7 +180,6 @@ TEST_F(ServicesTest, ItsOwnWordCountsAfterARestart) {
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   command(agent, {"service", "register", "job", "--port", "90"});
   command(agent, {"service", "report", "job", "critical", "--note", "maintenance"});
-  ASSERT_TRUE(eventually([&] { return agent.has_kept("maintenance"); }));
   agent.kill();
   agent.start();
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));

@@ -274,8 +274,8 @@ void ConsulApi::register_check(const Request& request, const std::string&,
   take(std::move(*made), responder);
 }
 
-/// A client may register every few seconds: what the same check has found goes on to count, and
-/// what says nothing new is no change.
+/// A client may register every few seconds: what the same check has found goes on to count. The
+/// agent is asked even if nothing is new, because only it knows whether the service is stored.
 void ConsulApi::take(Registration made, const Responder& responder) {
   Service& service = made.service;
   remember_check(service, made.check_id);
@@ -285,11 +285,6 @@ void ConsulApi::take(Registration made, const Responder& responder) {
     if (is_same_check || has_none) {
       service.health = present->health;
       service.note = present->note;
-    }
-    // Registering again renews a TTL, and the time until one that is critical is removed.
-    const bool has_timer = service.ttl != Duration::zero() || service.health == Health::critical;
-    if (service == *present && !has_timer) {
-      return responder.respond(text_response(200, ""));
     }
   }
   agent_.register_service(service, [responder](const std::expected<void, Error>& done) {

@@ -268,8 +268,10 @@ TEST_F(ConsulApiTest, RegisteringAgainIsNoChange) {
   const std::string body =
       R"({"Name":"web","Port":80,"Check":{"TCP":"127.0.0.1:80","Interval":"1s","Status":"passing"}})";
   ask("PUT", "/v1/agent/service/register", {}, body);
+  const std::vector<Service> before = agent_.members().self().services;
   ask("PUT", "/v1/agent/service/register", {}, body);
-  EXPECT_EQ(agent_.registrations, 1);
+  EXPECT_EQ(agent_.members().self().services, before);
+  EXPECT_EQ(agent_.registrations, 2) << "the first may not have been stored";
 }
 
 TEST_F(ConsulApiTest, RegisteringAgainRenewsATtl) {

@@ -65,6 +65,7 @@ NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, std::shared_ptr<NoticeBoar
       inbound_(loop.io(), std::move(setup.sockets.tcp), *this, {}),
       timer_(loop.io()),
       key_file_timer_(loop.io()),
+      store_timer_(loop.io()),
       snapshots_(setup.config.name, services_),
       start_warning_(std::move(setup.warning)),
       messages_(wire::cluster_hash(setup.config.cluster)),
@@ -117,7 +118,7 @@ void NodeLoop::start() {
   if (store_) {
     store_->on_failed([weak = weak_from_this(), &io = loop_.io()](const Error& error) {
       boost::asio::post(io, [weak, error] {
-        if (const auto self = weak.lock()) self->note_warning(error);
+        if (const auto self = weak.lock()) self->on_store_failed(error);
       });
     });
   }
@@ -155,6 +156,9 @@ void NodeLoop::stop(std::function<void()> done) {
   if (faults_) faults_->stop();
   timer_.cancel();
   key_file_timer_.cancel();
+  store_timer_.cancel();
+  service_writes_.fail_all(
+      {ErrorCode::timeout, "the agent closed before the change was stored", "data-dir"});
   for (const auto& [id, on_done] : std::exchange(commands_, {})) {
     on_done(std::unexpected(Unanswered::closed));
   }

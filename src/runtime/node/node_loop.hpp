@@ -48,6 +48,7 @@
 #include "runtime/node/surveyor.hpp"
 #include "runtime/node/user_events.hpp"
 #include "runtime/storage/store_writer.hpp"
+#include "runtime/storage/write_waiters.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/system/clock_steps.hpp"
 
@@ -258,6 +259,9 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void on_service_given_up(const std::string& id);
   void drop_service(const std::string& id);
   void keep_service(const std::string& id, const std::string& encoded);
+  void answer_when_stored(OnServiceDone done);
+  void on_store_failed(const Error& error);
+  void watch_store();
   void tell_services();
   void tell_keys();
 
@@ -300,6 +304,10 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
 
   boost::asio::steady_timer timer_;
   boost::asio::steady_timer key_file_timer_;
+  boost::asio::steady_timer store_timer_;
+  bool is_store_watched_ = false;
+  Instant next_store_warning_{};
+  WriteWaiters service_writes_;
   Instant armed_for_ = never;
   bool is_armed_ = false;
   bool is_catching_up_ = false;

@@ -55,7 +55,7 @@ void NodeLoop::register_service(Service service, OnServiceDone done) {
     if (!is_known) self->check(service.id);
     self->service_removals_.look_at(self->services_.at(service.id));
     self->tell_services();
-    done({});
+    self->answer_when_stored(done);
   });
 }
 
@@ -68,7 +68,7 @@ void NodeLoop::deregister_service(std::string id, OnServiceDone done) {
                         return done(std::unexpected(*error));
                       }
                       self->drop_service(id);
-                      done({});
+                      self->answer_when_stored(done);
                     });
 }
 
@@ -88,8 +88,16 @@ void NodeLoop::report_service(std::string id, Health health, std::string note, O
     // A heartbeat that always says something else is no news for the whole cluster each time.
     if (service.ttl == Duration::zero()) self->noted_services_.erase(id);
     self->on_service_health(id, health, note);
-    done({});
+    self->answer_when_stored(done);
   });
+}
+
+void NodeLoop::answer_when_stored(OnServiceDone done) {
+  service_writes_.wait(std::move(done), current_instant());
+  if (service_writes_.deadline() == never) return;
+  // The write that it waits for may have failed already.
+  store_->retry();
+  watch_store();
 }
 
 std::optional<Error> NodeLoop::objection_to_service(const std::string& id) const {
@@ -159,7 +167,13 @@ void NodeLoop::keep_service(const std::string& id, const std::string& encoded) {
   } else {
     registered_.insert_or_assign(id, encoded);
   }
-  if (store_) store_->save_services(registered_);
+  if (!store_) return;
+  store_->save_services(registered_, [weak = weak_from_this(), &io = loop_.io(),
+                                      write = service_writes_.begin_write()](const auto& result) {
+    boost::asio::post(io, [weak, write, result] {
+      if (const auto self = weak.lock()) self->service_writes_.on_result(write, result);
+    });
+  });
 }
 
 /// What a frozen member finds out about its services is told when it is back.

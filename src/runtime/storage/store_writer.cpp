@@ -11,38 +11,45 @@ namespace rollcall::runtime {
 StoreWriter::StoreWriter(Store store, Worker& disk) : disk_(disk), store_(std::move(store)) {}
 
 void StoreWriter::save_boot(std::uint64_t boot) {
-  const std::lock_guard lock(mutex_);
-  boot_ = boot;
-  schedule();
+  enqueue(Kind::boot, [boot](Store& store) { return store.save_boot(boot); });
 }
 
 void StoreWriter::save_peers(std::vector<Address> peers) {
-  const std::lock_guard lock(mutex_);
-  peers_ = std::move(peers);
-  schedule();
+  enqueue(Kind::peers,
+          [peers = std::move(peers)](Store& store) { return store.save_peers(peers); });
 }
 
 void StoreWriter::save_settings(core::VersionedSettings settings) {
-  const std::lock_guard lock(mutex_);
-  settings_ = std::move(settings);
-  schedule();
+  enqueue(Kind::settings,
+          [settings = std::move(settings)](Store& store) { return store.save_settings(settings); });
 }
 
-void StoreWriter::save_services(Store::ServiceRows services) {
-  const std::lock_guard lock(mutex_);
-  services_ = std::move(services);
-  schedule();
+void StoreWriter::save_services(Store::ServiceRows services, OnResult on_result) {
+  enqueue(Kind::services,
+          [services = std::move(services), on_result = std::move(on_result)](Store& store) {
+            Result result = store.save_services(services);
+            on_result(result);
+            return result;
+          });
 }
 
 void StoreWriter::save_key_changes(std::string changes) {
-  const std::lock_guard lock(mutex_);
-  key_changes_ = std::move(changes);
-  schedule();
+  enqueue(Kind::key_changes,
+          [changes = std::move(changes)](Store& store) { return store.save_key_changes(changes); });
 }
 
 void StoreWriter::save_log(const consensus::LogId& log) {
+  enqueue(Kind::log, [log](Store& store) { return store.save_log(log); });
+}
+
+void StoreWriter::retry() {
   const std::lock_guard lock(mutex_);
-  log_ = log;
+  if (!waiting_.empty()) schedule();
+}
+
+void StoreWriter::enqueue(Kind kind, Write write) {
+  const std::lock_guard lock(mutex_);
+  waiting_.insert_or_assign(kind, std::move(write));
   schedule();
 }
 
@@ -50,52 +57,31 @@ void StoreWriter::save_log(const consensus::LogId& log) {
 /// always a place in the queue.
 void StoreWriter::schedule() {
   if (std::exchange(is_scheduled_, true)) return;
-  ROLLCALL_CHECK(disk_.post([self = shared_from_this()] { self->write(); }));
+  ROLLCALL_CHECK(disk_.post([self = shared_from_this()] { self->write_all(); }));
 }
 
-void StoreWriter::write() {
-  std::optional<std::uint64_t> boot;
-  std::optional<std::vector<Address>> peers;
-  std::optional<core::VersionedSettings> settings;
-  std::optional<Store::ServiceRows> services;
-  std::optional<std::string> key_changes;
-  std::optional<consensus::LogId> log;
+void StoreWriter::write_all() {
+  std::map<Kind, Write> writes;
   {
     const std::lock_guard lock(mutex_);
     is_scheduled_ = false;
-    std::swap(boot, boot_);
-    std::swap(peers, peers_);
-    std::swap(settings, settings_);
-    std::swap(services, services_);
-    std::swap(key_changes, key_changes_);
-    std::swap(log, log_);
+    std::swap(writes, waiting_);
   }
   if (!store_) return;
-  if (boot) {
-    if (const auto saved = store_->save_boot(*boot); !saved) on_failed_(saved.error());
+  std::optional<Error> failure;
+  for (auto& [kind, write] : writes) {
+    const Result result = write(*store_);
+    if (result) continue;
+    failure = result.error();
+    const std::lock_guard lock(mutex_);
+    waiting_.try_emplace(kind, std::move(write));
   }
-  if (peers) {
-    if (const auto saved = store_->save_peers(*peers); !saved) on_failed_(saved.error());
-  }
-  if (settings) {
-    if (const auto saved = store_->save_settings(*settings); !saved) on_failed_(saved.error());
-  }
-  if (services) {
-    if (const auto saved = store_->save_services(*services); !saved) on_failed_(saved.error());
-  }
-  if (key_changes) {
-    if (const auto saved = store_->save_key_changes(*key_changes); !saved) {
-      on_failed_(saved.error());
-    }
-  }
-  if (log) {
-    if (const auto saved = store_->save_log(*log); !saved) on_failed_(saved.error());
-  }
+  if (failure) on_failed_(*failure);
 }
 
 void StoreWriter::close(std::function<void()> done) {
   ROLLCALL_CHECK(disk_.post([self = shared_from_this(), done = std::move(done)] {
-    self->write();
+    self->write_all();
     self->store_.reset();
     done();
   }));

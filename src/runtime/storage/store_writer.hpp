@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -19,13 +21,15 @@ namespace rollcall::runtime {
 /// Writes to a store on the disk thread, without blocking the caller. Only the newest value of each
 /// kind is written.
 ///
-/// Errors:  a failed write is reported to on_failed, on the disk thread; the next one is attempted
-///          regardless.
+/// Errors:  a failed write is reported to on_failed, on the disk thread. Its value waits, and is
+///          tried again with the next save, retry() or close().
 /// Limits:  one value of each kind waits; a newer one replaces it.
 /// Threads: any.
 class StoreWriter : public std::enable_shared_from_this<StoreWriter> {
  public:
+  using Result = std::expected<void, Error>;
   using OnFailed = std::function<void(const Error&)>;
+  using OnResult = std::function<void(const Result&)>;
 
   StoreWriter(Store store, Worker& disk);
 
@@ -34,26 +38,27 @@ class StoreWriter : public std::enable_shared_from_this<StoreWriter> {
   void save_boot(std::uint64_t boot);
   void save_peers(std::vector<Address> peers);
   void save_settings(core::VersionedSettings settings);
-  void save_services(Store::ServiceRows services);
+  /// Calls back on the disk thread after each attempt, and not at all if newer rows replace these.
+  void save_services(Store::ServiceRows services, OnResult on_result);
   void save_key_changes(std::string changes);
   void save_log(const consensus::LogId& log);
+  void retry();
   /// Writes what waits, gives the directory back, and calls done on the disk thread.
   void close(std::function<void()> done);
 
  private:
+  enum class Kind : std::uint8_t { boot, peers, settings, services, key_changes, log };
+  using Write = std::function<Result(Store&)>;
+
+  void enqueue(Kind kind, Write write);
   void schedule();
-  void write();
+  void write_all();
 
   Worker& disk_;
   OnFailed on_failed_;
   std::mutex mutex_;
   bool is_scheduled_ = false;
-  std::optional<std::uint64_t> boot_;
-  std::optional<std::vector<Address>> peers_;
-  std::optional<core::VersionedSettings> settings_;
-  std::optional<Store::ServiceRows> services_;
-  std::optional<std::string> key_changes_;
-  std::optional<consensus::LogId> log_;
+  std::map<Kind, Write> waiting_;
   std::optional<Store> store_;  // the disk thread only
 };
 
