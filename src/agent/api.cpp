@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "agent/sign_in.hpp"
 #include "agent/watch_hub.hpp"
 
 namespace rollcall::agent {
@@ -50,6 +51,12 @@ Meaning meaning_of(ErrorCode code) {
 }
 
 }  // namespace
+
+std::optional<http::Response> refuse_unless_operator(const ApiContext& context,
+                                                     const http::Request& request) {
+  if (context.sign_in == nullptr) return std::nullopt;
+  return context.sign_in->objection(request, http::Right::operate, TokenGate::Clock::now());
+}
 
 http::Response failure_response(const Error& error) {
   const Meaning meaning = meaning_of(error.code);

@@ -42,6 +42,10 @@ struct ApiContext {
   SignIn* sign_in = nullptr;
 };
 
+/// The refusal if the client may not operate this agent, for a route that also serves other roles.
+std::optional<http::Response> refuse_unless_operator(const ApiContext& context,
+                                                     const http::Request& request);
+
 /// All routes, ready for Server::start().
 ///
 /// Threads: the router is used by one thread, the server's.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <charconv>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -113,8 +114,8 @@ std::expected<bool, Problem> is_removal(const Request& request) {
               .field = "cause"});
 }
 
-void delete_member(Groups& groups, const Request& request, const PathValues& values,
-                   const Responder& responder) {
+void delete_member(const ApiContext& context, Groups& groups, const Request& request,
+                   const PathValues& values, const Responder& responder) {
   const auto asked = asked_in(request, values);
   if (!asked) return responder.respond(http::error_response(asked.error()));
   const auto removal = is_removal(request);
@@ -126,6 +127,10 @@ void delete_member(Groups& groups, const Request& request, const PathValues& val
     responder.respond(done ? http::json_response(200, outcome_json(*done, asked, false))
                            : member_failure(done.error(), asked));
   };
+  if (*removal && asked->group == registry::cluster_group) {
+    // It can depose the cluster's leader.
+    if (auto refused = refuse_unless_operator(context, request)) return responder.respond(*refused);
+  }
   if (*removal) return groups.remove(asked->group, asked->id, asked->timeout, answer);
   if (auto objection = objection_to_cluster(asked->group)) return responder.respond(*objection);
   groups.leave(asked->group, asked->id, asked->timeout, answer);
@@ -239,7 +244,7 @@ void list_groups(const ApiContext& context, Groups& groups, const Request& reque
       });
 }
 
-void add_changes(http::Router& router, Groups& groups) {
+void add_changes(http::Router& router, const ApiContext& context, Groups& groups) {
   using Change = void (*)(Groups&, const Request&, const PathValues&, const Responder&);
   const auto add = [&](std::string_view method, std::string_view pattern, Change change,
                        std::vector<std::string_view> parameters) {
@@ -253,7 +258,11 @@ void add_changes(http::Router& router, Groups& groups) {
          .parameters = std::move(parameters)});
   };
   add("PUT", "/v1/groups/{group}/members/{id}", put_member, {"timeout"});
-  add("DELETE", "/v1/groups/{group}/members/{id}", delete_member, {"timeout", "cause"});
+  router.add({.method = "DELETE",
+              .pattern = "/v1/groups/{group}/members/{id}",
+              .handler = std::bind_front(delete_member, context, std::ref(groups)),
+              .right = http::Right::write,
+              .parameters = {"timeout", "cause"}});
   add("POST", "/v1/groups/{group}/members/{id}/heartbeat", post_heartbeat, {"timeout"});
 }
 
@@ -299,7 +308,7 @@ void add_group_routes(http::Router& router, const ApiContext& context,
                       const std::shared_ptr<WatchHub>& hub) {
   Groups* const groups = context.agent.groups();
   if (groups == nullptr || !hub) return add_refusals(router);
-  add_changes(router, *groups);
+  add_changes(router, context, *groups);
   router.add({.method = "GET",
               .pattern = "/v1/groups",
               .handler =

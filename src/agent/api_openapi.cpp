@@ -12,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/openapi_files.hpp"
+#include "agent/token_gate.hpp"
 #include "base/version.hpp"
 
 /// The API, described for programs. Paths and parameters are those that the router has; what they
@@ -68,7 +69,11 @@ Json describe(const http::Router::RouteInfo& route, const Json& operation) {
        {{"description", "An error"},
         {"content",
          {{"application/json", {{"schema", {{"$ref", "#/components/schemas/Error"}}}}}}}}}};
-  if (route.right == http::Right::open) json["security"] = Json::array();
+  if (route.right == http::Right::open) {
+    json["security"] = Json::array();
+  } else {
+    json["x-role"] = TokenGate::role_text(route.right);
+  }
   return json;
 }
 
