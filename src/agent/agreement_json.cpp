@@ -6,6 +6,7 @@
 
 #include "agent/api.hpp"
 #include "agent/api_json.hpp"
+#include "agent/redaction.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
@@ -38,7 +39,7 @@ void append_head(std::string& out, const View& view) {
 
 void append_check(std::string& out, const GroupCheck& check) {
   out.append("{\"type\":\"").append(to_text(check.type)).append("\",\"target\":");
-  append_string(out, check.target);
+  append_string(out, redacted_target(check.target));
   out.append(",\"interval\":\"").append(duration_text(check.interval));
   out.append("\",\"timeout\":\"").append(duration_text(check.timeout));
   out.append("\",\"misses\":").append(std::to_string(check.misses)).append("}");

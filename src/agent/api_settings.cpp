@@ -5,14 +5,13 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cinttypes>
-#include <cstdio>
 #include <utility>
 #include <vector>
 
 #include <nlohmann/json.hpp>
 
 #include "agent/api_json.hpp"
+#include "agent/redaction.hpp"
 #include "agent/value_json.hpp"
 #include "base/ids.hpp"
 #include "base/text.hpp"
@@ -37,12 +36,7 @@ constexpr std::size_t mark_digits = 8;
 std::string etag_of(const SettingsInForce& now) {
   const bool is_own = now.version.number == 0 || now.is_local;
   std::string mark = now.version.origin;
-  if (is_own) {
-    std::array<char, 17> digits{};
-    std::snprintf(digits.data(), digits.size(), "%016" PRIx64,
-                  hash_bytes(settings_json(now.settings).dump()));
-    mark = digits.data();
-  }
+  if (is_own) mark = hex_text(hash_bytes(settings_json(now.settings).dump()));
   return std::to_string(now.version.number) + "-" + mark.substr(0, mark_digits) +
          (now.is_local ? "-local" : "");
 }
@@ -313,6 +307,13 @@ http::Response settings_response(const Json& json, const SettingsInForce& now) {
   return response;
 }
 
+Config config_shown_to(const Request& request, const ApiContext& context,
+                       const SettingsInForce& now) {
+  Config config = config_in_force(context, now);
+  if (refuse_unless_operator(context, request)) redact(config.settings);
+  return config;
+}
+
 Config config_in_force(const ApiContext& context, const SettingsInForce& now) {
   Config config = *context.config();
   schema::set_cluster_settings(config.settings, now.settings);
@@ -359,7 +360,7 @@ void add_settings_routes(http::Router& router, const ApiContext& context) {
         const auto details = switch_parameter(request, "details", false);
         if (!details) return responder.respond(http::error_response(details.error()));
         const auto now = context.agent.settings();
-        const Config config = config_in_force(context, *now);
+        const Config config = config_shown_to(request, context, *now);
         responder.respond(
             settings_response(*details ? config_details_json(config) : config_json(config), *now));
       },

@@ -69,6 +69,9 @@ http::Response settings_response(const nlohmann::ordered_json& json, const Setti
 
 /// The configuration with the cluster's settings that are in force.
 Config config_in_force(const ApiContext& context, const SettingsInForce& now);
+/// The same, with its handlers and checks redacted unless the client may operate this agent.
+Config config_shown_to(const http::Request& request, const ApiContext& context,
+                       const SettingsInForce& now);
 
 /// Every one of the cluster's keys with its value.
 nlohmann::ordered_json settings_json(const ClusterSettings& in_force);

@@ -200,11 +200,14 @@ void add_switch_routes(http::Router& router, const ApiContext& context) {
                 responder.respond(
                     http::json_response(200, display_protocol(context.agent.settings()->settings)));
               }});
-  router.add({.method = "GET",
-              .pattern = "/get",
-              .handler = [context](const Request&, const PathValues&, const Responder& responder) {
-                responder.respond(whole_config(context));
-              }});
+  router.add(
+      {.method = "GET",
+       .pattern = "/get",
+       .handler = [context](const Request& request, const PathValues&, const Responder& responder) {
+         const auto now = context.agent.settings();
+         responder.respond(
+             settings_response(config_json(config_shown_to(request, context, *now)), *now));
+       }});
   add_older_change(
       router, context, "/switch", {"mechanism", "suspicion", "scope"},
       [context](const Request& request, const PathValues&, const Responder& responder) {

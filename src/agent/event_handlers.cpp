@@ -18,6 +18,7 @@
 #include "agent/api_json.hpp"
 #include "agent/handler_hook.hpp"
 #include "agent/handler_trigger.hpp"
+#include "agent/redaction.hpp"
 #include "agent/service_lookup.hpp"
 #include "base/text.hpp"
 #include "discovery/catalog.hpp"
@@ -51,7 +52,7 @@ std::vector<KeyProblem> problems_of_handlers(const schema::Settings& settings) {
     if (!is_action(action)) {
       problems.push_back(
           {"handler",
-           "found '" + shown(action) +
+           "found '" + shown(redacted_action(action)) +
                "'; allowed: a command line (such as curl, for https), or http://HOST:PORT/PATH"});
     }
   }
@@ -203,7 +204,7 @@ class EventHandlers::Handler {
       return;
     }
     const bool is_state = !trigger_.service.empty();
-    complain_("handler " + on_ + ": '" + shown(action_) + "' failed" +
+    complain_("handler " + on_ + ": '" + shown(redacted_action(action_)) + "' failed" +
               (is_state ? ", retrying: " : ": ") + runtime::fitting_note(trouble));
     if (!is_state) return;
     // Nobody knows how far it came, so that even what was told before is to be told again.
