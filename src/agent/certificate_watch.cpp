@@ -133,8 +133,9 @@ CertificateWatch::CertificateWatch(Settings settings, const runtime::TlsIdentity
       say_(std::move(say)),
       valid_until_(identity.valid_until),
       read_(versions()),
-      seen_(read_) {
-  show_(identity.context);
+      seen_(read_),
+      in_use_(read_) {
+  show_(identity.context, Authorities::same);
 }
 
 CertificateWatch::Versions CertificateWatch::versions() const {
@@ -162,7 +163,8 @@ void CertificateWatch::read_again(WallTime wall_now, bool is_new) {
     return say_(LogLevel::error, identity.error().key + ": " + identity.error().message +
                                      "; the previous certificate stays in use");
   }
-  show_(identity->context);
+  const bool has_new_authorities = std::exchange(in_use_, read_).back() != read_.back();
+  show_(identity->context, has_new_authorities ? Authorities::changed : Authorities::same);
   valid_until_ = identity->valid_until;
   next_warning_ = Clock::time_point::min();
   say_(LogLevel::info, "the HTTP API now uses the new certificate in " + settings_.http_cert_file +

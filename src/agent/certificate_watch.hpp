@@ -4,6 +4,7 @@
 
 #include <array>
 #include <chrono>
+#include <cstdint>
 #include <expected>
 #include <functional>
 #include <memory>
@@ -36,7 +37,9 @@ class CertificateWatch {
  public:
   using Clock = std::chrono::steady_clock;
   using WallTime = std::chrono::system_clock::time_point;
-  using Show = std::function<void(std::shared_ptr<runtime::TlsContext>)>;
+  /// Whether the file of the clients' authorities is another than in the context before.
+  enum class Authorities : std::uint8_t { same, changed };
+  using Show = std::function<void(std::shared_ptr<runtime::TlsContext>, Authorities)>;
   using Say = std::function<void(LogLevel, const std::string&)>;
   static constexpr std::chrono::days warned_before{14};
 
@@ -59,8 +62,9 @@ class CertificateWatch {
   Show show_;
   Say say_;
   std::chrono::sys_seconds valid_until_;
-  Versions read_;            // as they were when they were read last
-  Versions seen_;            // as they were at the last look
+  Versions read_;  // as they were when they were read last
+  Versions seen_;  // as they were at the last look
+  Versions in_use_;
   bool is_refused_ = false;  // what was read last
   Clock::time_point next_warning_ = Clock::time_point::min();
 };

@@ -42,7 +42,7 @@ class CertificateWatchTest : public testing::Test {
   }
   CertificateWatch watch() {
     return {settings_, *read_certificate(settings_, WallClock::now()),
-            [this](const auto&) { ++shown_; },
+            [this](const auto&, auto) { ++shown_; },
             [this](LogLevel, const std::string& text) { said_.push_back(text); }};
   }
 

@@ -22,7 +22,7 @@ namespace rollcall::agent {
 /// Where programs find services that do not speak rollcall's own API: DNS, and Consul's API.
 ///
 /// Order:   the addresses are taken at first and answer from start() on.
-/// Threads: wake() and use_tls() any; the others by one thread.
+/// Threads: wake(), use_tls() and disconnect_clients() any; the others by one thread.
 class DiscoveryPorts {
  public:
   /// A setting that cannot be had, and why.
@@ -46,6 +46,7 @@ class DiscoveryPorts {
   /// There may be news for those who wait for them.
   void wake();
   void use_tls(const std::shared_ptr<runtime::TlsContext>& tls);
+  void disconnect_clients();
   void stop(std::chrono::milliseconds grace);
 
  private:

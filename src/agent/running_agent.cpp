@@ -277,9 +277,12 @@ void RunningAgent::ask_for_tokens(const Settings& settings) {
 void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
   certificate_.emplace(
       config_.get()->settings, identity,
-      [this](const auto& context) {
+      [this](const auto& context, CertificateWatch::Authorities authorities) {
         if (server_) server_->use_tls(context);
         ports_.use_tls(context);
+        if (authorities == CertificateWatch::Authorities::same) return;
+        if (server_) server_->disconnect_clients();
+        ports_.disconnect_clients();
       },
       [this](LogLevel level, const std::string& text) { log_.write(level, text); });
 }

@@ -84,6 +84,11 @@ void Sessions::end(std::string_view id) {
   sessions_.erase(seal::token_hash(id));
 }
 
+std::size_t Sessions::end_revoked(TokenGate& tokens, Clock::time_point now) {
+  return std::erase_if(
+      sessions_, [&](const auto& one) { return !tokens.right_of(one.second.token_hash, now); });
+}
+
 /// The agent's clock begins anew with each boot of the machine, so the time of day is written.
 std::string Sessions::text(Clock::time_point now) const {
   const auto wall = std::chrono::system_clock::now();
@@ -118,6 +123,14 @@ SignIn::SignIn(TokenGate& tokens, Setup setup, Clock::time_point now)
     : tokens_(tokens),
       setup_(std::move(setup)) {
   sessions_.read(setup_.kept, now);
+  forget_revoked(now);
+}
+
+/// So that they stay ended if their token comes back.
+void SignIn::forget_revoked(Clock::time_point now) {
+  const std::uint64_t generation = tokens_.generation(now);
+  if (std::exchange(tokens_generation_, generation) == generation) return;
+  if (sessions_.end_revoked(tokens_, now) > 0) setup_.save(sessions_.text(now));
 }
 
 /// Browsers share the cookies of a host among its ports. Through a tunnel, the agent's own port is
@@ -138,6 +151,7 @@ std::string_view SignIn::shown_session(const http::Request& request) const {
 
 std::optional<http::Response> SignIn::objection(const http::Request& request, Right needed,
                                                 Clock::time_point now) {
+  forget_revoked(now);
   if (needed == Right::open) return std::nullopt;
   const std::string_view session = shown_session(request);
   if (session.empty() || TokenGate::shows_token(request)) {

@@ -32,6 +32,8 @@ class Sessions {
   /// The hash of its token; empty if there is no such session, or it has ended.
   [[nodiscard]] std::string_view token_hash_of(std::string_view id, Clock::time_point now) const;
   void end(std::string_view id);
+  /// Ends the sessions whose token the gate does not know, and returns how many.
+  std::size_t end_revoked(TokenGate& tokens, Clock::time_point now);
   [[nodiscard]] std::size_t size() const { return sessions_.size(); }
 
   /// All of them as text, for the next life of the agent. It has only hashes, which sign nobody in.
@@ -89,12 +91,14 @@ class SignIn {
   http::Response tell(const http::Request& request, TokenGate::Clock::time_point now);
 
  private:
+  void forget_revoked(TokenGate::Clock::time_point now);
   [[nodiscard]] std::string cookie_name(const http::Request& request) const;
   [[nodiscard]] std::string_view shown_session(const http::Request& request) const;
   [[nodiscard]] std::string cookie(std::string_view id, std::chrono::seconds age,
                                    const http::Request& request) const;
 
   TokenGate& tokens_;
+  std::uint64_t tokens_generation_ = 0;
   Sessions sessions_;
   Setup setup_;
 };

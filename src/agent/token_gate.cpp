@@ -109,9 +109,15 @@ void TokenGate::look(Clock::time_point now) {
   auto rights = read_token_file(path_);
   if (rights) {
     rights_ = std::move(*rights);
+    ++generation_;
   } else if (was_there || found) {
     complain_(rights.error() + "; the previous tokens stay valid");
   }
+}
+
+std::uint64_t TokenGate::generation(Clock::time_point now) {
+  if (now - looked_ >= look_interval) look(now);
+  return generation_;
 }
 
 std::string_view TokenGate::role_text(Right role) {

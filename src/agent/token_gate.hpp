@@ -3,6 +3,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <expected>
 #include <functional>
 #include <map>
@@ -45,6 +46,9 @@ class TokenGate {
   /// The same of the token that a request shows.
   std::optional<http::Right> right_of_request(const http::Request& request, Clock::time_point now);
 
+  /// How often the tokens were replaced. Reads the file again if that is due.
+  std::uint64_t generation(Clock::time_point now);
+
   static bool shows_token(const http::Request& request);
   static std::optional<http::Response> objection_to_role(http::Right role, http::Right needed);
   /// "read", "write" or "operate".
@@ -56,6 +60,7 @@ class TokenGate {
   std::string path_;
   Complain complain_;
   TokenRights rights_;
+  std::uint64_t generation_ = 0;
   std::optional<FileVersion> version_;
   Clock::time_point looked_{};
 };

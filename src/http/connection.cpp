@@ -481,6 +481,12 @@ void Connection::on_tick(SteadyTime now) {
   }
 }
 
+void Connection::disconnect() {
+  const bool awaits_answer =
+      state_ == State::handling || (state_ == State::writing && !was_stream_);
+  awaits_answer ? finish() : close();
+}
+
 void Connection::finish() {
   finishing_ = true;
   if (state_ == State::idle || state_ == State::greeting) return close();

@@ -68,6 +68,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void on_tick(SteadyTime now);
   /// Ends the stream with a last frame, or the connection after the answer under way.
   void finish();
+  /// Like finish(), but a client that waits for news gets none.
+  void disconnect();
   void close();
 
   [[nodiscard]] ConnectionId id() const { return id_; }

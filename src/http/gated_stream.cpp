@@ -11,42 +11,62 @@ namespace {
 
 class GatedStream final : public StreamSource {
  public:
-  GatedStream(std::unique_ptr<StreamSource> source, std::function<bool()> may_go_on)
+  GatedStream(std::unique_ptr<StreamSource> source, Recheck recheck)
       : source_(std::move(source)),
-        may_go_on_(std::move(may_go_on)) {}
+        recheck_(std::move(recheck)) {}
 
   StreamState fill(std::string& out, std::size_t bytes) override {
-    if (may_go_on_()) return source_->fill(out, bytes);
+    if (!recheck_()) return source_->fill(out, bytes);
     append_closed(out, "not-allowed", "this client is no longer allowed to read this");
     return StreamState::ended;
   }
 
  private:
   std::unique_ptr<StreamSource> source_;
-  std::function<bool()> may_go_on_;
+  Recheck recheck_;
+};
+
+class GatedAnswer final : public LateAnswer {
+ public:
+  GatedAnswer(std::unique_ptr<LateAnswer> answer, Recheck recheck)
+      : answer_(std::move(answer)),
+        recheck_(std::move(recheck)) {}
+
+  std::optional<Response> look(Time time) override {
+    std::optional<Response> response = answer_->look(time);
+    if (!response) return std::nullopt;
+    return recheck_().value_or(*std::move(response));
+  }
+
+ private:
+  std::unique_ptr<LateAnswer> answer_;
+  Recheck recheck_;
 };
 
 class GatedTicket final : public Responder::Ticket {
  public:
-  GatedTicket(Responder responder, std::function<bool()> may_go_on)
+  GatedTicket(Responder responder, Recheck recheck)
       : responder_(std::move(responder)),
-        may_go_on_(std::move(may_go_on)) {}
+        recheck_(std::move(recheck)) {}
 
   void respond(Response response) override { responder_.respond(std::move(response)); }
   void stream(std::unique_ptr<StreamSource> source) override {
-    responder_.stream(std::make_unique<GatedStream>(std::move(source), std::move(may_go_on_)));
+    responder_.stream(std::make_unique<GatedStream>(std::move(source), std::move(recheck_)));
   }
-  void wait(WaitingAnswer answer) override { responder_.wait(std::move(answer)); }
+  void wait(WaitingAnswer answer) override {
+    answer.answer = std::make_unique<GatedAnswer>(std::move(answer.answer), std::move(recheck_));
+    responder_.wait(std::move(answer));
+  }
 
  private:
   Responder responder_;
-  std::function<bool()> may_go_on_;
+  Recheck recheck_;
 };
 
 }  // namespace
 
-Responder with_gated_stream(const Responder& responder, std::function<bool()> may_go_on) {
-  return Responder(std::make_shared<GatedTicket>(responder, std::move(may_go_on)));
+Responder with_recheck(const Responder& responder, Recheck recheck) {
+  return Responder(std::make_shared<GatedTicket>(responder, std::move(recheck)));
 }
 
 }  // namespace rollcall::http

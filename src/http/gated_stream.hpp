@@ -3,13 +3,17 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 
 #include "http/server.hpp"
 
 namespace rollcall::http {
 
-/// Responds like the given responder, but ends a stream, with a message, once its reader loses
-/// permission. This is checked before each piece of the stream, on the server's thread.
-Responder with_gated_stream(const Responder& responder, std::function<bool()> may_go_on);
+/// The refusal if the client has lost its permission; nothing if it still has it.
+using Recheck = std::function<std::optional<Response>()>;
+
+/// Responds like the given responder, but checks the permission again, on the server's thread,
+/// before each piece of a stream and before the answer to a blocking query.
+Responder with_recheck(const Responder& responder, Recheck recheck);
 
 }  // namespace rollcall::http

@@ -208,14 +208,14 @@ void Router::handle(const Request& request, const Responder& responder) const {
     return responder.respond(error_response(*problem));
   }
   if (!gate_) return action->second.handler(request, match.values, responder);
-  const auto may_go_on = [this, needed = action->second.right, method = request.method,
-                          headers = request.headers] {
+  const auto recheck = [this, needed = action->second.right, method = request.method,
+                        headers = request.headers] {
     Request again;
     again.method = method;
     again.headers = headers;
-    return !gate_(again, needed);
+    return gate_(again, needed);
   };
-  action->second.handler(request, match.values, with_gated_stream(responder, may_go_on));
+  action->second.handler(request, match.values, with_recheck(responder, recheck));
 }
 
 }  // namespace rollcall::http

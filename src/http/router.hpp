@@ -55,7 +55,8 @@ class Router {
   void add(Route route);
 
   /// Asked for every request that has a path: the refusal, or nothing. Asked again, on the server's
-  /// thread, for each piece of a stream: a reader who is refused by then gets no more of it.
+  /// thread, for each piece of a stream and for a late answer: a reader that is refused by then
+  /// gets no more.
   using Gate = std::function<std::optional<Response>(const Request& request, Right needed)>;
   void set_gate(Gate gate) { gate_ = std::move(gate); }
 

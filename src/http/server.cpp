@@ -64,6 +64,7 @@ class Server::Core final : public ConnectionHost, public AnswerSink {
   void use_tls(std::shared_ptr<runtime::TlsContext> tls) {
     asio::post(io_, [this, tls = std::move(tls)]() mutable { tls_ = std::move(tls); });
   }
+  void disconnect_clients();
 
  private:
   void run();
@@ -356,6 +357,12 @@ void Server::Core::refuse_waiting() {
   });
 }
 
+void Server::Core::disconnect_clients() {
+  asio::post(io_, [this] {
+    for_each_connection([](Connection& connection) { connection.disconnect(); });
+  });
+}
+
 void Server::Core::close_all() {
   for_each_connection([](Connection& connection) { connection.close(); });
 }
@@ -391,6 +398,9 @@ void Server::stop(std::chrono::milliseconds grace) {
 }
 void Server::use_tls(std::shared_ptr<runtime::TlsContext> tls) {
   core_->use_tls(std::move(tls));
+}
+void Server::disconnect_clients() {
+  core_->disconnect_clients();
 }
 void Server::wake_streams() {
   core_->wake_streams();

@@ -97,8 +97,8 @@ using Handler = std::function<void(Request&&, const Responder&)>;
 /// Errors:  bad input ends at most the client's own connection, with an answer that says why. The
 ///          handler only receives requests that are well-formed and within the limits.
 /// Limits:  struct Limits; memory is at most connections_max times (header, body, one answer).
-/// Threads: wake_streams() and use_tls() any; the others by one thread that is not the server's.
-/// Source:  RFC 9110, RFC 9112.
+/// Threads: wake_streams(), use_tls() and disconnect_clients() any; the others by one thread that
+/// is not the server's. Source:  RFC 9110, RFC 9112.
 class Server {
  public:
   /// Takes the address; "HOST:PORT", port 0 takes a free one. Clients can connect from now on,
@@ -115,6 +115,8 @@ class Server {
 
   /// Connections that come from now on speak TLS, and are shown this.
   void use_tls(std::shared_ptr<runtime::TlsContext> tls);
+  /// Ends all connections, so that clients are verified again. Answers under way are still sent.
+  void disconnect_clients();
 
   /// Stops accepting connections, closes event streams with a final frame, gives pending answers at
   /// most `grace` to finish, and stops the thread.

@@ -14,6 +14,7 @@
 #include "agent/consul/read.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
+#include "http/gated_stream.hpp"
 #include "http/target.hpp"
 
 namespace rollcall::consul {
@@ -143,10 +144,11 @@ void ConsulApi::handle(const Request& request, const Responder& responder) {
         500, "No path to datacenter; this cluster is called '" + place_.datacenter + "'"));
   }
   if (const auto* const read = find_path(read_paths(), request.raw_path, name); read && is_get) {
+    const auto recheck = [this, request] { return objection(request, http::Right::read); };
     return answer_read(request, read->make(name, place_),
                        {.catalog = [this]() -> const discovery::Catalog& { return catalog(); },
                         .is_complete = knows_services_},
-                       responder);
+                       gate_ ? http::with_recheck(responder, recheck) : responder);
   }
   if (auto answer = is_get ? about_agent(request) : std::nullopt) {
     return responder.respond(std::move(*answer));
