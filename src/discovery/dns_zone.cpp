@@ -118,11 +118,34 @@ std::optional<Address> numeric(const std::string& host) {
 
 DnsZone::DnsZone(Setup setup)
     : setup_(std::move(setup)),
+      cluster_(parse_dns_name(setup_.cluster).value_or(DnsName())),
       prng_(setup_.seed),
       catalog_(start_index()) {}
 
 void DnsZone::update() {
   catalog_.update(setup_.members());
+}
+
+/// Of members whose names differ only in case, the name is the live one's, or else nobody's.
+void DnsZone::find_shadowed() {
+  if (std::exchange(shadowed_index_, catalog_.members_index()) == catalog_.members_index()) return;
+  shadowed_.clear();
+  std::map<std::string, std::vector<const Member*>> spellings;
+  for (const Member& member : catalog_.members()) {
+    const bool has_capital =
+        std::ranges::any_of(member.name, [](char c) { return lower_case(c) != c; });
+    if (has_capital) spellings[lower_case(member.name)].push_back(&member);
+  }
+  for (auto& [name, members] : spellings) {
+    if (const Member* const plain = catalog_.members().find(name)) members.push_back(plain);
+    std::erase_if(members, [](const Member* one) { return one->state == MemberState::left; });
+    if (members.size() < 2) continue;
+    const auto is_live = [](const Member* one) { return is_there(*one); };
+    const bool has_owner = std::ranges::count_if(members, is_live) == 1;
+    for (const Member* const one : members) {
+      if (!has_owner || !is_live(one)) shadowed_.insert(one->name);
+    }
+  }
 }
 
 std::size_t DnsZone::answer(Bytes message, Transport transport, std::span<std::byte> out) {
@@ -146,13 +169,11 @@ DnsZone::Found DnsZone::answer(const DnsQuery& query, DnsWriter& writer) {
   const bool asks_for_name = is_reverse(query.name);
   if (!asks_for_name && !ends_with(query.name, setup_.domain)) return Found::foreign;
   if (!setup_.is_complete() || !catalog_.is_inside()) return Found::unsure;
+  find_shadowed();
   if (asks_for_name) return answer_reverse(query, writer);
   Labels labels = Labels(query.name).first(query.name.size() - setup_.domain.size());
   if (labels.empty()) return answer_zone(query, writer);
-  if (labels.size() > 1 && equals_ignoring_case(labels.back(), setup_.cluster) &&
-      is_kind(labels[labels.size() - 2])) {
-    labels = labels.first(labels.size() - 1);
-  }
+  labels = without_cluster(labels);
   const std::string kind = lower_case(labels.back());
   const Labels rest = labels.first(labels.size() - 1);
   if (kind == "service") return answer_service(query, rest, writer);
@@ -165,6 +186,15 @@ DnsZone::Found DnsZone::answer(const DnsQuery& query, DnsWriter& writer) {
   add(self, host_of(catalog_.members().self()), 0, "");
   write(query, self, writer);
   return Found::name;
+}
+
+/// The cluster's name may stand between the kind and the domain, and may have dots.
+DnsZone::Labels DnsZone::without_cluster(Labels labels) const {
+  if (cluster_.empty() || labels.size() <= cluster_.size()) return labels;
+  const Labels before = labels.first(labels.size() - cluster_.size());
+  const bool is_cluster =
+      std::ranges::equal(labels.last(cluster_.size()), cluster_, equals_ignoring_case);
+  return is_cluster && is_kind(before.back()) ? before : labels;
 }
 
 DnsZone::Found DnsZone::answer_zone(const DnsQuery& query, DnsWriter& writer) {
@@ -206,6 +236,7 @@ DnsZone::Found DnsZone::answer_node(const DnsQuery& query, Labels labels, DnsWri
   const Nodes& known = nodes();
   const auto at = known.by_name.find(name);
   if (at == known.by_name.end()) return known.above.contains(name) ? Found::name : Found::no_name;
+  if (at->second.empty()) return Found::unsure;
   const Member* const member = catalog_.members().find(at->second);
   if (member == nullptr) return Found::no_name;
   if (query.type == DnsType::txt) {
@@ -312,8 +343,9 @@ DnsName DnsZone::below(DnsName labels, const char* kind) const {
   return labels;
 }
 
-/// Empty: the member's name is too long for DNS.
+/// Empty: the member's name is too long for DNS, or may mean another member there.
 DnsName DnsZone::node_name(const std::string& member) const {
+  if (shadowed_.contains(member)) return {};
   auto labels = parse_dns_name(member);
   if (!labels) return {};
   labels = parse_dns_name(to_text(below(std::move(*labels), "node")));
@@ -328,7 +360,8 @@ const DnsZone::Nodes& DnsZone::nodes() {
   for (const Member& member : catalog_.members()) {
     if (member.state == MemberState::left) continue;
     const std::string name = lower_case(member.name);
-    nodes_.by_name.emplace(name, member.name);
+    std::string& owner = nodes_.by_name[name];
+    if (!shadowed_.contains(member.name)) owner = member.name;
     for (std::size_t dot = name.find('.'); dot != std::string::npos;
          dot = name.find('.', dot + 1)) {
       nodes_.above.insert(name.substr(dot + 1));

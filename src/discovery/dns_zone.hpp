@@ -76,8 +76,9 @@ class DnsZone {
   };
   /// Members by what DNS can ask for.
   struct Nodes {
-    std::map<std::string, std::string> by_name;  // in lower case
-    std::set<std::string> above;                 // "eu" of a member "db1.eu"
+    /// By the name in lower case. Empty where several members have an equal claim to it.
+    std::map<std::string, std::string> by_name;
+    std::set<std::string> above;  // "eu" of a member "db1.eu"
     std::multimap<std::array<std::uint8_t, 16>, std::string> by_ip;
   };
 
@@ -97,15 +98,21 @@ class DnsZone {
            const std::string& member) const;
   [[nodiscard]] DnsName below(DnsName labels, const char* kind) const;
   [[nodiscard]] DnsName node_name(const std::string& member) const;
+  void find_shadowed();
+  [[nodiscard]] Labels without_cluster(Labels labels) const;
   const Nodes& nodes();
 
   Setup setup_;
+  DnsName cluster_;
   Prng prng_;
   Catalog catalog_;
   std::uint64_t endpoints_index_ = 0;
   std::unordered_map<std::string, Endpoints> endpoints_;
   std::uint64_t nodes_index_ = 0;
   Nodes nodes_;
+  std::uint64_t shadowed_index_ = 0;
+  /// Members whose name in DNS may mean another member, because the two differ only in case.
+  std::set<std::string> shadowed_;
 };
 
 }  // namespace rollcall::discovery
