@@ -35,7 +35,7 @@ std::vector<std::size_t> without_port(const std::vector<NodeRecord>& nodes,
   return found;
 }
 
-Done write(const std::filesystem::path& path, const std::string& text) {
+Done write_text(const std::filesystem::path& path, const std::string& text) {
   std::ofstream file(path);
   file << text << std::flush;
   if (file) return {};
@@ -164,7 +164,7 @@ Done NetnsDriver::make_host(const ClusterState& state, std::size_t index) const 
 
 Done NetnsDriver::introduce_all(const ClusterState& state) const {
   const std::string lines = neighbour_lines(state.nodes.size());
-  if (auto written = write(neighbours_file(), lines); !written) return written;
+  if (auto written = write_text(neighbours_file(), lines); !written) return written;
   std::vector<Command> commands;
   commands.reserve(state.nodes.size());
   for (const NodeRecord& node : state.nodes) {
@@ -174,7 +174,7 @@ Done NetnsDriver::introduce_all(const ClusterState& state) const {
 }
 
 Done NetnsDriver::load_rules(const ClusterState& state) const {
-  if (auto written = write(rules_file(), fault_rules(state.faults)); !written) return written;
+  if (auto written = write_text(rules_file(), fault_rules(state.faults)); !written) return written;
   const auto loaded = within(std::filesystem::path(namespace_directory) / switch_name(state.prefix),
                              [&] { return tools_.run({"nft", "-f", rules_file().string()}); });
   if (!loaded) return std::unexpected(no_namespaces(loaded.error()));
