@@ -127,7 +127,7 @@ void delete_member(const ApiContext& context, Groups& groups, const Request& req
     responder.respond(done ? http::json_response(200, outcome_json(*done, asked, false))
                            : member_failure(done.error(), asked));
   };
-  if (*removal && asked->group == registry::cluster_group) {
+  if (*removal && asked->group == cluster_group) {
     // It can depose the cluster's leader.
     if (auto refused = refuse_unless_operator(context, request)) return responder.respond(*refused);
   }

@@ -87,11 +87,8 @@ std::expected<ServiceFilter, http::Problem> filter_of(const http::Request& reque
 
 Json look_up(const discovery::Catalog& catalog, const std::string& name,
              const ServiceFilter& filter) {
-  std::vector<Instance> found;
-  if (const discovery::Offer* const offer = catalog.find(name)) {
-    std::ranges::copy_if(offer->instances, std::back_inserter(found),
-                         [&filter](const Instance& one) { return filter.matches(*one.service); });
-  }
+  std::vector<Instance> found = catalog.instances_of(name);
+  std::erase_if(found, [&filter](const Instance& one) { return !filter.matches(*one.service); });
   if (!filter.near.empty()) discovery::sort_by_distance(found, catalog.members(), filter.near);
   Json instances = Json::array();
   for (const Instance& one : found) instances.push_back(instance_json(catalog.members(), one));

@@ -66,14 +66,23 @@ std::uint64_t start_index() {
   return static_cast<std::uint64_t>(std::max<std::int64_t>(count, 1));
 }
 
-const Offer* Catalog::find(std::string_view name) const {
-  const auto at = offers_.find(name);
-  return at == offers_.end() ? nullptr : &at->second;
+std::vector<Instance> Catalog::instances_of(std::string_view name) const {
+  std::vector<Instance> found;
+  const auto [first, last] = offers_.equal_range(NameOrder::Any{name});
+  for (auto at = first; at != last; ++at) {
+    const std::vector<Instance>& more = at->second.instances;
+    const auto middle = found.insert(found.end(), more.begin(), more.end());
+    std::ranges::inplace_merge(found, middle, comes_before);
+  }
+  return found;
 }
 
 std::uint64_t Catalog::index_of(std::string_view name) const {
-  const Offer* const offer = find(name);
-  return offer == nullptr ? gone_index_ : offer->index;
+  const auto [first, last] = offers_.equal_range(NameOrder::Any{name});
+  if (first == last) return gone_index_;
+  std::uint64_t index = 0;
+  for (auto at = first; at != last; ++at) index = std::max(index, at->second.index);
+  return index;
 }
 
 /// Both lists are in the order of names, and share the members that have not changed.
@@ -147,6 +156,9 @@ void Catalog::remove(Instance instance) {
   if (!instances.empty()) return;
   offers_.erase(at);
   gone_index_ = index_;
+  // Readers of the name's other spellings have lost an instance too.
+  const auto [first, last] = offers_.equal_range(NameOrder::Any{instance.service->name});
+  for (auto other = first; other != last; ++other) other->second.index = index_;
 }
 
 }  // namespace rollcall::discovery

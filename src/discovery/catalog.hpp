@@ -68,9 +68,9 @@ class Catalog {
   void update(const MemberList& members);
 
   [[nodiscard]] const Offers& offers() const { return offers_; }
-  /// Null: nobody offers it.
-  [[nodiscard]] const Offer* find(std::string_view name) const;
-  /// The number of its last change; of one that nobody offers, when the last such one went.
+  /// The instances of a service, whatever the case of its name, by member and id.
+  [[nodiscard]] std::vector<Instance> instances_of(std::string_view name) const;
+  /// The number of their last change; of one that nobody offers, when the last such one went.
   [[nodiscard]] std::uint64_t index_of(std::string_view name) const;
   /// Of the last change of anything that a member offers.
   [[nodiscard]] std::uint64_t index() const { return index_; }

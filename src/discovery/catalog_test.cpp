@@ -22,12 +22,10 @@ class CatalogTest : public testing::Test {
     catalog_.update(members_.list());
   }
   /// "a/web-1" for each.
-  static std::vector<std::string> texts(const Offer* offer) {
+  static std::vector<std::string> texts(const std::vector<Instance>& instances) {
     std::vector<std::string> list;
-    if (offer == nullptr) return list;
-    for (const Instance& one : offer->instances) {
-      list.push_back(one.member->name + "/" + one.service->id);
-    }
+    list.reserve(instances.size());
+    for (const Instance& one : instances) list.push_back(one.member->name + "/" + one.service->id);
     return list;
   }
 
@@ -42,10 +40,10 @@ TEST_F(CatalogTest, ShowsWhoOffersWhat) {
        .services = {{.id = "db", .name = "db", .address = "db.example"},
                     {.id = "web-1", .name = "web"},
                     {.id = "web-2", .name = "web"}}});
-  EXPECT_THAT(texts(catalog_.find("web")), ElementsAre("a/web-1", "a/web-2", "b/web"));
-  EXPECT_EQ(host_of(catalog_.find("web")->instances.back()), "10.0.0.2");
-  EXPECT_EQ(host_of(catalog_.find("db")->instances.front()), "db.example");
-  EXPECT_EQ(catalog_.find("cache"), nullptr);
+  EXPECT_THAT(texts(catalog_.instances_of("web")), ElementsAre("a/web-1", "a/web-2", "b/web"));
+  EXPECT_EQ(host_of(catalog_.instances_of("web").back()), "10.0.0.2");
+  EXPECT_EQ(host_of(catalog_.instances_of("db").front()), "db.example");
+  EXPECT_THAT(catalog_.instances_of("cache"), IsEmpty());
 }
 
 TEST_F(CatalogTest, CountsTheChangesOfEachNameAlone) {
@@ -73,7 +71,7 @@ TEST_F(CatalogTest, GrowsItsNumbersAlsoWhenAServiceGoesAndComesBack) {
   set({.name = "a", .services = {{.id = "web", .name = "web"}}});
   const std::uint64_t there = catalog_.index_of("web");
   set({.name = "a", .state = MemberState::failed, .services = {{.id = "web", .name = "web"}}});
-  EXPECT_EQ(catalog_.find("web"), nullptr) << "it is gone with its owner";
+  EXPECT_THAT(catalog_.instances_of("web"), IsEmpty()) << "it is gone with its owner";
   const std::uint64_t gone = catalog_.index_of("web");
   EXPECT_GT(gone, there);
   set({.name = "a", .services = {{.id = "web", .name = "web"}}});
@@ -83,9 +81,13 @@ TEST_F(CatalogTest, GrowsItsNumbersAlsoWhenAServiceGoesAndComesBack) {
 TEST_F(CatalogTest, FindsNamesWhateverTheirCase) {
   set({.name = "a", .services = {{.id = "1", .name = "Web"}, {.id = "2", .name = "web"}}});
   set({.name = "b", .services = {{.id = "3", .name = "webb"}}});
-  const auto [first, last] = catalog_.offers().equal_range(NameOrder::Any{"WEB"});
-  EXPECT_EQ(std::distance(first, last), 2);
-  EXPECT_THAT(texts(catalog_.find("web")), ElementsAre("a/2")) << "by its own name";
+  EXPECT_THAT(texts(catalog_.instances_of("WEB")), ElementsAre("a/1", "a/2"));
+  const std::uint64_t before = catalog_.index_of("web");
+
+  set({.name = "a", .services = {{.id = "2", .name = "web"}}});
+
+  EXPECT_THAT(texts(catalog_.instances_of("Web")), ElementsAre("a/2"));
+  EXPECT_GT(catalog_.index_of("web"), before) << "its watchers are woken";
 }
 
 /// After any changes, it shows what one that never saw them would.
@@ -109,7 +111,7 @@ TEST_F(CatalogTest, IsAlwaysAsIfItWereNew) {
     fresh.update(members_.list());
     ASSERT_EQ(catalog_.offers().size(), fresh.offers().size()) << "step " << i;
     for (const auto& [name, offer] : fresh.offers()) {
-      ASSERT_EQ(texts(catalog_.find(name)), texts(&offer)) << "step " << i;
+      ASSERT_EQ(texts(catalog_.instances_of(name)), texts(offer.instances)) << "step " << i;
     }
   }
 }

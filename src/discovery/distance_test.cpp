@@ -53,7 +53,7 @@ TEST(DistanceTest, SortsFromAnyMember) {
   Catalog catalog(1);
   catalog.update(members);
   const auto sorted = [&](const char* from) {
-    std::vector<Instance> instances = catalog.find("web")->instances;
+    std::vector<Instance> instances = catalog.instances_of("web");
     sort_by_distance(instances, members, from);
     std::vector<std::string> names;
     names.reserve(instances.size());

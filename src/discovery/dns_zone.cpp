@@ -299,12 +299,9 @@ DnsZone::Endpoints& DnsZone::endpoints_of(const std::string& name, const std::st
   const std::string key = lower_case(tag + "." + name);
   if (const auto known = endpoints_.find(key); known != endpoints_.end()) return known->second;
   Endpoints found;
-  const auto [first, last] = catalog_.offers().equal_range(NameOrder::Any{name});
-  for (auto at = first; at != last; ++at) {
-    for (const Instance& instance : at->second.instances) {
-      const bool is_usable = instance.service->health != Health::critical;
-      if (is_usable && (tag.empty() || has_label(*instance.service, tag))) add(found, instance);
-    }
+  for (const Instance& instance : catalog_.instances_of(name)) {
+    const bool is_usable = instance.service->health != Health::critical;
+    if (is_usable && (tag.empty() || has_label(*instance.service, tag))) add(found, instance);
   }
   // Two services on one host have one address.
   std::ranges::sort(found.addresses);

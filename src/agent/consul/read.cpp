@@ -58,11 +58,8 @@ Json filtered(Json list, const Wanted& wanted) {
 
 std::vector<Instance> instances_of(const Catalog& catalog, const std::string& name,
                                    const Wanted& wanted) {
-  const discovery::Offer* const offer = catalog.find(name);
-  std::vector<Instance> found;
-  if (offer == nullptr) return found;
-  std::ranges::copy_if(offer->instances, std::back_inserter(found),
-                       [&wanted](const Instance& one) { return is_wanted(one, wanted); });
+  std::vector<Instance> found = catalog.instances_of(name);
+  std::erase_if(found, [&wanted](const Instance& one) { return !is_wanted(one, wanted); });
   if (!wanted.near.empty()) {
     const bool is_self = wanted.near == "_agent" || wanted.near == "_ip";
     const std::string& from = is_self ? catalog.members().self().name : wanted.near;

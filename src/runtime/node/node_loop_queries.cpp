@@ -6,6 +6,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "base/letters.hpp"
 #include "base/text.hpp"
 #include "runtime/node/node_loop.hpp"
 #include "runtime/system/errors.hpp"
@@ -23,8 +24,9 @@ bool is_meant(const Member& member, const Query& query) {
   const auto& names = query.members;
   return (names.empty() || std::ranges::find(names, member.name) != names.end()) &&
          std::ranges::all_of(query.tags, [&](const auto& tag) { return has(member.tags, tag); }) &&
-         (query.service.empty() || std::ranges::find(member.services, query.service,
-                                                     &Service::name) != member.services.end());
+         (query.service.empty() || std::ranges::any_of(member.services, [&](const Service& one) {
+            return equals_ignoring_case(one.name, query.service);
+          }));
 }
 
 Error overloaded_error() {
