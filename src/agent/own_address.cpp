@@ -20,6 +20,21 @@ std::expected<std::string, std::string> own_address(const Config& config) {
   return to_text(*address);
 }
 
+bool needs_ipv6(const std::vector<std::string>& seeds) {
+  const auto is_ipv6_alone = [](const std::string& seed) {
+    const auto host = parse_host_port(seed, default_member_port);
+    if (!host) return false;
+    const auto found = runtime::resolve_now(*host);
+    return found && !found->empty() && std::ranges::none_of(*found, &Address::is_v4);
+  };
+  const auto has_network = [](const char* any) {
+    const auto own = runtime::choose_advertise({}, *parse_address(any), {});
+    return own && !own->is_loopback();
+  };
+  return std::ranges::any_of(seeds, is_ipv6_alone) ||
+         (!has_network("0.0.0.0:7420") && has_network("[::]:7420"));
+}
+
 std::string lack_of_network(const Config& config, const std::vector<std::string>& seeds) {
   const schema::Settings& settings = config.settings;
   const auto bind = parse_address(settings.bind);
@@ -35,6 +50,10 @@ std::string lack_of_network(const Config& config, const std::vector<std::string>
     return !found || !std::ranges::all_of(*found, &Address::is_loopback);
   });
   if (elsewhere == seeds.end()) return {};
+  if (bind->is_v4() && needs_ipv6({})) {
+    return "this machine has only IPv6, but bind is " + settings.bind +
+           "; choose --bind '[::]:" + std::to_string(bind->port) + "'";
+  }
   return "this machine has no address that " + *elsewhere +
          " can reach; start the agent when the network is up, or give its address with --advertise";
 }

@@ -18,4 +18,7 @@ std::expected<std::string, std::string> own_address(const Config& config);
 /// than this machine. Empty: it can start.
 std::string lack_of_network(const Config& config, const std::vector<std::string>& seeds);
 
+/// Whether a member must listen on IPv6: this host, or one of the seeds, has no IPv4 address.
+bool needs_ipv6(const std::vector<std::string>& seeds);
+
 }  // namespace rollcall::agent

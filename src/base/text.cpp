@@ -151,6 +151,17 @@ bool is_valid_name(std::string_view name) {
       name, [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; });
 }
 
+std::string shell_word(std::string_view text) {
+  constexpr std::string_view plain =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./=:,+@%";
+  if (!text.empty() && text.find_first_not_of(plain) == std::string_view::npos) {
+    return std::string(text);
+  }
+  std::string word = "'";
+  for (const char c : text) c == '\'' ? word += "'\\''" : word += c;
+  return word + "'";
+}
+
 bool is_valid_label(std::string_view text) {
   constexpr std::size_t size_max = 63;  // of DNS
   return text.size() <= size_max && is_valid_name(text) && text.find('.') == std::string_view::npos;

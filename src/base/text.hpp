@@ -37,6 +37,9 @@ std::string printable(std::string_view text);
 /// What was found, for a message: printable, and cut where it is long.
 std::string shown(std::string_view text);
 
+/// The text as one word for a POSIX shell, quoted if it needs that.
+std::string shell_word(std::string_view text);
+
 /// Whether it can stand between two dots of a domain's name.
 bool is_valid_label(std::string_view text);
 inline constexpr std::string_view label_rule =

@@ -18,6 +18,8 @@
 
 #include "agent/config.hpp"
 #include "agent/own_address.hpp"
+#include "base/peer_address.hpp"
+#include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/machine_files.hpp"
 #include "cli/machine_unit.hpp"
@@ -148,11 +150,9 @@ Outcome<std::string> key_for(const InitOptions& options, const std::string& clus
 
 /// The line for a further machine. What is particular to this one is left out.
 std::string line_for_others(const InitOptions& options, const std::string& address) {
-  std::string line = "rollcall init --join ";
-  if (options.join.empty()) line += address;
-  for (std::size_t i = 0; i < options.join.size(); ++i) {
-    line += (i == 0 ? "" : ",") + options.join[i];
-  }
+  std::string seeds = options.join.empty() ? address : "";
+  for (const std::string& seed : options.join) seeds += (seeds.empty() ? "" : ",") + seed;
+  std::string line = "rollcall init --join " + shell_word(seeds);
   if (!options.cluster.empty()) line += " --cluster " + options.cluster;
   return line + (options.wants_unit ? " --systemd" : "");
 }
@@ -165,9 +165,9 @@ std::string start_line(const InitOptions& options, const MachinePaths& paths,
       (options.wants_unit || std::filesystem::exists("/run/systemd/system", ignored))) {
     return "systemctl enable --now rollcall";
   }
-  if (options.wants_unit) return "systemctl enable --now " + paths.unit.string();
+  if (options.wants_unit) return "systemctl enable --now " + shell_word(paths.unit.string());
   return (user ? "runuser -u " + user->name + " -- " : "") + "rollcall agent --config " +
-         paths.config.string();
+         shell_word(paths.config.string());
 }
 
 void tell_next(const InitOptions& options, const MachinePaths& paths, const std::string& address,
@@ -180,13 +180,14 @@ void tell_next(const InitOptions& options, const MachinePaths& paths, const std:
             << "\n\n"
                "Let commands on this machine use the operator's token (add this to ~/.profile to "
                "keep it):\n"
-            << "  export ROLLCALL_TOKEN=$(cat " << paths.operator_token.string() << ")\n";
+            << "  export ROLLCALL_TOKEN=$(cat " << shell_word(paths.operator_token.string())
+            << ")\n";
   if (!options.http.empty() && options.http != "off") {
-    std::cout << "  export ROLLCALL_HTTP=" << options.http << '\n';
+    std::cout << "  export ROLLCALL_HTTP=" << shell_word(options.http) << '\n';
   }
   std::cout << "\nOn each further machine:\n  " << line_for_others(options, address)
             << "\nIt asks for the cluster's key. To show the key here:\n  cat "
-            << paths.key.string() << '\n';
+            << shell_word(paths.key.string()) << '\n';
 }
 
 // --- The command ---------------------------------------------------------------------------------
@@ -245,6 +246,9 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
   const MachinePaths paths(std::filesystem::absolute(options.directory).lexically_normal());
   auto config = config_of(options, paths);
   if (!config) return std::unexpected(config.error());
+  if (options.bind.empty() && agent::needs_ipv6(config->settings.seeds)) {
+    config->settings.bind = "[::]:" + std::to_string(default_member_port);
+  }
   const auto address = agent::own_address(*config);
   if (!address) return std::unexpected(refusal(address.error()));
   const auto user = machine_user(options.user);
@@ -302,8 +306,10 @@ void add_init_command(CLI::App& program, Invocation& invocation) {
           "Members of an existing cluster to join; without it, this machine starts a new cluster")
       ->type_name("HOST:PORT[,...]");
   command
-      .add_option("--bind", options->bind,
-                  "Address to listen on for other members; default: 0.0.0.0:7420")
+      .add_option(
+          "--bind", options->bind,
+          "Address to listen on for other members; default: 0.0.0.0:7420, or [::]:7420 if this "
+          "host or a member to join has only IPv6")
       ->type_name("HOST:PORT");
   command
       .add_option("--advertise", options->advertise,

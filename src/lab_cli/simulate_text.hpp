@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text.hpp"
 #include "base/time.hpp"
 
 namespace rollcall::cli {
@@ -19,8 +20,6 @@ std::string to_text_short(Duration duration);
 std::string spread_text(const std::vector<Duration>& times);
 /// 16 hexadecimal digits.
 std::string hash_text(std::uint64_t hash);
-/// A word as a shell reads it back.
-std::string shell_word(const std::string& word);
 std::vector<std::string> lines_of(std::string_view text);
 
 }  // namespace rollcall::cli

@@ -35,12 +35,6 @@ std::string last_line(std::string text) {
 
 }  // namespace
 
-std::string shell_word(std::string_view text) {
-  std::string word = "'";
-  for (const char c : text) c == '\'' ? word += "'\\''" : word += c;
-  return word + "'";
-}
-
 std::string last_words(const RemoteResult& result) {
   const std::string line = last_line(result.out);
   return line.empty() ? "exit code " + std::to_string(result.status) : line;

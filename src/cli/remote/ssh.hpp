@@ -9,13 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text.hpp"
 #include "cli/remote/inventory.hpp"
 
 /// Commands on other machines, by the system's own ssh, with the operator's keys and configuration.
 namespace rollcall::cli {
-
-/// The text as one word for any shell.
-std::string shell_word(std::string_view text);
 
 /// What a command on another machine did.
 struct RemoteResult {
