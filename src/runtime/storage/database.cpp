@@ -21,6 +21,29 @@ static_assert(Database::cache_kilobytes == 64, "as in the setup above");
 
 }  // namespace
 
+std::expected<void, Error> make_data_directory(const std::filesystem::path& directory) {
+  // SQLite allows 512 bytes, with "/rollcall.db-journal".
+  constexpr std::size_t path_bytes_max = 492;
+  std::error_code error;
+  const std::size_t length =
+      (std::filesystem::weakly_canonical(std::filesystem::absolute(directory, error), error) / "")
+          .native()
+          .size();
+  if (length > path_bytes_max + 1) {
+    return std::unexpected(storage_error("the path of the data directory has " +
+                                         std::to_string(length - 1) + " bytes; allowed: at most " +
+                                         std::to_string(path_bytes_max) +
+                                         "; choose a shorter --data-dir"));
+  }
+  if (std::filesystem::create_directories(directory, error)) {
+    std::filesystem::permissions(directory, std::filesystem::perms::owner_all, error);
+  }
+  if (!error) return {};
+  return std::unexpected(storage_error("cannot create the data directory " + directory.string() +
+                                       ": " + os_text(error.value()) +
+                                       "; choose another --data-dir"));
+}
+
 Error file_error(const std::filesystem::path& path, const DatabaseError& error,
                  const FileAdvice& advice) {
   const std::string file = path.string();

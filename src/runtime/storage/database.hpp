@@ -28,6 +28,10 @@ struct FileAdvice {
   std::string_view if_damaged;
   std::string_view otherwise;
 };
+/// Makes a data directory that only its owner may enter; one that exists keeps its mode.
+/// Errors: storage, also for a path that is too long for SQLite.
+std::expected<void, Error> make_data_directory(const std::filesystem::path& directory);
+
 /// Describes a database error for the operator.
 Error file_error(const std::filesystem::path& path, const DatabaseError& error,
                  const FileAdvice& advice);

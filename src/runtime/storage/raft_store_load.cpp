@@ -114,8 +114,7 @@ Error RaftStore::damage_of(const std::filesystem::path& directory, std::string_v
 std::expected<RaftStore, Error> RaftStore::open(const std::filesystem::path& directory,
                                                 const Owner& owner) {
   ROLLCALL_CHECK(owner.voter_if_new != raft::VoterId::nobody);
-  std::error_code ignored;
-  std::filesystem::create_directories(directory, ignored);  // opening says what is wrong with it
+  if (auto made = make_data_directory(directory); !made) return std::unexpected(made.error());
   if (auto may = check_writable(directory / file_name); !may) return std::unexpected(may.error());
   return open_file(directory / file_name, owner);
 }

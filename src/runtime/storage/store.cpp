@@ -39,15 +39,6 @@ Error store_file_error(const std::filesystem::path& directory, const DatabaseErr
   return file_error(directory / database_name, error, store_advice);
 }
 
-std::expected<void, Error> make_directory(const std::filesystem::path& directory) {
-  std::error_code error;
-  std::filesystem::create_directories(directory, error);
-  if (!error) return {};
-  return std::unexpected(storage_error("cannot create the data directory " + directory.string() +
-                                       ": " + os_text(error.value()) +
-                                       "; choose another --data-dir"));
-}
-
 /// Who holds the lock, as he wrote into it; a guess if he is just starting.
 std::string holder_text(int fd) {
   std::array<char, 32> text{};
@@ -91,7 +82,7 @@ std::uint64_t parse_boot(std::string_view text) {
 }  // namespace
 
 std::expected<UniqueFd, Error> Store::lock(const std::filesystem::path& directory) {
-  if (auto made = make_directory(directory); !made) return std::unexpected(made.error());
+  if (auto made = make_data_directory(directory); !made) return std::unexpected(made.error());
   return lock_directory(directory);
 }
 
