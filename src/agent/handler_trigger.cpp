@@ -37,7 +37,7 @@ bool add_events(std::string_view word, std::vector<EventType>& events) {
 std::string trigger_rule() {
   std::string rule = "service:NAME, user:NAME, query:NAME, or one or more of all, member";
   for (const EventType type : event_types) rule.append(", ").append(to_text(type));
-  return rule;
+  return rule + "; a NAME has " + std::string(label_rule);
 }
 
 std::optional<Trigger> parse_trigger(std::string_view text) {

@@ -94,7 +94,8 @@ std::string_view to_text(ExchangeError error) {
     case ExchangeError::malformed:
       return "the answer was not from rollcall, or from another version of it";
     case ExchangeError::foreign_key:
-      return "it does not answer with this cluster's key: it has another key, or none";
+      return "it does not answer with this cluster's key: it has another key, or none, "
+             "or another cluster name (--cluster)";
   }
   return "unknown";
 }
