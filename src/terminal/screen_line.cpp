@@ -27,6 +27,13 @@ std::string cut_to(std::string_view text, std::size_t columns) {
   return std::string(text.substr(0, byte_of_letter(text, columns - 1))) + "…";
 }
 
+std::string cut_middle(std::string_view text, std::size_t columns) {
+  const std::size_t letters = width(text);
+  if (letters <= columns) return std::string(text);
+  const std::size_t tail = columns / 2;
+  return cut_to(text, columns - tail).append(text.substr(byte_of_letter(text, letters - tail)));
+}
+
 ScreenLine& ScreenLine::add(std::string_view text, Paint paint) {
   // A value of thousands of bytes is cut first: no more of it can be seen.
   const std::size_t room = columns_ - used_;

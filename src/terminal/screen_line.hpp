@@ -46,5 +46,7 @@ class ScreenLine {
 
 /// The text, cut with "…" where it has more columns.
 std::string cut_to(std::string_view text, std::size_t columns);
+/// The same, cut in the middle: host names often differ only at their end.
+std::string cut_middle(std::string_view text, std::size_t columns);
 
 }  // namespace rollcall::cli

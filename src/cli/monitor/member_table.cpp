@@ -35,7 +35,10 @@ Columns columns_for(const Picture& picture, std::size_t screen) {
     columns.name = std::max(columns.name, width(name));
     columns.address = std::max(columns.address, width(member.address));
   }
-  columns.name = std::min(columns.name, std::max<std::size_t>(screen / 3, 4));
+  // The name tells members apart, so it takes room before the address and the tags do.
+  constexpr std::size_t fixed = state_columns + age_columns + rtt_columns + 4 * gap.size();
+  const std::size_t room = screen - std::min(screen, fixed);
+  columns.name = std::min(columns.name, std::max({room, screen / 3, std::size_t{4}}));
   columns.address = std::min(columns.address, std::max<std::size_t>(screen / 3, 7));
   return columns;
 }
@@ -61,7 +64,8 @@ ScreenLine row_of(const SeenMember& member, const Picture& picture, const Column
   const std::string age = member.since ? age_text(now - *member.since) : "-";
   ScreenLine line(columns.screen);
   line.add(sign_of(member.state), paint)
-      .add_field(member.name, columns.name, Align::left, is_plain ? name_paint : paint)
+      .add_field(cut_middle(member.name, columns.name), columns.name, Align::left,
+                 is_plain ? name_paint : paint)
       .add(gap)
       .add_field(member.state, state_columns, Align::left, paint)
       .add(gap)
