@@ -14,6 +14,7 @@
 #include "cli/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/group_options.hpp"
+#include "cli/shown_pairs.hpp"
 #include "cli/view_follower.hpp"
 #include "http/client.hpp"
 #include "terminal/checks.hpp"
@@ -36,21 +37,12 @@ void print_groups(const Json& answer) {
   std::cout << table.text(stdout_colours());
 }
 
-std::string meta_text(const Json& member) {
-  std::string text;
-  const Json meta = member.value("meta", Json::object());
-  for (const auto& [key, value] : meta.items()) {
-    text += (text.empty() ? "" : " ") + key + "=" + field_text(meta, key);
-  }
-  return text;
-}
-
 std::string ttl_text(const Json& member) {
   const std::string ttl = field_text(member, "ttl");
   return ttl == "null" ? "-" : ttl;
 }
 
-void print_group_members(const Json& group) {
+void print_group_members(const Json& group, const ShownPairs& meta) {
   const std::string leader = field_text(group, "leader");
   Table table({{"ID"},
                {"ROLE"},
@@ -64,7 +56,7 @@ void print_group_members(const Json& group) {
     const bool leads = id == leader;
     table.add({Cell(id, leads ? Paint::bold : Paint::none), leads ? "leader" : "member",
                field_text(member, "address"), field_text(member, "since"), ttl_text(member),
-               field_text(member, "responsible"), meta_text(member)});
+               field_text(member, "responsible"), meta.text(member, "meta")});
   }
   std::cout << table.text(stdout_colours());
 }
@@ -73,6 +65,7 @@ struct ReadOptions {
   AgentOptions agent;
   std::string group;
   bool linearizable = false;
+  ShownPairs shown_meta;
 
   [[nodiscard]] std::string query() const {
     return linearizable ? "?consistency=linearizable" : "";
@@ -105,7 +98,7 @@ Outcome<ExitCode> run_group_members(const ReadOptions& options) {
   if (options.agent.json) {
     print_json(*answer);
   } else {
-    print_group_members(*answer);
+    print_group_members(*answer, options.shown_meta);
     tell_staleness(*answer, "group members");
   }
   return ExitCode::done;
@@ -115,6 +108,7 @@ void add_members(CLI::App& family, Invocation& invocation) {
   auto& members = add_command(family, "members", "List the members of a group, the leader first");
   auto options = std::make_shared<ReadOptions>();
   add_group_word(members, options->group);
+  options->shown_meta.add_flags(members, "meta");
   add_linearizable(members, *options);
   members.callback([options, &invocation] {
     invocation.action = [options] { return run_group_members(*options); };

@@ -16,6 +16,7 @@
 #include "cli/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/properties.hpp"
+#include "cli/shown_pairs.hpp"
 #include "http/client.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
@@ -27,6 +28,7 @@ struct MembersOptions {
   AgentOptions agent;
   std::string state;
   std::vector<std::string> tags;
+  ShownPairs shown_tags;
 };
 
 std::string target_of(const MembersOptions& options) {
@@ -54,24 +56,6 @@ std::string rtt_text(const Json& member) {
   return text.data();
 }
 
-/// A value of thousands of bytes is no matter for a table; --json has it whole.
-std::string cut_text(std::string text) {
-  constexpr std::size_t bytes_max = 1024;
-  if (text.size() <= bytes_max) return text;
-  std::size_t end = bytes_max;
-  while ((static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;  // inside a character
-  return text.substr(0, end) + "…";
-}
-
-std::string tags_text(const Json& member) {
-  std::string text;
-  if (!member.contains("tags") || !member["tags"].is_object()) return text;
-  for (const auto& [key, value] : member["tags"].items()) {
-    text += (text.empty() ? "" : " ") + key + "=" + cut_text(field_text(member["tags"], key));
-  }
-  return text;
-}
-
 /// The members in an answer, whether it is a list with a head or the list alone.
 const Json& members_in(const Json& answer) {
   return answer.is_object() && answer.contains("members") ? answer["members"] : answer;
@@ -88,7 +72,7 @@ std::string summary_of(const Json& members) {
   return text;
 }
 
-void print_members(const Json& answer) {
+void print_members(const Json& answer, const ShownPairs& tags) {
   const Json& members = members_in(answer);
   const std::string self = field_text(answer, "self");
   const Colours colours = stdout_colours();
@@ -104,7 +88,7 @@ void print_members(const Json& answer) {
     const std::string name = field_text(member, "name");
     table.add({Cell(name, name == self ? Paint::bold : Paint::none), field_text(member, "address"),
                Cell(state, paint_of_state(state)), since_text(member),
-               field_text(member, "incarnation"), rtt_text(member), tags_text(member)});
+               field_text(member, "incarnation"), rtt_text(member), tags.text(member, "tags")});
   }
   std::cout << table.text(colours);
   // People like a total; programs that read the table do not.
@@ -163,7 +147,7 @@ void print_suspects(const Json& answer) {
 Outcome<ExitCode> run_members(const MembersOptions& options) {
   const auto answer = ask(options.agent, {.what = "members", .target = target_of(options)});
   if (!answer) return std::unexpected(answer.error());
-  options.agent.json ? print_json(*answer) : print_members(*answer);
+  options.agent.json ? print_json(*answer) : print_members(*answer, options.shown_tags);
   return ExitCode::done;
 }
 
@@ -226,6 +210,7 @@ void add_member_commands(CLI::App& program, Invocation& invocation) {
       ->check(check_tag)
       ->allow_extra_args(false)
       ->type_name("K=V");
+  members_options->shown_tags.add_flags(members, "tags");
   add_agent_flags(members, members_options->agent);
   members.callback([members_options, &invocation] {
     invocation.action = [members_options] { return run_members(*members_options); };
