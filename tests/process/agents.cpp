@@ -36,9 +36,16 @@ AgentProcess::AgentProcess(AgentSetup setup, std::filesystem::path directory)
   std::filesystem::create_directories(directory_);
 }
 
+std::string AgentProcess::bind() const {
+  const std::string& ip = setup_.advertise_ip.empty() ? setup_.bind_ip : setup_.advertise_ip;
+  return ip + ":" + std::to_string(port());
+}
+
 std::vector<std::string> AgentProcess::command() const {
+  const std::string bound = setup_.bind_ip + ":" + std::to_string(port());
   std::vector<std::string> words{
-      program_under_test(), "agent", "--name", setup_.name, "--bind", bind(), "--http", http()};
+      program_under_test(), "agent", "--name", setup_.name, "--bind", bound, "--http", http()};
+  if (!setup_.advertise_ip.empty()) words.insert(words.end(), {"--advertise", bind()});
   if (setup_.data == AgentSetup::Data::kept) {
     words.emplace_back("--data-dir");
     words.push_back(data_directory().string());
@@ -126,9 +133,21 @@ std::string AgentProcess::id_of(const std::string& name) const {
 }
 
 std::vector<Json> AgentProcess::events() const {
+  std::optional<std::vector<Json>> events;
+  // One that was just started does not listen yet.
+  EXPECT_TRUE(eventually([&] {
+    events = try_events();
+    return events.has_value();
+  })) << name()
+      << " did not answer with its events";
+  return std::move(events).value_or(std::vector<Json>{});
+}
+
+std::optional<std::vector<Json>> AgentProcess::try_events() const {
   std::vector<Json> events;
   const Json status = get("/v1/status");
-  const auto newest = status.is_object() ? status.value("event_index", std::uint64_t{0}) : 0;
+  if (!status.contains("event_index")) return std::nullopt;
+  const auto newest = status["event_index"].get<std::uint64_t>();
   if (newest == 0) return events;
   const auto on_event = [&events, newest](const http::StreamEvent& event) {
     Json json = Json::parse(event.data, nullptr, false);
@@ -140,6 +159,7 @@ std::vector<Json> AgentProcess::events() const {
   (void)http::follow({"127.0.0.1", http_.number()}, {.target = "/v1/events?since=0"},
                      {.open = answer_timeout, .silence = answer_timeout},
                      {.opened = {}, .event = on_event});
+  if (events.empty() || events.back()["index"] < newest) return std::nullopt;
   return events;
 }
 
@@ -199,7 +219,8 @@ void ProcessTest::TearDown() {
     std::cerr << "--- log of " << agent->name() << " (" << agent->bind() << ", http "
               << agent->http() << ")\n"
               << agent->log();
-    for (const Json& event : agent->events()) std::cerr << event.dump() << '\n';
+    const auto events = agent->try_events().value_or(std::vector<Json>{});
+    for (const Json& event : events) std::cerr << event.dump() << '\n';
   }
 }
 

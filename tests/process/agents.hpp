@@ -14,6 +14,7 @@
 
 #include "http/client.hpp"
 #include "support/process.hpp"
+#include "support/real_values.hpp"
 
 /// Real agents, one process each, on loopback.
 namespace rollcall::test {
@@ -29,6 +30,10 @@ struct AgentSetup {
   std::vector<std::string> flags = {};
   std::vector<std::string> environment = {};
   enum class Data : std::uint8_t { kept, none } data = Data::kept;
+  /// IPv6 stands in brackets.
+  std::string bind_ip = "127.0.0.1";
+  /// Empty: the agent chooses.
+  std::string advertise_ip = {};
 };
 
 /// One agent with its addresses and files, started once or again and again.
@@ -51,7 +56,8 @@ class AgentProcess {
   [[nodiscard]] bool is_running() { return child_ && child_->is_running(); }
 
   [[nodiscard]] const std::string& name() const { return setup_.name; }
-  [[nodiscard]] std::string bind() const { return bind_.front().address(); }
+  /// Where other members reach it.
+  [[nodiscard]] std::string bind() const;
   [[nodiscard]] std::uint16_t port() const { return bind_.front().number(); }
   [[nodiscard]] std::string http() const { return http_.address(); }
   [[nodiscard]] std::uint16_t http_port() const { return http_.number(); }
@@ -72,11 +78,16 @@ class AgentProcess {
   /// "alive", …; empty if it does not list the member.
   [[nodiscard]] std::string state_of(const std::string& member) const;
   [[nodiscard]] std::string id_of(const std::string& member) const;
+
+  // --- the test fails if it does not answer ------------------------------------------------------
   /// Every event it has kept, in order.
   [[nodiscard]] std::vector<Json> events() const;
   /// How many events of a type are about a member. An event comes a moment after the list of
   /// members that shows it: wait for it.
   [[nodiscard]] std::size_t count(const std::string& type, const std::string& member) const;
+
+  /// Nothing if it does not answer.
+  [[nodiscard]] std::optional<std::vector<Json>> try_events() const;
 
  private:
   [[nodiscard]] std::vector<std::string> command() const;
