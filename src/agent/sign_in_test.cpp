@@ -223,6 +223,10 @@ TEST_F(SignInTest, EndsWithItsToken) {
   write({{"operate", owner_}});
   now_ += TokenGate::look_interval;
   EXPECT_EQ(status("GET", {{"Cookie", reader}}, Right::read), 401U);
+
+  write({{"operate", owner_}, {"read", reader_}});
+  now_ += TokenGate::look_interval;
+  EXPECT_EQ(status("GET", {{"Cookie", reader}}, Right::read), 401U) << "it stays ended";
 }
 
 TEST_F(SignInTest, EndsWhenTheBrowserSignsOutOrInAgain) {

@@ -130,7 +130,7 @@ class DnsZoneTest : public testing::Test {
   bool is_complete_ = true;
   MembersForTest members_;
   DnsZone zone_{{.domain = {"rollcall"},
-                 .cluster = "prod",
+                 .cluster = "prod.eu",
                  .seed = 3,
                  .members = [this] { return members_.list(); },
                  .leader = [](const std::string& group) -> std::expected<std::string, ErrorCode> {
@@ -154,7 +154,7 @@ TEST_F(DnsZoneTest, TellsWhereAServiceIs) {
               ElementsAre("WEB.Service.rollcall AAAA fd00::6"));
   EXPECT_THAT(ask("eu.web.service.rollcall", ns_t_a).answers,
               ElementsAre("eu.web.service.rollcall A 10.0.0.1"));
-  EXPECT_THAT(ask("web.service.prod.rollcall", ns_t_a).answers, SizeIs(2));
+  EXPECT_THAT(ask("web.service.prod.eu.rollcall", ns_t_a).answers, SizeIs(2));
 }
 
 TEST_F(DnsZoneTest, TellsPortsAndHostsOfServices) {
@@ -293,6 +293,21 @@ TEST_F(DnsZoneTest, AnswersNoAnswerAndRefusesWhatItDoesNotUnderstand) {
       << "an update";
   EXPECT_EQ(answer({0, 1, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 3}), ns_r_refused)
       << "another class";
+}
+
+TEST_F(DnsZoneTest, ANameThatDiffersOnlyInCaseIsTheLiveMembers) {
+  set({.name = "dB1", .address = "10.0.0.66:7420", .state = MemberState::failed});
+
+  EXPECT_THAT(ask("db1.node.rollcall", ns_t_a).answers,
+              ElementsAre("db1.node.rollcall A 10.0.0.1"));
+}
+
+TEST_F(DnsZoneTest, TwoLiveNamesThatDifferOnlyInCaseAreReachedByAddress) {
+  set({.name = "dB1", .address = "10.0.0.66:7420"});
+
+  EXPECT_EQ(ask("db1.node.rollcall", ns_t_a).code, ns_r_servfail);
+  EXPECT_THAT(ask("eu.web.service.rollcall", ns_t_srv).answers,
+              ElementsAre("eu.web.service.rollcall SRV 80 0a000001.addr.rollcall"));
 }
 
 }  // namespace

@@ -111,6 +111,26 @@ TEST_F(TlsTest, SaysWhatToTypeWhereTheSchemeIsWrong) {
   EXPECT_THAT(curl.out, HasSubstr("this port uses TLS: put https:// before its address"));
 }
 
+TEST_F(TlsTest, EndsTheStreamsOfAnAuthorityThatIsRemoved) {
+  const Authority clients(directory(), "clients");
+  const CertificateFiles known = clients.sign("known");
+  std::vector<std::string> flags = flags_for(files_);
+  flags.insert(flags.end(), {"--http-client-ca-file", clients.certificate()});
+  const AgentProcess& agent = start({.name = host_name(1), .flags = flags});
+  const auto out = directory() / "events";
+  Child reader({.command = {"curl", "-sN", "--retry", "60", "--retry-delay", "1",
+                            "--retry-connrefused", "--cacert", ca(), "--cert", known.certificate,
+                            "--key", known.key, url(agent, "/v1/events?since=0")},
+                .out = out,
+                .err = out});
+  ASSERT_TRUE(eventually([&] { return read_file(out).contains(agent.name()); })) << read_file(out);
+
+  std::filesystem::rename(Authority(directory(), "others").certificate(), clients.certificate());
+
+  EXPECT_TRUE(reader.wait().has_value()) << "the stream is still open";
+  EXPECT_TRUE(eventually([&] { return agent.log().contains("now uses the new certificate"); }));
+}
+
 TEST_F(TlsTest, AsksClientsForACertificateWhereItHasAnAuthority) {
   const Authority clients(directory(), "clients");
   const CertificateFiles known = clients.sign("known");

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "runtime/system/errors.hpp"
+#include "runtime/system/os_error.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -36,6 +36,24 @@ TEST_F(StoreTest, BeginsWithNothing) {
   EXPECT_TRUE(store->peers().empty());
 }
 
+TEST_F(StoreTest, MakesADirectoryForItsOwnerAlone) {
+  ASSERT_TRUE(open());
+
+  EXPECT_EQ(std::filesystem::status(path()).permissions(), std::filesystem::perms::owner_all);
+}
+
+TEST_F(StoreTest, TakesAPathUpToItsLimitAndNamesTheLimit) {
+  std::string longest = std::filesystem::canonical(scratch_.path()) / std::string(240, 'a') / "b";
+  longest.resize(492, 'b');
+
+  const auto store = Store::open(longest, {"test", "a"});
+  const auto refused = Store::open(longest + "b", {"test", "a"});
+
+  EXPECT_TRUE(store) << store.error().message;
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().message.contains("493 bytes; allowed: at most 492"));
+}
+
 TEST_F(StoreTest, KeepsWhatWasSaved) {
   const std::vector<Address> peers = {loopback(1), loopback_v6(2)};
   {
