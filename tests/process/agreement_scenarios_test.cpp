@@ -13,7 +13,7 @@ std::string file_of(const std::string& scenario) {
   return std::string(ROLLCALL_SOURCE_DIR) + "/deploy/scenarios/" + scenario + ".yaml";
 }
 
-class AgreementScenarioTest : public ClusterTest {
+class AgreementScenarioSoloTest : public ClusterTest {
  protected:
   void run_scenario(const std::string& scenario) const {
     const RunResult result = cluster({"run-scenario", file_of(scenario), "--base-port",
@@ -24,31 +24,31 @@ class AgreementScenarioTest : public ClusterTest {
   }
 };
 
-TEST_F(AgreementScenarioTest, FiveMembersStartOneAfterTheOther) {
+TEST_F(AgreementScenarioSoloTest, FiveMembersStartOneAfterTheOther) {
   run_scenario("joins");
 }
-TEST_F(AgreementScenarioTest, OneOfFiveCrashes) {
+TEST_F(AgreementScenarioSoloTest, OneOfFiveCrashes) {
   run_scenario("one-failure");
 }
-TEST_F(AgreementScenarioTest, FourOfFiveCrashOneAfterTheOther) {
+TEST_F(AgreementScenarioSoloTest, FourOfFiveCrashOneAfterTheOther) {
   run_scenario("several-failures");
 }
-TEST_F(AgreementScenarioTest, TheLeaderCrashesWhileItsRemovalHasReachedTwoOfFive) {
+TEST_F(AgreementScenarioSoloTest, TheLeaderCrashesWhileItsRemovalHasReachedTwoOfFive) {
   run_scenario("leader-crash-lost-message");
 }
-TEST_F(AgreementScenarioTest, TwoOfFiveCrashTogether) {
+TEST_F(AgreementScenarioSoloTest, TwoOfFiveCrashTogether) {
   run_scenario("two-at-once");
 }
-TEST_F(AgreementScenarioTest, TheLeaderAndItsSuccessorCrashTogether) {
+TEST_F(AgreementScenarioSoloTest, TheLeaderAndItsSuccessorCrashTogether) {
   run_scenario("leader-and-successor");
 }
-TEST_F(AgreementScenarioTest, TwoAndThreeArePartedByTheAgentsThemselves) {
+TEST_F(AgreementScenarioSoloTest, TwoAndThreeArePartedByTheAgentsThemselves) {
   run_scenario("partition");
 }
 
-class NetnsAgreementTest : public NetnsTest {};
+class NetnsAgreementSoloTest : public NetnsTest {};
 
-TEST_F(NetnsAgreementTest, TwoAndThreeArePartedByTheirNetwork) {
+TEST_F(NetnsAgreementSoloTest, TwoAndThreeArePartedByTheirNetwork) {
   const NetnsCluster cluster(place());
 
   const RunResult result = cluster.run({"run-scenario", file_of("partition"), "--driver", "netns"});

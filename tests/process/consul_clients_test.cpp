@@ -37,6 +37,7 @@ class ConsulClientsTest : public ProcessTest {
 
   FreePort consul_;
 };
+using ConsulClientsSoloTest = ConsulClientsTest;
 
 TEST_F(ConsulClientsTest, PythonConsul) {
   expect_ok({"/usr/bin/python3", ROLLCALL_SOURCE_DIR "/tests/clients/consul_client_test.py",
@@ -61,7 +62,7 @@ TEST_F(ConsulClientsTest, NodeConsul) {
 
 /// A client that waits for news of a service must not hear that there is none because its agent
 /// ends, or has just begun.
-TEST_F(ConsulClientsTest, AreNotToldThatThereIsNothingByARestart) {
+TEST_F(ConsulClientsSoloTest, AreNotToldThatThereIsNothingByARestart) {
   AgentProcess& owner = start({.name = "n0", .flags = {"--service", "web:80"}});
   AgentProcess& agent =
       start({.name = "n1", .join = {owner.bind()}, .flags = {"--consul-api", consul_.address()}});

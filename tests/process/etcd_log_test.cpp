@@ -57,6 +57,7 @@ class EtcdLogTest : public EtcdMembers {
     }));
   }
 };
+using EtcdLogSoloTest = EtcdLogTest;
 
 TEST_F(EtcdLogTest, GivesEveryMemberTheSameCommandsInOneOrder) {
   start_three();
@@ -83,7 +84,7 @@ TEST_F(EtcdLogTest, GivesEveryMemberTheSameCommandsInOneOrder) {
   EXPECT_EQ(members.at("a")->registry.snapshot(), members.at("c")->registry.snapshot());
 }
 
-TEST_F(EtcdLogTest, AnotherLeadsAtOnceWhenTheDetectorFindsTheLeaderFailed) {
+TEST_F(EtcdLogSoloTest, AnotherLeadsAtOnceWhenTheDetectorFindsTheLeaderFailed) {
   start_three();
   ASSERT_TRUE(commit(await_leader(), "before"));
   EtcdMember& first = await_leader();
@@ -112,7 +113,7 @@ TEST_F(EtcdLogTest, AnotherLeadsWhenTheLeadersLeaseEnds) {
   ASSERT_TRUE(commit(some_follower(), "after"));
 }
 
-TEST_F(EtcdLogTest, HandsOverWhenItLeaves) {
+TEST_F(EtcdLogSoloTest, HandsOverWhenItLeaves) {
   start_three();
   EtcdMember& first = await_leader();
 

@@ -25,6 +25,7 @@ class HandlersTest : public ProcessTest {
     return count;
   }
 };
+using HandlersSoloTest = HandlersTest;
 
 TEST_F(HandlersTest, RunACommandWithTheEventsThatAreWanted) {
   const auto out = directory() / "events";
@@ -55,6 +56,7 @@ TEST_F(HandlersTest, HearWhatProgramsTellFromThenOn) {
       start({.name = "n2",
              .join = {first.bind()},
              .flags = {"--handler", "user:deploy=cat >> " + out.string()}});
+  ASSERT_TRUE(eventually([&] { return second.phase() == "joined"; }));
   ASSERT_TRUE(eventually([&] { return second.count("user-event", "n1") == 1; }));
   tell("other", "x");
   tell("deploy", "new");
@@ -123,7 +125,7 @@ TEST_F(HandlersTest, AreCheckedAtTheStart) {
 }
 
 /// nginx in front of twelve servers (the agents' own HTTP), ten of which fail together.
-TEST_F(HandlersTest, KeepTheUpstreamsOfNginx) {
+TEST_F(HandlersSoloTest, KeepTheUpstreamsOfNginx) {
   constexpr std::size_t servers = 12;
   constexpr std::size_t failing = 10;
   const FreePort port;

@@ -27,7 +27,7 @@ RunResult run_program(const std::filesystem::path& file, Words words) {
   return run(words);
 }
 
-class LabProgramTest : public testing::Test {
+class LabProgramSoloTest : public testing::Test {
  protected:
   [[nodiscard]] const std::filesystem::path& directory() const { return directory_.path(); }
 
@@ -48,7 +48,7 @@ class LabProgramTest : public testing::Test {
   TempDirectory directory_;
 };
 
-TEST_F(LabProgramTest, DoesTheSameThroughRollcall) {
+TEST_F(LabProgramSoloTest, DoesTheSameThroughRollcall) {
   const std::string holds = write_scenario("cluster: {members: 3}\nduration: 5s\n");
   struct Case {
     Words words;
@@ -70,7 +70,7 @@ TEST_F(LabProgramTest, DoesTheSameThroughRollcall) {
   }
 }
 
-TEST_F(LabProgramTest, HandsOnThatSomethingDoesNotHold) {
+TEST_F(LabProgramSoloTest, HandsOnThatSomethingDoesNotHold) {
   const std::string file = write_scenario(
       "cluster: {members: 5}\nfaults: [{power-off: n3, at: 5s}]\n"
       "expect: {silence-known-within: 10ms}\n");
@@ -81,7 +81,7 @@ TEST_F(LabProgramTest, HandsOnThatSomethingDoesNotHold) {
   EXPECT_THAT(result.out, HasSubstr("does not hold"));
 }
 
-TEST_F(LabProgramTest, IsEndedByASignalToRollcall) {
+TEST_F(LabProgramSoloTest, IsEndedByASignalToRollcall) {
   Child child({.command = {rollcall_file.string(), "simulate", "--swarm", "10000000"},
                .out = directory() / "out",
                .err = directory() / "err"});
@@ -93,7 +93,7 @@ TEST_F(LabProgramTest, IsEndedByASignalToRollcall) {
   EXPECT_EQ(child.wait(), 128 + SIGINT);
 }
 
-TEST_F(LabProgramTest, IsFoundBesideTheFileThatALinkLeadsTo) {
+TEST_F(LabProgramSoloTest, IsFoundBesideTheFileThatALinkLeadsTo) {
   const auto link = directory() / "linked";
   std::filesystem::create_symlink(rollcall_file, link);
 
@@ -102,14 +102,14 @@ TEST_F(LabProgramTest, IsFoundBesideTheFileThatALinkLeadsTo) {
   EXPECT_EQ(result.status, 0) << result.err;
 }
 
-TEST_F(LabProgramTest, IsFoundThroughThePath) {
+TEST_F(LabProgramSoloTest, IsFoundThroughThePath) {
   const RunResult result =
       run_alone({"plan", "--nodes", "9"}, "/nowhere:" + lab_file.parent_path().string());
 
   EXPECT_EQ(result.status, 0) << result.err;
 }
 
-TEST_F(LabProgramTest, SaysWhereItWasLookedForIfItIsMissing) {
+TEST_F(LabProgramSoloTest, SaysWhereItWasLookedForIfItIsMissing) {
   for (const Words& words : {Words{"plan", "--nodes", "9"}, {"help", "plan"}}) {
     const RunResult result = run_alone(words, "/nowhere");
 
@@ -127,7 +127,7 @@ TEST_F(LabProgramTest, SaysWhereItWasLookedForIfItIsMissing) {
   EXPECT_THAT(overview.out, HasSubstr("\n  plan "));
 }
 
-TEST_F(LabProgramTest, SaysWhyItCannotBeStarted) {
+TEST_F(LabProgramSoloTest, SaysWhyItCannotBeStarted) {
   std::filesystem::create_directory(directory() / "rollcall-lab");
 
   const RunResult result = run_alone({"simulate", "a.yaml"}, "/nowhere");

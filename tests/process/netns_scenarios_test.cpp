@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 using testing::HasSubstr;
 
-class NetnsScenarioTest : public NetnsTest {
+class NetnsScenarioSoloTest : public NetnsTest {
  protected:
   const launcher::Names five{"node1", "node2", "node3", "node4", "node5"};
 
@@ -58,7 +58,7 @@ class Starved {
   std::jthread thread_;  // ends and is waited for first, with the process running
 };
 
-TEST_F(NetnsScenarioTest, AStoppedProcessIsSuspectedAndRefutesBelowTheBound) {
+TEST_F(NetnsScenarioSoloTest, AStoppedProcessIsSuspectedAndRefutesBelowTheBound) {
   constexpr auto bound = 8s;
   const NetnsCluster cluster(place());
   ASSERT_EQ(cluster.run(NetnsCluster::up_words(4), {"--suspicion-time", "8s"}).status, 0);
@@ -76,7 +76,7 @@ TEST_F(NetnsScenarioTest, AStoppedProcessIsSuspectedAndRefutesBelowTheBound) {
   EXPECT_EQ(cluster.failures(four), 0U);
 }
 
-TEST_F(NetnsScenarioTest, AStarvedProcessIsNeverCalledFailed) {
+TEST_F(NetnsScenarioSoloTest, AStarvedProcessIsNeverCalledFailed) {
   const NetnsCluster cluster(place());
   ASSERT_EQ(cluster.up(5).status, 0);
   {
@@ -87,7 +87,7 @@ TEST_F(NetnsScenarioTest, AStarvedProcessIsNeverCalledFailed) {
   EXPECT_EQ(cluster.failures(five), 0U);
 }
 
-TEST_F(NetnsScenarioTest, AHostThatLosesPacketsOneWayIsNeverCalledFailed) {
+TEST_F(NetnsScenarioSoloTest, AHostThatLosesPacketsOneWayIsNeverCalledFailed) {
   const NetnsCluster cluster(place());
   ASSERT_EQ(cluster.up(5).status, 0);
 
@@ -101,7 +101,7 @@ TEST_F(NetnsScenarioTest, AHostThatLosesPacketsOneWayIsNeverCalledFailed) {
   EXPECT_EQ(cluster.failures(five), 0U);
 }
 
-TEST_F(NetnsScenarioTest, MembersJoinLeaveCrashComeBackAndBecomeMore) {
+TEST_F(NetnsScenarioSoloTest, MembersJoinLeaveCrashComeBackAndBecomeMore) {
   const launcher::Names three{"node1", "node2", "node3"};
   const NetnsCluster cluster(place());
   const RunResult up = cluster.up(5);

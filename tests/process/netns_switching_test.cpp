@@ -11,7 +11,7 @@
 namespace rollcall::test {
 namespace {
 
-using SwitchingOnALossyNetwork = NetnsTest;
+using LossyNetworkSoloTest = NetnsTest;
 
 struct Setting {
   std::string detector;
@@ -24,7 +24,7 @@ std::uint64_t version_at(const NetnsCluster& cluster, const std::string& node) {
   return protocol.is_object() ? protocol.value("version", std::uint64_t{0}) : 0;
 }
 
-TEST_F(SwitchingOnALossyNetwork, FailsNobodyAndFindsWhoIsGoneWithEachSetting) {
+TEST_F(LossyNetworkSoloTest, FailsNobodyAndFindsWhoIsGoneWithEachSetting) {
   const NetnsCluster cluster(place());
   ASSERT_EQ(cluster.up(size).status, 0);
   for (const std::string& node : all) {

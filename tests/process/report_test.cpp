@@ -13,7 +13,7 @@ namespace {
 using testing::AllOf;
 using testing::HasSubstr;
 
-class ReportTest : public ClusterTest {
+class ReportSoloTest : public ClusterTest {
  protected:
   RunResult report(std::vector<std::string> words, const std::string& duration = "3s") const {
     words.insert(words.begin(), {"report", "--dir", place().string(), "--http",
@@ -22,7 +22,7 @@ class ReportTest : public ClusterTest {
   }
 };
 
-TEST_F(ReportTest, TimesACrashAndStartsTheMemberAgain) {
+TEST_F(ReportSoloTest, TimesACrashAndStartsTheMemberAgain) {
   ASSERT_EQ(up(4).status, 0);
   const std::string page = (directory() / "report.html").string();
   const RunResult told = report({"--crash", "node3", "--json", "--page", page});
@@ -38,7 +38,7 @@ TEST_F(ReportTest, TimesACrashAndStartsTheMemberAgain) {
   EXPECT_EQ(node("node3")["process"], "running");
 }
 
-TEST_F(ReportTest, ACommandMayCauseTheCrash) {
+TEST_F(ReportSoloTest, ACommandMayCauseTheCrash) {
   ASSERT_EQ(up(3).status, 0);
   const std::string pid = node("node2")["pid"].dump();
   const RunResult told = report({"--crash", "node2", "--", "kill", "-KILL", pid});
@@ -46,7 +46,7 @@ TEST_F(ReportTest, ACommandMayCauseTheCrash) {
   EXPECT_THAT(told.out, AllOf(HasSubstr("node2 at "), HasSubstr("all 2 knew")));
 }
 
-TEST_F(ReportTest, RefusesWhatCannotBeMeasuredBeforeItBegins) {
+TEST_F(ReportSoloTest, RefusesWhatCannotBeMeasuredBeforeItBegins) {
   ASSERT_EQ(up(2).status, 0);
   EXPECT_THAT(report({"--crash", "node1"}).err, HasSubstr("'node1' is the agent that is asked"));
   EXPECT_THAT(report({"--crash", "node9"}).err, HasSubstr("no member named 'node9'"));

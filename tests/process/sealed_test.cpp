@@ -29,6 +29,7 @@ class SealedTest : public SealedMachinesTest {
     return agent.get("/v1/status").value("datagrams_foreign", std::uint64_t{0});
   }
 };
+using SealedSoloTest = SealedTest;
 
 TEST_F(SealedTest, MembersFindAgreeFailAndComeBack) {
   const Agents machines = prepare_machines(3, {"--key-file", new_key_file()});
@@ -49,7 +50,7 @@ TEST_F(SealedTest, MembersFindAgreeFailAndComeBack) {
   EXPECT_EQ(ids(group(*machines[0], "db", "linearizable")), std::vector<std::string>{"a"});
 }
 
-TEST_F(SealedTest, AMemberThatStandsAsideComesBackAlthoughAnotherHasRestarted) {
+TEST_F(SealedSoloTest, AMemberThatStandsAsideComesBackAlthoughAnotherHasRestarted) {
   const Agents machines = prepare_machines(3, {"--key-file", new_key_file(), "--allow-faults"});
   for (AgentProcess* machine : machines) machine->start();
   ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);

@@ -83,7 +83,7 @@ class DashboardTest : public AgreementTest {
  protected:
   void SetUp() override {
     if (run({"/usr/bin/env", "which", "chromium"}).status != 0) {
-      GTEST_SKIP() << "there is no Chromium; scripts/setup installs it";
+      GTEST_SKIP() << "there is no Chromium; scripts/setup --ci installs it";
     }
   }
 };
