@@ -1,6 +1,5 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <chrono>
 #include <csignal>
 
 #include "process/agents.hpp"
@@ -8,9 +7,6 @@
 /// Ends and silences that nobody announced.
 namespace rollcall::test {
 namespace {
-
-using namespace std::chrono_literals;
-using Clock = std::chrono::steady_clock;
 
 TEST_F(ProcessTest, AKilledAgentHasFailedEverywhere) {
   const auto cluster = start_cluster(4);
@@ -28,31 +24,17 @@ TEST_F(ProcessTest, AKilledAgentHasFailedEverywhere) {
   }
 }
 
+/// The bound itself is tested in virtual time (tests/simulation/pause_test.cpp).
 TEST_F(ProcessTest, APauseWithinTheBudgetIsNeverAFailure) {
-  constexpr auto pause = 1500ms;
-  constexpr auto budget = 2000ms;
-  constexpr int tries = 20;
-  const auto cluster = start_cluster(3);
+  const auto cluster = start_cluster(3, {"--suspicion-time", "5m"});
+  const std::string& paused = cluster[2]->name();
 
-  // On a busy machine a pause may last longer than it was meant to: then it proves nothing, and
-  // is tried again with another cluster member set free of suspicion.
-  for (int attempt = 0; attempt < tries; ++attempt) {
-    const std::size_t failed_before =
-        cluster[0]->count("member-failed", "n3") + cluster[1]->count("member-failed", "n3");
-    const Clock::time_point begin = Clock::now();
-    cluster[2]->signal(SIGSTOP);
-    std::this_thread::sleep_for(pause);
-    cluster[2]->signal(SIGCONT);
-    const bool answered = cluster[2]->status_of("/healthz") == 200;
-    const auto silence = Clock::now() - begin;
-    ASSERT_TRUE(eventually([&] { return all_see_all(cluster); }));
-    if (!answered || silence >= budget) continue;
+  cluster[2]->signal(SIGSTOP);
+  ASSERT_TRUE(eventually([&] { return all_list({cluster[0], cluster[1]}, paused, "suspect"); }));
+  cluster[2]->signal(SIGCONT);
 
-    EXPECT_EQ(cluster[0]->count("member-failed", "n3") + cluster[1]->count("member-failed", "n3"),
-              failed_before);
-    return;
-  }
-  GTEST_SKIP() << "this machine was too busy for a pause of " << pause.count() << " ms";
+  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  for (const AgentProcess* agent : cluster) EXPECT_EQ(agent->count("member-failed", paused), 0U);
 }
 
 TEST_F(ProcessTest, AnAgentThatWakesFromALongPauseIsBackAndAccusesNobody) {

@@ -16,7 +16,6 @@ namespace {
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 using Agents = std::vector<AgentProcess*>;
-using Clock = std::chrono::steady_clock;
 
 class FaultsTest : public ProcessTest {
  protected:
@@ -94,32 +93,20 @@ TEST_F(FaultsTest, APairThatIsCutInOneDirectionFailsNobody) {
   EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
 }
 
+/// The bound itself is tested in virtual time (tests/simulation/pause_test.cpp).
 TEST_F(FaultsTest, AFreezeWithinTheBudgetIsNeverAFailure) {
-  constexpr auto freeze = 1500ms;
-  constexpr auto budget = 2000ms;
-  constexpr int tries = 20;
-  const Agents cluster = start_cluster(4, {"--allow-faults"});
+  // A pause counts from an eighth of the suspicion time.
+  const Agents cluster = start_cluster(4, {"--allow-faults", "--suspicion-time", "12s"});
+  const std::uint64_t pauses = number(*cluster[3], "pauses");
 
-  // On a busy machine a freeze may last longer than it was meant to: then it proves nothing, and is
-  // tried again.
-  for (int attempt = 0; attempt < tries; ++attempt) {
-    const std::uint64_t pauses = number(*cluster[3], "pauses");
-    const std::size_t failed_before = failures(cluster);
-    const Clock::time_point begin = Clock::now();
-    set(*cluster[3], R"({"freeze":"1500ms"})");
-    const std::uint64_t faults = number(*cluster[3], "faults");
-    const bool is_seen_frozen = Clock::now() - begin < freeze;
-    ASSERT_TRUE(eventually([&] { return number(*cluster[3], "faults") == 0; }));
-    const auto silence = Clock::now() - begin;
-    ASSERT_TRUE(eventually([&] { return all_see_all(cluster); }));
-    if (!is_seen_frozen || silence >= budget) continue;
+  set(*cluster[3], R"({"freeze":"5m"})");
+  EXPECT_EQ(number(*cluster[3], "faults"), 1U);
+  set(*cluster[3], R"({"freeze":"3s"})");
 
-    EXPECT_EQ(faults, 1U);
-    EXPECT_TRUE(eventually([&] { return number(*cluster[3], "pauses") > pauses; }));
-    EXPECT_EQ(failures(cluster), failed_before);
-    return;
-  }
-  GTEST_SKIP() << "this machine was too busy for a freeze of " << freeze.count() << " ms";
+  ASSERT_TRUE(eventually([&] { return number(*cluster[3], "faults") == 0; }));
+  EXPECT_TRUE(eventually([&] { return number(*cluster[3], "pauses") > pauses; }));
+  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_EQ(failures(cluster), 0U);
 }
 
 TEST_F(FaultsTest, ALongFreezeIsSuspectedAtMostWhereThatMuchIsTolerated) {

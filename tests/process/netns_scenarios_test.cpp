@@ -13,7 +13,6 @@ namespace rollcall::test {
 namespace {
 
 using namespace std::chrono_literals;
-using Clock = std::chrono::steady_clock;
 using testing::HasSubstr;
 
 class NetnsScenarioSoloTest : public NetnsTest {
@@ -59,15 +58,12 @@ class Starved {
 };
 
 TEST_F(NetnsScenarioSoloTest, AStoppedProcessIsSuspectedAndRefutesBelowTheBound) {
-  constexpr auto bound = 8s;
   const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.run(NetnsCluster::up_words(4), {"--suspicion-time", "8s"}).status, 0);
+  ASSERT_EQ(cluster.run(NetnsCluster::up_words(4), {"--suspicion-time", "5m"}).status, 0);
 
-  const Clock::time_point begin = Clock::now();
   ASSERT_EQ(cluster.run({"pause", "node4"}).status, 0);
   ASSERT_TRUE(eventually([&] { return state_of(cluster, "node1", "node4") == "suspect"; }));
   ASSERT_EQ(cluster.run({"resume", "node4"}).status, 0);
-  if (Clock::now() - begin >= bound) GTEST_SKIP() << "this machine was too busy for a short pause";
 
   const launcher::Names four{"node1", "node2", "node3", "node4"};
   EXPECT_TRUE(eventually([&] { return cluster.list_alive(four, four); }));

@@ -122,29 +122,24 @@ TEST_F(AgentFaultsTest, EveryChangeIsAWarning) {
   EXPECT_EQ(count(agents_[0], EventType::protocol_warning, "injected faults have ended"), 1U);
 }
 
+/// The bound itself is tested in virtual time (tests/simulation/pause_test.cpp).
 TEST_F(AgentFaultsTest, AFreezeIsNoticedAsAPauseAndFailsNobody) {
-  using Clock = std::chrono::steady_clock;
-  constexpr int tries = 20;
-  constexpr Duration freeze = suspicion_time / 2;
-  // On a busy machine it may last longer than it was meant to: then it proves nothing.
-  for (int attempt = 0; attempt < tries; ++attempt) {
-    const std::uint64_t pauses = agents_[2].status().pauses;
-    const std::size_t failures_before = failures();
-    const Clock::time_point begin = Clock::now();
-    set(agents_[2], {.freeze = Freeze{freeze}});
-    const bool is_frozen = agents_[2].status().faults == 1 && agents_[2].faults().freeze;
-    const bool is_seen_frozen = Clock::now() - begin < freeze;
-    ASSERT_TRUE(eventually([&] { return agents_[2].status().faults == 0; }));
-    const Duration silence = Clock::now() - begin;
-    ASSERT_TRUE(eventually([this] { return all_see_all(); }));
-    if (!is_seen_frozen || silence >= suspicion_time * 3 / 4) continue;
+  // A pause counts from an eighth of this.
+  ASSERT_TRUE(agents_[0].change_settings({.suspicion_time = 10s}));
+  ASSERT_TRUE(eventually([this] {
+    return std::ranges::all_of(
+        agents_, [](const Agent& agent) { return agent.settings()->version.number == 1; });
+  }));
+  const std::uint64_t pauses = agents_[2].status().pauses;
 
-    EXPECT_TRUE(is_frozen);
-    EXPECT_TRUE(eventually([&] { return agents_[2].status().pauses > pauses; }));
-    EXPECT_EQ(failures(), failures_before);
-    return;
-  }
-  GTEST_SKIP() << "this machine was too busy for a freeze of half a second";
+  set(agents_[2], {.freeze = Freeze{}});
+  EXPECT_TRUE(agents_[2].status().faults == 1 && agents_[2].faults().freeze);
+  set(agents_[2], {.freeze = Freeze{2s}});
+
+  ASSERT_TRUE(eventually([&] { return agents_[2].status().faults == 0; }));
+  EXPECT_TRUE(eventually([&] { return agents_[2].status().pauses > pauses; }));
+  EXPECT_TRUE(eventually([this] { return all_see_all(); }));
+  EXPECT_EQ(failures(), 0U);
 }
 
 TEST_F(AgentFaultsTest, AFrozenMemberDoesNothingUntilItIsReleased) {
