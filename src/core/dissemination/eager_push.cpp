@@ -3,10 +3,30 @@
 #include "core/dissemination/eager_push.hpp"
 
 #include <algorithm>
+#include <set>
+#include <utility>
 
 #include "core/dissemination/push_targets.hpp"
 
 namespace rollcall::core {
+
+void EagerPush::add(Slot slot, wire::Age age, std::optional<LifeId> witness) {
+  if (pending_.empty()) backlog_ = backlog_min;
+  pending_.push_back({slot, context_.table.at(slot).life.id, age, witness});
+  if (pending_.size() >= backlog_) drop_repeats();
+}
+
+/// News is composed from the record as it is when it is sent, so a repeat would say the same. With
+/// long records only a few leave in each flush.
+void EagerPush::drop_repeats() {
+  std::set<News> seen;
+  std::vector<News> kept;
+  for (const News& news : pending_) {
+    if (compose(news) && seen.insert(news).second) kept.push_back(news);
+  }
+  pending_ = std::move(kept);
+  backlog_ = std::max(backlog_min, 2 * pending_.size());
+}
 
 std::optional<wire::Update> EagerPush::compose(const News& news) const {
   if (!context_.table.is_used(news.slot)) return std::nullopt;

@@ -21,7 +21,7 @@ namespace rollcall::core {
 /// that many updates share one datagram.
 ///
 /// Limits: one datagram per burst to each of push_fanout() members, at most datagrams_max per
-///         flush; the rest waits for the next.
+///         flush; the rest waits for the next, without repeats piling up.
 /// Source: Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", 1987,
 ///         section 1.4 (rumor mongering, blind, with infect-and-die); Lin, Marzullo, Masini,
 ///         "Gossip versus Deterministically Constrained Flooding", DISC 2000, for the ring.
@@ -38,9 +38,7 @@ class EagerPush {
   static constexpr std::size_t datagrams_max = 8;
 
   /// A witness replaces the record's own.
-  void add(Slot slot, wire::Age age, std::optional<LifeId> witness) {
-    pending_.push_back({slot, context_.table.at(slot).life.id, age, witness});
-  }
+  void add(Slot slot, wire::Age age, std::optional<LifeId> witness);
   void clear() { pending_.clear(); }
   [[nodiscard]] std::size_t size() const { return pending_.size(); }
 
@@ -56,14 +54,19 @@ class EagerPush {
     LifeId life;
     wire::Age age{};
     std::optional<LifeId> witness;
+
+    auto operator<=>(const News&) const = default;
   };
+  static constexpr std::size_t backlog_min = 32;
 
   [[nodiscard]] std::optional<wire::Update> compose(const News& news) const;
+  void drop_repeats();
   void pack();
   void tell_subjects();
 
   Context& context_;
   std::vector<News> pending_;
+  std::size_t backlog_ = backlog_min;  // so many waiting are looked through for repeats
   std::vector<Slice> packed_;
   Instant last_flush_{};
 };

@@ -7,6 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/samples.hpp"
+
 namespace rollcall::core {
 namespace {
 
@@ -23,7 +25,7 @@ class EagerPushTest : public testing::Test {
   EagerPushTest() : context_(pushing_config(), 1, Instant(1h)), push_(context_) {
     context_.effects = &effects_;
     context_.set_self(add("self", 7000));
-    for (std::uint16_t port = 7001; port < 7040; ++port) add("m" + std::to_string(port), port);
+    for (std::uint16_t port = 7001; port < 7040; ++port) add(sample::host_name(port), port);
   }
 
   Slot add(const std::string& name, std::uint16_t port) {
@@ -61,6 +63,15 @@ TEST_F(EagerPushTest, TellsBothNeighboursOnTheRingEachTime) {
     EXPECT_TRUE(has(told, on_ring(1)));
     EXPECT_TRUE(has(told, on_ring(context_.table.ring().size() - 1)));
   }
+}
+
+TEST_F(EagerPushTest, KeepsNoPileOfTheSameNews) {
+  push_.add(on_ring(9), wire::Age::news, {});
+
+  for (int i = 0; i < 1000; ++i) push_.add(on_ring(7), wire::Age::news, {});
+
+  EXPECT_LT(push_.size(), 32U);
+  EXPECT_GE(push_.size(), 2U) << "other news stays";
 }
 
 TEST_F(EagerPushTest, TellsAsManyAsTheFanoutAndEachOnce) {
