@@ -143,6 +143,9 @@ const Counters& Node::counters() const {
 QueueSizes Node::queue_sizes() const {
   return state_->queue_sizes();
 }
+bool Node::is_repeating_ping(const Address& address) const {
+  return state_->pings().is_repeating(address);
+}
 const VersionedSettings& Node::settings() const {
   return state_->settings().in_force();
 }

@@ -229,6 +229,8 @@ class Node {
   [[nodiscard]] Duration lag() const;
   [[nodiscard]] const Counters& counters() const;
   [[nodiscard]] QueueSizes queue_sizes() const;
+  /// Whether the latest ping to the address repeats one that got no answer.
+  [[nodiscard]] bool is_repeating_ping(const Address& address) const;
   /// The live members that are suspected, or whose flaps are not forgotten, by slot; as of the last
   /// input.
   [[nodiscard]] std::vector<Steadiness> unsteady() const;

@@ -64,6 +64,7 @@ class Node::State final : private Registrar,
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_deadline_; }
   [[nodiscard]] QueueSizes queue_sizes() const;
+  [[nodiscard]] const PingLog& pings() const { return pings_; }
   [[nodiscard]] std::vector<Steadiness> unsteady() const;
 
   Context context;

@@ -26,6 +26,13 @@ std::uint32_t PingLog::note(SentPing ping) {
   return ping.sequence;
 }
 
+bool PingLog::is_repeating(const Address& address) const {
+  const Instant since = context_.now - 2 * context_.config.probe_interval;
+  const auto recent = std::ranges::partition_point(
+      log_, [since](const SentPing& ping) { return ping.sent_at < since; });
+  return std::ranges::count(recent, log_.end(), address, &SentPing::address) > 1;
+}
+
 void PingLog::sample(Slot slot) {
   if (context_.path.wants_sample(context_.now)) count_as_sample(ping(slot, PingPurpose::sample));
 }

@@ -78,6 +78,9 @@ class PingLog {
   /// went.
   std::optional<SentPing> take(std::uint32_t sequence, const Address& from);
 
+  /// Whether the latest ping to the address repeats one that got no answer.
+  [[nodiscard]] bool is_repeating(const Address& address) const;
+
   void clear();
 
  private:

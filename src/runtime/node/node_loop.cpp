@@ -488,6 +488,9 @@ void NodeLoop::publish_numbers() {
 void NodeLoop::send(const Address& to, Bytes datagram) {
   messages_.add(MessageTally::Way::out, datagram);
   udp_.send(to, sealed_ ? sealed_->seal(to, datagram) : datagram);
+  if (const auto ping = sealed_ ? sealed_->ping_for_next_life(to, datagram) : std::nullopt) {
+    udp_.send(to, *ping);
+  }
 }
 
 void NodeLoop::perform(const core::SendDatagram& effect) {

@@ -7,6 +7,9 @@
 #include <iterator>
 #include <ranges>
 #include <utility>
+#include <variant>
+
+#include "wire/datagram.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -48,6 +51,17 @@ LifeId SealedDatagrams::life_at(const Address& address) const {
 Bytes SealedDatagrams::seal(const Address& to, Bytes datagram) {
   if (keys_->are_shared()) return seal_for(life_at(to), known_->first(), datagram);
   return seal_for(life_at(to), keys_->for_peer(to)->first(), datagram);
+}
+
+std::optional<Bytes> SealedDatagrams::ping_for_next_life(const Address& to, Bytes datagram) {
+  if (!node_.is_repeating_ping(to) || life_at(to).is_nobody()) return std::nullopt;
+  auto reader = wire::DatagramReader::create(datagram, wire::cluster_hash(node_.config().cluster));
+  if (!reader || reader->at_end()) return std::nullopt;
+  const auto first = reader->next();
+  const auto* const ping = first ? std::get_if<wire::Ping>(&*first) : nullptr;
+  wire::DatagramWriter alone(reader->envelope());
+  if (ping == nullptr || !alone.add(*ping)) return std::nullopt;
+  return seal_for({}, keys_->for_peer(to)->first(), alone.bytes());
 }
 
 Bytes SealedDatagrams::seal_for_all(Bytes datagram) {

@@ -36,6 +36,9 @@ class SealedDatagrams {
   void on_keys_changed();
 
   [[nodiscard]] Bytes seal(const Address& to, Bytes datagram);
+  /// If the datagram repeats a ping that got no answer: that ping alone, for any receiver. The
+  /// member may have restarted without knowing anybody, and cannot open what is for its old life.
+  [[nodiscard]] std::optional<Bytes> ping_for_next_life(const Address& to, Bytes datagram);
   [[nodiscard]] Bytes seal_for_all(Bytes datagram);
   /// Nothing if it is not genuine, or came before; else valid until the next call.
   [[nodiscard]] std::optional<Bytes> open(const Address& from, Bytes sealed, Instant now);
