@@ -75,8 +75,14 @@ std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& fi
   if (!backup) return std::unexpected(backup.error());
   const std::string& name = cluster.empty() ? backup->head.cluster : cluster;
   const auto running = runtime::running_members(backup->registry, name, keys, others_timeout);
-  if (!running) return std::unexpected(running.error());
-  if (!running->empty()) {
+  // With a key, members of the backup's own cluster answer to its name only. They are not in the
+  // way of a copy with another name.
+  const auto are_of_the_original = [&] {
+    return name != backup->head.cluster &&
+           runtime::running_members(backup->registry, backup->head.cluster, keys, others_timeout);
+  };
+  if (!running && !are_of_the_original()) return std::unexpected(running.error());
+  if (running && !running->empty()) {
     return std::unexpected(Error{ErrorCode::not_allowed,
                                  "members of cluster '" + name + "' are running, such as " +
                                      running->front() +
