@@ -35,7 +35,8 @@ sim::ClusterOptions cluster_options(const Scenario& scenario, const RunOptions& 
           .config = scenario.cluster.config,
           .start_gap = scenario.cluster.start_gap,
           .grace = grace(scenario.cluster.config),
-          .checks_order = has_all_checkers(scenario)};
+          .checks_order = has_all_checkers(scenario),
+          .hosts = sim::Hosts::numbered};
 }
 
 class Run {

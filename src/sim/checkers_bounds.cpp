@@ -35,6 +35,19 @@ std::uint64_t heartbeat_bytes_max(const core::Node& node) {
   return static_cast<std::uint64_t>(each * fanout / to_seconds(config.gossip_interval));
 }
 
+/// Name and tags of the longest record that a member has of itself.
+std::uint64_t longest_record_bytes(const World& world) {
+  std::size_t longest = 0;
+  for (const HostId host : world.hosts()) {
+    if (!world.is_running(host)) continue;
+    const core::MemberTable& table = world.node(host).members();
+    const auto self = table.find(world.node(host).life().id);
+    if (!self) continue;
+    longest = std::max(longest, table.at(*self).name.size() + table.at(*self).tags.size());
+  }
+  return longest;
+}
+
 }  // namespace
 
 void BoundsChecker::look() {
@@ -92,13 +105,14 @@ void BoundsChecker::check_traffic() {
   const double seconds = to_seconds(world_.now() - window_began_);
   const std::vector<std::uint64_t> before = std::exchange(bytes_before_, {});
   window_began_ = world_.now();
+  const std::uint64_t allowed = quiet_bytes_max + quiet_records_max * longest_record_bytes(world_);
   for (const HostId host : world_.hosts()) {
     const std::uint64_t bytes =
         world_.is_running(host) ? world_.node(host).counters().bytes_sent : 0;
     bytes_before_.push_back(bytes);
     if (!was_quiet || index_of(host) >= before.size() || bytes == 0) continue;
     const double rate = static_cast<double>(bytes - before[index_of(host)]) / seconds;
-    const std::uint64_t most = quiet_bytes_max + heartbeat_bytes_max(world_.node(host));
+    const std::uint64_t most = allowed + heartbeat_bytes_max(world_.node(host));
     if (rate <= static_cast<double>(most)) continue;
     violations_.add(look_text(world_, host) + "sends " +
                     std::to_string(static_cast<std::uint64_t>(rate)) +

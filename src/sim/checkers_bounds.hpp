@@ -26,6 +26,8 @@ class BoundsChecker {
   /// Datagram bytes a second and member, with links that lose a third and all the suspicions that
   /// come of it; a member of a healthy cluster sends about a fifth of a kilobyte.
   static constexpr std::uint64_t quiet_bytes_max = 6000;
+  /// Beyond that, suspicions and refutations carry names and tags: so many of the longest a second.
+  static constexpr std::uint64_t quiet_records_max = 10;
   /// Pushes wait 5 ms at most: for each member so many changes in that time.
   static constexpr std::size_t pushes_a_member_max = 4;
   static constexpr std::size_t pushes_always = 64;

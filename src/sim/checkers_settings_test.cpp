@@ -14,7 +14,7 @@ using testing::HasSubstr;
 
 class SettingsCheckerTest : public testing::Test {
  protected:
-  SettingsCheckerTest() : cluster_({.size = 4}) {}
+  SettingsCheckerTest() : cluster_({.size = 4, .hosts = Hosts::numbered}) {}
 
   void SetUp() override {
     ASSERT_EQ(cluster_.form(), "");

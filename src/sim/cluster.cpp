@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/samples.hpp"
 
 namespace rollcall::sim {
 namespace {
@@ -21,6 +22,23 @@ CheckerOptions checkers_of(const ClusterOptions& options) {
       .depth = options.checks_order ? CheckerOptions::Depth::all : CheckerOptions::Depth::verdicts};
 }
 
+/// A large cluster has labels on some members only: each copy of them takes memory at every member.
+void make_real(core::Config& config, std::size_t number, std::uint64_t seed) {
+  constexpr std::size_t at_the_limit = 6;
+  constexpr std::size_t labelled_max = 10;
+  config.name = number == at_the_limit ? sample::host_name_of_size(number, wire::name_bytes_max)
+                                       : sample::host_name(number);
+  if (number < labelled_max) {
+    for (const auto& [key, value] : sample::labels(config.name)) config.tags.emplace(key, value);
+  }
+  if (seed % 2 == 0) {
+    config.advertise = {.ip = {0xfd, 0x77}, .port = 7420};
+    for (std::size_t byte = 0; byte < 4; ++byte) {
+      config.advertise.ip.at(15 - byte) = static_cast<std::uint8_t>((number + 1) >> (8 * byte));
+    }
+  }
+}
+
 }  // namespace
 
 Cluster::Cluster(const ClusterOptions& options)
@@ -33,7 +51,10 @@ Cluster::Cluster(const ClusterOptions& options)
 
 HostId Cluster::add(std::string name) {
   core::Config config = options_.config;
-  config.name = name.empty() ? "n" + std::to_string(world_.host_count()) : std::move(name);
+  const std::size_t number = world_.host_count();
+  config.name = "n" + std::to_string(number);
+  if (options_.hosts == Hosts::real) make_real(config, number, options_.world.seed);
+  if (!name.empty()) config.name = std::move(name);
   return world_.add_host(std::move(config));
 }
 

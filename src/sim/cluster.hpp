@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <optional>
 #include <string>
@@ -14,6 +15,12 @@
 #include "sim/world.hpp"
 
 namespace rollcall::sim {
+
+/// What the members of a cluster are called, and what they bring.
+enum class Hosts : std::uint8_t {
+  real,      // names and labels of base/samples.hpp; IPv6 addresses with an even seed
+  numbered,  // n0, n1, …, as in scenario files and transcripts
+};
 
 struct ClusterOptions {
   std::size_t size = 5;
@@ -33,9 +40,10 @@ struct ClusterOptions {
   Duration settings = CheckerOptions{}.settings;
   /// How soon all must know what others say of themselves.
   Duration facts = CheckerOptions{}.facts;
+  Hosts hosts = Hosts::real;
 };
 
-/// A cluster of n0, n1, … that all join through n0, with the checkers watching.
+/// A cluster whose members all join through the first, with the checkers watching.
 class Cluster {
  public:
   explicit Cluster(const ClusterOptions& options);
@@ -46,12 +54,12 @@ class Cluster {
 
   /// Starts all members and runs until every one lists every one; empty, or what is missing.
   [[nodiscard]] std::string form(Duration limit = 30s);
-  /// Adds one more host with this name (n<number> if empty), not started.
+  /// Adds one more host with this name (by its number if empty), not started.
   HostId add(std::string name = {});
   /// Runs until all running members agree with the truth; empty, or the gap that remains.
   [[nodiscard]] std::string converge(Duration limit);
 
-  /// n0, where members join.
+  /// The first host, where members join.
   [[nodiscard]] HostPort seed() const { return world_.seed_of(HostId{0}); }
   [[nodiscard]] Life life(HostId host) const { return world_.node(host).life(); }
 

@@ -103,8 +103,8 @@ TEST_F(WorldFaultsTest, ANarrowLineMakesStreamsSlow) {
   };
   EXPECT_LT(joining_time(), 20ms);
 
-  // Sixty records are more than two thousand bytes.
-  world().set_bandwidth(n1, {.out_bytes_per_second = 2000});
+  // Sixty records, ten of them with labels, are more than ten thousand bytes.
+  world().set_bandwidth(n1, {.out_bytes_per_second = 10'000});
 
   const Duration slow = joining_time();
   EXPECT_GT(slow, 1s);

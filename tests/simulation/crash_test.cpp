@@ -35,22 +35,6 @@ TEST_P(Crash, OfAProcessIsKnownToAllAtOnce) {
   EXPECT_EQ(failures(), 9U);
 }
 
-TEST_P(Crash, OfAProcessIsKnownAmongMembersWithCloudHostNames) {
-  make({.size = 0});
-  for (int host = 101; host <= 105; ++host) {
-    cluster_->add("ip-172-31-20-" + std::to_string(host) + ".eu-west-1.compute.internal");
-  }
-  ASSERT_EQ(cluster_->form(), "");
-  world().run_for(5s);
-  const HostId host = draw_joiner();
-
-  EXPECT_TRUE(crash(host, 200ms));
-  world().start(host, {cluster_->seed()});
-
-  EXPECT_EQ(cluster_->converge(10s), "");
-  EXPECT_EQ(failures(), 4U);
-}
-
 TEST_P(Crash, OfAProcessIsKnownUnderLoss) {
   make_joined({.size = 20, .world = {.link = {.loss = 0.2}}});
   world().run_for(5s);

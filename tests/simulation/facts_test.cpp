@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 
+#include "base/samples.hpp"
 #include "core/facts/tags.hpp"
 #include "simulation_test.hpp"
 
@@ -91,7 +92,7 @@ class ManyFacts : public testing::Test {
 
   static core::Config config(std::size_t number, std::size_t bytes) {
     core::Config config;
-    config.name = "n" + std::to_string(number);
+    config.name = sample::host_name(number);
     if (bytes > 0) config.tags = {{"text", std::string(bytes, 'x')}};
     return config;
   }
@@ -144,7 +145,7 @@ TEST_F(ManyFacts, AChangeReachesTheLastInTwentyMilliseconds) {
     world->command(HostId{7}, core::SetTagsCommand{tags});
     const auto knows = [&](HostId host) {
       const core::MemberTable& table = world->node(host).members();
-      return core::tag_of(table, *table.find("n7"), "more") == tags["more"];
+      return core::tag_of(table, *table.find(sample::host_name(7)), "more") == tags["more"];
     };
     ASSERT_TRUE(
         world->run_until([&] { return std::ranges::all_of(world->hosts(), knows); }, 5s, 1ms));

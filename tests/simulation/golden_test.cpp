@@ -65,7 +65,8 @@ void live_through_a_busy_minute(core::Profile profile, std::ostream& transcript)
                                       .duplicate = 0.05,
                                       .reorder = 0.05},
                              .transcript = &transcript},
-                   .config = config});
+                   .config = config,
+                   .hosts = Hosts::numbered});
   World& world = cluster.world();
   for (std::uint32_t i = 8; i < 12; ++i) world.set_zone(HostId{i}, ZoneId{1});
   world.set_zone_link(ZoneId{0}, ZoneId{1},

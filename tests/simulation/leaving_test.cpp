@@ -37,6 +37,7 @@ TEST_P(Leaving, IsKnownToAllAndNeverAFailure) {
   world().run_for(30s);
   EXPECT_TRUE(all_list(host, life, core::State::left));
   EXPECT_EQ(failures(), 0U);
+  EXPECT_EQ(verdicts().count(core::EventKind::member_suspect), 0U);
 }
 
 TEST_P(Leaving, UnderLossIsKnownToAllAndNeverAFailure) {

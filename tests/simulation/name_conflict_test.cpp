@@ -15,7 +15,7 @@ class NameConflict : public SimulationTest {
 TEST_P(NameConflict, NewcomerIsRefusedAndTheHolderStays) {
   make_joined(5);
   world().run_for(5s);
-  const HostId twin = cluster_->add("n2");
+  const HostId twin = cluster_->add(world().name(HostId{2}));
   const Life holder = cluster_->life(HostId{2});
 
   world().start(twin, {cluster_->seed()});
@@ -32,7 +32,7 @@ TEST_P(NameConflict, NewcomerIsRefusedAndTheHolderStays) {
 TEST_P(NameConflict, NewcomerIsRefusedByTheHolderItself) {
   make_joined(3);
   world().run_for(5s);
-  const HostId twin = cluster_->add("n0");
+  const HostId twin = cluster_->add(world().name(HostId{0}));
 
   world().start(twin, {cluster_->seed()});
   world().run_for(5s);
@@ -44,7 +44,7 @@ TEST_P(NameConflict, NewcomerIsRefusedByTheHolderItself) {
 TEST_P(NameConflict, OfTwoThatMeetWhenAPartitionHealsOneStandsDown) {
   make_joined(10);
   world().run_for(5s);
-  const HostId twin = cluster_->add("n2");
+  const HostId twin = cluster_->add(world().name(HostId{2}));
   world().partition({range(0, 5), range(5, 11)});
   world().run_for(20s);
   world().start(twin, {world().seed_of(HostId{5})});

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/samples.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim {
@@ -36,7 +37,7 @@ TEST_P(HealedPartition, BuriesNobodyOnTheSameSide) {
   World world({.seed = seed, .link = {.loss = 0}});
   for (std::uint32_t i = 0; i < 2 * half; ++i) {
     core::Config config;
-    config.name = "n" + std::to_string(i);
+    config.name = sample::host_name(i);
     config.detector = detector;
     world.add_host(config);
   }

@@ -69,6 +69,7 @@ class Laboratory {
     options.world.link.loss = test.loss;
     options.config.profile = test.profile;
     options.checks_order = false;
+    options.hosts = Hosts::numbered;  // the plan's sizes are for names of this length
     return options;
   }
   [[nodiscard]] World& world() { return cluster_.world(); }

@@ -36,7 +36,7 @@ class SimulationTest : public testing::TestWithParam<std::uint64_t> {
   /// A number in [0, bound), for choosing whom a fault befalls.
   std::size_t draw(std::size_t bound) { return chooser_.below(bound); }
   HostId draw_host() { return HostId{static_cast<std::uint32_t>(draw(world().host_count()))}; }
-  /// Any host but n0.
+  /// Any host but the first.
   HostId draw_joiner() {
     return HostId{static_cast<std::uint32_t>(1 + draw(world().host_count() - 1))};
   }

@@ -84,6 +84,15 @@ TEST_P(Upgrade, OneByOneFailsNobodyAndLosesNothing) {
   EXPECT_EQ(failures(), 0U);
 }
 
+TEST_P(Upgrade, OnAGoodNetworkMakesNobodyASuspect) {
+  make_old();
+
+  for (std::uint32_t i = 0; i < 7; ++i) upgrade(HostId{i});
+  world().run_for(10s);
+
+  EXPECT_EQ(verdicts().count(core::EventKind::member_suspect), 0U);
+}
+
 TEST_P(Upgrade, HalfOfTheWayIsAPlaceToStay) {
   make_old();
   for (std::uint32_t i = 0; i < 4; ++i) upgrade(HostId{i});

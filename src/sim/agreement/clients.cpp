@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/samples.hpp"
+
 namespace rollcall::sim::agreement {
 
 using consensus::RequestFailure;
@@ -34,7 +36,7 @@ Clients::Clients(AgreementWorld& world, Checkers& checkers, const ClientOptions&
   for (std::size_t number = 0; number < options.clients; ++number) {
     Client client;
     client.group = "g" + std::to_string(number % options.groups);
-    client.spec.id = "c" + std::to_string(number);
+    client.spec.id = sample::client_id(number);
     client.spec.address = "10.0.0.1:1";
     // Of four, two have a lease, one a check, and one neither.
     if (number % 4 < 2) client.spec.ttl = prng_.between(options.lease_min, options.lease_max);

@@ -5,6 +5,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/samples.hpp"
 #include "sim/agreement/life.hpp"
 
 /// Two logs that meet, with clients of both.
@@ -100,7 +101,7 @@ class Meeting {
     for (int tries = 0; tries < 10; ++tries) {
       const auto number = std::make_shared<std::optional<std::uint64_t>>();
       registry::MemberSpec spec;
-      spec.id = "c" + std::to_string(++clients_);
+      spec.id = sample::client_id(++clients_);
       spec.address = "10.0.0.1:1";
       world_.join(member, {.group = name_of(group), .member = spec}, 2s,
                   [number](const auto& result) {

@@ -99,7 +99,9 @@ std::string Trial::missing_of(std::size_t member) {
   }
   if (world_.leadership(member).leader.empty()) return name + " knows no leader";
   const consensus::LogId& log = world_.replica(member).log();
-  if (log.is_nobody() || log != world_.replica(0).log()) return name + " has another log than n0";
+  if (log.is_nobody() || log != world_.replica(0).log()) {
+    return name + " has another log than " + world_.name(0);
+  }
   if (!world_.leader()) return "nobody leads";
   return {};
 }

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/samples.hpp"
 #include "sim/agreement/world_host.hpp"
 
 namespace rollcall::sim::agreement {
@@ -33,7 +34,7 @@ AgreementWorld::~AgreementWorld() = default;
 void AgreementWorld::add_host(std::size_t member) {
   auto host = std::make_unique<Host>();
   host->member = member;
-  host->name = "n" + std::to_string(member);
+  host->name = sample::host_name(member);
   const std::int64_t range = options_.drift_ppm_max;
   const auto drift =
       static_cast<std::int64_t>(prng_.below(static_cast<std::size_t>(2 * range + 1))) - range;

@@ -13,16 +13,17 @@ namespace rollcall::sim {
 namespace {
 
 /// A cluster that has formed and come to rest; nothing here is lossy unless a trial makes it so,
-/// so that the bounds can be tight.
+/// so that the bounds can be tight. Facts that were missed may take as long as missed records.
 class Stage {
  public:
-  explicit Stage(std::uint64_t seed, std::size_t members = 8, Duration silence = 6s)
+  explicit Stage(std::uint64_t seed, std::size_t members = 8, Duration silence = 6s,
+                 Duration facts = 15s)
       : cluster_({.size = members,
                   .world = {.seed = seed},
                   .endings = {.process = 1s, .silence = silence},
                   .agreement = 15s,
                   .settings = 1s,
-                  .facts = 1s}) {
+                  .facts = facts}) {
     static_cast<void>(cluster_.form());  // a mutant may not get so far
     world().run_for(5s);
   }
@@ -227,7 +228,7 @@ std::string switching_while_away(std::uint64_t seed) {
 
 /// Tags that no record has room for, in a cluster of which most are told by others.
 std::string many_tags(std::uint64_t seed) {
-  Stage stage(seed, 24);
+  Stage stage(seed, 24, 6s, 1s);
   for (const std::size_t bytes : {500U, 3000U, 600U}) {
     stage.world().command(HostId{3}, core::SetTagsCommand{.tags = {{"a", std::string(bytes, 'a')},
                                                                    {"b", std::string(900, 'b')}}});
@@ -249,7 +250,7 @@ std::string departure(std::uint64_t seed) {
 std::string name_twin(std::uint64_t seed) {
   Stage stage(seed);
   stage.world().run_for(5s);
-  const HostId twin = stage.cluster().add("n3");
+  const HostId twin = stage.cluster().add(stage.cluster().world().name(HostId{3}));
   stage.world().start(twin, {stage.cluster().seed()});
   return stage.end();
 }
