@@ -77,12 +77,14 @@ function(rollcall_test_program name)
   rollcall_test_executable(${name} SOURCES ${test_SOURCES} LINKS ${test_LINKS} ${test_OPTIONS})
   rollcall_sanitized_test(${name} ${test_SANITIZERS})
   string(REGEX REPLACE "^rollcall_(.*)_tests$" "\\1" prefix ${name})
+  # Started by hand, a program draws a new seed for its property tests.
+  set(same_each_time "GTEST_BRIEF=1;RC_PARAMS=seed=1")
   math(EXPR last "${test_SHARDS} - 1")
   foreach(shard RANGE ${last})
     add_test(NAME ${prefix}.${shard} COMMAND ${name})
     set_tests_properties(${prefix}.${shard} PROPERTIES
       LABELS "${test_LABEL};${test_SANITIZERS}" TIMEOUT ${test_SECONDS}
-      ENVIRONMENT "GTEST_TOTAL_SHARDS=${test_SHARDS};GTEST_SHARD_INDEX=${shard};GTEST_BRIEF=1")
+      ENVIRONMENT "GTEST_TOTAL_SHARDS=${test_SHARDS};GTEST_SHARD_INDEX=${shard};${same_each_time}")
   endforeach()
 endfunction()
 

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "discovery/catalog.hpp"
 
+#include <algorithm>
 #include <map>
+#include <set>
 
 #include <gmock/gmock.h>
 
 #include "base/prng.hpp"
+#include "base/samples.hpp"
 #include "discovery/members_test.hpp"
 
 namespace rollcall::discovery {
@@ -90,28 +93,58 @@ TEST_F(CatalogTest, FindsNamesWhateverTheirCase) {
   EXPECT_GT(catalog_.index_of("web"), before) << "its watchers are woken";
 }
 
-/// After any changes, it shows what one that never saw them would.
-TEST_F(CatalogTest, IsAlwaysAsIfItWereNew) {
-  Prng prng(7);
-  const std::vector<std::string> names = {"a", "b", "c", "d"};
-  set({.name = "0"});
-  for (int i = 0; i < 2000; ++i) {
-    Member member{.name = names[prng.below(names.size())], .state = MemberState::alive};
-    if (prng.chance(0.2)) member.state = MemberState::failed;
-    for (const char* const id : {"1", "2", "3"}) {
-      if (prng.chance(0.5)) {
-        member.services.push_back({.id = id, .name = prng.chance(0.5) ? "web" : "db"});
-      }
+/// A member in any state, with some of three services.
+Member any_member(Prng& prng) {
+  const std::vector<std::string> names = {"orders-api-internal", "Orders-API-Internal", "db"};
+  Member member{.name = sample::host_name(1 + prng.below(9)),
+                .state = prng.chance(0.2) ? MemberState::failed : MemberState::alive};
+  for (std::size_t id = 0; id < 3; ++id) {
+    if (prng.chance(0.5)) continue;
+    member.services.push_back({.id = sample::client_id(id), .name = names[prng.below(3)]});
+  }
+  std::ranges::sort(member.services, {}, &Service::id);
+  return member;
+}
+
+/// "member/id" of all that living members offer under one of the names.
+std::vector<std::string> offered_in(const std::map<std::string, Member>& members,
+                                    const std::set<std::string>& names) {
+  std::vector<std::string> found;
+  for (const auto& [name, member] : members) {
+    for (const Service& service : member.services) {
+      if (member.state != MemberState::alive || !names.contains(service.name)) continue;
+      found.push_back(name + "/" + service.id);
     }
-    prng.chance(0.2) ? members_.remove(member.name) : members_.set(member);
+  }
+  return found;
+}
+
+TEST_F(CatalogTest, FindsWhatAPlainMapHasAndWakesReadersOfEachChange) {
+  const std::map<std::string, std::set<std::string>> spellings = {
+      {"ORDERS-api-internal", {"orders-api-internal", "Orders-API-Internal"}}, {"db", {"db"}}};
+  Prng prng(7);
+  std::map<std::string, Member> model;
+  std::map<std::string, std::pair<std::vector<std::string>, std::uint64_t>> last_read;
+  set({.name = sample::host_name(0)});
+  for (int step = 0; step < 2000 && !HasFailure(); ++step) {
+    const Member member = any_member(prng);
+    if (prng.chance(0.2)) {
+      members_.remove(member.name);
+      model.erase(member.name);
+    } else {
+      members_.set(member);
+      model[member.name] = member;
+    }
     if (prng.chance(0.5)) continue;  // several changes at once
     catalog_.update(members_.list());
 
-    Catalog fresh(1);
-    fresh.update(members_.list());
-    ASSERT_EQ(catalog_.offers().size(), fresh.offers().size()) << "step " << i;
-    for (const auto& [name, offer] : fresh.offers()) {
-      ASSERT_EQ(texts(catalog_.instances_of(name)), texts(offer.instances)) << "step " << i;
+    for (const auto& [asked, names] : spellings) {
+      const std::vector<std::string> found = texts(catalog_.instances_of(asked));
+      auto& [before, index] = last_read[asked];
+      EXPECT_EQ(found, offered_in(model, names)) << "step " << step;
+      EXPECT_GE(catalog_.index_of(asked), index + (found == before ? 0 : 1)) << "step " << step;
+      before = found;
+      index = catalog_.index_of(asked);
     }
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <map>
 #include <string>
 #include <vector>
@@ -78,6 +79,59 @@ RC_GTEST_PROP(RegistryPropertyTest, TellsWatchersEverythingOnceAndInOrder, ()) {
     forget_leases(members);
     forget_leases(watcher.members);
     RC_ASSERT(members == watcher.members);
+  }
+}
+
+/// The rules of joining and leaving, on plain lists: the longest-standing member first.
+struct PlainGroups {
+  std::map<std::string, std::vector<MemberSpec>> groups;
+
+  void take(const Join& join) {
+    std::vector<MemberSpec>& members = groups[join.group];
+    MemberSpec spec = join.member;
+    const auto known = std::ranges::find(members, spec.id, &MemberSpec::id);
+    if (known == members.end()) {
+      members.push_back(spec);
+    } else if (spec.life.id.is_nobody() || spec.life == known->life) {
+      spec.life = known->life;
+      *known = spec;
+    } else if (spec.life.boot >= known->life.boot) {
+      members.erase(known);
+      members.push_back(spec);
+    }
+  }
+  void take(const Leave& leave) {
+    std::erase_if(groups[leave.group], [&](const MemberSpec& one) {
+      return one.id == leave.id && (leave.life.id.is_nobody() || leave.life == one.life);
+    });
+  }
+};
+
+RC_GTEST_PROP(RegistryPropertyTest, HoldsWhatPlainListsHold, ()) {
+  Registry registry(property_cluster);
+  PlainGroups model;
+  std::uint64_t index = 0;
+  for (Command command : any_commands()) {
+    command.request = {};
+    if (const auto* join = std::get_if<Join>(&command.action); join && join->group != "auto") {
+      model.take(*join);
+    } else if (const auto* leave = std::get_if<Leave>(&command.action)) {
+      model.take(*leave);
+    } else {
+      continue;
+    }
+    apply(registry, command, ++index);
+
+    for (const auto& [name, wanted] : model.groups) {
+      std::vector<MemberSpec> found;
+      if (const Group* const group = registry.find(name)) {
+        for (const auto& [standing, member] : group->members()) {
+          RC_ASSERT(group->find(member.spec.id) == &member);
+          found.push_back(member.spec);
+        }
+      }
+      RC_ASSERT(found == wanted);
+    }
   }
 }
 

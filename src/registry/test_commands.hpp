@@ -10,6 +10,7 @@
 
 #include <rapidcheck.h>
 
+#include "base/samples.hpp"
 #include "registry/commands.hpp"
 #include "registry/registry.hpp"
 
@@ -50,10 +51,12 @@ inline MemberSpec whole_spec() {
 
 /// Few names, so that random commands meet.
 inline rc::Gen<std::string> any_name() {
-  return rc::gen::element<std::string>("a", "b", "c", "d", "e");
+  return rc::gen::element<std::string>(sample::client_id(1), sample::client_id(2),
+                                       sample::host_name(1), sample::host_name(9),
+                                       sample::host_name_of_size(2, 128));
 }
 inline rc::Gen<std::string> any_group() {
-  return rc::gen::element<std::string>("jobs", "web", "db", "auto");
+  return rc::gen::element<std::string>("nightly-billing-export", "Orders.v2", "db", "auto");
 }
 inline rc::Gen<Meta> any_meta() {
   return rc::gen::exec([] {
