@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/samples.hpp"
 #include "registry/test_commands.hpp"
 
 namespace rollcall::registry {
@@ -17,7 +18,7 @@ constexpr int clients = 20'000;
 class ResponsibilityTest : public testing::Test {
  protected:
   ResponsibilityTest() {
-    for (int i = 0; i < 10; ++i) add("member-" + std::to_string(i));
+    for (int i = 0; i < 10; ++i) add(sample::host_name(static_cast<std::size_t>(i)));
   }
   void add(const std::string& id) {
     cluster_.add(server(id, 1), 1, draft_);
@@ -27,7 +28,7 @@ class ResponsibilityTest : public testing::Test {
     cluster_.remove(*cluster_.find(id), Cause::failed, draft_);
     responsibility_.set_members(cluster_);
   }
-  std::map<int, std::string> duties() const {
+  [[nodiscard]] std::map<int, std::string> duties() const {
     std::map<int, std::string> duties;
     for (int i = 0; i < clients; ++i) {
       duties[i] = responsibility_.of("jobs", "client-" + std::to_string(i));
@@ -44,24 +45,25 @@ TEST_F(ResponsibilityTest, SharesClientsEvenly) {
   std::map<std::string, int> shares;
   for (const auto& [client, member] : duties()) ++shares[member];
   ASSERT_EQ(shares.size(), 10U);
-  for (const auto& [member, share] : shares)
-    EXPECT_NEAR(share, clients / 10, clients / 100) << member;
+  for (const auto& [member, share] : shares) {
+    EXPECT_NEAR(share, clients / 10.0, clients / 100.0) << member;
+  }
 }
 
 TEST_F(ResponsibilityTest, MovesOnlyTheClientsOfAMemberThatGoes) {
   const auto before = duties();
-  remove("member-3");
+  remove(sample::host_name(3));
   const auto after = duties();
   std::map<std::string, int> heirs;
   for (const auto& [client, member] : before) {
-    if (member == "member-3") {
+    if (member == sample::host_name(3)) {
       ++heirs[after.at(client)];
     } else {
       EXPECT_EQ(after.at(client), member);
     }
   }
   EXPECT_EQ(heirs.size(), 9U);
-  EXPECT_FALSE(heirs.contains("member-3"));
+  EXPECT_FALSE(heirs.contains(sample::host_name(3)));
 }
 
 TEST_F(ResponsibilityTest, GivesANewMemberItsShareAndMovesNothingElse) {
@@ -73,13 +75,13 @@ TEST_F(ResponsibilityTest, GivesANewMemberItsShareAndMovesNothingElse) {
     EXPECT_EQ(member, "another");
     ++moved;
   }
-  EXPECT_NEAR(moved, clients / 11, clients / 100);
+  EXPECT_NEAR(moved, clients / 11.0, clients / 100.0);
 }
 
 TEST_F(ResponsibilityTest, DependsOnNamesAlone) {
   const auto before = duties();
-  remove("member-0");
-  cluster_.add(server("member-0", 2), 2, draft_);
+  remove(sample::host_name(0));
+  cluster_.add(server(sample::host_name(0), 2), 2, draft_);
   responsibility_.set_members(cluster_);
   EXPECT_EQ(duties(), before);
 }

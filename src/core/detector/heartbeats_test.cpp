@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/samples.hpp"
 #include "core/detector/fail_time.hpp"
 
 namespace rollcall::core {
@@ -50,7 +51,7 @@ class HeartbeatsTest : public testing::Test {
   void add_others(std::uint16_t count) {
     for (std::uint16_t i = 1; i <= count; ++i) {
       const auto port = static_cast<std::uint16_t>(7000 + i);
-      others_.push_back(add("m" + std::to_string(port), port));
+      others_.push_back(add(sample::host_name(port), port));
     }
     heartbeats_.start();
   }

@@ -12,6 +12,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/samples.hpp"
 #include "core/dissemination/gossip.hpp"
 #include "core/dissemination/outbox.hpp"
 
@@ -36,7 +37,7 @@ class SwimDetectorTest : public testing::Test, public Registrar {
     outbox_ = std::make_unique<Outbox>(*context_, gossip_->queue(), gossip_->facts());
     pings_ = std::make_unique<PingLog>(*context_, *outbox_);
     detector_ = std::make_unique<SwimDetector>(*context_, *pings_, *this);
-    for (std::size_t i = 1; i <= others; ++i) put("m" + std::to_string(i), State::alive, {});
+    for (std::size_t i = 1; i <= others; ++i) put(sample::host_name(i), State::alive, {});
     detector_->start();
   }
 
@@ -147,7 +148,7 @@ TEST_F(SwimDetectorTest, GivesTheVerdictAtThePeriodsEnd) {
   run_for(2s + 1ms);
 
   ASSERT_EQ(said_.size(), 1U);
-  EXPECT_EQ(said_.front(), "suspect m1");
+  EXPECT_EQ(said_.front(), "suspect " + sample::host_name(1));
   EXPECT_EQ(said_at_.front(), 2s);
 }
 
@@ -283,9 +284,9 @@ TEST_F(SwimDetectorTest, WaitsForABlockedProbeAsLongAsItsHealthSays) {
 TEST_F(SwimDetectorTest, TellsASuspectOnlyWithTheBuddySystem) {
   for (const bool buddy : {true, false}) {
     make({.buddy = buddy}, 2);
-    put("m1", State::suspect, context_->self_record().life.id);
+    put(sample::host_name(1), State::suspect, context_->self_record().life.id);
     effects_.clear();
-    pings_->ping(slot("m1"), PingPurpose::probe);
+    pings_->ping(slot(sample::host_name(1)), PingPurpose::probe);
 
     const auto& sent = std::get<SendDatagram>(effects_.list().front());
     auto reader = wire::DatagramReader::create(effects_.bytes(sent.payload), context_->cluster);
@@ -296,17 +297,17 @@ TEST_F(SwimDetectorTest, TellsASuspectOnlyWithTheBuddySystem) {
 
 TEST_F(SwimDetectorTest, SpreadsByTicksUnlessPiggybackIsAll) {
   make({}, 3);
-  gossip_->announce(slot("m1"), wire::Age::news);
+  gossip_->announce(slot(sample::host_name(1)), wire::Age::news);
   EXPECT_LE(gossip_->next_deadline(), start + 200ms);
 
   make({.gossip_ticks = false}, 3);
-  gossip_->announce(slot("m1"), wire::Age::news);
+  gossip_->announce(slot(sample::host_name(1)), wire::Age::news);
   EXPECT_EQ(gossip_->next_deadline(), never);
 }
 
 TEST_F(SwimDetectorTest, TicksAreOneGossipIntervalApart) {
   make({}, 3);
-  gossip_->announce(slot("m1"), wire::Age::news);
+  gossip_->announce(slot(sample::host_name(1)), wire::Age::news);
   std::vector<Instant> ticks;
   while (gossip_->next_deadline() != never) {
     ticks.push_back(gossip_->next_deadline());

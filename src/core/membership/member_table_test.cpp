@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
+#include "base/samples.hpp"
 
 namespace rollcall::core {
 namespace {
@@ -26,12 +27,11 @@ Record record_of(const std::string& name, std::uint64_t life, State state = Stat
   return record;
 }
 
-/// Names of 2 to 128 bytes: short strings store their bytes inline, longer ones on the heap.
+/// Names of 4 to 128 bytes: short strings store their bytes inline, longer ones on the heap.
 std::string host_name_of(std::uint64_t number) {
-  const std::vector<std::string> prefixes = {"n", "ip-172-31-20-1", "ip-172-31-20-10",
-                                             "gke-prod-europe-west3-default-pool-5f8a9c1d-x7k",
-                                             std::string(126, 'h')};
-  return prefixes[number % prefixes.size()] + std::to_string(number);
+  constexpr std::uint64_t every = 7;
+  return number % every == 0 ? sample::host_name_of_size(number, wire::name_bytes_max)
+                             : sample::host_name(number);
 }
 
 /// What the table says must follow from its records, computed from scratch.

@@ -9,6 +9,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "base/samples.hpp"
 #include "runtime/network/loop.hpp"
 #include "runtime/node/node_loop.hpp"
 #include "runtime/test_support.hpp"
@@ -416,8 +417,8 @@ TEST_F(AgentTest, FindsItsClusterAgainByItsSavedPeers) {
 TEST_F(AgentTest, ManyShareOneLoop) {
   const auto loop = std::make_shared<Loop>();
   std::vector<Agent> agents;
-  for (int i = 0; i < 20; ++i) {
-    Options shared = options("m" + std::to_string(i));
+  for (std::size_t i = 0; i < 20; ++i) {
+    Options shared = options(sample::host_name(i));
     shared.loop = loop;
     if (i > 0) shared.seeds = {agents.front().address()};
     agents.push_back(start(shared));
@@ -513,7 +514,7 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
     wire::DatagramWriter writer(stranger);
     for (std::size_t i = 0; i < others; ++i) {
       wire::Update update;
-      const std::string name = "m" + std::to_string(i);
+      const std::string name = sample::host_name(i);
       if (known.find(name) != nullptr) continue;
       update.name = name;
       update.life = {1, {i + 1, 1}};
