@@ -431,13 +431,15 @@ TEST_F(ReplicaTest, WhoLostItsDirectoryComesBackAsANewVoter) {
   world_.host(lost).disk = {};
   world_.host(lost).config.raft.self = raft::VoterId{12345};
   world_.start(lost);
-  EXPECT_TRUE(world_.run_until([&] {
-    const std::string at = world_.leader();
-    return !at.empty() &&
-           world_.host(at).replica->raft()->membership().is_voter(raft::VoterId{12345}) &&
-           world_.voters().size() == 3;
-  })) << world_.text();
-  EXPECT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
+  EXPECT_TRUE(world_.run_until(
+      [&] {
+        const std::string at = world_.leader();
+        return !at.empty() &&
+               world_.host(at).replica->raft()->membership().is_voter(raft::VoterId{12345}) &&
+               world_.voters().size() == 3 && world_.converged();
+      },
+      6s))
+      << world_.text();
 }
 
 TEST_F(ReplicaTest, MembersThatStopTogetherDoNotPassTheLeadRound) {
