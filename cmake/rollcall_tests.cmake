@@ -137,8 +137,12 @@ endfunction()
 if(ROLLCALL_TESTS)
   # A suite whose name ends in SoloTest measures time or keeps a core busy, so it gets a whole core.
   # Under a sanitizer it would find a slow program, not a fault.
+  # One whose name ends in LibraryTest starts no rollcall, so a sanitizer's program changes nothing.
+  # One whose name begins with Netns has the same threads as the others, on another network.
   rollcall_real_tests(process)
-  rollcall_discover(process "-*SoloTest.*" LABELS process)
+  rollcall_discover(process "-*SoloTest.*:*LibraryTest.*:Netns*" LABELS process)
+  rollcall_discover(process "*LibraryTest.*" LABELS process-library)
+  rollcall_discover(process "Netns*-*SoloTest.*" LABELS process-netns)
   rollcall_discover(process "*SoloTest.*" LABELS process-solo PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
 
   # Packages, containers, the browser and the manual. The packages are made once for all of them.

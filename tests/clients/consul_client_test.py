@@ -2,12 +2,14 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """consul_client_test.py PORT: finds and offers services with a Python client of Consul."""
+import os
 import sys
 import threading
 import time
 
 import consul
 
+NAME = os.environ["AGENT_NAME"]
 client = consul.Consul(host="127.0.0.1", port=int(sys.argv[1]))
 
 
@@ -43,8 +45,8 @@ assert woken[0][0] > index
 
 expect(client.catalog.services()[1], {"web": ["eu"]}, "the names of services")
 expect(client.catalog.service("none")[1], [], "a service that is not there")
-expect([node["Node"] for node in client.catalog.nodes()[1]], ["n1"], "the nodes")
-expect(client.agent.self()["Config"]["NodeName"], "n1", "the agent itself")
+expect([node["Node"] for node in client.catalog.nodes()[1]], [NAME], "the nodes")
+expect(client.agent.self()["Config"]["NodeName"], NAME, "the agent itself")
 assert client.status.leader()
 assert client.agent.service.deregister("web")
 while "web" in client.agent.services():

@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <fstream>
 #include <iostream>
 #include <utility>
 
 #include "process/program.hpp"
+#include "seal/key_ring.hpp"
 
 namespace rollcall::test {
 namespace {
@@ -27,18 +29,43 @@ std::string member_of(const Json& event) {
   return event["member"].is_string() ? text_of(event, "member") : text_of(event["member"], "name");
 }
 
+using AgentList = std::vector<AgentProcess*>;
+
+bool sees_all(const AgentProcess& observer, const AgentList& agents) {
+  auto states = observer.states();
+  return std::ranges::all_of(
+      agents, [&](const AgentProcess* agent) { return states[agent->name()] == "alive"; });
+}
+
+/// Until the condition holds for all agents in one pass.
+bool await_each(const AgentList& agents, const std::function<bool(const AgentProcess&)>& holds) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (std::chrono::steady_clock::now() < deadline) {
+    const auto late =
+        std::ranges::find_if(agents, [&](const AgentProcess* agent) { return !holds(*agent); });
+    if (late == agents.end()) return true;
+    if (!(*late)->await([&] { return holds(**late); })) return false;
+  }
+  return false;
+}
+
 }  // namespace
 
-AgentProcess::AgentProcess(AgentSetup setup, std::filesystem::path directory)
+AgentProcess::AgentProcess(AgentSetup setup, std::filesystem::path directory,
+                           std::filesystem::path key_file)
     : setup_(std::move(setup)),
-      directory_(std::move(directory)) {
+      directory_(std::move(directory)),
+      key_file_(std::move(key_file)) {
   bind_.emplace_back();
   std::filesystem::create_directories(directory_);
 }
 
+const std::string& AgentProcess::ip() const {
+  return setup_.advertise_ip.empty() ? setup_.bind_ip : setup_.advertise_ip;
+}
+
 std::string AgentProcess::bind() const {
-  const std::string& ip = setup_.advertise_ip.empty() ? setup_.bind_ip : setup_.advertise_ip;
-  return ip + ":" + std::to_string(port());
+  return ip() + ":" + std::to_string(port());
 }
 
 std::vector<std::string> AgentProcess::command() const {
@@ -60,6 +87,21 @@ std::vector<std::string> AgentProcess::command() const {
   for (const std::string& seed : setup_.join) {
     words.emplace_back("--join");
     words.push_back(seed);
+  }
+  const bool has_own_key =
+      is_said("--key-file") || std::ranges::any_of(setup_.environment, [](const std::string& one) {
+        return one.starts_with("ROLLCALL_KEY=");
+      });
+  if (setup_.traffic == AgentSetup::Traffic::encrypted && !has_own_key) {
+    words.insert(words.end(), {"--key-file", key_file_});
+  }
+  if (setup_.extras == AgentSetup::Extras::usual) {
+    for (const auto& [key, value] : sample::labels(name())) {
+      words.insert(words.end(), {"--tag", std::string(key).append("=").append(value)});
+    }
+    for (const std::string_view service : sample::services) {
+      words.insert(words.end(), {"--service", std::string(service)});
+    }
   }
   words.insert(words.end(), setup_.flags.begin(), setup_.flags.end());
   return words;
@@ -132,6 +174,27 @@ std::string AgentProcess::id_of(const std::string& name) const {
   return text_of(member(name), "id");
 }
 
+std::map<std::string, std::string> AgentProcess::states() const {
+  std::map<std::string, std::string> states;
+  for (const Json& member : get("/v1/members").value("members", Json::array())) {
+    states[text_of(member, "name")] = text_of(member, "state");
+  }
+  return states;
+}
+
+bool AgentProcess::await(const std::function<bool()>& condition) const {
+  return eventually([&] {
+    // Read before the condition, so that no event falls between the two.
+    const Json seen = get("/v1/status").value("event_index", Json());
+    if (condition()) return true;
+    if (seen.is_null()) return false;  // it does not listen yet
+    (void)http::follow({"127.0.0.1", http_.number()}, {.target = "/v1/events?since=" + seen.dump()},
+                       {.open = answer_timeout, .silence = 1s},
+                       {.opened = {}, .event = [](const auto&) { return http::Flow::stop; }});
+    return false;
+  });
+}
+
 std::vector<Json> AgentProcess::events() const {
   std::optional<std::vector<Json>> events;
   // One that was just started does not listen yet.
@@ -172,9 +235,18 @@ std::size_t AgentProcess::count(const std::string& type, const std::string& memb
 
 // --- the fixture ---------------------------------------------------------------------------------
 
+ProcessTest::ProcessTest() {
+  std::ofstream(key_file()) << seal::new_key() << '\n';
+  std::filesystem::permissions(key_file(), std::filesystem::perms(0600));
+}
+
 AgentProcess& ProcessTest::prepare(AgentSetup setup) {
-  const auto place = directory() / (std::to_string(agents_.size()) + "-" + setup.name);
-  return *agents_.emplace_back(std::make_unique<AgentProcess>(std::move(setup), place));
+  const std::string number = std::to_string(agents_.size() + 1);
+  if (setup.bind_ip.empty()) setup.bind_ip = "127.0.0." + number;
+  if (traffic_ == AgentSetup::Traffic::plain) setup.traffic = traffic_;
+  if (extras_ == AgentSetup::Extras::none) setup.extras = extras_;
+  const auto place = directory() / sample::folder / (number + "-" + setup.name);
+  return *agents_.emplace_back(std::make_unique<AgentProcess>(std::move(setup), place, key_file()));
 }
 
 AgentProcess& ProcessTest::start(AgentSetup setup) {
@@ -185,13 +257,13 @@ AgentProcess& ProcessTest::start(AgentSetup setup) {
 
 std::vector<AgentProcess*> ProcessTest::start_cluster(std::size_t size,
                                                       const std::vector<std::string>& flags) {
-  std::vector<AgentProcess*> cluster{&start({.name = "n1", .flags = flags})};
+  std::vector<AgentProcess*> cluster{&start({.name = host_name(1), .flags = flags})};
   while (cluster.size() < size) {
-    cluster.push_back(&start({.name = "n" + std::to_string(cluster.size() + 1),
+    cluster.push_back(&start({.name = host_name(cluster.size() + 1),
                               .join = {cluster.front()->bind()},
                               .flags = flags}));
   }
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); })) << "the cluster did not form";
+  EXPECT_TRUE(await_all_see_all(cluster)) << "the cluster did not form";
   return cluster;
 }
 
@@ -202,8 +274,18 @@ bool ProcessTest::all_list(const std::vector<AgentProcess*>& observers, const st
 }
 
 bool ProcessTest::all_see_all(const std::vector<AgentProcess*>& agents) {
-  return std::ranges::all_of(
-      agents, [&](const AgentProcess* agent) { return all_list(agents, agent->name(), "alive"); });
+  return std::ranges::all_of(agents,
+                             [&](const AgentProcess* agent) { return sees_all(*agent, agents); });
+}
+
+bool ProcessTest::await_all_list(const std::vector<AgentProcess*>& observers,
+                                 const std::string& member, const std::string& state) {
+  return await_each(observers,
+                    [&](const AgentProcess& agent) { return agent.state_of(member) == state; });
+}
+
+bool ProcessTest::await_all_see_all(const std::vector<AgentProcess*>& agents) {
+  return await_each(agents, [&](const AgentProcess& agent) { return sees_all(agent, agents); });
 }
 
 RunResult ProcessTest::rollcall(const std::vector<std::string>& words,

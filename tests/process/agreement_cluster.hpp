@@ -23,7 +23,7 @@ class AgreementTest : public ProcessTest {
   /// What makes agents keep their log elsewhere than with voters of their own.
   [[nodiscard]] virtual std::vector<std::string> engine_flags() const { return {}; }
 
-  /// "n1", "n2", … with views of all and as many voters as there shall be.
+  /// Agents with views of all and as many voters as there shall be.
   Agents start_voters(std::size_t size, std::vector<std::string> flags = {}) {
     std::ranges::copy(engine_flags(), std::back_inserter(flags));
     Agents agents = start_cluster(size, flags);

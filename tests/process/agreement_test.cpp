@@ -23,7 +23,7 @@ using testing::Not;
 
 TEST_P(EitherEngineTest, AnyAgentTakesWritesAndAnswersReads) {
   const Agents agents = start_voters(3);
-  AgentProcess& without_data = start({.name = "n4",
+  AgentProcess& without_data = start({.name = host_name(4),
                                       .join = {agents[0]->bind()},
                                       .flags = engine_flags(),
                                       .data = AgentSetup::Data::none});
@@ -303,7 +303,7 @@ TEST_F(AgreementTest, ADataDirectoryOfAnotherMemberOrClusterIsRefused) {
   const RunResult other_name = rollcall({"agent", "--name", "stranger", "--bind", bind.address(),
                                          "--http", http.address(), "--data-dir", place});
   const RunResult other_cluster =
-      rollcall({"agent", "--name", "n3", "--cluster", "elsewhere", "--bind", bind.address(),
+      rollcall({"agent", "--name", host_name(3), "--cluster", "elsewhere", "--bind", bind.address(),
                 "--http", http.address(), "--data-dir", place});
 
   for (const RunResult& result : {other_name, other_cluster}) {

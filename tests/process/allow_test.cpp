@@ -35,8 +35,9 @@ class AllowTest : public ProcessTest {
 };
 
 TEST_F(AllowTest, WhoIsNotListedIsDroppedUnreadAndCounted) {
-  AgentProcess& strict = start({.name = "n1", .flags = {"--allow", "127.0.0.2,10.0.0.0/8"}});
-  AgentProcess& other = start({.name = "n2", .join = {strict.bind()}});
+  AgentProcess& strict =
+      start({.name = host_name(1), .flags = {"--allow", "127.0.0.9,10.0.0.0/8"}});
+  AgentProcess& other = start({.name = host_name(2), .join = {strict.bind()}});
 
   EXPECT_TRUE(eventually([&] { return counter(strict, "streams_not_allowed") > 0; }));
   EXPECT_TRUE(eventually([&] {
@@ -46,11 +47,11 @@ TEST_F(AllowTest, WhoIsNotListedIsDroppedUnreadAndCounted) {
   EXPECT_EQ(strict.get("/v1/members")["count"], 1);
   EXPECT_NE(other.phase(), "joined");
   EXPECT_THAT(strict.log(), HasSubstr("own address is not in its --allow list"));
-  EXPECT_TRUE(eventually([&] { return strict.log().contains("dropped traffic from 127.0.0.1:"); }));
+  EXPECT_TRUE(eventually([&] { return strict.log().contains("dropped traffic from 127.0.0."); }));
 }
 
 TEST_F(AllowTest, MembersOnTheListAreHeard) {
-  const auto agents = start_cluster(3, {"--allow", "127.0.0.1,fd00::/8"});
+  const auto agents = start_cluster(3, {"--allow", "127.0.0.0/30,fd00::/8"});
 
   for (const AgentProcess* agent : agents) {
     EXPECT_EQ(counter(*agent, "datagrams_not_allowed"), 0U);
@@ -61,7 +62,7 @@ TEST_F(AllowTest, MembersOnTheListAreHeard) {
 
 TEST_F(AllowTest, SaysThatAMemberToJoinIsNotListed) {
   AgentProcess& agent =
-      start({.name = "n1", .join = {"127.0.0.9:7420"}, .flags = {"--allow", "127.0.0.1"}});
+      start({.name = host_name(1), .join = {"127.0.0.9:7420"}, .flags = {"--allow", "127.0.0.1"}});
 
   EXPECT_TRUE(eventually(
       [&] { return agent.log().contains("a member to join is not in the --allow list"); }));

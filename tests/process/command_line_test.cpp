@@ -16,38 +16,39 @@ using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
 
-/// What differs from run to run, replaced by words: ports, ids, times, round trips, incarnations.
+/// What differs from run to run, replaced by words: ports, ids, names, times, round trips.
 std::string stable(std::string text, const std::vector<AgentProcess*>& cluster) {
-  for (const AgentProcess* agent : cluster) {
-    text = replaced(text, agent->bind(), "<" + agent->name() + ">");
-    text = replaced(text, agent->http(), "<http " + agent->name() + ">");
+  for (std::size_t i = 0; i < cluster.size(); ++i) {
+    text = replaced(text, cluster[i]->bind(), "<address " + std::to_string(i + 1) + ">");
+    text = replaced(text, cluster[i]->name(), "<name " + std::to_string(i + 1) + ">");
   }
   text = std::regex_replace(text, std::regex("[0-9]+\\.[0-9]+ ms"), "<rtt>");
   text = std::regex_replace(text, std::regex("\\b[0-9.]+s\\b"), "<age>");
-  text = std::regex_replace(text, std::regex(" +"), " ");
-  return std::regex_replace(text, std::regex("<age> [0-9]+"), "<age> <incarnation>");
+  return std::regex_replace(text, std::regex(" +"), " ");
 }
 
 class CommandLineTest : public ProcessTest {
  protected:
-  /// A cluster of n1 and n2, where n2 has tags.
-  /// Without agreement, which no test of this pair needs.
+  /// The second has tags. Without agreement: a member says how it votes by a tag, which raises its
+  /// incarnation.
   std::vector<AgentProcess*> start_pair() {
-    AgentProcess& n1 = start({.name = "n1", .flags = {"--agreement", "off"}});
-    AgentProcess& n2 =
-        start({.name = "n2",
-               .join = {n1.bind()},
-               .flags = {"--tag", "role=db", "--tag", "rack=r1", "--agreement", "off"}});
-    EXPECT_TRUE(eventually([&] { return all_see_all({&n1, &n2}); }));
-    return {&n1, &n2};
+    use_no_extras();
+    AgentProcess& first =
+        start({.name = host_name(1), .flags = with_patient_probes({"--agreement", "off"})});
+    AgentProcess& second = start({.name = host_name(2),
+                                  .join = {first.bind()},
+                                  .flags = with_patient_probes({"--tag", "role=db", "--tag",
+                                                                "rack=r1", "--agreement", "off"})});
+    EXPECT_TRUE(await_all_see_all({&first, &second}));
+    return {&first, &second};
   }
 };
 
 TEST_F(CommandLineTest, MembersIsATableAndCanBeNarrowed) {
   const auto pair = start_pair();
   ASSERT_TRUE(eventually([&] {
-    return pair[0]->get("/v1/members/n2").contains("rtt_ms") &&
-           !pair[0]->get("/v1/members/n2")["rtt_ms"].is_null();
+    return pair[0]->get("/v1/members/" + host_name(2)).contains("rtt_ms") &&
+           !pair[0]->get("/v1/members/" + host_name(2))["rtt_ms"].is_null();
   }));
 
   const RunResult all = rollcall({"members", "--http", pair[0]->http()});
@@ -58,11 +59,11 @@ TEST_F(CommandLineTest, MembersIsATableAndCanBeNarrowed) {
   EXPECT_EQ(all.status, 0) << all.err;
   EXPECT_EQ(stable(all.out, pair),
             "NAME ADDRESS STATE FOR INCARNATION RTT TAGS\n"
-            "n1 <n1> alive <age> <incarnation> -\n"
-            "n2 <n2> alive <age> <incarnation> <rtt> rack=r1 role=db\n");
+            "<name 1> <address 1> alive <age> 0 -\n"
+            "<name 2> <address 2> alive <age> 0 <rtt> rack=r1 role=db\n");
   EXPECT_EQ(stable(tagged.out, pair),
             "NAME ADDRESS STATE FOR INCARNATION RTT TAGS\n"
-            "n2 <n2> alive <age> <incarnation> <rtt> rack=r1 role=db\n");
+            "<name 2> <address 2> alive <age> 0 <rtt> rack=r1 role=db\n");
   EXPECT_EQ(failed.status, 0);
   EXPECT_EQ(stable(failed.out, pair), "NAME ADDRESS STATE FOR INCARNATION RTT TAGS\n");
 }
@@ -92,9 +93,9 @@ TEST_F(CommandLineTest, TheAddressAlsoComesFromTheEnvironmentAndTheFlagWins) {
   const RunResult flag =
       rollcall({"self", "--http", pair[0]->http()}, {"ROLLCALL_HTTP=" + pair[1]->http()});
 
-  EXPECT_THAT(variable.out, HasSubstr("n2"));
-  EXPECT_THAT(flag.out, Not(HasSubstr("n2")));
-  EXPECT_THAT(flag.out, HasSubstr("n1"));
+  EXPECT_THAT(variable.out, HasSubstr(host_name(2)));
+  EXPECT_THAT(flag.out, Not(HasSubstr(host_name(2))));
+  EXPECT_THAT(flag.out, HasSubstr(host_name(1)));
 }
 
 TEST_F(CommandLineTest, SuspectsStatusProtocolAndConfigAreReadable) {
@@ -105,7 +106,7 @@ TEST_F(CommandLineTest, SuspectsStatusProtocolAndConfigAreReadable) {
   EXPECT_THAT(rollcall({"status", "--http", http}).out, HasSubstr("joined"));
   EXPECT_THAT(rollcall({"protocol", "--http", http}).out, HasSubstr("pingack"));
   EXPECT_THAT(rollcall({"config", "get", "--http", http}).out, HasSubstr("probe-interval"));
-  EXPECT_EQ(rollcall({"config", "get", "probe_interval", "--http", http}).out, "1s\n");
+  EXPECT_EQ(rollcall({"config", "get", "probe_interval", "--http", http}).out, "3s\n");
   EXPECT_EQ(rollcall({"config", "get", "no-such", "--http", http}).status, 1);
   EXPECT_EQ(rollcall({"config", "set", "probe-interval=2s", "--http", http}).out,
             "probe-interval  2s\nversion 1, for the whole cluster\n");
@@ -117,7 +118,7 @@ TEST_F(CommandLineTest, ExitCodesTellDoneRefusedMisusedAndSilent) {
   const FreePort nobody;
 
   EXPECT_EQ(rollcall({"members", "--http", pair[0]->http()}).status, 0);
-  EXPECT_EQ(rollcall({"force-leave", "n2", "--http", pair[0]->http()}).status, 1);
+  EXPECT_EQ(rollcall({"force-leave", host_name(2), "--http", pair[0]->http()}).status, 1);
   EXPECT_EQ(rollcall({"join", nobody.address(), "--http", pair[0]->http()}).status, 1);
   EXPECT_EQ(rollcall({"members", "--nonsense", "--http", pair[0]->http()}).status, 2);
   EXPECT_EQ(rollcall({"members", "--http", nobody.address()}).status, 3);
@@ -125,7 +126,7 @@ TEST_F(CommandLineTest, ExitCodesTellDoneRefusedMisusedAndSilent) {
 
 TEST_F(CommandLineTest, HealthTellsAliveFromMemberAndWaits) {
   const FreePort nobody;
-  AgentProcess& alone = start({.name = "n1", .join = {nobody.address()}});
+  AgentProcess& alone = start({.name = host_name(1), .join = {nobody.address()}});
   ASSERT_EQ(rollcall({"health", "--wait", "90s", "--http", alone.http()}).status, 0);
 
   const RunResult member = rollcall({"health", "member", "--http", alone.http()});
@@ -134,7 +135,7 @@ TEST_F(CommandLineTest, HealthTellsAliveFromMemberAndWaits) {
   EXPECT_EQ(rollcall({"health", "--wait", "300ms", "--http", nobody.address()}).status, 3);
   EXPECT_EQ(rollcall({"health", "well", "--http", alone.http()}).status, 2);
 
-  start({.name = "n2", .join = {alone.bind()}, .flags = {"--is-introducer"}});
+  start({.name = host_name(2), .join = {alone.bind()}, .flags = {"--is-introducer"}});
   const RunResult ready = rollcall({"health", "ready", "--wait", "90s", "--http", alone.http()});
   EXPECT_EQ(ready.status, 0) << ready.err;
   EXPECT_EQ(ready.out, "ready\n");
@@ -144,7 +145,7 @@ TEST_F(CommandLineTest, JoinSaysWhatBecameOfEachAddress) {
   const auto pair = start_pair();
   AgentProcess& late = start({.name = "late"});
   const FreePort nobody;
-  ASSERT_TRUE(eventually([&] { return late.state_of("late") == "alive"; }));
+  ASSERT_TRUE(late.await_state("late", "alive"));
 
   const RunResult joined =
       rollcall({"join", nobody.address(), pair[0]->bind(), "--http", late.http()});
@@ -197,7 +198,8 @@ TEST_F(CommandLineTest, AgentHelpNamesEveryFlagOfTheContract) {
 
 TEST_F(CommandLineTest, ConfigDumpIsAFileThatSaysTheSame) {
   const auto file = directory() / "dumped.yaml";
-  const RunResult dumped = rollcall({"config", "dump", "--name", "n7", "--probe-interval", "2s"});
+  const RunResult dumped =
+      rollcall({"config", "dump", "--name", host_name(7), "--probe-interval", "2s"});
   ASSERT_EQ(dumped.status, 0) << dumped.err;
   std::ofstream(file) << dumped.out;
 
@@ -205,7 +207,7 @@ TEST_F(CommandLineTest, ConfigDumpIsAFileThatSaysTheSame) {
   const RunResult again = rollcall({"config", "dump", "--json", "--config", file.string()});
 
   EXPECT_EQ(checked.status, 0) << checked.err;
-  EXPECT_EQ(Json::parse(again.out)["name"], "n7");
+  EXPECT_EQ(Json::parse(again.out)["name"], host_name(7));
   EXPECT_EQ(Json::parse(again.out)["probe-interval"], "2s");
 }
 

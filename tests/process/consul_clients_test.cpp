@@ -19,7 +19,9 @@ using testing::HasSubstr;
 class ConsulClientsTest : public ProcessTest {
  protected:
   AgentProcess& start_with_consul() {
-    AgentProcess& agent = start({.name = "n1", .flags = {"--consul-api", consul_.address()}});
+    use_no_extras();
+    AgentProcess& agent =
+        start({.name = host_name(1), .flags = {"--consul-api", consul_.address()}});
     EXPECT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
     return agent;
   }
@@ -28,8 +30,8 @@ class ConsulClientsTest : public ProcessTest {
     return std::filesystem::path(ROLLCALL_BINARY).parent_path().parent_path() / "clients" / what;
   }
   void expect_ok(const std::vector<std::string>& command,
-                 const std::vector<std::string>& environment = {}) {
-    start_with_consul();
+                 std::vector<std::string> environment = {}) {
+    environment.push_back("AGENT_NAME=" + start_with_consul().name());
     const RunResult result = run(command, environment);
     EXPECT_EQ(result.status, 0);
     EXPECT_EQ(result.out, "ok\n") << result.err;
@@ -63,9 +65,9 @@ TEST_F(ConsulClientsTest, NodeConsul) {
 /// A client that waits for news of a service must not hear that there is none because its agent
 /// ends, or has just begun.
 TEST_F(ConsulClientsSoloTest, AreNotToldThatThereIsNothingByARestart) {
-  AgentProcess& owner = start({.name = "n0", .flags = {"--service", "web:80"}});
-  AgentProcess& agent =
-      start({.name = "n1", .join = {owner.bind()}, .flags = {"--consul-api", consul_.address()}});
+  AgentProcess& owner = start({.name = host_name(0), .flags = {"--service", "web:80"}});
+  AgentProcess& agent = start(
+      {.name = host_name(1), .join = {owner.bind()}, .flags = {"--consul-api", consul_.address()}});
   const auto send = [&](const std::string& query) {
     http::RawSocket socket(consul_.address());
     socket.send("GET /v1/health/service/web" + query + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
@@ -134,12 +136,12 @@ class PrometheusTest : public ConsulClientsTest {
   void expect_to_follow(AgentProcess& first, const std::string& program,
                         const std::string& discovery) {
     AgentProcess& second =
-        start({.name = "n2", .join = {first.bind()}, .flags = {"--service", "web:9102"}});
+        start({.name = host_name(2), .join = {first.bind()}, .flags = {"--service", "web:9102"}});
     ASSERT_EQ(
         rollcall({"service", "register", "web", "--port", "9101", "--http", first.http()}).status,
         0);
     start_prometheus(program, discovery);
-    expect_targets({"127.0.0.1:9101 web", "127.0.0.1:9102 web"});
+    expect_targets({"127.0.0.1:9101 web", "127.0.0.2:9102 web"});
     second.kill();
     expect_targets({"127.0.0.1:9101 web"});
   }

@@ -48,14 +48,15 @@ TEST_F(DoctorTest, SaysWhatToTypeWhereNoAgentRuns) {
 }
 
 TEST_F(DoctorTest, TellsWhatAConfigurationWouldMeet) {
-  const AgentProcess& running = start({.name = "n1"});
+  const AgentProcess& running = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return running.status_of("/healthz") == 200; }));
   const FreePort free;
   const FreePort http;
   const FreePort nobody;
   const std::string file = (directory() / "rollcall.yaml").string();
-  std::ofstream(file) << "name: n2\nhttp: " << http.address() << "\njoin: " << running.bind()
-                      << "\ndata-dir: " << directory().string() << "\n";
+  std::ofstream(file) << "name: " + host_name(2) + "\nhttp: " << http.address()
+                      << "\njoin: " << running.bind() << "\ndata-dir: " << directory().string()
+                      << "\n";
 
   const RunResult well = rollcall({"doctor", "--config", file, "--bind", free.address()});
   EXPECT_EQ(well.status, 0) << well.out << well.err;

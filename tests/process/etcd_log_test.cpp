@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 #include <ranges>
-#include <set>
 #include <stdexcept>
 
 #include "process/etcd_members.hpp"
@@ -15,7 +14,7 @@ using namespace std::chrono_literals;
 using consensus::LogRefusal;
 
 /// Upon three servers of etcd.
-class EtcdLogTest : public EtcdMembers {
+class EtcdLogLibraryTest : public EtcdMembers {
  protected:
   void start_three() {
     add("a");
@@ -27,16 +26,6 @@ class EtcdLogTest : public EtcdMembers {
   EtcdMember& await_leader() {
     if (!until([&] { return leader() != nullptr; })) throw std::runtime_error("nobody leads");
     return *leader();
-  }
-  /// The terms in which somebody led; one, unless a lease has ended.
-  [[nodiscard]] std::set<std::uint64_t> terms() const {
-    std::set<std::uint64_t> found;
-    for (const auto& [name, member] : members) {
-      for (const consensus::Leadership& told : member->leaderships) {
-        if (told.is_leading) found.insert(told.term);
-      }
-    }
-    return found;
   }
   /// Whether all members that run have the same, and so many.
   bool all_have(std::size_t count) {
@@ -57,9 +46,10 @@ class EtcdLogTest : public EtcdMembers {
     }));
   }
 };
-using EtcdLogSoloTest = EtcdLogTest;
+using EtcdLogSoloTest = EtcdLogLibraryTest;
 
-TEST_F(EtcdLogTest, GivesEveryMemberTheSameCommandsInOneOrder) {
+TEST_F(EtcdLogLibraryTest, GivesEveryMemberTheSameCommandsInOneOrder) {
+  lease_ttl = 60s;  // so that one term lasts on a busy machine too
   start_three();
   constexpr std::size_t each = 200;
   for (std::size_t i = 0; i < each; ++i) {
@@ -76,10 +66,9 @@ TEST_F(EtcdLogTest, GivesEveryMemberTheSameCommandsInOneOrder) {
   ASSERT_TRUE(all_have(3 * each - refused));
   expect_same_everywhere();
   std::uint64_t index = 0;
-  const std::set<std::uint64_t> led = terms();
   for (const consensus::Committed& one : members.at("b")->committed) {
     EXPECT_EQ(++index, one.index);
-    EXPECT_TRUE(led.contains(one.term)) << one.term;
+    EXPECT_EQ(await_leader().leaderships.back().term, one.term);
   }
   EXPECT_EQ(members.at("a")->registry.snapshot(), members.at("c")->registry.snapshot());
 }
@@ -103,7 +92,7 @@ TEST_F(EtcdLogSoloTest, AnotherLeadsAtOnceWhenTheDetectorFindsTheLeaderFailed) {
   EXPECT_EQ((std::vector<std::string>{"1 before", "2 after"}), texts_of(await_leader()));
 }
 
-TEST_F(EtcdLogTest, AnotherLeadsWhenTheLeadersLeaseEnds) {
+TEST_F(EtcdLogLibraryTest, AnotherLeadsWhenTheLeadersLeaseEnds) {
   start_three();
   EtcdMember& first = await_leader();
 
@@ -129,7 +118,7 @@ TEST_F(EtcdLogSoloTest, HandsOverWhenItLeaves) {
   EXPECT_TRUE(commit(first, "still-here"));
 }
 
-TEST_F(EtcdLogTest, AReadSeesWhatWasCommittedBeforeIt) {
+TEST_F(EtcdLogLibraryTest, AReadSeesWhatWasCommittedBeforeIt) {
   start_three();
   for (int i = 0; i < 20; ++i) {
     EtcdMember& writer = await_leader();
@@ -141,7 +130,7 @@ TEST_F(EtcdLogTest, AReadSeesWhatWasCommittedBeforeIt) {
   EXPECT_TRUE(until([&] { return some_follower().engine->status().stale_for == Duration{}; }));
 }
 
-TEST_F(EtcdLogTest, GoesOnWhileOneServerIsAway) {
+TEST_F(EtcdLogLibraryTest, GoesOnWhileOneServerIsAway) {
   start_three();
   ASSERT_TRUE(commit(await_leader(), "one"));
 
@@ -157,7 +146,7 @@ TEST_F(EtcdLogTest, GoesOnWhileOneServerIsAway) {
   expect_same_everywhere();
 }
 
-TEST_F(EtcdLogTest, LosesNothingWhenAllServersStopAndStart) {
+TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {
   start_three();
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(commit(await_leader(), "m" + std::to_string(i)));
   const std::vector<std::string> before = texts_of(await_leader());
@@ -174,7 +163,7 @@ TEST_F(EtcdLogTest, LosesNothingWhenAllServersStopAndStart) {
   EXPECT_TRUE(until([&] { return late.engine->status().trouble.empty(); }));
 }
 
-TEST_F(EtcdLogTest, RefusesAndSaysWhyWithoutAMajorityOfServers) {
+TEST_F(EtcdLogLibraryTest, RefusesAndSaysWhyWithoutAMajorityOfServers) {
   start_three();
   ASSERT_TRUE(commit(await_leader(), "before"));
   EtcdMember& member = some_follower();
@@ -203,7 +192,7 @@ TEST_F(EtcdLogTest, RefusesAndSaysWhyWithoutAMajorityOfServers) {
   expect_same_everywhere();
 }
 
-TEST_F(EtcdLogTest, ALateMemberBeginsWithTheSnapshotInPlaceOfTheEntriesBeforeIt) {
+TEST_F(EtcdLogLibraryTest, ALateMemberBeginsWithTheSnapshotInPlaceOfTheEntriesBeforeIt) {
   EtcdConfig frequent = config();
   frequent.snapshot_entries = 10;
   EtcdMember& a = add("a", frequent);
@@ -226,7 +215,7 @@ TEST_F(EtcdLogTest, ALateMemberBeginsWithTheSnapshotInPlaceOfTheEntriesBeforeIt)
   EXPECT_EQ(35U, late.registry.find("g")->members().size());
 }
 
-TEST_F(EtcdLogTest, TakesCommandsAsLargeAsTheyMayBeAndRefusesLargerOnes) {
+TEST_F(EtcdLogLibraryTest, TakesCommandsAsLargeAsTheyMayBeAndRefusesLargerOnes) {
   start_three();
   EtcdMember& member = some_follower();
   ASSERT_TRUE(until([&] { return !member.engine->status().leader.empty(); }));
@@ -245,7 +234,7 @@ TEST_F(EtcdLogTest, TakesCommandsAsLargeAsTheyMayBeAndRefusesLargerOnes) {
       until([&] { return std::ranges::count(member.refusals, LogRefusal::too_large) == 1; }));
 }
 
-TEST_F(EtcdLogTest, NeedsNoRevisionsThatEtcdHasCompacted) {
+TEST_F(EtcdLogLibraryTest, NeedsNoRevisionsThatEtcdHasCompacted) {
   start_three();
   for (int i = 0; i < 5; ++i) ASSERT_TRUE(commit(await_leader(), "m" + std::to_string(i)));
   EtcdMember& member = some_follower();
@@ -261,7 +250,7 @@ TEST_F(EtcdLogTest, NeedsNoRevisionsThatEtcdHasCompacted) {
   EXPECT_TRUE(until([&] { return texts_of(late) == texts_of(member); }));
 }
 
-TEST_F(EtcdLogTest, SaysThatTheGatewayIsOffUnlessAConfigurationFileTurnsItOn) {
+TEST_F(EtcdLogLibraryTest, SaysThatTheGatewayIsOffUnlessAConfigurationFileTurnsItOn) {
   for (std::size_t server = 0; server < etcd.size(); ++server) etcd.restart_from_file(server);
 
   EtcdMember& member = add("a");
@@ -271,7 +260,7 @@ TEST_F(EtcdLogTest, SaysThatTheGatewayIsOffUnlessAConfigurationFileTurnsItOn) {
   })) << member.engine->status().trouble;
 }
 
-TEST_F(EtcdLogTest, StopsFollowingALogThatWasRemovedAndSaysSo) {
+TEST_F(EtcdLogLibraryTest, StopsFollowingALogThatWasRemovedAndSaysSo) {
   start_three();
   ASSERT_TRUE(commit(await_leader(), "one"));
 

@@ -56,7 +56,7 @@ EtcdConfig EtcdMembers::config_of(const AgreementOptions& options) const {
   EXPECT_TRUE(config) << config.error().message;
   config->cluster_name = "test";
   config->cluster = test_cluster;
-  config->lease_ttl = 2s;
+  config->lease_ttl = lease_ttl;
   config->pulse = 200ms;
   return *std::move(config);
 }

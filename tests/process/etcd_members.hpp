@@ -105,6 +105,7 @@ class EtcdMembers : public testing::Test {
   boost::asio::io_context io{1};
   std::map<std::string, std::unique_ptr<EtcdMember>> members;
   std::uint64_t seed = 1;
+  Duration lease_ttl = std::chrono::seconds(2);
 };
 
 }  // namespace rollcall::runtime::etcd

@@ -16,9 +16,9 @@ namespace {
 using namespace std::chrono_literals;
 
 /// One server that lets nobody in but "root" and "rollcall", who may touch /rollcall/ alone.
-class EtcdUsersTest : public EtcdMembers {
+class EtcdUsersLibraryTest : public EtcdMembers {
  protected:
-  EtcdUsersTest() : EtcdMembers(1) {
+  EtcdUsersLibraryTest() : EtcdMembers(1) {
     etcd.post("/v3/auth/user/add", R"({"name":"root","password":"all"})");
     etcd.post("/v3/auth/role/add", R"({"name":"root"})");
     etcd.post("/v3/auth/user/grant", R"({"user":"root","role":"root"})");
@@ -39,7 +39,7 @@ class EtcdUsersTest : public EtcdMembers {
   }
 };
 
-TEST_F(EtcdUsersTest, LetsAUserInWhoMayTouchTheKeysOfRollcallAlone) {
+TEST_F(EtcdUsersLibraryTest, LetsAUserInWhoMayTouchTheKeysOfRollcallAlone) {
   EtcdMember& member = add("a", config_with("rollcall", "some"));
   ASSERT_TRUE(commit(member, "one"));
 
@@ -50,7 +50,7 @@ TEST_F(EtcdUsersTest, LetsAUserInWhoMayTouchTheKeysOfRollcallAlone) {
   EXPECT_TRUE(commit(member, "two"));
 }
 
-TEST_F(EtcdUsersTest, SaysThatThePasswordIsWrong) {
+TEST_F(EtcdUsersLibraryTest, SaysThatThePasswordIsWrong) {
   EtcdMember& member = add("a", config_with("rollcall", "other"));
 
   ASSERT_TRUE(until([&] {
@@ -61,7 +61,7 @@ TEST_F(EtcdUsersTest, SaysThatThePasswordIsWrong) {
   EXPECT_TRUE(until([&] { return !member.refusals.empty(); }));
 }
 
-TEST_F(EtcdUsersTest, SaysThatAUserIsNeeded) {
+TEST_F(EtcdUsersLibraryTest, SaysThatAUserIsNeeded) {
   EtcdMember& member = add("a");
 
   EXPECT_TRUE(until([&] {
@@ -70,9 +70,9 @@ TEST_F(EtcdUsersTest, SaysThatAUserIsNeeded) {
 }
 
 /// One server that speaks TLS alone, and only with those who show a certificate of its authority.
-class EtcdTlsTest : public EtcdMembers {
+class EtcdTlsLibraryTest : public EtcdMembers {
  protected:
-  EtcdTlsTest() : EtcdMembers(1, test::EtcdCluster::Tls::on) {}
+  EtcdTlsLibraryTest() : EtcdMembers(1, test::EtcdCluster::Tls::on) {}
   [[nodiscard]] AgreementOptions options() const {
     AgreementOptions options;
     options.registry = etcd.registry();
@@ -106,7 +106,7 @@ class EtcdTlsTest : public EtcdMembers {
   }
 };
 
-TEST_F(EtcdTlsTest, CommitsWithCertificatesOnBothSides) {
+TEST_F(EtcdTlsLibraryTest, CommitsWithCertificatesOnBothSides) {
   EtcdMember& member = add("a", config_of(options()));
   EtcdMember& other = add("b", config_of(options()));
 
@@ -119,7 +119,7 @@ TEST_F(EtcdTlsTest, CommitsWithCertificatesOnBothSides) {
   EXPECT_TRUE(commit(third, "three"));
 }
 
-TEST_F(EtcdTlsTest, TrustsNoServerThatAnotherAuthorityHasSigned) {
+TEST_F(EtcdTlsLibraryTest, TrustsNoServerThatAnotherAuthorityHasSigned) {
   AgreementOptions wrong = options();
   wrong.registry_ca_file = etcd.certificates().other_ca;
   EtcdMember& member = add("a", config_of(wrong));
@@ -129,7 +129,7 @@ TEST_F(EtcdTlsTest, TrustsNoServerThatAnotherAuthorityHasSigned) {
   })) << member.engine->status().trouble;
 }
 
-TEST_F(EtcdTlsTest, SaysThatUsersDoNotGoWithACertificateThatHasACommonName) {
+TEST_F(EtcdTlsLibraryTest, SaysThatUsersDoNotGoWithACertificateThatHasACommonName) {
   turn_users_on();
   AgreementOptions with_user = options();
   with_user.registry_user = "root";
@@ -146,7 +146,7 @@ TEST_F(EtcdTlsTest, SaysThatUsersDoNotGoWithACertificateThatHasACommonName) {
   EXPECT_TRUE(commit(member, "one"));
 }
 
-TEST_F(EtcdTlsTest, SaysThatTheServersCertificateMustBeForClientsToo) {
+TEST_F(EtcdTlsLibraryTest, SaysThatTheServersCertificateMustBeForClientsToo) {
   const test::CertificateFiles& files = etcd.certificates().server_only;
   etcd.restart(0,
                {"--cert-file=" + files.certificate.string(), "--key-file=" + files.key.string()});
@@ -157,7 +157,7 @@ TEST_F(EtcdTlsTest, SaysThatTheServersCertificateMustBeForClientsToo) {
       << member.engine->status().trouble;
 }
 
-TEST_F(EtcdTlsTest, RefusesFilesThatAreNoCertificates) {
+TEST_F(EtcdTlsLibraryTest, RefusesFilesThatAreNoCertificates) {
   AgreementOptions wrong = options();
   wrong.registry_ca_file = etcd.certificates().client_key;
   EtcdMember host(*this, "a");

@@ -81,11 +81,13 @@ TEST_F(EventsTest, AreNumberedFromOneAndReadFromAnyIndex) {
 TEST_F(EventsTest, AreFollowedAsTheyHappen) {
   const auto cluster = start_cluster(3);
   Child& follower = follow(*cluster[0]);
-  ASSERT_TRUE(eventually([&] { return has_printed("member-join", "n3"); })) << out() << err();
+  ASSERT_TRUE(eventually([&] { return has_printed("member-join", host_name(3)); }))
+      << out() << err();
 
   cluster[2]->kill();
 
-  EXPECT_TRUE(eventually([&] { return has_printed("member-failed", "n3"); })) << out() << err();
+  EXPECT_TRUE(eventually([&] { return has_printed("member-failed", host_name(3)); }))
+      << out() << err();
   expect_consecutive(lines_of(out()), 1);
   EXPECT_TRUE(follower.is_running());
 }
@@ -93,14 +95,16 @@ TEST_F(EventsTest, AreFollowedAsTheyHappen) {
 TEST_F(EventsTest, AreReadFromTheBeginningWhenTheAgentWasRestarted) {
   const auto cluster = start_cluster(2);
   Child& follower = follow(*cluster[0]);
-  ASSERT_TRUE(eventually([&] { return has_printed("member-join", "n2"); })) << out() << err();
+  ASSERT_TRUE(eventually([&] { return has_printed("member-join", host_name(2)); }))
+      << out() << err();
 
   cluster[0]->kill();
   cluster[0]->start();
-  ASSERT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  ASSERT_TRUE(await_all_see_all(cluster));
   cluster[1]->signal(SIGTERM);
 
-  EXPECT_TRUE(eventually([&] { return has_printed("member-leave", "n2"); })) << out() << err();
+  EXPECT_TRUE(eventually([&] { return has_printed("member-leave", host_name(2)); }))
+      << out() << err();
   EXPECT_TRUE(follower.is_running());
   EXPECT_THAT(err(), HasSubstr("restarted"));
 }
@@ -127,7 +131,7 @@ TEST_F(EventsTest, DoNotStopTheAgentWhenAReaderTakesNothing) {
 
   cluster[1]->kill();
 
-  EXPECT_TRUE(eventually([&] { return cluster[0]->state_of("n2") == "failed"; }));
+  EXPECT_TRUE(cluster[0]->await_state(host_name(2), "failed"));
   EXPECT_EQ(cluster[0]->status_of("/healthz"), 200U);
 }
 
@@ -150,7 +154,7 @@ TEST_F(EventsTest, OfProgramsReachAllOnceAndInOrder) {
     const RunResult sent =
         rollcall({"event", "deploy", std::to_string(i), "--http", cluster[1]->http()});
     ASSERT_EQ(sent.status, 0) << sent.err;
-    wanted.push_back("n2 " + std::to_string(i));
+    wanted.push_back(host_name(2) + " " + std::to_string(i));
     replayed.push_back(wanted.back() + " replayed");
   }
   for (const AgentProcess* agent : cluster) {

@@ -53,7 +53,7 @@ class FaultsTest : public ProcessTest {
 };
 
 TEST_F(FaultsTest, AreRefusedWithoutPermission) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return agent.phase() == "joined"; }));
 
   const auto answer = agent.request({.method = "POST",
@@ -68,10 +68,11 @@ TEST_F(FaultsTest, AreRefusedWithoutPermission) {
 }
 
 TEST_F(FaultsTest, CanBeSeenByAnOperator) {
-  AgentProcess& agent = start({.name = "n1", .flags = {"--allow-faults"}});
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--allow-faults"}});
   ASSERT_TRUE(eventually([&] { return agent.phase() == "joined"; }));
 
-  set(agent, R"({"faults":[{"peer":"127.0.0.1:9","drop":0.5},{"peer":"n1","cut":true}]})");
+  set(agent, R"({"faults":[{"peer":"127.0.0.1:9","drop":0.5},{"peer":")" + agent.name() +
+                 R"(","cut":true}]})");
 
   EXPECT_EQ(number(agent, "faults"), 2U);
   EXPECT_EQ(agent.get("/v1/faults")["faults"][1]["address"], agent.bind());
@@ -84,13 +85,15 @@ TEST_F(FaultsTest, CanBeSeenByAnOperator) {
 
 TEST_F(FaultsTest, APairThatIsCutInOneDirectionFailsNobody) {
   const Agents cluster = start_cluster(5, {"--allow-faults"});
-  set(*cluster[0], R"({"faults":[{"peer":"n2","direction":"out","cut":true}]})");
-  set(*cluster[1], R"({"faults":[{"peer":"n1","direction":"in","cut":true}]})");
+  set(*cluster[0],
+      R"({"faults":[{"peer":")" + host_name(2) + R"(","direction":"out","cut":true}]})");
+  set(*cluster[1],
+      R"({"faults":[{"peer":")" + host_name(1) + R"(","direction":"in","cut":true}]})");
 
   ASSERT_TRUE(probe(cluster, 15));  // each many times what it takes to notice a silent one
 
   EXPECT_EQ(failures(cluster), 0U);
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_TRUE(await_all_see_all(cluster));
 }
 
 /// The bound itself is tested in virtual time (tests/simulation/pause_test.cpp).
@@ -105,7 +108,7 @@ TEST_F(FaultsTest, AFreezeWithinTheBudgetIsNeverAFailure) {
 
   ASSERT_TRUE(eventually([&] { return number(*cluster[3], "faults") == 0; }));
   EXPECT_TRUE(eventually([&] { return number(*cluster[3], "pauses") > pauses; }));
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_TRUE(await_all_see_all(cluster));
   EXPECT_EQ(failures(cluster), 0U);
 }
 
@@ -114,7 +117,7 @@ TEST_F(FaultsTest, ALongFreezeIsSuspectedAtMostWhereThatMuchIsTolerated) {
 
   set(*cluster[3], R"({"freeze":"4s"})");
   ASSERT_TRUE(eventually([&] { return number(*cluster[3], "faults") == 0; }));
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_TRUE(await_all_see_all(cluster));
   EXPECT_EQ(failures(cluster), 0U);
 }
 
@@ -128,7 +131,7 @@ TEST_F(FaultsTest, ATenthDelayedDoubledAndOutOfOrderFailsNobody) {
   ASSERT_TRUE(probe(cluster, 20));
 
   EXPECT_EQ(failures(cluster), 0U);
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_TRUE(await_all_see_all(cluster));
   const Json counts = cluster[0]->get("/v1/faults")["counts"];
   for (const char* what : {"dropped", "delayed", "duplicated", "reordered"}) {
     EXPECT_GT(counts.value(what, 0), 0) << what;

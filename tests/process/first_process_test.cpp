@@ -32,12 +32,13 @@ class FirstProcessTest : public ProcessTest {
   }
   void start_with(const std::string& handler) {
     const auto log = directory() / "log";
-    container_ = std::make_unique<Child>(ChildPlan{
-        .command = {"unshare", "--pid", "--fork", "--mount-proc", "--kill-child",
-                    program_under_test(), "agent", "--name", "n1", "--bind", bind_.address(),
-                    "--http", http_.address(), "--is-introducer", "--handler", handler},
-        .out = log,
-        .err = log});
+    container_ = std::make_unique<Child>(
+        ChildPlan{.command = {"unshare", "--pid", "--fork", "--mount-proc", "--kill-child",
+                              program_under_test(), "agent", "--name", host_name(1), "--bind",
+                              bind_.address(), "--http", http_.address(), "--is-introducer",
+                              "--handler", handler},
+                  .out = log,
+                  .err = log});
     ASSERT_TRUE(eventually([&] {
       return rollcall({"health", "--http", http_.address()}).status == 0;
     })) << read_file(log);

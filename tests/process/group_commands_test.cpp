@@ -88,7 +88,7 @@ TEST_F(GroupCommandsTest, JoinShowAndLeave) {
   EXPECT_THAT(members.out, HasSubstr("w1  leader  10.0.0.1:80"));
   EXPECT_THAT(members.out, HasSubstr("zone=eu"));
   EXPECT_THAT(ask_cli(*agents[0], {"groups", "--linearizable"}).out,
-              HasSubstr("web         2  w1            2"));
+              testing::ContainsRegex("web +2  w1 +2"));
   EXPECT_EQ(ask_cli(*agents[0], {"group", "leave", "web", "w1"}).out, "w1 has left web (view 3)\n");
   EXPECT_EQ(ask_cli(*agents[0], {"group", "heartbeat", "web", "w1"}).status, 1);
   EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "web", "w2"}).status, 0);

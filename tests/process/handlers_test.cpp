@@ -29,35 +29,37 @@ using HandlersSoloTest = HandlersTest;
 
 TEST_F(HandlersTest, RunACommandWithTheEventsThatAreWanted) {
   const auto out = directory() / "events";
-  AgentProcess& first = start(
-      {.name = "n1", .flags = {"--handler", "member-failed,member-leave=cat >> " + out.string()}});
-  AgentProcess& second = start({.name = "n2", .join = {first.bind()}});
-  AgentProcess& third = start({.name = "n3", .join = {first.bind()}});
-  ASSERT_TRUE(eventually([&] { return all_see_all({&first, &second, &third}); }));
+  AgentProcess& first =
+      start({.name = host_name(1),
+             .flags = {"--handler", "member-failed,member-leave=cat >> " + out.string()}});
+  AgentProcess& second = start({.name = host_name(2), .join = {first.bind()}});
+  AgentProcess& third = start({.name = host_name(3), .join = {first.bind()}});
+  ASSERT_TRUE(await_all_see_all({&first, &second, &third}));
   second.kill();
   third.signal(SIGTERM);
   EXPECT_TRUE(eventually([&] { return count_in(read_file(out), "\n") == 2; })) << read_file(out);
   std::ifstream lines(out);
   for (std::string line; std::getline(lines, line);) {
     const Json event = Json::parse(line);
-    EXPECT_EQ(event["type"], event["member"]["name"] == "n2" ? "member-failed" : "member-leave");
+    EXPECT_EQ(event["type"],
+              event["member"]["name"] == host_name(2) ? "member-failed" : "member-leave");
   }
 }
 
 TEST_F(HandlersTest, HearWhatProgramsTellFromThenOn) {
   const auto out = directory() / "deploys";
-  AgentProcess& first = start({.name = "n1"});
+  AgentProcess& first = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return first.status_of("/healthz") == 200; }));
   const auto tell = [&](const std::string& name, const std::string& payload) {
     EXPECT_EQ(rollcall({"event", name, payload, "--http", first.http()}).status, 0);
   };
   tell("deploy", "old");
   const AgentProcess& second =
-      start({.name = "n2",
+      start({.name = host_name(2),
              .join = {first.bind()},
              .flags = {"--handler", "user:deploy=cat >> " + out.string()}});
   ASSERT_TRUE(eventually([&] { return second.phase() == "joined"; }));
-  ASSERT_TRUE(eventually([&] { return second.count("user-event", "n1") == 1; }));
+  ASSERT_TRUE(second.await([&] { return second.count("user-event", host_name(1)) == 1; }));
   tell("other", "x");
   tell("deploy", "new");
   EXPECT_TRUE(eventually([&] { return read_file(out).contains("\"payload\":\"new\""); }));
@@ -74,7 +76,8 @@ TEST_F(HandlersTest, PostToAUrl) {
     posted = request.method + " " + request.raw_path + " " + request.body;
     responder.respond(http::json_response(200, ""));
   });
-  start({.name = "n1", .flags = {"--handler", "member=http://" + (*server)->address() + "/hook"}});
+  start({.name = host_name(1),
+         .flags = {"--handler", "member=http://" + (*server)->address() + "/hook"}});
   EXPECT_TRUE(eventually([&] {
     const std::lock_guard lock(mutex);
     return posted.starts_with("POST /hook [{") && posted.contains("member-join");
@@ -84,7 +87,7 @@ TEST_F(HandlersTest, PostToAUrl) {
 
 TEST_F(HandlersTest, GoOnUntilTheStateOfAServiceIsTaken) {
   const auto out = directory() / "state";
-  const AgentProcess& agent = start({.name = "n1",
+  const AgentProcess& agent = start({.name = host_name(1),
                                      .flags = {"--service", "web:80", "--handler",
                                                "service:web=test -e " + out.string() +
                                                    ".there || { echo not yet; exit 3; }"
@@ -100,7 +103,7 @@ TEST_F(HandlersTest, GoOnUntilTheStateOfAServiceIsTaken) {
 TEST_F(HandlersTest, KeepTheirPausesWhileOtherServicesChange) {
   const auto runs = directory() / "runs";
   const AgentProcess& agent =
-      start({.name = "n1",
+      start({.name = host_name(1),
              .flags = {"--service", "web:80", "--handler",
                        "service:web=date +%s.%N >> " + runs.string() + "; exit 3"}});
   const auto times = [&] {
@@ -156,10 +159,11 @@ TEST_F(HandlersSoloTest, KeepTheUpstreamsOfNginx) {
   const std::string handler = "service:web=echo >> " + place +
                               "/runs; " ROLLCALL_SOURCE_DIR "/examples/nginx/upstreams.py " +
                               place + "/web.conf " + nginx + " -s reload";
-  std::vector<AgentProcess*> agents = {&start({.name = "n1", .flags = {"--handler", handler}})};
+  std::vector<AgentProcess*> agents = {
+      &start({.name = host_name(1), .flags = {"--handler", handler}})};
   while (agents.size() < servers) {
-    agents.push_back(&start(
-        {.name = "n" + std::to_string(agents.size() + 1), .join = {agents.front()->bind()}}));
+    agents.push_back(
+        &start({.name = host_name(agents.size() + 1), .join = {agents.front()->bind()}}));
   }
   for (const AgentProcess* agent : agents) {
     ASSERT_TRUE(eventually([&] {
@@ -176,10 +180,14 @@ TEST_F(HandlersSoloTest, KeepTheUpstreamsOfNginx) {
   const auto runs = [&] { return count_in(read_file(place + "/runs"), "\n"); };
   const std::size_t before = reloads();
   const std::size_t runs_before = runs();
+  const auto killed_at = std::chrono::steady_clock::now();
   for (std::size_t i = servers - failing; i < servers; ++i) agents[i]->signal(SIGKILL);
   ASSERT_TRUE(eventually([&] { return upstreams() == servers - failing && reloads() > before; }));
-  // On a busy machine some are found a little later than the others.
-  EXPECT_LT(runs() - runs_before, failing);
+  // One run covers all that fail within 200 ms: one or two runs, unless the machine is busy.
+  const auto more_runs = static_cast<std::int64_t>(runs() - runs_before);
+  const auto took = std::chrono::steady_clock::now() - killed_at;
+  EXPECT_LE(more_runs, 1 + took / std::chrono::milliseconds(200));
+  EXPECT_LT(more_runs, failing);
   // A worker that was told to end may still answer for a moment.
   const auto answered = [&] {
     const auto answer =

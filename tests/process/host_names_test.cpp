@@ -14,8 +14,7 @@ namespace {
 class HostNamesTest : public ProcessTest {
  protected:
   AgentProcess& start_web_server(const std::string& name, const std::vector<std::string>& seeds) {
-    return start(
-        {.name = name, .join = seeds, .flags = {"--service", "web:80"}, .environment = {key_}});
+    return start({.name = name, .join = seeds, .flags = {"--service", "web:80"}});
   }
 
   /// Whether each of the agents finds the service on exactly these agents.
@@ -30,22 +29,18 @@ class HostNamesTest : public ProcessTest {
       return found == expected;
     });
   }
-
- private:
-  std::string key_ = "ROLLCALL_KEY=" + rollcall({"keygen"}).out;
 };
 
 TEST_F(HostNamesTest, EachMemberIsListedOnceThroughACrashAndARestart) {
   AgentProcess& first = start_web_server("ip-172-31-20-101", {});
-  AgentProcess& longest = start_web_server(
-      std::string(63, 'a') + "." + std::string(52, 'B') + ".example.org", {first.bind()});
+  AgentProcess& longest = start_web_server(sample::host_name_of_size(1, 128), {first.bind()});
   AgentProcess& victim =
       start_web_server("gke-prod-europe-west3-default-pool-5f8a9c1d-x7k4", {first.bind()});
   const std::vector all = {&first, &longest, &victim};
   ASSERT_TRUE(eventually([&] { return all_see_all(all) && serve_web(all); }));
 
   victim.kill();
-  ASSERT_TRUE(eventually([&] { return all_list({&first, &longest}, victim.name(), "failed"); }));
+  ASSERT_TRUE(await_all_list({&first, &longest}, victim.name(), "failed"));
   EXPECT_TRUE(eventually([&] { return serve_web({&first, &longest}); }));
 
   victim.start();

@@ -62,11 +62,12 @@ ByteVector join_of(const std::string& id) {
 class HostileAgreementTest : public AgreementTest {
  protected:
   void SetUp() override {
-    agent_ = &start({.name = "n1"});
+    use_no_key();
+    agent_ = &start({.name = host_name(1)});
     AgentProcess& evil =
         start({.name = "evil", .join = {agent_->bind()}, .flags = {"--agreement", "off"}});
     ASSERT_TRUE(eventually([&] {
-      return agent_->state_of("evil") == "alive" && evil.state_of("n1") == "alive" &&
+      return agent_->state_of("evil") == "alive" && evil.state_of(host_name(1)) == "alive" &&
              agreement(*agent_).value("role", "") == "leader";
     })) << agreement(*agent_);
     life_ = parse_id(agent_->id_of("evil"));
@@ -161,7 +162,7 @@ TEST_F(HostileAgreementTest, HangsUpOnWhatIsNoFrame) {
     frame[0] = static_cast<std::byte>(kind);
     EXPECT_TRUE(is_hung_up_on(with_length(frame))) << kind;
   }
-  ByteVector report = encoded(consensus::CutReport{{{"n1", Life{1, life_}}}});
+  ByteVector report = encoded(consensus::CutReport{{{host_name(1), Life{1, life_}}}});
   report.pop_back();
   EXPECT_TRUE(is_hung_up_on(with_length(report)));
 

@@ -69,8 +69,9 @@ std::uint64_t refused_datagrams(const AgentProcess& agent) {
 }
 
 TEST_F(ProcessTest, ADatagramOfAnotherVersionIsRefusedAndCounted) {
-  AgentProcess& agent = start({.name = "n1"});
-  ASSERT_TRUE(eventually([&] { return agent.state_of("n1") == "alive"; }));
+  use_no_key();
+  AgentProcess& agent = start({.name = host_name(1)});
+  ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
   const std::uint64_t before = refused_datagrams(agent);
   ByteVector datagram = some_datagram();
   datagram[version_offset] = std::byte{wire::version + 1};
@@ -80,13 +81,14 @@ TEST_F(ProcessTest, ADatagramOfAnotherVersionIsRefusedAndCounted) {
     return refused_datagrams(agent) > before;
   }));
 
-  EXPECT_EQ(agent.state_of("n1"), "alive");
+  EXPECT_EQ(agent.state_of(host_name(1)), "alive");
   EXPECT_EQ(agent.get("/v1/members")["count"], 1);
 }
 
 TEST_F(ProcessTest, AStreamOfAnotherVersionIsToldSo) {
-  AgentProcess& agent = start({.name = "n1"});
-  ASSERT_TRUE(eventually([&] { return agent.state_of("n1") == "alive"; }));
+  use_no_key();
+  AgentProcess& agent = start({.name = host_name(1)});
+  ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
   ByteVector frame = some_frame();
   frame[version_offset] = std::byte{wire::version + 1};
 
@@ -98,12 +100,13 @@ TEST_F(ProcessTest, AStreamOfAnotherVersionIsToldSo) {
   const auto refused = refusal_in(answer, detail);
   ASSERT_TRUE(refused.has_value()) << answer.size() << " bytes came back";
   EXPECT_EQ(refused->code, wire::RefusalCode::wrong_version);
-  EXPECT_EQ(agent.state_of("n1"), "alive");
+  EXPECT_EQ(agent.state_of(host_name(1)), "alive");
 }
 
 TEST_F(ProcessTest, AStreamOfAnotherClusterIsToldSo) {
-  AgentProcess& agent = start({.name = "n1"});
-  ASSERT_TRUE(eventually([&] { return agent.state_of("n1") == "alive"; }));
+  use_no_key();
+  AgentProcess& agent = start({.name = host_name(1)});
+  ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
   ByteVector frame;
   wire::Envelope foreign = envelope();
   foreign.cluster = wire::cluster_hash("another");
@@ -120,6 +123,7 @@ TEST_F(ProcessTest, AStreamOfAnotherClusterIsToldSo) {
 }
 
 TEST_F(ProcessTest, RandomBytesOnEveryPortEndNobodyAndAccuseNobody) {
+  use_no_key();
   constexpr int rounds = 200;
   const auto cluster = start_cluster(3);
   Prng prng(1);
@@ -144,17 +148,18 @@ TEST_F(ProcessTest, RandomBytesOnEveryPortEndNobodyAndAccuseNobody) {
     http.send(frame);
   }
 
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_TRUE(await_all_see_all(cluster));
   for (AgentProcess* agent : cluster) {
     EXPECT_TRUE(agent->is_running());
     EXPECT_EQ(agent->get("/v1/members")["count"], 3);
-    for (const char* member : {"n1", "n2", "n3"}) {
+    for (const std::string& member : {host_name(1), host_name(2), host_name(3)}) {
       EXPECT_EQ(agent->count("member-failed", member), 0U);
     }
   }
 }
 
 TEST_F(ProcessTest, StreamsThatSayNothingDoNotKeepOthersOut) {
+  use_no_key();
   constexpr std::size_t streams = 300;
   const auto cluster = start_cluster(2);
   std::vector<std::unique_ptr<RawStream>> silent;
@@ -165,12 +170,12 @@ TEST_F(ProcessTest, StreamsThatSayNothingDoNotKeepOthersOut) {
 
   AgentProcess& late = start({.name = "late", .join = {cluster[0]->bind()}});
 
-  EXPECT_TRUE(eventually([&] { return all_see_all({cluster[0], cluster[1], &late}); }));
+  EXPECT_TRUE(await_all_see_all({cluster[0], cluster[1], &late}));
 }
 
 TEST_F(ProcessTest, MalformedAndOversizeHttpIsAnsweredAndTheAgentStaysUp) {
-  AgentProcess& agent = start({.name = "n1"});
-  ASSERT_TRUE(eventually([&] { return agent.state_of("n1") == "alive"; }));
+  AgentProcess& agent = start({.name = host_name(1)});
+  ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
   struct Case {
     std::string request;
     std::string status;
@@ -208,8 +213,8 @@ TEST_F(ProcessTest, MalformedAndOversizeHttpIsAnsweredAndTheAgentStaysUp) {
 }
 
 TEST_F(ProcessTest, HalfARequestDoesNotHoldUpTheOthers) {
-  AgentProcess& agent = start({.name = "n1"});
-  ASSERT_TRUE(eventually([&] { return agent.state_of("n1") == "alive"; }));
+  AgentProcess& agent = start({.name = host_name(1)});
+  ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
   std::vector<std::unique_ptr<RawStream>> slow;
   for (int i = 0; i < 50; ++i) {
     slow.push_back(std::make_unique<RawStream>(port_of(agent.http())));

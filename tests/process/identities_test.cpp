@@ -139,17 +139,20 @@ TEST_F(IdentitiesTest, MembersProveWhoTheyAreAndOthersStayOut) {
 TEST_F(IdentitiesTest, NobodyAgreesOrAsksInTheNameOfAnother) {
   const Agents machines = start_with_identities(3);
   const std::string directory_of = directory().string() + "/";
-  const auto own = read_identity(directory_of + "n3.identity", "n3");
-  const auto thief = read_identity(directory_of + "n2.identity", "n2");
+  const auto own = read_identity(directory_of + host_name(3) + ".identity", host_name(3));
+  const auto thief = read_identity(directory_of + host_name(2) + ".identity", host_name(2));
 
-  EXPECT_EQ(answer_to(*machines[0], "n3", thief), "not proven");
-  EXPECT_EQ(answer_to(*machines[0], "n3", nullptr), "not proven");
-  EXPECT_EQ(answer_to(*machines[0], "n3", own), "welcome") << "the test says it as a member does";
+  EXPECT_EQ(answer_to(*machines[0], host_name(3), thief), "not proven");
+  EXPECT_EQ(answer_to(*machines[0], host_name(3), nullptr), "not proven");
+  EXPECT_EQ(answer_to(*machines[0], host_name(3), own), "welcome")
+      << "the test says it as a member does";
 
-  EXPECT_EQ(answer_to(*machines[0], "n3", thief, Opening::question), "not proven");
-  EXPECT_EQ(answer_to(*machines[0], "n3", own, Opening::question), "answer");
+  EXPECT_EQ(answer_to(*machines[0], host_name(3), thief, Opening::question), "not proven");
+  EXPECT_EQ(answer_to(*machines[0], host_name(3), own, Opening::question), "answer");
   const RunResult asked = rollcall({"query", "up", "--http", machines[1]->http()});
-  EXPECT_THAT(asked.err, HasSubstr("on n1, n2, n3")) << "members believe one another";
+  EXPECT_THAT(asked.err,
+              HasSubstr("on " + host_name(1) + ", " + host_name(2) + ", " + host_name(3)))
+      << "members believe one another";
 }
 
 /// A stolen machine has the cluster's key, and reads along while the others are given a new one.
@@ -163,7 +166,7 @@ TEST_F(IdentitiesTest, AnExpelledMemberIsOutForGood) {
 
   EXPECT_EQ(done.status, 0) << done.err;
   EXPECT_THAT(done.out, HasSubstr("is now the only key on all 4 members"));
-  EXPECT_TRUE(eventually([&] { return machines[0]->state_of(stolen.name()) == "failed"; }));
+  EXPECT_TRUE(machines[0]->await_state(stolen.name(), "failed"));
   EXPECT_EQ(keys_of(stolen), key_);
   for (const AgentProcess* machine : others) {
     EXPECT_NE(keys_of(*machine), key_);
@@ -233,18 +236,19 @@ TEST_F(IdentitiesTest, WhoIsShutOutBeginsNoClusterOfItsOwn) {
 
 TEST_F(IdentitiesTest, AWrongFileIsRefusedAtTheStart) {
   const auto refusal = [&](const std::vector<std::string>& flags) {
-    std::vector<std::string> words = {"agent",       "--name", "n1",         "--bind",
+    std::vector<std::string> words = {"agent",       "--name", host_name(1), "--bind",
                                       "127.0.0.1:0", "--http", "127.0.0.1:0"};
     words.insert(words.end(), flags.begin(), flags.end());
     const RunResult result = rollcall(words);
     EXPECT_EQ(result.status, 2) << result.out;
     return result.err;
   };
-  const std::string own = identity_of("n1", authority_);
+  const std::string own = identity_of(host_name(1), authority_);
   const std::string key = write_key_file("key", key_);
   EXPECT_THAT(refusal({"--identity-file", own}), HasSubstr("give all members a key first"));
-  EXPECT_THAT(refusal({"--identity-file", identity_of("n2", authority_), "--key-file", key}),
-              HasSubstr("it was made for member 'n2' of cluster 'default'"));
+  EXPECT_THAT(
+      refusal({"--identity-file", identity_of(host_name(2), authority_), "--key-file", key}),
+      HasSubstr("it was made for member '" + host_name(2) + "' of cluster 'default'"));
   std::filesystem::permissions(own, std::filesystem::perms(0644));
   EXPECT_THAT(refusal({"--identity-file", own, "--key-file", key}),
               HasSubstr("can be read by every user of this host"));

@@ -82,12 +82,12 @@ TEST_F(KeysTest, AMemberThatWasDownComesBackAndHoldsUpTheRemoval) {
   const Agents machines = start_machines(3, rollcall({"keygen"}).out);
   const std::string old = id_at(*machines[0], 0);
   machines[2]->kill();
-  ASSERT_TRUE(eventually([&] { return machines[0]->state_of("n3") == "failed"; }));
+  ASSERT_TRUE(machines[0]->await_state(host_name(3), "failed"));
 
   const RunResult at_once = keys(*machines[0], {"rotate"});
   EXPECT_EQ(at_once.status, 1);
-  EXPECT_THAT(at_once.err,
-              HasSubstr("could not rejoin with the key that they have: n3; nothing was changed"));
+  EXPECT_THAT(at_once.err, HasSubstr("could not rejoin with the key that they have: " +
+                                     host_name(3) + "; nothing was changed"));
   EXPECT_EQ(machines[0]->get("/v1/keys")["keys"], Json::array({old}));
 
   change(*machines[0], {"add"});
@@ -95,7 +95,8 @@ TEST_F(KeysTest, AMemberThatWasDownComesBackAndHoldsUpTheRemoval) {
   change(*machines[0], {"use", next});
   const RunResult refused = keys(*machines[0], {"remove", old});
   EXPECT_EQ(refused.status, 1);
-  EXPECT_THAT(refused.err, HasSubstr("may come back with key " + old + " only: n3;"));
+  EXPECT_THAT(refused.err,
+              HasSubstr("may come back with key " + old + " only: " + host_name(3) + ";"));
 
   // Those that know of the change are restarted before it hears of it.
   for (const std::size_t i : {0U, 1U}) {
@@ -103,7 +104,8 @@ TEST_F(KeysTest, AMemberThatWasDownComesBackAndHoldsUpTheRemoval) {
     EXPECT_EQ(machines[i]->wait(), 0);
     machines[i]->start();
     ASSERT_TRUE(eventually([&] {
-      return machines[0]->state_of("n2") == "alive" && machines[1]->state_of("n1") == "alive";
+      return machines[0]->state_of(host_name(2)) == "alive" &&
+             machines[1]->state_of(host_name(1)) == "alive";
     }));
   }
   machines[2]->start();
@@ -117,6 +119,7 @@ TEST_F(KeysTest, AMemberThatWasDownComesBackAndHoldsUpTheRemoval) {
 }
 
 TEST_F(KeysTest, ARunningClusterIsSealedAndOpenedAgain) {
+  use_no_key();
   const std::string key = rollcall({"keygen"}).out;
   const Agents machines = prepare_machines(3, {});
   for (AgentProcess* machine : machines) machine->start();
@@ -185,12 +188,12 @@ TEST_F(KeysTest, NoSecretIsFoundAnywhere) {
 /// As on a full disk.
 TEST_F(KeysTest, AKeyThatCannotBeSavedHoldsUpTheRemovalAndIsSavedLater) {
   const Agents machines = start_machines(3, rollcall({"keygen"}).out);
-  const std::filesystem::path file = directory() / "n2.key";
+  const std::filesystem::path file = directory() / (host_name(2) + ".key");
   std::filesystem::rename(file, directory() / "away");
 
   const RunResult rotated = keys(*machines[0], {"rotate"});
   EXPECT_EQ(rotated.status, 1);
-  EXPECT_THAT(rotated.err, HasSubstr("n2 would be cut off by a restart"));
+  EXPECT_THAT(rotated.err, HasSubstr(host_name(2) + " would be cut off by a restart"));
   EXPECT_TRUE(machines[1]->log().contains("the new keys are not in the key file"));
 
   std::filesystem::rename(directory() / "away", file);
@@ -208,11 +211,11 @@ TEST_F(KeysTest, AMemberThatLeftChangesNoKeys) {
   EXPECT_EQ(refused.status, 1);
   EXPECT_THAT(refused.err, HasSubstr("its phase is left; nothing was changed"));
   EXPECT_EQ(keys(*machines[0], {"rotate"}).status, 1) << "it may be back soon";
-  change(*machines[0], {"rotate", "--cut-off", "n2"});
+  change(*machines[0], {"rotate", "--cut-off", host_name(2)});
 }
 
 TEST_F(KeysTest, WithoutAKeyTheCommandSaysHowToBegin) {
-  AgentProcess& agent = start({.name = "open"});
+  AgentProcess& agent = start({.name = "open", .traffic = AgentSetup::Traffic::plain});
   ASSERT_TRUE(eventually([&] { return agent.phase() == "joined"; }));
 
   const RunResult listed = keys(agent, {"list"});

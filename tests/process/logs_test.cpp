@@ -41,14 +41,16 @@ TEST_F(LogsTest, GrepFindsOnEveryMemberWhatGenerateWrote) {
   start_three();
   const RunResult written = logs({"generate", "--size", "2MB", "--text", "needle=70"});
   ASSERT_EQ(written.status, 0) << written.err;
-  EXPECT_THAT(written.out, AllOf(HasSubstr("LINES  needle"), HasSubstr(file_of("n3"))));
+  EXPECT_THAT(written.out, AllOf(HasSubstr("LINES  needle"), HasSubstr(file_of(host_name(3)))));
 
   const RunResult counts = logs({"grep", "-c", "needle"});
-  EXPECT_EQ(counts.out, "n1:70\nn2:70\nn3:70\ntotal:210\n") << counts.err;
+  EXPECT_EQ(counts.out,
+            host_name(1) + ":70\n" + host_name(2) + ":70\n" + host_name(3) + ":70\ntotal:210\n")
+      << counts.err;
   EXPECT_EQ(counts.status, 0);
-  const RunResult lines = logs({"grep", "-n", "ne+dle$", "--member", "n2"});
+  const RunResult lines = logs({"grep", "-n", "ne+dle$", "--member", host_name(2)});
   EXPECT_EQ(std::ranges::count(lines.out, '\n'), 70);
-  EXPECT_THAT(lines.out, StartsWith("n2:" + file_of("n2") + ":"));
+  EXPECT_THAT(lines.out, StartsWith(host_name(2) + ":" + file_of(host_name(2)) + ":"));
   const RunResult none = logs({"grep", "no such text"});
   EXPECT_EQ(none.status, 1);
   EXPECT_THAT(none.out + none.err, IsEmpty());
@@ -60,7 +62,7 @@ TEST_F(LogsTest, GrepFindsOnEveryMemberWhatGenerateWrote) {
     const std::string file = file_of(agent->name());
     const std::string log = read_file(file);
     const auto count = static_cast<std::uintmax_t>(std::ranges::count(log, '\n'));
-    bytes += log.size() + count * (file.size() + 4);
+    bytes += log.size() + count * (agent->name().size() + file.size() + 2);
   }
   EXPECT_EQ(all.out.size(), bytes);
 }
@@ -69,9 +71,9 @@ TEST_F(LogsTest, SayWhichSettingIsMissingAndWhere) {
   agents_ = start_cluster(2);
   const RunResult search = logs({"grep", "x"});
   EXPECT_EQ(search.status, 1);
-  EXPECT_THAT(search.err,
-              AllOf(HasSubstr("rollcall: logs: n1: "), HasSubstr("rollcall: logs: n2: "),
-                    HasSubstr("set searchable-logs")));
+  EXPECT_THAT(search.err, AllOf(HasSubstr("rollcall: logs: " + host_name(1) + ": "),
+                                HasSubstr("rollcall: logs: " + host_name(2) + ": "),
+                                HasSubstr("set searchable-logs")));
   EXPECT_THAT(logs({"generate"}).err, HasSubstr("set generated-logs"));
 }
 
@@ -83,8 +85,8 @@ TEST_F(LogsTest, NameTheMembersWhoseAnswerIsMissing) {
   const RunResult result = logs({"grep", "needle", "-c"});
   agents_[2]->signal(SIGCONT);
   EXPECT_EQ(result.status, 1);
-  EXPECT_EQ(result.out, "n1:5\nn2:5\ntotal:10\n");
-  EXPECT_THAT(result.err, HasSubstr("rollcall: logs: n3: "));
+  EXPECT_EQ(result.out, host_name(1) + ":5\n" + host_name(2) + ":5\ntotal:10\n");
+  EXPECT_THAT(result.err, HasSubstr("rollcall: logs: " + host_name(3) + ": "));
 }
 
 /// Who asks for a line at a time has the members wait, and they notice when he goes.
@@ -109,7 +111,7 @@ TEST_F(LogsTest, AskForATokenThatMayOperate) {
     std::ofstream(file, std::ios::app) << printed.substr(end + 1);
   }
   std::filesystem::permissions(file, std::filesystem::perms::owner_read);
-  auto& agent = start({.name = "n1",
+  auto& agent = start({.name = host_name(1),
                        .flags = {"--token-file", file.string(), "--searchable-logs",
                                  (directory() / "*.log").string()}});
   std::ofstream(directory() / "a.log") << "secret\n";

@@ -14,12 +14,12 @@ namespace rollcall::test {
 /// Machines that are started, restarted and given new disks by hand.
 class MachinesTest : public AgreementTest {
  protected:
-  /// "n1", "n2", …, not started: each is given these flags, and all addresses to join.
+  /// Agents that are not started: each is given these flags, and all addresses to join.
   Agents prepare_machines(std::size_t count, const std::vector<std::string>& flags,
                           AgentSetup::Data data = AgentSetup::Data::kept) {
     Agents machines;
     for (std::size_t i = 1; i <= count; ++i) {
-      machines.push_back(&prepare({.name = "n" + std::to_string(i), .flags = flags, .data = data}));
+      machines.push_back(&prepare({.name = host_name(i), .flags = flags, .data = data}));
     }
     for (AgentProcess* machine : machines) {
       for (const AgentProcess* seed : machines) machine->add_flags({"--join", seed->bind()});

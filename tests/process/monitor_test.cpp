@@ -81,22 +81,22 @@ TEST_F(MonitorTest, ShowsAMemberFailFiltersAndQuits) {
 
   agents[2]->kill();
   terminal.shows("3 members   1 failed   2 alive");
-  terminal.shows("\nx n3 ");
-  terminal.shows("n3 failed, reported by");
+  terminal.shows("\nx " + host_name(3) + " ");
+  terminal.shows(host_name(3) + " failed, reported by");
 
   terminal.gets("/");
-  terminal.gets("n2");
-  terminal.shows("1 match \"n2\"");
-  terminal.shows_no_more("\nx n3");
+  terminal.gets("gke-prod");
+  terminal.shows("1 match \"gke-prod\"");
+  terminal.shows_no_more("\nx " + host_name(3));
   terminal.gets("Escape");
-  terminal.shows("\nx n3");
+  terminal.shows("\nx " + host_name(3));
 
   terminal.gets("Enter");
   terminal.shows("  State       failed for");
   terminal.resizes(50, 10);
-  terminal.shows_no_more("Events of n3");
+  terminal.shows_no_more("Events of " + host_name(3));
   terminal.resizes(100, 30);
-  terminal.shows("Events of n3");
+  terminal.shows("Events of " + host_name(3));
 
   terminal.resizes(80, 24);
   terminal.gets("q");
@@ -118,11 +118,11 @@ TEST_F(MonitorTest, OutlivesItsAgent) {
   terminal.shows("the agent was restarted");
   terminal.shows("2 members   2 alive");
   agents[0]->kill();
-  terminal.shows("\nx n1 ");
+  terminal.shows("\nx " + host_name(1) + " ");
 }
 
 TEST_F(MonitorTest, GivesTheTerminalBackWhateverEndsIt) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   for (const int signal : {SIGTERM, SIGHUP, SIGINT}) {
     Terminal terminal = monitor(agent);
     terminal.shows("1 member   1 alive");
@@ -137,7 +137,7 @@ TEST_F(MonitorTest, EndsWithAMessageWhenItsTokenIsTakenAway) {
   const std::size_t end = created.find('\n');
   const auto file = directory() / "tokens";
   std::ofstream(file) << created.substr(end + 1);
-  AgentProcess& agent = start({.name = "n1", .flags = {"--token-file", file.string()}});
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--token-file", file.string()}});
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   EXPECT_EQ(rollcall({"monitor", "--http", agent.http()}).status, 1);
   Terminal terminal = monitor(agent, "--token " + created.substr(0, end));
@@ -170,7 +170,7 @@ TEST_F(MonitorTest, ShowsAThousandMembers) {
 }
 
 TEST_F(MonitorTest, EndsAtOnceBesideAnAgentThatHangs) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   Terminal terminal = monitor(agent);
   terminal.shows("1 member   1 alive");
   agent.signal(SIGSTOP);
@@ -198,8 +198,9 @@ TEST_F(MonitorTest, PrintsLinesWhereThereIsNoTerminal) {
                        .err = out});
   EXPECT_TRUE(eventually([&] { return read_file(out).starts_with(summary); })) << read_file(out);
   agents[2]->kill();
-  EXPECT_TRUE(eventually([&] { return read_file(out).contains("  n3 failed, reported by "); }))
-      << read_file(out);
+  EXPECT_TRUE(eventually([&] {
+    return read_file(out).contains("  " + host_name(3) + " failed, reported by ");
+  })) << read_file(out);
   EXPECT_FALSE(read_file(out).contains('\x1B'));
 }
 

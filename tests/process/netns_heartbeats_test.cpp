@@ -8,7 +8,7 @@
 namespace rollcall::test {
 namespace {
 
-using HeartbeatsOnALan = NetnsTest;
+using NetnsHeartbeatsTest = NetnsTest;
 
 void expect_to_find_an_unplugged_host(const NetnsCluster& cluster) {
   const launcher::Names left{"node1", "node2", "node3", "node4"};
@@ -20,7 +20,7 @@ void expect_to_find_an_unplugged_host(const NetnsCluster& cluster) {
   EXPECT_TRUE(cluster.all_told(left, "member-failed", 1)) << "and nobody else";
 }
 
-TEST_F(HeartbeatsOnALan, ReachEverybodyByBroadcast) {
+TEST_F(NetnsHeartbeatsTest, ReachEverybodyByBroadcast) {
   const NetnsCluster cluster(place());
   const RunResult up =
       cluster.run(NetnsCluster::up_words(5),
@@ -38,7 +38,7 @@ TEST_F(HeartbeatsOnALan, ReachEverybodyByBroadcast) {
   expect_to_find_an_unplugged_host(cluster);
 }
 
-TEST_F(HeartbeatsOnALan, GoToMembersWhereABroadcastReachesNobody) {
+TEST_F(NetnsHeartbeatsTest, GoToMembersWhereABroadcastReachesNobody) {
   const NetnsCluster cluster(place());
   // Without --broadcast nobody listens.
   const RunResult up = cluster.run(NetnsCluster::up_words(5),

@@ -20,10 +20,13 @@ TEST_F(OneLogTest, TheSameLineOnEveryMachineBeginsOneLog) {
 }
 
 TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
-  AgentProcess& first = start({.name = "n1", .flags = {"--begin-after", "3s"}});
+  // It must be found while the others only suspect its old life.
+  AgentProcess& first =
+      start({.name = host_name(1), .flags = {"--begin-after", "3s", "--suspicion-time", "30s"}});
   Agents machines{&first};
-  for (const char* name : {"n2", "n3"}) {
-    machines.push_back(&start({.name = name, .join = {first.bind()}}));
+  for (const std::string& name : {host_name(2), host_name(3)}) {
+    machines.push_back(
+        &start({.name = name, .join = {first.bind()}, .flags = {"--suspicion-time", "30s"}}));
   }
   ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
   const Json log = agreement(*machines[1])["log"];
@@ -41,7 +44,7 @@ TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
     ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
     EXPECT_EQ(ids(group(first, "kept")), std::vector<std::string>{"a"});
     const Json now = agreement(first);
-    EXPECT_THAT(now["voters"], testing::Contains("n1")) << now;
+    EXPECT_THAT(now["voters"], testing::Contains(host_name(1))) << now;
   }
 }
 
@@ -129,7 +132,7 @@ TEST_F(OneLogTest, AnOperatorChangesHowManyVote) {
   EXPECT_EQ(voters_command({"3"}).status, 0);
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
   const RunResult shown = voters_command({});
-  for (const char* name : {"n1", "n2", "n3", "leads"}) {
+  for (const std::string& name : {host_name(1), host_name(2), host_name(3), std::string("leads")}) {
     EXPECT_THAT(shown.out, testing::HasSubstr(name));
   }
   const RunResult even = voters_command({"2"});

@@ -17,14 +17,27 @@ TEST_F(OpenApiTest, AnswersAreAsDescribed) {
   EXPECT_EQ(rollcall({"group", "join", "jobs", "a", "--ttl", "1m", "--http", http}).status, 0);
   const std::filesystem::path checker =
       std::filesystem::path(ROLLCALL_SOURCE_DIR) / "tests/clients/openapi_test.py";
-  const std::vector<std::string> paths = {
-      "/v1/members",        "/v1/members/n2",    "/v1/members/none",
-      "/v1/members/n2/rtt", "/v1/self",          "/v1/suspects",
-      "/v1/status",         "/v1/protocol",      "/v1/leader",
-      "/v1/views",          "/v1/views/current", "/v1/groups",
-      "/v1/groups/cluster", "/v1/groups/jobs",   "/v1/groups/none",
-      "/v1/services",       "/v1/services/web",  "/v1/faults",
-      "/v1/keys",           "/healthz",          "/readyz"};
+  const std::vector<std::string> paths = {"/v1/members",
+                                          "/v1/members/" + host_name(2),
+                                          "/v1/members/none",
+                                          "/v1/members/" + host_name(2) + "/rtt",
+                                          "/v1/self",
+                                          "/v1/suspects",
+                                          "/v1/status",
+                                          "/v1/protocol",
+                                          "/v1/leader",
+                                          "/v1/views",
+                                          "/v1/views/current",
+                                          "/v1/groups",
+                                          "/v1/groups/cluster",
+                                          "/v1/groups/jobs",
+                                          "/v1/groups/none",
+                                          "/v1/services",
+                                          "/v1/services/web",
+                                          "/v1/faults",
+                                          "/v1/keys",
+                                          "/healthz",
+                                          "/readyz"};
   std::vector<std::string> words = {checker.string(), http};
   words.insert(words.end(), paths.begin(), paths.end());
   const RunResult result = run(words);

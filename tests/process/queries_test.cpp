@@ -33,18 +33,19 @@ TEST_F(QueriesTest, AreAnsweredByCommands) {
       {"--handler", "query:say=cat; echo end", "--handler", "query:bad=echo no >&2; exit 3"});
   const RunResult all = ask({"say", "what?"});
   EXPECT_EQ(all.status, 0) << all.err;
-  for (const std::string member : {"n1", "n2", "n3"}) {
+  for (const std::string& member : {host_name(1), host_name(2), host_name(3)}) {
     EXPECT_THAT(all.out, HasSubstr(member +
                                    ": {\"type\":\"query\",\"name\":\"say\",\"payload\":\"what?\","
-                                   "\"from\":\"n1\"}\n" +
-                                   member + ": end\n"));
+                                   "\"from\":\"" +
+                                   host_name(1) + "\"}\n" + member + ": end\n"));
   }
-  const RunResult one = ask({"bad", "--member", "n2"});
+  const RunResult one = ask({"bad", "--member", host_name(2)});
   EXPECT_EQ(one.status, 1);
-  EXPECT_EQ(one.err, "rollcall: query: n2: exit code 3: no\n");
-  const RunResult none = ask({"other", "--member", "n2", "--member", "n3"});
+  EXPECT_EQ(one.err, "rollcall: query: " + host_name(2) + ": exit code 3: no\n");
+  const RunResult none = ask({"other", "--member", host_name(2), "--member", host_name(3)});
   EXPECT_EQ(none.status, 1);
-  EXPECT_THAT(none.err, AllOf(HasSubstr("query:other=COMMAND"), HasSubstr("on n2, n3")));
+  EXPECT_THAT(none.err, AllOf(HasSubstr("query:other=COMMAND"),
+                              HasSubstr("on " + host_name(2) + ", " + host_name(3))));
 }
 
 TEST_F(QueriesTest, CommandsGetTheEnvironmentWithoutTheKey) {
@@ -65,9 +66,9 @@ TEST_F(QueriesTest, AreAnsweredByAUrl) {
     responder.respond(http::json_response(200, "heard " + request.body));
   });
   start_three({"--handler", "query:say=http://" + (*server)->address() + "/hook"});
-  const RunResult result = ask({"say", "--member", "n3"});
+  const RunResult result = ask({"say", "--member", host_name(3)});
   EXPECT_EQ(result.status, 0) << result.err;
-  EXPECT_THAT(result.out, HasSubstr("n3: heard {\"type\":\"query\",\"name\":\"say\""));
+  EXPECT_THAT(result.out, HasSubstr(host_name(3) + ": heard {\"type\":\"query\",\"name\":\"say\""));
   (*server)->stop(std::chrono::milliseconds(0));
 }
 
@@ -75,27 +76,29 @@ TEST_F(QueriesTest, DoNotHoldUpAnAgentThatEnds) {
   const auto begun = directory() / "begun";
   start_three({"--handler", "query:slow=touch " + begun.string() + "; sleep 60"});
   RunResult result;
-  std::jthread asker([&] { result = ask({"slow", "--member", "n2", "--timeout", "1m"}); });
+  std::jthread asker([&] { result = ask({"slow", "--member", host_name(2), "--timeout", "1m"}); });
   ASSERT_TRUE(eventually([&] { return std::filesystem::exists(begun); }));
   agents_[1]->signal(SIGTERM);
   EXPECT_EQ(agents_[1]->wait(), 0);
   asker.join();
   EXPECT_EQ(result.status, 1);
-  EXPECT_THAT(result.err, HasSubstr("n2: it "));
+  EXPECT_THAT(result.err, HasSubstr(host_name(2) + ": it "));
 }
 
 TEST_F(QueriesTest, DistancesAreKnownOfOtherMembers) {
+  use_no_extras();
   start_three({});
   RunResult result;
   const auto knows = [&] {
-    result = rollcall({"rtt", "n2", "n3", "--http", agents_.front()->http()});
+    result = rollcall({"rtt", host_name(2), host_name(3), "--http", agents_.front()->http()});
     return result.status == 0;
   };
   EXPECT_TRUE(eventually(knows)) << result.err;
-  EXPECT_THAT(result.out, HasSubstr(" ms between n2 and n3, estimated\n"));
-  EXPECT_EQ(agents_[0]->count("member-update", "n2"), 0U) << "which is no news";
-  result = rollcall({"rtt", "n9", "--http", agents_.front()->http()});
-  EXPECT_THAT(result.err, HasSubstr("no member named 'n9' is known"));
+  EXPECT_THAT(result.out,
+              HasSubstr(" ms between " + host_name(2) + " and " + host_name(3) + ", estimated\n"));
+  EXPECT_EQ(agents_[0]->count("member-update", host_name(2)), 0U) << "which is no news";
+  result = rollcall({"rtt", host_name(9), "--http", agents_.front()->http()});
+  EXPECT_THAT(result.err, HasSubstr("no member named '" + host_name(9) + "' is known"));
 }
 
 }  // namespace

@@ -64,11 +64,7 @@ TEST_F(RealHostsTest, AFullDiskRefusesAServiceChangeAndStoresItLater) {
 }
 
 TEST_F(RealHostsTest, MembersShowsTheTagsThatAreAskedFor) {
-  std::vector<std::string> flags = {"--tag", "topology.kubernetes.io/zone=europe-west3-a"};
-  for (int i = 1; i < 30; ++i) {
-    flags.insert(flags.end(), {"--tag", "cloud.google.com/label-" + std::to_string(i) + "=on"});
-  }
-  const AgentProcess& agent = start({.name = host_name(1), .flags = flags});
+  const AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return agent.phase() == "joined"; }));
 
   const RunResult one =

@@ -16,25 +16,25 @@ using testing::HasSubstr;
 
 TEST_F(ProcessTest, ASecondAgentOfTheSameNameStaysOutside) {
   const auto cluster = start_cluster(2);
-  const std::string life = cluster[0]->id_of("n2");
+  const std::string life = cluster[0]->id_of(host_name(2));
 
-  AgentProcess& impostor = start({.name = "n2", .join = {cluster[0]->bind()}});
+  AgentProcess& impostor = start({.name = host_name(2), .join = {cluster[0]->bind()}});
 
   EXPECT_TRUE(eventually([&] { return impostor.phase() == "conflict"; }));
   EXPECT_EQ(impostor.status_of("/readyz"), 503U);
   EXPECT_EQ(impostor.status_of("/healthz"), 200U);
-  EXPECT_TRUE(eventually([&] { return impostor.log().contains("n2"); }));
+  EXPECT_TRUE(eventually([&] { return impostor.log().contains(host_name(2)); }));
   for (const AgentProcess* member : cluster) {
-    EXPECT_EQ(member->state_of("n2"), "alive");
-    EXPECT_EQ(member->id_of("n2"), life);
-    EXPECT_EQ(member->count("member-failed", "n2"), 0U);
+    EXPECT_EQ(member->state_of(host_name(2)), "alive");
+    EXPECT_EQ(member->id_of(host_name(2)), life);
+    EXPECT_EQ(member->count("member-failed", host_name(2)), 0U);
     EXPECT_EQ(member->get("/v1/members")["count"], 2);
   }
 }
 
 TEST_F(ProcessTest, APortInUseEndsTheStartWithAMessage) {
   AgentProcess& first = start({.name = "first"});
-  ASSERT_TRUE(eventually([&] { return first.state_of("first") == "alive"; }));
+  ASSERT_TRUE(first.await_state("first", "alive"));
 
   const RunResult bind =
       rollcall({"agent", "--name", "second", "--bind", first.bind(), "--http", "off"});
@@ -91,7 +91,7 @@ TEST_F(ProcessTest, AWrongFlagOrValueIsNamedAndNothingStarts) {
 
 TEST_F(ProcessTest, AWrongLineInAFileIsNamedWithItsPlace) {
   const auto file = directory() / "agent.yaml";
-  std::ofstream(file) << "name: n1\nprobe-interval: 1 parsec\nclusterr: x\n";
+  std::ofstream(file) << "name: " + host_name(1) + "\nprobe-interval: 1 parsec\nclusterr: x\n";
 
   const RunResult started = rollcall({"agent", "--config", file.string()});
   const RunResult checked = rollcall({"config", "check", file.string()});
@@ -127,7 +127,8 @@ TEST_F(ProcessTest, AVariableIsReadAndAWrongOneIsNamed) {
   const FreePort free;
   const RunResult refused =
       rollcall({"agent", "--bind", free.address()}, {"ROLLCALL_SUSPICION_TIME=later"});
-  AgentProcess& agent = start({.name = "n1", .environment = {"ROLLCALL_SUSPICION_TIME=3s"}});
+  AgentProcess& agent =
+      start({.name = host_name(1), .environment = {"ROLLCALL_SUSPICION_TIME=3s"}});
 
   EXPECT_EQ(refused.status, 2);
   EXPECT_THAT(refused.err, HasSubstr("ROLLCALL_SUSPICION_TIME"));
@@ -138,8 +139,8 @@ TEST_F(ProcessTest, AVariableIsReadAndAWrongOneIsNamed) {
 
 TEST_F(ProcessTest, SeedsThatCannotBeReachedLeaveTheAgentUpAndAlone) {
   const FreePort nobody;
-  AgentProcess& unknown = start({.name = "n1", .join = {"no-such-host.invalid:7420"}});
-  AgentProcess& silent = start({.name = "n2", .join = {nobody.address()}});
+  AgentProcess& unknown = start({.name = host_name(1), .join = {"no-such-host.invalid:7420"}});
+  AgentProcess& silent = start({.name = host_name(2), .join = {nobody.address()}});
 
   for (const AgentProcess* agent : {&unknown, &silent}) {
     EXPECT_TRUE(eventually([&] { return agent->phase() == "alone"; })) << agent->name();
@@ -170,7 +171,7 @@ TEST_F(ProcessTest, ASeedThatComesLaterIsJoinedInTheBackground) {
 
   seed.start();
 
-  EXPECT_TRUE(eventually([&] { return all_see_all({&seed, &early}); }));
+  EXPECT_TRUE(await_all_see_all({&seed, &early}));
 }
 
 TEST_F(ProcessTest, AMemberOfAnotherClusterIsRefusedAndTold) {

@@ -22,6 +22,11 @@ class RescueTest : public MachinesTest {
   static std::uint64_t view_of(const AgentProcess& agent, const std::string& name) {
     return group(agent, name).value("view", std::uint64_t{0});
   }
+  /// With the key, which recover and restore need to ask who still runs.
+  [[nodiscard]] RunResult rescue(std::vector<std::string> words) const {
+    words.insert(words.end(), {"--key-file", key_file()});
+    return rollcall(words);
+  }
   [[nodiscard]] std::string path(const std::string& name) const {
     return (directory() / name).string();
   }
@@ -36,19 +41,20 @@ TEST_F(RescueTest, OneSurvivorOfThreeGoesOnWithAllThatWasAnswered) {
   const std::vector<std::string> recover = {"recover", "--data-dir",
                                             survivor.data_directory().string()};
 
-  const RunResult in_use = rollcall(recover);
+  const RunResult in_use = rescue(recover);
   EXPECT_EQ(in_use.status, 1);
   EXPECT_THAT(in_use.err, HasSubstr("in use by another agent"));
 
   survivor.signal(SIGTERM);
   survivor.wait();
-  const RunResult needless = rollcall(recover);
+  const RunResult needless = rescue(recover);
   EXPECT_EQ(needless.status, 1) << needless.out;
-  EXPECT_THAT(needless.err, HasSubstr("n1 and n3 answer, and can form a majority with n2"));
+  EXPECT_THAT(needless.err, HasSubstr(host_name(1) + " and " + host_name(3) +
+                                      " answer, and can form a majority with " + host_name(2)));
 
   stop({machines[0], machines[2]});
   for (AgentProcess* lost : {machines[0], machines[2]}) replace_disk(*lost);
-  const RunResult recovered = rollcall(recover);
+  const RunResult recovered = rescue(recover);
   ASSERT_EQ(recovered.status, 0) << recovered.err;
   EXPECT_THAT(recovered.out, HasSubstr("1 group with 2 members"));
 
@@ -71,7 +77,8 @@ TEST_F(RescueTest, TwoVotersWithNewDisksAreCalledMissing) {
   for (const std::size_t i : {1U, 2U}) machines[i]->start();
   const auto trouble = [&] { return agreement(*machines[0]).value("trouble", ""); };
   EXPECT_TRUE(eventually([&] {
-    return trouble().contains("n2 (runs without its data), n3 (runs without its data)") &&
+    return trouble().contains(host_name(2) + " (runs without its data), " + host_name(3) +
+                              " (runs without its data)") &&
            trouble().contains("'rollcall recover'");
   })) << trouble();
 }
@@ -82,7 +89,7 @@ TEST_F(RescueTest, WhoWasTakenForLostFollowsTheRecoveredLog) {
   ASSERT_TRUE(is_done(join(*machines[0], "kept", "a")));
   stop(machines);
   AgentProcess& survivor = *machines[1];
-  ASSERT_EQ(rollcall({"recover", "--data-dir", survivor.data_directory().string()}).status, 0);
+  ASSERT_EQ(rescue({"recover", "--data-dir", survivor.data_directory().string()}).status, 0);
   for (AgentProcess* other : {machines[0], machines[2]}) other->start();
   ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", "b")); }));
 
@@ -103,16 +110,16 @@ TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   ASSERT_EQ(saved.status, 0) << saved.err;
   EXPECT_THAT(saved.out, HasSubstr("1 group with 2 members"));
 
-  const RunResult beside = rollcall({"restore", path("night.backup"), "--data-dir", path("new")});
+  const RunResult beside = rescue({"restore", path("night.backup"), "--data-dir", path("new")});
   EXPECT_EQ(beside.status, 1);
   EXPECT_THAT(beside.err, HasSubstr("are running"));
   EXPECT_FALSE(std::filesystem::exists(path("new")));
   AgentProcess& next = prepare({.name = "next", .flags = {"--cluster", "trial"}});
   const std::string data = next.data_directory().string();
   const RunResult restored =
-      rollcall({"restore", path("night.backup"), "--data-dir", data, "--cluster", "trial"});
+      rescue({"restore", path("night.backup"), "--data-dir", data, "--cluster", "trial"});
   ASSERT_EQ(restored.status, 0) << restored.err;
-  const RunResult again = rollcall({"restore", path("night.backup"), "--data-dir", data});
+  const RunResult again = rescue({"restore", path("night.backup"), "--data-dir", data});
   EXPECT_EQ(again.status, 1);
 
   next.start();
@@ -146,11 +153,11 @@ TEST_F(RescueTest, TwoClustersThatMeetAgreeOnOneLog) {
 }
 
 TEST_F(RescueTest, SaysWhatIsWrongWithWhatItIsGiven) {
-  const RunResult nothing = rollcall({"recover", "--data-dir", path("nowhere")});
+  const RunResult nothing = rescue({"recover", "--data-dir", path("nowhere")});
   EXPECT_EQ(nothing.status, 1);
   EXPECT_THAT(nothing.err, HasSubstr("there is no agent data in"));
   EXPECT_FALSE(std::filesystem::exists(path("nowhere")));
-  const RunResult no_backup = rollcall({"restore", "/proc/self/status", "--data-dir", path("new")});
+  const RunResult no_backup = rescue({"restore", "/proc/self/status", "--data-dir", path("new")});
   EXPECT_EQ(no_backup.status, 1);
   EXPECT_THAT(no_backup.err, HasSubstr("is not a backup that rollcall wrote"));
   EXPECT_FALSE(std::filesystem::exists(path("new")));

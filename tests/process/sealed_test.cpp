@@ -18,7 +18,6 @@ namespace rollcall::test {
 namespace {
 
 namespace asio = boost::asio;
-using namespace std::chrono_literals;
 using testing::HasSubstr;
 using testing::Not;
 using testing::StartsWith;
@@ -39,7 +38,7 @@ TEST_F(SealedTest, MembersFindAgreeFailAndComeBack) {
   EXPECT_TRUE(is_done(join(*machines[1], "db", "a")));
 
   machines[2]->kill();
-  EXPECT_TRUE(eventually([&] { return all_list({machines[0], machines[1]}, "n3", "failed"); }));
+  EXPECT_TRUE(await_all_list({machines[0], machines[1]}, host_name(3), "failed"));
   machines[2]->start();
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
 
@@ -51,29 +50,32 @@ TEST_F(SealedTest, MembersFindAgreeFailAndComeBack) {
 }
 
 TEST_F(SealedSoloTest, AMemberThatStandsAsideComesBackAlthoughAnotherHasRestarted) {
-  const Agents machines = prepare_machines(3, {"--key-file", new_key_file(), "--allow-faults"});
+  const Agents machines = prepare_machines(
+      3, {"--allow-faults", "--probe-interval", "120ms", "--probe-timeout", "100ms"});
   for (AgentProcess* machine : machines) machine->start();
   ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
   AgentProcess& deaf = *machines[0];
-  // To hear nothing for a moment puts nobody aside.
+  // It steps aside when it hears again, if it has lost 14 samples by then. With these probes it
+  // takes a sample a second, however much it doubts its own health.
   const std::string faults = R"({"faults":[{"peer":"*","direction":"in","cut":true,"for":"25s"}]})";
-  // A slow member may have lost too few pings by then to doubt its own network.
-  bool is_aside = false;
-  for (int tries = 0; tries < 4 && !is_aside; ++tries) {
-    const auto set = deaf.request({.method = "POST", .target = "/v1/faults", .body = faults});
-    ASSERT_TRUE(set && set->status == 200) << (set ? set->body : "no answer");
-    is_aside = eventually([&] { return deaf.phase() == "aside"; }, 30s);
-  }
-  ASSERT_TRUE(is_aside) << deaf.log();
+  const auto set = deaf.request({.method = "POST", .target = "/v1/faults", .body = faults});
+  ASSERT_TRUE(set && set->status == 200) << (set ? set->body : "no answer");
+  // Its judges must hear it speak meanwhile. Its own pings come too rarely to count on.
+  ASSERT_TRUE(eventually([&] {
+    rollcall({"event", "deploy", "--http", deaf.http()});
+    return machines[1]->state_of(deaf.name()) == "failed";
+  }));
+  ASSERT_TRUE(deaf.await([&] { return deaf.phase() == "aside"; })) << deaf.log();
 
   machines[2]->signal(SIGTERM);
   EXPECT_EQ(machines[2]->wait(), 0);
   machines[2]->start();
 
-  EXPECT_TRUE(eventually([&] { return are_whole(machines); }, 90s)) << state_of_all(machines);
+  EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
 }
 
 TEST_F(SealedTest, WhoLacksTheKeyIsToldSoAndStaysOut) {
+  use_no_key();
   AgentProcess& sealed =
       start({.name = "sealed", .flags = {"--key-file", new_key_file("cluster.key")}});
   AgentProcess& open = start({.name = "open"});
@@ -97,7 +99,7 @@ TEST_F(SealedTest, WhoLacksTheKeyIsToldSoAndStaysOut) {
 }
 
 TEST_F(SealedTest, AFloodOfForeignDatagramsChangesNothing) {
-  const Agents agents = start_cluster(2, {"--key-file", new_key_file()});
+  const Agents agents = start_cluster(2, with_patient_probes());
   asio::io_context io;
   asio::ip::udp::socket socket(io, asio::ip::udp::v4());
   const asio::ip::udp::endpoint to(asio::ip::address_v4::loopback(), agents[0]->port());
@@ -114,11 +116,10 @@ TEST_F(SealedTest, AFloodOfForeignDatagramsChangesNothing) {
   }
 
   EXPECT_TRUE(eventually([&] { return foreign_datagrams(*agents[0]) > 1'000; }));
-  EXPECT_TRUE(eventually([&] { return all_see_all(agents); }));
+  EXPECT_TRUE(all_see_all(agents));
   for (const AgentProcess* agent : agents) {
-    EXPECT_EQ(agent->count("member-failed", "n1") + agent->count("member-failed", "n2"), 0U);
-    EXPECT_LE(agent->count("member-suspect", "n1") + agent->count("member-suspect", "n2"), 2U)
-        << "a busy machine explains one";
+    for (const AgentProcess* other : agents)
+      EXPECT_EQ(agent->count("member-suspect", other->name()), 0U);
   }
 }
 
@@ -211,7 +212,8 @@ TEST_F(SealedTest, RecoverAsksTheOthersWithTheKey) {
   with_key.insert(with_key.end(), {"--key-file", key});
   const RunResult needless = rollcall(with_key);
   EXPECT_EQ(needless.status, 1) << needless.out;
-  EXPECT_THAT(needless.err, HasSubstr("n1 and n3 answer, and can form a majority with n2"));
+  EXPECT_THAT(needless.err, HasSubstr(host_name(1) + " and " + host_name(3) +
+                                      " answer, and can form a majority with " + host_name(2)));
 }
 
 }  // namespace

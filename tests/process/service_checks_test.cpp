@@ -19,8 +19,9 @@ class ServiceChecksTest : public AgreementTest {
  protected:
   /// An agent that trusts the test's authority, as a machine does where it is installed.
   AgentProcess& start_trusting() {
-    AgentProcess& agent = start(
-        {.name = "n1", .environment = {"SSL_CERT_FILE=" + authority_.certificate().string()}});
+    AgentProcess& agent =
+        start({.name = host_name(1),
+               .environment = {"SSL_CERT_FILE=" + authority_.certificate().string()}});
     EXPECT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
     return agent;
   }

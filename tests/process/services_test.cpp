@@ -15,7 +15,7 @@ using testing::HasSubstr;
 
 class ServicesTest : public ProcessTest {
  protected:
-  /// "n1 127.0.0.1:80 passing" for each, as that agent knows them.
+  /// "NAME 127.0.0.1:80 passing" for each, as that agent knows them.
   static std::vector<std::string> found(const AgentProcess& agent, const std::string& query) {
     std::vector<std::string> list;
     const Json answer = agent.get("/v1/services/" + query);
@@ -34,13 +34,14 @@ class ServicesTest : public ProcessTest {
 };
 
 TEST_F(ServicesTest, AreFoundEverywhereAndGoneWithTheirOwner) {
-  AgentProcess& first = start({.name = "n1", .flags = {"--service", "web:80,cache"}});
-  AgentProcess& second = start({.name = "n2",
+  AgentProcess& first = start({.name = host_name(1), .flags = {"--service", "web:80,cache"}});
+  AgentProcess& second = start({.name = host_name(2),
                                 .join = {first.bind()},
                                 .flags = {"--service", "web:81"},
                                 .environment = {"SERVICES=ignored"}});
-  AgentProcess& third = start({.name = "n3", .join = {first.bind()}});
-  const List both = {"n1 127.0.0.1:80 passing", "n2 127.0.0.1:81 passing"};
+  AgentProcess& third = start({.name = host_name(3), .join = {first.bind()}});
+  const List both = {host_name(1) + " 127.0.0.1:80 passing",
+                     host_name(2) + " 127.0.0.2:81 passing"};
   for (const AgentProcess* agent : {&first, &second, &third}) {
     EXPECT_TRUE(eventually([&] { return found(*agent, "web") == both; })) << agent->name();
   }
@@ -48,21 +49,22 @@ TEST_F(ServicesTest, AreFoundEverywhereAndGoneWithTheirOwner) {
 
   second.kill();
   EXPECT_TRUE(eventually([&] { return found(third, "web") == List{both.front()}; }));
-  EXPECT_EQ(third.state_of("n2"), "failed") << "in the same moment";
+  EXPECT_EQ(third.state_of(host_name(2)), "failed") << "in the same moment";
 }
 
 TEST_F(ServicesTest, ARegisteredOneIsChangedFoundByTagAndKeptOverARestart) {
-  AgentProcess& first = start({.name = "n1", .flags = {"--service", "web:80"}});
-  AgentProcess& second = start({.name = "n2", .join = {first.bind()}});
-  ASSERT_TRUE(eventually([&] { return second.state_of("n1") == "alive"; }));
+  use_no_extras();
+  AgentProcess& first = start({.name = host_name(1), .flags = {"--service", "web:80"}});
+  AgentProcess& second = start({.name = host_name(2), .join = {first.bind()}});
+  ASSERT_TRUE(second.await_state(host_name(1), "alive"));
 
   EXPECT_EQ(
       command(first, {"service", "register", "db", "--port", "5432", "--address", "10.0.0.9",
                       "--id", "db-1", "--tag", "eu", "--tag", "my rule=1", "--meta", "version=15"}),
       "offers db as 'db-1'\n");
-  const List there = {"n1 10.0.0.9:5432 passing"};
+  const List there = {host_name(1) + " 10.0.0.9:5432 passing"};
   EXPECT_TRUE(eventually([&] { return found(second, "db?tag=eu") == there; }));
-  EXPECT_TRUE(eventually([&] { return second.count("member-update", "n1") > 0; }));
+  EXPECT_TRUE(second.await([&] { return second.count("member-update", host_name(1)) > 0; }));
   EXPECT_EQ(found(second, "db?tag=us"), List());
   EXPECT_THAT(command(second, {"service", "lookup", "db", "--tag", "my rule=1", "--tag", "eu"}),
               HasSubstr("10.0.0.9:5432"));
@@ -72,7 +74,9 @@ TEST_F(ServicesTest, ARegisteredOneIsChangedFoundByTagAndKeptOverARestart) {
   ASSERT_EQ(targets.size(), 2U);
   EXPECT_EQ(targets[0], Json::parse(R"({"targets": ["10.0.0.9:5432"], "labels": {
       "__meta_rollcall_service": "db", "__meta_rollcall_id": "db-1",
-      "__meta_rollcall_member": "n1", "__meta_rollcall_health": "passing",
+      "__meta_rollcall_member": ")" +
+                                    first.name() + R"(",
+      "__meta_rollcall_health": "passing",
       "__meta_rollcall_tags": ",eu,my rule=1,", "__meta_rollcall_meta_version": "15"}})"));
 
   first.signal(SIGTERM);
@@ -80,7 +84,7 @@ TEST_F(ServicesTest, ARegisteredOneIsChangedFoundByTagAndKeptOverARestart) {
   EXPECT_TRUE(eventually([&] { return found(second, "db").empty(); }));
   first.start();
   EXPECT_TRUE(eventually([&] { return found(second, "db") == there; }));
-  EXPECT_EQ(found(second, "web"), List{"n1 127.0.0.1:80 passing"});
+  EXPECT_EQ(found(second, "web"), List{host_name(1) + " 127.0.0.1:80 passing"});
 
   EXPECT_EQ(command(first, {"service", "deregister", "db-1"}), "no longer offers 'db-1'\n");
   EXPECT_TRUE(eventually([&] { return found(second, "db").empty(); }));
@@ -88,26 +92,27 @@ TEST_F(ServicesTest, ARegisteredOneIsChangedFoundByTagAndKeptOverARestart) {
 }
 
 TEST_F(ServicesTest, ItsMemberLooksWhetherItIsWell) {
-  AgentProcess& agent = start({.name = "n1"});
-  AgentProcess& other = start({.name = "n2", .join = {agent.bind()}});
-  ASSERT_TRUE(eventually([&] { return other.state_of("n1") == "alive"; }));
+  AgentProcess& agent = start({.name = host_name(1)});
+  AgentProcess& other = start({.name = host_name(2), .join = {agent.bind()}});
+  ASSERT_TRUE(other.await_state(host_name(1), "alive"));
   // An agent's own HTTP API is a service like any other.
-  AgentProcess& checked = start({.name = "n3", .join = {agent.bind()}});
+  AgentProcess& checked = start({.name = host_name(3), .join = {agent.bind()}});
   ASSERT_TRUE(eventually([&] { return checked.status_of("/healthz") == 200; }));
   const std::string port = std::to_string(checked.http_port());
   EXPECT_THAT(command(agent, {"service", "register", "api", "--port", port, "--address",
                               "127.0.0.1", "--check", "http://" + checked.http() + "/healthz",
                               "--check-interval", "100ms", "--check-misses", "2"}),
               HasSubstr("offers api"));
-  const List there = {"n1 127.0.0.1:" + port + " passing"};
+  const List there = {host_name(1) + " 127.0.0.1:" + port + " passing"};
   EXPECT_TRUE(eventually([&] { return found(other, "api") == there; }));
 
   checked.kill();
   EXPECT_TRUE(eventually([&] { return found(other, "api").empty(); }));
-  EXPECT_EQ(found(other, "api?critical=true"), List{"n1 127.0.0.1:" + port + " critical"});
+  EXPECT_EQ(found(other, "api?critical=true"),
+            List{host_name(1) + " 127.0.0.1:" + port + " critical"});
   EXPECT_THAT(command(other, {"service", "lookup", "api"}),
-              HasSubstr("all instances of 'api' are critical: 127.0.0.1:" + port +
-                        " on n1 (Connection refused); repair them"));
+              HasSubstr("all instances of 'api' are critical: 127.0.0.1:" + port + " on " +
+                        host_name(1) + " (Connection refused); repair them"));
   agent.kill();
   agent.start();
   checked.start();
@@ -115,7 +120,7 @@ TEST_F(ServicesTest, ItsMemberLooksWhetherItIsWell) {
 }
 
 TEST_F(ServicesTest, OneThatDoesNotSayInTimeThatItIsWellIsCritical) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   EXPECT_EQ(found(agent, "job"), List()) << "once it knows what there is";
   const std::vector<std::string> words = {"service", "register", "job",  "--port",
@@ -123,7 +128,7 @@ TEST_F(ServicesTest, OneThatDoesNotSayInTimeThatItIsWellIsCritical) {
   // Its time may be over before it is looked for.
   const auto passes_once_registered = [&] {
     EXPECT_THAT(command(agent, words), HasSubstr("offers job"));
-    return found(agent, "job") == List{"n1 127.0.0.1:90 passing"};
+    return found(agent, "job") == List{host_name(1) + " 127.0.0.1:90 passing"};
   };
   EXPECT_TRUE(eventually(passes_once_registered));
   EXPECT_TRUE(eventually([&] { return found(agent, "job").empty(); }));
@@ -131,7 +136,7 @@ TEST_F(ServicesTest, OneThatDoesNotSayInTimeThatItIsWellIsCritical) {
 }
 
 TEST_F(ServicesTest, CriticalOnesLeaveTheLookUps) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   const auto put = [&](const std::string& body) {
     const auto answer =
@@ -139,30 +144,35 @@ TEST_F(ServicesTest, CriticalOnesLeaveTheLookUps) {
     EXPECT_EQ(answer ? answer->status : 0, 200U);
   };
   put(R"({"port":80,"health":"warning"})");
-  EXPECT_TRUE(eventually([&] { return found(agent, "web") == List{"n1 127.0.0.1:80 warning"}; }));
+  EXPECT_TRUE(eventually(
+      [&] { return found(agent, "web") == List{host_name(1) + " 127.0.0.1:80 warning"}; }));
   EXPECT_EQ(found(agent, "web?passing=true"), List());
   put(R"({"port":80,"health":"critical"})");
   EXPECT_TRUE(eventually([&] { return found(agent, "web").empty(); }));
-  EXPECT_EQ(found(agent, "web?critical=true"), List{"n1 127.0.0.1:80 critical"});
+  EXPECT_EQ(found(agent, "web?critical=true"), List{host_name(1) + " 127.0.0.1:80 critical"});
 }
 
 TEST_F(ServicesTest, ACommandOfTheConfigurationSaysHowOneIs) {
+  use_no_extras();  // --service would replace the list of the file
   const auto file = directory() / "agent.yaml";
   const auto state = directory() / "state";
   std::ofstream(state) << "exit 0\n";
   std::ofstream(file) << "services:\n- name: disk\n  port: 9\n  check: {type: command, target: "
                       << "\". " << state.string()
                       << "\", interval: 100ms, misses: 1, successes: 3}\n";
-  AgentProcess& agent = start({.name = "n1", .flags = {"--config", file}});
-  EXPECT_TRUE(eventually([&] { return found(agent, "disk") == List{"n1 127.0.0.1:9 passing"}; }));
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--config", file}});
+  EXPECT_TRUE(eventually(
+      [&] { return found(agent, "disk") == List{host_name(1) + " 127.0.0.1:9 passing"}; }));
   std::ofstream(state) << "echo nearly full; exit 1\n";
-  EXPECT_TRUE(eventually([&] { return found(agent, "disk") == List{"n1 127.0.0.1:9 warning"}; }));
+  EXPECT_TRUE(eventually(
+      [&] { return found(agent, "disk") == List{host_name(1) + " 127.0.0.1:9 warning"}; }));
   EXPECT_EQ(agent.get("/v1/services/disk")["instances"][0]["note"], "nearly full");
   std::ofstream(state) << "exit 2\n";
   EXPECT_TRUE(eventually([&] { return found(agent, "disk").empty(); }));
   const auto runs = directory() / "runs";
   std::ofstream(state) << "echo x >>" << runs.string() << "\n";
-  EXPECT_TRUE(eventually([&] { return found(agent, "disk") == List{"n1 127.0.0.1:9 passing"}; }));
+  EXPECT_TRUE(eventually(
+      [&] { return found(agent, "disk") == List{host_name(1) + " 127.0.0.1:9 passing"}; }));
   EXPECT_GE(read_file(runs).size() / 2, 3U) << "one success alone may be luck";
 
   // Whoever reaches the API may not have a command run.
@@ -176,21 +186,22 @@ TEST_F(ServicesTest, ACommandOfTheConfigurationSaysHowOneIs) {
 }
 
 TEST_F(ServicesTest, ItsOwnWordCountsAfterARestart) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   command(agent, {"service", "register", "job", "--port", "90"});
   command(agent, {"service", "report", "job", "critical", "--note", "maintenance"});
   agent.kill();
   agent.start();
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
-  EXPECT_THAT(command(agent, {"service", "lookup", "job"}), HasSubstr("on n1 (maintenance)"));
+  EXPECT_THAT(command(agent, {"service", "lookup", "job"}),
+              HasSubstr("on " + host_name(1) + " (maintenance)"));
   command(agent, {"service", "register", "job", "--port", "91"});
-  EXPECT_EQ(found(agent, "job?critical=true"), List{"n1 127.0.0.1:91 critical"})
+  EXPECT_EQ(found(agent, "job?critical=true"), List{host_name(1) + " 127.0.0.1:91 critical"})
       << "another port says nothing of how it is";
 }
 
 TEST_F(ServicesTest, OneThatStaysCriticalIsTakenBackAndThatIsSaid) {
-  AgentProcess& agent = start({.name = "n1"});
+  AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   EXPECT_THAT(
       command(agent, {"service", "register", "job", "--port", "90", "--remove-after", "1s"}),
@@ -207,9 +218,9 @@ TEST_F(ServicesTest, OneThatStaysCriticalIsTakenBackAndThatIsSaid) {
 }
 
 TEST_F(ServicesTest, AWatchShowsEachChangeAndGoesOnAfterARestart) {
-  AgentProcess& agent = start({.name = "n1", .flags = {"--service", "web:80"}});
-  AgentProcess& other = start({.name = "n2", .join = {agent.bind()}});
-  ASSERT_TRUE(eventually([&] { return all_see_all({&agent, &other}); }));
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--service", "web:80"}});
+  AgentProcess& other = start({.name = host_name(2), .join = {agent.bind()}});
+  ASSERT_TRUE(await_all_see_all({&agent, &other}));
   const auto out = directory() / "watch.out";
   const Child watch(
       {.command = {program_under_test(), "service", "watch", "web", "--http", agent.http()},
@@ -218,17 +229,17 @@ TEST_F(ServicesTest, AWatchShowsEachChangeAndGoesOnAfterARestart) {
   const auto shows = [&out](const std::string& text) {
     return eventually([&] { return read_file(out).contains(text); });
   };
-  EXPECT_TRUE(shows("+ 127.0.0.1:80  n1  passing\n"));
+  EXPECT_TRUE(shows("+ 127.0.0.1:80  " + host_name(1) + "  passing\n"));
   command(other, {"service", "register", "web", "--port", "81"});
-  EXPECT_TRUE(shows("+ 127.0.0.1:81  n2  passing\n"));
+  EXPECT_TRUE(shows("+ 127.0.0.2:81  " + host_name(2) + "  passing\n"));
   command(other, {"service", "report", "web", "warning", "--note", "slow"});
-  EXPECT_TRUE(shows("~ 127.0.0.1:81  n2  warning: slow\n"));
+  EXPECT_TRUE(shows("~ 127.0.0.2:81  " + host_name(2) + "  warning: slow\n"));
 
   agent.kill();
   agent.start();
-  ASSERT_TRUE(eventually([&] { return all_see_all({&agent, &other}); }));
+  ASSERT_TRUE(await_all_see_all({&agent, &other}));
   other.kill();
-  EXPECT_TRUE(shows("- 127.0.0.1:81  n2\n")) << read_file(out);
+  EXPECT_TRUE(shows("- 127.0.0.2:81  " + host_name(2) + "\n")) << read_file(out);
 }
 
 }  // namespace

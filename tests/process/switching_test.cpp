@@ -77,7 +77,7 @@ TEST_F(SwitchingTest, FailsNobodyUnderLossAndEndsInOneVersion) {
 
   EXPECT_GE(version, rounds);
   EXPECT_EQ(failures(cluster), 0U);
-  EXPECT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  EXPECT_TRUE(await_all_see_all(cluster));
 }
 
 TEST_F(SwitchingTest, BothDetectorsNoticeACrash) {
@@ -88,7 +88,7 @@ TEST_F(SwitchingTest, BothDetectorsNoticeACrash) {
 
     cluster[2]->kill();
 
-    EXPECT_TRUE(eventually([&] { return all_list({cluster[0], cluster[1]}, "n3", "failed"); }))
+    EXPECT_TRUE(await_all_list({cluster[0], cluster[1]}, host_name(3), "failed"))
         << kind.detector << " " << kind.suspicion;
     for (AgentProcess* agent : {cluster[0], cluster[1]}) agent->kill();
   }
@@ -105,7 +105,7 @@ TEST_F(SwitchingTest, KeepsTheVersionOverARestartAndTellsWhoComesLate) {
   cluster[2]->start();
   cluster.push_back(&start({.name = "late", .join = {cluster[0]->bind()}}));
 
-  ASSERT_TRUE(eventually([&] { return all_see_all(cluster); }));
+  ASSERT_TRUE(await_all_see_all(cluster));
   EXPECT_TRUE(eventually([&] { return all_agree(cluster, 1); }));
   EXPECT_EQ(protocol(*cluster[2]), before);
   EXPECT_EQ(protocol(*cluster[3]), before);
@@ -115,9 +115,9 @@ TEST_F(SwitchingTest, KeepsTheVersionOverARestartAndTellsWhoComesLate) {
 TEST_F(SwitchingTest, AppliesAFileAndLogsWhoChangedWhat) {
   const auto file = directory() / "agent.yaml";
   std::ofstream(file) << "drop-rate: 0.01\n";
-  AgentProcess& n1 = start({.name = "n1", .flags = {"--config", file.string()}});
-  AgentProcess& n2 = start({.name = "n2", .join = {n1.bind()}});
-  ASSERT_TRUE(eventually([&] { return all_see_all({&n1, &n2}); }));
+  AgentProcess& n1 = start({.name = host_name(1), .flags = {"--config", file.string()}});
+  AgentProcess& n2 = start({.name = host_name(2), .join = {n1.bind()}});
+  ASSERT_TRUE(await_all_see_all({&n1, &n2}));
   std::ofstream(file) << "drop-rate: 0.02\ngossip-fanout: 2\n";
 
   const auto answer = n1.request({.method = "POST", .target = "/set"});
@@ -127,14 +127,14 @@ TEST_F(SwitchingTest, AppliesAFileAndLogsWhoChangedWhat) {
   EXPECT_EQ(n2.get("/get")["gossip-fanout"], 2);
   EXPECT_TRUE(eventually([&] {
     return n2.log().find("protocol-changed") != std::string::npos &&
-           n2.log().find("by=n1") != std::string::npos;
+           n2.log().find("by=" + host_name(1)) != std::string::npos;
   })) << n2.log();
   const RunResult events = rollcall({"events", "--no-follow", "--http", n2.http()});
   EXPECT_NE(events.out.find("gossip-fanout auto to 2"), std::string::npos) << events.out;
 }
 
 TEST_F(SwitchingTest, IsDoneFromTheCommandLine) {
-  AgentProcess& n1 = start({.name = "n1"});
+  AgentProcess& n1 = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return n1.phase() == "joined"; }));
 
   const RunResult switched =

@@ -24,7 +24,7 @@ class TlsTest : public AgreementTest {
   }
   /// An agent that is in its cluster and has a log.
   AgentProcess& start_ready(const std::vector<std::string>& flags) {
-    AgentProcess& agent = start({.name = "n1", .flags = flags});
+    AgentProcess& agent = start({.name = host_name(1), .flags = flags});
     EXPECT_TRUE(eventually([&] { return ask(agent, {"status"}).status == 0; }));
     EXPECT_TRUE(eventually([&] { return status_of(agent, "/readyz") == 200; }));
     return agent;
@@ -61,13 +61,14 @@ TEST_F(TlsTest, CommandsAndOtherClientsSpeakToAnAgent) {
   EXPECT_EQ(ask(agent, {"backup", directory() / "backup"}).status, 0);
   const RunResult events = ask(agent, {"events", "--since", "0", "--no-follow"});
   EXPECT_EQ(events.status, 0) << events.err;
-  EXPECT_THAT(events.out, HasSubstr("n1"));
-  const RunResult led = ask(agent, {"group", "lead", "job", "n1", "--", "echo", "it leads"});
+  EXPECT_THAT(events.out, HasSubstr(host_name(1)));
+  const RunResult led =
+      ask(agent, {"group", "lead", "job", host_name(1), "--", "echo", "it leads"});
   EXPECT_EQ(led.status, 0) << led.err;
   EXPECT_THAT(led.out, HasSubstr("it leads"));
 
   const RunResult curl = run({"curl", "-sS", "--cacert", ca(), url(agent, "/v1/self")});
-  EXPECT_THAT(curl.out, HasSubstr("\"name\":\"n1\"")) << curl.err;
+  EXPECT_THAT(curl.out, HasSubstr("\"name\":\"" + host_name(1) + "\"")) << curl.err;
   const std::string script =
       "import http.client, ssl, sys\n"
       "context = ssl.create_default_context(cafile=sys.argv[1])\n"
@@ -95,7 +96,7 @@ TEST_F(TlsTest, SpeaksNoVersionBefore12) {
 
 TEST_F(TlsTest, SaysWhatToTypeWhereTheSchemeIsWrong) {
   AgentProcess& secure = start_ready(flags_for(files_));
-  AgentProcess& plain = start({.name = "n2", .join = {secure.bind()}});
+  AgentProcess& plain = start({.name = host_name(2), .join = {secure.bind()}});
   ASSERT_TRUE(eventually([&] { return plain.status_of("/healthz") == 200; }));
 
   const RunResult open = rollcall({"members", "--http", secure.http()});
@@ -136,7 +137,7 @@ TEST_F(TlsTest, AsksClientsForACertificateWhereItHasAnAuthority) {
   const CertificateFiles known = clients.sign("known");
   std::vector<std::string> flags = flags_for(files_);
   flags.insert(flags.end(), {"--http-client-ca-file", clients.certificate()});
-  AgentProcess& agent = start({.name = "n1", .flags = flags});
+  AgentProcess& agent = start({.name = host_name(1), .flags = flags});
   const std::vector<std::string> shown = {"ROLLCALL_CERT_FILE=" + known.certificate.string(),
                                           "ROLLCALL_CERT_KEY_FILE=" + known.key.string()};
 

@@ -34,7 +34,7 @@ TEST_F(TokensTest, EveryRoleMayDoWhatItIsFor) {
   const std::string reader = add_token("read");
   const std::string writer = add_token("write");
   const std::string owner = add_token("operate");
-  AgentProcess& agent = start({.name = "n1", .flags = {"--token-file", file()}});
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--token-file", file()}});
 
   ASSERT_TRUE(eventually([&] { return agent.status_of("/readyz") == 200; })) << "asks for no token";
   EXPECT_EQ(agent.status_of("/healthz"), 200U);
@@ -124,8 +124,9 @@ TEST_F(RolesTest, ABlockingQueryOfARemovedTokenIsRefused) {
 
 TEST_F(TokensTest, MetricsAreOpenOnlyWhereThatIsSet) {
   add_token("read");
-  AgentProcess& usual = start({.name = "n1", .flags = {"--token-file", file()}});
-  AgentProcess& open = start({.name = "n2", .flags = {"--token-file", file(), "--open-metrics"}});
+  AgentProcess& usual = start({.name = host_name(1), .flags = {"--token-file", file()}});
+  AgentProcess& open =
+      start({.name = host_name(2), .flags = {"--token-file", file(), "--open-metrics"}});
   EXPECT_TRUE(eventually([&] { return usual.status_of("/metrics") == 401; }));
   EXPECT_TRUE(eventually([&] { return open.status_of("/metrics") == 200; }));
   EXPECT_EQ(open.status_of("/v1/members"), 401U);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
@@ -18,13 +19,18 @@ namespace rollcall::test {
 /// sanitizer must not make a test fail.
 inline constexpr std::chrono::seconds patience{90};
 
-/// Looks again and again until the condition holds; false when it did not in time.
+/// Looks again and again until the condition holds; false when it did not in time. Pauses grow with
+/// the wait, so that looking does not take the processor from what is waited for.
 template <class Condition>
 bool eventually(Condition condition, std::chrono::milliseconds limit = patience) {
-  const auto deadline = std::chrono::steady_clock::now() + limit;
+  using Clock = std::chrono::steady_clock;
+  using std::chrono::milliseconds;
+  const auto began = Clock::now();
   while (!condition()) {
-    if (std::chrono::steady_clock::now() >= deadline) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    const Clock::duration waited = Clock::now() - began;
+    if (waited >= limit) return false;
+    std::this_thread::sleep_for(
+        std::clamp<Clock::duration>(waited / 8, milliseconds(5), milliseconds(100)));
   }
   return true;
 }

@@ -97,12 +97,12 @@ TEST_F(DashboardTest, ShowsMembersComeAndGoAndAnotherLead) {
 
   page.opens(**watched);
   page.shows("All 3 members are alive");
-  AgentProcess& fourth = start({.name = "n4", .join = {(*watched)->bind()}});
+  AgentProcess& fourth = start({.name = host_name(4), .join = {(*watched)->bind()}});
   page.shows("All 4 members are alive");
 
   fourth.kill();
   page.shows("1 failed of 4 members");
-  page.shows("n4 failed");
+  page.shows(host_name(4) + " failed");
 
   leader->kill();
   page.shows("2 failed of 4 members");
@@ -143,17 +143,17 @@ TEST_F(DashboardTest, FitsAnyScreenAndNeedsNoMouse) {
   }
 
   page.presses("/");
-  page.types("n3");
+  page.types(host_name(3));
   page.has(".tile", "=== 1");
   page.presses("Escape");  // a search field empties itself
   page.has(".tile", "=== 3");
-  page.clicks(".tile", "n1");
+  page.clicks(".tile", host_name(1));
   page.has("dialog[open]", "=== 1");
   page.presses("Escape");
   page.has("dialog[open]", "=== 0");
   page.presses("ArrowRight");
   page.presses("Enter");
-  page.shows_dialog("n2");
+  page.shows_dialog(host_name(2));
 }
 
 TEST_F(DashboardTest, OutlivesItsAgent) {
@@ -173,20 +173,20 @@ TEST_F(DashboardTest, OutlivesItsAgent) {
     page.shows("All 2 members are alive");
     page.shows("restarted; this page reads from it");
   }
-  start({.name = "n3", .join = {agents[0]->bind()}});
+  start({.name = host_name(3), .join = {agents[0]->bind()}});
   page.shows("All 3 members are alive");
 }
 
 TEST_F(DashboardTest, ShowsWhatMembersSayAsTextAlone) {
   const std::string markup = "<img src=x onerror=alert(1)>";
-  AgentProcess& agent = start({.name = "n1", .flags = {"--tag", "note=" + markup}});
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--tag", "note=" + markup}});
   Page page(directory());
   page.opens(agent);
   ASSERT_EQ(rollcall({"event", "deploy", markup, "--http", agent.http()}).status, 0);
 
   page.shows("sent the event deploy");
   page.shows(markup);
-  page.clicks(".tile", "n1");
+  page.clicks(".tile", host_name(1));
   page.shows("note=" + markup);
 }
 
@@ -195,7 +195,7 @@ TEST_F(DashboardTest, AsksForATokenOnceAndEndsWithIt) {
   const std::size_t end = created.find('\n');
   const auto file = directory() / "tokens";
   std::ofstream(file) << created.substr(end + 1);
-  AgentProcess& agent = start({.name = "n1", .flags = {"--token-file", file.string()}});
+  AgentProcess& agent = start({.name = host_name(1), .flags = {"--token-file", file.string()}});
   Page page(directory());
 
   page.opens(agent);
