@@ -82,8 +82,8 @@ Outcome<ExitCode> run_up(UpFlags& flags, const std::string& driver) {
 /// Flags that only agents on this machine can have.
 Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
                                 const UpFlags& flags) {
-  for (const std::string name :
-       {"--nodes", "--base-port", "--base-http", "--allow-faults", "--encrypt", "--dir"}) {
+  for (const std::string name : {"--nodes", "--name-prefix", "--base-port", "--base-http",
+                                 "--allow-faults", "--encrypt", "--dir"}) {
     if (up.count(name) == 0 && !flags.up.extra) continue;
     return std::unexpected(Failure{
         .code = ExitCode::usage,
@@ -104,6 +104,10 @@ void add_up(CLI::App& family, Invocation& invocation, const SharedRemote& remote
                 "How many nodes; default: as many as there are, or 3 in a new cluster")
       ->check(whole_number(1, launcher::nodes_max))
       ->type_name("N");
+  up.add_option("--name-prefix", shape.name_prefix,
+                "What each node's name begins with, before its number")
+      ->type_name("TEXT")
+      ->default_str(std::string(launcher::name_prefix_default));
   up.add_option("--driver", remote->driver,
                 "Run the agents as plain processes (local), each in its own network namespace "
                 "(netns), or on "

@@ -62,6 +62,7 @@ void add_cluster_scenario_command(CLI::App& family, Invocation& invocation) {
       add_command(family, "run-scenario",
                   "Run a scenario file on a cluster of its own, and check its expectations");
   auto flags = std::make_shared<ScenarioFlags>();
+  flags->place.shape.name_prefix = launcher::name_prefix_default;  // as scenario files name them
   command.add_option("file", flags->file, "The scenario; examples are in deploy/scenarios")
       ->required()
       ->type_name("FILE");

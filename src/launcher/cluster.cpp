@@ -83,12 +83,13 @@ Done Cluster::down(const DownOptions& options) {
     std::filesystem::remove(directory_.pid_file(node.name), ignored);
   }
   if (!state_.key_file.empty()) std::filesystem::remove(state_.key_file, ignored);
-  state_ = {};
+  state_ = {.name_prefix = state_.name_prefix};
   if (options.files == DownOptions::Files::keep) return directory_.save(state_);
   // Not only of the nodes that were up: an earlier 'down' has forgotten its nodes, not their files.
   std::size_t purged = 0;
   for (std::size_t index = 0; directory_.has_state() && index < nodes_max; ++index) {
     if (directory_.purge_node(node_name(index))) ++purged;
+    if (directory_.purge_node(node_name(index, state_.name_prefix))) ++purged;
   }
   if (purged > 0) {
     setup_.notice("removed the logs and data of " + counted(purged, "node", "nodes"));
@@ -242,7 +243,7 @@ std::size_t Cluster::nodes_with_data() const {
   std::size_t count = 0;
   for (std::size_t index = 0; index < nodes_max; ++index) {
     std::error_code unknown;
-    const auto data = directory_.node_path(node_name(index)) / "data";
+    const auto data = directory_.node_path(node_name(index, state_.name_prefix)) / "data";
     if (std::filesystem::exists(data / "raft.db", unknown)) ++count;
   }
   return count;

@@ -9,6 +9,7 @@
 #include <cstring>
 #include <set>
 
+#include "base/text.hpp"
 #include "launcher/netns_plan.hpp"
 
 namespace rollcall::launcher {
@@ -30,14 +31,14 @@ std::string loopback(std::size_t port) {
 
 /// Side by side on one address: every node has ports of its own.
 NodeRecord local_node(const ClusterState& state, std::size_t index) {
-  return {.name = node_name(index),
+  return {.name = node_name(index, state.name_prefix),
           .bind = loopback(state.base_port + index),
           .http = loopback(state.base_http + index)};
 }
 
 /// Each on a host of its own: all have the same ports, and HTTP where an agent has it by default.
 NodeRecord netns_node(const ClusterState& state, std::size_t index) {
-  const std::string name = node_name(index);
+  const std::string name = node_name(index, state.name_prefix);
   return {.name = name,
           .bind = host_address(index) + ":" + std::to_string(state.base_port),
           .http = loopback(state.base_http),
@@ -58,6 +59,26 @@ std::optional<Problem> check_size(std::size_t nodes) {
   if (nodes >= 1 && nodes <= nodes_max) return std::nullopt;
   return usage(std::to_string(nodes) + " nodes were requested",
                "give --nodes a number from 1 to " + std::to_string(nodes_max));
+}
+
+std::optional<Problem> check_names(const ClusterState& state, const std::string& prefix,
+                                   std::size_t nodes) {
+  constexpr std::size_t interface_bytes_max = 15;
+  const std::string last = node_name(nodes - 1, prefix);
+  const bool is_chosen = !state.nodes.empty() || state.name_prefix != name_prefix_default;
+  if (is_chosen && prefix != state.name_prefix) {
+    return usage("the names in this cluster begin with '" + state.name_prefix + "'",
+                 "remove it first with 'rollcall cluster down --purge', or give another --dir");
+  }
+  if (prefix.empty() || !is_valid_name(last) || last.contains("..")) {
+    return usage("--name-prefix gives the name '" + shown(last) + "'",
+                 "use a prefix of " + std::string(name_rule) + ", and no '..'");
+  }
+  if (state.driver == DriverKind::netns && last.size() > interface_bytes_max) {
+    return usage("'" + last + "' is too long for the name of a network interface",
+                 "with --driver netns, choose a --name-prefix that gives at most 15 characters");
+  }
+  return std::nullopt;
 }
 
 /// Only nodes that share an address can be in one another's way.
@@ -94,8 +115,8 @@ bool is_agent_variable(const std::string& variable) {
 
 }  // namespace
 
-std::string node_name(std::size_t index) {
-  return "node" + std::to_string(index + 1);
+std::string node_name(std::size_t index, std::string_view prefix) {
+  return std::string(prefix) + std::to_string(index + 1);
 }
 
 Done grow(ClusterState& state, const Shape& shape) {
@@ -105,6 +126,10 @@ Done grow(ClusterState& state, const Shape& shape) {
   const std::size_t kept = state.nodes.empty() ? nodes_default : state.nodes.size();
   const std::size_t nodes = shape.nodes.value_or(kept);
   if (auto problem = check_size(nodes)) return std::unexpected(*std::move(problem));
+  next.name_prefix = shape.name_prefix.value_or(state.name_prefix);
+  if (auto problem = check_names(state, next.name_prefix, nodes)) {
+    return std::unexpected(*std::move(problem));
+  }
 
   while (next.nodes.size() < nodes) next.nodes.push_back(new_node(next, next.nodes.size()));
   if (auto problem = check_ports(next)) return std::unexpected(*std::move(problem));

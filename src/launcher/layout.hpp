@@ -19,20 +19,21 @@ namespace rollcall::launcher {
 inline constexpr std::size_t nodes_max = 1000;
 
 /// "node1" for index 0.
-std::string node_name(std::size_t index);
+std::string node_name(std::size_t index, std::string_view prefix = name_prefix_default);
 
 /// What the user asked of a cluster's size and place; what is absent stays as it is.
 struct Shape {
   std::optional<std::size_t> nodes = {};
   std::optional<std::uint16_t> base_port = {};
   std::optional<std::uint16_t> base_http = {};
+  std::optional<std::string> name_prefix = {};
 };
 
 /// Adds records node1, node2, … until there are as many as asked for, at the addresses that the
 /// state's driver gives them. Never takes one away, and never moves one that exists.
 ///
-/// Errors: (usage) zero or too many nodes, a port above 65535, one port for two purposes; the
-///         state is as before then.
+/// Errors: (usage) zero or too many nodes, a port above 65535, one port for two purposes, a
+///         name that is not allowed; the state is as before then.
 Done grow(ClusterState& state, const Shape& shape);
 
 /// How one agent is started.

@@ -46,6 +46,8 @@ struct NodeRecord {
   bool operator==(const NodeRecord&) const = default;
 };
 
+inline constexpr std::string_view name_prefix_default = "node";
+
 /// Everything that is known of a cluster, as kept in its directory.
 struct ClusterState {
   DriverKind driver = DriverKind::local;
@@ -61,6 +63,8 @@ struct ClusterState {
   bool allow_faults = false;
   /// The file with the key that agents seal with; empty: they speak in the open.
   std::string key_file = {};
+  /// What the names of its nodes begin with. It outlasts 'down', as their files do.
+  std::string name_prefix = std::string(name_prefix_default);
   std::vector<NodeRecord> nodes = {};
   /// The wanted state. If a launcher is interrupted, the next one brings it about.
   NetworkFaults faults = {};

@@ -14,6 +14,23 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
+TEST_F(ClusterTest, KeepsTheNamesThatItWasGivenAndPurgesTheirFiles) {
+  const auto up_as = [&](const std::string& prefix) {
+    return cluster({"up", "--nodes", "2", "--name-prefix", prefix, "--base-port", first_port(),
+                    "--base-http", first_http_port(), "--timeout", "80s"});
+  };
+  EXPECT_THAT(up_as("../web").err, HasSubstr("--name-prefix gives the name '../web2'"));
+  ASSERT_EQ(up_as("ip-172-31-20-10").status, 0);
+
+  EXPECT_THAT(up_as("web").err, HasSubstr("begin with 'ip-172-31-20-10'"));
+  ASSERT_EQ(up(3).status, 0);
+
+  EXPECT_TRUE(lists("ip-172-31-20-101", "ip-172-31-20-103", "alive"));
+  EXPECT_EQ(cluster({"down", "--timeout", "60s"}).status, 0);
+  EXPECT_EQ(cluster({"down", "--purge"}).status, 0);
+  EXPECT_FALSE(std::filesystem::exists(place()));
+}
+
 TEST_F(ClusterTest, ComesUpGrowsAndGoesDownHoweverOftenItIsTold) {
   const RunResult first = up(3);
   ASSERT_EQ(first.status, 0) << first.err << first.out;
