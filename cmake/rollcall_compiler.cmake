@@ -112,7 +112,7 @@ function(rollcall_use_pch target set)
   endif()
 endfunction()
 
-# For test code that waits more than it computes: optimising it takes longer than running it. Such a
+# For code that waits more than it computes: optimising it takes longer than running it. Such a
 # target uses no precompiled header, which is made with the build's own optimisation.
 function(rollcall_do_not_optimise target)
   target_compile_options(${target} PRIVATE -O0)

@@ -9,6 +9,9 @@
 # without sources yet is an empty target, so that the whole picture configures from the first day.
 set_property(GLOBAL PROPERTY rollcall_rooms "")
 
+# These wait more than they compute. With a sanitizer, optimising them takes longer than all their tests.
+set(rooms_that_wait runtime http discovery agent launcher terminal cli lab_cli)
+
 function(rollcall_room name)
   cmake_parse_arguments(room "" "PCH" "DEPENDS;LINKS" ${ARGN})
   set(target rollcall_${name})
@@ -27,7 +30,11 @@ function(rollcall_room name)
     if(NOT room_PCH)
       set(room_PCH std)
     endif()
-    rollcall_use_pch(${target} ${room_PCH})
+    if(ROLLCALL_SANITIZE AND name IN_LIST rooms_that_wait)
+      rollcall_do_not_optimise(${target})
+    else()
+      rollcall_use_pch(${target} ${room_PCH})
+    endif()
     set(scope PUBLIC)
   else()
     add_library(${target} INTERFACE)

@@ -35,6 +35,10 @@ endif()
 set(rooms_with_threads runtime http agent launcher)
 # The rooms whose tests run simulations and are worth optimising.
 set(rooms_with_simulations core consensus registry sim lab)
+if(ROLLCALL_SANITIZE)
+  # Optimising costs more here; only these have the simulated world in their test code.
+  set(rooms_with_simulations consensus)
+endif()
 
 # rollcall_asan_tests and rollcall_tsan_tests build what the labels asan and tsan run.
 add_custom_target(rollcall_asan_tests)

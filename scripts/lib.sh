@@ -75,6 +75,14 @@ without_services() {
   )
 }
 
+# build_jobs: a compiler for each core, as far as the memory goes; one takes up to 3 GB.
+build_jobs() {
+  local fitting
+  fitting=$(awk '/^MemTotal:/ { print int($2 / 3000000) }' /proc/meminfo)
+  [ -z "${ROLLCALL_JOBS:-}" ] || fitting=$ROLLCALL_JOBS
+  printf '%d\n' $((fitting < 1 ? 1 : fitting < rollcall_jobs ? fitting : rollcall_jobs))
+}
+
 # build_preset PRESET [TARGET…]: configures and builds one preset of CMakePresets.json.
 build_preset() {
   local preset=$1 targets=()
@@ -86,6 +94,6 @@ build_preset() {
     mkdir -p build
     cmake --preset "$preset" >"$log" 2>&1 || { cat "$log" >&2; exit 1; }
     # Quiet while all is well: the lines that count are the compiler's.
-    cmake --build --preset "$preset" -j "$rollcall_jobs" "${targets[@]}" -- --quiet
+    cmake --build --preset "$preset" -j "$(build_jobs)" "${targets[@]}" -- --quiet
   )
 }
