@@ -152,8 +152,11 @@ if(ROLLCALL_TESTS)
   # Packages, containers, the browser and the manual. The packages are made once for all of them.
   rollcall_real_tests(system "${PROJECT_SOURCE_DIR}/tests/process/agents.cpp"
                       "${PROJECT_SOURCE_DIR}/tests/process/etcd_cluster.cpp")
-  rollcall_discover(system "*" LABELS system PROCESSORS ${ROLLCALL_SLOTS_PER_CORE}
+  rollcall_discover(system "-FirstStepsTest.*" LABELS system PROCESSORS ${ROLLCALL_SLOTS_PER_CORE}
                     FIXTURES_REQUIRED packages)
+  # The demo and the README's cluster, which also run under the address sanitizer.
+  rollcall_discover(system "FirstStepsTest.*" LABELS system-first-steps
+                    PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
   cmake_path(GET PROJECT_BINARY_DIR FILENAME preset)
   add_test(NAME system.packages
            COMMAND "${PROJECT_SOURCE_DIR}/scripts/package" --preset ${preset} --no-build --quick
