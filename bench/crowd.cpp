@@ -11,6 +11,7 @@
 #include <thread>
 #include <vector>
 
+#include "base/samples.hpp"
 #include "rollcall/rollcall.hpp"
 
 namespace {
@@ -36,7 +37,7 @@ int main(int argc, char** argv) {
   std::vector<rollcall::Agent> members;
   for (int i = 0; i < count; ++i) {
     rollcall::Options options;
-    options.name = "member" + std::to_string(i);
+    options.name = rollcall::sample::host_name(static_cast<std::size_t>(i));
     options.bind = "127.0.0.1:0";
     options.seeds = {words[0]};
     options.services = services_of(i, std::atoi(words[2].c_str()));

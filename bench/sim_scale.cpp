@@ -12,6 +12,7 @@
 
 #include <sys/resource.h>
 
+#include "base/samples.hpp"
 #include "member_counts.hpp"
 #include "sim/checkers.hpp"
 #include "sim/world.hpp"
@@ -86,7 +87,7 @@ void measure(std::size_t members) {
   World world({.seed = members});
   for (std::size_t i = 0; i < members; ++i) {
     core::Config config;
-    config.name = "n" + std::to_string(i);
+    config.name = sample::host_name(i);
     world.add_host(std::move(config));
   }
   world.start_formed();

@@ -18,6 +18,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any, Self
 
 import processes
+import samples
 
 LOOPBACK = "127.0.0.1"
 LAG_SAMPLES = 200
@@ -29,7 +30,7 @@ Seen = tuple[str, str, float]  # an event: its type, the member's name, seconds 
 class Agent:
     def __init__(self, binary: pathlib.Path, directory: pathlib.Path, index: int, port: int,
                  http_port: int, flags: Sequence[str], prefix: Sequence[str] = ()) -> None:
-        self.name = f"node{index + 1}"
+        self.name = samples.host_name(index + 1)
         self.address = f"{LOOPBACK}:{port}"
         self.port = port
         self.http_port = http_port

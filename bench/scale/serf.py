@@ -8,6 +8,7 @@ import tempfile
 from typing import Self
 
 import processes
+import samples
 
 LOOPBACK = "127.0.0.1"
 
@@ -32,7 +33,8 @@ class Cluster:
             join = [] if i == 0 else [f"-retry-join={LOOPBACK}:{self._base_port}",
                                       "-retry-interval=1s"]
             self.processes.append(processes.Process(
-                ["serf", "agent", f"-node=node{i + 1}", f"-bind={LOOPBACK}:{self._base_port + i}",
+                ["serf", "agent", f"-node={samples.host_name(i + 1)}",
+                 f"-bind={LOOPBACK}:{self._base_port + i}",
                  f"-rpc-addr={LOOPBACK}:{self._base_rpc + i}", *join],
                 self.directory / f"node{i + 1}.log"))
         for i in range(self._count):
