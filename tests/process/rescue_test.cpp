@@ -102,6 +102,20 @@ TEST_F(RescueTest, WhoWasTakenForLostFollowsTheRecoveredLog) {
   EXPECT_THAT(shown.out, HasSubstr("a, b")) << shown.err;
 }
 
+TEST_F(RescueTest, RestoreDoesNotTakeMembersThatDropItForStopped) {
+  AgentProcess& strict =
+      start({.name = host_name(1), .flags = {"--allow", "127.0.0.11"}, .bind_ip = "127.0.0.11"});
+  ASSERT_TRUE(eventually([&] { return is_done(join(strict, "kept", client_id(1))); }));
+  ASSERT_TRUE(eventually([&] { return agree({&strict}, 1); }));
+  ASSERT_EQ(rollcall({"backup", path("night.backup"), "--http", strict.http()}).status, 0);
+
+  const RunResult beside = rescue({"restore", path("night.backup"), "--data-dir", path("new")});
+
+  EXPECT_EQ(beside.status, 1);
+  EXPECT_THAT(beside.err, HasSubstr("cannot tell whether a member runs at " + strict.bind()));
+  EXPECT_FALSE(std::filesystem::exists(path("new")));
+}
+
 TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   const Agents machines = start_voters(3);
   for (const char* id : {"a", "b"}) ASSERT_TRUE(is_done(join(*machines[0], "kept", id)));

@@ -51,6 +51,15 @@ class VoteProbe final : StreamHost {
                           "; give the key with --key-file, or in ROLLCALL_KEY; if that agent "
                           "belongs to another cluster, stop it for now"));
     }
+    for (const auto& [question, address] : hung_up_) {
+      if (votes_[question]) continue;
+      return std::unexpected(
+          Error{ErrorCode::not_allowed,
+                "cannot tell whether a member runs at " + to_text(address) +
+                    ": it closes the connection, as an agent does whose allow list does not cover "
+                    "this machine; stop what listens there, or run this on an allowed machine",
+                {}});
+    }
     return std::move(votes_);
   }
 
@@ -74,6 +83,7 @@ class VoteProbe final : StreamHost {
   }
   void on_exchange_failed(core::ExchangeId id, core::ExchangeError error) override {
     if (error == core::ExchangeError::foreign_key) note_foreigner(id);
+    if (error == core::ExchangeError::reset) hung_up_.emplace(asked_.at(id), addresses_.at(id));
   }
 
   void note_foreigner(core::ExchangeId id) {
@@ -103,6 +113,7 @@ class VoteProbe final : StreamHost {
   std::vector<std::optional<LogEngine::Standing>> votes_;
   std::map<core::ExchangeId, std::size_t> asked_;
   std::map<core::ExchangeId, Address> addresses_;
+  std::map<std::size_t, Address> hung_up_;  // by question
   std::optional<Address> foreigner_;
   std::string foreigner_name_;
   wire::Envelope envelope_;

@@ -33,7 +33,7 @@ struct VoteProbeSetup {
 /// member of that name answered at any of its addresses in time.
 ///
 /// Errors:  invalid_option, key-file: a member answers there, but with other keys, so it cannot be
-///          identified.
+///          identified. not_allowed: something listens there, but closes the connection.
 /// Threads: waits.
 std::expected<std::vector<std::optional<LogEngine::Standing>>, Error> ask_for_votes(
     const VoteProbeSetup& setup, const std::vector<VoteQuestion>& questions);
