@@ -137,9 +137,9 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
   give_to_owner(options.directory);
   std::cout << printable(options.directory) << " has a new log with " << amount_text(*facts)
             << " of cluster " << printable(facts->cluster)
-            << ".\n"
-               "Start an agent with this --data-dir first, then the others with empty data "
-               "directories.\n";
+            << ".\nStart an agent with this --data-dir"
+            << (options.cluster.empty() ? "" : " and --cluster")
+            << " first, then the others with empty data directories.\n";
   return ExitCode::done;
 }
 

@@ -135,6 +135,9 @@ TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   ASSERT_EQ(restored.status, 0) << restored.err;
   const RunResult again = rescue({"restore", path("night.backup"), "--data-dir", data});
   EXPECT_EQ(again.status, 1);
+  const RunResult unnamed =
+      rollcall({"agent", "--data-dir", data, "--bind", "127.0.0.1:0", "--http", "off"});
+  EXPECT_THAT(unnamed.err, HasSubstr("give --cluster trial"));
 
   next.start();
   ASSERT_TRUE(eventually([&] { return is_done(join(next, "kept", "c")); }));

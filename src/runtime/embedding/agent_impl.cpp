@@ -3,6 +3,7 @@
 #include "runtime/embedding/agent_impl.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <future>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/node/settings_conversion.hpp"
+#include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/store.hpp"
 #include "runtime/system/errors.hpp"
 #include "runtime/system/random_seed.hpp"
@@ -45,6 +47,16 @@ std::string mismatch_text(const SettingsVersion& in_force, const SettingsVersion
 
 /// Opens the data directory and begins a new life in it.
 std::expected<runtime::Store, Error> open_member_store(const Options& options) {
+  // A restored directory has only a log. A start under the wrong name must not claim the rest.
+  if (options.agreement.enabled && !runtime::Store::is_in(options.data_dir)) {
+    const std::string cluster = runtime::RaftStore::cluster_in(options.data_dir);
+    if (!cluster.empty() && cluster != options.cluster) {
+      return std::unexpected(
+          storage_error("the log in " + std::filesystem::path(options.data_dir).string() +
+                        " belongs to cluster '" + cluster + "', not '" + options.cluster +
+                        "'; give --cluster " + cluster + ", or another --data-dir"));
+    }
+  }
   auto store =
       runtime::Store::open(options.data_dir, {.cluster = options.cluster, .name = options.name});
   if (!store) return store;

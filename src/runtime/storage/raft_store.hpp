@@ -54,6 +54,8 @@ class RaftStore {
                                               const Owner& owner);
   /// The same without a file: what a member that votes from memory has. It ends with the store.
   static std::expected<RaftStore, Error> open_in_memory(const Owner& owner);
+  /// The cluster whose log is in the directory; empty if there is none, or it cannot be read.
+  static std::string cluster_in(const std::filesystem::path& directory);
   /// Whether open() refused because the file is another member's or cluster's, or another
   /// version's.
   [[nodiscard]] static bool is_foreign(const Error& error) {

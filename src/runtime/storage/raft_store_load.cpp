@@ -124,6 +124,16 @@ std::expected<RaftStore, Error> RaftStore::open_in_memory(const Owner& owner) {
   return open_file(":memory:", owner);
 }
 
+std::string RaftStore::cluster_in(const std::filesystem::path& directory) {
+  std::error_code unknown;
+  if (!std::filesystem::exists(directory / file_name, unknown)) return {};
+  auto database = Database::open(directory / file_name);
+  if (!database || !database->run(tuning)) return {};
+  auto select = database->prepare("SELECT value FROM fact WHERE key = 'cluster'");
+  if (!select || !select->step().value_or(false)) return {};
+  return select->text(0);
+}
+
 std::expected<RaftStore, Error> RaftStore::open_file(const std::filesystem::path& file,
                                                      const Owner& owner) {
   auto database = Database::open(file);

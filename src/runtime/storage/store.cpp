@@ -97,9 +97,13 @@ std::expected<Store, Error> Store::open(const std::filesystem::path& directory,
   return store;
 }
 
-std::expected<Store, Error> Store::open_stopped(const std::filesystem::path& directory) {
+bool Store::is_in(const std::filesystem::path& directory) {
   std::error_code ignored;
-  if (!std::filesystem::exists(directory / database_name, ignored)) {
+  return std::filesystem::exists(directory / database_name, ignored);
+}
+
+std::expected<Store, Error> Store::open_stopped(const std::filesystem::path& directory) {
+  if (!is_in(directory)) {
     return std::unexpected(storage_error("there is no agent data in " + directory.string() +
                                          "; give the --data-dir that it was started with"));
   }

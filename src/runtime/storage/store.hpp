@@ -43,6 +43,8 @@ class Store {
                                           const Owner& owner);
   /// The directory of an agent that does not run, whose ever it is; refused where there is none.
   static std::expected<Store, Error> open_stopped(const std::filesystem::path& directory);
+  /// Whether an agent has ever opened the directory.
+  static bool is_in(const std::filesystem::path& directory);
   /// Keeps a directory locked that no member has owned yet; made if it is missing.
   static std::expected<UniqueFd, Error> lock(const std::filesystem::path& directory);
 
