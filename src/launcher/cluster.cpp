@@ -50,6 +50,9 @@ Done Cluster::up(const UpOptions& options) {
   if (options.key) {
     if (auto sealed = seal(*options.key); !sealed) return sealed;
   }
+  if (std::exchange(state_.was_encrypted, false) && !options.key) {
+    setup_.notice("the earlier cluster here was encrypted; without --encrypt this one is not");
+  }
   if (state_.faults.any()) setup_.notice("the network was healed");
   state_.faults = {};
   if (auto made = make_hosts(); !made) return made;
@@ -83,7 +86,8 @@ Done Cluster::down(const DownOptions& options) {
     std::filesystem::remove(directory_.pid_file(node.name), ignored);
   }
   if (!state_.key_file.empty()) std::filesystem::remove(state_.key_file, ignored);
-  state_ = {.name_prefix = state_.name_prefix};
+  state_ = {.name_prefix = state_.name_prefix,
+            .was_encrypted = state_.was_encrypted || !state_.key_file.empty()};
   if (options.files == DownOptions::Files::keep) return directory_.save(state_);
   // Not only of the nodes that were up: an earlier 'down' has forgotten its nodes, not their files.
   std::size_t purged = 0;

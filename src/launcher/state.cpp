@@ -73,7 +73,8 @@ std::expected<ClusterState, std::string> state_of(const Json& json) {
                      .has_tls = json.value("tls", false),
                      .allow_faults = json.value("allow_faults", false),
                      .key_file = json.value("key_file", ""),
-                     .name_prefix = json.value("name_prefix", std::string(name_prefix_default))};
+                     .name_prefix = json.value("name_prefix", std::string(name_prefix_default)),
+                     .was_encrypted = json.value("was_encrypted", false)};
   for (const Json& node : json.at("nodes")) state.nodes.push_back(node_of(node));
   if (json.at("format") == format_local_only) return state;
   const auto driver = parse_driver(json.at("driver").get<std::string>());
@@ -158,6 +159,7 @@ std::string to_json(const ClusterState& state) {
             {"allow_faults", state.allow_faults},
             {"key_file", state.key_file},
             {"name_prefix", state.name_prefix},
+            {"was_encrypted", state.was_encrypted},
             {"nodes", Json::array()},
             {"faults", json_of(state.faults)}};
   for (const NodeRecord& node : state.nodes) json["nodes"].push_back(json_of(node));

@@ -65,6 +65,8 @@ struct ClusterState {
   std::string key_file = {};
   /// What the names of its nodes begin with. It outlasts 'down', as their files do.
   std::string name_prefix = std::string(name_prefix_default);
+  /// Whether the cluster that 'down' ended had a key.
+  bool was_encrypted = false;
   std::vector<NodeRecord> nodes = {};
   /// The wanted state. If a launcher is interrupted, the next one brings it about.
   NetworkFaults faults = {};

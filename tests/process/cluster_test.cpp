@@ -14,6 +14,15 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
+TEST_F(ClusterTest, SaysThatItIsNoLongerEncrypted) {
+  const RunResult encrypted = cluster({"up", "--nodes", "1", "--encrypt", "--base-port",
+                                       first_port(), "--base-http", first_http_port()});
+  ASSERT_EQ(encrypted.status, 0) << encrypted.err;
+  ASSERT_EQ(cluster({"down", "--timeout", "60s"}).status, 0);
+
+  EXPECT_THAT(up(1).out, HasSubstr("without --encrypt this one is not"));
+}
+
 TEST_F(ClusterTest, KeepsTheNamesThatItWasGivenAndPurgesTheirFiles) {
   const auto up_as = [&](const std::string& prefix) {
     return cluster({"up", "--nodes", "2", "--name-prefix", prefix, "--base-port", first_port(),
