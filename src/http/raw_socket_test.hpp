@@ -21,6 +21,8 @@
 #include "base/address.hpp"
 
 namespace rollcall::http {
+// The server has an Answer too, and the linker would take one's destructor for the other.
+inline namespace raw_socket {
 
 /// One answer as it was on the wire.
 struct Answer {
@@ -156,4 +158,5 @@ class RawSocket {
   std::string unread_;
 };
 
+}  // namespace raw_socket
 }  // namespace rollcall::http
