@@ -138,6 +138,9 @@ TEST_F(CatalogTest, FindsWhatAPlainMapHasAndWakesReadersOfEachChange) {
     if (prng.chance(0.5)) continue;  // several changes at once
     catalog_.update(members_.list());
 
+    for (const auto& [name, offer] : catalog_.offers()) {
+      EXPECT_THAT(offered_in(model, {name}), testing::Not(IsEmpty())) << name << ", step " << step;
+    }
     for (const auto& [asked, names] : spellings) {
       const std::vector<std::string> found = texts(catalog_.instances_of(asked));
       auto& [before, index] = last_read[asked];
