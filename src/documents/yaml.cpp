@@ -97,6 +97,10 @@ std::string_view slip_in(std::string_view line) {
 }
 
 std::string cause_of(std::string_view text, const YAML::Exception& error) {
+  const auto at = static_cast<std::size_t>(error.mark.pos);
+  if (at > 0 && at < text.size() && text.substr(at - 1).starts_with("]:")) {
+    return "brackets make a list; put an IPv6 address in quotes, as in \"[::1]:7420\"";
+  }
   int number = 0;
   for (std::size_t begin = 0; begin < text.size() && number <= error.mark.line; ++number) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());

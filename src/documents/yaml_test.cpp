@@ -79,6 +79,12 @@ TEST(ParseYamlTest, BlamesNoQuoteInABlockForALaterError) {
               StartsWith("f:6:8: the quote that opens here is not closed"));
 }
 
+TEST(ParseYamlTest, SaysThatAnIpv6AddressNeedsQuotes) {
+  for (const std::string text : {"bind: [::]:7420\n", "join:\n  - [fd00::1]:7420\n"}) {
+    EXPECT_THAT(refusal_of(text), testing::HasSubstr("put an IPv6 address in quotes")) << text;
+  }
+}
+
 TEST(ParseYamlTest, RefusesCharactersThatWouldEndTheText) {
   for (const char control : {'\0', '\4'}) {
     EXPECT_THAT(refusal_of(std::string("name: web\n") + control + "key-file: k\n"),
