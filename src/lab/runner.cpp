@@ -36,7 +36,7 @@ sim::ClusterOptions cluster_options(const Scenario& scenario, const RunOptions& 
           .start_gap = scenario.cluster.start_gap,
           .grace = grace(scenario.cluster.config),
           .checks_order = has_all_checkers(scenario),
-          .hosts = sim::Hosts::numbered};
+          .hosts = scenario.cluster.hosts};
 }
 
 class Run {

@@ -12,6 +12,7 @@
 #include "base/time.hpp"
 #include "core/config.hpp"
 #include "documents/problem.hpp"
+#include "sim/cluster.hpp"
 #include "sim/network.hpp"
 #include "sim/world.hpp"
 
@@ -32,6 +33,7 @@ enum class Start : std::uint8_t {
 
 struct ClusterPlan {
   std::size_t members = 10;
+  sim::Hosts hosts = sim::Hosts::numbered;
   Start start = Start::joined;
   /// Between two starts of processes; not for `formed`.
   Duration start_gap = 10ms;

@@ -44,6 +44,7 @@ struct Bound {
 };
 std::span<const Bound> bounds();
 
+inline constexpr std::array<std::string_view, 2> hosts_words = {"real", "numbered"};
 inline constexpr std::array<std::string_view, 3> start_words = {"joined", "cold", "formed"};
 inline constexpr std::array<std::string_view, 2> profile_words = {"rollcall", "swim"};
 inline constexpr std::array<std::string_view, 5> shape_words = {"uniform", "constant", "normal",

@@ -101,6 +101,9 @@ std::string cluster_text(const ClusterPlan& cluster) {
   Section section("cluster:\n");
   section.add("members", value_text(cluster.members));
   if (cluster.config.profile == core::Profile::swim) section.add("profile", "swim");
+  if (cluster.hosts != usual.hosts) {
+    section.add("hosts", std::string(hosts_words.at(static_cast<std::size_t>(cluster.hosts))));
+  }
   if (cluster.start != usual.start) {
     section.add("start", std::string(start_words.at(static_cast<std::size_t>(cluster.start))));
   }

@@ -31,8 +31,8 @@ using documents::texts_of;
 
 constexpr std::array<std::string_view, 9> scenario_keys = {
     "name", "summary", "cluster", "network", "duration", "faults", "measure", "checks", "expect"};
-constexpr std::array<std::string_view, 6> cluster_keys = {"members",   "profile", "start",
-                                                          "start-gap", "seeds",   "detector"};
+constexpr std::array<std::string_view, 7> cluster_keys = {"members",   "hosts", "profile", "start",
+                                                          "start-gap", "seeds", "detector"};
 
 auto duration_up_to(Duration high) {
   return [high](std::string_view text) { return read_duration(text, 0s, high); };
@@ -82,6 +82,9 @@ void read_cluster(const YAML::Node& node, Scenario& scenario, Problems& problems
   map.read("members", cluster.members, count_between(1, members_max));
   map.read("start-gap", cluster.start_gap, duration_up_to(1h));
   map.read("seeds", cluster.seeds, count_between(0, members_max));
+  auto hosts = static_cast<std::size_t>(cluster.hosts);
+  map.read("hosts", hosts, one_of(hosts_words));
+  cluster.hosts = sim::Hosts{static_cast<std::uint8_t>(hosts)};
   std::size_t start = 0;
   std::size_t profile = 0;
   map.read("start", start, one_of(start_words));

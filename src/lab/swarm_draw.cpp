@@ -27,6 +27,7 @@ class ScenarioDrawing {
   Scenario draw(std::uint64_t seed) {
     scenario_.name = "swarm-" + std::to_string(seed);
     scenario_.cluster.members = members_least + prng_.below(members_most - members_least + 1);
+    scenario_.cluster.hosts = sim::Hosts::real;
     down_until_.assign(scenario_.cluster.members, Duration::zero());
     draw_settings();
     draw_network();

@@ -123,6 +123,7 @@ class Shrinker {
     reset(&Scenario::network, &sim::LinkOptions::reorder);
     is_smaller |= plain_delay();
     reset(&Scenario::timer_lateness);
+    reset(&Scenario::cluster, &ClusterPlan::hosts);
     reset(&Scenario::cluster, &ClusterPlan::start_gap);
     reset(&Scenario::cluster, &ClusterPlan::config, &Config::detector);
     reset(&Scenario::cluster, &ClusterPlan::config, &Config::gossip_interval);

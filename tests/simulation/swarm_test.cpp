@@ -21,10 +21,22 @@ TEST_P(Swarm, HoldsWhatMustHold) {
                               << "\nreplay: rollcall simulate --swarm 1 --seed " << GetParam();
 }
 
-/// What the swarm has found, beyond the seeds that are always run, and what has been mended since.
-INSTANTIATE_TEST_SUITE_P(Found, Swarm, testing::Values(658, 941, 2003, 2364, 4384), sim::seed_name);
-
 INSTANTIATE_TEST_SUITE_P(Seeds, Swarm, testing::ValuesIn(sim::seeds(200)), sim::seed_name);
+
+/// These seeds once showed faults. With other names they would be other runs.
+class NumberedSwarm : public Swarm {};
+
+TEST_P(NumberedSwarm, HoldsWhatMustHold) {
+  Scenario scenario = draw_scenario(GetParam());
+  scenario.cluster.hosts = sim::Hosts::numbered;
+
+  const RunResult result = run_scenario(scenario, {.seed = GetParam()});
+
+  EXPECT_TRUE(result.holds()) << result.violations << testing::PrintToString(result.broken);
+}
+
+INSTANTIATE_TEST_SUITE_P(Found, NumberedSwarm, testing::Values(658, 941, 2003, 2364, 4384),
+                         sim::seed_name);
 
 }  // namespace
 }  // namespace rollcall::lab
