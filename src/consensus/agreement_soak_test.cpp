@@ -33,7 +33,7 @@ class SoakTest : public testing::TestWithParam<std::uint64_t> {
                      config.propose_again = 200ms;
                    }}),
         prng(GetParam() * 77) {
-    world.lead("m00");
+    world.lead("m00"_host);
     world.run(1s);
   }
 
@@ -52,7 +52,7 @@ class SoakTest : public testing::TestWithParam<std::uint64_t> {
   }
   void settle() {
     for (auto& [name, host] : world.hosts) world.reconnect(name);
-    world.lead("m01");
+    world.lead("m01"_host);
     world.run(20s);
     world.check();
   }
@@ -181,7 +181,7 @@ TEST_P(SoakTest, EvictsNobodyWhoseHeartbeatWasAnswered) {
 TEST_P(SoakTest, EndsWithTheViewOfThoseWhoAreThere) {
   constexpr std::size_t members = 12;
   AgreementWorld cluster({.members = members, .seed = GetParam(), .delay_max = 20ms, .lost = 0.05});
-  cluster.lead("m00");
+  cluster.lead("m00"_host);
   cluster.run(1s);
   const auto tell = [&](const std::string& name, const std::string& wrong) {
     Peers all;
@@ -215,18 +215,18 @@ TEST_P(SoakTest, EndsWithTheViewOfThoseWhoAreThere) {
   }
   cluster.dead.clear();
   cluster.tell_peers();
-  cluster.lead("m01");
+  cluster.lead("m01"_host);
   cluster.run(60s);
   cluster.check();
   for (const auto& [name, peer] : cluster.peers) {
-    const registry::Member* const member = cluster.registry("m00").cluster().find(name);
+    const registry::Member* const member = cluster.registry("m00"_host).cluster().find(name);
     EXPECT_EQ(member != nullptr, peer.state == Peer::State::alive) << name;
     if (member != nullptr) {
       EXPECT_EQ(member->spec.life, peer.life) << name;
     }
   }
-  EXPECT_GT(cluster.registry("m00").cluster().number(), 30U);
-  EXPECT_EQ(cluster.hosts.at("m01").new_lives, 0U);
+  EXPECT_GT(cluster.registry("m00"_host).cluster().number(), 30U);
+  EXPECT_EQ(cluster.hosts.at("m01"_host).new_lives, 0U);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, SoakTest, testing::Range<std::uint64_t>(1, 9));

@@ -17,7 +17,7 @@ namespace {
 class AgreementTest : public testing::Test {
  protected:
   AgreementTest() {
-    world.lead("m00");
+    world.lead("m00"_host);
     world.run(1s);
   }
   ~AgreementTest() override { world.check(); }
@@ -26,14 +26,14 @@ class AgreementTest : public testing::Test {
 };
 
 TEST_F(AgreementTest, AnswersWhatWasCommittedAndAppliedHere) {
-  const auto join = world.join("m02", "jobs", client("a"));
+  const auto join = world.join("m02"_host, "jobs", client("a"));
   EXPECT_EQ(world.answer(join), "");
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
   EXPECT_EQ(world.results[join].number, 1U);
-  EXPECT_TRUE(world.holds("m02", "jobs", "a"));
-  EXPECT_TRUE(world.holds("m01", "jobs", "a"));
-  const auto leave = world.leave("m01", "jobs", "a");
+  EXPECT_TRUE(world.holds("m02"_host, "jobs", "a"));
+  EXPECT_TRUE(world.holds("m01"_host, "jobs", "a"));
+  const auto leave = world.leave("m01"_host, "jobs", "a");
   world.run(100ms);
   EXPECT_EQ(world.answer(leave), "done");
   EXPECT_EQ(world.proposals, 3U);  // with the cluster's first view
@@ -41,7 +41,7 @@ TEST_F(AgreementTest, AnswersWhatWasCommittedAndAppliedHere) {
 
 TEST_F(AgreementTest, ProposesAgainWhatWasLost) {
   world.lose_next = 2;
-  const auto join = world.join("m01", "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"));
   world.run(2900ms);
   EXPECT_EQ(world.answer(join), "");
   world.run(200ms);
@@ -50,7 +50,7 @@ TEST_F(AgreementTest, ProposesAgainWhatWasLost) {
 
 TEST_F(AgreementTest, ProposesAgainSoonWhatWasRefused) {
   world.refuse_next = {LogRefusal::overloaded, LogRefusal::no_leader};
-  const auto join = world.join("m01", "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"));
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
 }
@@ -59,23 +59,23 @@ TEST_F(AgreementTest, ProposesAllAgainInOrderToANewLeader) {
   world.is_deaf = true;
   std::vector<RequestToken> asked;
   for (int i = 0; i < 20; ++i) {
-    asked.push_back(world.join("m02", "jobs", client("c" + std::to_string(i))));
+    asked.push_back(world.join("m02"_host, "jobs", client("c" + std::to_string(i))));
   }
   world.run(100ms);
   world.is_deaf = false;
-  world.lead("m01");
+  world.lead("m01"_host);
   world.run(100ms);
   for (const RequestToken token : asked) EXPECT_EQ(world.answer(token), "done");
 }
 
 TEST_F(AgreementTest, DoesOnceWhatIsCommittedTwice) {
   world.lose_next = 1;
-  const auto join = world.join("m01", "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"));
   world.run(100ms);
-  world.lead("m02");
+  world.lead("m02"_host);
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
-  const auto leave = world.leave("m00", "jobs", "a");
+  const auto leave = world.leave("m00"_host, "jobs", "a");
   world.run(100ms);
   EXPECT_EQ(world.answer(leave), "done");
   // The first copy of the join comes late: it must not bring the client back.
@@ -85,73 +85,73 @@ TEST_F(AgreementTest, DoesOnceWhatIsCommittedTwice) {
   Committed again = first;
   again.index = world.log.back().index + 1;
   again.term = world.term;
-  for (const char* name : {"m00", "m01", "m02"}) world.give(name, again);
+  for (const std::string& name : {"m00"_host, "m01"_host, "m02"_host}) world.give(name, again);
   world.run(100ms);
-  EXPECT_FALSE(world.holds("m00", "jobs", "a"));
-  EXPECT_FALSE(world.holds("m01", "jobs", "a"));
+  EXPECT_FALSE(world.holds("m00"_host, "jobs", "a"));
+  EXPECT_FALSE(world.holds("m01"_host, "jobs", "a"));
 }
 
 TEST_F(AgreementTest, IgnoresWhatItHasApplied) {
-  world.join("m01", "jobs", client("a"));
+  world.join("m01"_host, "jobs", client("a"));
   world.run(100ms);
-  const std::uint64_t number = world.registry("m01").find("jobs")->number();
-  world.give("m01", world.log.back());
+  const std::uint64_t number = world.registry("m01"_host).find("jobs")->number();
+  world.give("m01"_host, world.log.back());
   world.run(100ms);
-  EXPECT_EQ(world.registry("m01").find("jobs")->number(), number);
+  EXPECT_EQ(world.registry("m01"_host).find("jobs")->number(), number);
 }
 
 TEST_F(AgreementTest, TellsWhatMayHaveBeenDoneFromWhatWasNot) {
   world.is_deaf = true;
-  const auto lost = world.join("m01", "jobs", client("a"), 500ms);
+  const auto lost = world.join("m01"_host, "jobs", client("a"), 500ms);
   world.run(499ms);
   EXPECT_EQ(world.answer(lost), "");
   world.run(2ms);
   EXPECT_EQ(world.answer(lost), "timeout");
   world.lead_nobody();
   world.run(100ms);
-  const auto refused = world.join("m01", "jobs", client("b"), 500ms);
+  const auto refused = world.join("m01"_host, "jobs", client("b"), 500ms);
   world.run(501ms);
   EXPECT_EQ(world.answer(refused), "no-leader");
 }
 
 TEST_F(AgreementTest, RefusesWhatNoRuleAllows) {
-  EXPECT_EQ(world.answer(world.join("m01", "cluster", client("a"))), "malformed");
-  EXPECT_EQ(world.answer(world.join("m01", "jobs", client("no blanks"))), "malformed");
-  EXPECT_EQ(world.answer(world.leave("m01", "", "a")), "malformed");
+  EXPECT_EQ(world.answer(world.join("m01"_host, "cluster", client("a"))), "malformed");
+  EXPECT_EQ(world.answer(world.join("m01"_host, "jobs", client("no blanks"))), "malformed");
+  EXPECT_EQ(world.answer(world.leave("m01"_host, "", "a")), "malformed");
 }
 
 TEST_F(AgreementTest, SaysThatALogTakesNoCommandOfThatSize) {
   world.refuse_next = {LogRefusal::too_large};
-  const auto join = world.join("m01", "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"));
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "too-large");
-  const auto next = world.join("m01", "jobs", client("a"));
+  const auto next = world.join("m01"_host, "jobs", client("a"));
   world.run(100ms);
   EXPECT_EQ(world.answer(next), "done");
 }
 
 TEST_F(AgreementTest, RestoresInTheMiddleOfARequest) {
-  world.hosts.at("m01").is_cut_off = true;
-  const auto join = world.join("m01", "jobs", client("a"));
+  world.hosts.at("m01"_host).is_cut_off = true;
+  const auto join = world.join("m01"_host, "jobs", client("a"));
   world.run(100ms);
-  world.join("m02", "jobs", client("b"));
+  world.join("m02"_host, "jobs", client("b"));
   world.run(100ms);
-  world.restore("m01", "m02");
-  world.reconnect("m01");
-  EXPECT_EQ(world.hosts.at("m01").resets, 1U);
-  EXPECT_TRUE(world.holds("m01", "jobs", "b"));
+  world.restore("m01"_host, "m02"_host);
+  world.reconnect("m01"_host);
+  EXPECT_EQ(world.hosts.at("m01"_host).resets, 1U);
+  EXPECT_TRUE(world.holds("m01"_host, "jobs", "b"));
   world.run(2s);
   EXPECT_EQ(world.answer(join), "done");
-  EXPECT_TRUE(world.holds("m00", "jobs", "a"));
+  EXPECT_TRUE(world.holds("m00"_host, "jobs", "a"));
 }
 
 TEST_F(AgreementTest, AnswersARequestWhoseCommitASnapshotSkipped) {
-  const auto join = world.join("m01", "jobs", client("a"));
-  world.hosts.at("m01").is_cut_off = true;  // proposed, but it will not see the outcome
+  const auto join = world.join("m01"_host, "jobs", client("a"));
+  world.hosts.at("m01"_host).is_cut_off = true;  // proposed, but it will not see the outcome
   world.run(100ms);
-  ASSERT_TRUE(world.holds("m02", "jobs", "a"));
-  world.restore("m01", "m02");
-  world.reconnect("m01");
+  ASSERT_TRUE(world.holds("m02"_host, "jobs", "a"));
+  world.restore("m01"_host, "m02"_host);
+  world.reconnect("m01"_host);
   EXPECT_EQ(world.answer(join), "");
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
@@ -162,12 +162,13 @@ TEST_F(AgreementTest, StopsAtACommandOfALaterVersion) {
   ByteVector command = registry::encode({.request = {}, .action = registry::Leave{"j", "a", {}}});
   command[0] = std::byte{registry::command_version + 1};
   const std::uint64_t index = world.log.back().index + 1;
-  world.give("m01", Committed{.term = world.term, .index = index, .command = command});
-  const auto join = world.join("m01", "jobs", client("a"), 1s);
+  world.give("m01"_host, Committed{.term = world.term, .index = index, .command = command});
+  const auto join = world.join("m01"_host, "jobs", client("a"), 1s);
   world.run(100ms);
-  EXPECT_NE(world.hosts.at("m01").agreement->trouble().find("later version"), std::string::npos);
-  EXPECT_FALSE(world.holds("m01", "jobs", "a"));
-  const auto read = world.read("m01", 1s);
+  EXPECT_NE(world.hosts.at("m01"_host).agreement->trouble().find("later version"),
+            std::string::npos);
+  EXPECT_FALSE(world.holds("m01"_host, "jobs", "a"));
+  const auto read = world.read("m01"_host, 1s);
   world.run(2s);
   EXPECT_EQ(world.answer(join), "timeout");
   EXPECT_EQ(world.answer(read), "timeout");
@@ -177,52 +178,53 @@ TEST_F(AgreementTest, StopsAtAnEntryThatContradictsThoseBefore) {
   const ByteVector command =
       registry::encode({.request = {}, .action = registry::Leave{"j", "a", {}}});
   const std::uint64_t index = world.log.back().index + 1;
-  world.give("m01", Committed{.term = world.term - 1, .index = index, .command = command});
+  world.give("m01"_host, Committed{.term = world.term - 1, .index = index, .command = command});
   world.run(10ms);
-  EXPECT_NE(world.hosts.at("m01").agreement->trouble().find("contradicts"), std::string::npos);
-  EXPECT_EQ(world.hosts.at("m00").agreement->trouble(), "");
+  EXPECT_NE(world.hosts.at("m01"_host).agreement->trouble().find("contradicts"), std::string::npos);
+  EXPECT_EQ(world.hosts.at("m00"_host).agreement->trouble(), "");
 }
 
 TEST_F(AgreementTest, RefusesASnapshotOfAnotherCluster) {
   const registry::Registry other(LifeId{1, 1});
-  world.give("m01", Restored{.term = 9, .index = 1000, .snapshot = other.snapshot()});
+  world.give("m01"_host, Restored{.term = 9, .index = 1000, .snapshot = other.snapshot()});
   world.run(10ms);
-  EXPECT_NE(world.hosts.at("m01").agreement->trouble().find("another cluster"), std::string::npos);
-  EXPECT_EQ(world.hosts.at("m01").resets, 0U);
+  EXPECT_NE(world.hosts.at("m01"_host).agreement->trouble().find("another cluster"),
+            std::string::npos);
+  EXPECT_EQ(world.hosts.at("m01"_host).resets, 0U);
 }
 
 TEST_F(AgreementTest, ReadsWhatWasCommittedBefore) {
-  world.join("m00", "jobs", client("a"));
+  world.join("m00"_host, "jobs", client("a"));
   world.run(3ms);
-  const auto read = world.read("m02");
+  const auto read = world.read("m02"_host);
   world.run(20ms);
   EXPECT_EQ(world.answer(read), "ready");
-  EXPECT_TRUE(world.holds("m02", "jobs", "a"));
+  EXPECT_TRUE(world.holds("m02"_host, "jobs", "a"));
 }
 
 TEST_F(AgreementTest, AsksAgainForARead) {
   world.lead_nobody();
   world.run(10ms);
-  const auto early = world.read("m02", 100ms);
-  const auto patient = world.read("m02", 5s);
+  const auto early = world.read("m02"_host, 100ms);
+  const auto patient = world.read("m02"_host, 5s);
   world.run(1s);
   EXPECT_EQ(world.answer(early), "no-leader");
   EXPECT_EQ(world.answer(patient), "");
-  world.lead("m01");
+  world.lead("m01"_host);
   world.run(20ms);
   EXPECT_EQ(world.answer(patient), "ready");
 }
 
 TEST_F(AgreementTest, RemovesAClientForAnOperatorHoweverOftenItJoins) {
-  world.join("m00", "jobs", client("a"));
+  world.join("m00"_host, "jobs", client("a"));
   world.run(100ms);
-  const auto removal = world.remove("m01", "jobs", "a");
-  world.join("m00", "jobs", client("a"));
-  world.join("m02", "jobs", client("a"));
+  const auto removal = world.remove("m01"_host, "jobs", "a");
+  world.join("m00"_host, "jobs", client("a"));
+  world.join("m02"_host, "jobs", client("a"));
   world.run(100ms);
   EXPECT_EQ(world.answer(removal), "done");
-  EXPECT_EQ(world.answer(world.remove("m01", "jobs", "nobody")), "no-such-member");
-  EXPECT_EQ(world.answer(world.remove("m01", "nothing", "a")), "no-such-group");
+  EXPECT_EQ(world.answer(world.remove("m01"_host, "jobs", "nobody")), "no-such-member");
+  EXPECT_EQ(world.answer(world.remove("m01"_host, "nothing", "a")), "no-such-group");
 }
 
 /// A small window and queue.
@@ -233,14 +235,14 @@ class WindowTest : public testing::Test {
           config.requests_open_max = 4;
           config.requests_waiting_max = 3;
         }}) {
-    world.lead("m00");
+    world.lead("m00"_host);
     world.run(1s);
   }
   ~WindowTest() override { world.check(); }
   std::vector<RequestToken> joins(int first, int last, Duration within = 5s) {
     std::vector<RequestToken> asked;
     for (int i = first; i <= last; ++i) {
-      asked.push_back(world.join("m01", "jobs", client("c" + std::to_string(i)), within));
+      asked.push_back(world.join("m01"_host, "jobs", client("c" + std::to_string(i)), within));
     }
     return asked;
   }
@@ -314,7 +316,7 @@ TEST_F(WindowTest, BeginsAnotherSessionWhenItsOwnIsForgotten) {
                    .index = world.log.back().index + 1,
                    .command = registry::encode(command)};
     world.log.push_back(next);
-    for (const char* name : {"m00", "m01", "m02"}) world.give(name, next);
+    for (const std::string& name : {"m00"_host, "m01"_host, "m02"_host}) world.give(name, next);
   }
   world.run(1s);
   const auto later = joins(4, 6);
@@ -324,32 +326,32 @@ TEST_F(WindowTest, BeginsAnotherSessionWhenItsOwnIsForgotten) {
 
 /// Peers' bytes are behind it: a lower term or index must not end the process.
 TEST_F(AgreementTest, StopsFollowingWhereEntriesContradictThoseBefore) {
-  world.lead("m00");
-  world.join("m00", "jobs", client("a"));
+  world.lead("m00"_host);
+  world.join("m00"_host, "jobs", client("a"));
   world.run(100ms);
-  ASSERT_EQ(world.registry("m01").term(), world.term);
+  ASSERT_EQ(world.registry("m01"_host).term(), world.term);
   Committed fallen = world.log.back();
   fallen.index += 10;
   fallen.term -= 1;
-  world.give("m01", fallen);
+  world.give("m01"_host, fallen);
   world.run(100ms);
-  EXPECT_NE(world.hosts.at("m01").agreement->trouble().find("contradicts"), std::string::npos);
-  EXPECT_EQ(world.hosts.at("m00").agreement->trouble(), "");
+  EXPECT_NE(world.hosts.at("m01"_host).agreement->trouble().find("contradicts"), std::string::npos);
+  EXPECT_EQ(world.hosts.at("m00"_host).agreement->trouble(), "");
 }
 
 TEST_F(AgreementTest, StopsFollowingWhereASnapshotHasMoreThanItSays) {
-  const std::uint64_t known = world.registry("m01").index();
-  world.hosts.at("m01").is_cut_off = true;
-  for (const char* id : {"a", "b", "c"}) world.join("m00", "jobs", client(id));
+  const std::uint64_t known = world.registry("m01"_host).index();
+  world.hosts.at("m01"_host).is_cut_off = true;
+  for (const char* id : {"a", "b", "c"}) world.join("m00"_host, "jobs", client(id));
   world.run(100ms);
-  AgreementWorld::Host& host = world.hosts.at("m01");
+  AgreementWorld::Host& host = world.hosts.at("m01"_host);
   host.log.clear();
   host.log.push_back(Restored{
-      .term = world.term, .index = known + 1, .snapshot = world.registry("m00").snapshot()});
+      .term = world.term, .index = known + 1, .snapshot = world.registry("m00"_host).snapshot()});
   for (const Committed& one : world.log) {
     if (one.index > known) host.log.push_back(one);
   }
-  world.reconnect("m01");
+  world.reconnect("m01"_host);
   world.run(100ms);
   EXPECT_NE(host.agreement->trouble().find("contradicts"), std::string::npos);
 }

@@ -16,6 +16,7 @@
 
 #include "base/prng.hpp"
 #include "consensus/agreement.hpp"
+#include "consensus/host_names_test.hpp"
 #include "registry/test_commands.hpp"
 
 /// Several Agreements upon one scripted log, which loses, refuses, doubles and delays what it is
@@ -59,7 +60,7 @@ class AgreementWorld {
   }
 
   static std::string name(std::size_t i) {
-    return std::string(i < 10 ? "m0" : "m") + std::to_string(i);
+    return host_named((i < 10 ? "m0" : "m") + std::to_string(i));
   }
 
   struct Host {
@@ -358,9 +359,9 @@ class AgreementWorld {
       host.numbers[delta.group] = delta.number;
       if (delta.group != registry::cluster_group) continue;
       std::string text = std::to_string(delta.number) + " " + std::string(to_text(delta.cause));
-      for (const auto& one : delta.left) text += " -" + one.id;
-      for (const auto& one : delta.joined) text += " +" + one.spec.id;
-      for (const auto& one : delta.updated) text += " ~" + one.spec.id;
+      for (const auto& one : delta.left) text += " -" + label_of(one.id);
+      for (const auto& one : delta.joined) text += " +" + label_of(one.spec.id);
+      for (const auto& one : delta.updated) text += " ~" + label_of(one.spec.id);
       host.views.push_back(text);
     }
   }

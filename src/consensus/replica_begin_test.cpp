@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include "consensus/host_names_test.hpp"
 #include "consensus/replica.hpp"
 
 /// One replica and every word to and from it: who may begin a log.
@@ -18,14 +19,14 @@ using namespace std::chrono_literals;
 /// Of "b", which would begin a log.
 ReplicaConfig introducer() {
   ReplicaConfig config;
-  config.self = "b";
+  config.self = "b"_host;
   config.raft.self = raft::VoterId{2};
   config.begins_alone = true;
   return config;
 }
 const Peers blank_peers = {
-    {.name = "a", .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}},
-    {.name = "b", .life = {}, .voter = 2, .log = {}, .zone = {}, .address = {}}};
+    {.name = "a"_host, .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}},
+    {.name = "b"_host, .life = {}, .voter = 2, .log = {}, .zone = {}, .address = {}}};
 
 /// With these peers, for as long as it has something to do.
 void run(Replica& replica, const Peers& peers, Instant& now, ReplicaEffects& effects) {
@@ -42,12 +43,12 @@ TEST(ReplicaBeginTest, WhoPromisedDoesNotBegin) {
   Replica replica = std::move(*Replica::create(config, {}, now));
   ReplicaEffects effects;
 
-  replica.on_frame("a", BeginAsk{.from = raft::VoterId{1}, .token = 9}, now, effects);
+  replica.on_frame("a"_host, BeginAsk{.from = raft::VoterId{1}, .token = 9}, now, effects);
   ASSERT_EQ(effects.size(), 1U);
   EXPECT_EQ(std::get<SendFrame>(effects[0]).frame,
             Frame(BeginReply{.granted = true, .log = {}, .token = 9}));
   effects.clear();
-  replica.on_frame("c", BeginAsk{.from = raft::VoterId{3}, .token = 1}, now, effects);
+  replica.on_frame("c"_host, BeginAsk{.from = raft::VoterId{3}, .token = 1}, now, effects);
   EXPECT_EQ(std::get<SendFrame>(effects.at(0)).frame,
             Frame(BeginReply{.granted = false, .log = {}, .token = 1}));
   effects.clear();
@@ -78,7 +79,7 @@ TEST(ReplicaBeginTest, WhoLostItsLogBeginsNoOther) {
 
   // Nor may others: whoever has the log is only not here yet.
   effects.clear();
-  replica.on_frame("a", BeginAsk{.from = raft::VoterId{1}, .token = 9}, now, effects);
+  replica.on_frame("a"_host, BeginAsk{.from = raft::VoterId{1}, .token = 9}, now, effects);
   ASSERT_EQ(effects.size(), 1U);
   EXPECT_EQ(std::get<SendFrame>(effects[0]).frame,
             Frame(BeginReply{.granted = false, .log = {}, .token = 9}));
@@ -99,12 +100,12 @@ TEST(ReplicaBeginTest, NobodyBeginsALogBesideOneThatOthersFollow) {
 
 TEST(ReplicaBeginTest, WhoHasLeftAndComesBackLeavesNoMore) {
   ReplicaConfig config;
-  config.self = "a";
+  config.self = "a"_host;
   config.raft.self = raft::VoterId{1};
   const Instant now{};
   Replica replica = std::move(*Replica::create(config, {}, now));
   ReplicaEffects effects;
-  Peers peers = {{.name = "a", .life = {1, {1, 1}}, .voter = 1, .log = {}, .zone = {}}};
+  Peers peers = {{.name = "a"_host, .life = {1, {1, 1}}, .voter = 1, .log = {}, .zone = {}}};
   replica.on_peers(peers, now, effects);
   replica.prepare_to_leave(now, effects);
   EXPECT_TRUE(replica.has_handed_over());
@@ -119,12 +120,13 @@ TEST(ReplicaBeginTest, WhoHasLeftAndComesBackLeavesNoMore) {
 
 TEST(ReplicaBeginTest, WhoWasStoppedWhileItBeganBeginsTheSameLogAgain) {
   ReplicaConfig config;
-  config.self = "a";
+  config.self = "a"_host;
   config.raft.self = raft::VoterId{1};
   config.begins_alone = true;
   config.seed = 3;
   const Instant now{};
-  const Peers peers = {{.name = "a", .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}}};
+  const Peers peers = {
+      {.name = "a"_host, .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}}};
   Replica first = std::move(*Replica::create(config, {}, now));
   ReplicaEffects effects;
   first.on_peers(peers, now, effects);
@@ -151,15 +153,16 @@ TEST(ReplicaBeginTest, WhoWasStoppedWhileItBeganBeginsTheSameLogAgain) {
 /// Others may have looked for it meanwhile.
 TEST(ReplicaBeginTest, TimeInWhichItWasStoppedIsNoSilence) {
   ReplicaConfig config;
-  config.self = "a";
+  config.self = "a"_host;
   config.raft.self = raft::VoterId{1};
   config.begins_alone = true;
   config.begin_silence = 3s;
   Instant now{};
   Replica replica = std::move(*Replica::create(config, {}, now));
   ReplicaEffects effects;
-  replica.on_peers({{.name = "a", .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}}},
-                   now, effects);
+  replica.on_peers(
+      {{.name = "a"_host, .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}}}, now,
+      effects);
   const auto run_until = [&](Instant end) {
     while (replica.next_deadline() <= end) {
       now = replica.next_deadline();

@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "consensus/host_names_test.hpp"
 #include "consensus/replica.hpp"
 
 /// One replica and every word to and from it: how members without a vote follow, and are served.
@@ -26,14 +27,14 @@ class Driven {
  public:
   explicit Driven(std::uint64_t voter, std::size_t held_max = 8) {
     ReplicaConfig config;
-    config.self = "a";
+    config.self = "a"_host;
     config.raft.self = raft::VoterId{voter};
     config.begins_alone = voter != 0;
     config.fetches_held_max = held_max;
     replica_.emplace(std::move(*Replica::create(config, {}, now)));
     Peers peers(3);
     for (std::size_t i = 0; i < peers.size(); ++i) {
-      peers[i].name = std::string(1, static_cast<char>('a' + i));
+      peers[i].name = host_lettered(i);
       if (i > 0 && voter == 0) peers[i].voter = i + 1;
       if (i > 0 && voter == 0) peers[i].log = fetched_log;
     }
@@ -103,8 +104,8 @@ FetchReply reply_to(const Fetch& fetch, std::uint64_t upto, std::vector<raft::En
       .log = fetched_log,
       .token = fetch.token,
       .term = raft::Term{2},
-      .leader = "b",
-      .voters = {"b", "c"},
+      .leader = "b"_host,
+      .voters = {"b"_host, "c"_host},
       .stale_ms = 0,
       .what = FetchedEntries{
           .entries = std::move(entries), .upto = raft::Index{upto}, .applied = raft::Index{upto}}};
@@ -134,7 +135,7 @@ TEST(ReplicaFollowTest, BelievesNoAnswerToWhatItDidNotAsk) {
   Fetch other = fetch;
   ++other.token;
   follower.hear(voter, reply_to(other, 3, {command(3)}));
-  follower.hear(voter == "b" ? "c" : "b", reply_to(fetch, 3, {command(3)}));
+  follower.hear(voter == "b"_host ? "c"_host : "b"_host, reply_to(fetch, 3, {command(3)}));
   follower.hear(voter, reply_to(fetch, 3, {command(3)}));
   follower.hear(voter, reply_to(fetch, 4, {command(4)}));
 
@@ -221,7 +222,7 @@ TEST(ReplicaServeTest, RemembersNotMoreStrangersThanItMay) {
     const raft::VoteRequest request{
         .term = raft::Term{1}, .kind = raft::VoteKind::vote, .cause = {}, .last = {}};
     voter.hear(
-        "b",
+        "b"_host,
         RaftFrame{
             .log = own, .from = raft::VoterId{id}, .to = raft::VoterId{1}, .message = request});
   }
@@ -237,14 +238,14 @@ Fetch question(std::uint64_t after, std::uint32_t patience_ms = 100) {
 TEST(ReplicaServeTest, AnswersAtOnceWhatItHasAndHoldsWhatItHasNot) {
   Driven voter(1);
   voter.propose();
-  voter.hear("x", question(0));
+  voter.hear("x"_host, question(0));
   const auto first = voter.only<FetchReply>();
   const auto& entries = std::get<FetchedEntries>(first.what);
   ASSERT_EQ(entries.entries.size(), 1U);
-  EXPECT_EQ(first.leader, "a");
-  EXPECT_EQ(first.voters, std::vector<std::string>{"a"});
+  EXPECT_EQ(first.leader, "a"_host);
+  EXPECT_EQ(first.voters, std::vector<std::string>{"a"_host});
 
-  voter.hear("x", question(raft::number(entries.upto)));
+  voter.hear("x"_host, question(raft::number(entries.upto)));
   EXPECT_TRUE(voter.sent.empty());
   voter.propose();
   const auto second = voter.only<FetchReply>();
@@ -254,7 +255,7 @@ TEST(ReplicaServeTest, AnswersAtOnceWhatItHasAndHoldsWhatItHasNot) {
 
 TEST(ReplicaServeTest, AnswersWithNothingWhenThePatienceIsOver) {
   Driven voter(1);
-  voter.hear("x", question(50));
+  voter.hear("x"_host, question(50));
   voter.wait(99ms);
   EXPECT_TRUE(voter.sent.empty());
   voter.wait(1ms);
@@ -265,10 +266,11 @@ TEST(ReplicaServeTest, AnswersWithNothingWhenThePatienceIsOver) {
 
 TEST(ReplicaServeTest, HoldsNoMoreThanItMay) {
   Driven voter(1, 2);
-  for (const char* name : {"x", "y", "x", "z"}) voter.hear(name, question(50));
+  for (const std::string& name : {"x"_host, "y"_host, "x"_host, "z"_host})
+    voter.hear(name, question(50));
   std::string to;
   (void)voter.only<FetchReply>(&to);
-  EXPECT_EQ(to, "z");
+  EXPECT_EQ(to, "z"_host);
 }
 
 TEST(ReplicaServeTest, WhoHasNoVoteSaysWhoHas) {
@@ -277,10 +279,10 @@ TEST(ReplicaServeTest, WhoHasNoVoteSaysWhoHas) {
   const auto fetch = follower.only<Fetch>(&voter);
   follower.hear(voter, reply_to(fetch, 1, {}));
   follower.sent.clear();
-  follower.hear("x", question(0));
+  follower.hear("x"_host, question(0));
   const auto reply = follower.only<FetchReply>();
   EXPECT_TRUE(std::holds_alternative<FetchElsewhere>(reply.what));
-  EXPECT_EQ(reply.voters, (std::vector<std::string>{"b", "c"}));
+  EXPECT_EQ(reply.voters, (std::vector<std::string>{"b"_host, "c"_host}));
 }
 
 }  // namespace

@@ -81,7 +81,7 @@ class OrdinaryLife {
     const std::size_t members = 3 + world_.prng().below(3);
     const bool together = world_.prng().chance(waits_for_others);
     for (std::size_t i = 0; i < members; ++i) {
-      names_.emplace_back(1, static_cast<char>('a' + i));
+      names_.push_back(host_lettered(i));
       world_.add(names_.back(), {.introducer = !together,
                                  .expect = static_cast<std::uint16_t>(together ? 3 : 0),
                                  .silence = 3s});

@@ -50,14 +50,14 @@ class ReplicaMeet : public testing::Test {
   }
 
   ReplicaWorld world_{7};
-  MeetNames old_ = {"a", "b", "c"};
-  MeetNames young_ = {"w", "x", "y", "z"};
+  MeetNames old_ = {"a"_host, "b"_host, "c"_host};
+  MeetNames young_ = {"w"_host, "x"_host, "y"_host, "z"_host};
 };
 
 TEST_F(ReplicaMeet, TheLogThatCameFartherGoesOnAndTheOtherIsPutAside) {
   const LogId old = begin(old_, 100);
   const LogId young = begin(young_, 5);
-  const Lines written = world_.host("w").lines;
+  const Lines written = world_.host("w"_host).lines;
   world_.heal();
   ASSERT_TRUE(follow(young_, old)) << world_.text();
   for (const std::string& name : young_) {
@@ -68,83 +68,88 @@ TEST_F(ReplicaMeet, TheLogThatCameFartherGoesOnAndTheOtherIsPutAside) {
   }
   EXPECT_TRUE(world_.host(world_.leader()).met_logs.contains(young))
       << "numbers of the other log must not be given again";
-  EXPECT_TRUE(world_.commit_from("z"));
+  EXPECT_TRUE(world_.commit_from("z"_host));
   EXPECT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
 }
 
 TEST_F(ReplicaMeet, AMemberThatWasAwayWhenItsLogEndedIsTold) {
   const LogId old = begin(old_, 100);
   begin(young_, 5);
-  world_.crash("x");
+  world_.crash("x"_host);
   world_.heal();
-  ASSERT_TRUE(follow({"w", "y", "z"}, old)) << world_.text();
+  ASSERT_TRUE(follow({"w"_host, "y"_host, "z"_host}, old)) << world_.text();
   world_.run_for(60s);
-  world_.start("x");
-  EXPECT_TRUE(follow({"x"}, old)) << world_.text();
+  world_.start("x"_host);
+  EXPECT_TRUE(follow({"x"_host}, old)) << world_.text();
 }
 
 TEST_F(ReplicaMeet, ALogThatCannotDecideWaitsForItsVoters) {
   const LogId old = begin(old_, 100);
-  const LogId young = begin({"x", "y", "z"}, 5);
-  world_.crash("y");
-  world_.crash("z");
+  const LogId young = begin({"x"_host, "y"_host, "z"_host}, 5);
+  world_.crash("y"_host);
+  world_.crash("z"_host);
   world_.run_for(2s);
   world_.heal();
   world_.run_for(60s);
-  EXPECT_EQ(log_of("x"), young) << "two of three may have answered more than it knows";
-  EXPECT_NE(trouble("x").find("'rollcall recover'"), std::string::npos) << trouble("x");
-  EXPECT_EQ(trouble("a"), "");
+  EXPECT_EQ(log_of("x"_host), young) << "two of three may have answered more than it knows";
+  EXPECT_NE(trouble("x"_host).find("'rollcall recover'"), std::string::npos) << trouble("x"_host);
+  EXPECT_EQ(trouble("a"_host), "");
   EXPECT_TRUE(world_.host(world_.leader()).met_logs.contains(young));
-  world_.start("y");
-  EXPECT_TRUE(follow({"x", "y"}, old)) << world_.text();
-  world_.start("z");
-  EXPECT_TRUE(follow({"z"}, old)) << world_.text();
+  world_.start("y"_host);
+  EXPECT_TRUE(follow({"x"_host, "y"_host}, old)) << world_.text();
+  world_.start("z"_host);
+  EXPECT_TRUE(follow({"z"_host}, old)) << world_.text();
 }
 
 TEST_F(ReplicaMeet, WhoFollowsWithoutAVoteGoesWithTheOthers) {
   const LogId old = begin(old_, 100);
-  begin({"x", "y", "z"}, 5);
-  world_.partition({"v", "x", "y", "z"});
-  world_.add("v", {.data = false});
-  ASSERT_TRUE(world_.run_until([&] { return log_of("v") == log_of("x"); }));
+  begin({"x"_host, "y"_host, "z"_host}, 5);
+  world_.partition({"v"_host, "x"_host, "y"_host, "z"_host});
+  world_.add("v"_host, {.data = false});
+  ASSERT_TRUE(world_.run_until([&] { return log_of("v"_host) == log_of("x"_host); }));
   // It hears nothing of the end, and finds all others gone.
-  world_.partition({"v"});
+  world_.partition({"v"_host});
   world_.run_for(2s);
-  ASSERT_TRUE(follow({"x", "y", "z"}, old, 60s));
+  ASSERT_TRUE(follow({"x"_host, "y"_host, "z"_host}, old, 60s));
   world_.heal();
-  EXPECT_TRUE(follow({"v", "x", "y", "z"}, old, 60s)) << world_.text();
+  EXPECT_TRUE(follow({"v"_host, "x"_host, "y"_host, "z"_host}, old, 60s)) << world_.text();
 }
 
 TEST_F(ReplicaMeet, WhoLeavesALogThatGoesOnDoesNotSpeakOfItsEnd) {
   const LogId old = begin(old_, 100);
-  begin({"x", "y", "z"}, 5);
-  world_.partition({"a", "b", "c", "v"});
-  world_.add("v", {.data = false});
-  ASSERT_TRUE(world_.run_until([&] { return log_of("v") == old; }));
-  world_.partition({"v", "x", "y", "z"});
-  ASSERT_TRUE(follow({"v"}, log_of("x"), 60s)) << world_.text();
+  begin({"x"_host, "y"_host, "z"_host}, 5);
+  world_.partition({"a"_host, "b"_host, "c"_host, "v"_host});
+  world_.add("v"_host, {.data = false});
+  ASSERT_TRUE(world_.run_until([&] { return log_of("v"_host) == old; }));
+  world_.partition({"v"_host, "x"_host, "y"_host, "z"_host});
+  ASSERT_TRUE(follow({"v"_host}, log_of("x"_host), 60s)) << world_.text();
   world_.heal();
-  EXPECT_TRUE(follow({"a", "b", "c", "v", "x", "y", "z"}, old, 60s)) << world_.text();
+  EXPECT_TRUE(
+      follow({"a"_host, "b"_host, "c"_host, "v"_host, "x"_host, "y"_host, "z"_host}, old, 60s))
+      << world_.text();
 }
 
 TEST_F(ReplicaMeet, OfThreeLogsOneGoesOn) {
   const LogId old = begin(old_, 100);
-  begin({"p", "q", "r"}, 20);
-  begin({"x", "y", "z"}, 5);
+  begin({"p"_host, "q"_host, "r"_host}, 20);
+  begin({"x"_host, "y"_host, "z"_host}, 5);
   world_.heal();
-  EXPECT_TRUE(follow({"a", "b", "c", "p", "q", "r", "x", "y", "z"}, old, 60s)) << world_.text();
-  EXPECT_TRUE(world_.commit_from("x"));
+  EXPECT_TRUE(follow(
+      {"a"_host, "b"_host, "c"_host, "p"_host, "q"_host, "r"_host, "x"_host, "y"_host, "z"_host},
+      old, 60s))
+      << world_.text();
+  EXPECT_TRUE(world_.commit_from("x"_host));
 }
 
 TEST_F(ReplicaMeet, ALeaderThatIsCutOffWhileItsLogEndsComesAfterTheOthers) {
   const LogId old = begin(old_, 100);
-  begin({"x", "y", "z"}, 5);
-  const std::string leader = world_.host("x").leadership.leader;
+  begin({"x"_host, "y"_host, "z"_host}, 5);
+  const std::string leader = world_.host("x"_host).leadership.leader;
   world_.heal();
   // It has said that its log ends, or is about to.
   world_.run_for(150ms);
   world_.partition({leader});
-  MeetNames others = {"x", "y", "z"};
+  MeetNames others = {"x"_host, "y"_host, "z"_host};
   std::erase(others, leader);
   EXPECT_TRUE(follow(others, old, 30s)) << world_.text();
   world_.heal();

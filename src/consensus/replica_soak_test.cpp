@@ -17,8 +17,8 @@ class ReplicaSoak : public testing::TestWithParam<std::uint64_t> {
   void begin() {
     const bool together = world_.prng().chance(0.5);
     const std::array<std::string, 3> zones = {"", "x", "y"};
-    for (int i = 0; i < 7; ++i) {
-      const std::string name(1, static_cast<char>('a' + i));
+    for (std::size_t i = 0; i < 7; ++i) {
+      const std::string name = host_lettered(i);
       names_.push_back(name);
       world_.add(name, {.data = i < 5,
                         .introducer = i == 0 && !together,
@@ -105,8 +105,8 @@ TEST_P(ReplicaSoak, NothingCommittedIsLostAndEverybodyAgrees) {
   }
   recover();
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); }, 60s)) << world_.text();
-  EXPECT_TRUE(world_.commit_from("a"));
-  EXPECT_TRUE(world_.commit_from("g"));
+  EXPECT_TRUE(world_.commit_from("a"_host));
+  EXPECT_TRUE(world_.commit_from("g"_host));
   EXPECT_TRUE(world_.run_until([&] { return world_.voters().size() == 3; }, 60s)) << world_.text();
 }
 

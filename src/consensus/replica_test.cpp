@@ -19,11 +19,12 @@ class ReplicaTest : public testing::Test {
   bool has_voters(const Names& names) { return world_.voters() == names; }
   /// a began; b and c, and whoever else, joined.
   void three_voters(const Names& others_without_data = {}) {
-    world_.add("a", {.introducer = true});
-    world_.add("b", {});
-    world_.add("c", {});
+    world_.add("a"_host, {.introducer = true});
+    world_.add("b"_host, {});
+    world_.add("c"_host, {});
     for (const std::string& name : others_without_data) world_.add(name, {.data = false});
-    ASSERT_TRUE(world_.run_until([&] { return has_voters({"a", "b", "c"}); })) << world_.text();
+    ASSERT_TRUE(world_.run_until([&] { return has_voters({"a"_host, "b"_host, "c"_host}); }))
+        << world_.text();
   }
   void commit(int commands, const std::string& at) {
     for (int i = 0; i < commands; ++i) ASSERT_TRUE(world_.commit_from(at)) << world_.text();
@@ -46,35 +47,36 @@ class ReplicaTest : public testing::Test {
 
 // --- how a log begins ----------------------------------------------------------------------------
 TEST_F(ReplicaTest, AnIntroducerBeginsAloneAtOnce) {
-  world_.add("a", {.introducer = true});
+  world_.add("a"_host, {.introducer = true});
 
-  ASSERT_TRUE(world_.run_until([&] { return world_.leader() == "a"; }, 100ms)) << world_.text();
+  ASSERT_TRUE(world_.run_until([&] { return world_.leader() == "a"_host; }, 100ms))
+      << world_.text();
 
-  commit(3, "a");
-  EXPECT_EQ(trouble("a"), "");
+  commit(3, "a"_host);
+  EXPECT_EQ(trouble("a"_host), "");
 }
 
 TEST_F(ReplicaTest, NobodyBeginsWhoWasNotTold) {
-  world_.add("a", {});
-  world_.add("b", {.data = false});
+  world_.add("a"_host, {});
+  world_.add("b"_host, {.data = false});
   world_.run_for(20s);
   EXPECT_EQ(world_.leader(), "");
-  EXPECT_NE(trouble("a").find("--is-introducer"), std::string::npos) << trouble("a");
-  EXPECT_NE(trouble("b").find("--bootstrap-expect"), std::string::npos) << trouble("b");
-  EXPECT_EQ(world_.host("a").replica->status(world_.now()).role, "none");
+  EXPECT_NE(trouble("a"_host).find("--is-introducer"), std::string::npos) << trouble("a"_host);
+  EXPECT_NE(trouble("b"_host).find("--bootstrap-expect"), std::string::npos) << trouble("b"_host);
+  EXPECT_EQ(world_.host("a"_host).replica->status(world_.now()).role, "none");
 }
 
 TEST_F(ReplicaTest, AnIntroducerDoesNotBeginWhereThereIsALog) {
   three_voters();
-  world_.add("d", {.introducer = true});
+  world_.add("d"_host, {.introducer = true});
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
   expect_one_log();
 }
 
 /// Those that wait must not ask one another for it.
 TEST_F(ReplicaTest, AllOfManyFollowAsSoonAsThereIsALog) {
-  for (int i = 0; i < 40; ++i) {
-    world_.add("m" + std::to_string(i), {.introducer = i == 0, .silence = 3s});
+  for (std::size_t i = 0; i < 40; ++i) {
+    world_.add(sample::host_name(i), {.introducer = i == 0, .silence = 3s});
   }
   ASSERT_TRUE(world_.run_until([&] { return !world_.leader().empty(); }, 5s)) << world_.text();
   EXPECT_TRUE(world_.run_until([&] { return world_.converged(); }, 2s)) << world_.text();
@@ -85,7 +87,7 @@ class ReplicaExpect : public testing::TestWithParam<std::uint16_t> {};
 TEST_P(ReplicaExpect, OneOfThemBegins) {
   ReplicaWorld world(GetParam());
   for (std::uint16_t i = 0; i < GetParam(); ++i) {
-    const std::string name(1, static_cast<char>('a' + i));
+    const std::string name = host_lettered(i);
     world.add(name, {.expect = GetParam(), .voters_wanted = GetParam()});
     if (i + 1 < GetParam()) {
       world.run_for(2s);
@@ -94,16 +96,16 @@ TEST_P(ReplicaExpect, OneOfThemBegins) {
   }
   ASSERT_TRUE(world.run_until([&] { return world.voters().size() == GetParam(); }, 5s))
       << world.text();
-  EXPECT_TRUE(world.commit_from("a"));
+  EXPECT_TRUE(world.commit_from("a"_host));
 }
 
 INSTANTIATE_TEST_SUITE_P(Sizes, ReplicaExpect, testing::Values(1, 3, 5));
 
 TEST_F(ReplicaTest, TwoThatWantToBeginAtOnceDoNotBoth) {
   // Each sees three that wait, and itself as the first of them.
-  world_.add("a", {.expect = 3});
-  world_.add("b", {.expect = 3});
-  for (const char* name : {"c", "d"}) world_.add(name, {.expect = 3});
+  world_.add("a"_host, {.expect = 3});
+  world_.add("b"_host, {.expect = 3});
+  for (const std::string& name : {"c"_host, "d"_host}) world_.add(name, {.expect = 3});
   ASSERT_TRUE(world_.run_until([&] { return world_.converged() && world_.voters().size() == 3; }))
       << world_.text();
   expect_one_log();
@@ -111,94 +113,97 @@ TEST_F(ReplicaTest, TwoThatWantToBeginAtOnceDoNotBoth) {
 
 // --- following without a vote --------------------------------------------------------------------
 TEST_F(ReplicaTest, WithoutDataEveryCommandArrivesInOrder) {
-  three_voters({"d", "e"});
-  commit(5, "a");
-  commit(5, "d");
+  three_voters({"d"_host, "e"_host});
+  commit(5, "a"_host);
+  commit(5, "d"_host);
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
-  EXPECT_EQ(world_.host("e").lines.size(), 10U);
-  EXPECT_EQ(world_.host("d").replica->status(world_.now()).role, "follower");
-  EXPECT_EQ(world_.host("d").replica->status(world_.now()).stale_for, Duration::zero());
-  EXPECT_EQ(world_.voters("d"), (Names{"a", "b", "c"}));
+  EXPECT_EQ(world_.host("e"_host).lines.size(), 10U);
+  EXPECT_EQ(world_.host("d"_host).replica->status(world_.now()).role, "follower");
+  EXPECT_EQ(world_.host("d"_host).replica->status(world_.now()).stale_for, Duration::zero());
+  EXPECT_EQ(world_.voters("d"_host), (Names{"a"_host, "b"_host, "c"_host}));
   expect_one_log();
 }
 
 TEST_F(ReplicaTest, FollowersHearWithinOneRoundTrip) {
-  three_voters({"d"});
-  commit(1, "a");
+  three_voters({"d"_host});
+  commit(1, "a"_host);
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); }));
   const auto token = world_.propose(world_.leader());
   ASSERT_TRUE(world_.run_until([&] { return world_.committed(token); }));
-  EXPECT_TRUE(world_.run_until([&] { return world_.has("d", token); }, 10ms));
+  EXPECT_TRUE(world_.run_until([&] { return world_.has("d"_host, token); }, 10ms));
 }
 
 TEST_F(ReplicaTest, WhoIsFarBehindGetsTheSnapshot) {
   three_voters();
-  commit(150, "a");
-  world_.add("d", {.data = false});
+  commit(150, "a"_host);
+  world_.add("d"_host, {.data = false});
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
-  EXPECT_EQ(world_.host("d").lines.size(), 150U);
-  EXPECT_EQ(world_.host("d").restored, 1U);
+  EXPECT_EQ(world_.host("d"_host).lines.size(), 150U);
+  EXPECT_EQ(world_.host("d"_host).restored, 1U);
 
-  world_.partition({"d"});
-  commit(100, "a");
+  world_.partition({"d"_host});
+  commit(100, "a"_host);
   world_.heal();
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
-  EXPECT_EQ(world_.host("d").restored, 2U);
+  EXPECT_EQ(world_.host("d"_host).restored, 2U);
 }
 
 TEST_F(ReplicaTest, FollowersGoOnWhenTheirVoterFails) {
-  three_voters({"d", "e", "f"});
-  commit(3, "a");
+  three_voters({"d"_host, "e"_host, "f"_host});
+  commit(3, "a"_host);
   const std::string first = world_.leader();
   world_.crash(first);
   ASSERT_TRUE(world_.run_until([&] { return !world_.leader().empty(); })) << world_.text();
-  EXPECT_TRUE(world_.commit_from("d")) << world_.text();
+  EXPECT_TRUE(world_.commit_from("d"_host)) << world_.text();
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); }, 5s)) << world_.text();
 }
 
 TEST_F(ReplicaTest, AFollowerThatLostTheVotersSaysForHowLong) {
-  three_voters({"d"});
-  commit(1, "d");
-  world_.partition({"d"});
+  three_voters({"d"_host});
+  commit(1, "d"_host);
+  world_.partition({"d"_host});
   world_.run_for(20s);
-  const LogStatus status = world_.host("d").replica->status(world_.now());
+  const LogStatus status = world_.host("d"_host).replica->status(world_.now());
   EXPECT_GE(status.stale_for, 19s);
   EXPECT_LE(status.stale_for, 21s);
   EXPECT_EQ(status.leader, "");
-  EXPECT_NE(status.trouble.find("missing: a, b, c"), std::string::npos) << status.trouble;
+  EXPECT_NE(status.trouble.find("missing: " + "a"_host + ", " + "b"_host + ", " + "c"_host),
+            std::string::npos)
+      << status.trouble;
 }
 
 // --- who votes -----------------------------------------------------------------------------------
 TEST_F(ReplicaTest, AFailedVoterIsReplaced) {
   three_voters();
-  world_.add("d", {});
+  world_.add("d"_host, {});
   world_.run_for(2s);
-  ASSERT_EQ(world_.voters(), (Names{"a", "b", "c"}));
-  world_.crash("c");
+  ASSERT_EQ(world_.voters(), (Names{"a"_host, "b"_host, "c"_host}));
+  world_.crash("c"_host);
   world_.run_for(4s);
-  EXPECT_EQ(world_.voters(), (Names{"a", "b", "c"}));
-  EXPECT_TRUE(world_.run_until([&] { return has_voters({"a", "b", "d"}); }, 10s)) << world_.text();
-  commit(60, "a");
-  world_.start("c");
+  EXPECT_EQ(world_.voters(), (Names{"a"_host, "b"_host, "c"_host}));
+  EXPECT_TRUE(world_.run_until([&] { return has_voters({"a"_host, "b"_host, "d"_host}); }, 10s))
+      << world_.text();
+  commit(60, "a"_host);
+  world_.start("c"_host);
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
-  EXPECT_EQ(world_.host("c").replica->status(world_.now()).role, "follower");
+  EXPECT_EQ(world_.host("c"_host).replica->status(world_.now()).role, "follower");
 }
 
 TEST_F(ReplicaTest, WhoLeavesForGoodIsReplacedFirst) {
   three_voters();
-  world_.add("d", {});
+  world_.add("d"_host, {});
   world_.run_for(1s);
-  for (const std::string name : {"b", "a"}) {
+  for (const std::string& name : {"b"_host, "a"_host}) {
     ASSERT_TRUE(world_.leave(name, 2s, Departure::leave)) << world_.text();
     ASSERT_TRUE(world_.run_until([&] { return !world_.leader().empty(); }));
     EXPECT_EQ(world_.voters().size(), 3U) << world_.text();
-    EXPECT_EQ(world_.voters().contains(name), name == "a") << "no fourth machine is left";
+    EXPECT_EQ(world_.voters().contains(name), name == "a"_host) << "no fourth machine is left";
   }
 }
 
 TEST_F(ReplicaTest, WhoComesBackWithoutItsDiskVotesAgainAtOnce) {
   three_voters();
-  for (const std::string name : {"a", "b", "c", "a"}) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host, "a"_host}) {
     commit(3, name);
     world_.crash(name);
     world_.lose_disk(name);
@@ -207,20 +212,20 @@ TEST_F(ReplicaTest, WhoComesBackWithoutItsDiskVotesAgainAtOnce) {
     const Instant back = world_.now();
     ASSERT_TRUE(world_.run_until([&] { return unready(name).empty(); }, 10s)) << world_.text();
     EXPECT_LE(world_.now() - back, 1s);
-    EXPECT_TRUE(has_voters({"a", "b", "c"})) << world_.text();
+    EXPECT_TRUE(has_voters({"a"_host, "b"_host, "c"_host})) << world_.text();
   }
   expect_one_log();
 }
 
 TEST_F(ReplicaTest, AnOperatorSaysHowManyVote) {
   three_voters();
-  for (const char* name : {"d", "e"}) world_.add(name, {});
+  for (const std::string& name : {"d"_host, "e"_host}) world_.add(name, {});
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
   for (const std::uint8_t wanted : std::vector<std::uint8_t>{5, 1, 3}) {
-    world_.want_voters("d", wanted);
+    world_.want_voters("d"_host, wanted);
     ASSERT_TRUE(world_.run_until([&] { return world_.voters().size() == wanted; }, 10s))
         << world_.text();
-    const auto status = world_.host("d").replica->status(world_.now());
+    const auto status = world_.host("d"_host).replica->status(world_.now());
     EXPECT_EQ(status.voters_wanted, wanted);
   }
 }
@@ -239,53 +244,53 @@ TEST_F(ReplicaTest, AfterTheVerdictOnTheLeaderAnotherLeadsWithoutAnElectionTimeo
 }
 
 TEST_F(ReplicaTest, TheLeaderHandsOverBeforeItLeaves) {
-  three_voters({"e"});
-  commit(3, "e");
+  three_voters({"e"_host});
+  commit(3, "e"_host);
   const std::string first = world_.leader();
   const Instant before = world_.now();
   ASSERT_TRUE(world_.leave(first));
   EXPECT_LE(world_.now() - before, 100ms);
   ASSERT_TRUE(world_.run_until([&] { return !world_.leader().empty(); }, 200ms)) << world_.text();
   EXPECT_NE(world_.leader(), first);
-  EXPECT_TRUE(world_.commit_from("e"));
+  EXPECT_TRUE(world_.commit_from("e"_host));
   EXPECT_EQ(world_.voters().size(), 3U) << "its vote waits for it";
 }
 
 TEST_F(ReplicaTest, TheOnlyVoterHandsItsLogOverBeforeItLeaves) {
-  world_.add("a", {.introducer = true});
-  world_.add("b", {});
+  world_.add("a"_host, {.introducer = true});
+  world_.add("b"_host, {});
   ASSERT_TRUE(world_.run_until([&] {
-    return has_voters({"a"}) && world_.learners() == Names{"b"};
+    return has_voters({"a"_host}) && world_.learners() == Names{"b"_host};
   })) << world_.text();
-  commit(5, "a");
-  ASSERT_TRUE(world_.leave("a"));
-  ASSERT_TRUE(world_.run_until([&] { return has_voters({"b"}); }, 5s)) << world_.text();
-  commit(1, "b");
-  EXPECT_EQ(world_.host("b").lines.size(), 6U);
+  commit(5, "a"_host);
+  ASSERT_TRUE(world_.leave("a"_host));
+  ASSERT_TRUE(world_.run_until([&] { return has_voters({"b"_host}); }, 5s)) << world_.text();
+  commit(1, "b"_host);
+  EXPECT_EQ(world_.host("b"_host).lines.size(), 6U);
 }
 
 TEST_F(ReplicaTest, ALonelyLeaderNeedsNobodyToLeave) {
-  world_.add("a", {.introducer = true});
-  commit(1, "a");
-  ASSERT_TRUE(world_.leave("a"));
-  world_.start("a");
-  ASSERT_TRUE(world_.run_until([&] { return world_.leader() == "a"; }));
+  world_.add("a"_host, {.introducer = true});
+  commit(1, "a"_host);
+  ASSERT_TRUE(world_.leave("a"_host));
+  world_.start("a"_host);
+  ASSERT_TRUE(world_.run_until([&] { return world_.leader() == "a"_host; }));
 }
 
 TEST_F(ReplicaTest, OfTwoOneVotesAndOneLearns) {
-  world_.add("a", {.introducer = true});
-  world_.add("b", {});
+  world_.add("a"_host, {.introducer = true});
+  world_.add("b"_host, {});
   ASSERT_TRUE(world_.run_until([&] {
-    return has_voters({"a"}) && world_.learners() == Names{"b"};
+    return has_voters({"a"_host}) && world_.learners() == Names{"b"_host};
   })) << world_.text();
   // The other one can go without any harm.
-  world_.crash("b");
-  EXPECT_TRUE(world_.commit_from("a"));
+  world_.crash("b"_host);
+  EXPECT_TRUE(world_.commit_from("a"_host));
 }
 
 TEST_F(ReplicaTest, ThreeVotersStayThreeWhoeverStops) {
   three_voters();
-  for (const std::string first : {"a", "b", "c"}) {
+  for (const std::string& first : {"a"_host, "b"_host, "c"_host}) {
     ASSERT_TRUE(world_.leave(first, 2s));
     world_.run_for(40s);
     EXPECT_EQ(world_.voters().size(), 3U) << world_.text();
@@ -300,27 +305,30 @@ TEST_F(ReplicaTest, ThreeVotersStayThreeWhoeverStops) {
 }
 
 TEST_F(ReplicaTest, VotersSpreadOverZones) {
-  world_.add("a", {.introducer = true, .zone = "north"});
-  world_.add("b", {.zone = "north"});
-  world_.add("c", {.zone = "north"});
+  world_.add("a"_host, {.introducer = true, .zone = "north"});
+  world_.add("b"_host, {.zone = "north"});
+  world_.add("c"_host, {.zone = "north"});
   ASSERT_TRUE(world_.run_until([&] { return world_.voters().size() == 3; })) << world_.text();
-  world_.add("x", {.zone = "south"});
-  world_.add("y", {.zone = "west"});
-  EXPECT_TRUE(world_.run_until([&] { return has_voters({"a", "x", "y"}); })) << world_.text();
+  world_.add("x"_host, {.zone = "south"});
+  world_.add("y"_host, {.zone = "west"});
+  EXPECT_TRUE(world_.run_until([&] { return has_voters({"a"_host, "x"_host, "y"_host}); }))
+      << world_.text();
   EXPECT_LE(world_.learners().size(), VoterKeeper::spare_learners_max);
 }
 
 TEST_F(ReplicaTest, FiveVotersWhereFiveAreWanted) {
-  world_.add("a", {.introducer = true, .voters_wanted = 5});
-  for (const char* name : {"b", "c", "d", "e", "f"}) world_.add(name, {.voters_wanted = 5});
-  EXPECT_TRUE(world_.run_until([&] { return has_voters({"a", "b", "c", "d", "e"}); }))
-      << world_.text();
+  world_.add("a"_host, {.introducer = true, .voters_wanted = 5});
+  for (const std::string& name : {"b"_host, "c"_host, "d"_host, "e"_host, "f"_host})
+    world_.add(name, {.voters_wanted = 5});
+  EXPECT_TRUE(world_.run_until([&] {
+    return has_voters({"a"_host, "b"_host, "c"_host, "d"_host, "e"_host});
+  })) << world_.text();
 }
 
 // --- proposals and reads -------------------------------------------------------------------------
 TEST_F(ReplicaTest, ProposalsAndReadsGoOnToTheLeader) {
-  three_voters({"d"});
-  for (const char* name : {"a", "b", "c", "d"}) {
+  three_voters({"d"_host});
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host, "d"_host}) {
     EXPECT_TRUE(world_.commit_from(name)) << name;
     const auto read = world_.read(name);
     EXPECT_TRUE(
@@ -330,26 +338,27 @@ TEST_F(ReplicaTest, ProposalsAndReadsGoOnToTheLeader) {
 }
 
 TEST_F(ReplicaTest, WithoutALeaderTheyAreRefusedAtOnce) {
-  world_.add("a", {});
+  world_.add("a"_host, {});
   world_.run_for(1s);
-  const auto token = world_.propose("a");
-  const auto read = world_.read("a");
-  ASSERT_EQ(world_.host("a").refused.size(), 1U);
-  EXPECT_EQ(world_.host("a").refused[0], std::pair(token, LogRefusal::no_leader));
-  EXPECT_TRUE(world_.host("a").reads_failed.contains(read));
+  const auto token = world_.propose("a"_host);
+  const auto read = world_.read("a"_host);
+  ASSERT_EQ(world_.host("a"_host).refused.size(), 1U);
+  EXPECT_EQ(world_.host("a"_host).refused[0], std::pair(token, LogRefusal::no_leader));
+  EXPECT_TRUE(world_.host("a"_host).reads_failed.contains(read));
 }
 
 TEST_F(ReplicaTest, AReadThatNobodyAnswersFails) {
-  three_voters({"d"});
-  commit(1, "d");
-  world_.partition({"d"});
-  const auto read = world_.read("d");
-  EXPECT_TRUE(world_.run_until([&] { return world_.host("d").reads_failed.contains(read); }, 3s));
+  three_voters({"d"_host});
+  commit(1, "d"_host);
+  world_.partition({"d"_host});
+  const auto read = world_.read("d"_host);
+  EXPECT_TRUE(
+      world_.run_until([&] { return world_.host("d"_host).reads_failed.contains(read); }, 3s));
 }
 
 TEST_F(ReplicaTest, TooLargeCommandsAreRefused) {
-  three_voters({"d"});
-  Replica& replica = *world_.host("d").replica;
+  three_voters({"d"_host});
+  Replica& replica = *world_.host("d"_host).replica;
   ReplicaEffects effects;
   replica.propose(ProposalToken{1}, ByteVector(raft::Config::payload_bytes_max + 1), world_.now(),
                   effects);
@@ -360,47 +369,49 @@ TEST_F(ReplicaTest, TooLargeCommandsAreRefused) {
 
 TEST_F(ReplicaTest, WithoutAMajorityItSaysWhoIsMissing) {
   three_voters();
-  commit(2, "a");
-  world_.crash("b");
-  world_.crash("c");
+  commit(2, "a"_host);
+  world_.crash("b"_host);
+  world_.crash("c"_host);
   ASSERT_TRUE(world_.run_until([&] { return world_.leader().empty(); }));
   world_.run_for(2s);
-  EXPECT_NE(trouble("a").find("these are missing: b, c"), std::string::npos) << trouble("a");
-  EXPECT_GT(world_.host("a").replica->status(world_.now()).stale_for, 1s);
+  EXPECT_NE(trouble("a"_host).find("these are missing: " + "b"_host + ", " + "c"_host),
+            std::string::npos)
+      << trouble("a"_host);
+  EXPECT_GT(world_.host("a"_host).replica->status(world_.now()).stale_for, 1s);
 }
 
 TEST_F(ReplicaTest, WhoBecameAVoterForgetsWhatItWasToldBefore) {
   three_voters();
-  world_.crash("a");
-  world_.crash("c");
+  world_.crash("a"_host);
+  world_.crash("c"_host);
   world_.run_for(1500ms);
-  EXPECT_EQ(world_.host("b").leadership.leader, "");
+  EXPECT_EQ(world_.host("b"_host).leadership.leader, "");
 }
 
 TEST_F(ReplicaTest, AFullDiskIsSaid) {
-  world_.add("a", {.introducer = true});
-  commit(1, "a");
-  world_.host("a").disk.full = true;
-  world_.propose("a");
+  world_.add("a"_host, {.introducer = true});
+  commit(1, "a"_host);
+  world_.host("a"_host).disk.full = true;
+  world_.propose("a"_host);
   world_.run_for(1s);
-  EXPECT_NE(trouble("a").find("cannot be written"), std::string::npos) << trouble("a");
-  world_.host("a").disk.full = false;
-  EXPECT_TRUE(world_.run_until([&] { return world_.leader() == "a"; }));
+  EXPECT_NE(trouble("a"_host).find("cannot be written"), std::string::npos) << trouble("a"_host);
+  world_.host("a"_host).disk.full = false;
+  EXPECT_TRUE(world_.run_until([&] { return world_.leader() == "a"_host; }));
 }
 
 TEST_F(ReplicaTest, AFollowerWithAFullDiskSaysHowStaleItIs) {
   three_voters();
-  commit(3, "a");
-  const std::string full = world_.leader() == "c" ? "b" : "c";
+  commit(3, "a"_host);
+  const std::string full = world_.leader() == "c"_host ? "b"_host : "c"_host;
   const auto stale = [&] { return world_.host(full).replica->status(world_.now()).stale_for; };
   world_.run_for(1s);
   EXPECT_EQ(stale(), 0s);
   world_.host(full).disk.full = true;
-  commit(3, "a");
+  commit(3, "a"_host);
   world_.run_for(5s);
   EXPECT_GE(stale(), 5s);
   EXPECT_NE(unready(full).find("cannot be written"), std::string::npos) << unready(full);
-  EXPECT_EQ(unready("a"), "") << "one is missing, and it says so itself";
+  EXPECT_EQ(unready("a"_host), "") << "one is missing, and it says so itself";
   world_.host(full).disk.full = false;
   EXPECT_TRUE(world_.run_until([&] { return stale() == 0s; })) << world_.text();
   EXPECT_EQ(unready(full), "");
@@ -409,15 +420,16 @@ TEST_F(ReplicaTest, AFollowerWithAFullDiskSaysHowStaleItIs) {
 
 // --- starting again ------------------------------------------------------------------------------
 TEST_F(ReplicaTest, EverybodyStartsAgainWithTheSameLog) {
-  for (const char* name : {"a", "b", "c"}) world_.add(name, {.expect = 3});
-  ASSERT_TRUE(world_.run_until([&] { return has_voters({"a", "b", "c"}); })) << world_.text();
-  commit(100, "a");
-  const LogId log = world_.host("a").replica->log();
-  for (const char* name : {"a", "b", "c"}) world_.crash(name);
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) world_.add(name, {.expect = 3});
+  ASSERT_TRUE(world_.run_until([&] { return has_voters({"a"_host, "b"_host, "c"_host}); }))
+      << world_.text();
+  commit(100, "a"_host);
+  const LogId log = world_.host("a"_host).replica->log();
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) world_.crash(name);
   world_.run_for(10s);
-  for (const char* name : {"c", "b", "a"}) world_.start(name);
+  for (const std::string& name : {"c"_host, "b"_host, "a"_host}) world_.start(name);
   ASSERT_TRUE(world_.run_until([&] { return world_.converged(); })) << world_.text();
-  for (const char* name : {"a", "b", "c"}) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
     EXPECT_EQ(world_.host(name).replica->log(), log);
     EXPECT_EQ(world_.host(name).lines.size(), 100U);
   }
@@ -425,8 +437,8 @@ TEST_F(ReplicaTest, EverybodyStartsAgainWithTheSameLog) {
 
 TEST_F(ReplicaTest, WhoLostItsDirectoryComesBackAsANewVoter) {
   three_voters();
-  commit(60, "a");
-  const std::string lost = world_.leader() == "b" ? "c" : "b";
+  commit(60, "a"_host);
+  const std::string lost = world_.leader() == "b"_host ? "c"_host : "b"_host;
   world_.crash(lost);
   world_.host(lost).disk = {};
   world_.host(lost).config.raft.self = raft::VoterId{12345};
@@ -445,9 +457,9 @@ TEST_F(ReplicaTest, WhoLostItsDirectoryComesBackAsANewVoter) {
 TEST_F(ReplicaTest, MembersThatStopTogetherDoNotPassTheLeadRound) {
   three_voters();
   const std::uint64_t term = world_.host(world_.leader()).leadership.term;
-  for (const char* name : {"a", "b", "c"}) world_.prepare_to_leave(name);
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) world_.prepare_to_leave(name);
   world_.run_for(1s);
-  for (const char* name : {"a", "b", "c"}) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
     EXPECT_TRUE(world_.host(name).replica->has_handed_over()) << name;
     EXPECT_LE(world_.host(name).leadership.term, term + 3) << name;
   }
