@@ -4,7 +4,6 @@
 #include <sstream>
 
 #include <gmock/gmock.h>
-#include <unistd.h>
 
 #include "process/agents.hpp"
 #include "process/program.hpp"
@@ -16,9 +15,7 @@ namespace {
 class FirstProcessTest : public ProcessTest {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "only root may make process namespaces";
-    const RunResult refused = run({"unshare", "--pid", "--fork", "--mount-proc", "true"});
-    if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
+    if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   }
   static std::vector<int> children_of(int pid) {
     std::vector<int> children;

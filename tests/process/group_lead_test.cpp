@@ -207,7 +207,7 @@ TEST_F(GroupLeadTest, WhatACommandLeavesBehindEndsWithIt) {
 }
 
 TEST_F(GroupLeadTest, AsTheFirstProcessOfAContainerItWaitsForOrphans) {
-  if (geteuid() != 0) GTEST_SKIP() << "only root can make a pid namespace";
+  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   const Agents agents = start_voters(1);
   const Leader leader = lead("a", *agents[0], "while :; do sleep 0.05; done", {"--ttl", "30s"},
                              {"unshare", "--pid", "--fork", "--mount-proc", "--kill-child"});

@@ -185,6 +185,12 @@ RunResult run(const std::vector<std::string>& command,
   return result;
 }
 
+std::string why_no_namespaces() {
+  if (::geteuid() != 0) return "only root may make namespaces";
+  const RunResult tried = run({"unshare", "--net", "--pid", "--fork", "--mount-proc", "true"});
+  return tried.status == 0 ? "" : "the kernel refuses namespaces: " + tried.err;
+}
+
 bool await_listener(const FreePort& port) {
   const std::string connect = "exec 3<>/dev/tcp/127.0.0.1/" + std::to_string(port.number());
   return eventually([&] { return run({"bash", "-c", connect}).status == 0; });

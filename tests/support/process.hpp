@@ -106,6 +106,9 @@ struct RunResult {
 RunResult run(const std::vector<std::string>& command,
               const std::vector<std::string>& environment = {});
 
+/// Why this process cannot make namespaces for networks and processes; empty if it can.
+std::string why_no_namespaces();
+
 /// Waits until somebody accepts connections at the port; false when nobody did in time.
 bool await_listener(const FreePort& port);
 

@@ -4,7 +4,6 @@
 #include <string>
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include "process/program.hpp"
 #include "support/process.hpp"
@@ -19,9 +18,7 @@ constexpr std::chrono::minutes check_time_max{5};
 class ContainersTest : public testing::TestWithParam<const char*> {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "only root may make network namespaces";
-    const RunResult refused = run({"unshare", "--net", "--pid", "--fork", "true"});
-    if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
+    if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   }
 };
 

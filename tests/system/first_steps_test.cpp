@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <filesystem>
 #include <string>
 
 #include <gmock/gmock.h>
-#include <unistd.h>
 
 #include "base/samples.hpp"
 #include "process/program.hpp"
@@ -16,9 +16,7 @@ namespace {
 class FirstStepsTest : public testing::Test {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "only root may make network namespaces";
-    const RunResult refused = run({"unshare", "--net", "--pid", "--fork", "true"});
-    if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
+    if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   }
   static void expect_three_machines(const std::string& way) {
     const std::string script = ROLLCALL_SOURCE_DIR "/tests/manual/readme.py";
@@ -30,7 +28,14 @@ class FirstStepsTest : public testing::Test {
 };
 
 TEST_F(FirstStepsTest, TheDemoRunsToItsEnd) {
-  const std::string script = ROLLCALL_SOURCE_DIR "/scripts/demo";
+  // A copy: the demo ends the agents that an earlier one has kept in the same checkout.
+  const TempDirectory directory;
+  const std::filesystem::path scripts = directory.path() / sample::folder / "scripts";
+  std::filesystem::create_directories(scripts);
+  for (const std::string file : {"demo", "lib.sh"}) {
+    std::filesystem::copy(ROLLCALL_SOURCE_DIR "/scripts/" + file, scripts);
+  }
+  const std::string script = scripts / "demo";
 
   const RunResult demo =
       run({"unshare", "--net", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c",

@@ -6,7 +6,6 @@
 #include <string>
 
 #include <gmock/gmock.h>
-#include <unistd.h>
 
 #include "process/program.hpp"
 #include "support/process.hpp"
@@ -18,9 +17,7 @@ namespace {
 class ManualTest : public testing::TestWithParam<const char*> {
  protected:
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "only root may make network namespaces";
-    const RunResult refused = run({"unshare", "--net", "--pid", "--fork", "true"});
-    if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
+    if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   }
   static RunResult type(const std::string& page) {
     return run({"/usr/bin/python3", ROLLCALL_SOURCE_DIR "/tests/manual/run.py", page, "--program",

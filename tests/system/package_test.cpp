@@ -5,7 +5,6 @@
 #include <string>
 
 #include <gmock/gmock.h>
-#include <unistd.h>
 
 #include "support/process.hpp"
 
@@ -27,7 +26,7 @@ class PackageTest : public testing::Test {
 };
 
 TEST_F(PackageTest, AreInstalledUpgradedRemovedAndPurgedUnderARunningCluster) {
-  if (::geteuid() != 0) GTEST_SKIP() << "only root may make machines of namespaces";
+  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
 
   const RunResult result = run({"/usr/bin/python3", source / "tests/packages/run.py", packages()});
 
@@ -37,7 +36,7 @@ TEST_F(PackageTest, AreInstalledUpgradedRemovedAndPurgedUnderARunningCluster) {
 class PackagePageTest : public PackageTest, public testing::WithParamInterface<const char*> {};
 
 TEST_P(PackagePageTest, EachCommandDoesWhatThePageSays) {
-  if (::geteuid() != 0) GTEST_SKIP() << "only root may make machines of namespaces";
+  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   const std::string page = std::string("docs/") + GetParam() + ".md";
 
   const RunResult result = run(
@@ -49,7 +48,7 @@ TEST_P(PackagePageTest, EachCommandDoesWhatThePageSays) {
 INSTANTIATE_TEST_SUITE_P(Pages, PackagePageTest, testing::Values("packages", "getting-started"));
 
 TEST_F(PackageTest, AreRolledOutAndUpgradedOverSsh) {
-  if (::geteuid() != 0) GTEST_SKIP() << "only root may make machines of namespaces";
+  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
 
   const RunResult result =
       run({"/usr/bin/python3", source / "tests/packages/rollout.py", packages()});

@@ -3,7 +3,6 @@
 #include <string>
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include "process/program.hpp"
 #include "support/process.hpp"
@@ -15,9 +14,7 @@ namespace {
 class RemoteClusterTest : public testing::TestWithParam<const char*> {};
 
 TEST_P(RemoteClusterTest, EndsUpToDateWithoutAFailedMember) {
-  if (::geteuid() != 0) GTEST_SKIP() << "only root may make network namespaces";
-  const RunResult refused = run({"unshare", "--net", "--pid", "--fork", "true"});
-  if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
+  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
 
   const RunResult result = run({"/usr/bin/python3", ROLLCALL_SOURCE_DIR "/tests/manual/rollout.py",
                                 GetParam(), "--program", program_under_test()});
