@@ -63,7 +63,6 @@ std::optional<Problem> check_size(std::size_t nodes) {
 
 std::optional<Problem> check_names(const ClusterState& state, const std::string& prefix,
                                    std::size_t nodes) {
-  constexpr std::size_t interface_bytes_max = 15;
   const std::string last = node_name(nodes - 1, prefix);
   const bool is_chosen = !state.nodes.empty() || state.name_prefix != name_prefix_default;
   if (is_chosen && prefix != state.name_prefix) {
@@ -73,10 +72,6 @@ std::optional<Problem> check_names(const ClusterState& state, const std::string&
   if (prefix.empty() || !is_valid_name(last) || last.contains("..")) {
     return usage("--name-prefix gives the name '" + shown(last) + "'",
                  "use a prefix of " + std::string(name_rule) + ", and no '..'");
-  }
-  if (state.driver == DriverKind::netns && last.size() > interface_bytes_max) {
-    return usage("'" + last + "' is too long for the name of a network interface",
-                 "with --driver netns, choose a --name-prefix that gives at most 15 characters");
   }
   return std::nullopt;
 }

@@ -30,7 +30,7 @@ std::vector<std::size_t> without_port(const std::vector<NodeRecord>& nodes,
   for (const Port& port : ports) plugged.insert(port.name);
   std::vector<std::size_t> found;
   for (std::size_t index = 0; index < nodes.size(); ++index) {
-    if (!plugged.contains(nodes[index].name)) found.push_back(index);
+    if (!plugged.contains(port_name(nodes[index].name))) found.push_back(index);
   }
   return found;
 }
@@ -91,10 +91,12 @@ std::expected<Names, Problem> NetnsDriver::make_hosts(const ClusterState& state)
 
 Done NetnsDriver::apply_faults(const ClusterState& state) {
   if (auto loaded = load_rules(state); !loaded) return loaded;
-  for (const Port& port : ports(state.prefix)) {
-    const Link link = is_link_down(state.faults, port.name) ? Link::down : Link::up;
-    if (link == port.link) continue;
-    if (auto set = run_all({link_command(state.prefix, port.name, link)}); !set) return set;
+  const std::vector<Port> plugged = ports(state.prefix);
+  for (const NodeRecord& node : state.nodes) {
+    const auto port = std::ranges::find(plugged, port_name(node.name), &Port::name);
+    const Link link = is_link_down(state.faults, node.name) ? Link::down : Link::up;
+    if (port == plugged.end() || link == port->link) continue;
+    if (auto set = run_all({link_command(state.prefix, node.name, link)}); !set) return set;
   }
   return {};
 }

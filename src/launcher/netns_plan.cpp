@@ -27,19 +27,29 @@ std::uint32_t hash_of(std::string_view text) {
   return hash;
 }
 
+std::string hex_hash_of(std::string_view text) {
+  std::array<char, 16> digits{};
+  std::snprintf(digits.data(), digits.size(), "%08x", hash_of(text));
+  return digits.data();
+}
+
+std::string quoted_port(const std::string& node) {
+  return "\"" + port_name(node) + "\"";
+}
+
 /// { "node1", "node2" }
-std::string set_of(const Names& ports) {
+std::string set_of(const Names& nodes) {
   std::string text;
-  for (const std::string& port : ports) text += (text.empty() ? "\"" : ", \"") + port + "\"";
+  for (const std::string& node : nodes) text += (text.empty() ? "" : ", ") + quoted_port(node);
   return "{ " + text + " }";
 }
 
 /// nft refuses a comparison that is always true, so all of it is a rule without chance.
-std::string loss_rule(const char* side, const std::string& port, unsigned thousandths) {
+std::string loss_rule(const char* side, const std::string& node, unsigned thousandths) {
   if (thousandths == 0) return "";
   const std::string chance =
       thousandths >= 1000 ? "" : "numgen random mod 1000 < " + std::to_string(thousandths) + " ";
-  return "    " + std::string(side) + " \"" + port + "\" " + chance + "drop\n";
+  return "    " + std::string(side) + " " + quoted_port(node) + " " + chance + "drop\n";
 }
 
 }  // namespace
@@ -48,9 +58,12 @@ std::string prefix_of(const std::filesystem::path& directory) {
   std::error_code error;
   std::filesystem::path place = std::filesystem::weakly_canonical(directory, error);
   if (error) place = directory.lexically_normal();
-  std::array<char, 16> text{};
-  std::snprintf(text.data(), text.size(), "%08x", hash_of(place.string()));
-  return std::string("rollcall-") + text.data();
+  return "rollcall-" + hex_hash_of(place.string());
+}
+
+std::string port_name(const std::string& node) {
+  constexpr std::size_t interface_bytes_max = 15;
+  return node.size() <= interface_bytes_max ? node : "port-" + hex_hash_of(node);
 }
 
 std::string namespace_name(const std::string& prefix, std::string_view host) {
@@ -91,14 +104,14 @@ std::vector<Command> host_commands(const std::string& prefix, const std::string&
   // The pair is made with each end where it belongs: the machine's own namespace never sees one.
   return {{"ip", "netns", "add", host},
           {"ip", "-n", host, "link", "add", host_interface, "address", hardware_address(index),
-           "type", "veth", "peer", "name", node, "netns", switch_name(prefix)},
+           "type", "veth", "peer", "name", port_name(node), "netns", switch_name(prefix)},
           {"ip", "-n", host, "address", "add", address, "broadcast", "+", "dev", host_interface},
           {"ip", "-n", host, "link", "set", "lo", "up"},
           {"ip", "-n", host, "link", "set", host_interface, "up"}};
 }
 
 Command plug_command(const std::string& prefix, const std::string& node) {
-  return {"ip", "-n", switch_name(prefix), "link", "set", node, "master", bridge, "up"};
+  return {"ip", "-n", switch_name(prefix), "link", "set", port_name(node), "master", bridge, "up"};
 }
 
 std::string neighbour_lines(std::size_t nodes) {
@@ -116,7 +129,7 @@ Command neighbour_command(const std::string& prefix, const std::string& node,
 }
 
 Command unwire_command(const std::string& prefix, const std::string& node) {
-  return {"ip", "-n", switch_name(prefix), "link", "delete", node};
+  return {"ip", "-n", switch_name(prefix), "link", "delete", port_name(node)};
 }
 
 Command remove_command(const std::string& name) {
@@ -124,7 +137,13 @@ Command remove_command(const std::string& name) {
 }
 
 Command link_command(const std::string& prefix, const std::string& node, Link link) {
-  return {"ip", "-n", switch_name(prefix), "link", "set", node, link == Link::up ? "up" : "down"};
+  return {"ip",
+          "-n",
+          switch_name(prefix),
+          "link",
+          "set",
+          port_name(node),
+          link == Link::up ? "up" : "down"};
 }
 
 Command ports_command(const std::string& prefix) {
@@ -162,7 +181,7 @@ std::string fault_rules(const NetworkFaults& faults) {
     text += "    iifname != " + ports + " oifname " + ports + " drop\n";
   }
   for (const Cut& cut : faults.cuts) {
-    text += "    iifname \"" + cut.from + "\" oifname \"" + cut.to + "\" drop\n";
+    text += "    iifname " + quoted_port(cut.from) + " oifname " + quoted_port(cut.to) + " drop\n";
   }
   for (const Loss& loss : faults.losses) {
     text += loss_rule("iifname", loss.node, loss.out);

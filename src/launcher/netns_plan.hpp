@@ -42,6 +42,10 @@ std::string switch_name(const std::string& prefix);
 /// The file that stands for the node's network.
 std::filesystem::path namespace_path(const std::string& prefix, std::string_view host);
 
+/// The switch's end of the node's cable: the node's name, if an interface can have a name that
+/// long.
+std::string port_name(const std::string& node);
+
 /// "10.77.0.1" for index 0.
 std::string host_address(std::size_t index);
 /// "02:00:0a:4d:00:01" for index 0: fixed addresses make ARP requests unnecessary.

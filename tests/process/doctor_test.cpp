@@ -48,6 +48,7 @@ TEST_F(DoctorTest, SaysWhatToTypeWhereNoAgentRuns) {
 }
 
 TEST_F(DoctorTest, TellsWhatAConfigurationWouldMeet) {
+  use_ipv4();
   const AgentProcess& running = start({.name = host_name(1)});
   ASSERT_TRUE(eventually([&] { return running.status_of("/healthz") == 200; }));
   const FreePort free;
@@ -80,11 +81,13 @@ class NetnsDoctorTest : public NetnsTest {};
 /// Indirect probes keep such members alive, so nothing else shows it.
 TEST_F(NetnsDoctorTest, FindsAFirewallBetweenTwoOtherMembers) {
   const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.up(4).status, 0);
+  std::vector<std::string> unencrypted = NetnsCluster::up_words(4);
+  std::erase(unencrypted, "--encrypt");
+  ASSERT_EQ(cluster.run(unencrypted).status, 0);
   RunResult told;
   const auto tells = [&](int status, const std::string& pattern) {
     return eventually([&] {
-      told = cluster.run({"exec", "node1"}, {"rollcall", "doctor"});
+      told = cluster.run({"exec", node1}, {"rollcall", "doctor"});
       return told.status == status && testing::Value(told.out, ContainsRegex(pattern));
     });
   };
@@ -92,13 +95,12 @@ TEST_F(NetnsDoctorTest, FindsAFirewallBetweenTwoOtherMembers) {
   EXPECT_THAT(told.out,
               ContainsRegex("warning +encryption +none: anyone who can reach 10.77.0.1:7420"));
 
-  ASSERT_EQ(cluster.run({"cut", "node2", "node3", "--both-ways"}).status, 0);
-  EXPECT_TRUE(tells(1,
-                    "node2 does not reach node3 over UDP and TCP, "
-                    "node3 does not reach node2 over UDP and TCP"))
+  ASSERT_EQ(cluster.run({"cut", node2, node3, "--both-ways"}).status, 0);
+  EXPECT_TRUE(tells(1, node2 + " does not reach " + node3 + " over UDP and TCP, " + node3 +
+                           " does not reach " + node2 + " over UDP and TCP"))
       << told.out << told.err;
   EXPECT_THAT(told.out, HasSubstr("ufw allow from 10.77.0.2 to any port 7420"));
-  EXPECT_THAT(told.out, Not(ContainsRegex("node[14] does not reach")));
+  EXPECT_THAT(told.out, Not(ContainsRegex(netns_prefix + "[14] does not reach")));
 
   ASSERT_EQ(cluster.run({"heal"}).status, 0);
   EXPECT_TRUE(tells(0, "ok +reachability")) << told.out << told.err;

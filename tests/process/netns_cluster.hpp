@@ -12,8 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include <unistd.h>
-
 #include "launcher/namespaces.hpp"
 #include "launcher/netns_plan.hpp"
 #include "process/agents.hpp"
@@ -22,7 +20,16 @@
 /// `rollcall cluster --driver netns`: hosts of their own, on a network that really breaks.
 namespace rollcall::test {
 
-/// A cluster in a directory of its own, gone when the test is.
+/// Longer than the name of a network interface can be.
+inline const std::string netns_prefix = "ip-172-31-20-10";
+inline const std::string node1 = netns_prefix + "1";
+inline const std::string node2 = netns_prefix + "2";
+inline const std::string node3 = netns_prefix + "3";
+inline const std::string node4 = netns_prefix + "4";
+inline const std::string node5 = netns_prefix + "5";
+inline const std::string node6 = netns_prefix + "6";
+
+/// An encrypted cluster in a directory of its own, gone when the test is.
 class NetnsCluster {
  public:
   explicit NetnsCluster(std::filesystem::path place) : place_(std::move(place)) {}
@@ -43,7 +50,16 @@ class NetnsCluster {
     return words;
   }
   [[nodiscard]] static std::vector<std::string> up_words(std::size_t nodes) {
-    return {"up", "--driver", "netns", "--nodes", std::to_string(nodes), "--timeout", "80s"};
+    return {"up",
+            "--driver",
+            "netns",
+            "--encrypt",
+            "--name-prefix",
+            netns_prefix,
+            "--nodes",
+            std::to_string(nodes),
+            "--timeout",
+            "80s"};
   }
   [[nodiscard]] RunResult run(std::vector<std::string> words,
                               const std::vector<std::string>& rest = {}) const {
@@ -74,9 +90,10 @@ class NetnsCluster {
   }
   /// How many events of a type a node has told, about anybody.
   [[nodiscard]] std::size_t count(const std::string& observer, const std::string& type) const {
-    std::istringstream lines(
-        run({"exec", observer}, {"rollcall", "events", "--no-follow", "--since", "0", "--json"})
-            .out);
+    const RunResult told =
+        run({"exec", observer}, {"rollcall", "events", "--no-follow", "--since", "0", "--json"});
+    EXPECT_EQ(told.status, 0) << observer << " did not answer with its events: " << told.err;
+    std::istringstream lines(told.out);
     std::size_t found = 0;
     for (std::string line; std::getline(lines, line);) {
       const Json event = Json::parse(line, nullptr, false);
@@ -109,11 +126,13 @@ class NetnsCluster {
   [[nodiscard]] std::uint64_t probes(const std::string& observer) const {
     return status_of(observer, "probes");
   }
-  /// A counter of a node's status; 0 if it has none of that name.
+  /// A counter of a node's status. The test fails if the node does not tell it.
   [[nodiscard]] std::uint64_t status_of(const std::string& observer,
                                         const std::string& counter) const {
     const RunResult told = run({"exec", observer}, {"rollcall", "status", "--json"});
     const Json status = Json::parse(told.out, nullptr, false);
+    EXPECT_TRUE(status.contains(counter))
+        << observer << " tells no " << counter << ": " << told.err;
     return status.is_object() ? status.value(counter, std::uint64_t{0}) : 0;
   }
   [[nodiscard]] std::string prefix() const { return launcher::prefix_of(place_); }
@@ -130,14 +149,12 @@ class NetnsCluster {
 class NetnsTest : public ProcessTest {
  protected:
   static constexpr std::size_t size = 6;
-  const launcher::Names left{"node1", "node2", "node3"};
-  const launcher::Names right{"node4", "node5", "node6"};
-  const launcher::Names all{"node1", "node2", "node3", "node4", "node5", "node6"};
+  const launcher::Names left{node1, node2, node3};
+  const launcher::Names right{node4, node5, node6};
+  const launcher::Names all{node1, node2, node3, node4, node5, node6};
 
   void SetUp() override {
-    if (::geteuid() != 0) GTEST_SKIP() << "only root can create network namespaces";
-    const RunResult refused = run({"unshare", "--net", "true"});
-    if (refused.status != 0) GTEST_SKIP() << "the kernel refuses: " << refused.err;
+    if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   }
   void TearDown() override {
     if (!HasFailure()) return;

@@ -52,7 +52,7 @@ TEST_F(LossyNetworkSoloTest, FailsNobodyAndFindsWhoIsGoneWithEachSetting) {
   ASSERT_EQ(cluster.run({"link-down", lost}).status, 0);
   EXPECT_TRUE(eventually([&] { return cluster.all_told(others, "member-failed", 1); }));
   // Who was away for a switch has its settings when it is back.
-  const RunResult again = cluster.run({"exec", "node1"}, {"rollcall", "switch", "gossip"});
+  const RunResult again = cluster.run({"exec", node1}, {"rollcall", "switch", "gossip"});
   ASSERT_EQ(again.status, 0) << again.err;
   ASSERT_EQ(cluster.run({"heal"}).status, 0);
   EXPECT_TRUE(eventually([&] { return version_at(cluster, lost) == version + 1; }));
