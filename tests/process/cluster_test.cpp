@@ -15,18 +15,20 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST_F(ClusterTest, SaysThatItIsNoLongerEncrypted) {
-  const RunResult encrypted = cluster({"up", "--nodes", "1", "--encrypt", "--base-port",
-                                       first_port(), "--base-http", first_http_port()});
+  const RunResult encrypted = up(1);
   ASSERT_EQ(encrypted.status, 0) << encrypted.err;
   ASSERT_EQ(cluster({"down", "--timeout", "60s"}).status, 0);
 
-  EXPECT_THAT(up(1).out, HasSubstr("without --encrypt this one is not"));
+  const RunResult plain = cluster(
+      {"up", "--nodes", "1", "--base-port", first_port(), "--base-http", first_http_port()});
+
+  EXPECT_THAT(plain.out, HasSubstr("without --encrypt this one is not"));
 }
 
 TEST_F(ClusterTest, KeepsTheNamesThatItWasGivenAndPurgesTheirFiles) {
   const auto up_as = [&](const std::string& prefix) {
-    return cluster({"up", "--nodes", "2", "--name-prefix", prefix, "--base-port", first_port(),
-                    "--base-http", first_http_port(), "--timeout", "80s"});
+    return cluster({"up", "--encrypt", "--nodes", "2", "--name-prefix", prefix, "--base-port",
+                    first_port(), "--base-http", first_http_port(), "--timeout", "80s"});
   };
   EXPECT_THAT(up_as("../web").err, HasSubstr("--name-prefix gives the name '../web2'"));
   ASSERT_EQ(up_as("ip-172-31-20-10").status, 0);

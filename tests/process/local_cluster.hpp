@@ -33,8 +33,8 @@ class ClusterTest : public ProcessTest {
     return rollcall(words);
   }
   RunResult up(std::size_t nodes, const std::vector<std::string>& rest = {}) const {
-    return cluster({"up", "--nodes", std::to_string(nodes), "--base-port", number(bind_),
-                    "--base-http", number(http_), "--timeout", "80s"},
+    return cluster({"up", "--encrypt", "--nodes", std::to_string(nodes), "--base-port",
+                    number(bind_), "--base-http", number(http_), "--timeout", "80s"},
                    rest);
   }
   /// What `cluster status --json` says of a node.
