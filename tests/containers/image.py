@@ -3,9 +3,11 @@
 """One container of the image: who runs in it, its health, its end, and its disk."""
 from box import eventually, expect, run
 
+HOST = "payments-api-7c9d8f6b5d-q2w7x"
+
 
 def check() -> None:
-    run("podman", "run", "--detach", "--name=alone", "--hostname=db1",
+    run("podman", "run", "--detach", "--name=alone", f"--hostname={HOST}",
         "--volume=data:/var/lib/rollcall", "--read-only", "--cap-drop=all",
         "--security-opt=no-new-privileges", "rollcall", "agent", "--is-introducer")
     inside = ["podman", "exec", "alone"]
@@ -22,7 +24,7 @@ def check() -> None:
     ended = run("podman", "inspect", "--format={{.State.ExitCode}}", "alone").strip()
     expect(ended == "0", f"it did not end by itself when it was stopped, but with {ended}")
     run("podman", "rm", "alone")
-    run("podman", "run", "--detach", "--name=again", "--hostname=db1",
+    run("podman", "run", "--detach", "--name=again", f"--hostname={HOST}",
         "--volume=data:/var/lib/rollcall", "rollcall")
     members = ["podman", "exec", "again", "rollcall", "group", "members", "web"]
     eventually("the volume has what was agreed", lambda: "w1" in run(*members))

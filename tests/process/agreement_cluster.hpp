@@ -15,6 +15,11 @@
 /// Real agents that agree on views and groups.
 namespace rollcall::test {
 
+inline const std::string client_a = client_id(0);
+inline const std::string client_b = client_id(1);
+inline const std::string client_c = client_id(2);
+inline const std::string client_d = client_id(3);
+
 /// Asks agents for what is agreed.
 class AgreementTest : public ProcessTest {
  protected:

@@ -29,19 +29,19 @@ TEST_P(EitherEngineTest, AnyAgentTakesWritesAndAnswersReads) {
                                       .data = AgentSetup::Data::none});
   ASSERT_TRUE(eventually([&] { return view_members(without_data).size() == 4; }));
 
-  const Answer one = join(*agents[2], "workers", "a");
-  const Answer two = join(without_data, "workers", "b");
-  const Answer again = join(*agents[1], "workers", "b");
+  const Answer one = join(*agents[2], "workers", client_a);
+  const Answer two = join(without_data, "workers", client_b);
+  const Answer again = join(*agents[1], "workers", client_b);
 
   EXPECT_TRUE(is_done(one) && is_done(two) && is_done(again)) << one.body << two.body << again.body;
   EXPECT_EQ(two.body["view"], one.body["view"].get<std::uint64_t>() + 1);
   EXPECT_EQ(again.body["changed"], false);
   EXPECT_EQ(again.body["view"], two.body["view"]);
   for (const AgentProcess* agent : {agents[0], agents[1], agents[2], &without_data}) {
-    EXPECT_THAT(ids(group(*agent, "workers", "linearizable")), ElementsAre("a", "b"));
+    EXPECT_THAT(ids(group(*agent, "workers", "linearizable")), ElementsAre(client_a, client_b));
   }
   EXPECT_EQ(agreement(without_data)["role"], "follower");
-  EXPECT_EQ(group(without_data, "workers")["leader"], "a");
+  EXPECT_EQ(group(without_data, "workers")["leader"], client_a);
   EXPECT_EQ(without_data.get("/v1/leader")["name"], view_members(*agents[0]).front());
 }
 
@@ -63,29 +63,30 @@ TEST_P(EitherEngineTest, LeasesRunOutUnlessRenewed) {
 
 TEST_F(AgreementTest, WithoutAQuorumReadsGoOnAndWritesAreRefusedWithTheReason) {
   const Agents agents = start_voters(3);
-  ASSERT_TRUE(is_done(join(*agents[0], "g", "a")));
+  ASSERT_TRUE(is_done(join(*agents[0], "g", client_a)));
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "g")).size() == 1; }));
 
   agents[1]->kill();
   agents[2]->kill();
 
-  ASSERT_TRUE(eventually([&] { return join(*agents[0], "g", "b").status == 503; }));
-  const Answer refused = join(*agents[0], "g", "b");
+  ASSERT_TRUE(eventually([&] { return join(*agents[0], "g", client_b).status == 503; }));
+  const Answer refused = join(*agents[0], "g", client_b);
   EXPECT_EQ(refused.body["error"]["code"], "no-quorum");
   EXPECT_THAT(refused.body["error"]["message"].get<std::string>(), Not(IsEmpty()));
-  EXPECT_THAT(ids(group(*agents[0], "g")), ElementsAre("a"));
+  EXPECT_THAT(ids(group(*agents[0], "g")), ElementsAre(client_a));
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups/g?consistency=linearizable").status, 503U);
   EXPECT_TRUE(eventually([&] { return agreement(*agents[0]).value("stale_ms", 0) > 0; }))
       << agreement(*agents[0]);
 
   agents[1]->start();
 
-  EXPECT_TRUE(eventually([&] { return is_done(join(*agents[0], "g", "c")); }));
+  EXPECT_TRUE(eventually([&] { return is_done(join(*agents[0], "g", client_c)); }));
 }
 
 TEST_P(EitherEngineTest, EverybodyKilledAndStartedAgainHasWhatWasAnswered) {
   const Agents agents = start_voters(3);
-  for (const char* id : {"a", "b", "c"}) ASSERT_TRUE(is_done(join(*agents[1], "kept", id)));
+  for (const std::string& id : {client_a, client_b, client_c})
+    ASSERT_TRUE(is_done(join(*agents[1], "kept", id)));
   const Json before = group(*agents[1], "kept", "linearizable");
   const Json status = agreement(*agents[0]);
   const std::uint64_t view = view_number(*agents[0]);
@@ -93,12 +94,12 @@ TEST_P(EitherEngineTest, EverybodyKilledAndStartedAgainHasWhatWasAnswered) {
   for (AgentProcess* agent : agents) agent->kill();
   for (AgentProcess* agent : agents) agent->start();
 
-  ASSERT_TRUE(eventually([&] { return is_done(join(*agents[2], "kept", "d")); }));
+  ASSERT_TRUE(eventually([&] { return is_done(join(*agents[2], "kept", client_d)); }));
   Json after;
   // The others can have accepted it without this one.
   ASSERT_TRUE(eventually([&] {
     after = group(*agents[0], "kept", "linearizable");
-    return ids(after) == std::vector<std::string>{"a", "b", "c", "d"};
+    return ids(after) == std::vector<std::string>{client_a, client_b, client_c, client_d};
   })) << after.dump();
   EXPECT_EQ(after["view"], before["view"].get<std::uint64_t>() + 1);
   const auto term = status["term"].get<std::uint64_t>();
@@ -231,15 +232,15 @@ TEST_P(EitherEngineTest, RefusesBadRequestsBeforeTheLog) {
     std::string method, target, body, field;
   };
   const std::vector<Bad> requests{
-      {"PUT", member_path("g", "a"), "{", ""},
-      {"PUT", member_path("g", "a"), R"({"address":"x","ttl":"soon"})", "ttl"},
-      {"PUT", member_path("g", "a"), R"({"address":"x","ttl":"1ms"})", "ttl"},
-      {"PUT", member_path("g", "a"), R"({"address":"x","colour":"red"})", "colour"},
-      {"PUT", member_path("g", "a"), R"({"address":"x","meta":{"k":7}})", "meta"},
-      {"PUT", member_path("g", "a"), R"({"address":"x","check":{"type":"ping"}})", "check"},
-      {"PUT", member_path("g%20h", "a"), R"({"address":"x"})", "group"},
+      {"PUT", member_path("g", client_a), "{", ""},
+      {"PUT", member_path("g", client_a), R"({"address":"x","ttl":"soon"})", "ttl"},
+      {"PUT", member_path("g", client_a), R"({"address":"x","ttl":"1ms"})", "ttl"},
+      {"PUT", member_path("g", client_a), R"({"address":"x","colour":"red"})", "colour"},
+      {"PUT", member_path("g", client_a), R"({"address":"x","meta":{"k":7}})", "meta"},
+      {"PUT", member_path("g", client_a), R"({"address":"x","check":{"type":"ping"}})", "check"},
+      {"PUT", member_path("g%20h", client_a), R"({"address":"x"})", "group"},
       {"PUT", member_path("g", std::string(300, 'a')), R"({"address":"x"})", "id"},
-      {"PUT", member_path("cluster", "a"), R"({"address":"x"})", ""},
+      {"PUT", member_path("cluster", client_a), R"({"address":"x"})", ""},
       {"GET", "/v1/groups/g?consistency=eventual", "", "consistency"},
       {"GET", "/v1/groups/g/watch?since=-1", "", "since"}};
 
@@ -253,20 +254,20 @@ TEST_P(EitherEngineTest, RefusesBadRequestsBeforeTheLog) {
   }
   const std::string huge = R"({"address":")" + std::string(4U << 20U, 'x') + "\"}";
   const auto too_long =
-      agents[1]->request({.method = "PUT", .target = member_path("g", "a"), .body = huge});
+      agents[1]->request({.method = "PUT", .target = member_path("g", client_a), .body = huge});
   if (too_long) {
     EXPECT_EQ(too_long->status / 100, 4U);
   }
 
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups/g?consistency=linearizable").status, 404U);
-  const Answer good = join(*agents[1], "g", "a");
+  const Answer good = join(*agents[1], "g", client_a);
   EXPECT_TRUE(is_done(good));
   EXPECT_EQ(good.body["view"], 1);
 }
 
 TEST_F(AgreementTest, AnIntroducerThatLostItsLogWaitsForTheOthersAndBeginsNoSecondOne) {
   const Agents agents = start_voters(3);
-  ASSERT_TRUE(is_done(join(*agents[1], "workers", "w1")));
+  ASSERT_TRUE(is_done(join(*agents[1], "workers", client_a)));
   const Json log = agreement(*agents[1])["log"];
   ASSERT_TRUE(eventually([&] { return agents[0]->has_kept(log.get<std::string>()); }));
   for (AgentProcess* agent : agents) agent->kill();
@@ -279,7 +280,7 @@ TEST_F(AgreementTest, AnIntroducerThatLostItsLogWaitsForTheOthersAndBeginsNoSeco
   ASSERT_TRUE(eventually([&] {
     return agreement(*agents[0]).value("trouble", "").contains(log.get<std::string>());
   })) << agreement(*agents[0]).dump();
-  EXPECT_EQ(join(*agents[0], "workers", "w2").status, 503U);
+  EXPECT_EQ(join(*agents[0], "workers", client_b).status, 503U);
 
   agents[1]->start();
   agents[2]->start();
@@ -288,13 +289,13 @@ TEST_F(AgreementTest, AnIntroducerThatLostItsLogWaitsForTheOthersAndBeginsNoSeco
   for (const AgentProcess* agent : agents) {
     EXPECT_EQ(agreement(*agent)["log"], log);
     EXPECT_EQ(agreement(*agent).value("trouble", ""), "");
-    EXPECT_EQ(ids(group(*agent, "workers")), std::vector<std::string>{"w1"});
+    EXPECT_EQ(ids(group(*agent, "workers")), std::vector<std::string>{client_a});
   }
 }
 
 TEST_F(AgreementTest, ADataDirectoryOfAnotherMemberOrClusterIsRefused) {
   const Agents agents = start_voters(3);
-  ASSERT_TRUE(is_done(join(*agents[0], "g", "a")));
+  ASSERT_TRUE(is_done(join(*agents[0], "g", client_a)));
   agents[2]->kill();
   const std::string place = agents[2]->data_directory().string();
   FreePort bind;
@@ -356,7 +357,7 @@ TEST_P(EitherEngineTest, ClientsComeAndGoWhileMembersAndTheLeaderAreKilled) {
         if (seen.contains("view")) history.told(begin, seen["view"]);
         continue;
       }
-      const std::string id = "c" + std::to_string(number) + "-" + std::to_string(step);
+      const std::string id = client_id(step * 100 + number);
       const Answer answer = join(agent, "busy", id);
       if (!is_done(answer)) continue;
       history.joined(id);

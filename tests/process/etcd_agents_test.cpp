@@ -22,7 +22,7 @@ class EtcdAgentsTest : public AgreementTest {
 
 TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithTheReason) {
   const Agents agents = start_voters(3);
-  ASSERT_TRUE(is_done(join(*agents[0], "g", "a")));
+  ASSERT_TRUE(is_done(join(*agents[0], "g", client_a)));
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[1], "g")).size() == 1; }));
   EXPECT_EQ(agreement(*agents[1])["engine"], "etcd");
 
@@ -36,14 +36,14 @@ TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithThe
   // As long as a member may still lead, a write may still be committed, and ends with 504.
   Answer refused;
   ASSERT_TRUE(eventually([&] {
-    refused =
-        ask(*agents[1], "PUT", member_path("g", "b") + "?timeout=1s", {{"address", "127.0.0.1:1"}});
+    refused = ask(*agents[1], "PUT", member_path("g", client_b) + "?timeout=1s",
+                  {{"address", "127.0.0.1:1"}});
     return refused.status == 503;
   })) << refused.status
       << refused.body;
   EXPECT_THAT(refused.body["error"]["message"].get<std::string>(),
               HasSubstr("etcd does not answer"));
-  EXPECT_THAT(ids(group(*agents[1], "g")), ElementsAre("a"));
+  EXPECT_THAT(ids(group(*agents[1], "g")), ElementsAre(client_a));
   EXPECT_EQ(ask(*agents[1], "GET", "/v1/groups/g?consistency=linearizable&timeout=1s").status,
             503U);
   EXPECT_TRUE(eventually([&] { return agreement(*agents[1]).value("stale_ms", 0.0) > 0; }));
@@ -52,24 +52,25 @@ TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithThe
   etcd_.start(0);
   etcd_.start(2);
 
-  EXPECT_TRUE(eventually([&] { return is_done(join(*agents[1], "g", "c")); }));
+  EXPECT_TRUE(eventually([&] { return is_done(join(*agents[1], "g", client_c)); }));
   EXPECT_TRUE(eventually([&] { return agreement(*agents[1]).value("trouble", "?").empty(); }));
 }
 
 TEST_F(EtcdAgentsTest, AllOfEtcdAndAllAgentsKilledAndStartedAgainHaveWhatWasAnswered) {
   const Agents agents = start_voters(3);
-  for (const char* id : {"a", "b", "c"}) ASSERT_TRUE(is_done(join(*agents[1], "kept", id)));
+  for (const std::string& id : {client_a, client_b, client_c})
+    ASSERT_TRUE(is_done(join(*agents[1], "kept", id)));
 
   for (AgentProcess* agent : agents) agent->kill();
   etcd_.kill_all();
   etcd_.start_all();
   for (AgentProcess* agent : agents) agent->start();
 
-  ASSERT_TRUE(eventually([&] { return is_done(join(*agents[2], "kept", "d")); }));
+  ASSERT_TRUE(eventually([&] { return is_done(join(*agents[2], "kept", client_d)); }));
   // Another agent may still be on its way back.
   EXPECT_TRUE(eventually([&] {
     return ids(group(*agents[0], "kept", "linearizable")) ==
-           std::vector<std::string>{"a", "b", "c", "d"};
+           std::vector<std::string>{client_a, client_b, client_c, client_d};
   }));
 }
 

@@ -25,7 +25,7 @@ using testing::Not;
 class Machine {
  public:
   Machine(int number, const std::filesystem::path& directory)
-      : name_("m" + std::to_string(number)),
+      : name_(host_name(static_cast<std::size_t>(number))),
         ip_("127.0.0." + std::to_string(number + 10)),
         directory_(directory / name_) {}
 
@@ -159,8 +159,9 @@ TEST_F(InitTest, AnAgentWithAUserOwnsItsKeyAndItsData) {
   EXPECT_EQ(std::filesystem::canonical(machine.etc() / "cluster.key"),
             std::filesystem::canonical(key));
   EXPECT_EQ(std::filesystem::status(key).permissions(), std::filesystem::perms(0600));
-  const RunResult owners = run({"stat", "-c", "%U", key, key.parent_path(), directory() / "m1/data",
-                                machine.etc(), machine.etc() / "operator.token"});
+  const RunResult owners =
+      run({"stat", "-c", "%U", key, key.parent_path(), directory() / host_name(1) / "data",
+           machine.etc(), machine.etc() / "operator.token"});
   EXPECT_EQ(owners.out, "daemon\ndaemon\ndaemon\nroot\nroot\n");
   EXPECT_THAT(read_file(machine.etc() / "rollcall.service"), HasSubstr("\nUser=daemon\n"));
 

@@ -130,7 +130,7 @@ class KillTest : public AgreementTest {
     const auto any = [&]() -> const AgentProcess& { return *agents[chance.below(agents.size())]; };
     for (std::size_t step = 0; !stop; ++step) {
       std::this_thread::sleep_for(10ms);
-      const std::string id = "c" + std::to_string(number) + "-" + std::to_string(step);
+      const std::string id = client_id(step * 100 + number);
       const Answer joined = ask_once(any(), "PUT", id);
       if (!is_done(joined)) continue;
       ledger.joined(id, joined.body["view"]);

@@ -30,7 +30,7 @@ TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
   }
   ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
   const Json log = agreement(*machines[1])["log"];
-  ASSERT_TRUE(is_done(join(*machines[1], "kept", "a")));
+  ASSERT_TRUE(is_done(join(*machines[1], "kept", client_a)));
 
   // It has no seeds: the others look for it.
   for (const int end : {SIGKILL, SIGTERM}) {
@@ -42,7 +42,7 @@ TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
     ASSERT_TRUE(eventually([&] { return !agreement(first).value("log", "").empty(); }));
     EXPECT_EQ(agreement(first)["log"], log);
     ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
-    EXPECT_EQ(ids(group(first, "kept")), std::vector<std::string>{"a"});
+    EXPECT_EQ(ids(group(first, "kept")), std::vector<std::string>{client_a});
     const Json now = agreement(first);
     EXPECT_THAT(now["voters"], testing::Contains(host_name(1))) << now;
   }
@@ -52,7 +52,7 @@ TEST_F(OneLogTest, TwoOfThreeDecideWhateverWasStoppedBefore) {
   const Agents machines = start_voters(3);
   machines[0]->signal(SIGTERM);
   ASSERT_EQ(machines[0]->wait(), 0);
-  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[1], "kept", "a")); }));
+  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[1], "kept", client_a)); }));
   EXPECT_EQ(voters(*machines[1]), 3U) << "a stopped process is a restart";
 
   AgentProcess* const leader = log_leader({machines[1], machines[2]});
@@ -60,9 +60,10 @@ TEST_F(OneLogTest, TwoOfThreeDecideWhateverWasStoppedBefore) {
   leader->kill();
   machines[0]->start();
 
-  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", "b")); }))
+  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", client_b)); }))
       << state_of_all(machines);
-  EXPECT_EQ(ids(group(*machines[0], "kept", "linearizable")), (std::vector<std::string>{"a", "b"}));
+  EXPECT_EQ(ids(group(*machines[0], "kept", "linearizable")),
+            (std::vector<std::string>{client_a, client_b}));
 }
 
 /// As an orchestrator does it: one after the other, each when the one before says that it is ready.
@@ -98,7 +99,7 @@ TEST_F(OneLogTest, WhoseDirectoryIsRemovedWhileItRunsIsNotReady) {
   EXPECT_TRUE(eventually([&] { return machines[0]->status_of("/readyz") == 503; }));
   EXPECT_THAT(agreement(*machines[0])["unready"].dump(), testing::HasSubstr("was removed"));
   EXPECT_EQ(machines[1]->status_of("/readyz"), 200U);
-  EXPECT_TRUE(is_done(join(*machines[0], "kept", "a")));
+  EXPECT_TRUE(is_done(join(*machines[0], "kept", client_a)));
   machines[0]->signal(SIGTERM);
   EXPECT_EQ(machines[0]->wait(), 0);
   machines[0]->start();
@@ -107,7 +108,7 @@ TEST_F(OneLogTest, WhoseDirectoryIsRemovedWhileItRunsIsNotReady) {
 
 TEST_F(OneLogTest, WhoHasNotCaughtUpDoesNotDenyThatThereIsAGroup) {
   const Agents machines = start_voters(3);
-  ASSERT_TRUE(is_done(join(*machines[0], "kept", "a")));
+  ASSERT_TRUE(is_done(join(*machines[0], "kept", client_a)));
   for (AgentProcess* machine : machines) machine->kill();
   machines[0]->start();
   ASSERT_TRUE(eventually([&] { return machines[0]->status_of("/healthz") == 200; }));
@@ -165,7 +166,7 @@ TEST_F(OneLogTest, WhoLeavesForGoodGivesItsVoteToAnother) {
 
   const RunResult next = rollcall({"leave", "--http", others[0]->http()});
   EXPECT_THAT(next.out, testing::HasSubstr("it is still a voter")) << next.out;
-  EXPECT_TRUE(eventually([&] { return is_done(join(*others[1], "kept", "a")); }));
+  EXPECT_TRUE(eventually([&] { return is_done(join(*others[1], "kept", client_a)); }));
 }
 
 }  // namespace

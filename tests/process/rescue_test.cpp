@@ -35,7 +35,8 @@ class RescueTest : public MachinesTest {
 TEST_F(RescueTest, OneSurvivorOfThreeGoesOnWithAllThatWasAnswered) {
   const Agents machines = start_voters(3);
   AgentProcess& survivor = *machines[1];
-  for (const char* id : {"a", "b"}) ASSERT_TRUE(is_done(join(*machines[0], "kept", id)));
+  for (const std::string& id : {client_a, client_b})
+    ASSERT_TRUE(is_done(join(*machines[0], "kept", id)));
   const std::uint64_t before = view_of(*machines[0], "kept");
   const Json old_log = agreement(survivor)["log"];
   const std::vector<std::string> recover = {"recover", "--data-dir",
@@ -59,9 +60,9 @@ TEST_F(RescueTest, OneSurvivorOfThreeGoesOnWithAllThatWasAnswered) {
   EXPECT_THAT(recovered.out, HasSubstr("1 group with 2 members"));
 
   survivor.start();
-  ASSERT_TRUE(eventually([&] { return is_done(join(survivor, "kept", "c")); }));
+  ASSERT_TRUE(eventually([&] { return is_done(join(survivor, "kept", client_c)); }));
   EXPECT_EQ(ids(group(survivor, "kept", "linearizable")),
-            (std::vector<std::string>{"a", "b", "c"}));
+            (std::vector<std::string>{client_a, client_b, client_c}));
   EXPECT_GT(view_of(survivor, "kept"), before + (1U << 20U)) << "no token is given twice";
   EXPECT_NE(agreement(survivor)["log"], old_log);
   // Nobody is named to the first one, and its disk is empty: the others look for it.
@@ -86,20 +87,20 @@ TEST_F(RescueTest, TwoVotersWithNewDisksAreCalledMissing) {
 /// The others were only out of reach: the operator's word counts, and nothing of theirs is lost.
 TEST_F(RescueTest, WhoWasTakenForLostFollowsTheRecoveredLog) {
   const Agents machines = start_voters(3);
-  ASSERT_TRUE(is_done(join(*machines[0], "kept", "a")));
+  ASSERT_TRUE(is_done(join(*machines[0], "kept", client_a)));
   stop(machines);
   AgentProcess& survivor = *machines[1];
   ASSERT_EQ(rescue({"recover", "--data-dir", survivor.data_directory().string()}).status, 0);
   for (AgentProcess* other : {machines[0], machines[2]}) other->start();
-  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", "b")); }));
+  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", client_b)); }));
 
   survivor.start();
   ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
-  EXPECT_EQ(ids(group(*machines[0], "kept")), std::vector<std::string>{"a"});
+  EXPECT_EQ(ids(group(*machines[0], "kept")), std::vector<std::string>{client_a});
   const Json given_up = agreement(*machines[0])["given_up"];
   ASSERT_EQ(given_up.size(), 1U);
   const RunResult shown = rollcall({"backup", "--show", given_up[0]["file"].get<std::string>()});
-  EXPECT_THAT(shown.out, HasSubstr("a, b")) << shown.err;
+  EXPECT_THAT(shown.out, HasSubstr(client_a + ", " + client_b)) << shown.err;
 }
 
 TEST_F(RescueTest, RestoreDoesNotTakeMembersThatDropItForStopped) {
@@ -118,7 +119,8 @@ TEST_F(RescueTest, RestoreDoesNotTakeMembersThatDropItForStopped) {
 
 TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   const Agents machines = start_voters(3);
-  for (const char* id : {"a", "b"}) ASSERT_TRUE(is_done(join(*machines[0], "kept", id)));
+  for (const std::string& id : {client_a, client_b})
+    ASSERT_TRUE(is_done(join(*machines[0], "kept", id)));
   const std::uint64_t before = view_of(*machines[0], "kept");
   const RunResult saved = rollcall({"backup", path("night.backup"), "--http", machines[2]->http()});
   ASSERT_EQ(saved.status, 0) << saved.err;
@@ -140,8 +142,8 @@ TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   EXPECT_THAT(unnamed.err, HasSubstr("give --cluster trial"));
 
   next.start();
-  ASSERT_TRUE(eventually([&] { return is_done(join(next, "kept", "c")); }));
-  EXPECT_EQ(ids(group(next, "kept")), (std::vector<std::string>{"a", "b", "c"}));
+  ASSERT_TRUE(eventually([&] { return is_done(join(next, "kept", client_c)); }));
+  EXPECT_EQ(ids(group(next, "kept")), (std::vector<std::string>{client_a, client_b, client_c}));
   EXPECT_GT(view_of(next, "kept"), before + (1U << 20U));
 }
 
