@@ -9,6 +9,7 @@
 #include <iostream>
 #include <utility>
 
+#include "base/ids.hpp"
 #include "process/program.hpp"
 #include "seal/key_ring.hpp"
 
@@ -47,6 +48,13 @@ bool await_each(const AgentList& agents, const std::function<bool(const AgentPro
     if (!(*late)->await([&] { return holds(**late); })) return false;
   }
   return false;
+}
+
+bool is_chosen_for_ipv6() {
+  const bool has_loopback =
+      read_file("/proc/net/if_inet6").contains("00000000000000000000000000000001");
+  return has_loopback &&
+         hash_bytes(testing::UnitTest::GetInstance()->current_test_info()->name()) % 3 == 0;
 }
 
 }  // namespace
@@ -235,14 +243,14 @@ std::size_t AgentProcess::count(const std::string& type, const std::string& memb
 
 // --- the fixture ---------------------------------------------------------------------------------
 
-ProcessTest::ProcessTest() {
+ProcessTest::ProcessTest() : uses_ipv6_(is_chosen_for_ipv6()) {
   std::ofstream(key_file()) << seal::new_key() << '\n';
   std::filesystem::permissions(key_file(), std::filesystem::perms(0600));
 }
 
 AgentProcess& ProcessTest::prepare(AgentSetup setup) {
   const std::string number = std::to_string(agents_.size() + 1);
-  if (setup.bind_ip.empty()) setup.bind_ip = "127.0.0." + number;
+  if (setup.bind_ip.empty()) setup.bind_ip = uses_ipv6_ ? "[::1]" : "127.0.0." + number;
   if (traffic_ == AgentSetup::Traffic::plain) setup.traffic = traffic_;
   if (extras_ == AgentSetup::Extras::none) setup.extras = extras_;
   const auto place = directory() / sample::folder / (number + "-" + setup.name);

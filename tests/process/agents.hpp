@@ -35,8 +35,9 @@ struct AgentSetup {
   std::vector<std::string> flags = {};
   std::vector<std::string> environment = {};
   enum class Data : std::uint8_t { kept, none } data = Data::kept;
-  /// IPv6 stands in brackets. Empty: 127.0.0.1 for a test's first agent, 127.0.0.2 for the second,
-  /// … so that all but the first have an address which the kernel would not choose to send from.
+  /// IPv6 stands in brackets. Empty: [::1] in a third of the tests, chosen by their names. In the
+  /// others 127.0.0.1 for the first agent, 127.0.0.2 for the second, … so that all but the first
+  /// have an address which the kernel would not choose to send from.
   std::string bind_ip = {};
   /// Empty: the agent chooses.
   std::string advertise_ip = {};
@@ -138,6 +139,8 @@ class ProcessTest : public testing::Test {
   void use_no_key() { traffic_ = AgentSetup::Traffic::plain; }
   /// For the agents that follow, where a test compares whole lists of tags or services.
   void use_no_extras() { extras_ = AgentSetup::Extras::none; }
+  /// For the agents that follow, where a test spells their addresses out or speaks to them itself.
+  void use_ipv4() { uses_ipv6_ = false; }
   /// What the agents encrypt with.
   [[nodiscard]] std::string key_file() const { return directory() / "cluster key"; }
 
@@ -168,6 +171,7 @@ class ProcessTest : public testing::Test {
   TempDirectory directory_;
   AgentSetup::Traffic traffic_ = AgentSetup::Traffic::encrypted;
   AgentSetup::Extras extras_ = AgentSetup::Extras::usual;
+  bool uses_ipv6_;
   std::vector<std::unique_ptr<AgentProcess>> agents_;
 };
 

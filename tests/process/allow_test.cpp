@@ -19,6 +19,8 @@ using testing::Not;
 
 class AllowTest : public ProcessTest {
  protected:
+  AllowTest() { use_ipv4(); }
+
   static std::uint64_t counter(const AgentProcess& agent, const char* name) {
     return agent.get("/v1/status").value(name, std::uint64_t{0});
   }

@@ -20,6 +20,7 @@ class ConsulClientsTest : public ProcessTest {
  protected:
   AgentProcess& start_with_consul() {
     use_no_extras();
+    use_ipv4();
     AgentProcess& agent =
         start({.name = host_name(1), .flags = {"--consul-api", consul_.address()}});
     EXPECT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));

@@ -15,6 +15,8 @@ using testing::HasSubstr;
 
 class DnsTest : public ProcessTest {
  protected:
+  DnsTest() { use_ipv4(); }
+
   AgentProcess& start_offering(const std::string& name, const std::vector<std::string>& services) {
     std::vector<std::string> flags = {"--dns", dns_.address()};
     for (const std::string& service : services) flags.insert(flags.end(), {"--service", service});
@@ -55,13 +57,26 @@ class DnsTest : public ProcessTest {
   FreePort dns_;
 };
 
+TEST_F(DnsTest, AnswersWithTheIpv6AddressOfAnotherMember) {
+  const AgentProcess& first =
+      start({.name = host_name(1), .flags = {"--dns", dns_.address()}, .bind_ip = "[::1]"});
+  start({.name = host_name(2),
+         .join = {first.bind()},
+         .flags = {"--service", "web:80"},
+         .bind_ip = "[::1]"});
+
+  EXPECT_TRUE(eventually([&] { return dig({"web.service.rollcall", "AAAA"}) == "::1\n"; }));
+  EXPECT_EQ(dig({"web.service.rollcall", "A"}), "");
+}
+
 TEST_F(DnsTest, AnswersDigByUdpAndTcp) {
-  AgentProcess& agent = start_offering("db1", {"web:80", "web2:81"});
+  AgentProcess& agent = start_offering("ip-172-31-20-101", {"web:80", "web2:81"});
   ASSERT_TRUE(eventually([&] { return dig({"web.service.rollcall"}) == "127.0.0.1\n"; }));
-  EXPECT_EQ(dig({"_web._tcp.service.rollcall", "SRV"}), "1 1 80 db1.node.rollcall.\n");
-  EXPECT_EQ(dig({"+tcp", "web2.service.rollcall", "SRV"}), "1 1 81 db1.node.rollcall.\n");
-  EXPECT_EQ(dig({"db1.node.rollcall"}), "127.0.0.1\n");
-  EXPECT_EQ(dig({"-x", "127.0.0.1"}), "db1.node.rollcall.\n");
+  EXPECT_EQ(dig({"_web._tcp.service.rollcall", "SRV"}), "1 1 80 ip-172-31-20-101.node.rollcall.\n");
+  EXPECT_EQ(dig({"+tcp", "web2.service.rollcall", "SRV"}),
+            "1 1 81 ip-172-31-20-101.node.rollcall.\n");
+  EXPECT_EQ(dig({"ip-172-31-20-101.node.rollcall"}), "127.0.0.1\n");
+  EXPECT_EQ(dig({"-x", "127.0.0.1"}), "ip-172-31-20-101.node.rollcall.\n");
 
   // Who leads a group of programs is found without any of rollcall's own words.
   const RunResult joined = rollcall(
@@ -75,7 +90,7 @@ TEST_F(DnsTest, AnswersDigByUdpAndTcp) {
 /// A client takes an answer only from the address that it asked.
 TEST_F(DnsTest, AnswersFromTheAddressThatWasAsked) {
   AgentProcess& agent =
-      start({.name = "db1",
+      start({.name = "ip-172-31-20-101",
              .flags = {"--service", "web:80", "--dns", "[::]:" + std::to_string(dns_.number())}});
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   ASSERT_TRUE(eventually([&] { return dig({"web.service.rollcall"}) == "127.0.0.1\n"; }));
@@ -89,7 +104,7 @@ TEST_F(DnsTest, AnswersFromTheAddressThatWasAsked) {
 }
 
 TEST_F(DnsTest, StandsBehindUnbound) {
-  start_offering("db1", {"web:80"});
+  start_offering("ip-172-31-20-101", {"web:80"});
   const FreePort port;
   const auto file = directory() / "unbound.conf";
   std::ofstream(file) << "server:\n  interface: 127.0.0.1\n  port: " << port.number()
@@ -106,7 +121,8 @@ TEST_F(DnsTest, StandsBehindUnbound) {
   EXPECT_TRUE(eventually([&] {
     return dig(port.number(), {"web.service.rollcall"}) == "127.0.0.1\n";
   })) << read_file(directory() / "server.log");
-  EXPECT_EQ(dig(port.number(), {"web.service.rollcall", "SRV"}), "1 1 80 db1.node.rollcall.\n");
+  EXPECT_EQ(dig(port.number(), {"web.service.rollcall", "SRV"}),
+            "1 1 80 ip-172-31-20-101.node.rollcall.\n");
 }
 
 /// As every program asks: by the C library, which asks dnsmasq, which asks the agent.
@@ -125,7 +141,7 @@ TEST_F(DnsTest, AnswersByAnotherWayThanTheQueryCame) {
 }
 
 TEST_F(DnsTest, TellsHaproxyWhereItsServersAre) {
-  AgentProcess& agent = start_offering("db1", {"web:80"});
+  AgentProcess& agent = start_offering("ip-172-31-20-101", {"web:80"});
   const std::string place = directory().string();
   std::ofstream(place + "/haproxy.cfg")
       << "global\n  stats socket " << place << "/haproxy.sock\ndefaults\n  mode http\n"
@@ -151,8 +167,8 @@ TEST_F(DnsTest, TellsHaproxyWhereItsServersAre) {
 }
 
 TEST_F(DnsTest, SaysWhyItCannotListen) {
-  start_offering("db1", {});
-  ASSERT_TRUE(eventually([&] { return dig({"db1.node.rollcall"}) == "127.0.0.1\n"; }));
+  start_offering("ip-172-31-20-101", {});
+  ASSERT_TRUE(eventually([&] { return dig({"ip-172-31-20-101.node.rollcall"}) == "127.0.0.1\n"; }));
   const RunResult second =
       rollcall({"agent", "--bind", "127.0.0.1:0", "--http", "off", "--dns", dns_.address()});
   EXPECT_EQ(second.status, 1);

@@ -129,6 +129,7 @@ TEST_F(HandlersTest, AreCheckedAtTheStart) {
 
 /// nginx in front of twelve servers (the agents' own HTTP), ten of which fail together.
 TEST_F(HandlersSoloTest, KeepTheUpstreamsOfNginx) {
+  use_ipv4();
   constexpr std::size_t servers = 12;
   constexpr std::size_t failing = 10;
   const FreePort port;

@@ -63,6 +63,7 @@ class HostileAgreementTest : public AgreementTest {
  protected:
   void SetUp() override {
     use_no_key();
+    use_ipv4();
     agent_ = &start({.name = host_name(1)});
     AgentProcess& evil =
         start({.name = "evil", .join = {agent_->bind()}, .flags = {"--agreement", "off"}});

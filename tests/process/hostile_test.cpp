@@ -69,6 +69,7 @@ std::uint64_t refused_datagrams(const AgentProcess& agent) {
 }
 
 TEST_F(ProcessTest, ADatagramOfAnotherVersionIsRefusedAndCounted) {
+  use_ipv4();
   use_no_key();
   AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
@@ -86,6 +87,7 @@ TEST_F(ProcessTest, ADatagramOfAnotherVersionIsRefusedAndCounted) {
 }
 
 TEST_F(ProcessTest, AStreamOfAnotherVersionIsToldSo) {
+  use_ipv4();
   use_no_key();
   AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
@@ -104,6 +106,7 @@ TEST_F(ProcessTest, AStreamOfAnotherVersionIsToldSo) {
 }
 
 TEST_F(ProcessTest, AStreamOfAnotherClusterIsToldSo) {
+  use_ipv4();
   use_no_key();
   AgentProcess& agent = start({.name = host_name(1)});
   ASSERT_TRUE(agent.await_state(host_name(1), "alive"));
@@ -123,6 +126,7 @@ TEST_F(ProcessTest, AStreamOfAnotherClusterIsToldSo) {
 }
 
 TEST_F(ProcessTest, RandomBytesOnEveryPortEndNobodyAndAccuseNobody) {
+  use_ipv4();
   use_no_key();
   constexpr int rounds = 200;
   const auto cluster = start_cluster(3);
@@ -159,6 +163,7 @@ TEST_F(ProcessTest, RandomBytesOnEveryPortEndNobodyAndAccuseNobody) {
 }
 
 TEST_F(ProcessTest, StreamsThatSayNothingDoNotKeepOthersOut) {
+  use_ipv4();
   use_no_key();
   constexpr std::size_t streams = 300;
   const auto cluster = start_cluster(2);

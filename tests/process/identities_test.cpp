@@ -137,6 +137,7 @@ TEST_F(IdentitiesTest, MembersProveWhoTheyAreAndOthersStayOut) {
 
 /// A stolen machine has the cluster's key and an identity, but only its own.
 TEST_F(IdentitiesTest, NobodyAgreesOrAsksInTheNameOfAnother) {
+  use_ipv4();
   const Agents machines = start_with_identities(3);
   const std::string directory_of = directory().string() + "/";
   const auto own = read_identity(directory_of + host_name(3) + ".identity", host_name(3));

@@ -99,6 +99,7 @@ TEST_F(SealedTest, WhoLacksTheKeyIsToldSoAndStaysOut) {
 }
 
 TEST_F(SealedTest, AFloodOfForeignDatagramsChangesNothing) {
+  use_ipv4();
   const Agents agents = start_cluster(2, with_patient_probes());
   asio::io_context io;
   asio::ip::udp::socket socket(io, asio::ip::udp::v4());
@@ -124,6 +125,7 @@ TEST_F(SealedTest, AFloodOfForeignDatagramsChangesNothing) {
 }
 
 TEST_F(SealedTest, NothingIsReadableOnTheWayAndTheKeyIsNowhere) {
+  use_ipv4();
   asio::io_context io;
   asio::ip::tcp::acceptor listener(io, {asio::ip::address_v4::loopback(), 0});
   const std::string seed = "127.0.0.1:" + std::to_string(listener.local_endpoint().port());

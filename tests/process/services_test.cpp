@@ -15,6 +15,8 @@ using testing::HasSubstr;
 
 class ServicesTest : public ProcessTest {
  protected:
+  ServicesTest() { use_ipv4(); }
+
   /// "NAME 127.0.0.1:80 passing" for each, as that agent knows them.
   static std::vector<std::string> found(const AgentProcess& agent, const std::string& query) {
     std::vector<std::string> list;
