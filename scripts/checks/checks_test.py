@@ -13,6 +13,7 @@ import batches
 import layers
 import links
 import lint
+import tidy_batches
 import tree
 import words
 
@@ -25,6 +26,22 @@ def layer_problems(path, line):
 
 def word_problems(path, text):
     return words.check(pathlib.PurePosixPath(path), HEAD + text)
+
+
+class TidyBatches(unittest.TestCase):
+    TEXTS = {"src/a/deep.hpp": "", "src/b/deep.hpp": "", "src/a/top.hpp": '#include "a/deep.hpp"',
+             "src/a/one.cpp": '#include "a/top.hpp"', "src/a/two.cpp": '#include "a/top.hpp"'}
+
+    def sources_for(self, *names):
+        texts = {pathlib.Path(name): text for name, text in self.TEXTS.items()}
+        return [str(path) for path in tidy_batches.sources_for([*map(pathlib.Path, names)], texts)]
+
+    def test_checks_a_header_with_a_source_that_includes_it(self):
+        self.assertEqual(["src/a/one.cpp"], self.sources_for("src/a/deep.hpp"))
+        self.assertEqual(["src/a/two.cpp"], self.sources_for("src/a/deep.hpp", "src/a/two.cpp"))
+
+    def test_refuses_a_header_that_nothing_includes(self):
+        self.assertRaises(SystemExit, self.sources_for, "src/b/deep.hpp")
 
 
 class Batches(unittest.TestCase):

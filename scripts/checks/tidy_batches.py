@@ -7,12 +7,16 @@
 
 BUILD has compile_commands.json. Sources that are compiled alike become one that includes them all,
 in BUILD/batches with a compile_commands.json of its own. Prints the batches, each ended by a NUL
-byte. Fails on a file that the build does not know.
+byte. A header is checked with a source that includes it. Fails on a source that the build does not
+know, and on a header that no source includes.
 """
 import collections
 import json
 import pathlib
 import sys
+
+import layers
+import tree
 
 BATCH_MAX = 12
 
@@ -23,6 +27,36 @@ def commands_of(build: pathlib.Path) -> dict[pathlib.Path, str]:
     return {
         pathlib.Path(entry["file"]): entry["command"].partition(" -o ")[0] for entry in entries
     }
+
+
+def includers_of(texts: dict[pathlib.Path, str]) -> dict[pathlib.Path, set[pathlib.Path]]:
+    """For each of these files, those of them that include it directly."""
+    by_name = collections.defaultdict(list)
+    for file in texts:
+        by_name[file.name].append(file)
+    includers: dict[pathlib.Path, set[pathlib.Path]] = {file: set() for file in texts}
+    for file, text in texts.items():
+        for found in filter(None, map(layers.INCLUDE.match, text.splitlines())):
+            for header in by_name[pathlib.Path(found[2]).name]:
+                if header.match(found[2]):
+                    includers[header].add(file)
+    return includers
+
+
+def sources_for(files: list[pathlib.Path], texts: dict[pathlib.Path, str]) -> list[pathlib.Path]:
+    """The sources among the files, and one more for each header that none of them includes."""
+    includers = includers_of(texts)
+    sources = [file for file in files if file.suffix == ".cpp"]
+    for header in (file for file in files if file.suffix != ".cpp"):
+        reached = [header]
+        for file in reached:
+            reached += sorted(includers[file].difference(reached))
+        candidates = [file for file in reached if file.suffix == ".cpp"]
+        if not candidates:
+            raise SystemExit(f"tidy: no source includes {header}")
+        if set(candidates).isdisjoint(sources):
+            sources.append(candidates[0])
+    return sources
 
 
 def write_batches(build: pathlib.Path, files: list[pathlib.Path]) -> list[pathlib.Path]:
@@ -51,7 +85,16 @@ def write_batches(build: pathlib.Path, files: list[pathlib.Path]) -> list[pathli
     return batches
 
 
-if __name__ == "__main__":
-    sources = [pathlib.Path(name).resolve() for name in sys.argv[2:]]
-    for made in write_batches(pathlib.Path(sys.argv[1]).resolve(), sources):
+def main() -> None:
+    build = pathlib.Path(sys.argv[1]).resolve()
+    files = [pathlib.Path(name).resolve() for name in sys.argv[2:]]
+    compiled = commands_of(build)
+    ours = [tree.ROOT / path for path in tree.files(".cpp", ".hpp")]
+    texts = {path: path.read_text(encoding="utf-8")
+             for path in ours if path in compiled or path.suffix == ".hpp"}
+    for made in write_batches(build, sources_for(files, texts)):
         print(made, end="\0")
+
+
+if __name__ == "__main__":
+    main()

@@ -20,9 +20,8 @@
 
 #include "base/address.hpp"
 
-namespace rollcall::http {
 // The server has an Answer too, and the linker would take one's destructor for the other.
-inline namespace raw_socket {
+namespace rollcall::http::inline raw_socket {
 
 /// One answer as it was on the wire.
 struct Answer {
@@ -158,5 +157,4 @@ class RawSocket {
   std::string unread_;
 };
 
-}  // namespace raw_socket
-}  // namespace rollcall::http
+}  // namespace rollcall::http::inline raw_socket
