@@ -23,14 +23,22 @@ TEST_P(Swarm, HoldsWhatMustHold) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Swarm, testing::ValuesIn(sim::seeds(200)), sim::seed_name);
 
-/// These seeds once showed faults. With other names they would be other runs.
+/// The seeds below were found with short names. With others they would be other runs.
+RunResult run_numbered(std::uint64_t seed) {
+  Scenario scenario = draw_scenario(seed);
+  scenario.cluster.hosts = sim::Hosts::numbered;
+  return run_scenario(scenario, {.seed = seed});
+}
+
+/// The fault that docs/simulator.md describes. Once it is mended, the seed belongs to Found.
+TEST(KnownSwarmFault, AMemberThatLosesMostPacketsStillFailsAnother) {
+  EXPECT_NE(run_numbered(5911).violations, "");
+}
+
 class NumberedSwarm : public Swarm {};
 
 TEST_P(NumberedSwarm, HoldsWhatMustHold) {
-  Scenario scenario = draw_scenario(GetParam());
-  scenario.cluster.hosts = sim::Hosts::numbered;
-
-  const RunResult result = run_scenario(scenario, {.seed = GetParam()});
+  const RunResult result = run_numbered(GetParam());
 
   EXPECT_TRUE(result.holds()) << result.violations << testing::PrintToString(result.broken);
 }
