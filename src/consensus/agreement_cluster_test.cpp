@@ -41,8 +41,9 @@ TEST(AgreementClusterTest, MakesOneFirstViewOfAllWhoAreThere) {
 
 TEST(AgreementClusterTest, GathersThoseWhoJoinTogether) {
   AgreementWorld world({.members = 6});
-  for (const std::string& late : {"m03"_host, "m04"_host, "m05"_host})
+  for (const std::string& late : {"m03"_host, "m04"_host, "m05"_host}) {
     world.peers[late].state = Peer::State::left;
+  }
   world.tell_peers();
   form(world);
   for (const std::string& late : {"m03"_host, "m04"_host, "m05"_host}) {

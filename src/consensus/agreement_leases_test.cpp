@@ -32,7 +32,7 @@ class LeasesTest : public testing::Test {
     }
   }
 
-  AgreementWorld world;
+  AgreementWorld world;  // NOLINT(readability-identifier-naming)
 };
 
 TEST_F(LeasesTest, EvictsWhoIsSilent) {
@@ -249,7 +249,7 @@ class ChecksTest : public testing::Test {
     return {.group = "jobs", .id = key.substr(5), .granted = granted};
   }
 
-  AgreementWorld world;
+  AgreementWorld world;  // NOLINT(readability-identifier-naming)
 };
 
 TEST_F(ChecksTest, SharesThemOut) {

@@ -57,8 +57,8 @@ class SoakTest : public testing::TestWithParam<std::uint64_t> {
     world.check();
   }
 
-  AgreementWorld world;
-  Prng prng;
+  AgreementWorld world;  // NOLINT(readability-identifier-naming)
+  Prng prng;             // NOLINT(readability-identifier-naming)
 };
 
 /// How often each client came and went, by the log alone.
@@ -176,6 +176,8 @@ TEST_P(SoakTest, EvictsNobodyWhoseHeartbeatWasAnswered) {
   EXPECT_GT(evicted, 5U);
 }
 
+// clang-tidy 19 sees no change to any variable of this test.
+// NOLINTBEGIN(misc-const-correctness, readability-function-cognitive-complexity)
 /// Twelve members of whom nine die, leave and come back, as each learns at moments of its own;
 /// and now and then one of them wrongly finds one of the other three failed.
 TEST_P(SoakTest, EndsWithTheViewOfThoseWhoAreThere) {
@@ -228,6 +230,7 @@ TEST_P(SoakTest, EndsWithTheViewOfThoseWhoAreThere) {
   EXPECT_GT(cluster.registry("m00"_host).cluster().number(), 30U);
   EXPECT_EQ(cluster.hosts.at("m01"_host).new_lives, 0U);
 }
+// NOLINTEND(misc-const-correctness, readability-function-cognitive-complexity)
 
 INSTANTIATE_TEST_SUITE_P(Seeds, SoakTest, testing::Range<std::uint64_t>(1, 9));
 

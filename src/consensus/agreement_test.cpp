@@ -22,7 +22,7 @@ class AgreementTest : public testing::Test {
   }
   ~AgreementTest() override { world.check(); }
 
-  AgreementWorld world;
+  AgreementWorld world;  // NOLINT(readability-identifier-naming)
 };
 
 TEST_F(AgreementTest, AnswersWhatWasCommittedAndAppliedHere) {
@@ -58,6 +58,7 @@ TEST_F(AgreementTest, ProposesAgainSoonWhatWasRefused) {
 TEST_F(AgreementTest, ProposesAllAgainInOrderToANewLeader) {
   world.is_deaf = true;
   std::vector<RequestToken> asked;
+  asked.reserve(20);
   for (int i = 0; i < 20; ++i) {
     asked.push_back(world.join("m02"_host, "jobs", client("c" + std::to_string(i))));
   }
@@ -247,7 +248,7 @@ class WindowTest : public testing::Test {
     return asked;
   }
 
-  AgreementWorld world;
+  AgreementWorld world;  // NOLINT(readability-identifier-naming)
 };
 
 TEST_F(WindowTest, HoldsRequestsBackAndRefusesBeyondTheQueue) {
@@ -310,8 +311,8 @@ TEST_F(WindowTest, BeginsAnotherSessionWhenItsOwnIsForgotten) {
   }
   // So many others are used that the one of m01 is pushed out.
   for (std::uint64_t i = 0; i <= registry::sessions_max; ++i) {
-    registry::Command command{.request = {{9, i + 1}, 1, 1},
-                              .action = registry::Leave{"jobs", "nobody", {}}};
+    const registry::Command command{.request = {{9, i + 1}, 1, 1},
+                                    .action = registry::Leave{"jobs", "nobody", {}}};
     Committed next{.term = world.term,
                    .index = world.log.back().index + 1,
                    .command = registry::encode(command)};
@@ -346,10 +347,10 @@ TEST_F(AgreementTest, StopsFollowingWhereASnapshotHasMoreThanItSays) {
   world.run(100ms);
   AgreementWorld::Host& host = world.hosts.at("m01"_host);
   host.log.clear();
-  host.log.push_back(Restored{
+  host.log.emplace_back(Restored{
       .term = world.term, .index = known + 1, .snapshot = world.registry("m00"_host).snapshot()});
   for (const Committed& one : world.log) {
-    if (one.index > known) host.log.push_back(one);
+    if (one.index > known) host.log.emplace_back(one);
   }
   world.reconnect("m01"_host);
   world.run(100ms);

@@ -51,7 +51,9 @@ struct WorldOptions {
 
 class AgreementWorld {
  public:
-  explicit AgreementWorld(WorldOptions options = {}) : options_(options), prng_(options.seed) {
+  explicit AgreementWorld(const WorldOptions& options = {})
+      : options_(options),
+        prng_(options.seed) {
     for (std::size_t i = 0; i < options.members; ++i) {
       peers[name(i)] = peer_of(name(i));
     }
@@ -161,7 +163,7 @@ class AgreementWorld {
       const auto* const committed = std::get_if<Committed>(&event);
       return committed != nullptr && committed->index <= other.index();
     });
-    host.log.push_front(
+    host.log.emplace_front(
         Restored{.term = other.term(), .index = other.index(), .snapshot = other.snapshot()});
   }
 

@@ -266,8 +266,9 @@ TEST(ReplicaServeTest, AnswersWithNothingWhenThePatienceIsOver) {
 
 TEST(ReplicaServeTest, HoldsNoMoreThanItMay) {
   Driven voter(1, 2);
-  for (const std::string& name : {"x"_host, "y"_host, "x"_host, "z"_host})
+  for (const std::string& name : {"x"_host, "y"_host, "x"_host, "z"_host}) {
     voter.hear(name, question(50));
+  }
   std::string to;
   (void)voter.only<FetchReply>(&to);
   EXPECT_EQ(to, "z"_host);

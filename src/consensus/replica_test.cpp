@@ -318,8 +318,9 @@ TEST_F(ReplicaTest, VotersSpreadOverZones) {
 
 TEST_F(ReplicaTest, FiveVotersWhereFiveAreWanted) {
   world_.add("a"_host, {.introducer = true, .voters_wanted = 5});
-  for (const std::string& name : {"b"_host, "c"_host, "d"_host, "e"_host, "f"_host})
+  for (const std::string& name : {"b"_host, "c"_host, "d"_host, "e"_host, "f"_host}) {
     world_.add(name, {.voters_wanted = 5});
+  }
   EXPECT_TRUE(world_.run_until([&] {
     return has_voters({"a"_host, "b"_host, "c"_host, "d"_host, "e"_host});
   })) << world_.text();

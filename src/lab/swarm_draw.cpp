@@ -76,6 +76,7 @@ class ScenarioDrawing {
   void draw_faults() {
     const std::size_t count = 1 + prng_.below(faults_most);
     std::vector<Duration> times;
+    times.reserve(count);
     const auto latest = static_cast<std::size_t>(faults_within / 1ms);
     for (std::size_t i = 0; i < count; ++i) times.push_back(milliseconds(0, latest));
     std::ranges::sort(times);

@@ -33,8 +33,8 @@ void fold(Targets& targets, std::size_t members) {
 
 class Shrinker {
  public:
-  Shrinker(const Scenario& scenario, const ShrinkOptions& options)
-      : best_(scenario),
+  Shrinker(Scenario scenario, const ShrinkOptions& options)
+      : best_(std::move(scenario)),
         options_(options) {}
 
   Scenario run() {

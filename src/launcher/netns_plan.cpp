@@ -157,7 +157,7 @@ std::vector<Port> parse_ports(std::string_view json) {
   for (const auto& link : list) {
     if (!link.is_object() || !link.contains("ifname") || !link.contains("flags")) continue;
     const auto& flags = link["flags"];
-    const bool is_up = std::find(flags.begin(), flags.end(), "UP") != flags.end();
+    const bool is_up = std::ranges::any_of(flags, [](const auto& flag) { return flag == "UP"; });
     ports.push_back({.name = link["ifname"], .link = is_up ? Link::up : Link::down});
   }
   return ports;
@@ -177,8 +177,16 @@ std::string fault_rules(const NetworkFaults& faults) {
   if (faults.any()) text += "    ether type arp accept\n";
   for (const Names& group : faults.groups) {
     const std::string ports = set_of(group);
-    text += "    iifname " + ports + " oifname != " + ports + " drop\n";
-    text += "    iifname != " + ports + " oifname " + ports + " drop\n";
+    text.append("    iifname ")
+        .append(ports)
+        .append(" oifname != ")
+        .append(ports)
+        .append(" drop\n");
+    text.append("    iifname != ")
+        .append(ports)
+        .append(" oifname ")
+        .append(ports)
+        .append(" drop\n");
   }
   for (const Cut& cut : faults.cuts) {
     text += "    iifname " + quoted_port(cut.from) + " oifname " + quoted_port(cut.to) + " drop\n";
