@@ -112,9 +112,11 @@ TEST_F(ServicesTest, ItsMemberLooksWhetherItIsWell) {
   EXPECT_TRUE(eventually([&] { return found(other, "api").empty(); }));
   EXPECT_EQ(found(other, "api?critical=true"),
             List{host_name(1) + " 127.0.0.1:" + port + " critical"});
-  EXPECT_THAT(command(other, {"service", "lookup", "api"}),
-              HasSubstr("all instances of 'api' are critical: 127.0.0.1:" + port + " on " +
-                        host_name(1) + " (Connection refused); repair them"));
+  // A check that the kill cut short says "Connection reset by peer" first.
+  const std::string reason = "all instances of 'api' are critical: 127.0.0.1:" + port + " on " +
+                             host_name(1) + " (Connection refused); repair them";
+  const auto lookup = [&] { return command(other, {"service", "lookup", "api"}); };
+  EXPECT_TRUE(eventually([&] { return lookup().contains(reason); })) << lookup();
   agent.kill();
   agent.start();
   checked.start();
