@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include <boost/asio/streambuf.hpp>
 #include <boost/asio/write.hpp>
 
+#include "base/samples.hpp"
 #include "runtime/test_support.hpp"
 
 namespace rollcall::runtime {
@@ -209,13 +211,16 @@ TEST_F(ClientChecksTest, AsksNoMoreThanSoManyAtOnceAndAllInTheEnd) {
   TestServer silent(io_, "");
   constexpr std::size_t clients = ClientChecks::probes_max + 100;
   for (std::size_t i = 0; i < clients; ++i) {
-    begin("w" + std::to_string(i), check_of_silence(silent, 100));
+    begin(sample::client_id(i), check_of_silence(silent, 1));
   }
 
   std::size_t most = 0;
+  std::set<std::string> checked;
   EXPECT_TRUE(run_until(io_, [&] {
     most = std::max(most, checks_.probes());
-    return silent.connections >= 2 * clients;
+    checked.insert(failed_.begin(), failed_.end());
+    failed_.clear();
+    return checked.size() == clients && silent.connections > 0;
   }));
 
   EXPECT_LE(most, ClientChecks::probes_max);
