@@ -13,6 +13,9 @@ TEST_P(ReplicaLife, OneLogGoesOnAndTwoOfThreeDecide) {
 TEST_P(ReplicaLife, OfTwoLogsThatMeetTheOlderGoesOn) {
   OrdinaryLife(GetParam()).live_through_two_logs();
 }
+TEST_P(ReplicaLife, AnUpdateWaitsUntilAFailedVoterIsReplaced) {
+  OrdinaryLife(GetParam()).update_beside_a_failed_voter();
+}
 INSTANTIATE_TEST_SUITE_P(Seeds, ReplicaLife, testing::Range<std::uint64_t>(1, 101));
 
 }  // namespace

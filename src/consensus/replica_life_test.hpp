@@ -57,6 +57,21 @@ class OrdinaryLife {
     ASSERT_EQ(given_up.front().second, own) << "what was agreed in it was not kept";
     for (int i = 0; i < 3; ++i) ASSERT_TRUE(world_.commit_from(any())) << world_.text();
   }
+  /// An update goes on to the next voter when the member before says that it is ready. Another
+  /// voter has failed, so that must wait until it is replaced.
+  void update_beside_a_failed_voter() {
+    ASSERT_NO_FATAL_FAILURE(begin(0, 4));
+    const auto voters = world_.voters();
+    const std::string spare =
+        *std::ranges::find_if(names_, [&](const auto& name) { return !voters.contains(name); });
+    world_.crash(*voters.begin());
+    world_.run_for(5s);
+    world_.crash(spare);
+    world_.start(spare);
+    ASSERT_TRUE(world_.run_until([&] { return is_ready(spare); }, 120s)) << world_.text();
+    world_.crash(*voters.rbegin());
+    ASSERT_TRUE(world_.commit_from(spare)) << "the update ended the majority\n" << world_.text();
+  }
 
  private:
   void befall(std::string& what) {
@@ -77,8 +92,8 @@ class OrdinaryLife {
   }
 
   /// All have the same line, and start within a few seconds of one another.
-  void begin(double waits_for_others) {
-    const std::size_t members = 3 + world_.prng().below(3);
+  void begin(double waits_for_others, std::size_t members_min = 3) {
+    const std::size_t members = members_min + world_.prng().below(3);
     const bool together = world_.prng().chance(waits_for_others);
     for (std::size_t i = 0; i < members; ++i) {
       names_.push_back(host_lettered(i));

@@ -31,6 +31,9 @@ namespace {
 void live_on(OrdinaryLife& life) {
   life.live(12);
 }
+void update(OrdinaryLife& life) {
+  life.update_beside_a_failed_voter();
+}
 void meet(OrdinaryLife& life) {
   life.live_through_two_logs();
 }
@@ -39,7 +42,7 @@ constexpr BadLife bad_lives[] = {
     {LifeMutant::begins_unheard, live_on, "a second log was begun"},
     {LifeMutant::begins_unasked, live_on, "a second log was begun"},
     {LifeMutant::drops_voters, live_on, "voters().size()"},
-    {LifeMutant::ready_at_once, live_on, "of the voters"},
+    {LifeMutant::ready_at_once, update, "the update ended the majority"},
     {LifeMutant::no_log_gives_way, meet, "has_left_log"},
 };
 static_assert(std::size(bad_lives) == mutant_count<LifeMutant>);
