@@ -28,7 +28,6 @@ class SealedTest : public SealedMachinesTest {
     return agent.get("/v1/status").value("datagrams_foreign", std::uint64_t{0});
   }
 };
-using SealedSoloTest = SealedTest;
 
 TEST_F(SealedTest, MembersFindAgreeFailAndComeBack) {
   const Agents machines = prepare_machines(3, {"--key-file", new_key_file()});
@@ -49,27 +48,58 @@ TEST_F(SealedTest, MembersFindAgreeFailAndComeBack) {
   EXPECT_EQ(ids(group(*machines[0], "db", "linearizable")), std::vector<std::string>{"a"});
 }
 
-TEST_F(SealedSoloTest, AMemberThatStandsAsideComesBackAlthoughAnotherHasRestarted) {
-  const Agents machines = prepare_machines(
-      3, {"--allow-faults", "--probe-interval", "120ms", "--probe-timeout", "100ms"});
-  for (AgentProcess* machine : machines) machine->start();
-  ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
-  AgentProcess& deaf = *machines[0];
-  // It steps aside when it hears again, if it has lost 14 samples by then. With these probes it
-  // takes a sample a second, however much it doubts its own health.
-  const std::string faults = R"({"faults":[{"peer":"*","direction":"in","cut":true,"for":"25s"}]})";
-  const auto set = deaf.request({.method = "POST", .target = "/v1/faults", .body = faults});
-  ASSERT_TRUE(set && set->status == 200) << (set ? set->body : "no answer");
-  // Its judges must hear it speak meanwhile. Its own pings come too rarely to count on.
-  ASSERT_TRUE(eventually([&] {
-    rollcall({"event", "deploy", "--http", deaf.http()});
-    return machines[1]->state_of(deaf.name()) == "failed";
-  }));
+class DeafMemberSoloTest : public SealedTest {
+ protected:
+  Agents start_machines(const std::string& agreement) {
+    Agents machines = prepare_machines(3, {"--allow-faults", "--probe-interval", "120ms",
+                                           "--probe-timeout", "100ms", "--agreement", agreement});
+    for (AgentProcess* machine : machines) machine->start();
+    return machines;
+  }
+  /// It steps aside when it hears again, if it has lost 14 samples by then. With these probes it
+  /// takes a sample a second, however much it doubts its own health.
+  static void deafen(const AgentProcess& deaf, const AgentProcess& judge) {
+    const std::string faults =
+        R"({"faults":[{"peer":"*","direction":"in","cut":true,"for":"25s"}]})";
+    const auto set = deaf.request({.method = "POST", .target = "/v1/faults", .body = faults});
+    ASSERT_TRUE(set && set->status == 200) << (set ? set->body : "no answer");
+    // Its judges must hear it speak meanwhile. Its own pings come too rarely to count on.
+    ASSERT_TRUE(eventually([&] {
+      rollcall({"event", "deploy", "--http", deaf.http()});
+      return judge.state_of(deaf.name()) == "failed";
+    }));
+  }
+  static void restart(AgentProcess& machine) {
+    machine.signal(SIGTERM);
+    EXPECT_EQ(machine.wait(), 0);
+    machine.start();
+  }
+};
+
+TEST_F(DeafMemberSoloTest, StandsAsideAndComesBackAlthoughAnotherHasRestarted) {
+  const Agents machines = start_machines("off");
+  ASSERT_TRUE(await_all_see_all(machines));
+  const AgentProcess& deaf = *machines[0];
+  ASSERT_NO_FATAL_FAILURE(deafen(deaf, *machines[1]));
   ASSERT_TRUE(deaf.await([&] { return deaf.phase() == "aside"; })) << deaf.log();
 
-  machines[2]->signal(SIGTERM);
-  EXPECT_EQ(machines[2]->wait(), 0);
-  machines[2]->start();
+  restart(*machines[2]);
+
+  EXPECT_TRUE(await_all_see_all(machines));
+}
+
+/// The log may tell it of its removal before the verdict does (PROTOCOL.md, "Standing aside").
+TEST_F(DeafMemberSoloTest, VotesAgainAlthoughAnotherHasRestarted) {
+  const Agents machines = start_machines("on");
+  ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
+  const AgentProcess& deaf = *machines[0];
+  ASSERT_NO_FATAL_FAILURE(deafen(deaf, *machines[1]));
+  ASSERT_TRUE(deaf.await([&] {
+    return deaf.phase() == "aside" ||
+           deaf.log().contains("the agreed view has removed this member");
+  })) << deaf.log();
+
+  restart(*machines[2]);
 
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
 }
