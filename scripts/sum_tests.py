@@ -14,14 +14,15 @@ SECTION = re.compile(r"^Output:\n-+\n(.*?)^<end of output>.*?^-+\nTest (\w+)", r
 
 
 def number_after(words: str, output: str) -> int:
-    found = re.search(rf"^\[  {words}  \] (\d+) tests?[.,]", output, re.M)
+    found = re.search(rf"^\[  {words} +\] (\d+) tests?[.,]", output, re.M)
     return int(found.group(1)) if found else 0
 
 
 def count(log: str) -> tuple[int, int, int]:
     passed = failed = skipped = 0
     for output, verdict in SECTION.findall(log):
-        is_good = verdict == "Passed"
+        # ctest ends a skipped test with "Test Pass Reason".
+        is_good = verdict in ("Passed", "Pass")
         if "[==========]" not in output:
             passed += is_good
             failed += not is_good
@@ -29,7 +30,7 @@ def count(log: str) -> tuple[int, int, int]:
         passed += number_after("PASSED", output)
         skipped += number_after("SKIPPED", output)
         objections = len(re.findall(r"^\[  FAILED  \] \S+ \(\d+ ms\)", output, re.M))
-        failed += 0 if is_good else max(objections, 1)
+        failed += objections if is_good else max(objections, 1)
     return passed, failed, skipped
 
 

@@ -28,6 +28,17 @@ def word_problems(path, text):
     return words.check(pathlib.PurePosixPath(path), HEAD + text)
 
 
+class SumOfTests(unittest.TestCase):
+    def test_counts_a_skipped_test_as_skipped(self):
+        output = "[==========] 1 test ran.\n[  PASSED  ] 0 tests.\n[  SKIPPED ] 1 test, listed\n"
+        with tempfile.NamedTemporaryFile("w") as log:
+            log.write(f"Output:\n---\n{output}<end of output>\n---\nTest Pass Reason:\n")
+            log.flush()
+            script = tree.ROOT / "scripts/sum_tests.py"
+            sums = subprocess.check_output([sys.executable, script, log.name])
+        self.assertEqual(b"0 0 1\n", sums)
+
+
 class TidyBatches(unittest.TestCase):
     TEXTS = {"src/a/deep.hpp": "", "src/b/deep.hpp": "", "src/a/top.hpp": '#include "a/deep.hpp"',
              "src/a/one.cpp": '#include "a/top.hpp"', "src/a/two.cpp": '#include "a/top.hpp"'}
