@@ -75,7 +75,7 @@ struct ChangeSettingsCommand {
   std::optional<LifeId> expected_origin = std::nullopt;
 };
 /// This life was removed by the others' agreement: the next one begins, unless it has already, or
-/// this member is out.
+/// this member is out. With a poor path it may stand aside instead (LogRemoval).
 struct BeginLifeCommand {
   LifeId ended;
   /// That of another life of the name, which the next one is to be later than.

@@ -35,6 +35,7 @@ Node::State::State(Config config, std::uint64_t boot, std::uint64_t seed, Instan
       facts_(context, gossip_, exchanges_),
       helper_desk_(context, outbox_, pings_),
       membership_(context, gossip_, *this),
+      log_removal_(context, pings_, membership_),
       name_claim_(context, pings_, exchanges_),
       detector_(make_detector(context, pings_, outbox_, *this)),
       streams_(context),
@@ -87,6 +88,7 @@ void Node::State::on_deadline() {
   anti_entropy_.on_deadline();
   gossip_.on_deadline();
   membership_.on_deadline();
+  log_removal_.on_deadline();
   peer_saver_.on_deadline();
   leaver_.on_deadline();
   context.path.on_deadline(context.now);
@@ -105,7 +107,7 @@ Instant Node::State::earliest_deadline() const {
        detector_->next_deadline(), lost_members_.next_deadline(), streams_.next_deadline(),
        anti_entropy_.next_deadline(), gossip_.next_deadline(), membership_.next_deadline(),
        peer_saver_.next_deadline(), leaver_.next_deadline(), context.path.next_deadline(),
-       standing_aside_.next_deadline()});
+       standing_aside_.next_deadline(), log_removal_.next_deadline()});
 }
 
 QueueSizes Node::State::queue_sizes() const {
@@ -396,10 +398,7 @@ void Node::State::execute(CommandId id, const ChangeSettingsCommand& command) {
 }
 
 void Node::State::execute(CommandId id, const BeginLifeCommand& command) {
-  const Life& life = context.self_record().life;
-  if (context.is_taking_part() && life.id == command.ended) {
-    membership_.renew_life(std::max(life.boot, command.boot_above));
-  }
+  log_removal_.on_removed(command);
   done(id, CommandResult::done);
 }
 

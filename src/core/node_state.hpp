@@ -22,6 +22,7 @@
 #include "core/joining/joiner.hpp"
 #include "core/joining/leaver.hpp"
 #include "core/joining/peer_saver.hpp"
+#include "core/membership/log_removal.hpp"
 #include "core/membership/membership.hpp"
 #include "core/membership/name_claim.hpp"
 #include "core/settings/settings_keeper.hpp"
@@ -157,6 +158,7 @@ class Node::State final : private Registrar,
   FactKeeper facts_;
   HelperDesk helper_desk_;
   Membership membership_;
+  LogRemoval log_removal_;
   NameClaim name_claim_;
   std::unique_ptr<Detector> detector_;
   NeighbourStreams streams_;

@@ -88,16 +88,12 @@ TEST_F(DeafMemberSoloTest, StandsAsideAndComesBackAlthoughAnotherHasRestarted) {
   EXPECT_TRUE(await_all_see_all(machines));
 }
 
-/// The log may tell it of its removal before the verdict does (PROTOCOL.md, "Standing aside").
 TEST_F(DeafMemberSoloTest, VotesAgainAlthoughAnotherHasRestarted) {
   const Agents machines = start_machines("on");
   ASSERT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
   const AgentProcess& deaf = *machines[0];
   ASSERT_NO_FATAL_FAILURE(deafen(deaf, *machines[1]));
-  ASSERT_TRUE(deaf.await([&] {
-    return deaf.phase() == "aside" ||
-           deaf.log().contains("the agreed view has removed this member");
-  })) << deaf.log();
+  ASSERT_TRUE(deaf.await([&] { return deaf.phase() == "aside"; })) << deaf.log();
 
   restart(*machines[2]);
 
