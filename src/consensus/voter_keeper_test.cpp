@@ -11,6 +11,8 @@
 
 #include <gtest/gtest.h>
 
+#include "consensus/host_names_test.hpp"
+
 namespace rollcall::consensus {
 namespace {
 
@@ -56,7 +58,7 @@ class Cluster {
       : keeper_({.voters_wanted = wanted, .replace_after = 30s}) {
     for (std::size_t i = 1; i <= members; ++i) {
       Peer peer;
-      peer.name = std::string(1, static_cast<char>('a' + i - 1));
+      peer.name = host_lettered(i - 1);
       peer.voter = i;
       peer.log = log;
       peers.push_back(std::move(peer));
@@ -233,7 +235,7 @@ TEST(VoterKeeperTest, WithoutAReplacementTheSeatWaits) {
     cluster.set(2, state);
     cluster.wait(24h);
     EXPECT_EQ(cluster.settle(), "");
-    EXPECT_EQ(cluster.missing(), "of 3 voters, these do not answer: b");
+    EXPECT_EQ(cluster.missing(), "of 3 voters, these do not answer: " + "b"_host);
   }
 }
 
@@ -245,8 +247,9 @@ TEST(VoterKeeperTest, OnlyAnOperatorMakesItSmaller) {
 
 TEST(VoterKeeperTest, WhoComesBackWithoutItsDiskTakesItsOldPlace) {
   Cluster cluster(3);
-  cluster.membership = {
-      .voters = ids({1, 2, 3}), .learners = {}, .names = {{VoterId{3}, "c"}, {VoterId{2}, "b"}}};
+  cluster.membership = {.voters = ids({1, 2, 3}),
+                        .learners = {},
+                        .names = {{VoterId{3}, "c"_host}, {VoterId{2}, "b"_host}}};
   Peer empty = cluster.peer(3);
   empty.voter = 4;
   empty.log = {};

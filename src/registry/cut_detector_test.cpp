@@ -10,6 +10,7 @@
 #include <rapidcheck/gtest.h>
 
 #include "base/prng.hpp"
+#include "base/samples.hpp"
 #include "registry/test_commands.hpp"
 
 namespace rollcall::registry {
@@ -23,7 +24,10 @@ class Cuts {
     refresh();
   }
 
-  static std::string name(std::size_t i) { return "m" + std::to_string(i); }
+  /// A full host name; views show its first label.
+  static std::string name(std::size_t i) {
+    return "m" + std::to_string(i) + "." + sample::host_name(0);
+  }
 
   void join(const std::string& id, std::uint64_t boot) {
     if (const Member* const old = cluster.find(id)) cluster.remove(*old, Cause::rejoined, draft);
@@ -53,7 +57,8 @@ class Cuts {
     if (cut.empty()) return;
     std::string text;
     for (const ClusterRemoval& one : cut) {
-      text += (text.empty() ? "" : " ") + one.id + (one.cause == Cause::left ? "(left)" : "");
+      text += (text.empty() ? "" : " ") + one.id.substr(0, one.id.find('.')) +
+              (one.cause == Cause::left ? "(left)" : "");
       const Member* const member = cluster.find(one.id);
       if (member != nullptr && commits) cluster.remove(*member, one.cause, draft);
     }
@@ -133,8 +138,8 @@ TEST(CutDetectorTest, GivesNoVoiceToWhomTheLeaderFindsFailed) {
   cuts.reports(0, 1, 3);
   cuts.wait(200ms);
   EXPECT_EQ(cuts.views, Views{});
-  cuts.detector.on_silent("m2");
-  cuts.detector.on_silent("m3");
+  cuts.detector.on_silent(Cuts::name(2));
+  cuts.detector.on_silent(Cuts::name(3));
   cuts.detector.on_silent("stranger");
   EXPECT_EQ(cuts.detector.high(cuts.now), 2U);
   cuts.wait(120ms);
@@ -240,7 +245,7 @@ TEST(CutDetectorTest, ForgetsReportsThatAreNotRepeated) {
   Cuts cuts(20);
   cuts.reports(0, 7, 19);
   cuts.wait(10s);
-  EXPECT_EQ(cuts.detector.reports("m19", cuts.now), 0U);
+  EXPECT_EQ(cuts.detector.reports(Cuts::name(19), cuts.now), 0U);
   cuts.report(8, 19);
   cuts.wait(1s);
   EXPECT_EQ(cuts.views, Views{});
@@ -249,7 +254,7 @@ TEST(CutDetectorTest, ForgetsReportsThatAreNotRepeated) {
 TEST(CutDetectorTest, TakesBackWhatIsWithdrawn) {
   Cuts cuts(20);
   cuts.reports(0, 7, 19);
-  cuts.detector.on_withdrawn("m0", "m19");
+  cuts.detector.on_withdrawn(Cuts::name(0), Cuts::name(19));
   cuts.report(8, 19);
   cuts.wait(2s);
   EXPECT_EQ(cuts.views, Views{});
@@ -261,11 +266,11 @@ TEST(CutDetectorTest, TakesBackWhatIsWithdrawn) {
 TEST(CutDetectorTest, IgnoresStrangersSelvesRepetitionsAndOtherLives) {
   Cuts cuts(3);
   for (int i = 0; i < 20; ++i) cuts.report(0, 2);
-  cuts.detector.on_report("stranger", "m2", life(1), cuts.now);
-  cuts.detector.on_report("m1", "stranger", life(1), cuts.now);
+  cuts.detector.on_report("stranger", Cuts::name(2), life(1), cuts.now);
+  cuts.detector.on_report(Cuts::name(1), "stranger", life(1), cuts.now);
   cuts.report(2, 2);
   cuts.report(1, 2, 7);
-  EXPECT_EQ(cuts.detector.reports("m2", cuts.now), 1U);
+  EXPECT_EQ(cuts.detector.reports(Cuts::name(2), cuts.now), 1U);
   cuts.wait(5s);
   EXPECT_EQ(cuts.views, Views{});
 }
@@ -273,7 +278,7 @@ TEST(CutDetectorTest, IgnoresStrangersSelvesRepetitionsAndOtherLives) {
 TEST(CutDetectorTest, ForgetsWhatWasSaidOfAnEarlierLife) {
   Cuts cuts(20);
   cuts.reports(0, 7, 19);
-  cuts.join("m19", 2);
+  cuts.join(Cuts::name(19), 2);
   cuts.refresh();
   cuts.report(8, 19, 2);
   cuts.wait(2s);
@@ -282,7 +287,7 @@ TEST(CutDetectorTest, ForgetsWhatWasSaidOfAnEarlierLife) {
 
 TEST(CutDetectorTest, BelievesAMemberThatItLeaves) {
   Cuts cuts(20);
-  cuts.detector.on_left("m3", life(1), cuts.now);
+  cuts.detector.on_left(Cuts::name(3), life(1), cuts.now);
   cuts.reports(0, 8, 19);
   cuts.wait(200ms);
   EXPECT_EQ(cuts.views, Views{"m19 m3(left)"});
