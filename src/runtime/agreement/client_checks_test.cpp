@@ -216,11 +216,14 @@ TEST_F(ClientChecksTest, AsksNoMoreThanSoManyAtOnceAndAllInTheEnd) {
 
   std::size_t most = 0;
   std::set<std::string> checked;
+  std::set<std::string> checked_again;
   EXPECT_TRUE(run_until(io_, [&] {
     most = std::max(most, checks_.probes());
-    checked.insert(failed_.begin(), failed_.end());
+    for (const std::string& id : failed_) {
+      if (!checked.insert(id).second) checked_again.insert(id);
+    }
     failed_.clear();
-    return checked.size() == clients && silent.connections > 0;
+    return checked_again.size() == clients && silent.connections > 0;
   }));
 
   EXPECT_LE(most, ClientChecks::probes_max);
