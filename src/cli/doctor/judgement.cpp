@@ -71,8 +71,8 @@ Advice way_in(const AgentFacts& agent) {
   }
   if (agent.phase == "aside") {
     return {
-        "this machine loses most packets, and comes back by itself once it does not; check its "
-        "network",
+        "this machine has lost most packets, and comes back by itself about half a minute after "
+        "that ends; check its network",
         "ip -s link"};
   }
   if (agent.phase == "conflict") {
@@ -123,6 +123,11 @@ Finding judge_cluster(const AgentFacts& agent) {
 }
 
 Finding judge_members(const AgentFacts& agent) {
+  if (agent.phase == "aside") {
+    return {.check = "members",
+            .verdict = Verdict::warning,
+            .text = "not checked: this member stands aside, so its list is out of date"};
+  }
   Names failed;
   Names suspected;
   for (const MemberFacts& member : agent.members) {

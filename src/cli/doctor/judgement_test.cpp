@@ -107,6 +107,15 @@ TEST(DoctorJudgement, TellsTheWayIntoTheCluster) {
   EXPECT_THAT(complaints(facts), HasSubstr("  rollcall config get key-file\n"));
 }
 
+TEST(DoctorJudgement, DoesNotJudgeMembersByTheListOfOneThatStandsAside) {
+  DoctorFacts facts = healthy();
+  facts.agent->phase = "aside";
+  facts.agent->members[0].state = "failed";
+  facts.agent->members[1].state = "suspect";
+  EXPECT_EQ(complaints(facts),
+            "warning members: not checked: this member stands aside, so its list is out of date\n");
+}
+
 TEST(DoctorJudgement, NamesEachWayThatIsClosed) {
   DoctorFacts facts = healthy();
   path(facts, "n2", "n3").stream = false;
