@@ -116,6 +116,18 @@ TEST(DoctorJudgement, DoesNotJudgeMembersByTheListOfOneThatStandsAside) {
             "warning members: not checked: this member stands aside, so its list is out of date\n");
 }
 
+TEST(DoctorJudgement, SuspectsItsOwnNetworkIfItHearsNobody) {
+  DoctorFacts facts = healthy();
+  facts.agent->outlooks.resize(1);
+  facts.agent->members[1].state = "suspect";
+  facts.agent->members[2].state = "failed";
+  EXPECT_THAT(complaints(facts),
+              HasSubstr("warning reachability: this member hears no other member\n  ip -s link\n"));
+
+  facts.agent->members[1].state = facts.agent->members[2].state = "left";
+  EXPECT_EQ(complaints(facts), "");
+}
+
 TEST(DoctorJudgement, NamesEachWayThatIsClosed) {
   DoctorFacts facts = healthy();
   path(facts, "n2", "n3").stream = false;

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "base/address.hpp"
@@ -36,6 +37,16 @@ struct Ways {
 bool is_alive(const AgentFacts& agent, const std::string& name) {
   const auto found = std::ranges::find(agent.members, name, &MemberFacts::name);
   return found != agent.members.end() && found->state == "alive";
+}
+
+/// Others are missing, and none is left that would show whose network is at fault.
+bool misses_all_others(const AgentFacts& agent) {
+  const auto any_other = [&](std::string_view state) {
+    return std::ranges::any_of(agent.members, [&](const MemberFacts& member) {
+      return member.name != agent.name && member.state == state;
+    });
+  };
+  return !any_other("alive") && (any_other("suspect") || any_other("failed"));
 }
 
 Ways look_at(const AgentFacts& agent) {
@@ -78,6 +89,13 @@ Finding judge_paths(const AgentFacts& agent) {
   if (!agent.outlook_trouble.empty()) {
     finding.verdict = Verdict::warning;
     finding.text = "not checked: " + agent.outlook_trouble;
+    return finding;
+  }
+  if (misses_all_others(agent)) {
+    finding.verdict = Verdict::warning;
+    finding.text = "this member hears no other member";
+    finding.advice.push_back(
+        {"if the others run, check this machine's network and firewall", "ip -s link"});
     return finding;
   }
   if (ways.closed.empty() && ways.given_up.empty()) {
