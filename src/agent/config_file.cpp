@@ -120,7 +120,10 @@ class Flattener {
       if (item.IsNull()) {
         return std::unexpected("found an item without a value; give one, or remove its dash");
       }
-      if (!item.IsScalar()) return std::unexpected("found a list of lists; allowed: plain words");
+      if (!item.IsScalar()) {
+        return std::unexpected(
+            "found a list of lists; allowed: plain words, and IPv6 addresses in quotes");
+      }
       raw.items.push_back(item.Scalar());
     }
     return raw;

@@ -416,6 +416,11 @@ TEST(ConfigTest, TakesSwitchesAsToolsRewriteThem) {
               HasSubstr("found 'true'; allowed: HOST:PORT"));
 }
 
+TEST(ConfigTest, SaysThatAnIpv6AddressInAListNeedsQuotes) {
+  EXPECT_THAT(problems_of(from_yaml("join: [[::1]:31201]\n")),
+              HasSubstr("IPv6 addresses in quotes"));
+}
+
 TEST(ConfigTest, NamesWhatIsWrongWithAnEmptyItemATabAndAZone) {
   EXPECT_THAT(problems_of(from_yaml("join:\n  - a\n  -\n")), HasSubstr("an item without a value"));
   EXPECT_THAT(problems_of(from_yaml("http:\n\taddress: 127.0.0.1:1\n")),
