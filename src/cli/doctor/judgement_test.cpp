@@ -113,7 +113,8 @@ TEST(DoctorJudgement, DoesNotJudgeMembersByTheListOfOneThatStandsAside) {
   facts.agent->members[0].state = "failed";
   facts.agent->members[1].state = "suspect";
   EXPECT_EQ(complaints(facts),
-            "warning members: not checked: this member stands aside, so its list is out of date\n");
+            "warning members: not checked: this member stands aside, so its list is out of date\n"
+            "warning reachability: not checked: this member stands aside\n");
 }
 
 TEST(DoctorJudgement, SuspectsItsOwnNetworkIfItHearsNobody) {

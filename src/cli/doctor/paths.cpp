@@ -91,6 +91,11 @@ Finding judge_paths(const AgentFacts& agent) {
     finding.text = "not checked: " + agent.outlook_trouble;
     return finding;
   }
+  if (agent.phase == "aside") {
+    finding.verdict = Verdict::warning;
+    finding.text = "not checked: this member stands aside";
+    return finding;
+  }
   if (misses_all_others(agent)) {
     finding.verdict = Verdict::warning;
     finding.text = "this member hears no other member";
