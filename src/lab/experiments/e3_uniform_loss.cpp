@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "base/samples.hpp"
 #include "lab/experiments/all.hpp"
 #include "lab/experiments/profiles.hpp"
 #include "lab/experiments/stage.hpp"
@@ -118,7 +119,7 @@ class JoinRun {
  private:
   void join_one() {
     core::Config config = config_;
-    config.name = "n" + std::to_string(world_.host_count());
+    config.name = sample::host_name(world_.host_count());
     const HostId host = world_.add_host(config);
     std::vector<HostPort> seeds;
     for (const HostId other : world_.hosts()) {

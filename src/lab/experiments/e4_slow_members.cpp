@@ -112,28 +112,27 @@ void end(sim::World& world, HostId host, Slowness slowness) {
 /// Counts the verdicts on members that are not slow. A slow one was as good as gone.
 class Watch {
  public:
-  Watch(sim::World& world, const Variant& variant, const std::vector<HostId>& slow)
-      : world_(world),
+  Watch(Stage& stage, const Variant& variant, const std::vector<HostId>& slow)
+      : stage_(stage),
         is_swim_(variant.config.profile == core::Profile::swim),
         slow_(slow.begin(), slow.end()) {
-    world.observe([this](const sim::Observation& observation) { on_event(observation); });
+    stage.world().observe([this](const sim::Observation& observation) { on_event(observation); });
   }
   [[nodiscard]] const Counts& counts() const { return counts_; }
 
  private:
   void on_event(const sim::Observation& observation) {
     if (observation.event.kind != core::EventKind::member_failed) return;
-    const auto victim = host_named(observation.event.name);
-    if (!victim || slow_.contains(*victim)) return;
+    if (slow_.contains(stage_.host_named(observation.event.name))) return;
     // In the paper's implementation the victim's refutation, which most have heard of by then,
     // overrides a verdict; here nothing does. So of the published rules only those count that
     // found it themselves.
-    if (is_swim_ && observation.event.by != world_.name(observation.observer.host)) return;
+    if (is_swim_ && observation.event.by != stage_.world().name(observation.observer.host)) return;
     ++counts_.false_all;
     if (!slow_.contains(observation.observer.host)) ++counts_.false_at_healthy;
   }
 
-  sim::World& world_;
+  const Stage& stage_;
   bool is_swim_;
   std::set<HostId> slow_;
   Counts counts_;
@@ -144,7 +143,7 @@ Counts measure(const Variant& variant, std::size_t members, std::size_t slow,
   Stage stage({.members = members, .config = variant.config, .seed = seed, .link = one_machine});
   sim::World& world = stage.world();
   const std::vector<HostId> slow_ones = stage.draw_hosts(slow);
-  const Watch watch(world, variant, slow_ones);
+  const Watch watch(stage, variant, slow_ones);
   stage.rest(5s);
   const Totals before = stage.totals();
   const Instant ends = world.now() + anomaly_time;

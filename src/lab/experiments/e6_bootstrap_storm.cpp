@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "base/samples.hpp"
 #include "lab/experiments/all.hpp"
 #include "lab/experiments/profiles.hpp"
 #include "lab/experiments/stage.hpp"
@@ -49,7 +50,7 @@ Storm measure(const core::Config& config, std::size_t members, std::uint64_t see
   sim::World world({.seed = seed});
   for (std::size_t i = 0; i < members; ++i) {
     core::Config one = config;
-    one.name = "n" + std::to_string(i);
+    one.name = sample::host_name(i);
     world.add_host(std::move(one));
   }
   world.start(HostId{0});

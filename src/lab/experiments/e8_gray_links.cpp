@@ -57,13 +57,14 @@ class Audience {
  private:
   void on_event(const sim::Observation& seen) {
     if (faulty_.contains(seen.observer.host)) return;
-    const auto subject = host_named(seen.event.name);
-    if (!subject) return;
-    const bool is_faulty = faulty_.contains(*subject);
-    if (seen.event.kind == core::EventKind::member_failed) {
-      (is_faulty ? faulty_removed_ : healthy_removed_).insert(*subject);
+    const bool is_failure = seen.event.kind == core::EventKind::member_failed;
+    if (!is_failure && seen.event.kind != core::EventKind::member_join) return;
+    const HostId subject = stage_.host_named(seen.event.name);
+    const bool is_faulty = faulty_.contains(subject);
+    if (is_failure) {
+      (is_faulty ? faulty_removed_ : healthy_removed_).insert(subject);
       if (is_faulty) ++removals_;
-    } else if (seen.event.kind == core::EventKind::member_join && is_faulty) {
+    } else if (is_faulty) {
       ++returns_;
     }
   }

@@ -3,10 +3,10 @@
 #include "lab/experiments/stage.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include "base/check.hpp"
+#include "base/samples.hpp"
 
 namespace rollcall::lab {
 
@@ -18,8 +18,9 @@ Stage::Stage(const StageOptions& options)
       prng_(hash_combine(options.seed, options.members)) {
   for (std::size_t i = 0; i < options_.members; ++i) {
     core::Config config = options_.config;
-    config.name = "n" + std::to_string(i);
-    world_.add_host(std::move(config));
+    config.name = sample::host_name(i);
+    const HostId host = world_.add_host(std::move(config));
+    hosts_.emplace(world_.name(host), host);
   }
   world_.start_formed();
 }
@@ -50,15 +51,6 @@ Totals Stage::totals() const {
     totals.probes_failed += counters.probes_failed;
   }
   return totals;
-}
-
-std::optional<HostId> host_named(std::string_view name) {
-  if (name.size() < 2 || name.front() != 'n') return std::nullopt;
-  std::uint32_t index = 0;
-  const char* const end = name.data() + name.size();
-  const auto [stopped, error] = std::from_chars(name.data() + 1, end, index);
-  if (error != std::errc() || stopped != end) return std::nullopt;
-  return HostId{index};
 }
 
 EndWatch::EndWatch(sim::World& world) {

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
-#include <string_view>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -33,7 +33,7 @@ struct Totals {
   std::uint64_t probes_failed = 0;
 };
 
-/// A formed cluster of n0, n1, … in a world of its own, for one configuration of an experiment.
+/// A formed cluster in a world of its own, for one configuration of an experiment.
 ///
 /// Order:   same options and calls, same results.
 /// Threads: none.
@@ -48,6 +48,7 @@ class Stage {
   [[nodiscard]] Prng& prng() { return prng_; }
   [[nodiscard]] LifeId life(sim::HostId host) const { return world_.node(host).life().id; }
   [[nodiscard]] HostPort seed_host() const { return world_.seed_of(sim::HostId{0}); }
+  [[nodiscard]] sim::HostId host_named(const std::string& name) const { return hosts_.at(name); }
 
   /// Runs for a random time around a duration, so that nothing keeps step with the members.
   void rest(Duration around);
@@ -60,10 +61,8 @@ class Stage {
   StageOptions options_;
   sim::World world_;
   Prng prng_;
+  std::unordered_map<std::string, sim::HostId> hosts_;  // looked up only, never iterated
 };
-
-/// The host that carries a member's name, "n12"; nothing for any other name.
-std::optional<sim::HostId> host_named(std::string_view name);
 
 /// When the members said of certain lives that they were suspect, and that they were over.
 class EndWatch {
