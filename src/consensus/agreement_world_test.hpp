@@ -15,8 +15,8 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
+#include "base/sample_names_test.hpp"
 #include "consensus/agreement.hpp"
-#include "consensus/host_names_test.hpp"
 #include "registry/test_commands.hpp"
 
 /// Several Agreements upon one scripted log, which loses, refuses, doubles and delays what it is

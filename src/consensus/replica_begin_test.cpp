@@ -7,7 +7,7 @@
 
 #include <gtest/gtest.h>
 
-#include "consensus/host_names_test.hpp"
+#include "base/sample_names_test.hpp"
 #include "consensus/replica.hpp"
 
 /// One replica and every word to and from it: who may begin a log.

@@ -17,7 +17,7 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
-#include "consensus/host_names_test.hpp"
+#include "base/sample_names_test.hpp"
 #include "consensus/replica.hpp"
 #include "consensus/replica_host_test.hpp"
 #include "consensus/replica_ledger_test.hpp"

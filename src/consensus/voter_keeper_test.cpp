@@ -11,7 +11,7 @@
 
 #include <gtest/gtest.h>
 
-#include "consensus/host_names_test.hpp"
+#include "base/sample_names_test.hpp"
 
 namespace rollcall::consensus {
 namespace {
