@@ -142,9 +142,9 @@ TEST_F(FaultsTest, ATenthDelayedDoubledAndOutOfOrderFailsNobody) {
 
 class LocalFaultsTest : public ClusterTest {
  protected:
-  const std::vector<std::string> left{"node1", "node2"};
-  const std::vector<std::string> right{"node3", "node4", "node5"};
-  const std::vector<std::string> all{"node1", "node2", "node3", "node4", "node5"};
+  const std::vector<std::string> left{node1, node2};
+  const std::vector<std::string> right{node3, node4, node5};
+  const std::vector<std::string> all{node1, node2, node3, node4, node5};
 
   RunResult up_with_permission(std::size_t nodes) const { return up(nodes, {"--allow-faults"}); }
 
@@ -172,20 +172,21 @@ TEST_F(LocalFaultsTest, APartitionHoldsAndHealsWithoutAnyHelp) {
   const RunResult up = up_with_permission(5);
   ASSERT_EQ(up.status, 0) << up.err << up.out;
 
-  const RunResult parted = cluster({"partition", "node1,node2"});
+  const RunResult parted = cluster({"partition", node1 + "," + node2});
   ASSERT_EQ(parted.status, 0) << parted.err;
-  EXPECT_EQ(parted.out, "partition: node1, node2 | all others\n");
+  EXPECT_EQ(parted.out, "partition: " + node1 + ", " + node2 + " | all others\n");
   ASSERT_TRUE(eventually([&] { return list_alive(left, left) && list_alive(right, right); }));
-  EXPECT_THAT(cluster({"status"}).out, HasSubstr("partition: node1, node2 | all others"));
+  EXPECT_THAT(cluster({"status"}).out,
+              HasSubstr("partition: " + node1 + ", " + node2 + " | all others"));
 
   // Nothing gets across, not even through the streams that were open, or that are tried anew.
-  const std::size_t joins = count("node1", "member-join") + count("node4", "member-join");
+  const std::size_t joins = count(node1, "member-join") + count(node4, "member-join");
   const auto until = std::chrono::steady_clock::now() + 5s;
   ASSERT_TRUE(eventually([&] { return std::chrono::steady_clock::now() > until; }));
   EXPECT_TRUE(list_alive(left, left) && list_alive(right, right));
-  EXPECT_EQ(count("node1", "member-join") + count("node4", "member-join"), joins);
-  EXPECT_EQ(count("node1", "member-failed"), 3U);
-  EXPECT_EQ(count("node4", "member-failed"), 2U);
+  EXPECT_EQ(count(node1, "member-join") + count(node4, "member-join"), joins);
+  EXPECT_EQ(count(node1, "member-failed"), 3U);
+  EXPECT_EQ(count(node4, "member-failed"), 2U);
 
   const RunResult healed = cluster({"heal"});
   EXPECT_EQ(healed.out, "the network has no faults\n") << healed.err;
@@ -194,17 +195,16 @@ TEST_F(LocalFaultsTest, APartitionHoldsAndHealsWithoutAnyHelp) {
 
 TEST_F(LocalFaultsTest, APartitionHoldsForWhoIsPausedAndForWhoIsStarted) {
   ASSERT_EQ(up_with_permission(4).status, 0);
-  ASSERT_EQ(cluster({"pause", "node2"}).status, 0);
-  ASSERT_EQ(cluster({"kill", "node4"}).status, 0);
+  ASSERT_EQ(cluster({"pause", node2}).status, 0);
+  ASSERT_EQ(cluster({"kill", node4}).status, 0);
 
-  ASSERT_EQ(cluster({"partition", "node3,node4"}).status, 0);
-  ASSERT_EQ(cluster({"resume", "node2"}).status, 0);
-  const RunResult started = cluster({"start", "node4"});
+  ASSERT_EQ(cluster({"partition", node3 + "," + node4}).status, 0);
+  ASSERT_EQ(cluster({"resume", node2}).status, 0);
+  const RunResult started = cluster({"start", node4});
 
   EXPECT_EQ(started.status, 0) << started.err;
   EXPECT_TRUE(eventually([&] {
-    return list_alive({"node1", "node2"}, {"node1", "node2"}) &&
-           list_alive({"node3", "node4"}, {"node3", "node4"});
+    return list_alive({node1, node2}, {node1, node2}) && list_alive({node3, node4}, {node3, node4});
   }));
   const RunResult again = up_with_permission(4);
   EXPECT_EQ(again.status, 0) << again.err;
@@ -213,21 +213,21 @@ TEST_F(LocalFaultsTest, APartitionHoldsForWhoIsPausedAndForWhoIsStarted) {
 
 TEST_F(LocalFaultsTest, ANodeWhoseLinkIsDownHasFailedThoughItsProcessRuns) {
   ASSERT_EQ(up_with_permission(4).status, 0);
-  ASSERT_EQ(cluster({"link-down", "node4"}).status, 0);
-  const std::vector<std::string> three{"node1", "node2", "node3"};
+  ASSERT_EQ(cluster({"link-down", node4}).status, 0);
+  const std::vector<std::string> three{node1, node2, node3};
   EXPECT_TRUE(eventually([&] { return list_alive(three, three); }));
-  EXPECT_EQ(node("node4")["process"], "running");
+  EXPECT_EQ(node(node4)["process"], "running");
 
-  ASSERT_EQ(cluster({"link-up", "node4"}).status, 0);
+  ASSERT_EQ(cluster({"link-up", node4}).status, 0);
   ASSERT_EQ(cluster({"loss", "10%"}).status, 0);
-  const std::vector<std::string> four{"node1", "node2", "node3", "node4"};
+  const std::vector<std::string> four{node1, node2, node3, node4};
   EXPECT_TRUE(eventually([&] { return list_alive(four, four); }));
 }
 
 TEST_F(LocalFaultsTest, NeedsPermissionFromTheStart) {
   ASSERT_EQ(up(2).status, 0);
 
-  const RunResult refused = cluster({"partition", "node1"});
+  const RunResult refused = cluster({"partition", node1});
 
   EXPECT_EQ(refused.status, 1);
   EXPECT_THAT(refused.err, HasSubstr("without --allow-faults"));
@@ -236,14 +236,15 @@ TEST_F(LocalFaultsTest, NeedsPermissionFromTheStart) {
 
   // Permission that is given later is for those who are started then.
   const RunResult allowed = cluster({"up", "--allow-faults"});
-  EXPECT_THAT(allowed.out, HasSubstr("no faults can be set on node1, node2 until restarted"));
-  const RunResult early = cluster({"partition", "node1"});
+  EXPECT_THAT(allowed.out,
+              HasSubstr("no faults can be set on " + node1 + ", " + node2 + " until restarted"));
+  const RunResult early = cluster({"partition", node1});
   EXPECT_EQ(early.status, 1);
-  EXPECT_THAT(early.err, HasSubstr("node1: this agent does not allow faults"));
+  EXPECT_THAT(early.err, HasSubstr(node1 + ": this agent does not allow faults"));
   ASSERT_EQ(cluster({"heal"}).status, 0);
-  ASSERT_EQ(cluster({"kill", "node1", "node2"}).status, 0);
-  ASSERT_EQ(cluster({"start", "node1", "node2"}).status, 0);
-  EXPECT_EQ(cluster({"partition", "node1"}).status, 0);
+  ASSERT_EQ(cluster({"kill", node1, node2}).status, 0);
+  ASSERT_EQ(cluster({"start", node1, node2}).status, 0);
+  EXPECT_EQ(cluster({"partition", node1}).status, 0);
   ASSERT_EQ(cluster({"heal"}).status, 0);
 }
 

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "process/agents.hpp"
+#include "process/node_names.hpp"
 #include "process/program.hpp"
 
 /// `rollcall cluster` with processes side by side.
@@ -33,9 +34,10 @@ class ClusterTest : public ProcessTest {
     return rollcall(words);
   }
   RunResult up(std::size_t nodes, const std::vector<std::string>& rest = {}) const {
-    return cluster({"up", "--encrypt", "--nodes", std::to_string(nodes), "--base-port",
-                    number(bind_), "--base-http", number(http_), "--timeout", "80s"},
-                   rest);
+    return cluster(
+        {"up", "--encrypt", "--name-prefix", node_prefix, "--nodes", std::to_string(nodes),
+         "--base-port", number(bind_), "--base-http", number(http_), "--timeout", "80s"},
+        rest);
   }
   /// What `cluster status --json` says of a node.
   [[nodiscard]] Json node(const std::string& name) const {

@@ -15,19 +15,11 @@
 #include "launcher/namespaces.hpp"
 #include "launcher/netns_plan.hpp"
 #include "process/agents.hpp"
+#include "process/node_names.hpp"
 #include "process/program.hpp"
 
 /// `rollcall cluster --driver netns`: hosts of their own, on a network that really breaks.
 namespace rollcall::test {
-
-/// Longer than the name of a network interface can be.
-inline const std::string netns_prefix = "ip-172-31-20-10";
-inline const std::string node1 = netns_prefix + "1";
-inline const std::string node2 = netns_prefix + "2";
-inline const std::string node3 = netns_prefix + "3";
-inline const std::string node4 = netns_prefix + "4";
-inline const std::string node5 = netns_prefix + "5";
-inline const std::string node6 = netns_prefix + "6";
 
 /// An encrypted cluster in a directory of its own, gone when the test is.
 class NetnsCluster {
@@ -55,7 +47,7 @@ class NetnsCluster {
             "netns",
             "--encrypt",
             "--name-prefix",
-            netns_prefix,
+            node_prefix,
             "--nodes",
             std::to_string(nodes),
             "--timeout",
