@@ -16,17 +16,17 @@ class LeasesTest : public testing::Test {
   LeasesTest() {
     world.lead("m00"_host);
     world.run(1s);
-    world.join("m02"_host, "jobs", client("a", 2s));
+    world.join("m02"_host, "jobs", client("a"_id, 2s));
     world.run(100ms);
   }
   ~LeasesTest() override { world.check(); }
   [[nodiscard]] bool holds(const std::string& at = "m00"_host) const {
-    return world.holds(at, "jobs", "a");
+    return world.holds(at, "jobs", "a"_id);
   }
   /// Heartbeats at a member every 500 ms.
   void beat(const std::string& at, Duration time) {
     for (Duration spent{}; spent < time; spent += 500ms) {
-      const auto token = world.heartbeat(at, "jobs", "a");
+      const auto token = world.heartbeat(at, "jobs", "a"_id);
       world.run(500ms);
       EXPECT_EQ(world.answer(token), "renewed");
     }
@@ -41,7 +41,7 @@ TEST_F(LeasesTest, EvictsWhoIsSilent) {
   world.run(200ms);
   EXPECT_FALSE(holds());
   EXPECT_EQ(world.registry("m01"_host).find("jobs")->cause(), registry::Cause::expired);
-  const auto late = world.heartbeat("m02"_host, "jobs", "a");
+  const auto late = world.heartbeat("m02"_host, "jobs", "a"_id);
   world.run(100ms);
   EXPECT_EQ(world.answer(late), "no-such-lease");
 }
@@ -56,10 +56,10 @@ TEST_F(LeasesTest, RenewsByHeartbeatsAtAnyMember) {
 
 TEST_F(LeasesTest, AnswersOnlyAfterAConfirmation) {
   world.is_read_held = true;
-  const auto own = world.heartbeat("m00"_host, "jobs", "a");
-  const auto first = world.heartbeat("m02"_host, "jobs", "a");
+  const auto own = world.heartbeat("m00"_host, "jobs", "a"_id);
+  const auto first = world.heartbeat("m02"_host, "jobs", "a"_id);
   world.run(10ms);
-  const auto second = world.heartbeat("m01"_host, "jobs", "a");
+  const auto second = world.heartbeat("m01"_host, "jobs", "a"_id);
   world.run(100ms);
   // All that came after the first share one read, which is asked when the first's is answered.
   EXPECT_EQ(world.held_reads.size(), 1U);
@@ -79,11 +79,11 @@ TEST_F(LeasesTest, IsNotRenewedByADeposedLeader) {
   world.usurp("m01"_host);
   world.run(100ms);
   ASSERT_TRUE(world.hosts.at("m00"_host).agreement->leadership().is_leading);
-  const auto lost = world.heartbeat("m00"_host, "jobs", "a", 300ms);
+  const auto lost = world.heartbeat("m00"_host, "jobs", "a"_id, 300ms);
   world.run(400ms);
   EXPECT_EQ(world.answer(lost), "timeout");
   // As soon as it learns who leads, it asks there.
-  const auto kept = world.heartbeat("m00"_host, "jobs", "a", 2s);
+  const auto kept = world.heartbeat("m00"_host, "jobs", "a"_id, 2s);
   world.run(100ms);
   EXPECT_EQ(world.answer(kept), "");
   world.reconnect("m00"_host);
@@ -93,7 +93,7 @@ TEST_F(LeasesTest, IsNotRenewedByADeposedLeader) {
 
 TEST_F(LeasesTest, TellsOthersToAskAgainWhenItLeadsNoLonger) {
   world.is_read_held = true;
-  const auto token = world.heartbeat("m02"_host, "jobs", "a", 2s);
+  const auto token = world.heartbeat("m02"_host, "jobs", "a"_id, 2s);
   world.run(100ms);
   world.is_read_held = false;
   world.lead("m01"_host);
@@ -104,8 +104,8 @@ TEST_F(LeasesTest, TellsOthersToAskAgainWhenItLeadsNoLonger) {
 TEST_F(LeasesTest, WaitsForALeader) {
   world.lead_nobody();
   world.run(10ms);
-  const auto early = world.heartbeat("m02"_host, "jobs", "a", 100ms);
-  const auto patient = world.heartbeat("m02"_host, "jobs", "a", 2s);
+  const auto early = world.heartbeat("m02"_host, "jobs", "a"_id, 100ms);
+  const auto patient = world.heartbeat("m02"_host, "jobs", "a"_id, 2s);
   world.run(500ms);
   EXPECT_EQ(world.answer(early), "no-leader");
   world.lead("m02"_host);
@@ -118,7 +118,7 @@ TEST_F(LeasesTest, AsksAgainWhenAFrameIsLost) {
   world.drops = [&](const std::string&, const std::string&, const Frame& frame) {
     return std::holds_alternative<Renew>(frame) && lost-- > 0;
   };
-  const auto token = world.heartbeat("m02"_host, "jobs", "a", 1500ms);
+  const auto token = world.heartbeat("m02"_host, "jobs", "a"_id, 1500ms);
   world.run(1500ms);
   EXPECT_EQ(world.answer(token), "renewed");
 }
@@ -136,7 +136,7 @@ TEST_F(LeasesTest, GivesEveryLeaseItsWholeTimeUnderANewLeader) {
 TEST_F(LeasesTest, EvictsNobodyWhoseHeartbeatCameWhileTheLeaderSlept) {
   world.run(1200ms);
   world.doze("m00"_host);
-  const auto token = world.heartbeat("m02"_host, "jobs", "a", 2s);
+  const auto token = world.heartbeat("m02"_host, "jobs", "a"_id, 2s);
   world.run(1s);
   world.wake("m00"_host);
   world.run(100ms);
@@ -170,7 +170,7 @@ TEST_F(LeasesTest, LeavesAloneWhoJoinsWhileItsEvictionIsUnderWay) {
   world.is_deaf = true;
   world.run(300ms);
   world.is_deaf = false;
-  const auto again = world.join("m02"_host, "jobs", client("a", 10s));
+  const auto again = world.join("m02"_host, "jobs", client("a"_id, 10s));
   world.run(2s);
   EXPECT_EQ(world.answer(again), "done");
   EXPECT_TRUE(holds());
@@ -206,9 +206,9 @@ TEST_F(LeasesTest, MarksItsDecisionsWithItsTerm) {
 TEST_F(LeasesTest, RefusesMoreHeartbeatsThanItCanHold) {
   AgreementWorld small(
       {.configure = [](AgreementConfig& config) { config.heartbeats_open_max = 2; }});
-  small.heartbeat("m01"_host, "jobs", "a");
-  small.heartbeat("m01"_host, "jobs", "b");
-  EXPECT_EQ(small.answer(small.heartbeat("m01"_host, "jobs", "c")), "overloaded");
+  small.heartbeat("m01"_host, "jobs", "a"_id);
+  small.heartbeat("m01"_host, "jobs", "b"_id);
+  EXPECT_EQ(small.answer(small.heartbeat("m01"_host, "jobs", "c"_id)), "overloaded");
 }
 
 registry::MemberSpec checked(const std::string& id) {
@@ -227,7 +227,8 @@ class ChecksTest : public testing::Test {
   ChecksTest() : world({.members = 4}) {
     world.lead("m00"_host);
     world.run(1s);
-    for (int i = 0; i < 30; ++i) world.join("m01"_host, "jobs", checked("c" + std::to_string(i)));
+    for (int i = 0; i < 30; ++i)
+      world.join("m01"_host, "jobs", checked("c"_id + std::to_string(i)));
     world.run(200ms);
   }
   ~ChecksTest() override { world.check(); }

@@ -26,14 +26,14 @@ class AgreementTest : public testing::Test {
 };
 
 TEST_F(AgreementTest, AnswersWhatWasCommittedAndAppliedHere) {
-  const auto join = world.join("m02"_host, "jobs", client("a"));
+  const auto join = world.join("m02"_host, "jobs", client("a"_id));
   EXPECT_EQ(world.answer(join), "");
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
   EXPECT_EQ(world.results[join].number, 1U);
-  EXPECT_TRUE(world.holds("m02"_host, "jobs", "a"));
-  EXPECT_TRUE(world.holds("m01"_host, "jobs", "a"));
-  const auto leave = world.leave("m01"_host, "jobs", "a");
+  EXPECT_TRUE(world.holds("m02"_host, "jobs", "a"_id));
+  EXPECT_TRUE(world.holds("m01"_host, "jobs", "a"_id));
+  const auto leave = world.leave("m01"_host, "jobs", "a"_id);
   world.run(100ms);
   EXPECT_EQ(world.answer(leave), "done");
   EXPECT_EQ(world.proposals, 3U);  // with the cluster's first view
@@ -41,7 +41,7 @@ TEST_F(AgreementTest, AnswersWhatWasCommittedAndAppliedHere) {
 
 TEST_F(AgreementTest, ProposesAgainWhatWasLost) {
   world.lose_next = 2;
-  const auto join = world.join("m01"_host, "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"_id));
   world.run(2900ms);
   EXPECT_EQ(world.answer(join), "");
   world.run(200ms);
@@ -50,7 +50,7 @@ TEST_F(AgreementTest, ProposesAgainWhatWasLost) {
 
 TEST_F(AgreementTest, ProposesAgainSoonWhatWasRefused) {
   world.refuse_next = {LogRefusal::overloaded, LogRefusal::no_leader};
-  const auto join = world.join("m01"_host, "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"_id));
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
 }
@@ -60,7 +60,7 @@ TEST_F(AgreementTest, ProposesAllAgainInOrderToANewLeader) {
   std::vector<RequestToken> asked;
   asked.reserve(20);
   for (int i = 0; i < 20; ++i) {
-    asked.push_back(world.join("m02"_host, "jobs", client("c" + std::to_string(i))));
+    asked.push_back(world.join("m02"_host, "jobs", client("c"_id + std::to_string(i))));
   }
   world.run(100ms);
   world.is_deaf = false;
@@ -71,12 +71,12 @@ TEST_F(AgreementTest, ProposesAllAgainInOrderToANewLeader) {
 
 TEST_F(AgreementTest, DoesOnceWhatIsCommittedTwice) {
   world.lose_next = 1;
-  const auto join = world.join("m01"_host, "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"_id));
   world.run(100ms);
   world.lead("m02"_host);
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "done");
-  const auto leave = world.leave("m00"_host, "jobs", "a");
+  const auto leave = world.leave("m00"_host, "jobs", "a"_id);
   world.run(100ms);
   EXPECT_EQ(world.answer(leave), "done");
   // The first copy of the join comes late: it must not bring the client back.
@@ -88,12 +88,12 @@ TEST_F(AgreementTest, DoesOnceWhatIsCommittedTwice) {
   again.term = world.term;
   for (const std::string& name : {"m00"_host, "m01"_host, "m02"_host}) world.give(name, again);
   world.run(100ms);
-  EXPECT_FALSE(world.holds("m00"_host, "jobs", "a"));
-  EXPECT_FALSE(world.holds("m01"_host, "jobs", "a"));
+  EXPECT_FALSE(world.holds("m00"_host, "jobs", "a"_id));
+  EXPECT_FALSE(world.holds("m01"_host, "jobs", "a"_id));
 }
 
 TEST_F(AgreementTest, IgnoresWhatItHasApplied) {
-  world.join("m01"_host, "jobs", client("a"));
+  world.join("m01"_host, "jobs", client("a"_id));
   world.run(100ms);
   const std::uint64_t number = world.registry("m01"_host).find("jobs")->number();
   world.give("m01"_host, world.log.back());
@@ -103,54 +103,54 @@ TEST_F(AgreementTest, IgnoresWhatItHasApplied) {
 
 TEST_F(AgreementTest, TellsWhatMayHaveBeenDoneFromWhatWasNot) {
   world.is_deaf = true;
-  const auto lost = world.join("m01"_host, "jobs", client("a"), 500ms);
+  const auto lost = world.join("m01"_host, "jobs", client("a"_id), 500ms);
   world.run(499ms);
   EXPECT_EQ(world.answer(lost), "");
   world.run(2ms);
   EXPECT_EQ(world.answer(lost), "timeout");
   world.lead_nobody();
   world.run(100ms);
-  const auto refused = world.join("m01"_host, "jobs", client("b"), 500ms);
+  const auto refused = world.join("m01"_host, "jobs", client("b"_id), 500ms);
   world.run(501ms);
   EXPECT_EQ(world.answer(refused), "no-leader");
 }
 
 TEST_F(AgreementTest, RefusesWhatNoRuleAllows) {
-  EXPECT_EQ(world.answer(world.join("m01"_host, "cluster", client("a"))), "malformed");
+  EXPECT_EQ(world.answer(world.join("m01"_host, "cluster", client("a"_id))), "malformed");
   EXPECT_EQ(world.answer(world.join("m01"_host, "jobs", client("no blanks"))), "malformed");
-  EXPECT_EQ(world.answer(world.leave("m01"_host, "", "a")), "malformed");
+  EXPECT_EQ(world.answer(world.leave("m01"_host, "", "a"_id)), "malformed");
 }
 
 TEST_F(AgreementTest, SaysThatALogTakesNoCommandOfThatSize) {
   world.refuse_next = {LogRefusal::too_large};
-  const auto join = world.join("m01"_host, "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"_id));
   world.run(100ms);
   EXPECT_EQ(world.answer(join), "too-large");
-  const auto next = world.join("m01"_host, "jobs", client("a"));
+  const auto next = world.join("m01"_host, "jobs", client("a"_id));
   world.run(100ms);
   EXPECT_EQ(world.answer(next), "done");
 }
 
 TEST_F(AgreementTest, RestoresInTheMiddleOfARequest) {
   world.hosts.at("m01"_host).is_cut_off = true;
-  const auto join = world.join("m01"_host, "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"_id));
   world.run(100ms);
-  world.join("m02"_host, "jobs", client("b"));
+  world.join("m02"_host, "jobs", client("b"_id));
   world.run(100ms);
   world.restore("m01"_host, "m02"_host);
   world.reconnect("m01"_host);
   EXPECT_EQ(world.hosts.at("m01"_host).resets, 1U);
-  EXPECT_TRUE(world.holds("m01"_host, "jobs", "b"));
+  EXPECT_TRUE(world.holds("m01"_host, "jobs", "b"_id));
   world.run(2s);
   EXPECT_EQ(world.answer(join), "done");
-  EXPECT_TRUE(world.holds("m00"_host, "jobs", "a"));
+  EXPECT_TRUE(world.holds("m00"_host, "jobs", "a"_id));
 }
 
 TEST_F(AgreementTest, AnswersARequestWhoseCommitASnapshotSkipped) {
-  const auto join = world.join("m01"_host, "jobs", client("a"));
+  const auto join = world.join("m01"_host, "jobs", client("a"_id));
   world.hosts.at("m01"_host).is_cut_off = true;  // proposed, but it will not see the outcome
   world.run(100ms);
-  ASSERT_TRUE(world.holds("m02"_host, "jobs", "a"));
+  ASSERT_TRUE(world.holds("m02"_host, "jobs", "a"_id));
   world.restore("m01"_host, "m02"_host);
   world.reconnect("m01"_host);
   EXPECT_EQ(world.answer(join), "");
@@ -160,15 +160,16 @@ TEST_F(AgreementTest, AnswersARequestWhoseCommitASnapshotSkipped) {
 }
 
 TEST_F(AgreementTest, StopsAtACommandOfALaterVersion) {
-  ByteVector command = registry::encode({.request = {}, .action = registry::Leave{"j", "a", {}}});
+  ByteVector command =
+      registry::encode({.request = {}, .action = registry::Leave{"j", "a"_id, {}}});
   command[0] = std::byte{registry::command_version + 1};
   const std::uint64_t index = world.log.back().index + 1;
   world.give("m01"_host, Committed{.term = world.term, .index = index, .command = command});
-  const auto join = world.join("m01"_host, "jobs", client("a"), 1s);
+  const auto join = world.join("m01"_host, "jobs", client("a"_id), 1s);
   world.run(100ms);
   EXPECT_NE(world.hosts.at("m01"_host).agreement->trouble().find("later version"),
             std::string::npos);
-  EXPECT_FALSE(world.holds("m01"_host, "jobs", "a"));
+  EXPECT_FALSE(world.holds("m01"_host, "jobs", "a"_id));
   const auto read = world.read("m01"_host, 1s);
   world.run(2s);
   EXPECT_EQ(world.answer(join), "timeout");
@@ -177,7 +178,7 @@ TEST_F(AgreementTest, StopsAtACommandOfALaterVersion) {
 
 TEST_F(AgreementTest, StopsAtAnEntryThatContradictsThoseBefore) {
   const ByteVector command =
-      registry::encode({.request = {}, .action = registry::Leave{"j", "a", {}}});
+      registry::encode({.request = {}, .action = registry::Leave{"j", "a"_id, {}}});
   const std::uint64_t index = world.log.back().index + 1;
   world.give("m01"_host, Committed{.term = world.term - 1, .index = index, .command = command});
   world.run(10ms);
@@ -195,12 +196,12 @@ TEST_F(AgreementTest, RefusesASnapshotOfAnotherCluster) {
 }
 
 TEST_F(AgreementTest, ReadsWhatWasCommittedBefore) {
-  world.join("m00"_host, "jobs", client("a"));
+  world.join("m00"_host, "jobs", client("a"_id));
   world.run(3ms);
   const auto read = world.read("m02"_host);
   world.run(20ms);
   EXPECT_EQ(world.answer(read), "ready");
-  EXPECT_TRUE(world.holds("m02"_host, "jobs", "a"));
+  EXPECT_TRUE(world.holds("m02"_host, "jobs", "a"_id));
 }
 
 TEST_F(AgreementTest, AsksAgainForARead) {
@@ -217,15 +218,15 @@ TEST_F(AgreementTest, AsksAgainForARead) {
 }
 
 TEST_F(AgreementTest, RemovesAClientForAnOperatorHoweverOftenItJoins) {
-  world.join("m00"_host, "jobs", client("a"));
+  world.join("m00"_host, "jobs", client("a"_id));
   world.run(100ms);
-  const auto removal = world.remove("m01"_host, "jobs", "a");
-  world.join("m00"_host, "jobs", client("a"));
-  world.join("m02"_host, "jobs", client("a"));
+  const auto removal = world.remove("m01"_host, "jobs", "a"_id);
+  world.join("m00"_host, "jobs", client("a"_id));
+  world.join("m02"_host, "jobs", client("a"_id));
   world.run(100ms);
   EXPECT_EQ(world.answer(removal), "done");
   EXPECT_EQ(world.answer(world.remove("m01"_host, "jobs", "nobody")), "no-such-member");
-  EXPECT_EQ(world.answer(world.remove("m01"_host, "nothing", "a")), "no-such-group");
+  EXPECT_EQ(world.answer(world.remove("m01"_host, "nothing", "a"_id)), "no-such-group");
 }
 
 /// A small window and queue.
@@ -243,7 +244,7 @@ class WindowTest : public testing::Test {
   std::vector<RequestToken> joins(int first, int last, Duration within = 5s) {
     std::vector<RequestToken> asked;
     for (int i = first; i <= last; ++i) {
-      asked.push_back(world.join("m01"_host, "jobs", client("c" + std::to_string(i)), within));
+      asked.push_back(world.join("m01"_host, "jobs", client("c"_id + std::to_string(i)), within));
     }
     return asked;
   }
@@ -328,7 +329,7 @@ TEST_F(WindowTest, BeginsAnotherSessionWhenItsOwnIsForgotten) {
 /// Peers' bytes are behind it: a lower term or index must not end the process.
 TEST_F(AgreementTest, StopsFollowingWhereEntriesContradictThoseBefore) {
   world.lead("m00"_host);
-  world.join("m00"_host, "jobs", client("a"));
+  world.join("m00"_host, "jobs", client("a"_id));
   world.run(100ms);
   ASSERT_EQ(world.registry("m01"_host).term(), world.term);
   Committed fallen = world.log.back();
@@ -343,7 +344,7 @@ TEST_F(AgreementTest, StopsFollowingWhereEntriesContradictThoseBefore) {
 TEST_F(AgreementTest, StopsFollowingWhereASnapshotHasMoreThanItSays) {
   const std::uint64_t known = world.registry("m01"_host).index();
   world.hosts.at("m01"_host).is_cut_off = true;
-  for (const char* id : {"a", "b", "c"}) world.join("m00"_host, "jobs", client(id));
+  for (const std::string& id : {"a"_id, "b"_id, "c"_id}) world.join("m00"_host, "jobs", client(id));
   world.run(100ms);
   AgreementWorld::Host& host = world.hosts.at("m01"_host);
   host.log.clear();

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "registry/test_commands.hpp"
 
 namespace rollcall::registry {
@@ -50,59 +51,59 @@ class Leader {
 
 TEST(LeaseKeeperTest, EvictsWhoIsSilentForItsTtl) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
-  leader.apply(Join{"jobs", client("b", 5s)});
-  leader.apply(Join{"jobs", client("c")});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
+  leader.apply(Join{"jobs", client("b"_id, 5s)});
+  leader.apply(Join{"jobs", client("c"_id)});
   EXPECT_EQ(leader.keeper.size(), 2U);
   EXPECT_EQ(leader.wait(1999ms), "");
-  EXPECT_EQ(leader.wait(1ms), "a ");
-  EXPECT_EQ(leader.wait(3s), "b ");
+  EXPECT_EQ(leader.wait(1ms), "<#a> "_named);
+  EXPECT_EQ(leader.wait(3s), "<#b> "_named);
   EXPECT_EQ(leader.keeper.next_deadline(), never);
-  EXPECT_TRUE(leader.holds("c"));
+  EXPECT_TRUE(leader.holds("c"_id));
 }
 
 TEST(LeaseKeeperTest, RenewsByHeartbeatsAndByJoins) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
   leader.wait(1500ms);
-  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a", leader.now), Heartbeat::renewed);
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::renewed);
   leader.wait(1500ms);
-  EXPECT_EQ(leader.apply(Join{"jobs", client("a", 2s)}).result.status, Status::unchanged);
+  EXPECT_EQ(leader.apply(Join{"jobs", client("a"_id, 2s)}).result.status, Status::unchanged);
   EXPECT_EQ(leader.wait(1999ms), "");
-  EXPECT_EQ(leader.wait(1ms), "a ");
-  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a", leader.now), Heartbeat::no_such_lease);
+  EXPECT_EQ(leader.wait(1ms), "<#a> "_named);
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::no_such_lease);
 }
 
 TEST(LeaseKeeperTest, DoesNotRenewWhatIsAboutToBeEvicted) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
   leader.now += 2s;
   const auto evict = leader.keeper.on_deadline(leader.now);
   ASSERT_TRUE(evict.has_value());
-  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a", leader.now), Heartbeat::expiring);
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::expiring);
   // A join that is committed first has a lease of its own, which the eviction does not mean.
-  leader.apply(Join{"jobs", client("a", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
   EXPECT_EQ(leader.apply(*evict).result.status, Status::lease_renewed);
-  EXPECT_TRUE(leader.holds("a"));
-  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a", leader.now), Heartbeat::renewed);
+  EXPECT_TRUE(leader.holds("a"_id));
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::renewed);
 }
 
 TEST(LeaseKeeperTest, GivesEveryLeaseItsWholeTimeWhenLeadershipBegins) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
   leader.wait(1900ms);
   leader.keeper.on_following();
-  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a", leader.now), Heartbeat::not_leading);
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::not_leading);
   EXPECT_EQ(leader.keeper.next_deadline(), never);
   leader.wait(5s);
   leader.keeper.on_leading(leader.registry, leader.now);
   EXPECT_EQ(leader.wait(1999ms), "");
-  EXPECT_EQ(leader.wait(1ms), "a ");
+  EXPECT_EQ(leader.wait(1ms), "<#a> "_named);
 }
 
 TEST(LeaseKeeperTest, EvictsNobodyForItsOwnSleep) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
   leader.now += 10s;
   EXPECT_FALSE(leader.keeper.on_deadline(leader.now).has_value());
   EXPECT_EQ(leader.keeper.next_deadline(), leader.now + 2s);
@@ -110,35 +111,35 @@ TEST(LeaseKeeperTest, EvictsNobodyForItsOwnSleep) {
 
 TEST(LeaseKeeperTest, GivesBackTheTimeOfAShortSleep) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 500ms)});
-  leader.apply(Join{"jobs", client("b", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 500ms)});
+  leader.apply(Join{"jobs", client("b"_id, 2s)});
   leader.now += 1200ms;  // both would have renewed, had it read
   EXPECT_FALSE(leader.keeper.on_deadline(leader.now).has_value());
-  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a", leader.now), Heartbeat::renewed);
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::renewed);
   EXPECT_EQ(leader.keeper.next_deadline(), leader.now + 500ms);
-  EXPECT_EQ(leader.wait(1599ms), "a ");
-  EXPECT_EQ(leader.wait(1ms), "b ") << "700 ms later, and 100 ms to read";
+  EXPECT_EQ(leader.wait(1599ms), "<#a> "_named);
+  EXPECT_EQ(leader.wait(1ms), "<#b> "_named) << "700 ms later, and 100 ms to read";
 }
 
 TEST(LeaseKeeperTest, GivesBackTheTimeOfASleepThatPassedNoDeadline) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 1s)});
+  leader.apply(Join{"jobs", client("a"_id, 1s)});
   leader.now += 999ms;
   leader.keeper.on_paused(900ms, leader.now);
   EXPECT_EQ(leader.wait(1000ms), "");
-  EXPECT_EQ(leader.wait(1ms), "a ");
+  EXPECT_EQ(leader.wait(1ms), "<#a> "_named);
 }
 
 TEST(LeaseKeeperTest, EvictsAtOnceWhenTheTimerIsHardlyLate) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 1s)});
+  leader.apply(Join{"jobs", client("a"_id, 1s)});
   leader.now += 1s + LeaseKeeper::lateness_min;
   EXPECT_TRUE(leader.keeper.on_deadline(leader.now).has_value());
 }
 
 TEST(LeaseKeeperTest, EndsLeasesAlthoughTheCallerIsAlwaysLate) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 1s)});
+  leader.apply(Join{"jobs", client("a"_id, 1s)});
   std::optional<Evict> evict;
   const Instant begun = leader.now;
   while (!evict && leader.now < begun + 1min) {
@@ -151,25 +152,25 @@ TEST(LeaseKeeperTest, EndsLeasesAlthoughTheCallerIsAlwaysLate) {
 
 TEST(LeaseKeeperTest, StartsAgainWhatCouldNotBeEvicted) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
   leader.now += 2s;
   const auto evict = leader.keeper.on_deadline(leader.now);
   leader.keeper.on_evict_failed(*evict, leader.now);
   EXPECT_EQ(leader.keeper.next_deadline(), leader.now + 2s);
-  EXPECT_EQ(leader.wait(2s), "a ");
+  EXPECT_EQ(leader.wait(2s), "<#a> "_named);
 }
 
 TEST(LeaseKeeperTest, FollowsChangesOfTheTtlAndOfTheLife) {
   Leader leader;
-  leader.apply(Join{"jobs", client("a", 2s)});
-  leader.apply(Join{"jobs", client("a", 9s)});
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
+  leader.apply(Join{"jobs", client("a"_id, 9s)});
   EXPECT_EQ(leader.wait(8s), "");
-  MemberSpec reborn = client("a", 3s);
+  MemberSpec reborn = client("a"_id, 3s);
   reborn.life = life(1);
   leader.apply(Join{"jobs", reborn});
-  EXPECT_EQ(leader.wait(3s), "a ");
-  leader.apply(Join{"jobs", client("a", 2s)});
-  leader.apply(Join{"jobs", client("a")});
+  EXPECT_EQ(leader.wait(3s), "<#a> "_named);
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
+  leader.apply(Join{"jobs", client("a"_id)});
   EXPECT_EQ(leader.wait(1h), "");
   EXPECT_EQ(leader.keeper.size(), 0U);
 }
@@ -202,7 +203,7 @@ RC_GTEST_PROP(LeaseKeeperTest, NeverEndsALeaseEarlyNorForgetsOne, ()) {
     }
     RC_ASSERT(leader.now >= before);
     std::erase_if(latest, [&](const auto& one) { return leader.now - one.second >= 3s; });
-    for (const char* one : {"a", "b", "c", "d", "e"}) {
+    for (const std::string& one : {"a"_id, "b"_id, "c"_id, "d"_id, "e"_id}) {
       RC_ASSERT(leader.holds(one) == latest.contains(one));
     }
     RC_ASSERT(leader.keeper.size() == latest.size());

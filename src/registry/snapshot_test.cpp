@@ -8,6 +8,7 @@
 #include <malloc.h>
 #include <rapidcheck/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "registry/limits.hpp"
 #include "registry/registry.hpp"
 #include "registry/test_commands.hpp"
@@ -25,12 +26,12 @@ Registry small_registry() {
     EXPECT_TRUE(registry.apply({.term = 2, .index = ++index, .command = bytes}).has_value());
   };
   ChangeCluster change;
-  change.joined = {server("m1", 1), server("m2", 1)};
+  change.joined = {server("m1"_host, 1), server("m2"_host, 1)};
   apply({.request = {}, .action = change});
-  apply({.request = {{0, 1}, 1, 1}, .action = Join{"jobs", client("a", 5s)}});
-  apply({.request = {{0, 1}, 2, 1}, .action = Join{"auto", client("b", 5s)}});
+  apply({.request = {{0, 1}, 1, 1}, .action = Join{"jobs", client("a"_id, 5s)}});
+  apply({.request = {{0, 1}, 2, 1}, .action = Join{"auto", client("b"_id, 5s)}});
   change.joined.clear();
-  change.removed = {{"m2", life(1), Cause::failed}};
+  change.removed = {{"m2"_host, life(1), Cause::failed}};
   apply({.request = {}, .action = change});
   return registry;
 }
@@ -64,9 +65,9 @@ TEST(SnapshotTest, RestoresEverythingThatCanBeAsked) {
   back->check_invariants();
   EXPECT_EQ(back->term(), 2U);
   EXPECT_EQ(back->index(), 4U);
-  EXPECT_TRUE(back->is_removed("m2", life(1)));
+  EXPECT_TRUE(back->is_removed("m2"_host, life(1)));
   EXPECT_EQ(back->find("jobs")->size(), 2U);
-  EXPECT_EQ(back->responsible("jobs", "a"), "m1");
+  EXPECT_EQ(back->responsible("jobs", "a"_id), "m1"_host);
   EXPECT_EQ(back->views_since("cluster", 0, 9).size(), 2U);
 }
 

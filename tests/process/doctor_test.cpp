@@ -100,7 +100,7 @@ TEST_F(NetnsDoctorTest, FindsAFirewallBetweenTwoOtherMembers) {
                            " does not reach " + node2 + " over UDP and TCP"))
       << told.out << told.err;
   EXPECT_THAT(told.out, HasSubstr("ufw allow from 10.77.0.2 to any port 7420"));
-  EXPECT_THAT(told.out, Not(ContainsRegex(netns_prefix + "[14] does not reach")));
+  EXPECT_THAT(told.out, Not(ContainsRegex(node_prefix + "[14] does not reach")));
 
   ASSERT_EQ(cluster.run({"heal"}).status, 0);
   EXPECT_TRUE(tells(0, "ok +reachability")) << told.out << told.err;

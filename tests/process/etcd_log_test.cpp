@@ -5,6 +5,7 @@
 #include <ranges>
 #include <stdexcept>
 
+#include "base/sample_names_test.hpp"
 #include "process/etcd_members.hpp"
 
 namespace rollcall::runtime::etcd {
@@ -17,9 +18,9 @@ using consensus::LogRefusal;
 class EtcdLogLibraryTest : public EtcdMembers {
  protected:
   void start_three() {
-    add("a");
-    add("b");
-    add("c");
+    add("a"_host);
+    add("b"_host);
+    add("c"_host);
     ASSERT_TRUE(until([&] { return leader() != nullptr; }));
   }
   /// Waits for it: on a busy machine its lease may end, and another leads.
@@ -61,16 +62,16 @@ TEST_F(EtcdLogLibraryTest, GivesEveryMemberTheSameCommandsInOneOrder) {
   ASSERT_TRUE(until([&] {
     refused = 0;
     for (const auto& [name, member] : members) refused += member->refusals.size();
-    return members.at("a")->committed.size() + refused >= 3 * each;
+    return members.at("a"_host)->committed.size() + refused >= 3 * each;
   }));
   ASSERT_TRUE(all_have(3 * each - refused));
   expect_same_everywhere();
   std::uint64_t index = 0;
-  for (const consensus::Committed& one : members.at("b")->committed) {
+  for (const consensus::Committed& one : members.at("b"_host)->committed) {
     EXPECT_EQ(++index, one.index);
     EXPECT_EQ(await_leader().leaderships.back().term, one.term);
   }
-  EXPECT_EQ(members.at("a")->registry.snapshot(), members.at("c")->registry.snapshot());
+  EXPECT_EQ(members.at("a"_host)->registry.snapshot(), members.at("c"_host)->registry.snapshot());
 }
 
 TEST_F(EtcdLogSoloTest, AnotherLeadsAtOnceWhenTheDetectorFindsTheLeaderFailed) {
@@ -152,14 +153,14 @@ TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {
   const std::vector<std::string> before = texts_of(await_leader());
 
   etcd.kill_all();
-  ASSERT_TRUE(until([&] { return !members.at("a")->engine->status().trouble.empty(); }));
+  ASSERT_TRUE(until([&] { return !members.at("a"_host)->engine->status().trouble.empty(); }));
   etcd.start_all();
 
   ASSERT_TRUE(commit(some_follower(), "after"));
   EtcdMember& late = add("late");
   ASSERT_TRUE(until([&] { return late.committed.size() > before.size(); }));
   ASSERT_TRUE(std::ranges::equal(texts_of(late) | std::ranges::views::take(before.size()), before));
-  ASSERT_TRUE(until([&] { return texts_of(late) == texts_of(*members.at("a")); }));
+  ASSERT_TRUE(until([&] { return texts_of(late) == texts_of(*members.at("a"_host)); }));
   EXPECT_TRUE(until([&] { return late.engine->status().trouble.empty(); }));
 }
 
@@ -195,8 +196,8 @@ TEST_F(EtcdLogLibraryTest, RefusesAndSaysWhyWithoutAMajorityOfServers) {
 TEST_F(EtcdLogLibraryTest, ALateMemberBeginsWithTheSnapshotInPlaceOfTheEntriesBeforeIt) {
   EtcdConfig frequent = config();
   frequent.snapshot_entries = 10;
-  EtcdMember& a = add("a", frequent);
-  add("b", frequent);
+  EtcdMember& a = add("a"_host, frequent);
+  add("b"_host, frequent);
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
   for (int i = 0; i < 35; ++i) ASSERT_TRUE(commit(await_leader(), "m" + std::to_string(i)));
 
@@ -253,7 +254,7 @@ TEST_F(EtcdLogLibraryTest, NeedsNoRevisionsThatEtcdHasCompacted) {
 TEST_F(EtcdLogLibraryTest, SaysThatTheGatewayIsOffUnlessAConfigurationFileTurnsItOn) {
   for (std::size_t server = 0; server < etcd.size(); ++server) etcd.restart_from_file(server);
 
-  EtcdMember& member = add("a");
+  EtcdMember& member = add("a"_host);
 
   EXPECT_TRUE(until([&] {
     return member.engine->status().trouble.find("enable-grpc-gateway: true") != std::string::npos;
@@ -266,10 +267,10 @@ TEST_F(EtcdLogLibraryTest, StopsFollowingALogThatWasRemovedAndSaysSo) {
 
   // "/rollcall/" to "/rollcall0"
   etcd.post("/v3/kv/deleterange", R"({"key":"L3JvbGxjYWxsLw==","range_end":"L3JvbGxjYWxsMA=="})");
-  end(*members.at("b"));
+  end(*members.at("b"_host));
   add("new");
 
-  EtcdMember& old = *members.at("a");
+  EtcdMember& old = *members.at("a"_host);
   ASSERT_TRUE(until([&] {
     old.engine->read({});
     return old.engine->status().trouble.find("restart") != std::string::npos;

@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "base/sample_names_test.hpp"
 #include "process/etcd_members.hpp"
 #include "runtime/etcd/api.hpp"
 #include "runtime/etcd/http_link.hpp"
@@ -40,7 +41,7 @@ class EtcdUsersLibraryTest : public EtcdMembers {
 };
 
 TEST_F(EtcdUsersLibraryTest, LetsAUserInWhoMayTouchTheKeysOfRollcallAlone) {
-  EtcdMember& member = add("a", config_with("rollcall", "some"));
+  EtcdMember& member = add("a"_host, config_with("rollcall", "some"));
   ASSERT_TRUE(commit(member, "one"));
 
   // The tokens that etcd gave out end with its process.
@@ -51,7 +52,7 @@ TEST_F(EtcdUsersLibraryTest, LetsAUserInWhoMayTouchTheKeysOfRollcallAlone) {
 }
 
 TEST_F(EtcdUsersLibraryTest, SaysThatThePasswordIsWrong) {
-  EtcdMember& member = add("a", config_with("rollcall", "other"));
+  EtcdMember& member = add("a"_host, config_with("rollcall", "other"));
 
   ASSERT_TRUE(until([&] {
     return member.engine->status().trouble.find("refuses the user \"rollcall\"") !=
@@ -62,7 +63,7 @@ TEST_F(EtcdUsersLibraryTest, SaysThatThePasswordIsWrong) {
 }
 
 TEST_F(EtcdUsersLibraryTest, SaysThatAUserIsNeeded) {
-  EtcdMember& member = add("a");
+  EtcdMember& member = add("a"_host);
 
   EXPECT_TRUE(until([&] {
     return member.engine->status().trouble.find("user name is empty") != std::string::npos;
@@ -107,22 +108,22 @@ class EtcdTlsLibraryTest : public EtcdMembers {
 };
 
 TEST_F(EtcdTlsLibraryTest, CommitsWithCertificatesOnBothSides) {
-  EtcdMember& member = add("a", config_of(options()));
-  EtcdMember& other = add("b", config_of(options()));
+  EtcdMember& member = add("a"_host, config_of(options()));
+  EtcdMember& other = add("b"_host, config_of(options()));
 
   ASSERT_TRUE(commit(member, "one"));
   ASSERT_TRUE(commit(other, "two"));
 
   AgreementOptions by_name = options();
   by_name.registry.replace(by_name.registry.find("127.0.0.1"), 9, "localhost");
-  EtcdMember& third = add("c", config_of(by_name));
+  EtcdMember& third = add("c"_host, config_of(by_name));
   EXPECT_TRUE(commit(third, "three"));
 }
 
 TEST_F(EtcdTlsLibraryTest, TrustsNoServerThatAnotherAuthorityHasSigned) {
   AgreementOptions wrong = options();
   wrong.registry_ca_file = etcd.certificates().other_ca;
-  EtcdMember& member = add("a", config_of(wrong));
+  EtcdMember& member = add("a"_host, config_of(wrong));
 
   EXPECT_TRUE(until([&] {
     return member.engine->status().trouble.find("certificate verify failed") != std::string::npos;
@@ -138,8 +139,8 @@ TEST_F(EtcdTlsLibraryTest, SaysThatUsersDoNotGoWithACertificateThatHasACommonNam
   named.registry_cert_file = etcd.certificates().named_client.certificate;
   named.registry_key_file = etcd.certificates().named_client.key;
 
-  EtcdMember& refused = add("a", config_of(named));
-  EtcdMember& member = add("b", config_of(with_user));
+  EtcdMember& refused = add("a"_host, config_of(named));
+  EtcdMember& member = add("b"_host, config_of(with_user));
 
   EXPECT_TRUE(has_trouble_with(refused, "certificates that have a CommonName"))
       << refused.engine->status().trouble;
@@ -151,7 +152,7 @@ TEST_F(EtcdTlsLibraryTest, SaysThatTheServersCertificateMustBeForClientsToo) {
   etcd.restart(0,
                {"--cert-file=" + files.certificate.string(), "--key-file=" + files.key.string()});
 
-  EtcdMember& member = add("a", config_of(options()));
+  EtcdMember& member = add("a"_host, config_of(options()));
 
   EXPECT_TRUE(has_trouble_with(member, "must be valid for clients too"))
       << member.engine->status().trouble;
@@ -160,7 +161,7 @@ TEST_F(EtcdTlsLibraryTest, SaysThatTheServersCertificateMustBeForClientsToo) {
 TEST_F(EtcdTlsLibraryTest, RefusesFilesThatAreNoCertificates) {
   AgreementOptions wrong = options();
   wrong.registry_ca_file = etcd.certificates().client_key;
-  EtcdMember host(*this, "a");
+  EtcdMember host(*this, "a"_host);
 
   const auto engine = make_etcd_log(config_of(wrong), io, host);
 

@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "process/agreement_cluster.hpp"
 #include "process/program.hpp"
 
@@ -79,19 +80,21 @@ class GroupCommandsTest : public AgreementTest {
 TEST_F(GroupCommandsTest, JoinShowAndLeave) {
   const Agents agents = start_voters(3);
 
-  EXPECT_EQ(ask_cli(*agents[1],
-                    {"group", "join", "web", "w1", "--address", "10.0.0.1:80", "--meta", "zone=eu"})
+  EXPECT_EQ(ask_cli(*agents[1], {"group", "join", "web", "w1"_id, "--address", "10.0.0.1:80",
+                                 "--meta", "zone=eu"})
                 .out,
-            "w1 is in web and leads it (view 1)\n");
-  EXPECT_EQ(ask_cli(*agents[2], {"group", "join", "web", "w2"}).out, "w2 is in web (view 2)\n");
+            "<#w1> is in web and leads it (view 1)\n"_named);
+  EXPECT_EQ(ask_cli(*agents[2], {"group", "join", "web", "w2"_id}).out,
+            "<#w2> is in web (view 2)\n"_named);
   const RunResult members = ask_cli(*agents[2], {"group", "members", "web", "--linearizable"});
-  EXPECT_THAT(members.out, HasSubstr("w1  leader  10.0.0.1:80"));
+  EXPECT_THAT(members.out, HasSubstr("<#w1>  leader  10.0.0.1:80"_named));
   EXPECT_THAT(members.out, HasSubstr("zone=eu"));
   EXPECT_THAT(ask_cli(*agents[0], {"groups", "--linearizable"}).out,
-              testing::ContainsRegex("web +2  w1 +2"));
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "leave", "web", "w1"}).out, "w1 has left web (view 3)\n");
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "heartbeat", "web", "w1"}).status, 1);
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "web", "w2"}).status, 0);
+              testing::ContainsRegex("web +2  <#w1> +2"_named));
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "leave", "web", "w1"_id}).out,
+            "<#w1> has left web (view 3)\n"_named);
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "heartbeat", "web", "w1"_id}).status, 1);
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "web", "w2"_id}).status, 0);
 
   const Running watch =
       begin("watch", *agents[2], {"group", "watch", "web", "--since", "1", "--json"});
@@ -104,7 +107,7 @@ TEST_F(GroupCommandsTest, JoinShowAndLeave) {
 
 TEST_F(GroupCommandsTest, WhatMayBeOutOfDateIsShownWithTheAdvice) {
   const Agents agents = start_voters(3);
-  ask_cli(*agents[0], {"group", "join", "web", "w1"});
+  ask_cli(*agents[0], {"group", "join", "web", "w1"_id});
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[2], "web")).size() == 1; }));
   EXPECT_TRUE(eventually([&] { return ask_cli(*agents[2], {"groups"}).err.empty(); }));
 
@@ -123,7 +126,7 @@ TEST_F(GroupCommandsTest, WhatMayBeOutOfDateIsShownWithTheAdvice) {
 
 TEST_F(GroupCommandsTest, AWatchFromAViewToComeSaysThatThereIsNone) {
   const Agents agents = start_voters(1);
-  ask_cli(*agents[0], {"group", "join", "web", "w1"});
+  ask_cli(*agents[0], {"group", "join", "web", "w1"_id});
 
   const Running watch = begin("watch", *agents[0], {"group", "watch", "web", "--since", "99"});
 
@@ -134,9 +137,9 @@ TEST_F(GroupCommandsTest, AWatchFromAViewToComeSaysThatThereIsNone) {
 
 TEST_F(GroupCommandsTest, OneLeadsAfterTheOtherWithAHigherToken) {
   const Agents agents = start_voters(3);
-  const Running first = lead("a", *agents[0]);
+  const Running first = lead("a"_id, *agents[0]);
   ASSERT_TRUE(eventually([&] { return token_in(first.said()) > 0; }));
-  const Running second = lead("b", *agents[1]);
+  const Running second = lead("b"_id, *agents[1]);
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 2; }));
   EXPECT_EQ(second.said(), "");
 
@@ -146,25 +149,25 @@ TEST_F(GroupCommandsTest, OneLeadsAfterTheOtherWithAHigherToken) {
   EXPECT_THAT(first.said(), HasSubstr("ended"));
   ASSERT_TRUE(eventually([&] { return token_in(second.said()) > 0; }));
   EXPECT_GT(token_in(second.said()), token_in(first.said()));
-  EXPECT_THAT(ids(group(*agents[0], "job", "linearizable")), ElementsAre("b"));
+  EXPECT_THAT(ids(group(*agents[0], "job", "linearizable")), ElementsAre("b"_id));
 }
 
 TEST_F(GroupCommandsTest, AnIdThatIsThereAlreadyIsWaitedFor) {
   const Agents agents = start_voters(1);
-  const Running first = lead("a", *agents[0], "5s");
+  const Running first = lead("a"_id, *agents[0], "5s");
   ASSERT_TRUE(eventually([&] { return token_in(first.said()) > 0; }));
 
   const RunResult second =
-      ask_cli(*agents[0], {"group", "lead", "job", "a", "--wait", "1s", "--ttl", "2s", "--http",
+      ask_cli(*agents[0], {"group", "lead", "job", "a"_id, "--wait", "1s", "--ttl", "2s", "--http",
                            agents[0]->http(), "--", "true"});
 
   EXPECT_EQ(second.status, 1);
-  EXPECT_THAT(second.err, HasSubstr("a is in job already"));
+  EXPECT_THAT(second.err, HasSubstr("<#a> is in job already"_named));
   EXPECT_TRUE(first.child->is_running());
 
   first.child->signal(SIGKILL);
   const Running third = begin("third", *agents[0],
-                              {"group", "lead", "job", "a", "--ttl", "30s", "--", "sh", "-c",
+                              {"group", "lead", "job", "a"_id, "--ttl", "30s", "--", "sh", "-c",
                                "echo leads $ROLLCALL_VIEW; while :; do sleep 0.05; done"});
   EXPECT_TRUE(eventually([&] { return token_in(third.said()) > token_in(first.said()); }));
 }
@@ -172,9 +175,9 @@ TEST_F(GroupCommandsTest, AnIdThatIsThereAlreadyIsWaitedFor) {
 TEST_F(GroupCommandsTest, WhoCannotRenewItsLeaseEndsBeforeAnotherLeads) {
   const Agents agents = start_voters(3);
   // A quarter of it is all that the command gets for its last words.
-  const Running first = lead("a", *agents[0], "8s");
+  const Running first = lead("a"_id, *agents[0], "8s");
   ASSERT_TRUE(eventually([&] { return token_in(first.said()) > 0; }));
-  const Running second = lead("b", *agents[1]);
+  const Running second = lead("b"_id, *agents[1]);
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[1], "job")).size() == 2; }));
 
   agents[0]->signal(SIGSTOP);  // the first one's agent, maybe the leader of the log too
@@ -190,11 +193,11 @@ TEST_F(GroupCommandsTest, WhoCannotRenewItsLeaseEndsBeforeAnotherLeads) {
 
 TEST_F(GroupCommandsTest, WhoStoodStillWhileAnotherOfItsIdCameEnds) {
   const Agents agents = start_voters(1);
-  const Running first = lead("a", *agents[0], "5s");
+  const Running first = lead("a"_id, *agents[0], "5s");
   ASSERT_TRUE(eventually([&] { return token_in(first.said()) > 0; }));
   first.child->signal(SIGSTOP);
   const Running second = begin("second", *agents[0],
-                               {"group", "lead", "job", "a", "--ttl", "30s", "--", "sh", "-c",
+                               {"group", "lead", "job", "a"_id, "--ttl", "30s", "--", "sh", "-c",
                                 "echo leads $ROLLCALL_VIEW; while :; do sleep 0.05; done"});
   ASSERT_TRUE(eventually([&] { return token_in(second.said()) > token_in(first.said()); }));
 
@@ -208,19 +211,19 @@ TEST_F(GroupCommandsTest, WhoStoodStillWhileAnotherOfItsIdCameEnds) {
 
 TEST_F(GroupCommandsTest, WhoIsRemovedEndsAndWhoKeepsJoinsAgain) {
   const Agents agents = start_voters(1);
-  const Running leader = lead("a", *agents[0]);
+  const Running leader = lead("a"_id, *agents[0]);
   ASSERT_TRUE(eventually([&] { return token_in(leader.said()) > 0; }));
   const Running keeper =
-      begin("keeper", *agents[0], {"group", "join", "job", "k", "--keep", "--ttl", "30s"});
+      begin("keeper", *agents[0], {"group", "join", "job", "k"_id, "--keep", "--ttl", "30s"});
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 2; }));
 
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "a"}).status, 0);
-  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "k"}).status, 0);
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "a"_id}).status, 0);
+  EXPECT_EQ(ask_cli(*agents[0], {"group", "remove", "job", "k"_id}).status, 0);
 
   EXPECT_EQ(leader.child->wait(), 75);
   EXPECT_TRUE(eventually([&] {
     return read_file(keeper.err).find("joining again") != std::string::npos &&
-           ids(group(*agents[0], "job")) == std::vector<std::string>{"k"};
+           ids(group(*agents[0], "job")) == std::vector<std::string>{"k"_id};
   }));
   keeper.child->signal(SIGTERM);
   EXPECT_EQ(keeper.child->wait(), 0);
@@ -230,11 +233,11 @@ TEST_F(GroupCommandsTest, WhoIsRemovedEndsAndWhoKeepsJoinsAgain) {
 TEST_F(GroupCommandsTest, TheCommandsExitCodeIsPassedOn) {
   const Agents agents = start_voters(1);
 
-  EXPECT_EQ(rollcall({"group", "lead", "job", "a", "--http", agents[0]->http(), "--", "sh", "-c",
+  EXPECT_EQ(rollcall({"group", "lead", "job", "a"_id, "--http", agents[0]->http(), "--", "sh", "-c",
                       "exit 42"})
                 .status,
             42);
-  EXPECT_EQ(rollcall({"group", "lead", "job", "a", "--http", agents[0]->http(), "--",
+  EXPECT_EQ(rollcall({"group", "lead", "job", "a"_id, "--http", agents[0]->http(), "--",
                       "no-such-command-here"})
                 .status,
             127);

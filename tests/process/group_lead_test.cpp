@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/sample_names_test.hpp"
 #include "process/agreement_cluster.hpp"
 #include "process/program.hpp"
 
@@ -133,9 +134,9 @@ class GroupLeadTest : public AgreementTest {
 
   /// A leader with a stray gets the signal; the next one must find nothing left.
   Leader expect_gone_after(int signal, const AgentProcess& agent) {
-    Leader first = lead("a", agent, with_stray);
+    Leader first = lead("a"_id, agent, with_stray);
     EXPECT_TRUE(eventually([&] { return first.stray() != 0; }));
-    const Leader second = lead("b", agent, "true");
+    const Leader second = lead("b"_id, agent, "true");
     EXPECT_TRUE(eventually([&] { return ids(group(agent, "job")).size() == 2; }));
 
     first.child->signal(signal);
@@ -166,7 +167,7 @@ TEST_F(GroupLeadTest, WhenItIsStoppedNothingOfItsCommandIsLeftBeforeAnotherLeads
 
 TEST_F(GroupLeadTest, WhenItsGuardianIsKilledItEndsEverythingItself) {
   const Agents agents = start_voters(1);
-  const Leader leader = lead("a", *agents[0], with_stray, {"--ttl", "30s"});
+  const Leader leader = lead("a"_id, *agents[0], with_stray, {"--ttl", "30s"});
   ASSERT_TRUE(eventually([&] { return leader.stray() != 0; }));
   const std::vector<int> guardian = children_of(leader.child->pid());
   ASSERT_EQ(guardian.size(), 1U);
@@ -181,9 +182,9 @@ TEST_F(GroupLeadTest, WhenItsGuardianIsKilledItEndsEverythingItself) {
 
 TEST_F(GroupLeadTest, WhenItsGuardianIsStoppedItEndsEverythingItselfBeforeAnotherLeads) {
   const Agents agents = start_voters(3);
-  const Leader first = lead("a", *agents[0], with_stray);
+  const Leader first = lead("a"_id, *agents[0], with_stray);
   ASSERT_TRUE(eventually([&] { return first.stray() != 0; }));
-  const Leader second = lead("b", *agents[1], "true");
+  const Leader second = lead("b"_id, *agents[1], "true");
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[1], "job")).size() == 2; }));
 
   kill(children_of(first.child->pid()).at(0), SIGSTOP);
@@ -199,7 +200,7 @@ TEST_F(GroupLeadTest, WhenItsGuardianIsStoppedItEndsEverythingItselfBeforeAnothe
 TEST_F(GroupLeadTest, WhatACommandLeavesBehindEndsWithIt) {
   const Agents agents = start_voters(1);
 
-  const Leader leader = lead("a", *agents[0], "setsid sleep 60 & echo stray $!; exit 3");
+  const Leader leader = lead("a"_id, *agents[0], "setsid sleep 60 & echo stray $!; exit 3");
 
   EXPECT_EQ(leader.child->wait(), 3);
   ASSERT_NE(leader.stray(), 0);
@@ -209,7 +210,7 @@ TEST_F(GroupLeadTest, WhatACommandLeavesBehindEndsWithIt) {
 TEST_F(GroupLeadTest, AsTheFirstProcessOfAContainerItWaitsForOrphans) {
   if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   const Agents agents = start_voters(1);
-  const Leader leader = lead("a", *agents[0], "while :; do sleep 0.05; done", {"--ttl", "30s"},
+  const Leader leader = lead("a"_id, *agents[0], "while :; do sleep 0.05; done", {"--ttl", "30s"},
                              {"unshare", "--pid", "--fork", "--mount-proc", "--kill-child"});
   ASSERT_TRUE(eventually([&] { return leader.token() != 0; }));
   const int first = children_of(leader.child->pid()).at(0);
@@ -228,8 +229,8 @@ TEST_F(GroupLeadTest, ACommandAtATerminalIsStoppedContinuedAndInterrupted) {
   const Agents agents = start_voters(1);
   const auto script = directory() / "job.sh";
   std::ofstream(script) << "set -m\n"
-                        << program_under_test()
-                        << " group lead job a --ttl 60s -- sh -c '"
+                        << program_under_test() << " group lead job " << "a"_id
+                        << " --ttl 60s -- sh -c '"
                            "trap \"echo interrupted; exit 5\" INT; echo ready; read word; "
                            "echo got $word; while :; do sleep 0.05; done'\n"
                            "echo status $?\nfg\necho status $?\n";
@@ -248,8 +249,9 @@ TEST_F(GroupLeadTest, ACommandAtATerminalIsStoppedContinuedAndInterrupted) {
 /// Without its disk the only voter begins a log anew, in which views have low numbers again.
 TEST_F(GroupLeadTest, WhoWaitsLeadsInAClusterThatWasBegunAnew) {
   const Agents agents = start_voters(1);
-  for (const char* id : {"b", "c", "d"}) ASSERT_TRUE(is_done(join(*agents[0], "job", id)));
-  const Leader leader = lead("a", *agents[0], "true");
+  for (const std::string& id : {"b"_id, "c"_id, "d"_id})
+    ASSERT_TRUE(is_done(join(*agents[0], "job", id)));
+  const Leader leader = lead("a"_id, *agents[0], "true");
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 4; }));
 
   agents[0]->signal(SIGTERM);
@@ -264,8 +266,8 @@ TEST_F(GroupLeadTest, WhoWaitsLeadsInAClusterThatWasBegunAnew) {
 TEST_F(GroupLeadTest, AJobThatBeginsEverywhereAtOnceIsDoneOnce) {
   const Agents agents = start_voters(3);
   const std::vector<std::string> once{"--once-for", "1h"};
-  const Leader first = lead("a", *agents[0], "true", once);
-  const Leader second = lead("b", *agents[1], "true", once);
+  const Leader first = lead("a"_id, *agents[0], "true", once);
+  const Leader second = lead("b"_id, *agents[1], "true", once);
 
   EXPECT_EQ(first.child->wait(), 0);
   EXPECT_EQ(second.child->wait(), 0);
@@ -273,8 +275,8 @@ TEST_F(GroupLeadTest, AJobThatBeginsEverywhereAtOnceIsDoneOnce) {
   const bool is_first = first.token() != 0;
   EXPECT_NE(is_first, second.token() != 0);
   EXPECT_THAT(read_file(is_first ? second.err : first.err),
-              HasSubstr(std::string("not run again: ") + (is_first ? "a" : "b") + " ran it"));
-  const Leader late = lead("c", *agents[2], "true", once);
+              HasSubstr(std::string("not run again: ") + (is_first ? "a"_id : "b"_id) + " ran it"));
+  const Leader late = lead("c"_id, *agents[2], "true", once);
   EXPECT_EQ(late.child->wait(), 0);
   EXPECT_EQ(late.token(), 0U);
   EXPECT_THAT(ids(group(*agents[2], "job.done", "linearizable")), ElementsAre("last"));
@@ -284,11 +286,11 @@ TEST_F(GroupLeadTest, AJobThatFailedIsDoneByTheNext) {
   const Agents agents = start_voters(1);
   const std::vector<std::string> once{"--once-for", "1h"};
 
-  EXPECT_EQ(lead("a", *agents[0], "exit 7", once).child->wait(), 7);
-  const Leader second = lead("b", *agents[0], "true", once);
+  EXPECT_EQ(lead("a"_id, *agents[0], "exit 7", once).child->wait(), 7);
+  const Leader second = lead("b"_id, *agents[0], "true", once);
   EXPECT_EQ(second.child->wait(), 0);
   EXPECT_NE(second.token(), 0U);
-  const Leader third = lead("c", *agents[0], "true", once);
+  const Leader third = lead("c"_id, *agents[0], "true", once);
   EXPECT_EQ(third.child->wait(), 0);
   EXPECT_EQ(third.token(), 0U);
 }
@@ -298,18 +300,18 @@ TEST_F(GroupLeadTest, AJobThatTookLongerThanItCountsIsNotDoneAgainByWhoeverWaite
   const std::vector<std::string> once{"--once-for", "1s"};
   const auto waited_for = directory() / "waited_for";
   const Leader first =
-      lead("a", *agents[0],
+      lead("a"_id, *agents[0],
            "sleep 1.1; until [ -e " + waited_for.string() + " ]; do sleep 0.05; done", once);
   ASSERT_TRUE(eventually([&] { return first.token() != 0; }));
 
-  const Leader second = lead("b", *agents[0], "true", once);
+  const Leader second = lead("b"_id, *agents[0], "true", once);
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 2; }));
   std::ofstream(waited_for) << "";
 
   EXPECT_EQ(first.child->wait(), 0);
   EXPECT_EQ(second.child->wait(), 0);
   EXPECT_EQ(second.token(), 0U);
-  const Leader later = lead("c", *agents[0], "true", once);
+  const Leader later = lead("c"_id, *agents[0], "true", once);
   EXPECT_EQ(later.child->wait(), 0);
   EXPECT_NE(later.token(), 0U);
 }
