@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
+
 namespace rollcall::runtime {
 namespace {
 
@@ -34,15 +36,16 @@ class GroupsConversionTest : public testing::Test {
 };
 
 TEST_F(GroupsConversionTest, AMemberComesOutAsItWentIn) {
-  GroupMemberSpec member = client("w1");
+  GroupMemberSpec member = client("w1"_id);
   member.ttl = 10s;
   member.meta = {{"b", "2"}, {"a", "1"}};
   member.check = {.type = CheckType::http, .interval = 1s, .timeout = 500ms, .misses = 4};
 
   apply("workers", member);
 
-  const GroupMember shown = to_public(*registry_.find("workers")->find("w1"), "workers", registry_);
-  EXPECT_EQ(shown.spec.id, "w1");
+  const GroupMember shown =
+      to_public(*registry_.find("workers")->find("w1"_id), "workers", registry_);
+  EXPECT_EQ(shown.spec.id, "w1"_id);
   EXPECT_EQ(shown.spec.address, "10.0.0.1:80");
   EXPECT_EQ(shown.spec.ttl, 10s);
   EXPECT_EQ(shown.spec.meta, member.meta);
@@ -55,23 +58,23 @@ TEST_F(GroupsConversionTest, AMemberComesOutAsItWentIn) {
 }
 
 TEST_F(GroupsConversionTest, AHeartbeatWithoutALeaseIsNotOfAStranger) {
-  apply("workers", client("w1"));
+  apply("workers", client("w1"_id));
   const auto answer = [this](const std::string& id) {
     return to_heartbeat_answer(registry::Heartbeat::no_such_lease, registry_, "workers", id)
         .error();
   };
 
-  EXPECT_EQ(answer("w1").code, ErrorCode::not_allowed);
-  EXPECT_EQ(answer("w1").message,
-            "'w1' is in the group 'workers' without a lease, so there is nothing to renew: it "
-            "stays until it leaves");
-  EXPECT_EQ(answer("w2").code, ErrorCode::unknown_member);
+  EXPECT_EQ(answer("w1"_id).code, ErrorCode::not_allowed);
+  EXPECT_EQ(answer("w1"_id).message,
+            "'<#w1>' is in the group 'workers' without a lease, so there is nothing to renew: it "
+            "stays until it leaves"_named);
+  EXPECT_EQ(answer("w2"_id).code, ErrorCode::unknown_member);
 }
 
 TEST_F(GroupsConversionTest, AChangeTellsTheMembersOfSmallGroupsOnly) {
   registry::Applied last;
   for (std::size_t i = 0; i < ViewChange::members_told_max; ++i) {
-    last = apply("workers", client("w" + std::to_string(i)));
+    last = apply("workers", client(id_named("w" + std::to_string(i))));
   }
   const auto small = to_public(last.changes.front(), registry_);
   const auto old = to_public(last.changes.front(), registry_, MembersTold::no);
@@ -81,13 +84,13 @@ TEST_F(GroupsConversionTest, AChangeTellsTheMembersOfSmallGroupsOnly) {
   EXPECT_EQ(small->view.members.size(), ViewChange::members_told_max);
   EXPECT_TRUE(old->view.members.empty());
   EXPECT_TRUE(large->view.members.empty());
-  EXPECT_EQ(large->view.leader, "w0");
+  EXPECT_EQ(large->view.leader, "w0"_id);
   ASSERT_EQ(large->joined.size(), 1U);
   EXPECT_EQ(large->joined.front().spec.id, "one-more");
 }
 
 TEST_F(GroupsConversionTest, SaysWhatWasFoundAndWhatIsAllowed) {
-  GroupMemberSpec hasty = client("w1");
+  GroupMemberSpec hasty = client("w1"_id);
   hasty.ttl = 5ms;
 
   const auto join = checked_join("workers", hasty);
@@ -99,7 +102,7 @@ TEST_F(GroupsConversionTest, SaysWhatWasFoundAndWhatIsAllowed) {
 
 TEST_F(GroupsConversionTest, WhatOnlyServicesHaveIsRefused) {
   const GroupCheck check{.type = CheckType::tcp, .target = "h:1", .successes = 2};
-  const auto join = checked_join("workers", {.id = "w1", .check = check});
+  const auto join = checked_join("workers", {.id = "w1"_id, .check = check});
   ASSERT_FALSE(join.has_value());
   EXPECT_EQ(join.error().field, "check.successes");
 }
@@ -109,7 +112,7 @@ TEST_F(GroupsConversionTest, AnOutcomeSaysWhatBecameOfTheRequest) {
     registry::Result result;
     result.status = status;
     result.number = 7;
-    return to_outcome(result, "workers", "w1");
+    return to_outcome(result, "workers", "w1"_id);
   };
   using registry::Status;
 

@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "runtime/agreement/voters_log_rig_test.hpp"
 #include "runtime/test_support.hpp"
 
@@ -29,10 +30,10 @@ class VotersLogTest : public testing::Test {
   }
   /// Three that can vote; a begins.
   void add_three(std::uint64_t snapshot_entries = 16'384) {
-    for (const char* name : {"a", "b", "c"}) {
+    for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
       add({.name = name,
            .directory = scratch_.path() / name,
-           .begins_alone = *name == 'a',
+           .begins_alone = name == "a"_host,
            .snapshot_entries = snapshot_entries});
     }
   }

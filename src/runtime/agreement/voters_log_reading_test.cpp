@@ -3,6 +3,7 @@
 #include <condition_variable>
 #include <mutex>
 
+#include "base/sample_names_test.hpp"
 #include "runtime/agreement/voters_log_cluster_test.hpp"
 
 /// Voters whose own snapshot is replaced while they read it, or cannot be read, or is asked for by
@@ -35,16 +36,16 @@ class ReadingGate {
 TEST_F(VotersLogReadingTest, GoesOnFromTheSnapshotThatTookThePlaceOfTheOneItRead) {
   add_three(200);
   ASSERT_TRUE(until_three_vote());
-  ASSERT_TRUE(until_log_is_cut(at("a")));
-  ASSERT_TRUE(until([&] { return at("c").engine().snapshots().taken > 0; }));
-  kill("c");
+  ASSERT_TRUE(until_log_is_cut(at("a"_host)));
+  ASSERT_TRUE(until([&] { return at("c"_host).engine().snapshots().taken > 0; }));
+  kill("c"_host);
   LogParty* leading = nullptr;
   ASSERT_TRUE(until([&] { return (leading = leader()) != nullptr; }));
   ASSERT_TRUE(until_log_is_cut(*leading, 5000));
   ReadingGate gate;
-  setups_.at("c").before_read = [&gate](const raft::Position&) { return gate.pass(); };
+  setups_.at("c"_host).before_read = [&gate](const raft::Position&) { return gate.pass(); };
 
-  LogParty& behind = restart("c");
+  LogParty& behind = restart("c"_host);
   EXPECT_TRUE(until(
       [&] { return behind.engine().status().applied == leading->engine().status().applied; }));
   EXPECT_EQ(behind.restored, 0U) << "the leader's snapshot was installed, its own not yet read";
@@ -56,19 +57,19 @@ TEST_F(VotersLogReadingTest, GoesOnFromTheSnapshotThatTookThePlaceOfTheOneItRead
 }
 
 TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCannotRead) {
-  add({.name = "a",
-       .directory = scratch_.path() / "a",
+  add({.name = "a"_host,
+       .directory = scratch_.path() / "a"_host,
        .begins_alone = true,
        .snapshot_entries = 50});
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
-  ASSERT_TRUE(until_log_is_cut(at("a")));
-  kill("a");
-  setups_.at("a").waiting_bytes_max = std::size_t{32} << 10U;
-  setups_.at("a").before_read = [](const raft::Position&) {
+  ASSERT_TRUE(until_log_is_cut(at("a"_host)));
+  kill("a"_host);
+  setups_.at("a"_host).waiting_bytes_max = std::size_t{32} << 10U;
+  setups_.at("a"_host).before_read = [](const raft::Position&) {
     return Error{ErrorCode::storage, "the disk says no", ""};
   };
 
-  LogParty& back = restart("a");
+  LogParty& back = restart("a"_host);
   ASSERT_TRUE(until([&] { return back.engine().status().role == "leader"; }));
   ASSERT_TRUE(until([&] { return !back.warnings.empty(); }));
   const std::uint64_t first = token_ + 1;
@@ -97,27 +98,27 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCann
   EXPECT_TRUE(
       until([&] { return std::holds_alternative<consensus::ReadFailed>(back.refusals.back()); }));
 
-  kill("a");
-  setups_.at("a").before_read = nullptr;
-  LogParty& again = restart("a");
+  kill("a"_host);
+  setups_.at("a"_host).before_read = nullptr;
+  LogParty& again = restart("a"_host);
   EXPECT_TRUE(until_joined(again, "last")) << "nothing is lost";
   EXPECT_TRUE(again.has("g", "0") && again.has("h", std::to_string(first)));
 }
 
 TEST_F(VotersLogReadingTest, FollowsNoMoreAfterItHasTriedToReadItsSnapshotTooOften) {
-  add({.name = "a",
-       .directory = scratch_.path() / "a",
+  add({.name = "a"_host,
+       .directory = scratch_.path() / "a"_host,
        .begins_alone = true,
        .snapshot_entries = 50});
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
-  ASSERT_TRUE(until_log_is_cut(at("a")));
-  kill("a");
-  setups_.at("a").read_tries_max = 2;
-  setups_.at("a").before_read = [](const raft::Position&) {
+  ASSERT_TRUE(until_log_is_cut(at("a"_host)));
+  kill("a"_host);
+  setups_.at("a"_host).read_tries_max = 2;
+  setups_.at("a"_host).before_read = [](const raft::Position&) {
     return Error{ErrorCode::storage, "the disk says no", ""};
   };
 
-  LogParty& back = restart("a");
+  LogParty& back = restart("a"_host);
 
   EXPECT_TRUE(until([&] {
     return back.engine().status().trouble.find("all retries failed") != std::string::npos;
@@ -130,13 +131,13 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreAfterItHasTriedToReadItsSnapshotTooOft
 /// One member that asks for far more than can be read, while others have to be served.
 TEST_F(VotersLogReadingTest, ReadsNoMorePiecesOfSnapshotsAtOnceThanItMay) {
   constexpr std::size_t questions = 70'000;
-  add({.name = "a",
-       .directory = scratch_.path() / "a",
+  add({.name = "a"_host,
+       .directory = scratch_.path() / "a"_host,
        .begins_alone = true,
        .snapshot_entries = 50});
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
-  ASSERT_TRUE(until_log_is_cut(at("a")));
-  VotersLog& engine = at("a").engine();
+  ASSERT_TRUE(until_log_is_cut(at("a"_host)));
+  VotersLog& engine = at("a"_host).engine();
   ASSERT_TRUE(until([&] { return !engine.snapshots().is_under_way; }));
   const consensus::Fetch fetch{
       .log = {}, .token = 1, .after = {}, .patience_ms = 0, .snapshot = {}, .offset = 0};
@@ -144,8 +145,8 @@ TEST_F(VotersLogReadingTest, ReadsNoMorePiecesOfSnapshotsAtOnceThanItMay) {
   for (std::size_t i = 0; i < questions; ++i) engine.on_frame("x", fetch);
   engine.propose(ProposalToken{++token_}, join_command("g", "meanwhile"));
 
-  EXPECT_TRUE(until([&] { return at("a").has("g", "meanwhile"); }));
-  EXPECT_TRUE(until_joined(at("a"), "last"));
+  EXPECT_TRUE(until([&] { return at("a"_host).has("g", "meanwhile"); }));
+  EXPECT_TRUE(until_joined(at("a"_host), "last"));
 }
 
 }  // namespace

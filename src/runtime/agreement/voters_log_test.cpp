@@ -7,6 +7,7 @@
 
 #include <sys/resource.h>
 
+#include "base/sample_names_test.hpp"
 #include "runtime/agreement/voters_log_cluster_test.hpp"
 #include "runtime/storage/raft_store.hpp"
 
@@ -15,20 +16,20 @@ namespace {
 
 TEST_F(VotersLogTest, ElectsCommitsAndFollows) {
   add_three();
-  add({.name = "d", .directory = {}});
+  add({.name = "d"_host, .directory = {}});
   ASSERT_TRUE(until_three_vote());
 
-  ASSERT_TRUE(until_joined(at("a"), "1"));
-  ASSERT_TRUE(until_joined(at("c"), "2")) << "through a voter that may not lead";
-  ASSERT_TRUE(until_joined(at("d"), "3")) << "through a follower";
+  ASSERT_TRUE(until_joined(at("a"_host), "1"));
+  ASSERT_TRUE(until_joined(at("c"_host), "2")) << "through a voter that may not lead";
+  ASSERT_TRUE(until_joined(at("d"_host), "3")) << "through a follower";
 
-  EXPECT_TRUE(at("d").engine().standing().votes_from_memory);
-  EXPECT_NE(at("d").engine().status().role, "voter") << "three others have disks";
-  EXPECT_EQ(at("d").registry().snapshot(), at("a").registry().snapshot());
-  EXPECT_EQ(at("d").engine().status().log, at("a").engine().status().log);
-  EXPECT_TRUE(at("d").engine().standing().knows_a_log)
+  EXPECT_TRUE(at("d"_host).engine().standing().votes_from_memory);
+  EXPECT_NE(at("d"_host).engine().status().role, "voter") << "three others have disks";
+  EXPECT_EQ(at("d"_host).registry().snapshot(), at("a"_host).registry().snapshot());
+  EXPECT_EQ(at("d"_host).engine().status().log, at("a"_host).engine().status().log);
+  EXPECT_TRUE(at("d"_host).engine().standing().knows_a_log)
       << "a member with an empty disk must not begin another one";
-  EXPECT_FALSE(at("a").engine().standing().knows_a_log) << "it has it";
+  EXPECT_FALSE(at("a"_host).engine().standing().knows_a_log) << "it has it";
   for (const auto& [name, party] : parties_) {
     EXPECT_EQ(party->engine().status().trouble, "") << name;
     EXPECT_TRUE(party->warnings.empty()) << party->warnings.front();
@@ -36,27 +37,27 @@ TEST_F(VotersLogTest, ElectsCommitsAndFollows) {
 }
 
 TEST_F(VotersLogTest, BeginsTogetherWithThoseWhoExpectEachOther) {
-  for (const char* name : {"a", "b", "c"}) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
     add({.name = name, .directory = scratch_.path() / name, .expects = 3});
   }
   ASSERT_TRUE(until_three_vote());
-  ASSERT_TRUE(until_joined(at("b"), "1"));
+  ASSERT_TRUE(until_joined(at("b"_host), "1"));
 }
 
 TEST_F(VotersLogTest, VotesFromMemoryWithoutADirectory) {
-  add({.name = "a", .directory = {}, .begins_alone = true});
+  add({.name = "a"_host, .directory = {}, .begins_alone = true});
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
 
-  ASSERT_TRUE(until_joined(at("a"), "1"));
+  ASSERT_TRUE(until_joined(at("a"_host), "1"));
 
-  EXPECT_NE(at("a").engine().standing().voter, 0U);
+  EXPECT_NE(at("a"_host).engine().standing().voter, 0U);
   EXPECT_TRUE(std::filesystem::is_empty(scratch_.path()));
 }
 
 TEST_F(VotersLogTest, GoesOnWithoutTheLeaderAndTakesItBack) {
   add_three();
   ASSERT_TRUE(until_three_vote());
-  ASSERT_TRUE(until_joined(at("a"), "1"));
+  ASSERT_TRUE(until_joined(at("a"_host), "1"));
   const std::string first = leader()->name();
   const LogEngine::Standing before = leader()->engine().standing();
 
@@ -74,10 +75,10 @@ TEST_F(VotersLogTest, GoesOnWithoutTheLeaderAndTakesItBack) {
 TEST_F(VotersLogTest, GoesOnAfterAllWereStopped) {
   add_three();
   ASSERT_TRUE(until_three_vote());
-  for (int i = 0; i < 50; ++i) ASSERT_TRUE(until_joined(at("a"), std::to_string(i)));
-  for (const char* name : {"a", "b", "c"}) kill(name);
+  for (int i = 0; i < 50; ++i) ASSERT_TRUE(until_joined(at("a"_host), std::to_string(i)));
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) kill(name);
 
-  for (const char* name : {"a", "b", "c"}) restart(name);
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) restart(name);
 
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
   for (const auto& [name, party] : parties_) {
@@ -89,13 +90,13 @@ TEST_F(VotersLogTest, TakesSnapshotsAndBringsThemToWhoIsBehind) {
   constexpr std::uint64_t snapshot_entries = 200;
   add_three(snapshot_entries);
   ASSERT_TRUE(until_three_vote());
-  kill("c");
+  kill("c"_host);
   LogParty* leading = nullptr;
   ASSERT_TRUE(until([&] { return (leading = leader()) != nullptr; }));
   ASSERT_TRUE(until_log_is_cut(*leading));
 
-  const LogParty& behind = restart("c");
-  const LogParty& follower = add({.name = "d", .directory = {}});
+  const LogParty& behind = restart("c"_host);
+  const LogParty& follower = add({.name = "d"_host, .directory = {}});
 
   ASSERT_TRUE(until_joined(*leading, "last"));
   EXPECT_GT(behind.restored, 0U);
@@ -103,8 +104,8 @@ TEST_F(VotersLogTest, TakesSnapshotsAndBringsThemToWhoIsBehind) {
   EXPECT_EQ(behind.registry().snapshot(), leading->registry().snapshot());
   EXPECT_EQ(follower.registry().snapshot(), leading->registry().snapshot());
 
-  kill("c");
-  LogParty& again = restart("c");
+  kill("c"_host);
+  LogParty& again = restart("c"_host);
   ASSERT_TRUE(until([&] { return again.has("g", "last"); }));
   EXPECT_EQ(again.restored, 1U) << "its own snapshot";
 }
@@ -125,8 +126,8 @@ TEST_F(VotersLogTest, HandsOverBeforeItLeaves) {
 TEST_F(VotersLogTest, FollowsWithoutAVoteWhereTheFileIsDamaged) {
   add_three();
   ASSERT_TRUE(until_three_vote());
-  ASSERT_TRUE(until_joined(at("a"), "1"));
-  const std::string name = leader()->name() == "b" ? "c" : "b";
+  ASSERT_TRUE(until_joined(at("a"_host), "1"));
+  const std::string name = leader()->name() == "b"_host ? "c"_host : "b"_host;
   kill(name);
   const auto file = scratch_.path() / name / RaftStore::file_name;
   std::string damaged = "this is no database";
@@ -146,55 +147,57 @@ TEST_F(VotersLogTest, FollowsWithoutAVoteWhereTheFileIsDamaged) {
 }
 
 TEST_F(VotersLogTest, RefusesADirectoryOfAnotherMember) {
-  add({.name = "a", .directory = scratch_.path() / "a", .begins_alone = true});
-  kill("a");
+  add({.name = "a"_host, .directory = scratch_.path() / "a"_host, .begins_alone = true});
+  kill("a"_host);
 
-  const auto party = LogParty::open(io_, {.name = "b", .directory = scratch_.path() / "a"});
+  const auto party =
+      LogParty::open(io_, {.name = "b"_host, .directory = scratch_.path() / "a"_host});
 
   ASSERT_FALSE(party);
   EXPECT_EQ(party.error().code, ErrorCode::storage);
-  EXPECT_NE(party.error().message.find("belongs to name 'a', not 'b'"), std::string::npos)
+  EXPECT_NE(party.error().message.find("belongs to name '<a>', not '<b>'"_named), std::string::npos)
       << party.error().message;
 }
 
 TEST_F(VotersLogTest, SaysThatTheDiskRefusesAndGoesOnWhenItDoesNot) {
-  add({.name = "a", .directory = scratch_.path() / "a", .begins_alone = true});
+  add({.name = "a"_host, .directory = scratch_.path() / "a"_host, .begins_alone = true});
   ASSERT_TRUE(until([&] { return leader() != nullptr; }));
-  ASSERT_TRUE(until_joined(at("a"), "1"));
+  ASSERT_TRUE(until_joined(at("a"_host), "1"));
   rlimit limit{};
   ASSERT_EQ(::getrlimit(RLIMIT_FSIZE, &limit), 0);
   const auto before_signal = std::signal(SIGXFSZ, SIG_IGN);
   const rlim_t before = std::exchange(limit.rlim_cur, 4096);
   ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &limit), 0);
 
-  at("a").engine().propose(ProposalToken{++token_}, join_command("g", "2"));
-  EXPECT_TRUE(until([&] { return !at("a").warnings.empty(); }));
-  EXPECT_NE(at("a").engine().status().trouble.find("cannot use"), std::string::npos)
-      << at("a").engine().status().trouble;
-  EXPECT_FALSE(at("a").has("g", "2"));
+  at("a"_host).engine().propose(ProposalToken{++token_}, join_command("g", "2"));
+  EXPECT_TRUE(until([&] { return !at("a"_host).warnings.empty(); }));
+  EXPECT_NE(at("a"_host).engine().status().trouble.find("cannot use"), std::string::npos)
+      << at("a"_host).engine().status().trouble;
+  EXPECT_FALSE(at("a"_host).has("g", "2"));
 
   limit.rlim_cur = before;
   ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &limit), 0);
   std::signal(SIGXFSZ, before_signal);
-  ASSERT_TRUE(until_joined(at("a"), "2"));
-  ASSERT_TRUE(until([&] { return at("a").engine().status().trouble.empty(); }));
-  EXPECT_EQ(at("a").warnings.size(), 2U) << "that it refuses, and that it does no more";
+  ASSERT_TRUE(until_joined(at("a"_host), "2"));
+  ASSERT_TRUE(until([&] { return at("a"_host).engine().status().trouble.empty(); }));
+  EXPECT_EQ(at("a"_host).warnings.size(), 2U) << "that it refuses, and that it does no more";
 }
 
 TEST_F(VotersLogTest, StopsAtAnyMomentAndFreesTheFile) {
   for (int round = 0; round < 10; ++round) {
-    LogParty& party = add({.name = "a", .directory = scratch_.path() / "a", .begins_alone = true});
+    LogParty& party =
+        add({.name = "a"_host, .directory = scratch_.path() / "a"_host, .begins_alone = true});
     for (int turn = 0; turn < round * 3; ++turn) {
       gossip();
       party.engine().propose(ProposalToken{++token_}, join_command("g", std::to_string(turn)));
       io_.restart();
       io_.run_one_for(2ms);
     }
-    kill("a");
+    kill("a"_host);
   }
   io_.restart();
   io_.poll();
-  EXPECT_TRUE(RaftStore::open(scratch_.path() / "a", {"test", "a", raft::VoterId{1}}));
+  EXPECT_TRUE(RaftStore::open(scratch_.path() / "a"_host, {"test", "a"_host, raft::VoterId{1}}));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <future>
 
+#include "base/sample_names_test.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/test_support.hpp"
 
@@ -61,13 +62,13 @@ class AgentFaultsTest : public testing::Test {
   }
 
   static constexpr Duration suspicion_time = 1s;
-  const std::vector<std::string> names_{"a", "b", "c", "d"};
+  const std::vector<std::string> names_{"a"_host, "b"_host, "c"_host, "d"_host};
   std::vector<Agent> agents_;
 };
 
 TEST(AgentFaults, AreRefusedUnlessAllowed) {
   Options options;
-  options.name = "a";
+  options.name = "a"_host;
   options.bind = "127.0.0.1:0";
   auto agent = Agent::create(options);
   ASSERT_TRUE(agent) << agent.error().message;
@@ -82,7 +83,8 @@ TEST(AgentFaults, AreRefusedUnlessAllowed) {
 
 TEST_F(AgentFaultsTest, APartitionHoldsAndHealsByItself) {
   for (const std::size_t one : {0U, 1U}) {
-    set(agents_[one], {.faults = {{.peer = "c", .cut = true}, {.peer = "d", .cut = true}}});
+    set(agents_[one],
+        {.faults = {{.peer = "c"_host, .cut = true}, {.peer = "d"_host, .cut = true}}});
   }
   for (const std::size_t other : {2U, 3U}) {
     set(agents_[other], {.faults = {{.peer = agents_[0].address(), .cut = true},
@@ -90,13 +92,14 @@ TEST_F(AgentFaultsTest, APartitionHoldsAndHealsByItself) {
   }
 
   ASSERT_TRUE(eventually([this] {
-    return lists(agents_[0], "c", MemberState::failed) &&
-           lists(agents_[1], "d", MemberState::failed) &&
-           lists(agents_[2], "a", MemberState::failed) &&
-           lists(agents_[3], "b", MemberState::failed);
+    return lists(agents_[0], "c"_host, MemberState::failed) &&
+           lists(agents_[1], "d"_host, MemberState::failed) &&
+           lists(agents_[2], "a"_host, MemberState::failed) &&
+           lists(agents_[3], "b"_host, MemberState::failed);
   }));
   EXPECT_TRUE(eventually([this] {
-    return lists(agents_[0], "b", MemberState::alive) && lists(agents_[3], "c", MemberState::alive);
+    return lists(agents_[0], "b"_host, MemberState::alive) &&
+           lists(agents_[3], "c"_host, MemberState::alive);
   }));
   EXPECT_EQ(agents_[0].status().faults, 2U);
   EXPECT_GT(agents_[0].faults().counts.dropped, 0U);
@@ -107,9 +110,9 @@ TEST_F(AgentFaultsTest, APartitionHoldsAndHealsByItself) {
 }
 
 TEST_F(AgentFaultsTest, EveryChangeIsAWarning) {
-  set(agents_[0], {.faults = {{.peer = "b", .drop = 0.1, .lasts = 50ms}}});
+  set(agents_[0], {.faults = {{.peer = "b"_host, .drop = 0.1, .lasts = 50ms}}});
   EXPECT_EQ(count(agents_[0], EventType::protocol_warning,
-                  "injected faults are active: drop 10% to and from b for 50ms"),
+                  "injected faults are active: drop 10% to and from <b> for 50ms"_named),
             1U);
   EXPECT_TRUE(eventually([this] { return agents_[0].status().faults == 0; }));
   EXPECT_TRUE(eventually(
@@ -153,7 +156,7 @@ TEST_F(AgentFaultsTest, AFrozenMemberDoesNothingUntilItIsReleased) {
   EXPECT_EQ(left.error().code, ErrorCode::frozen);
   ASSERT_FALSE(changed);
   EXPECT_EQ(changed.error().code, ErrorCode::frozen);
-  ASSERT_TRUE(eventually([this] { return lists(agents_[0], "c", MemberState::failed); }));
+  ASSERT_TRUE(eventually([this] { return lists(agents_[0], "c"_host, MemberState::failed); }));
   EXPECT_EQ(agents_[2].status().datagrams_sent, sent);
 
   set(agents_[2], {});
@@ -167,12 +170,12 @@ TEST_F(AgentFaultsTest, WhatBecomesOfAFrozenMembersServicesIsToldLater) {
   set(agents_[2], {.freeze = Freeze{}});
   EXPECT_EQ(agents_[2].register_service({.name = "web"}).error().code, ErrorCode::frozen);
   // By then the job's time is over, too.
-  ASSERT_TRUE(eventually([this] { return lists(agents_[0], "c", MemberState::failed); }));
+  ASSERT_TRUE(eventually([this] { return lists(agents_[0], "c"_host, MemberState::failed); }));
 
   set(agents_[2], {});
   EXPECT_TRUE(eventually([this] {
     const MemberList members = agents_[0].members();
-    const Member* const thawed = members.find("c");
+    const Member* const thawed = members.find("c"_host);
     return thawed != nullptr && thawed->services.size() == 1 &&
            thawed->services.front().health == Health::critical;
   }));

@@ -9,6 +9,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/sample_names_test.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/test_support.hpp"
 
@@ -30,13 +31,13 @@ std::string line_of(const QueryAnswer& answer) {
 class AgentQueryTest : public testing::Test {
  protected:
   AgentQueryTest() {
-    for (const std::string name : {"a", "b", "c"}) {
+    for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
       Options options;
       options.name = name;
       options.cluster = "test";
       options.bind = "127.0.0.1:0";
       options.allow_faults = true;
-      options.tags = {{"zone", name == "c" ? "us" : "eu"}};
+      options.tags = {{"zone", name == "c"_host ? "us" : "eu"}};
       if (!agents_.empty()) options.seeds = {agents_.front().address()};
       auto agent = Agent::create(options);
       EXPECT_TRUE(agent) << agent.error().message;
@@ -72,17 +73,19 @@ TEST_F(AgentQueryTest, AllAnswerAndThoseWhoCannotSaySo) {
   const auto first = echo(0);
   const auto second = echo(1);
   EXPECT_THAT(ask({.name = "echo", .payload = "this"}),
-              ElementsAre("a answered: a asks this", "b answered: a asks this", "c unknown"));
+              ElementsAre("<a> answered: <a> asks this"_named, "<b> answered: <a> asks this"_named,
+                          "<c> unknown"_named));
 }
 
 TEST_F(AgentQueryTest, EveryMemberTellsWhomItReaches) {
   const auto reaches = [](const std::string& name) {
     return HasSubstr(R"({"member":")" + name + R"(","state":"alive","stream":true,"heard":true})");
   };
-  EXPECT_THAT(ask({.name = "rollcall-paths"}),
-              ElementsAre(AllOf(StartsWith("a answered: "), reaches("b"), reaches("c")),
-                          AllOf(StartsWith("b answered: "), reaches("a"), reaches("c")),
-                          AllOf(StartsWith("c answered: "), reaches("a"), reaches("b"))));
+  EXPECT_THAT(
+      ask({.name = "rollcall-paths"}),
+      ElementsAre(AllOf(StartsWith("<a> answered: "_named), reaches("b"_host), reaches("c"_host)),
+                  AllOf(StartsWith("<b> answered: "_named), reaches("a"_host), reaches("c"_host)),
+                  AllOf(StartsWith("<c> answered: "_named), reaches("a"_host), reaches("b"_host))));
 }
 
 TEST_F(AgentQueryTest, EveryMemberGivesAnAccountOfItself) {
@@ -92,27 +95,28 @@ TEST_F(AgentQueryTest, EveryMemberGivesAnAccountOfItself) {
     EXPECT_THAT(account, AllOf(HasSubstr(R"(answered: {"time_us":)"), HasSubstr(R"("cpu_us":)"),
                                HasSubstr(R"("has_all_events":true,"events":[{"index":1,)")));
   }
-  EXPECT_THAT(accounts[0], HasSubstr(R"("type":"member-join","member":"b","id":")" +
-                                     agents_[0].members().find("b")->id + '"'));
-  EXPECT_THAT(ask({.name = "rollcall-report", .payload = "0", .members = {"a"}}),
+  EXPECT_THAT(accounts[0], HasSubstr(R"("type":"member-join","member":"<b>","id":")"_named +
+                                     agents_[0].members().find("b"_host)->id + '"'));
+  EXPECT_THAT(ask({.name = "rollcall-report", .payload = "0", .members = {"a"_host}}),
               ElementsAre(HasSubstr(R"("events":[]})")));
   for (const std::string payload : {"", "x", "-1", "3601"}) {
-    EXPECT_THAT(ask({.name = "rollcall-report", .payload = payload, .members = {"b"}}),
-                ElementsAre("b failed: the payload must be a number of seconds from 0 to 3600"));
+    EXPECT_THAT(
+        ask({.name = "rollcall-report", .payload = payload, .members = {"b"_host}}),
+        ElementsAre("<b> failed: the payload must be a number of seconds from 0 to 3600"_named));
   }
 }
 
 TEST_F(AgentQueryTest, AnAskerLearnsWhenAProcessEnds) {
   std::promise<QueryAnswer> ended;
   std::atomic<bool> is_heard = false;
-  agents_[0].query({.name = "rollcall-life", .members = {"c"}},
+  agents_[0].query({.name = "rollcall-life", .members = {"c"_host}},
                    {.on_answer = [&](const QueryAnswer& answer) {
                      if (answer.state != AnswerState::heard) return ended.set_value(answer);
                      is_heard = true;
                    }});
   ASSERT_TRUE(eventually([&] { return is_heard.load(); }));
-  EXPECT_THAT(ask({.name = "rollcall-life", .members = {"b"}, .timeout = 1h}),
-              ElementsAre("b failed: the timeout must be at most 2m"));
+  EXPECT_THAT(ask({.name = "rollcall-life", .members = {"b"_host}, .timeout = 1h}),
+              ElementsAre("<b> failed: the timeout must be at most 2m"_named));
   agents_.pop_back();
   auto end = ended.get_future();
   ASSERT_EQ(end.wait_for(5s), std::future_status::ready);
@@ -122,16 +126,18 @@ TEST_F(AgentQueryTest, AnAskerLearnsWhenAProcessEnds) {
 TEST_F(AgentQueryTest, OnlyThoseThatAreMeantAreAsked) {
   ASSERT_TRUE(agents_[1].register_service({.name = "web", .port = 80}));
   ASSERT_TRUE(
-      eventually([this] { return !agents_.front().members().find("b")->services.empty(); }));
+      eventually([this] { return !agents_.front().members().find("b"_host)->services.empty(); }));
   const auto asked = [this](Query query) {
     query.name = "none";
     return ask(query);
   };
-  EXPECT_THAT(asked({.members = {"c"}}), ElementsAre("c unknown"));
-  EXPECT_THAT(asked({.tags = {{"zone", "eu"}}}), ElementsAre("a unknown", "b unknown"));
-  EXPECT_THAT(asked({.tags = {{"zone", "eu"}}, .service = "web"}), ElementsAre("b unknown"));
+  EXPECT_THAT(asked({.members = {"c"_host}}), ElementsAre("<c> unknown"_named));
+  EXPECT_THAT(asked({.tags = {{"zone", "eu"}}}),
+              ElementsAre("<a> unknown"_named, "<b> unknown"_named));
+  EXPECT_THAT(asked({.tags = {{"zone", "eu"}}, .service = "web"}),
+              ElementsAre("<b> unknown"_named));
   EXPECT_THAT(asked({.service = "mail"}), IsEmpty());
-  EXPECT_THAT(asked({.members = {"d"}}), ElementsAre("no member named 'd' is known"));
+  EXPECT_THAT(asked({.members = {"d"_host}}), ElementsAre("no member named '<d>' is known"_named));
 }
 
 TEST_F(AgentQueryTest, AnAnswerMayTakeLongerThanAStreamMayBeSilent) {
@@ -145,8 +151,8 @@ TEST_F(AgentQueryTest, AnAnswerMayTakeLongerThanAStreamMayBeSilent) {
           answer("too late");
         });
       });
-  EXPECT_THAT(ask({.name = "slow", .members = {"b"}, .timeout = 20s}),
-              ElementsAre("b failed: no idea"));
+  EXPECT_THAT(ask({.name = "slow", .members = {"b"_host}, .timeout = 20s}),
+              ElementsAre("<b> failed: no idea"_named));
 }
 
 TEST_F(AgentQueryTest, WhoHearsAndDoesNotAnswerInTimeIsSilent) {
@@ -159,16 +165,17 @@ TEST_F(AgentQueryTest, WhoHearsAndDoesNotAnswerInTimeIsSilent) {
       {.on_answer = [&heard](const QueryAnswer& answer) { heard.push_back(line_of(answer)); },
        .done = [&asked](const auto& end) { asked.set_value(end.value()); }});
   EXPECT_EQ(asked.get_future().get(), 3U);
-  EXPECT_THAT(heard, testing::UnorderedElementsAre("a heard", "b heard", "c unknown",
-                                                   "b silent: it did not answer in time",
-                                                   "a silent: it did not answer in time"));
+  EXPECT_THAT(heard, testing::UnorderedElementsAre("<a> heard"_named, "<b> heard"_named,
+                                                   "<c> unknown"_named,
+                                                   "<b> silent: it did not answer in time"_named,
+                                                   "<a> silent: it did not answer in time"_named));
 }
 
 TEST_F(AgentQueryTest, WhoFailsMeanwhileIsNotWaitedFor) {
   const auto never = agents_[1].answer_queries("never", [](const auto&, const auto&) {});
   std::jthread closer;
   std::promise<std::string> told;
-  agents_.front().query({.name = "never", .members = {"b"}, .timeout = 1min},
+  agents_.front().query({.name = "never", .members = {"b"_host}, .timeout = 1min},
                         {.on_answer = [&](const QueryAnswer& answer) {
                           if (answer.state == AnswerState::heard) {
                             closer = std::jthread([this] { agents_[1].close(); });
@@ -177,9 +184,9 @@ TEST_F(AgentQueryTest, WhoFailsMeanwhileIsNotWaitedFor) {
                           }
                         }});
   const std::string last = told.get_future().get();
-  EXPECT_THAT(last, HasSubstr("b silent: it ")) << last;
-  EXPECT_THAT(ask({.name = "never", .members = {"b"}}),
-              ElementsAre(AllOf(HasSubstr("b silent: it "))));
+  EXPECT_THAT(last, HasSubstr("<b> silent: it "_named)) << last;
+  EXPECT_THAT(ask({.name = "never", .members = {"b"_host}}),
+              ElementsAre(AllOf(HasSubstr("<b> silent: it "_named))));
 }
 
 TEST_F(AgentQueryTest, AnAnswerThatIsTooLongIsNone) {
@@ -187,10 +194,11 @@ TEST_F(AgentQueryTest, AnAnswerThatIsTooLongIsNone) {
       agents_[1].answer_queries("sized", [](const ReceivedQuery& query, const AnswerQuery& answer) {
         answer(std::string(std::stoul(query.payload), 'x'));
       });
-  const auto fits = agents_.front().query({.name = "sized", .payload = "32768", .members = {"b"}});
+  const auto fits =
+      agents_.front().query({.name = "sized", .payload = "32768", .members = {"b"_host}});
   EXPECT_EQ(fits->front().text.size(), 32'768U);
-  EXPECT_THAT(ask({.name = "sized", .payload = "32769", .members = {"b"}}),
-              ElementsAre("b failed: its answer has 32769 bytes; allowed: at most 32768"));
+  EXPECT_THAT(ask({.name = "sized", .payload = "32769", .members = {"b"_host}}),
+              ElementsAre("<b> failed: its answer has 32769 bytes; allowed: at most 32768"_named));
 }
 
 TEST_F(AgentQueryTest, TheLatestAnswersUntilItsSubscriptionEnds) {
@@ -198,17 +206,19 @@ TEST_F(AgentQueryTest, TheLatestAnswersUntilItsSubscriptionEnds) {
       "who", [](const auto&, const AnswerQuery& answer) { answer("first"); }));
   auto second = std::make_unique<Subscription>(agents_[0].answer_queries(
       "who", [](const auto&, const AnswerQuery& answer) { answer("second"); }));
-  EXPECT_THAT(ask({.name = "who", .members = {"a"}}), ElementsAre("a answered: second"));
+  EXPECT_THAT(ask({.name = "who", .members = {"a"_host}}),
+              ElementsAre("<a> answered: second"_named));
   first.reset();
-  EXPECT_THAT(ask({.name = "who", .members = {"a"}}), ElementsAre("a answered: second"));
+  EXPECT_THAT(ask({.name = "who", .members = {"a"_host}}),
+              ElementsAre("<a> answered: second"_named));
   second.reset();
-  EXPECT_THAT(ask({.name = "who", .members = {"a"}}), ElementsAre("a unknown"));
+  EXPECT_THAT(ask({.name = "who", .members = {"a"_host}}), ElementsAre("<a> unknown"_named));
 }
 
 TEST_F(AgentQueryTest, EndsWhenNobodyWantsItAnyMore) {
   const auto never = agents_[1].answer_queries("never", [](const auto&, const auto&) {});
   std::promise<std::size_t> asked;
-  agents_.front().query({.name = "never", .members = {"b"}, .timeout = 1h},
+  agents_.front().query({.name = "never", .members = {"b"_host}, .timeout = 1h},
                         {.done = [&asked](const auto& end) { asked.set_value(end.value()); },
                          .is_wanted = [] { return false; }});
   EXPECT_EQ(asked.get_future().get(), 1U);
@@ -226,7 +236,7 @@ TEST_F(AgentQueryTest, AnAnswerMayComeAfterTheAgentHasGone) {
   std::promise<AnswerQuery> promise;
   auto late = std::make_unique<Subscription>(agents_[1].answer_queries(
       "late", [&promise](const auto&, const AnswerQuery& answer) { promise.set_value(answer); }));
-  agents_.front().query({.name = "late", .members = {"b"}}, {});
+  agents_.front().query({.name = "late", .members = {"b"_host}}, {});
   const AnswerQuery answer = promise.get_future().get();
   late.reset();
   agents_.clear();
@@ -292,9 +302,9 @@ TEST_F(AgentPartsTest, ComeInOrderFromEachMember) {
   EXPECT_EQ(done.get_future().get(), 3U);
   std::string all;
   for (int i = 1; i < 300; ++i) all += std::to_string(i) + " ";
-  EXPECT_EQ(told["a"], "a heard " + all + "a answered: 300 ");
-  EXPECT_EQ(told["b"], "b heard " + all + "b answered: 300 ");
-  EXPECT_EQ(told["c"], "c unknown ");
+  EXPECT_EQ(told["a"_host], "<a> heard "_named + all + "<a> answered: 300 "_named);
+  EXPECT_EQ(told["b"_host], "<b> heard "_named + all + "<b> answered: 300 "_named);
+  EXPECT_EQ(told["c"_host], "<c> unknown "_named);
   EXPECT_TRUE(eventually([this] { return ended_ == 2; }));
 }
 
@@ -304,7 +314,7 @@ TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
   std::mutex mutex;
   std::vector<std::function<void()>> nexts;
   std::atomic<bool> is_wanted = true;
-  agents_.front().query({.name = "count", .members = {"a", "b"}},
+  agents_.front().query({.name = "count", .members = {"a"_host, "b"_host}},
                         {.is_wanted = [&] { return is_wanted.load(); },
                          .on_part =
                              [&](const std::string&, const std::string&, const auto& next) {
@@ -327,10 +337,11 @@ TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
 TEST_F(AgentPartsTest, GoOnlyToThoseWhoAskForParts) {
   const auto parts = count(1, 1);
   const auto whole = echo(1);
-  EXPECT_THAT(ask({.name = "count", .members = {"b"}}), ElementsAre("b unknown"));
-  EXPECT_THAT(ask({.name = "count/parts", .members = {"b"}}), ElementsAre(HasSubstr("allowed")));
+  EXPECT_THAT(ask({.name = "count", .members = {"b"_host}}), ElementsAre("<b> unknown"_named));
+  EXPECT_THAT(ask({.name = "count/parts", .members = {"b"_host}}),
+              ElementsAre(HasSubstr("allowed")));
   std::promise<QueryAnswer> told;
-  agents_.front().query({.name = "echo", .members = {"b"}},
+  agents_.front().query({.name = "echo", .members = {"b"_host}},
                         {.on_answer =
                              [&told](const QueryAnswer& answer) {
                                if (answer.state != AnswerState::heard) told.set_value(answer);

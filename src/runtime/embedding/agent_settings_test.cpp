@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <future>
 
+#include "base/sample_names_test.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/storage/database.hpp"
 #include "runtime/test_support.hpp"
@@ -44,7 +45,7 @@ class AgentSettingsTest : public testing::Test {
 };
 
 TEST_F(AgentSettingsTest, BeginWithTheOptions) {
-  Options wanted = options("a");
+  Options wanted = options("a"_host);
   wanted.detector = Detector::gossip;
   wanted.fail_time = 3s;
   wanted.drop_rate = 0.125;
@@ -60,8 +61,8 @@ TEST_F(AgentSettingsTest, BeginWithTheOptions) {
 }
 
 TEST_F(AgentSettingsTest, ReachEverybodyWithTheirVersion) {
-  Agent a = start(options("a"));
-  Agent b = start(options("b"));
+  Agent a = start(options("a"_host));
+  Agent b = start(options("b"_host));
   ASSERT_TRUE(b.join({a.address()}));
 
   const auto done = a.change_settings({.detector = Detector::gossip, .suspicion_time = 1500ms});
@@ -69,15 +70,15 @@ TEST_F(AgentSettingsTest, ReachEverybodyWithTheirVersion) {
   ASSERT_TRUE(done) << done.error().message;
   EXPECT_EQ(done->version.number, 1U);
   EXPECT_EQ(done->version.origin, a.members().self().id);
-  EXPECT_EQ(done->by, "a");
+  EXPECT_EQ(done->by, "a"_host);
   EXPECT_TRUE(eventually([&] { return b.settings()->version.number == 1; }));
   EXPECT_EQ(b.settings()->version, done->version);
   EXPECT_EQ(b.settings()->settings, done->settings);
-  EXPECT_EQ(b.settings()->by, "a");
+  EXPECT_EQ(b.settings()->by, "a"_host);
   ASSERT_TRUE(eventually([&] { return !changes(b).empty(); }));
   const auto event = changes(b).front();
-  EXPECT_EQ(event->by, "a");
-  EXPECT_EQ(event->member.name, "b");
+  EXPECT_EQ(event->by, "a"_host);
+  EXPECT_EQ(event->member.name, "b"_host);
   ASSERT_TRUE(event->settings);
   EXPECT_EQ(event->settings->from.number, 0U);
   EXPECT_EQ(event->settings->to, done->version);
@@ -87,7 +88,7 @@ TEST_F(AgentSettingsTest, ReachEverybodyWithTheirVersion) {
 }
 
 TEST_F(AgentSettingsTest, ReachWhoJoinsLater) {
-  Agent a = start(options("a"));
+  Agent a = start(options("a"_host));
   ASSERT_TRUE(a.change_settings({.suspicion = false}));
   Agent late = start(options("late"));
 
@@ -98,8 +99,8 @@ TEST_F(AgentSettingsTest, ReachWhoJoinsLater) {
 }
 
 TEST_F(AgentSettingsTest, OfOneMemberAreItsOwnUntilEverybodyChanges) {
-  Agent a = start(options("a"));
-  Agent b = start(options("b"));
+  Agent a = start(options("a"_host));
+  Agent b = start(options("b"_host));
   ASSERT_TRUE(b.join({a.address()}));
 
   const auto local = a.change_settings({.suspicion = false}, SettingsScope::local);
@@ -114,7 +115,7 @@ TEST_F(AgentSettingsTest, OfOneMemberAreItsOwnUntilEverybodyChanges) {
 }
 
 TEST_F(AgentSettingsTest, AreRefusedWhereAnotherVersionIsInForce) {
-  Agent agent = start(options("a"));
+  Agent agent = start(options("a"_host));
   const SettingsVersion started;
   ASSERT_TRUE(agent.change_settings({.drop_rate = 0.5}, SettingsScope::cluster, started));
 
@@ -139,7 +140,7 @@ TEST_F(AgentSettingsTest, AreRefusedWhereAnotherVersionIsInForce) {
 }
 
 TEST_F(AgentSettingsTest, AreRefusedOutOfRangeWithTheField) {
-  Agent agent = start(options("a"));
+  Agent agent = start(options("a"_host));
 
   const auto refused = agent.change_settings({.probe_interval = 1ms, .drop_rate = 2.0});
 
@@ -153,8 +154,8 @@ TEST_F(AgentSettingsTest, AreRefusedOutOfRangeWithTheField) {
 }
 
 TEST_F(AgentSettingsTest, DropDatagramsAtOnce) {
-  Agent a = start(options("a"));
-  Agent b = start(options("b"));
+  Agent a = start(options("a"_host));
+  Agent b = start(options("b"_host));
   ASSERT_TRUE(b.join({a.address()}));
   EXPECT_EQ(a.status().datagrams_dropped, 0U);
 
@@ -165,8 +166,8 @@ TEST_F(AgentSettingsTest, DropDatagramsAtOnce) {
 }
 
 TEST_F(AgentSettingsTest, AreKeptOverARestart) {
-  Options kept = options("a");
-  kept.data_dir = scratch_.path() / "a";
+  Options kept = options("a"_host);
+  kept.data_dir = scratch_.path() / "a"_host;
   SettingsInForce before;
   {
     Agent agent = start(kept);
@@ -179,19 +180,19 @@ TEST_F(AgentSettingsTest, AreKeptOverARestart) {
 
   EXPECT_EQ(again.settings()->settings, before.settings);
   EXPECT_EQ(again.settings()->version, before.version);
-  EXPECT_EQ(again.settings()->by, "a");
+  EXPECT_EQ(again.settings()->by, "a"_host);
   EXPECT_EQ(warning(again), "");
 }
 
 TEST_F(AgentSettingsTest, ThatWereKeptButAreDamagedAreNotUsed) {
-  Options kept = options("a");
-  kept.data_dir = scratch_.path() / "a";
+  Options kept = options("a"_host);
+  kept.data_dir = scratch_.path() / "a"_host;
   {
     Agent agent = start(kept);
     ASSERT_TRUE(agent.change_settings({.drop_rate = 0.25}));
   }
   const auto damage = [&](const char* sql) {
-    auto database = Database::open(scratch_.path() / "a" / "rollcall.db");
+    auto database = Database::open(scratch_.path() / "a"_host / "rollcall.db");
     return database.has_value() && database->run(sql).has_value();
   };
 
@@ -208,7 +209,7 @@ TEST_F(AgentSettingsTest, ThatWereKeptButAreDamagedAreNotUsed) {
 }
 
 TEST_F(AgentSettingsTest, AreNotChangedByAClosedAgent) {
-  Agent agent = start(options("a"));
+  Agent agent = start(options("a"_host));
   agent.close();
 
   const auto refused = agent.change_settings({.drop_rate = 0.5});

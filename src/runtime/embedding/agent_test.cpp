@@ -9,6 +9,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "base/sample_names_test.hpp"
 #include "base/samples.hpp"
 #include "runtime/network/loop.hpp"
 #include "runtime/node/node_loop.hpp"
@@ -53,36 +54,36 @@ class AgentTest : public testing::Test {
 };
 
 TEST_F(AgentTest, ListsItselfAtOnce) {
-  const Agent agent = start("a");
+  const Agent agent = start("a"_host);
 
   EXPECT_EQ(agent.members().size(), 1U);
-  EXPECT_EQ(agent.members().self().name, "a");
+  EXPECT_EQ(agent.members().self().name, "a"_host);
   EXPECT_EQ(agent.members().self().address, agent.address());
   EXPECT_EQ(agent.options().bind, agent.address());
   EXPECT_EQ(agent.status().phase, Phase::joined);
-  EXPECT_EQ(agent.status().name, "a");
+  EXPECT_EQ(agent.status().name, "a"_host);
   EXPECT_EQ(agent.status().cluster, "test");
 }
 
 TEST_F(AgentTest, JoinsAndBothSeeEachOther) {
-  const Agent a = start("a");
-  Agent b = start("b");
+  const Agent a = start("a"_host);
+  Agent b = start("b"_host);
 
   const auto report = b.join({a.address()});
 
   ASSERT_TRUE(report) << report.error().message;
   ASSERT_EQ(report->attempts.size(), 1U);
   EXPECT_TRUE(report->attempts.front().joined);
-  EXPECT_TRUE(lists(b, "a", MemberState::alive)) << "known when join() returns";
-  EXPECT_TRUE(comes_to_list(a, "b"));
+  EXPECT_TRUE(lists(b, "a"_host, MemberState::alive)) << "known when join() returns";
+  EXPECT_TRUE(comes_to_list(a, "b"_host));
 }
 
 TEST_F(AgentTest, JoinsItsSeedsInTheBackground) {
-  const Agent a = start("a");
-  const Agent b = start("b", a.address());
+  const Agent a = start("a"_host);
+  const Agent b = start("b"_host, a.address());
 
-  EXPECT_TRUE(comes_to_list(a, "b"));
-  EXPECT_TRUE(comes_to_list(b, "a"));
+  EXPECT_TRUE(comes_to_list(a, "b"_host));
+  EXPECT_TRUE(comes_to_list(b, "a"_host));
 }
 
 TEST_F(AgentTest, FormsOneClusterOfBothKindsOfAddress) {
@@ -102,7 +103,7 @@ TEST_F(AgentTest, FormsOneClusterOfBothKindsOfAddress) {
 }
 
 TEST_F(AgentTest, SaysWhyNoSeedCouldBeJoined) {
-  Agent agent = start("a");
+  Agent agent = start("a"_host);
   const std::string nobody = to_text(deserted_address());
 
   const auto report = agent.join({nobody});
@@ -116,7 +117,7 @@ TEST_F(AgentTest, SaysWhyNoSeedCouldBeJoined) {
 TEST_F(AgentTest, TellsReadersWhyItsSeedsCannotBeJoined) {
   Options strange = options("strange");
   strange.cluster = "other";
-  const Agent a = start("a");
+  const Agent a = start("a"_host);
   strange.seeds = {a.address()};
   const Agent b = start(strange);
   const auto warning = [&b]() -> std::string {
@@ -168,82 +169,83 @@ TEST_F(AgentTest, StartsWithASeedThatFailsBeforeAnythingWasSent) {
 }
 
 TEST_F(AgentTest, SaysWhichMemberCannotBeForcedOutAndWhy) {
-  Agent a = start("a");
-  const Agent b = start("b", a.address());
-  ASSERT_TRUE(comes_to_list(a, "b"));
+  Agent a = start("a"_host);
+  const Agent b = start("b"_host, a.address());
+  ASSERT_TRUE(comes_to_list(a, "b"_host));
   const auto message_of = [&a](const std::string& name) {
     const auto forced = a.force_leave(name);
     return forced ? std::string() : forced.error().message;
   };
 
   EXPECT_NE(message_of("nobody").find("no member named 'nobody' is known; "), std::string::npos);
-  EXPECT_NE(message_of("b").find("'b' is alive, and only a failed or suspected member"),
-            std::string::npos);
-  EXPECT_NE(message_of("a").find("'a' is this member itself; "), std::string::npos);
+  EXPECT_NE(
+      message_of("b"_host).find("'<b>' is alive, and only a failed or suspected member"_named),
+      std::string::npos);
+  EXPECT_NE(message_of("a"_host).find("'<a>' is this member itself; "_named), std::string::npos);
 }
 
 TEST_F(AgentTest, RefusesAJoinOfNobody) {
-  Agent agent = start("a");
+  Agent agent = start("a"_host);
 
   EXPECT_EQ(agent.join(std::vector<std::string>{}).error().field, "join");
   EXPECT_EQ(agent.join({"no:port:here:x"}).error().field, "join");
 }
 
 TEST_F(AgentTest, SpreadsItsTags) {
-  Agent a = start("a");
-  const Agent b = start("b", a.address());
-  ASSERT_TRUE(comes_to_list(b, "a"));
+  Agent a = start("a"_host);
+  const Agent b = start("b"_host, a.address());
+  ASSERT_TRUE(comes_to_list(b, "a"_host));
 
   ASSERT_TRUE(a.set_tags({{"role", "db"}}));
 
   EXPECT_EQ(a.members().self().tags, (Tags{{"role", "db"}})) << "known when set_tags() returns";
-  EXPECT_TRUE(eventually([&] { return b.members().find("a")->tags == Tags{{"role", "db"}}; }));
+  EXPECT_TRUE(eventually([&] { return b.members().find("a"_host)->tags == Tags{{"role", "db"}}; }));
   EXPECT_EQ(a.set_tags({{"k", std::string(66'000, 'v')}}).error().field, "tag");
 }
 
 TEST_F(AgentTest, LeavesAndComesBack) {
-  const Agent a = start("a");
-  Agent b = start("b", a.address());
-  ASSERT_TRUE(comes_to_list(a, "b"));
-  ASSERT_TRUE(comes_to_list(b, "a"));
+  const Agent a = start("a"_host);
+  Agent b = start("b"_host, a.address());
+  ASSERT_TRUE(comes_to_list(a, "b"_host));
+  ASSERT_TRUE(comes_to_list(b, "a"_host));
 
   ASSERT_TRUE(b.leave());
-  EXPECT_TRUE(comes_to_list(a, "b", MemberState::left));
+  EXPECT_TRUE(comes_to_list(a, "b"_host, MemberState::left));
   EXPECT_EQ(b.status().phase, Phase::left);
 
   ASSERT_TRUE(b.join({a.address()}));
-  EXPECT_TRUE(comes_to_list(a, "b"));
+  EXPECT_TRUE(comes_to_list(a, "b"_host));
 }
 
 TEST_F(AgentTest, IsSoonFailedWhenItIsClosedWithoutLeaving) {
-  const Agent a = start("a");
-  const Agent c = start("c", a.address());
-  Agent b = start("b", a.address());
-  ASSERT_TRUE(comes_to_list(a, "b"));
-  ASSERT_TRUE(comes_to_list(c, "b"));
+  const Agent a = start("a"_host);
+  const Agent c = start("c"_host, a.address());
+  Agent b = start("b"_host, a.address());
+  ASSERT_TRUE(comes_to_list(a, "b"_host));
+  ASSERT_TRUE(comes_to_list(c, "b"_host));
 
   b.close();
 
-  EXPECT_TRUE(comes_to_list(a, "b", MemberState::failed));
-  EXPECT_TRUE(comes_to_list(c, "b", MemberState::failed));
+  EXPECT_TRUE(comes_to_list(a, "b"_host, MemberState::failed));
+  EXPECT_TRUE(comes_to_list(c, "b"_host, MemberState::failed));
 }
 
 TEST_F(AgentTest, ForcesAFailedMemberOut) {
-  Agent a = start("a");
-  Agent b = start("b", a.address());
-  ASSERT_TRUE(comes_to_list(a, "b"));
+  Agent a = start("a"_host);
+  Agent b = start("b"_host, a.address());
+  ASSERT_TRUE(comes_to_list(a, "b"_host));
   EXPECT_EQ(a.force_leave("nobody").error().code, ErrorCode::unknown_member);
-  EXPECT_EQ(a.force_leave("b").error().code, ErrorCode::not_allowed) << "it is alive";
+  EXPECT_EQ(a.force_leave("b"_host).error().code, ErrorCode::not_allowed) << "it is alive";
   b.close();
-  ASSERT_TRUE(comes_to_list(a, "b", MemberState::failed));
+  ASSERT_TRUE(comes_to_list(a, "b"_host, MemberState::failed));
 
-  ASSERT_TRUE(a.force_leave("b"));
+  ASSERT_TRUE(a.force_leave("b"_host));
 
-  EXPECT_TRUE(lists(a, "b", MemberState::left));
+  EXPECT_TRUE(lists(a, "b"_host, MemberState::left));
 }
 
 TEST_F(AgentTest, TellsSubscribersWhatHappensInOrder) {
-  Agent a = start("a");
+  Agent a = start("a"_host);
   std::mutex mutex;
   std::string seen;
   std::uint64_t last = a.status().event_index;
@@ -258,26 +260,26 @@ TEST_F(AgentTest, TellsSubscribersWhatHappensInOrder) {
     is_in_order = is_in_order && a.members().find(event.member.name) != nullptr;
   });
 
-  Agent b = start("b", a.address());
-  ASSERT_TRUE(comes_to_list(a, "b"));
+  Agent b = start("b"_host, a.address());
+  ASSERT_TRUE(comes_to_list(a, "b"_host));
   ASSERT_TRUE(b.set_tags({{"k", "v"}}));
-  ASSERT_TRUE(eventually([&] { return !a.members().find("b")->tags.empty(); }));
+  ASSERT_TRUE(eventually([&] { return !a.members().find("b"_host)->tags.empty(); }));
   ASSERT_TRUE(b.leave());
-  ASSERT_TRUE(comes_to_list(a, "b", MemberState::left));
+  ASSERT_TRUE(comes_to_list(a, "b"_host, MemberState::left));
 
   ASSERT_TRUE(eventually([&] {
     const std::lock_guard lock(mutex);
     return seen ==
-           "member-join b alive\n"
-           "member-update b alive\n"
-           "member-leave b left\n";
+           "member-join <b> alive\n"
+           "member-update <b> alive\n"
+           "member-leave <b> left\n"_named;
   })) << seen;
   EXPECT_TRUE(is_in_order);
   EXPECT_EQ(a.events_since(0).events.back()->index, last);
 }
 
 TEST_F(AgentTest, MayBeCalledFromASubscription) {
-  auto a = std::make_unique<Agent>(start("a"));
+  auto a = std::make_unique<Agent>(start("a"_host));
   std::promise<std::string> outcome;
   std::atomic<bool> is_done = false;
   auto subscription = std::make_shared<Subscription>();
@@ -290,7 +292,7 @@ TEST_F(AgentTest, MayBeCalledFromASubscription) {
     outcome.set_value(text + "closed");
   });
 
-  Agent b = start("b");
+  Agent b = start("b"_host);
   ASSERT_TRUE(b.join({a->address()}));
 
   auto result = outcome.get_future();
@@ -299,7 +301,7 @@ TEST_F(AgentTest, MayBeCalledFromASubscription) {
 }
 
 TEST_F(AgentTest, RefusesToWaitOnItsOwnThread) {
-  Agent a = start("a");
+  Agent a = start("a"_host);
   std::promise<ErrorCode> code;
 
   a.force_leave("nobody",
@@ -309,7 +311,7 @@ TEST_F(AgentTest, RefusesToWaitOnItsOwnThread) {
 }
 
 TEST_F(AgentTest, MayBeDestroyedOnItsOwnThread) {
-  auto a = std::make_unique<Agent>(start("a"));
+  auto a = std::make_unique<Agent>(start("a"_host));
   std::promise<void> destroyed;
 
   a->force_leave("nobody", [&](const std::expected<void, Error>&) {
@@ -321,7 +323,7 @@ TEST_F(AgentTest, MayBeDestroyedOnItsOwnThread) {
 }
 
 TEST_F(AgentTest, AnswersClosedWhenItIsClosed) {
-  Agent a = start("a");
+  Agent a = start("a"_host);
   const std::string address = a.address();
 
   a.close();
@@ -335,7 +337,7 @@ TEST_F(AgentTest, AnswersClosedWhenItIsClosed) {
 }
 
 TEST_F(AgentTest, EndsAJoinUnderWayWhenItIsClosed) {
-  Agent a = start("a");
+  Agent a = start("a"_host);
   const BoundSockets silent = bound();  // accepts, and never answers
   std::promise<ErrorCode> code;
   a.join({to_text(silent.address)}, [&](const std::expected<JoinReport, Error>& report) {
@@ -348,7 +350,7 @@ TEST_F(AgentTest, EndsAJoinUnderWayWhenItIsClosed) {
 }
 
 TEST_F(AgentTest, EndsAJoinThatIsCancelled) {
-  Agent a = start("a");
+  Agent a = start("a"_host);
   const BoundSockets silent = bound();
   std::promise<ErrorCode> code;
   a.join({to_text(silent.address)}, [&](const std::expected<JoinReport, Error>& report) {
@@ -361,8 +363,8 @@ TEST_F(AgentTest, EndsAJoinThatIsCancelled) {
 }
 
 TEST_F(AgentTest, RefusesAPortInUse) {
-  const Agent a = start("a");
-  Options same_port = options("b");
+  const Agent a = start("a"_host);
+  Options same_port = options("b"_host);
   same_port.bind = a.address();
 
   const auto b = Agent::create(same_port);
@@ -373,14 +375,14 @@ TEST_F(AgentTest, RefusesAPortInUse) {
 
 TEST_F(AgentTest, BeginsAHigherLifeAtEachStart) {
   const ScratchDirectory scratch;
-  Options with_data = options("b");
-  with_data.data_dir = (scratch.path() / "b").string();
-  const Agent a = start("a");
+  Options with_data = options("b"_host);
+  with_data.data_dir = (scratch.path() / "b"_host).string();
+  const Agent a = start("a"_host);
   std::string first_id;
   {
     Agent b = start(with_data);
     ASSERT_TRUE(b.join({a.address()}));
-    ASSERT_TRUE(comes_to_list(a, "b"));
+    ASSERT_TRUE(comes_to_list(a, "b"_host));
     first_id = b.members().self().id;
     EXPECT_EQ(Agent::create(with_data).error().code, ErrorCode::storage) << "locked";
     b.close();
@@ -391,15 +393,16 @@ TEST_F(AgentTest, BeginsAHigherLifeAtEachStart) {
 
   EXPECT_NE(b.members().self().id, first_id);
   EXPECT_TRUE(eventually([&] {
-    return a.members().find("b")->id == b.members().self().id && lists(a, "b", MemberState::alive);
+    return a.members().find("b"_host)->id == b.members().self().id &&
+           lists(a, "b"_host, MemberState::alive);
   }));
 }
 
 TEST_F(AgentTest, FindsItsClusterAgainByItsSavedPeers) {
   const ScratchDirectory scratch;
-  Options with_data = options("b");
+  Options with_data = options("b"_host);
   with_data.data_dir = scratch.path().string();
-  const Agent a = start("a");
+  const Agent a = start("a"_host);
   {
     Agent b = start(with_data);
     const auto log = scratch.path() / "rollcall.db-wal";
@@ -411,7 +414,7 @@ TEST_F(AgentTest, FindsItsClusterAgainByItsSavedPeers) {
 
   const Agent b = start(with_data);  // no seeds
 
-  EXPECT_TRUE(comes_to_list(b, "a"));
+  EXPECT_TRUE(comes_to_list(b, "a"_host));
 }
 
 TEST_F(AgentTest, ManyShareOneLoop) {
@@ -431,14 +434,14 @@ TEST_F(AgentTest, ManyShareOneLoop) {
 }
 
 TEST_F(AgentTest, AccusesNobodyAfterItSlept) {
-  Options impatient = options("a");
+  Options impatient = options("a"_host);
   impatient.probe_interval = 500ms;
   impatient.probe_timeout = 250ms;
   impatient.suspicion_time = 500ms;
   impatient.loop = std::make_shared<Loop>();
   const Agent a = start(impatient);
-  const Agent b = start("b", a.address());
-  const Agent c = start("c", a.address());
+  const Agent b = start("b"_host, a.address());
+  const Agent c = start("c"_host, a.address());
   ASSERT_TRUE(eventually([&] { return a.members().count(MemberState::alive) == 3; }));
   ASSERT_TRUE(eventually([&] { return a.status().probes >= 4; }));
 
@@ -458,7 +461,7 @@ TEST_F(AgentTest, AccusesNobodyAfterItSlept) {
 }
 
 TEST_F(AgentTest, CountsWhatItRefuses) {
-  const Agent a = start("a");
+  const Agent a = start("a"_host);
   const Address address = *parse_address(a.address());
   const UniqueFd fd(::socket(AF_INET, SOCK_DGRAM, 0));
   const RawAddress to = to_raw(address, Family::v4);
@@ -476,7 +479,7 @@ TEST_F(AgentTest, CountsWhatItRefuses) {
 }
 
 TEST_F(AgentTest, CountsStreamsOfAnotherVersionAndOfAnotherCluster) {
-  const Agent a = start("a");
+  const Agent a = start("a"_host);
   const Address address = *parse_address(a.address());
   ByteVector newer = frame_of(wire::StreamPing{});
   newer[2] = std::byte{99};  // after the two bytes of the magic
@@ -492,7 +495,7 @@ TEST_F(AgentTest, CountsStreamsOfAnotherVersionAndOfAnotherCluster) {
 
 TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
   constexpr std::size_t others = 2500;  // lists of so many are made now and then
-  Agent a = start("a");
+  Agent a = start("a"_host);
   std::atomic<bool> is_in_step = true;
   const auto waker = a.on_new_events([&] {
     // What an event tells is in the list by the time it can be read.
@@ -534,8 +537,8 @@ TEST_F(AgentTest, PublishesALargeClusterInStepWithItsEvents) {
 }
 
 TEST_F(AgentTest, ReadersAndWritersMayComeFromManyThreads) {
-  Agent a = start("a");
-  const Agent b = start("b", a.address());
+  Agent a = start("a"_host);
+  const Agent b = start("b"_host, a.address());
   std::atomic<bool> is_over = false;
   std::vector<std::thread> readers;
   readers.reserve(3);
@@ -543,7 +546,7 @@ TEST_F(AgentTest, ReadersAndWritersMayComeFromManyThreads) {
     readers.emplace_back([&] {
       while (!is_over) {
         for (const Member& member : a.members()) EXPECT_FALSE(member.name.empty());
-        EXPECT_EQ(a.status().name, "a");
+        EXPECT_EQ(a.status().name, "a"_host);
         const Subscription subscription = a.subscribe([](const Event&) {});
         EXPECT_FALSE(a.events_since(0).gap);
       }
@@ -552,7 +555,7 @@ TEST_F(AgentTest, ReadersAndWritersMayComeFromManyThreads) {
   for (int i = 0; i < 50; ++i) EXPECT_TRUE(a.set_tags({{"i", std::to_string(i)}}));
   EXPECT_TRUE(eventually([&] {
     const MemberList list = b.members();
-    return list.find("a") != nullptr && list.find("a")->tags.contains("i");
+    return list.find("a"_host) != nullptr && list.find("a"_host)->tags.contains("i");
   }));
   is_over = true;
   for (std::thread& reader : readers) reader.join();

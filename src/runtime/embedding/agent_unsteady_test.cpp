@@ -4,6 +4,7 @@
 // Agents whose peer comes and goes.
 #include <optional>
 
+#include "base/sample_names_test.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/test_support.hpp"
 
@@ -19,18 +20,18 @@ Options options_of(const std::string& name) {
 }
 
 TEST(UnsteadyTest, NamesAPeerThatFailedAndCameBack) {
-  const auto a = Agent::create(options_of("a"));
+  const auto a = Agent::create(options_of("a"_host));
   ASSERT_TRUE(a);
-  Options of_helper = options_of("c");
+  Options of_helper = options_of("c"_host);
   of_helper.seeds = {a->address()};
   const auto c = Agent::create(of_helper);
   ASSERT_TRUE(c);
   ASSERT_TRUE(eventually([&] { return a->members().size() == 2; }));
-  Options options = options_of("b");
+  Options options = options_of("b"_host);
   options.seeds = {a->address()};
   const auto knows = [&a](const Agent& b) {
     const MemberList members = a->members();
-    const Member* const known = members.find("b");
+    const Member* const known = members.find("b"_host);
     return known != nullptr && known->id == b.members().self().id;
   };
   std::optional<Agent> b;
@@ -46,14 +47,14 @@ TEST(UnsteadyTest, NamesAPeerThatFailedAndCameBack) {
 
   ASSERT_TRUE(unsteady);
   ASSERT_EQ(unsteady->size(), 1U);
-  EXPECT_EQ(unsteady->front().member.name, "b");
+  EXPECT_EQ(unsteady->front().member.name, "b"_host);
   EXPECT_EQ(unsteady->front().flaps, 2U);
   EXPECT_GT(unsteady->front().penalty, 1);
   EXPECT_GT(unsteady->front().time_allowed, 2s);
 }
 
 TEST(UnsteadyTest, SaysThatAClosedAgentKnowsNobody) {
-  auto a = Agent::create(options_of("a"));
+  auto a = Agent::create(options_of("a"_host));
   ASSERT_TRUE(a);
   EXPECT_EQ(a->unsteady()->size(), 0U);
 

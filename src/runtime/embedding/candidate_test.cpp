@@ -5,6 +5,7 @@
 #include <atomic>
 #include <future>
 
+#include "base/sample_names_test.hpp"
 #include "runtime/embedding/groups_rig_test.hpp"
 
 namespace rollcall::runtime {
@@ -14,9 +15,9 @@ using namespace std::chrono_literals;
 
 class CandidateTest : public GroupsTest {
  protected:
-  CandidateTest() : a_(start(with_faults())) { EXPECT_TRUE(cluster_is(a_, {"a"})); }
+  CandidateTest() : a_(start(with_faults())) { EXPECT_TRUE(cluster_is(a_, {"a"_host})); }
   [[nodiscard]] Options with_faults() const {
-    Options options = voter("a");
+    Options options = voter("a"_host);
     options.allow_faults = true;
     return options;
   }
@@ -40,26 +41,26 @@ class CandidateTest : public GroupsTest {
 TEST_F(CandidateTest, LeadsUntilItLeavesAndTheNextOneHasAHigherToken) {
   std::atomic<int> news = 0;
   const Candidate next = [&] {
-    const Candidate first = stand("x", [&] { ++news; });
+    const Candidate first = stand("x"_id, [&] { ++news; });
     EXPECT_TRUE(eventually([&] { return token(first) != 0; })) << first.trouble();
     const auto leadership = first.leadership();
     EXPECT_TRUE(leadership && leadership->until <= LeaseClock::now() + lasting - lasting / 20)
         << "a part of the lease is kept back";
     EXPECT_TRUE(eventually([&] { return news == 1; }));
-    Candidate second = stand("y");
+    Candidate second = stand("y"_id);
     EXPECT_TRUE(eventually([&] { return members(a_, "jobs").size() == 2; }));
     EXPECT_EQ(token(second), 0U);
     return second;
   }();
 
   EXPECT_TRUE(eventually([&] { return token(next) > 1; })) << next.trouble();
-  EXPECT_EQ(members(a_, "jobs"), Names{"y"});
+  EXPECT_EQ(members(a_, "jobs"), Names{"y"_id});
 }
 
 TEST_F(CandidateTest, WaitsForTheLeaseOfAnEarlierRun) {
-  ASSERT_TRUE(a_.groups()->join("jobs", client("x", 2s)));
+  ASSERT_TRUE(a_.groups()->join("jobs", client("x"_id, 2s)));
 
-  const Candidate again = stand("x");
+  const Candidate again = stand("x"_id);
 
   EXPECT_TRUE(eventually([&] { return again.trouble().contains("in jobs already"); }))
       << again.trouble();
@@ -68,22 +69,22 @@ TEST_F(CandidateTest, WaitsForTheLeaseOfAnEarlierRun) {
 }
 
 TEST_F(CandidateTest, LeadsNoMoreWhenItIsTakenOutAndComesBackWithANewToken) {
-  const Candidate candidate = stand("x");
+  const Candidate candidate = stand("x"_id);
   ASSERT_TRUE(eventually([&] { return token(candidate) == 1; }));
 
-  a_.groups()->remove("jobs", "x", 5s, [](const auto&) {});
+  a_.groups()->remove("jobs", "x"_id, 5s, [](const auto&) {});
 
   EXPECT_TRUE(eventually([&] { return token(candidate) == 3; })) << candidate.trouble();
 }
 
 TEST_F(CandidateTest, LeadsNotByTheLeaseOfAnotherOfItsName) {
-  const Candidate candidate = stand("x");
+  const Candidate candidate = stand("x"_id);
   ASSERT_TRUE(eventually([&] { return token(candidate) == 1; }));
 
   // Before the candidate hears that it was removed.
   std::promise<bool> joined;
-  a_.groups()->remove("jobs", "x", 5s, [&](const auto&) {
-    a_.groups()->join("jobs", client("x", 10s), 5s,
+  a_.groups()->remove("jobs", "x"_id, 5s, [&](const auto&) {
+    a_.groups()->join("jobs", client("x"_id, 10s), 5s,
                       [&](const auto& outcome) { joined.set_value(outcome.has_value()); });
   });
   ASSERT_TRUE(joined.get_future().get());
@@ -95,7 +96,7 @@ TEST_F(CandidateTest, LeadsNotByTheLeaseOfAnotherOfItsName) {
 
 TEST_F(CandidateTest, StopsLeadingByItsOwnClockWhenItsLeaseCannotBeRenewed) {
   constexpr Duration ttl = 1s;
-  const Candidate candidate = stand("x", {}, ttl);
+  const Candidate candidate = stand("x"_id, {}, ttl);
   ASSERT_TRUE(eventually([&] { return token(candidate) != 0; }));
   ASSERT_TRUE(a_.set_faults({.freeze = Freeze{.lasts = 2s}}));
   const auto frozen_at = LeaseClock::now();
@@ -117,9 +118,9 @@ TEST_F(CandidateTest, NamesTheFieldThatIsWrong) {
     const auto candidate = Candidate::create(*a_.groups(), options);
     return candidate ? std::string("none") : candidate.error().field;
   };
-  EXPECT_EQ(field_of({.group = "auto", .id = "x"}), "group");
+  EXPECT_EQ(field_of({.group = "auto", .id = "x"_id}), "group");
   EXPECT_EQ(field_of({.group = "jobs", .id = "x y"}), "id");
-  EXPECT_EQ(field_of({.group = "jobs", .id = "x", .ttl = 100ms}), "ttl");
+  EXPECT_EQ(field_of({.group = "jobs", .id = "x"_id, .ttl = 100ms}), "ttl");
 }
 
 }  // namespace

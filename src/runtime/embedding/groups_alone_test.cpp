@@ -3,6 +3,7 @@
 #include <atomic>
 #include <future>
 
+#include "base/sample_names_test.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/embedding/groups_rig_test.hpp"
 
@@ -10,24 +11,24 @@ namespace rollcall::runtime {
 namespace {
 
 TEST_F(GroupsTest, OneAgentAloneAgreesWithItself) {
-  const Agent a = start(voter("a"));
+  const Agent a = start(voter("a"_host));
 
-  const auto joined = a.groups()->join("workers", client("w1"));
+  const auto joined = a.groups()->join("workers", client("w1"_id));
 
   ASSERT_TRUE(joined) << joined.error().message;
   EXPECT_TRUE(joined->changed);
   EXPECT_TRUE(joined->leads);
   EXPECT_EQ(joined->view, 1U);
   EXPECT_EQ(joined->group, "workers");
-  EXPECT_TRUE(cluster_is(a, {"a"}));
+  EXPECT_TRUE(cluster_is(a, {"a"_host}));
   const auto leader = a.groups()->leader();
   ASSERT_TRUE(leader) << leader.error().message;
-  EXPECT_EQ(leader->name, "a");
+  EXPECT_EQ(leader->name, "a"_host);
   EXPECT_EQ(leader->address, a.address());
 }
 
 TEST_F(GroupsTest, IsNotThereWhereItIsNotAskedFor) {
-  Options without = options("a");
+  Options without = options("a"_host);
   without.agreement.enabled = false;
 
   const Agent a = start(without);
@@ -38,9 +39,9 @@ TEST_F(GroupsTest, IsNotThereWhereItIsNotAskedFor) {
 /// One agent that votes alone.
 class OneVoterTest : public GroupsTest {
  protected:
-  OneVoterTest() : a_(start(settings())) { EXPECT_TRUE(cluster_is(a_, {"a"})); }
+  OneVoterTest() : a_(start(settings())) { EXPECT_TRUE(cluster_is(a_, {"a"_host})); }
   [[nodiscard]] Options settings() const {
-    Options with_faults = voter("a");
+    Options with_faults = voter("a"_host);
     with_faults.allow_faults = true;
     return with_faults;
   }
@@ -75,8 +76,8 @@ TEST_F(OneVoterTest, SaysWhichFieldIsWrongBeforeAnythingIsProposed) {
 TEST_F(OneVoterTest, CallbacksThatWouldWaitAreToldSo) {
   std::promise<std::expected<GroupOutcome, Error>> inner;
 
-  a_.groups()->join("workers", client("w1"), 5s, [&](const auto&) {
-    inner.set_value(a_.groups()->join("workers", client("w2")));
+  a_.groups()->join("workers", client("w1"_id), 5s, [&](const auto&) {
+    inner.set_value(a_.groups()->join("workers", client("w2"_id)));
   });
 
   const auto result = inner.get_future().get();
@@ -86,7 +87,7 @@ TEST_F(OneVoterTest, CallbacksThatWouldWaitAreToldSo) {
   // On the protocol's thread, others would take this member for failed.
   std::promise<std::expected<GroupOutcome, Error>> on_protocol;
   a_.force_leave("nobody", [&](const auto&) {
-    on_protocol.set_value(a_.groups()->join("workers", client("w3")));
+    on_protocol.set_value(a_.groups()->join("workers", client("w3"_id)));
   });
   const auto refused = on_protocol.get_future().get();
   ASSERT_FALSE(refused);
@@ -96,13 +97,13 @@ TEST_F(OneVoterTest, CallbacksThatWouldWaitAreToldSo) {
 TEST_F(OneVoterTest, CanBeClosedFromACallback) {
   std::promise<void> closed;
 
-  a_.groups()->join("workers", client("w1"), 5s, [&](const auto&) {
+  a_.groups()->join("workers", client("w1"_id), 5s, [&](const auto&) {
     a_.close();
     closed.set_value();
   });
 
   closed.get_future().wait();
-  const auto late = a_.groups()->join("workers", client("w2"));
+  const auto late = a_.groups()->join("workers", client("w2"_id));
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, ErrorCode::closed);
 }
@@ -111,7 +112,7 @@ TEST_F(OneVoterTest, EveryRequestIsAnsweredWhenTheAgentIsClosed) {
   std::atomic<int> answered = 0;
   constexpr int requests = 500;
   for (int i = 0; i < requests; ++i) {
-    a_.groups()->join("workers", client("w" + std::to_string(i)), 5s,
+    a_.groups()->join("workers", client(id_named("w" + std::to_string(i))), 5s,
                       [&](const auto&) { ++answered; });
   }
 
@@ -121,16 +122,16 @@ TEST_F(OneVoterTest, EveryRequestIsAnsweredWhenTheAgentIsClosed) {
 }
 
 TEST_F(OneVoterTest, KeepsWhatWasAgreedOverARestart) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1")));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id)));
   const std::uint64_t number = a_.groups()->get("cluster")->view.number;
 
   a_.close();
   a_ = start(settings());
 
-  EXPECT_TRUE(eventually([&] { return members(a_, "workers") == Names{"w1"}; }));
+  EXPECT_TRUE(eventually([&] { return members(a_, "workers") == Names{"w1"_id}; }));
   EXPECT_TRUE(eventually([&] {
     const auto view = a_.groups()->get("cluster")->view;
-    return view.number > number && view.members == Names{"a"};
+    return view.number > number && view.members == Names{"a"_host};
   })) << "its new life is in the view";
 }
 
@@ -139,24 +140,24 @@ TEST_F(OneVoterTest, FrozenItRefusesAndThawedItGoesOn) {
   frozen.freeze = Freeze{};
   ASSERT_TRUE(a_.set_faults(frozen));
 
-  const auto refused = a_.groups()->join("workers", client("w1"));
+  const auto refused = a_.groups()->join("workers", client("w1"_id));
   ASSERT_TRUE(a_.set_faults({}));
 
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::frozen);
-  const auto joined = a_.groups()->join("workers", client("w1"));
+  const auto joined = a_.groups()->join("workers", client("w1"_id));
   EXPECT_TRUE(joined) << joined.error().message;
 }
 
 TEST_F(OneVoterTest, ALeaderThatStoodStillLetsNoLeaseRunOutForIt) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1", 1s)));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id, 1s)));
   FaultPlan frozen;
   frozen.freeze = Freeze{.lasts = 1500ms};
 
   ASSERT_TRUE(a_.set_faults(frozen));
   ASSERT_TRUE(eventually([&] { return !a_.faults().freeze; }));
 
-  const auto renewed = a_.groups()->heartbeat("workers", "w1");
+  const auto renewed = a_.groups()->heartbeat("workers", "w1"_id);
   EXPECT_TRUE(renewed) << renewed.error().message;
   EXPECT_EQ(a_.groups()->get("workers")->view.number, 1U);
 }
@@ -165,31 +166,32 @@ TEST_F(OneVoterTest, GivesALargeGroupWholeWhileItChanges) {
   constexpr std::size_t count = 6000;  // three slices
   std::atomic<std::size_t> answered = 0;
   for (std::size_t i = 0; i < count; ++i) {
-    a_.groups()->join("large", client("w" + std::to_string(i)), 20s, [&](const auto& joined) {
-      EXPECT_TRUE(joined);
-      ++answered;
-    });
+    a_.groups()->join("large", client(id_named("w" + std::to_string(i))), 20s,
+                      [&](const auto& joined) {
+                        EXPECT_TRUE(joined);
+                        ++answered;
+                      });
   }
   ASSERT_TRUE(eventually([&] { return answered == count; }));
 
   std::promise<std::expected<Group, Error>> promise;
   a_.groups()->get("large", Consistency::local, 5s,
                    [&](auto result) { promise.set_value(std::move(result)); });
-  ASSERT_TRUE(a_.groups()->leave("large", "w0"));
+  ASSERT_TRUE(a_.groups()->leave("large", "w0"_id));
   const auto group = promise.get_future().get();
 
   ASSERT_TRUE(group);
   EXPECT_EQ(group->members.size(), count - (group->view.number - count));
   EXPECT_EQ(group->view.members.size(), group->members.size());
-  EXPECT_EQ(group->view.leader, group->view.number == count ? "w0" : "w1");
+  EXPECT_EQ(group->view.leader, group->view.number == count ? "w0"_id : "w1"_id);
 }
 
 TEST_F(GroupsTest, WithoutADirectoryTheIntroducerAgreesFromMemory) {
-  Options forgetful = options("a");
+  Options forgetful = options("a"_host);
   forgetful.agreement.is_introducer = true;
 
   const Agent a = start(forgetful);
-  const auto joined = a.groups()->join("workers", client("w1"));
+  const auto joined = a.groups()->join("workers", client("w1"_id));
 
   EXPECT_TRUE(joined) << joined.error().message;
 }
@@ -201,18 +203,18 @@ TEST_F(GroupsTest, ThreeBeginALogTogether) {
     together.agreement.bootstrap_expect = 3;
     return together;
   };
-  const Agent a = start(waiting("a", {}));
-  const Agent b = start(waiting("b", a.address()));
+  const Agent a = start(waiting("a"_host, {}));
+  const Agent b = start(waiting("b"_host, a.address()));
   EXPECT_TRUE(eventually([&] {
     return a.groups()->status().trouble.find("2 are here") != std::string::npos;
   })) << a.groups()->status().trouble;
   EXPECT_EQ(a.groups()->leader().error().code, ErrorCode::no_quorum);
 
-  const Agent c = start(waiting("c", b.address()));
+  const Agent c = start(waiting("c"_host, b.address()));
 
-  EXPECT_TRUE(cluster_is(a, {"a", "b", "c"}));
+  EXPECT_TRUE(cluster_is(a, {"a"_host, "b"_host, "c"_host}));
   EXPECT_TRUE(votes(b, 3));
-  EXPECT_TRUE(c.groups()->join("workers", client("w1")));
+  EXPECT_TRUE(c.groups()->join("workers", client("w1"_id)));
 }
 
 TEST_F(GroupsTest, RefusesOptionsThatCannotBe) {
@@ -220,11 +222,11 @@ TEST_F(GroupsTest, RefusesOptionsThatCannotBe) {
     const auto agent = Agent::create(options);
     return agent ? std::string("none") : agent.error().field;
   };
-  Options four = voter("a");
+  Options four = voter("a"_host);
   four.agreement.voters = 4;
-  Options both = voter("a");
+  Options both = voter("a"_host);
   both.agreement.bootstrap_expect = 3;
-  Options hasty = voter("a");
+  Options hasty = voter("a"_host);
   hasty.agreement.election_timeout = 1ms;
 
   EXPECT_EQ(field_of(four), "voters");

@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 
+#include "base/sample_names_test.hpp"
 #include "runtime/embedding/groups_rig_test.hpp"
 
 namespace rollcall::runtime {
@@ -15,11 +16,11 @@ namespace {
 class ThreeVotersTest : public GroupsTest {
  protected:
   ThreeVotersTest()
-      : a_(start(voter("a"))),
-        b_(start(voter("b", a_.address()))),
-        c_(start(voter("c", a_.address()))) {
+      : a_(start(voter("a"_host))),
+        b_(start(voter("b"_host, a_.address()))),
+        c_(start(voter("c"_host, a_.address()))) {
     for (const Agent* agent : {&a_, &b_, &c_}) {
-      EXPECT_TRUE(cluster_is(*agent, {"a", "b", "c"}));
+      EXPECT_TRUE(cluster_is(*agent, {"a"_host, "b"_host, "c"_host}));
       EXPECT_TRUE(votes(*agent, 3));
     }
   }
@@ -30,9 +31,9 @@ class ThreeVotersTest : public GroupsTest {
 };
 
 TEST_F(ThreeVotersTest, AnyOfThemJoinsAndReadsWhatWasJoinedElsewhere) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1")));
-  const auto second = b_.groups()->join("workers", client("w2"));
-  const auto again = c_.groups()->join("workers", client("w1"));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id)));
+  const auto second = b_.groups()->join("workers", client("w2"_id));
+  const auto again = c_.groups()->join("workers", client("w1"_id));
 
   ASSERT_TRUE(second) << second.error().message;
   EXPECT_EQ(second->view, 2U);
@@ -41,16 +42,16 @@ TEST_F(ThreeVotersTest, AnyOfThemJoinsAndReadsWhatWasJoinedElsewhere) {
   EXPECT_FALSE(again->changed);
   EXPECT_TRUE(again->leads);
   for (const Agent* agent : {&a_, &b_, &c_}) {
-    EXPECT_EQ(members(*agent, "workers"), (Names{"w1", "w2"}));
+    EXPECT_EQ(members(*agent, "workers"), (Names{"w1"_id, "w2"_id}));
   }
 }
 
 TEST_F(ThreeVotersTest, TheNextLeadsAGroupWhenTheFirstLeaves) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1")));
-  ASSERT_TRUE(b_.groups()->join("workers", client("w2")));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id)));
+  ASSERT_TRUE(b_.groups()->join("workers", client("w2"_id)));
 
-  const auto left = c_.groups()->leave("workers", "w1");
-  const auto again = c_.groups()->leave("workers", "w1");
+  const auto left = c_.groups()->leave("workers", "w1"_id);
+  const auto again = c_.groups()->leave("workers", "w1"_id);
   const auto group = c_.groups()->get("workers");
 
   ASSERT_TRUE(left) << left.error().message;
@@ -59,7 +60,7 @@ TEST_F(ThreeVotersTest, TheNextLeadsAGroupWhenTheFirstLeaves) {
   EXPECT_EQ(again.error().code, ErrorCode::unknown_member);
   EXPECT_EQ(again.error().field, "id");
   ASSERT_TRUE(group);
-  EXPECT_EQ(group->view.leader, "w2");
+  EXPECT_EQ(group->view.leader, "w2"_id);
   EXPECT_EQ(group->view.cause, "left");
   EXPECT_EQ(group->view.number, 3U);
 }
@@ -121,22 +122,23 @@ TEST_F(ThreeVotersTest, AWatcherHearsOfEveryViewOnceAndInOrder) {
     told.push_back(line);
   });
 
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1")));
-  ASSERT_TRUE(b_.groups()->join("workers", client("w2")));
-  ASSERT_TRUE(a_.groups()->leave("workers", "w1"));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id)));
+  ASSERT_TRUE(b_.groups()->join("workers", client("w2"_id)));
+  ASSERT_TRUE(a_.groups()->leave("workers", "w1"_id));
 
   EXPECT_TRUE(eventually([&] {
     const std::lock_guard lock(mutex);
     return told.size() >= 3;
   }));
   const std::lock_guard lock(mutex);
-  EXPECT_EQ(told, (Names{"1 joined: w1", "2 joined: w1 w2", "3 left: w2 -w1"}));
+  EXPECT_EQ(told, (Names{"1 joined: <#w1>"_named, "2 joined: <#w1> <#w2>"_named,
+                         "3 left: <#w2> -<#w1>"_named}));
 }
 
 TEST_F(ThreeVotersTest, GivesTheChangesAfterAView) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1")));
-  ASSERT_TRUE(a_.groups()->join("workers", client("w2")));
-  ASSERT_TRUE(a_.groups()->leave("workers", "w1"));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id)));
+  ASSERT_TRUE(a_.groups()->join("workers", client("w2"_id)));
+  ASSERT_TRUE(a_.groups()->leave("workers", "w1"_id));
   using Changes = std::vector<std::shared_ptr<const ViewChange>>;
   const auto changes_after = [&](const std::string& group, std::uint64_t after) {
     std::promise<std::expected<Changes, Error>> promise;
@@ -153,12 +155,12 @@ TEST_F(ThreeVotersTest, GivesTheChangesAfterAView) {
   ASSERT_TRUE(last);
   ASSERT_EQ(last->size(), 1U);
   EXPECT_EQ(last->front()->view.number, 3U);
-  EXPECT_EQ(last->front()->left.front().id, "w1");
+  EXPECT_EQ(last->front()->left.front().id, "w1"_id);
   EXPECT_EQ(unknown.error().code, ErrorCode::unknown_member);
 }
 
 TEST_F(ThreeVotersTest, AnotherLeadsWhenTheLeaderIsGoneAndNothingIsLost) {
-  ASSERT_TRUE(b_.groups()->join("workers", client("w1")));
+  ASSERT_TRUE(b_.groups()->join("workers", client("w1"_id)));
   std::mutex mutex;
   Names leaders;
   const Subscription news = b_.groups()->on_leader([&](const auto& leader) {
@@ -168,47 +170,47 @@ TEST_F(ThreeVotersTest, AnotherLeadsWhenTheLeaderIsGoneAndNothingIsLost) {
 
   a_.close();
 
-  const auto joined = b_.groups()->join("workers", client("w2"), 15s);
+  const auto joined = b_.groups()->join("workers", client("w2"_id), 15s);
   ASSERT_TRUE(joined) << joined.error().message;
-  EXPECT_EQ(members(c_, "workers"), (Names{"w1", "w2"}));
-  EXPECT_TRUE(cluster_is(b_, {"b", "c"}));
+  EXPECT_EQ(members(c_, "workers"), (Names{"w1"_id, "w2"_id}));
+  EXPECT_TRUE(cluster_is(b_, {"b"_host, "c"_host}));
   EXPECT_TRUE(eventually([&] {
     const std::lock_guard lock(mutex);
-    return leaders == Names{"b"};
+    return leaders == Names{"b"_host};
   }));
-  EXPECT_EQ(b_.groups()->leader()->name, "b");
+  EXPECT_EQ(b_.groups()->leader()->name, "b"_host);
   EXPECT_EQ(b_.groups()->leader()->address, b_.address());
 }
 
 TEST_F(ThreeVotersTest, AnAgentWithoutADirectoryReadsAndWrites) {
-  Options guest = options("guest");
+  Options guest = options("guest"_host);
   guest.seeds = {c_.address()};
   const Agent d = start(guest);
-  ASSERT_TRUE(cluster_is(d, {"a", "b", "c", "guest"}));
+  ASSERT_TRUE(cluster_is(d, {"a"_host, "b"_host, "c"_host, "guest"_host}));
 
-  const auto joined = d.groups()->join("workers", client("w1"));
+  const auto joined = d.groups()->join("workers", client("w1"_id));
 
   ASSERT_TRUE(joined) << joined.error().message;
-  EXPECT_EQ(members(d, "workers"), Names{"w1"});
-  EXPECT_EQ(members(a_, "workers"), Names{"w1"});
+  EXPECT_EQ(members(d, "workers"), Names{"w1"_id});
+  EXPECT_EQ(members(a_, "workers"), Names{"w1"_id});
   EXPECT_EQ(d.groups()->status().role, "follower");
 }
 
 TEST_F(ThreeVotersTest, WithoutAQuorumWritesAreRefusedAndLocalReadsGoOn) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1")));
-  ASSERT_EQ(members(c_, "workers"), Names{"w1"});
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id)));
+  ASSERT_EQ(members(c_, "workers"), Names{"w1"_id});
 
   a_.close();
   b_.close();
 
   ASSERT_TRUE(eventually([&] { return !c_.groups()->status().trouble.empty(); }));
-  const auto joined = c_.groups()->join("workers", client("w2"), 300ms);
+  const auto joined = c_.groups()->join("workers", client("w2"_id), 300ms);
   const auto exact = c_.groups()->get("workers", Consistency::linearizable, 300ms);
   ASSERT_FALSE(joined);
   EXPECT_EQ(joined.error().code, ErrorCode::no_quorum) << joined.error().message;
   ASSERT_FALSE(exact);
   EXPECT_EQ(exact.error().code, ErrorCode::no_quorum) << exact.error().message;
-  EXPECT_EQ(members(c_, "workers", Consistency::local), Names{"w1"});
+  EXPECT_EQ(members(c_, "workers", Consistency::local), Names{"w1"_id});
   EXPECT_TRUE(eventually([&] {
     const auto stale = c_.groups()->status().stale_for;
     return stale && *stale > Duration::zero();
@@ -219,43 +221,44 @@ TEST_F(ThreeVotersTest, ALiveMemberThatIsRemovedComesBackAsANewLife) {
   const std::string before = b_.members().self().id;
   std::promise<std::expected<GroupOutcome, Error>> promise;
 
-  a_.groups()->remove("cluster", "b", 5s, [&](auto result) { promise.set_value(result); });
+  a_.groups()->remove("cluster", "b"_host, 5s, [&](auto result) { promise.set_value(result); });
 
   const auto removed = promise.get_future().get();
   ASSERT_TRUE(removed) << removed.error().message;
   EXPECT_TRUE(eventually([&] { return b_.members().self().id != before; }));
-  EXPECT_TRUE(cluster_is(a_, {"a", "b", "c"}));
+  EXPECT_TRUE(cluster_is(a_, {"a"_host, "b"_host, "c"_host}));
   const auto view = a_.groups()->get("cluster")->view;
-  EXPECT_EQ(view.members.back(), "b") << "it is the newest now";
+  EXPECT_EQ(view.members.back(), "b"_host) << "it is the newest now";
 }
 
 TEST_F(ThreeVotersTest, AClientThatMissesItsChecksIsRemovedWhoeverLooksAfterIt) {
   const BoundSockets served = bound();  // the kernel takes connections for it
-  GroupMemberSpec checked = client("w1");
+  GroupMemberSpec checked = client("w1"_id);
   checked.address = to_text(served.address);
   checked.check = {.type = CheckType::tcp, .interval = 100ms, .timeout = 100ms, .misses = 2};
   ASSERT_TRUE(a_.groups()->join("workers", checked));
   GroupMemberSpec deserted = checked;
-  deserted.id = "w2";
+  deserted.id = "w2"_id;
   deserted.address = to_text(deserted_address());
   ASSERT_TRUE(a_.groups()->join("workers", deserted));
 
-  EXPECT_TRUE(eventually([&] { return members(c_, "workers") == Names{"w1"}; }));
+  EXPECT_TRUE(eventually([&] { return members(c_, "workers") == Names{"w1"_id}; }));
 
   const auto group = c_.groups()->get("workers");
   ASSERT_TRUE(group);
   EXPECT_EQ(group->view.cause, "check-failed");
   EXPECT_EQ(group->members.front().spec.check.target, checked.address);
   const std::string& responsible = group->members.front().responsible;
-  EXPECT_TRUE(responsible == "a" || responsible == "b" || responsible == "c") << responsible;
+  EXPECT_TRUE(responsible == "a"_host || responsible == "b"_host || responsible == "c"_host)
+      << responsible;
 }
 
 TEST_F(ThreeVotersTest, WhoLeavesHandsOverAndIsOutOfTheView) {
   ASSERT_TRUE(a_.leave());
 
-  EXPECT_TRUE(cluster_is(b_, {"b", "c"}));
+  EXPECT_TRUE(cluster_is(b_, {"b"_host, "c"_host}));
   EXPECT_EQ(b_.groups()->get("cluster")->view.cause, "left");
-  const auto joined = c_.groups()->join("workers", client("w1"));
+  const auto joined = c_.groups()->join("workers", client("w1"_id));
   EXPECT_TRUE(joined) << joined.error().message;
 }
 
@@ -276,15 +279,15 @@ TEST_F(ThreeVotersTest, ViewsAndLeadersAreEventsToo) {
   for (std::size_t i = 0; i < views.size(); ++i) {
     EXPECT_EQ(views[i]->view->number, i + 1);
     EXPECT_EQ(views[i]->view->group, "cluster");
-    EXPECT_EQ(views[i]->member.name, "a");
+    EXPECT_EQ(views[i]->member.name, "a"_host);
   }
   const auto leaders = events_of(a_, EventType::leader_changed);
   ASSERT_EQ(leaders.size(), 1U);
-  EXPECT_EQ(leaders.front()->view->leader, "a");
+  EXPECT_EQ(leaders.front()->view->leader, "a"_host);
 }
 
 TEST_F(ThreeVotersTest, HowAMemberVotesIsNoTagForUsers) {
-  const auto shown = [&](const Agent& agent) { return agent.members().find("b")->tags; };
+  const auto shown = [&](const Agent& agent) { return agent.members().find("b"_host)->tags; };
   EXPECT_TRUE(shown(a_).empty());
 
   ASSERT_TRUE(b_.set_tags({{"role", "web"}}));

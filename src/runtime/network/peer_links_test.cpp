@@ -6,6 +6,7 @@
 #include <functional>
 #include <stdexcept>
 
+#include "base/sample_names_test.hpp"
 #include "runtime/network/inbound_streams.hpp"
 #include "runtime/test_support.hpp"
 
@@ -89,18 +90,18 @@ class PeerLinksTest : public testing::Test {
  protected:
   /// a and b, which know each other.
   void begin(PeerLinks::Times times = quick) {
-    a_.emplace(io_, "a", times, bound());
-    b_.emplace(io_, "b", times, bound());
+    a_.emplace(io_, "a"_host, times, bound());
+    b_.emplace(io_, "b"_host, times, bound());
     introduce();
   }
   void introduce() {
-    const consensus::Peers peers = {known("a", a_->address), known("b", b_->address)};
+    const consensus::Peers peers = {known("a"_host, a_->address), known("b"_host, b_->address)};
     a_->links.on_peers(peers);
     b_->links.on_peers(peers);
   }
   /// A stream from a to b that has carried a frame.
   void connect() {
-    a_->links.send("b", renew(0));
+    a_->links.send("b"_host, renew(0));
     ASSERT_TRUE(run_until(io_, [&] { return !b_->heard.empty(); }));
     b_->heard.clear();
   }
@@ -133,14 +134,14 @@ class PeerLinksTest : public testing::Test {
 
 TEST_F(PeerLinksTest, CarriesFramesBothWaysOnOneConnection) {
   begin();
-  for (std::uint64_t i = 0; i < 100; ++i) a_->links.send("b", renew(i));
+  for (std::uint64_t i = 0; i < 100; ++i) a_->links.send("b"_host, renew(i));
   ASSERT_TRUE(until_heard(*b_, 100));
-  for (std::uint64_t i = 0; i < 100; ++i) b_->links.send("a", renew(i));
+  for (std::uint64_t i = 0; i < 100; ++i) b_->links.send("a"_host, renew(i));
   ASSERT_TRUE(until_heard(*a_, 100));
 
   for (std::uint64_t i = 0; i < 100; ++i) {
-    EXPECT_EQ(a_->heard[i], (std::pair<std::string, Frame>("b", renew(i))));
-    EXPECT_EQ(b_->heard[i], (std::pair<std::string, Frame>("a", renew(i))));
+    EXPECT_EQ(a_->heard[i], (std::pair<std::string, Frame>("b"_host, renew(i))));
+    EXPECT_EQ(b_->heard[i], (std::pair<std::string, Frame>("a"_host, renew(i))));
   }
   EXPECT_EQ(a_->links.size(), 1U);
   EXPECT_EQ(b_->links.size(), 1U);
@@ -150,7 +151,7 @@ TEST_F(PeerLinksTest, CarriesFramesBothWaysOnOneConnection) {
 TEST_F(PeerLinksTest, CarriesFramesOfAnyLengthInOrder) {
   begin();
   const std::vector<std::size_t> sizes = {0, 1, 4095, 16'384, 65'533, 1'000'000, 3, 1'048'576, 2};
-  for (const std::size_t size : sizes) a_->links.send("b", propose(size));
+  for (const std::size_t size : sizes) a_->links.send("b"_host, propose(size));
 
   ASSERT_TRUE(until_heard(*b_, sizes.size()));
 
@@ -163,29 +164,29 @@ TEST_F(PeerLinksTest, TellsThatNobodyIsThereAndTriesAnew) {
   BoundSockets sockets = bound_again([&] {
     begin();
     const Address address = bound().address;
-    a_->links.on_peers({known("c", address)});
-    a_->links.send("c", renew(1));
+    a_->links.on_peers({known("c"_host, address)});
+    a_->links.send("c"_host, renew(1));
     EXPECT_TRUE(run_until(io_, [&] { return !a_->unreachable.empty(); }));
-    EXPECT_EQ(a_->unreachable, std::vector<std::string>{"c"});
+    EXPECT_EQ(a_->unreachable, std::vector<std::string>{"c"_host});
     return address;
   });
 
-  Party c(io_, "c", quick, std::move(sockets));
+  Party c(io_, "c"_host, quick, std::move(sockets));
   std::uint64_t token = 2;
   ASSERT_TRUE(run_until(io_, [&] {
-    a_->links.send("c", renew(token++));
+    a_->links.send("c"_host, renew(token++));
     return !c.heard.empty();
   }));
 }
 
 TEST_F(PeerLinksTest, SaysNothingToAnotherMemberAtTheAddress) {
   begin();
-  a_->links.on_peers({known("c", b_->address)});
+  a_->links.on_peers({known("c"_host, b_->address)});
 
-  a_->links.send("c", renew(1));
+  a_->links.send("c"_host, renew(1));
 
   ASSERT_TRUE(run_until(io_, [&] { return !a_->unreachable.empty(); }));
-  EXPECT_EQ(a_->unreachable.front(), "c");
+  EXPECT_EQ(a_->unreachable.front(), "c"_host);
   EXPECT_EQ(a_->links.counters().opens_refused, 1U);
   EXPECT_TRUE(b_->heard.empty());
 }
@@ -194,7 +195,7 @@ TEST_F(PeerLinksTest, BearsARefusal) {
   begin();
   b_->streams_host.admits = nullptr;
 
-  a_->links.send("b", renew(1));
+  a_->links.send("b"_host, renew(1));
 
   ASSERT_TRUE(run_until(io_, [&] { return !a_->unreachable.empty(); }));
   EXPECT_EQ(a_->links.counters().opens_refused, 1U);
@@ -223,14 +224,15 @@ TEST_F(PeerLinksTest, FindsAPeerAgainThatWasGone) {
     connect();
     const Address address = b_->address;
     b_.reset();
-    EXPECT_TRUE(run_until(io_, [&] { return a_->unreachable == std::vector<std::string>{"b"}; }));
+    EXPECT_TRUE(
+        run_until(io_, [&] { return a_->unreachable == std::vector<std::string>{"b"_host}; }));
     return address;
   });
 
-  b_.emplace(io_, "b", quick, std::move(sockets));
+  b_.emplace(io_, "b"_host, quick, std::move(sockets));
   std::uint64_t token = 1;
   ASSERT_TRUE(run_until(io_, [&] {
-    a_->links.send("b", renew(token++));
+    a_->links.send("b"_host, renew(token++));
     return !b_->heard.empty();
   }));
   EXPECT_EQ(a_->links.size(), 1U);
@@ -239,8 +241,8 @@ TEST_F(PeerLinksTest, FindsAPeerAgainThatWasGone) {
 TEST_F(PeerLinksTest, LosesNothingWhenBothOpenAtOnce) {
   begin();
   for (std::uint64_t i = 0; i < 500; ++i) {
-    a_->links.send("b", renew(i));
-    b_->links.send("a", renew(i));
+    a_->links.send("b"_host, renew(i));
+    b_->links.send("a"_host, renew(i));
     if (i % 50 == 0) io_.restart(), io_.poll();
   }
   ASSERT_TRUE(until_heard(*a_, 500));
@@ -267,8 +269,8 @@ TEST_F(PeerLinksTest, ClosesWhatIsIdle) {
 TEST_F(PeerLinksTest, LetsAHeartbeatOvertakePiecesOfSnapshots) {
   begin();
   connect();
-  for (std::uint64_t i = 0; i < 20; ++i) a_->links.send("b", piece(i));
-  a_->links.send("b", renew(1));
+  for (std::uint64_t i = 0; i < 20; ++i) a_->links.send("b"_host, piece(i));
+  a_->links.send("b"_host, renew(1));
 
   ASSERT_TRUE(until_heard(*b_, 21));
 
@@ -300,8 +302,8 @@ TEST_F(PeerLinksTest, HoldsBackWhatACutWould) {
   cut.by_peer[b_->address] = {.is_in_cut = true, .is_out_cut = true};
   a_->links.set_faults(cut);
 
-  a_->links.send("b", renew(1));
-  b_->links.send("a", renew(2));
+  a_->links.send("b"_host, renew(1));
+  b_->links.send("a"_host, renew(2));
   let_pass();
   EXPECT_TRUE(a_->heard.empty());
   EXPECT_TRUE(b_->heard.empty());
@@ -332,7 +334,7 @@ TEST_F(PeerLinksTest, OpensNothingAcrossACut) {
   StreamFaults cut;
   cut.by_peer[b_->address] = {.is_in_cut = false, .is_out_cut = true};
   a_->links.set_faults(cut);
-  a_->links.send("b", renew(1));
+  a_->links.send("b"_host, renew(1));
 
   ASSERT_TRUE(run_until(io_, [&] { return !a_->unreachable.empty(); }));
   EXPECT_EQ(b_->streams_host.lines, "");
@@ -340,7 +342,7 @@ TEST_F(PeerLinksTest, OpensNothingAcrossACut) {
   a_->links.set_faults({});
   std::uint64_t token = 2;
   ASSERT_TRUE(run_until(io_, [&] {
-    a_->links.send("b", renew(token++));
+    a_->links.send("b"_host, renew(token++));
     return !b_->heard.empty();
   }));
 }

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "core/facts/tags.hpp"
 #include "runtime/agreement/agent_tags.hpp"
 #include "wire/tags.hpp"
@@ -71,20 +72,20 @@ class AgentPeersTest : public testing::Test {
 };
 
 TEST_F(AgentPeersTest, ListsEverybodyByName) {
-  put("c");
-  put("a", {}, core::State::failed);
-  put("b", {}, core::State::left);
+  put("c"_host);
+  put("a"_host, {}, core::State::failed);
+  put("b"_host, {}, core::State::left);
 
   EXPECT_TRUE(update());
 
-  EXPECT_EQ(names(), "a b c ");
+  EXPECT_EQ(names(), "<a> <b> <c> "_named);
   EXPECT_EQ(peers_.list()[0].state, consensus::Peer::State::failed);
   EXPECT_EQ(peers_.list()[2].address, "10.0.0.1:7420");
 }
 
 TEST_F(AgentPeersTest, ReadsZoneAndStandingFromTheTags) {
   const Standing standing{.voter = 9, .log = some_log, .expects = 3};
-  put("a", {{"zone", "north"}, {std::string(standing_tag), standing_text(standing)}});
+  put("a"_host, {{"zone", "north"}, {std::string(standing_tag), standing_text(standing)}});
 
   update();
 
@@ -94,38 +95,38 @@ TEST_F(AgentPeersTest, ReadsZoneAndStandingFromTheTags) {
 }
 
 TEST_F(AgentPeersTest, WhatIsNoneOfItsMatterIsNoNews) {
-  const core::Slot slot = put("a");
+  const core::Slot slot = put("a"_host);
   EXPECT_TRUE(update());
 
   table_.set_rtt(slot, std::chrono::milliseconds(3));
-  put("a", {{"role", "web"}});
+  put("a"_host, {{"role", "web"}});
 
   EXPECT_FALSE(update());
 }
 
 TEST_F(AgentPeersTest, ForgetsWhoIsGoneAndLetsHimComeBack) {
-  const core::Slot slot = put("a");
-  put("b");
+  const core::Slot slot = put("a"_host);
+  put("b"_host);
   update();
 
   table_.erase(slot);
   EXPECT_TRUE(update());
-  EXPECT_EQ(names(), "b ");
+  EXPECT_EQ(names(), "<b> "_named);
 
-  put("a");
+  put("a"_host);
   EXPECT_TRUE(update());
-  EXPECT_EQ(names(), "a b ");
+  EXPECT_EQ(names(), "<a> <b> "_named);
 }
 
 TEST_F(AgentPeersTest, ATenantOfAnotherNameTakesTheSlotOver) {
-  const core::Slot slot = put("a");
+  const core::Slot slot = put("a"_host);
   update();
 
   table_.erase(slot);
-  put("z");
+  put("z"_host);
 
   EXPECT_TRUE(update());
-  EXPECT_EQ(names(), "z ");
+  EXPECT_EQ(names(), "<z> "_named);
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/node/member_snapshots.hpp"
 
+#include "base/sample_names_test.hpp"
 #include "runtime/test_support.hpp"
 #include "wire/tags.hpp"
 
@@ -27,77 +28,77 @@ class MemberSnapshotsTest : public testing::Test {
 
   core::MemberTable table_;
   Services no_services_;
-  MemberSnapshots snapshots_{"b", no_services_};
+  MemberSnapshots snapshots_{"b"_host, no_services_};
   Clocks clocks_{Instant(10s), std::chrono::system_clock::time_point(1000s)};
 };
 
 TEST_F(MemberSnapshotsTest, ListsByName) {
-  for (const char* name : {"c", "a", "b"}) table_.put(record(name));
+  for (const std::string& name : {"c"_host, "a"_host, "b"_host}) table_.put(record(name));
   update();
-  EXPECT_EQ(names(), "a b c ");
+  EXPECT_EQ(names(), "<a> <b> <c> "_named);
 
-  table_.put(record("aa"));
-  table_.put(record("z"));
-  table_.erase(*table_.find("b"));
+  table_.put(record("aa"_host));
+  table_.put(record("z"_host));
+  table_.erase(*table_.find("b"_host));
   update();
-  EXPECT_EQ(names(), "a aa c z ");
+  EXPECT_EQ(names(), "<a> <aa> <c> <z> "_named);
 }
 
 TEST_F(MemberSnapshotsTest, FindsByNameAndItself) {
-  for (const char* name : {"c", "a", "b"}) table_.put(record(name));
+  for (const std::string& name : {"c"_host, "a"_host, "b"_host}) table_.put(record(name));
   update();
 
   const MemberList list = snapshots_.list();
 
-  EXPECT_EQ(list.self().name, "b");
-  ASSERT_NE(list.find("c"), nullptr);
-  EXPECT_EQ(list.find("c")->name, "c");
-  EXPECT_EQ(list.find("bb"), nullptr);
+  EXPECT_EQ(list.self().name, "b"_host);
+  ASSERT_NE(list.find("c"_host), nullptr);
+  EXPECT_EQ(list.find("c"_host)->name, "c"_host);
+  EXPECT_EQ(list.find("bb"_host), nullptr);
   EXPECT_EQ(list.count(MemberState::alive), 3U);
 }
 
 TEST_F(MemberSnapshotsTest, GivesASlotToATenantOfAnotherName) {
-  table_.put(record("m"));
-  table_.put(record("n"));
+  table_.put(record("m"_host));
+  table_.put(record("n"_host));
   update();
 
-  table_.erase(*table_.find("m"));
-  table_.put(record("x"));  // takes the slot that m had
+  table_.erase(*table_.find("m"_host));
+  table_.put(record("x"_host));  // takes the slot that m had
   update();
 
-  EXPECT_EQ(names(), "n x ");
+  EXPECT_EQ(names(), "<n> <x> "_named);
 }
 
 TEST_F(MemberSnapshotsTest, AListNeverChangesOnceTaken) {
-  table_.put(record("a"));
+  table_.put(record("a"_host));
   update();
   const MemberList before = snapshots_.list();
 
-  core::Record later = record("a");
+  core::Record later = record("a"_host);
   later.state = wire::State::failed;
   table_.put(later);
   update();
 
-  EXPECT_EQ(before.find("a")->state, MemberState::alive);
-  EXPECT_EQ(snapshots_.list().find("a")->state, MemberState::failed);
+  EXPECT_EQ(before.find("a"_host)->state, MemberState::alive);
+  EXPECT_EQ(snapshots_.list().find("a"_host)->state, MemberState::failed);
 }
 
 TEST_F(MemberSnapshotsTest, SharesTheMembersThatDidNotChange) {
-  table_.put(record("a"));
-  table_.put(record("b"));
+  table_.put(record("a"_host));
+  table_.put(record("b"_host));
   update();
   const MemberList before = snapshots_.list();
 
-  table_.put(record("b", 2));
+  table_.put(record("b"_host, 2));
   update();
   const MemberList after = snapshots_.list();
 
-  EXPECT_EQ(before.find("a"), after.find("a"));
-  EXPECT_NE(before.find("b"), after.find("b"));
+  EXPECT_EQ(before.find("a"_host), after.find("a"_host));
+  EXPECT_NE(before.find("b"_host), after.find("b"_host));
 }
 
 TEST_F(MemberSnapshotsTest, TranslatesARecord) {
-  core::Record full = record("a");
+  core::Record full = record("a"_host);
   full.incarnation = 3;
   full.state = wire::State::suspect;
   full.tags = *wire::encode_tags({{"role", "db"}});
@@ -106,7 +107,7 @@ TEST_F(MemberSnapshotsTest, TranslatesARecord) {
   update();
 
   const MemberList list = snapshots_.list();
-  const Member& member = *list.find("a");
+  const Member& member = *list.find("a"_host);
 
   EXPECT_EQ(member.id, to_text(full.life.id));
   EXPECT_EQ(member.address, "127.0.0.1:7420");
@@ -118,39 +119,40 @@ TEST_F(MemberSnapshotsTest, TranslatesARecord) {
 }
 
 TEST_F(MemberSnapshotsTest, TellsAStateThatGoesOnAlikeEachTime) {
-  table_.put(record("a"));
+  table_.put(record("a"_host));
   update();
   clocks_ = {Instant(20s), std::chrono::system_clock::time_point(5000s)};
 
-  core::Record later = record("a");
+  core::Record later = record("a"_host);
   later.incarnation = 1;
   table_.put(later);
   update();
-  EXPECT_EQ(snapshots_.list().find("a")->since, std::chrono::system_clock::time_point(995s));
+  EXPECT_EQ(snapshots_.list().find("a"_host)->since, std::chrono::system_clock::time_point(995s));
 
   later.since = Instant(18s);
   table_.put(later);
   update();
-  EXPECT_EQ(snapshots_.list().find("a")->since, std::chrono::system_clock::time_point(4998s));
+  EXPECT_EQ(snapshots_.list().find("a"_host)->since, std::chrono::system_clock::time_point(4998s));
 }
 
 TEST_F(MemberSnapshotsTest, MovesSinceWithTheWallClock) {
-  table_.put(record("a"));
+  table_.put(record("a"_host));
   update();
   const MemberList before = snapshots_.list();
 
   snapshots_.shift(1h);
 
-  EXPECT_EQ(snapshots_.list().find("a")->since, std::chrono::system_clock::time_point(995s + 1h));
-  EXPECT_EQ(before.find("a")->since, std::chrono::system_clock::time_point(995s));
+  EXPECT_EQ(snapshots_.list().find("a"_host)->since,
+            std::chrono::system_clock::time_point(995s + 1h));
+  EXPECT_EQ(before.find("a"_host)->since, std::chrono::system_clock::time_point(995s));
 }
 
 TEST_F(MemberSnapshotsTest, DescribesTheMemberOfAnEvent) {
-  core::Record known = record("a");
+  core::Record known = record("a"_host);
   known.tags = *wire::encode_tags({{"role", "db"}});
   table_.put(known);
   const core::Publish failed{.kind = core::EventKind::member_failed,
-                             .name = "a",
+                             .name = "a"_host,
                              .life = known.life,
                              .incarnation = 4,
                              .address = known.address,
@@ -165,13 +167,13 @@ TEST_F(MemberSnapshotsTest, DescribesTheMemberOfAnEvent) {
 }
 
 TEST_F(MemberSnapshotsTest, DescribesAForgottenMemberAsItWasLastSeen) {
-  core::Record known = record("a");
+  core::Record known = record("a"_host);
   known.state = wire::State::left;
   table_.put(known);
   update();
-  table_.erase(*table_.find("a"));
+  table_.erase(*table_.find("a"_host));
   const core::Publish reaped{.kind = core::EventKind::member_reap,
-                             .name = "a",
+                             .name = "a"_host,
                              .life = known.life,
                              .incarnation = 0,
                              .address = known.address,
