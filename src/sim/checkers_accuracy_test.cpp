@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_accuracy.hpp"
 
+#include "base/sample_names_test.hpp"
 #include "sim/formed_world_test.hpp"
 
 namespace rollcall::sim {
@@ -16,7 +17,7 @@ class AccuracyCheckerTest : public FormedWorldTest {
   AccuracyCheckerTest() { run_for(grace + 1s); }
 
   void accuse(HostId about, const Life& life) {
-    say(checker_, n1, EventKind::member_failed, about, life, "n1");
+    say(checker_, n1, EventKind::member_failed, about, life, "n1"_host);
   }
   [[nodiscard]] std::string objections() const { return checker_.violations().text(); }
 
@@ -86,7 +87,7 @@ TEST_F(AccuracyCheckerTest, ExcusesAVerdictAcrossAPartition) {
 
 TEST_F(AccuracyCheckerTest, CountsALifeOnce) {
   accuse(n2, life(n2));
-  say(checker_, n3, EventKind::member_failed, n2, life(n2), "n1");
+  say(checker_, n3, EventKind::member_failed, n2, life(n2), "n1"_host);
 
   EXPECT_EQ(checker_.false_failures(), 1U);
 }

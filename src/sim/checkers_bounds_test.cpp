@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 
+#include "base/sample_names_test.hpp"
 #include "sim/checkers_agreement.hpp"
 #include "sim/formed_world_test.hpp"
 #include "wire/datagram.hpp"
@@ -54,7 +55,7 @@ TEST_F(BoundsCheckerTest, ObjectsToAMemberThatTalksAllTheTime) {
 
   const std::string objections = checker_.violations().text();
   EXPECT_TRUE(objections.starts_with("bounds: ")) << objections;
-  EXPECT_NE(objections.find("n1 (joined) sends"), std::string::npos) << objections;
+  EXPECT_NE(objections.find("<n1> (joined) sends"_named), std::string::npos) << objections;
 }
 
 // --- AgreementChecker ------------------------------------------------------------------------

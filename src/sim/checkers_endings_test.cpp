@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_endings.hpp"
 
+#include "base/sample_names_test.hpp"
 #include "sim/checkers.hpp"
 #include "sim/formed_world_test.hpp"
 #include "wire/datagram.hpp"
@@ -29,7 +30,7 @@ TEST_F(CompletenessCheckerTest, ObjectsWhenAnEndIsNotKnownInTime) {
   const std::string objections = watch(checker, 1s);
 
   EXPECT_TRUE(objections.starts_with("completeness: ")) << objections;
-  EXPECT_NE(objections.find("still lists a life of n3"), std::string::npos) << objections;
+  EXPECT_NE(objections.find("still lists a life of <n3>"_named), std::string::npos) << objections;
 }
 
 TEST_F(CompletenessCheckerTest, AcceptsAnEndThatIsKnownInTime) {
@@ -103,7 +104,7 @@ class DepartureCheckerTest : public FormedWorldTest {
   void leave_and_accuse() {
     say(checker_, n2, EventKind::member_leave, n2, life(n2));
     run_for(1s);
-    say(checker_, n1, EventKind::member_failed, n2, life(n2), "n3");
+    say(checker_, n1, EventKind::member_failed, n2, life(n2), "n3"_host);
   }
   [[nodiscard]] std::string objections() const { return checker_.violations().text(); }
 
@@ -118,7 +119,7 @@ TEST_F(DepartureCheckerTest, ObjectsToFailingWhoLeft) {
 
 TEST_F(DepartureCheckerTest, AcceptsFailingWhoDidNotLeave) {
   say(checker_, n2, EventKind::member_leave, n2, life(n2));
-  say(checker_, n1, EventKind::member_failed, n3, life(n3), "n0");
+  say(checker_, n1, EventKind::member_failed, n3, life(n3), "n0"_host);
 
   EXPECT_EQ(objections(), "");
 }
@@ -144,7 +145,7 @@ TEST_F(DepartureCheckerTest, ExcusesWhoRepeatsAVerdictOfOneThatCouldNotHear) {
 }
 
 TEST_F(DepartureCheckerTest, ExcusesWhoRepeatsAVerdictOfBeforeTheDeparture) {
-  say(checker_, n3, EventKind::member_failed, n2, life(n2), "n3");
+  say(checker_, n3, EventKind::member_failed, n2, life(n2), "n3"_host);
   say(checker_, n2, EventKind::member_leave, n2, life(n2));
 
   say(checker_, n0, EventKind::member_failed, n2, life(n2), "");
@@ -162,7 +163,7 @@ TEST_F(DepartureCheckerTest, ObjectsToAVerdictThatNobodyPassed) {
 
 TEST_F(DepartureCheckerTest, TakesNobodyElsesWordForADeparture) {
   say(checker_, n1, EventKind::member_leave, n2, life(n2));
-  say(checker_, n1, EventKind::member_failed, n2, life(n2), "n3");
+  say(checker_, n1, EventKind::member_failed, n2, life(n2), "n3"_host);
 
   EXPECT_EQ(objections(), "");
 }

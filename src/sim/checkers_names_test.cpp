@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_names.hpp"
 
+#include "base/sample_names_test.hpp"
 #include "sim/formed_world_test.hpp"
 
 namespace rollcall::sim {
@@ -18,7 +19,7 @@ class NameCheckerTest : public FormedWorldTest {
   }
   /// Another process with n2's name starts, and n1 says that it has joined.
   void let_a_namesake_in() {
-    const HostId namesake = add("n2");
+    const HostId namesake = add("n2"_host);
     world_.start(namesake);
     say(checker_, n1, EventKind::member_join, namesake, life(namesake));
   }

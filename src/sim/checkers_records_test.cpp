@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/sample_names_test.hpp"
 #include "sim/formed_world_test.hpp"
 #include "wire/datagram.hpp"
 
@@ -116,7 +117,7 @@ TEST_F(RecordCheckerTest, TellsWhatHasChangedAndNothingElse) {
 
   ASSERT_TRUE(changes);
   EXPECT_FALSE(changes->is_first);
-  const core::Slot slot = *world_.node(n1).members().find("n2");
+  const core::Slot slot = *world_.node(n1).members().find("n2"_host);
   EXPECT_TRUE(std::ranges::find(changes->slots, slot) != changes->slots.end());
   EXPECT_TRUE(changes->gone.empty());
 }

@@ -14,7 +14,7 @@ using testing::HasSubstr;
 
 class SettingsCheckerTest : public testing::Test {
  protected:
-  SettingsCheckerTest() : cluster_({.size = 4, .hosts = Hosts::numbered}) {}
+  SettingsCheckerTest() : cluster_({.size = 4}) {}
 
   void SetUp() override {
     ASSERT_EQ(cluster_.form(), "");
@@ -58,8 +58,10 @@ TEST_F(SettingsCheckerTest, ObjectsToAMemberThatAChangeDoesNotReach) {
   change(HostId{0});
   run_and_look(2200ms);
 
+  const std::string& changer = world().name(HostId{0});
   EXPECT_THAT(checker_.violations().text(),
-              HasSubstr("n0 has settings 1 of n0, n3 has settings 0"));
+              HasSubstr(changer + " has settings 1 of " + changer + ", " + world().name(HostId{3}) +
+                        " has settings 0"));
 }
 
 TEST_F(SettingsCheckerTest, WaitsForThoseWhoAreApart) {

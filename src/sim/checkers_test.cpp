@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "sim/cluster.hpp"
 #include "sim/formed_world_test.hpp"
 
@@ -174,7 +175,7 @@ TEST_F(TableComparisonTest, ObjectsToAChangeThatWasNotTold) {
   compare();
 
   EXPECT_TRUE(objections().starts_with("events: ")) << objections();
-  EXPECT_NE(objections().find("n2/1 failed"), std::string::npos) << objections();
+  EXPECT_NE(objections().find("<n2>/1 failed"_named), std::string::npos) << objections();
 }
 
 TEST_F(TableComparisonTest, SeesItAtTheEndTooWhateverMembersSayOfChanges) {
@@ -193,7 +194,7 @@ TEST_F(TableComparisonTest, ObjectsToAMemberThatIsForgottenWithoutAWord) {
   run_for(10s, [this] { compare(); });
   ASSERT_EQ(objections(), "");
 
-  checker_.compare_with_table(n1, {.is_first = false, .slots = {}, .gone = {"n2"}});
+  checker_.compare_with_table(n1, {.is_first = false, .slots = {}, .gone = {"n2"_host}});
   EXPECT_EQ(objections(), "");  // it is listed still
   say(checker_, n1, EventKind::member_join, add("ghost"), first_life);
   checker_.compare_with_table(n1, {.is_first = false, .slots = {}, .gone = {"ghost"}});
@@ -202,7 +203,7 @@ TEST_F(TableComparisonTest, ObjectsToAMemberThatIsForgottenWithoutAWord) {
 }
 
 TEST_F(TableComparisonTest, HasMetWhoWasThereFromTheBeginning) {
-  const core::Publish event{.kind = EventKind::member_failed, .name = "n2", .life = life(n2)};
+  const core::Publish event{.kind = EventKind::member_failed, .name = "n2"_host, .life = life(n2)};
 
   compare();
   say(checker_, n1, EventKind::member_suspect, n3, life(n3));

@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
 #include "sim/checkers_trouble.hpp"
 #include "sim/world.hpp"
 
@@ -23,7 +24,7 @@ class FormedWorldTest : public testing::Test {
   explicit FormedWorldTest(std::size_t members = 6) { start(members); }
 
   void start(std::size_t members) {
-    for (std::size_t i = 0; i < members; ++i) add("n" + std::to_string(i));
+    for (std::size_t i = 0; i < members; ++i) add(host_named("n" + std::to_string(i)));
     world_.start_formed();
     run_for(Duration(0));
   }

@@ -9,6 +9,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/samples.hpp"
 #include "sim/cluster.hpp"
 
 /// Faults of the world as a whole: what the members make of slow lines, far zones and bad clocks.
@@ -203,9 +204,9 @@ Diary two_clusters(bool is_eventful) {
   World world({.seed = 9, .link = {.loss = 0.1, .duplicate = 0.1, .reorder = 0.1}});
   Diary diary;
   diary.follow(world);
-  for (int i = 0; i < 8; ++i) {
+  for (std::size_t i = 0; i < 8; ++i) {
     core::Config config;
-    config.name = "n" + std::to_string(i);
+    config.name = sample::host_name(i);
     world.add_host(config);
   }
   const HostId other_first{4};
