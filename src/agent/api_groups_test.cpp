@@ -6,6 +6,7 @@
 
 #include "agent/api_json.hpp"
 #include "agent/fake_agent_test.hpp"
+#include "base/sample_names_test.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -16,7 +17,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-constexpr const char* member_path = "/v1/groups/web/members/w1";
+const std::string member_path = "/v1/groups/web/members/<#w1>"_named;
 
 class ApiGroupsTest : public testing::Test {
  protected:
@@ -46,10 +47,11 @@ TEST_F(ApiGroupsTest, AMemberJoinsWithWhatItSaysOfItself) {
       put(R"({"address":"10.0.0.7:80","ttl":"10s","meta":{"role":"db"},"check":{"type":"http",)"
           R"("url":"http://10.0.0.7/up","interval":"1s","timeout":"500ms","misses":2}})");
 
-  EXPECT_EQ(answer,
-            json::parse(R"({"group":"web","id":"w1","view":7,"changed":true,"leads":true})"));
+  EXPECT_EQ(
+      answer,
+      json::parse(R"({"group":"web","id":"<#w1>","view":7,"changed":true,"leads":true})"_named));
   const GroupMemberSpec& spec = groups().spec;
-  EXPECT_EQ(spec.id, "w1");
+  EXPECT_EQ(spec.id, "w1"_id);
   EXPECT_EQ(spec.address, "10.0.0.7:80");
   EXPECT_EQ(spec.ttl, 10s);
   EXPECT_EQ(spec.meta.at("role"), "db");
@@ -73,7 +75,7 @@ TEST_F(ApiGroupsTest, AMemberNeedNotSayAnything) {
 TEST_F(ApiGroupsTest, AutoAnswersWhereTheMemberWent) {
   groups().outcome = GroupOutcome{.changed = true, .group = "small", .view = 3, .leads = false};
 
-  const auto answer = api_.ask("PUT", "/v1/groups/auto/members/w1", {{"timeout", "1s"}});
+  const auto answer = api_.ask("PUT", "/v1/groups/auto/members/<#w1>"_named, {{"timeout", "1s"}});
 
   EXPECT_EQ(json::parse(answer->body)["group"], "small");
   EXPECT_EQ(groups().last_timeout, 1s);
@@ -129,22 +131,24 @@ TEST_F(ApiGroupsTest, RefusesNamesAndParametersThatAreNone) {
             "consistency");
   EXPECT_EQ(refused("GET", "/v1/groups/web/watch", {{"since", "-1"}}, "", 400)["field"], "since");
   EXPECT_EQ(refused("GET", "/v1/views", {{"since", "x"}}, "", 400)["field"], "since");
-  EXPECT_EQ(refused("POST", std::string(member_path) + "/heartbeat", {}, "[1]", 400)["code"],
-            "invalid-value");
+  EXPECT_EQ(refused("POST", member_path + "/heartbeat", {}, "[1]", 400)["code"], "invalid-value");
   EXPECT_EQ(refused("DELETE", member_path, {}, R"({"why":1})", 400)["code"], "invalid-value");
 }
 
 TEST_F(ApiGroupsTest, TheClusterItselfIsNotJoinedByClients) {
   for (const std::string method : {"PUT", "DELETE"}) {
-    EXPECT_EQ(refused(method, "/v1/groups/cluster/members/w1", {}, "", 409)["code"], "not-allowed");
+    EXPECT_EQ(refused(method, "/v1/groups/cluster/members/<#w1>"_named, {}, "", 409)["code"],
+              "not-allowed");
   }
-  EXPECT_EQ(refused("POST", "/v1/groups/cluster/members/w1/heartbeat", {}, "", 409)["code"],
-            "not-allowed");
+  EXPECT_EQ(
+      refused("POST", "/v1/groups/cluster/members/<#w1>/heartbeat"_named, {}, "", 409)["code"],
+      "not-allowed");
 
   groups().outcome = GroupOutcome{.changed = true, .group = "cluster", .view = 9, .leads = false};
-  EXPECT_EQ(api_.ask("DELETE", "/v1/groups/cluster/members/n3", {{"cause", "removed"}})->status,
-            200U);
-  EXPECT_THAT(groups().asked, ElementsAre("remove cluster n3"));
+  EXPECT_EQ(
+      api_.ask("DELETE", "/v1/groups/cluster/members/<n3>"_named, {{"cause", "removed"}})->status,
+      200U);
+  EXPECT_THAT(groups().asked, ElementsAre("remove cluster <n3>"_named));
 }
 
 TEST_F(ApiGroupsTest, AMemberLeavesOrIsRemoved) {
@@ -155,14 +159,15 @@ TEST_F(ApiGroupsTest, AMemberLeavesOrIsRemoved) {
   api_.ask("DELETE", member_path, {{"cause", "removed"}});
 
   EXPECT_EQ(json::parse(left->body),
-            json::parse(R"({"group":"web","id":"w1","view":8,"changed":true})"));
-  EXPECT_THAT(groups().asked, ElementsAre("leave web w1", "leave web w1", "remove web w1"));
+            json::parse(R"({"group":"web","id":"<#w1>","view":8,"changed":true})"_named));
+  EXPECT_THAT(groups().asked, ElementsAre("leave web <#w1>"_named, "leave web <#w1>"_named,
+                                          "remove web <#w1>"_named));
 }
 
 TEST_F(ApiGroupsTest, AHeartbeatIsAnsweredOrTheMemberToldToJoinAgain) {
-  const std::string path = std::string(member_path) + "/heartbeat";
+  const std::string path = member_path + "/heartbeat";
   EXPECT_EQ(json::parse(api_.ask("POST", path)->body),
-            json::parse(R"({"group":"web","id":"w1","renewed":true})"));
+            json::parse(R"({"group":"web","id":"<#w1>","renewed":true})"_named));
 
   groups().heartbeat_result =
       std::unexpected(Error{ErrorCode::unknown_member, "no such member", {}});
@@ -204,10 +209,10 @@ TEST_F(ApiGroupsTest, EveryFailureHasItsStatus) {
 }
 
 TEST_F(ApiGroupsTest, ShowsAGroupWithHowFreshItIs) {
-  groups().add("web", "w1");
-  groups().add("web", "w2");
+  groups().add("web", "w1"_id);
+  groups().add("web", "w2"_id);
   groups().groups["web"].members[1].spec.ttl = 1500ms;
-  groups().groups["web"].members[1].responsible = "n2";
+  groups().groups["web"].members[1].responsible = "n2"_host;
   groups().state.stale_for = 1'500us;
 
   const auto answer = api_.ask("GET", "/v1/groups/web");
@@ -216,14 +221,14 @@ TEST_F(ApiGroupsTest, ShowsAGroupWithHowFreshItIs) {
   EXPECT_EQ(
       json::parse(answer->body),
       json::parse(
-          R"({"group":"web","view":2,"leader":"w1","term":2,"index":102,"cause":"joined","count":2,)"
-          R"("members":[{"id":"w1","address":"10.0.0.1:80","meta":{},"since":1,"ttl":null,)"
-          R"("responsible":""},{"id":"w2","address":"10.0.0.1:80","meta":{},"since":2,)"
-          R"("ttl":"1500ms","responsible":"n2"}],"consistency":"local","stale_ms":1.5})"));
+          R"({"group":"web","view":2,"leader":"<#w1>","term":2,"index":102,"cause":"joined","count":2,)"
+          R"("members":[{"id":"<#w1>","address":"10.0.0.1:80","meta":{},"since":1,"ttl":null,)"
+          R"("responsible":""},{"id":"<#w2>","address":"10.0.0.1:80","meta":{},"since":2,)"
+          R"("ttl":"1500ms","responsible":"<n2>"}],"consistency":"local","stale_ms":1.5})"_named));
 }
 
 TEST_F(ApiGroupsTest, ALinearizableReadNeedsAQuorumAndALocalOneDoesNot) {
-  groups().add("web", "w1");
+  groups().add("web", "w1"_id);
   groups().read_error = Error{ErrorCode::no_quorum, "1 of 3 voters is here", {}};
 
   const auto refused = api_.ask("GET", "/v1/groups/web", {{"consistency", "linearizable"}});
@@ -244,16 +249,17 @@ TEST_F(ApiGroupsTest, ALinearizableReadNeedsAQuorumAndALocalOneDoesNot) {
 }
 
 TEST_F(ApiGroupsTest, ListsGroups) {
-  groups().add("web", "w1");
-  groups().add("web", "w2");
-  groups().add("db", "d1");
+  groups().add("web", "w1"_id);
+  groups().add("web", "w2"_id);
+  groups().add("db", "d1"_id);
 
   const json list = json::parse(api_.ask("GET", "/v1/groups")->body);
 
   EXPECT_EQ(list["count"], 2);
-  EXPECT_EQ(list["groups"][0], json::parse(R"({"group":"db","view":1,"leader":"d1","members":1})"));
+  EXPECT_EQ(list["groups"][0],
+            json::parse(R"({"group":"db","view":1,"leader":"<#d1>","members":1})"_named));
   EXPECT_EQ(list["groups"][1],
-            json::parse(R"({"group":"web","view":2,"leader":"w1","members":2})"));
+            json::parse(R"({"group":"web","view":2,"leader":"<#w1>","members":2})"_named));
 }
 
 TEST_F(ApiGroupsTest, SaysThatAGroupIsUnknown) {
@@ -265,7 +271,7 @@ TEST_F(ApiGroupsTest, SaysThatAGroupIsUnknown) {
 }
 
 TEST_F(ApiGroupsTest, AGetOfWhatOnlyChangesIsRefused) {
-  for (const auto& path : {std::string(member_path), std::string(member_path) + "/heartbeat"}) {
+  for (const auto& path : {member_path, member_path + "/heartbeat"}) {
     const auto answer = api_.ask("GET", path);
     EXPECT_EQ(answer->status, 405U) << path;
     EXPECT_THAT(answer->header("Allow"), testing::Not(IsEmpty()));
@@ -284,7 +290,7 @@ TEST_F(ApiGroupsTest, AConditionIsRefusedAndNotPassedOver) {
 }
 
 TEST_F(ApiGroupsTest, AMistypedConsistencyIsNotAnsweredWithALocalRead) {
-  groups().add("web", "w1");
+  groups().add("web", "w1"_id);
   for (const char* const path : {"/v1/groups", "/v1/groups/web"}) {
     const json error = refused("GET", path, {{"consistancy", "linearizable"}}, "", 400);
     EXPECT_EQ(error["field"], "consistancy") << path;
@@ -293,10 +299,10 @@ TEST_F(ApiGroupsTest, AMistypedConsistencyIsNotAnsweredWithALocalRead) {
 }
 
 TEST_F(ApiGroupsTest, ShowsTheViewsOfTheClusterAndItsLeader) {
-  groups().add("cluster", "a");
-  groups().add("cluster", "b");
+  groups().add("cluster", "a"_host);
+  groups().add("cluster", "b"_host);
   groups().cluster_leader =
-      ClusterLeader{.name = "a", .address = "10.0.0.1:7420", .view = 1, .term = 2};
+      ClusterLeader{.name = "a"_host, .address = "10.0.0.1:7420", .view = 1, .term = 2};
 
   const json all = json::parse(api_.ask("GET", "/v1/views")->body);
   const json later = json::parse(api_.ask("GET", "/v1/views", {{"since", "1"}})->body);
@@ -306,12 +312,12 @@ TEST_F(ApiGroupsTest, ShowsTheViewsOfTheClusterAndItsLeader) {
 
   EXPECT_EQ(all["count"], 2);
   EXPECT_EQ(later["views"],
-            json::parse(R"([{"group":"cluster","view":2,"leader":"a","members":["a","b"],)"
-                        R"("cause":"joined","term":2,"index":102}])"));
+            json::parse(R"([{"group":"cluster","view":2,"leader":"<a>","members":["<a>","<b>"],)"
+                        R"("cause":"joined","term":2,"index":102}])"_named));
   EXPECT_EQ(current, later["views"][0]);
   EXPECT_EQ(newest->header("X-Rollcall-Stale-Ms"), "2.000");
   EXPECT_EQ(json::parse(api_.ask("GET", "/v1/leader")->body),
-            json::parse(R"({"name":"a","address":"10.0.0.1:7420","view":1,"term":2})"));
+            json::parse(R"({"name":"<a>","address":"10.0.0.1:7420","view":1,"term":2})"_named));
 }
 
 TEST_F(ApiGroupsTest, SaysWhyThereIsNoLeaderAndNoView) {
@@ -329,14 +335,14 @@ TEST_F(ApiGroupsTest, SaysWhyThereIsNoLeaderAndNoView) {
 
 TEST_F(ApiGroupsTest, TheMinorityOfAPartitionHasNoLeader) {
   groups().cluster_leader =
-      ClusterLeader{.name = "a", .address = "10.0.0.1:7420", .view = 1, .term = 2};
+      ClusterLeader{.name = "a"_host, .address = "10.0.0.1:7420", .view = 1, .term = 2};
   groups().state.trouble = "1 of 3 voters is here";
 
   const auto answer = api_.ask("GET", "/v1/leader");
 
   EXPECT_EQ(answer->status, 503U);
   EXPECT_EQ(json::parse(answer->body)["error"]["message"],
-            "1 of 3 voters is here; the last leader known here is a, of view 1");
+            "1 of 3 voters is here; the last leader known here is <a>, of view 1"_named);
 }
 
 TEST_F(ApiGroupsTest, TheStatusTellsHowTheAgreedSideIsDoing) {
@@ -345,34 +351,34 @@ TEST_F(ApiGroupsTest, TheStatusTellsHowTheAgreedSideIsDoing) {
            .log = "ab",
            .role = "voter",
            .term = 3,
-           .leader = "n1",
+           .leader = "n1"_host,
            .commit = 9,
            .applied = 8,
-           .voters = {"n1", "a"},
-           .learners = {"n4"},
+           .voters = {"n1"_host, "a"_host},
+           .learners = {"n4"_host},
            .stale_for = 20ms,
            .trouble = "1 of 3 voters is here",
-           .voters_in_memory = {"a"},
+           .voters_in_memory = {"a"_host},
            .voters_wanted = 3,
            .unready = "wait",
            .given_up = {{.log = "1f", .successor = "2e", .file = "/data/given-up-1f.backup"}},
-           .voters_lack = "b is missing"};
+           .voters_lack = "<b> is missing"_named};
 
   const json status = json::parse(api_.ask("GET", "/v1/status")->body);
 
   EXPECT_EQ(
       status["agreement"],
       json::parse(
-          R"({"engine":"raft","role":"voter","term":3,"leader":"n1","log":"ab",)"
-          R"("commit":9,"applied":8,"voters":["n1","a"],"learners":["n4"],)"
+          R"({"engine":"raft","role":"voter","term":3,"leader":"<n1>","log":"ab",)"
+          R"("commit":9,"applied":8,"voters":["<n1>","<a>"],"learners":["<n4>"],)"
           R"("stale_ms":20.0,"trouble":"1 of 3 voters is here",)"
-          R"("voters_wanted":3,"voters_in_memory":["a"],"unready":"wait",)"
-          R"("voters_lack":"b is missing",)"
-          R"("given_up":[{"log":"1f","successor":"2e","file":"/data/given-up-1f.backup"}]})"));
+          R"("voters_wanted":3,"voters_in_memory":["<a>"],"unready":"wait",)"
+          R"("voters_lack":"<b> is missing",)"
+          R"("given_up":[{"log":"1f","successor":"2e","file":"/data/given-up-1f.backup"}]})"_named));
 }
 
 TEST_F(ApiGroupsTest, IsReadyOnceAnUpdateMayGoOn) {
-  groups().state.unready = "of 3 voters, these do not answer: b";
+  groups().state.unready = "of 3 voters, these do not answer: <b>"_named;
 
   const auto answer = api_.ask("GET", "/readyz");
 
@@ -401,7 +407,7 @@ TEST_F(ApiGroupsTest, AnOperatorSaysHowManyShallVote) {
 TEST_F(ApiGroupsTest, LeavingSaysWhetherItsVoteWaitsForIt) {
   EXPECT_EQ(json::parse(api_.ask("POST", "/v1/leave")->body),
             json::parse(R"({"left":true,"keeps_vote":false})"));
-  groups().state.voters = {"a", "b"};
+  groups().state.voters = {"a"_host, "b"_host};
   EXPECT_EQ(json::parse(api_.ask("POST", "/v1/leave")->body)["keeps_vote"], true);
 }
 
@@ -419,7 +425,7 @@ TEST(ApiGroups, WithoutAnAgreedSideEverythingAboutItIsRefused) {
       {"GET", "/v1/views/current"},
       {"PUT", member_path},
       {"DELETE", member_path},
-      {"POST", std::string(member_path) + "/heartbeat"}};
+      {"POST", member_path + "/heartbeat"}};
   for (const auto& [method, path] : asked) {
     auto recorded = std::make_shared<http::RecordedAnswer>();
     http::Request request;
@@ -437,15 +443,15 @@ TEST(ApiEvents, ViewsAndLeadersAreTold) {
   event.type = EventType::view;
   event.view = std::make_shared<const View>(View{.group = "cluster",
                                                  .number = 3,
-                                                 .leader = "a",
-                                                 .members = {"a", "b"},
+                                                 .leader = "a"_host,
+                                                 .members = {"a"_host, "b"_host},
                                                  .cause = "joined",
                                                  .term = 1,
                                                  .index = 12});
   std::string text;
   append_event(text, event);
-  EXPECT_EQ(json::parse(text)["leader"], "a");
-  EXPECT_EQ(json::parse(text)["view"]["members"], json::parse(R"(["a","b"])"));
+  EXPECT_EQ(json::parse(text)["leader"], "a"_host);
+  EXPECT_EQ(json::parse(text)["view"]["members"], json::parse(R"(["<a>","<b>"])"_named));
 
   event.type = EventType::leader_changed;
   event.view.reset();

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/fake_agent_test.hpp"
+#include "base/sample_names_test.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -47,22 +48,24 @@ class KeysApiTest : public testing::Test {
 TEST_F(KeysApiTest, ShowsAndChangesKeysByTheirIds) {
   agent_.key_result = KeyReport{.keys = {"0a0b0c0d", "open"},
                                 .change = 2,
-                                .members = {{.member = "a", .keys = {"0a0b0c0d", "open"}},
-                                            {.member = "b", .running = false}}};
+                                .members = {{.member = "a"_host, .keys = {"0a0b0c0d", "open"}},
+                                            {.member = "b"_host, .running = false}}};
   EXPECT_EQ(get("/v1/keys"),
             json::parse(R"({"keys":["0a0b0c0d","open"],"change":2,"agreed":true,"members":[
-                              {"name":"a","running":true,"keys":["0a0b0c0d","open"],"saved":true,"expelled":false},
-                              {"name":"b","running":false,"keys":[],"saved":true,"expelled":false}]})"));
+                              {"name":"<a>","running":true,"keys":["0a0b0c0d","open"],"saved":true,"expelled":false},
+                              {"name":"<b>","running":false,"keys":[],"saved":true,"expelled":false}]})"_named));
   agent_.key_result->members[1].running = true;
   EXPECT_EQ(get("/v1/keys")["agreed"], false);
 
-  EXPECT_EQ(ask("POST", "/v1/keys", {}, R"({"step":"use","key":"open","cut_off":["b"]})")->status,
-            200U);
+  EXPECT_EQ(
+      ask("POST", "/v1/keys", {}, R"({"step":"use","key":"open","cut_off":["<b>"]})"_named)->status,
+      200U);
   EXPECT_EQ(agent_.key_change->step, KeyStep::use);
-  EXPECT_EQ(agent_.key_change->cut_off, std::vector<std::string>{"b"});
-  EXPECT_EQ(ask("DELETE", "/v1/keys", {{"id", "open"}, {"cut-off", "b,c"}})->status, 200U);
+  EXPECT_EQ(agent_.key_change->cut_off, std::vector<std::string>{"b"_host});
+  EXPECT_EQ(ask("DELETE", "/v1/keys", {{"id", "open"}, {"cut-off", "<b>,<c>"_named}})->status,
+            200U);
   EXPECT_EQ(agent_.key_change->step, KeyStep::remove);
-  EXPECT_EQ(agent_.key_change->cut_off, (std::vector<std::string>{"b", "c"}));
+  EXPECT_EQ(agent_.key_change->cut_off, (std::vector<std::string>{"b"_host, "c"_host}));
 }
 
 TEST_F(KeysApiTest, NoRefusalShowsAKey) {

@@ -12,6 +12,7 @@
 
 #include "agent/api.hpp"
 #include "agent/api_json.hpp"
+#include "base/sample_names_test.hpp"
 #include "http/recording_responder_test.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "schema/cluster.hpp"
@@ -65,7 +66,7 @@ class SettingsAgent final : public AgentPort {
     }
     const auto wanted = schema::apply(change, now.settings);
     Options options;
-    options.name = "a";
+    options.name = "a"_host;
     options.profile = profile;
     schema::set_cluster_settings(options, wanted);
     const auto problems = runtime::problems_of(options);
@@ -78,7 +79,7 @@ class SettingsAgent final : public AgentPort {
     now.settings = wanted;
     now.is_local = scope == SettingsScope::local;
     if (!now.is_local) now.version = {now.version.number + 1, std::string(32, 'f')};
-    now.by = "a";
+    now.by = "a"_host;
     done(now);
   }
 
@@ -142,11 +143,12 @@ TEST_F(ApiSettingsTest, ShowsTheProtocol) {
   agent_.now = {
       .settings = {.detector = Detector::gossip, .suspicion = false, .suspicion_time = 1s},
       .version = {7, std::string(32, '0')},
-      .by = "b",
+      .by = "b"_host,
       .is_local = true};
   EXPECT_EQ(get("/v1/protocol"), json::parse(R"({"detector":"gossip","suspicion":"disabled",
-      "suspicion_time":"1s","version":7,"origin":"00000000000000000000000000000000","by":"b",
-      "local":true,"etag":")" + etag_now() + R"(","profile":"rollcall"})"));
+      "suspicion_time":"1s","version":7,"origin":"00000000000000000000000000000000","by":"<b>",
+      "local":true,"etag":")"_named + etag_now() +
+                                             R"(","profile":"rollcall"})"));
   EXPECT_THAT(etag_now(), testing::MatchesRegex("7-[0-9a-f]{8}-local"));
   agent_.now.is_local = false;
   EXPECT_EQ(etag_now(), "7-00000000");
@@ -176,7 +178,7 @@ TEST_F(ApiSettingsTest, ChangesTheProtocolOfOneMember) {
 
 TEST_F(ApiSettingsTest, TakesBackTheProtocolThatItShowed) {
   agent_.now.version = {3, std::string(32, 'a')};
-  agent_.now.by = "b";
+  agent_.now.by = "b"_host;
   json shown = get("/v1/protocol");
   shown["detector"] = "gossip";
 
@@ -262,7 +264,7 @@ TEST_F(ApiSettingsTest, ShowsTheConfigurationInForce) {
   EXPECT_EQ(get("/v1/config")["probe-interval"], "1s");
   agent_.now.settings.probe_interval = 2s;
   agent_.now.version = {5, std::string(32, '0')};
-  agent_.now.by = "b";
+  agent_.now.by = "b"_host;
 
   EXPECT_EQ(get("/v1/config")["probe-interval"], "2s");
   EXPECT_EQ(get("/v1/config").size(), schema::all_keys().size());
@@ -271,7 +273,7 @@ TEST_F(ApiSettingsTest, ShowsTheConfigurationInForce) {
   const json details = get("/v1/config", {{"details", "true"}});
   EXPECT_EQ(details["probe-interval"]["default"], "1s");
   EXPECT_EQ(details["probe-interval"]["value"], "2s");
-  EXPECT_EQ(details["probe-interval"]["origin"], "the cluster, version 5, changed at b");
+  EXPECT_EQ(details["probe-interval"]["origin"], "the cluster, version 5, changed at <b>"_named);
   EXPECT_EQ(details["probe-interval"]["taken"], "while the cluster runs");
   EXPECT_EQ(details["probe-interval"]["variable"], "ROLLCALL_PROBE_INTERVAL");
   EXPECT_EQ(details["name"]["origin"], "default");
@@ -285,7 +287,7 @@ TEST_F(ApiSettingsTest, ChangesTheConfigurationOfAll) {
   EXPECT_EQ(answer->status, 200U) << answer->body;
   const json body = json::parse(answer->body);
   EXPECT_EQ(body["version"], 1);
-  EXPECT_EQ(body["by"], "a");
+  EXPECT_EQ(body["by"], "a"_host);
   EXPECT_EQ(body["settings"]["drop-rate"], 0.05);
   EXPECT_EQ(body["settings"]["gossip-fanout"], 4);
   EXPECT_EQ(body["settings"]["probe-interval"], "1s");
@@ -323,7 +325,7 @@ TEST_F(ApiSettingsTest, TellsVersionsOfOneNumberApart) {
     return ask("PATCH", "/v1/config", R"({"drop-rate":0.5})", {}, {{"If-Match", match}})->status;
   };
   agent_.now.version = {3, std::string(32, 'a')};
-  agent_.now.by = "b";
+  agent_.now.by = "b"_host;
   EXPECT_EQ(patch("\"3-bbbbbbbb\""), 412U);
   EXPECT_EQ(patch("\"3-aaaaaaaa\""), 200U);
   EXPECT_EQ(patch("4"), 200U) << "a number says no more";
@@ -352,9 +354,9 @@ TEST_F(ApiSettingsTest, TellsApartWhatOneAgentHasAlone) {
 
 TEST_F(ApiSettingsTest, ListsEverythingThatIsWrongWithAChange) {
   const json error = refusal("PATCH", "/v1/config",
-                             R"({"probe-intervall":"1s","name":"b","drop-rate":2,
+                             R"({"probe-intervall":"1s","name":"<b>","drop-rate":2,
                                  "gossip-interval":5,"cluster":"x","log-level":"debug",
-                                 "detector":["gossip"],"fail-time":null})");
+                                 "detector":["gossip"],"fail-time":null})"_named);
 
   EXPECT_EQ(error["field"], "probe-intervall");
   std::vector<std::string> messages;
@@ -533,7 +535,7 @@ TEST(ApiJsonTest, WritesWhichSettingsChanged) {
   Event event;
   event.index = 4;
   event.type = EventType::protocol_changed;
-  event.by = "b";
+  event.by = "b"_host;
   event.settings = std::make_shared<const SettingsNews>(
       SettingsNews{.from = {},
                    .to = {1, std::string(32, '0')},
@@ -544,7 +546,7 @@ TEST(ApiJsonTest, WritesWhichSettingsChanged) {
 
   const json shown = json::parse(text);
   EXPECT_EQ(shown["type"], "protocol-changed");
-  EXPECT_EQ(shown["by"], "b");
+  EXPECT_EQ(shown["by"], "b"_host);
   EXPECT_EQ(shown["settings"], json::parse(R"({"from":{"version":0},"to":{"version":1,
       "origin":"00000000000000000000000000000000"},"scope":"cluster","changes":[
       {"name":"detector","from":"pingack","to":"gossip"},

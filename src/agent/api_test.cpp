@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/api_json.hpp"
+#include "base/sample_names_test.hpp"
 #include "http/raw_socket_test.hpp"
 #include "http/recording_responder_test.hpp"
 
@@ -22,7 +23,7 @@ Member make_member(const std::string& name, MemberState state) {
   Member member;
   member.name = name;
   member.id.assign(32, '0');
-  member.id.back() = name.back();
+  member.id.back() = name.front();
   member.address = "10.0.0.1:7420";
   member.state = state;
   member.incarnation = 3;
@@ -35,7 +36,7 @@ MemberList make_list(const std::vector<Member>& members) {
   for (const Member& member : members) {
     storage->push_back(std::make_shared<const Member>(member));
   }
-  return {"a", std::move(storage)};
+  return {"a"_host, std::move(storage)};
 }
 
 /// A member that is told what to say, and remembers what it was asked.
@@ -104,8 +105,8 @@ class FakeAgent final : public AgentPort {
       event.index = index;
       event.type = EventType::member_suspect;
       event.time = WallTime(1'700'000'000'123ms);
-      event.member = make_member("b", MemberState::suspect);
-      event.by = "c";
+      event.member = make_member("b"_host, MemberState::suspect);
+      event.by = "c"_host;
       events.push_back(std::make_shared<const Event>(event));
     }
   }
@@ -129,15 +130,15 @@ class FakeAgent final : public AgentPort {
 class ApiTest : public testing::Test {
  protected:
   ApiTest() {
-    Member a = make_member("a", MemberState::alive);
+    Member a = make_member("a"_host, MemberState::alive);
     a.tags = {{"role", "db"}, {"zone", "\"1\"\n"}};
     a.rtt = 1'234'567ns;
     a.version = "0.2.0";
-    Member c = make_member("c", MemberState::failed);
+    Member c = make_member("c"_host, MemberState::failed);
     c.tags = {{"role", "db"}};
-    agent_.list = make_list({a, make_member("b", MemberState::suspect), c});
+    agent_.list = make_list({a, make_member("b"_host, MemberState::suspect), c});
     agent_.state.cluster = "test";
-    agent_.state.name = "a";
+    agent_.state.name = "a"_host;
     agent_.state.phase = Phase::joined;
     config_.settings.cluster = "test";
   }
@@ -176,18 +177,19 @@ TEST_F(ApiTest, ListsMembers) {
   const json list = get("/v1/members");
 
   EXPECT_EQ(list["cluster"], "test");
-  EXPECT_EQ(list["self"], "a");
+  EXPECT_EQ(list["self"], "a"_host);
   EXPECT_EQ(list["count"], 3);
-  EXPECT_EQ(list["members"][0], json::parse(R"({"name":"a","id":"0000000000000000000000000000000a",
+  EXPECT_EQ(list["members"][0],
+            json::parse(R"({"name":"<a>","id":"0000000000000000000000000000000a",
       "address":"10.0.0.1:7420","state":"alive","incarnation":3,
       "since":"2023-11-14T22:13:20.123Z","tags":{"role":"db","zone":"\"1\"\n"},
-      "rtt_ms":1.235,"version":"0.2.0"})"));
+      "rtt_ms":1.235,"version":"0.2.0"})"_named));
   EXPECT_EQ(list["members"][1]["rtt_ms"], nullptr);
   EXPECT_EQ(list["members"][1]["tags"], json::object());
 }
 
 TEST_F(ApiTest, FiltersMembersByStateAndTags) {
-  EXPECT_EQ(get("/v1/members", {{"state", "failed"}})["members"][0]["name"], "c");
+  EXPECT_EQ(get("/v1/members", {{"state", "failed"}})["members"][0]["name"], "c"_host);
   EXPECT_EQ(get("/v1/members", {{"state", "failed"}, {"state", "suspect"}})["count"], 2);
   EXPECT_EQ(get("/v1/members", {{"tag", "role=db"}})["count"], 2);
   EXPECT_EQ(get("/v1/members", {{"tag", "role=db"}, {"state", "alive"}})["count"], 1);
@@ -218,26 +220,26 @@ TEST_F(ApiTest, ShowsANewListWhenThereIsOne) {
   const std::string first = list();
   EXPECT_EQ(list(), first);
 
-  agent_.list = make_list({make_member("a", MemberState::left)});
+  agent_.list = make_list({make_member("a"_host, MemberState::left)});
 
   EXPECT_EQ(json::parse(list())["count"], 1);
 }
 
 TEST_F(ApiTest, ShowsOneMember) {
-  EXPECT_EQ(get("/v1/members/b")["state"], "suspect");
-  EXPECT_EQ(get("/v1/self")["name"], "a");
+  EXPECT_EQ(get("/v1/members/<b>"_named)["state"], "suspect");
+  EXPECT_EQ(get("/v1/self")["name"], "a"_host);
   const auto answer = ask("GET", "/v1/members/nobody");
   EXPECT_EQ(answer->status, 404U);
   EXPECT_THAT(answer->body, HasSubstr(R"("code":"unknown-member")"));
 }
 
 TEST_F(ApiTest, ListsSuspectsAndWhoHasFlapped) {
-  agent_.unsteady_members = {{.member = make_member("b", MemberState::suspect),
+  agent_.unsteady_members = {{.member = make_member("b"_host, MemberState::suspect),
                               .penalty = 0,
                               .flaps = 0,
                               .hold_down = 0ns,
                               .time_allowed = 2s},
-                             {.member = make_member("d", MemberState::alive),
+                             {.member = make_member("d"_host, MemberState::alive),
                               .penalty = 2.5,
                               .flaps = 3,
                               .hold_down = 1500ms,
@@ -246,13 +248,13 @@ TEST_F(ApiTest, ListsSuspectsAndWhoHasFlapped) {
   const json answer = get("/v1/suspects");
 
   EXPECT_EQ(answer["cluster"], "test");
-  EXPECT_EQ(answer["self"], "a");
+  EXPECT_EQ(answer["self"], "a"_host);
   EXPECT_EQ(answer["count"], 1);
   ASSERT_EQ(answer["members"].size(), 1U);
-  EXPECT_EQ(answer["members"][0]["name"], "b");
+  EXPECT_EQ(answer["members"][0]["name"], "b"_host);
   EXPECT_EQ(answer["members"][0]["time_allowed_ms"], 2000);
   ASSERT_EQ(answer["damped"].size(), 1U);
-  EXPECT_EQ(answer["damped"][0]["name"], "d");
+  EXPECT_EQ(answer["damped"][0]["name"], "d"_host);
   EXPECT_EQ(answer["damped"][0]["state"], "alive");
   EXPECT_EQ(answer["damped"][0]["penalty"], 2.5);
   EXPECT_EQ(answer["damped"][0]["flaps"], 3);
@@ -267,7 +269,7 @@ TEST_F(ApiTest, SaysThatAClosedAgentHasNoSuspects) {
 }
 
 TEST_F(ApiTest, SurvivesTagsThatAreNotUtf8) {
-  Member a = make_member("a", MemberState::alive);
+  Member a = make_member("a"_host, MemberState::alive);
   a.tags = {{"k", "\xff\xfe"}};
   agent_.list = make_list({a});
 
@@ -388,14 +390,14 @@ TEST_F(ApiTest, EndsTheSearchForOthers) {
 }
 
 TEST_F(ApiTest, LeavesAndForcesOthersOut) {
-  for (const char* path : {"/v1/leave", "/v1/members/c/force-leave"}) {
+  for (const std::string& path : {std::string("/v1/leave"), "/v1/members/<c>/force-leave"_named}) {
     EXPECT_EQ(ask("POST", path, {}, R"({"timeout":"1s"})")->status, 400U) << path;
     EXPECT_EQ(ask("POST", path, {}, "garbage")->status, 400U) << path;
   }
   EXPECT_EQ(ask("POST", "/v1/leave")->body, "{\"left\":true,\"keeps_vote\":false}\n");
   EXPECT_EQ(agent_.leaves, 1);
-  EXPECT_EQ(ask("POST", "/v1/members/c/force-leave")->status, 200U);
-  EXPECT_EQ(agent_.forced, std::vector<std::string>{"c"});
+  EXPECT_EQ(ask("POST", "/v1/members/<c>/force-leave"_named)->status, 200U);
+  EXPECT_EQ(agent_.forced, std::vector<std::string>{"c"_host});
 }
 
 TEST_F(ApiTest, TakesGetForChangesOnlyWhenAllowed) {
@@ -438,21 +440,21 @@ TEST_F(ApiTest, RefusesFaultsWithoutPermission) {
 TEST_F(ApiTest, SetsShowsAndEndsFaults) {
   config_.settings.allow_faults = true;
   agent_.state.faults = 2;
-  agent_.faults_in_force = {.faults = {{.fault = {.peer = "b", .cut = true, .lasts = 30s},
+  agent_.faults_in_force = {.faults = {{.fault = {.peer = "b"_host, .cut = true, .lasts = 30s},
                                         .address = "10.0.0.1:7420",
                                         .left = 12'345'600us}},
                             .freeze = FaultsInForce::FreezeInForce{.freeze = {}, .left = {}},
                             .counts = {.dropped = 7}};
 
-  const auto answer = ask("POST", "/v1/faults", {}, R"({"faults":[{"peer":"b","direction":"in",
+  const auto answer = ask("POST", "/v1/faults", {}, R"({"faults":[{"peer":"<b>","direction":"in",
       "drop":0.3,"delay":"50ms","jitter":"10ms","duplicate":0.1,"reorder":1,"cut":true,
-      "for":"30s"},{"peer":"*","drop":1,"for":null}],"freeze":"5s"})");
+      "for":"30s"},{"peer":"*","drop":1,"for":null}],"freeze":"5s"})"_named);
 
   ASSERT_EQ(answer->status, 200U) << answer->body;
   ASSERT_TRUE(agent_.fault_plan);
   ASSERT_EQ(agent_.fault_plan->faults.size(), 2U);
   const Fault& fault = agent_.fault_plan->faults.front();
-  EXPECT_EQ(fault.peer, "b");
+  EXPECT_EQ(fault.peer, "b"_host);
   EXPECT_EQ(fault.direction, FaultDirection::in);
   EXPECT_EQ(fault.drop, 0.3);
   EXPECT_EQ(fault.delay, 50ms);
@@ -467,7 +469,7 @@ TEST_F(ApiTest, SetsShowsAndEndsFaults) {
   const json shown = get("/v1/faults");
   EXPECT_EQ(json::parse(answer->body), shown);
   EXPECT_EQ(shown["allowed"], true);
-  EXPECT_EQ(shown["faults"][0]["peer"], "b");
+  EXPECT_EQ(shown["faults"][0]["peer"], "b"_host);
   EXPECT_EQ(shown["faults"][0]["address"], "10.0.0.1:7420");
   EXPECT_EQ(shown["faults"][0]["for"], "30s");
   EXPECT_EQ(shown["faults"][0]["left"], "12346ms");
@@ -529,7 +531,7 @@ TEST_F(ApiTest, KeepsTheOlderPaths) {
             json::parse(R"({"id":"10.0.0.1:7420@0000000000000000000000000000000b","incarnation":3,
                             "state":"suspect","last_update":"2023-11-14 22:13:20"})"));
   EXPECT_EQ(get("/list_self")["self_id"], "10.0.0.1:7420@0000000000000000000000000000000a");
-  EXPECT_EQ(get("/list_self")["name"], "a");
+  EXPECT_EQ(get("/list_self")["name"], "a"_host);
   EXPECT_EQ(get("/display_suspects").size(), 1U);
 }
 
@@ -541,11 +543,12 @@ TEST_F(ApiTest, StreamsEventsFromAnIndexOn) {
   ASSERT_TRUE(answer->stream);
 
   const std::string text = fill(*answer->stream);
-  EXPECT_THAT(text, testing::StartsWith(": events after 1; the newest is 3\n\n"
-                                        "event: member-suspect\nid: 2\ndata: {\"index\":2,"
-                                        "\"time\":\"2023-11-14T22:13:20.123Z\","
-                                        "\"type\":\"member-suspect\",\"member\":{\"name\":\"b\""));
-  EXPECT_THAT(text, HasSubstr("\"by\":\"c\"}\n\nevent: member-suspect\nid: 3\n"));
+  EXPECT_THAT(
+      text, testing::StartsWith(": events after 1; the newest is 3\n\n"
+                                "event: member-suspect\nid: 2\ndata: {\"index\":2,"
+                                "\"time\":\"2023-11-14T22:13:20.123Z\","
+                                "\"type\":\"member-suspect\",\"member\":{\"name\":\"<b>\""_named));
+  EXPECT_THAT(text, HasSubstr("\"by\":\"<c>\"}\n\nevent: member-suspect\nid: 3\n"_named));
   EXPECT_EQ(last_state_, http::StreamState::waiting);
 
   EXPECT_EQ(fill(*answer->stream), "");

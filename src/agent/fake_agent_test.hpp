@@ -8,6 +8,7 @@
 
 #include "agent/api.hpp"
 #include "agent/fake_groups_test.hpp"
+#include "base/sample_names_test.hpp"
 #include "http/recording_responder_test.hpp"
 
 namespace rollcall::agent {
@@ -20,9 +21,9 @@ class GroupsAgent : public AgentPort {
   [[nodiscard]] MemberList members() const override {
     auto storage = std::make_shared<MemberList::Storage>();
     Member self;
-    self.name = "a";
+    self.name = "a"_host;
     storage->push_back(std::make_shared<const Member>(self));
-    return {"a", std::move(storage)};
+    return {"a"_host, std::move(storage)};
   }
   [[nodiscard]] Status status() const override {
     Status joined;

@@ -124,6 +124,9 @@ class FakeGroups final : public Groups {
     now.view.leader = now.view.members.front();
     auto change = std::make_shared<ViewChange>();
     change->view = now.view;
+    if (group != "cluster" && now.members.size() > ViewChange::members_told_max) {
+      change->view.members.clear();
+    }
     change->joined = {now.members.back()};
     history.push_back(change);
     if (tell == Tell::all && on_change_) on_change_(change);

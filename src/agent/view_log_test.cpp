@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
+
 namespace rollcall::agent {
 namespace {
 
@@ -26,32 +28,34 @@ Event member_event(EventType type, const std::string& name) {
 }
 
 TEST(ViewLog, HasARecordForEachView) {
-  ViewLog log("b");
+  ViewLog log("b"_host);
 
-  const auto record = log.on_event(view_event(3, {"a", "b"}));
+  const auto record = log.on_event(view_event(3, {"a"_host, "b"_host}));
 
   ASSERT_TRUE(record);
-  EXPECT_EQ(record->dump(),
-            R"({"peer":"b","view":3,"leader":"a","members":["a","b"],"cause":"joined"})");
+  EXPECT_EQ(
+      record->dump(),
+      R"({"peer":"<b>","view":3,"leader":"<a>","members":["<a>","<b>"],"cause":"joined"})"_named);
 }
 
 TEST(ViewLog, TellsOnceThatAMemberOfTheViewIsUnreachable) {
-  ViewLog log("b");
-  EXPECT_FALSE(log.on_event(member_event(EventType::member_suspect, "a")));  // of no view yet
-  log.on_event(view_event(3, {"a", "b", "c"}));
+  ViewLog log("b"_host);
+  EXPECT_FALSE(log.on_event(member_event(EventType::member_suspect, "a"_host)));  // of no view yet
+  log.on_event(view_event(3, {"a"_host, "b"_host, "c"_host}));
 
-  const auto leader = log.on_event(member_event(EventType::member_suspect, "a"));
-  const auto other = log.on_event(member_event(EventType::member_failed, "c"));
+  const auto leader = log.on_event(member_event(EventType::member_suspect, "a"_host));
+  const auto other = log.on_event(member_event(EventType::member_failed, "c"_host));
 
   ASSERT_TRUE(leader && other);
-  EXPECT_EQ(leader->dump(),
-            R"({"peer":"b","view":3,"leader":"a","message":"peer a (leader) unreachable"})");
-  EXPECT_EQ((*other)["message"], "peer c unreachable");
-  EXPECT_FALSE(log.on_event(member_event(EventType::member_failed, "a")));
+  EXPECT_EQ(
+      leader->dump(),
+      R"({"peer":"<b>","view":3,"leader":"<a>","message":"peer <a> (leader) unreachable"})"_named);
+  EXPECT_EQ((*other)["message"], "peer <c> unreachable"_named);
+  EXPECT_FALSE(log.on_event(member_event(EventType::member_failed, "a"_host)));
   EXPECT_FALSE(log.on_event(member_event(EventType::member_failed, "stranger")));
 
-  log.on_event(member_event(EventType::member_alive, "a"));
-  EXPECT_TRUE(log.on_event(member_event(EventType::member_suspect, "a")));
+  log.on_event(member_event(EventType::member_alive, "a"_host));
+  EXPECT_TRUE(log.on_event(member_event(EventType::member_suspect, "a"_host)));
 }
 
 }  // namespace

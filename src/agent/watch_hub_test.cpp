@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/fake_agent_test.hpp"
+#include "base/sample_names_test.hpp"
 #include "http/client_events.hpp"
 
 namespace rollcall::agent {
@@ -45,7 +46,7 @@ class WatchTest : public testing::Test {
   }
   void add(int count, Tell tell = Tell::all) {
     for (int i = 0; i < count; ++i) {
-      groups().add("web", "w" + std::to_string(++members_), tell);
+      groups().add("web", id_named("w" + std::to_string(++members_)), tell);
     }
   }
   FakeGroups& groups() { return api_.groups; }
@@ -61,13 +62,13 @@ TEST_F(WatchTest, BeginsWithThePresentViewAndGoesOn) {
   const auto watcher = watch();
 
   EXPECT_THAT(read(watcher), ElementsAre("view 2"));
-  EXPECT_EQ(last_["members"], json::parse(R"(["w1","w2"])"));
+  EXPECT_EQ(last_["members"], json::parse(R"(["<#w1>","<#w2>"])"_named));
   EXPECT_EQ(last_["joined"].size(), 2U);
   EXPECT_THAT(read(watcher), IsEmpty());
 
   add(2);
   EXPECT_THAT(read(watcher), ElementsAre("view 3", "view 4"));
-  EXPECT_EQ(last_["joined"][0]["id"], "w4");
+  EXPECT_EQ(last_["joined"][0]["id"], "w4"_id);
   EXPECT_EQ(last_["cause"], "joined");
   EXPECT_EQ(last_["left"], json::array());
   EXPECT_GT(api_.wakes, 0);
@@ -87,7 +88,7 @@ TEST_F(WatchTest, BeginsAnewWhereTheReadersViewIsNoLongerKept) {
   groups().kept_after = 3;
 
   EXPECT_THAT(read(watch({{"since", "1"}})), ElementsAre("reset 4"));
-  EXPECT_EQ(last_["members"][3]["id"], "w4");
+  EXPECT_EQ(last_["members"][3]["id"], "w4"_id);
   EXPECT_EQ(last_["members"][3]["address"], "10.0.0.1:80");
 }
 
@@ -180,15 +181,33 @@ TEST_F(WatchTest, AReaderThatIsTooSlowIsToldWhereToComeBack) {
   EXPECT_THAT(last_["message"].get<std::string>(), testing::HasSubstr("since=1"));
 }
 
+TEST_F(WatchTest, AReaderIsTooSlowEarlierIfViewsAreLarge) {
+  const auto add_hosts = [&](std::size_t count) {
+    for (std::size_t i = 0; i < count; ++i) {
+      groups().add("cluster", sample::host_name(static_cast<std::size_t>(++members_)));
+    }
+  };
+  add_hosts(1);
+  const auto watcher = api_.ask("GET", "/v1/groups/cluster/watch");
+  read(watcher);
+
+  add_hosts(300);
+  EXPECT_EQ(read(watcher).size(), 300U) << "2 MB";
+  add_hosts(300);
+  EXPECT_THAT(read(watcher), ElementsAre("closed")) << "6 MB";
+  EXPECT_EQ(last_["reason"], "too-slow");
+  EXPECT_THAT(last_["message"].get<std::string>(), testing::HasSubstr("since=301"));
+}
+
 TEST_F(WatchTest, FollowsTheViewsOfTheCluster) {
-  groups().add("cluster", "a");
-  groups().add("cluster", "b");
+  groups().add("cluster", "a"_host);
+  groups().add("cluster", "b"_host);
   const auto by_parameter = api_.ask("GET", "/v1/views", {{"follow", "true"}, {"since", "1"}});
   const auto by_header = api_.ask("GET", "/v1/views", {}, {}, {{"Accept", "text/event-stream"}});
 
   EXPECT_THAT(read(by_parameter), ElementsAre("view 2"));
   EXPECT_THAT(read(by_header), ElementsAre("view 2"));
-  groups().add("cluster", "c");
+  groups().add("cluster", "c"_host);
   EXPECT_THAT(read(by_parameter), ElementsAre("view 3"));
   EXPECT_THAT(read(by_header), ElementsAre("view 3"));
 }
