@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <cstddef>
-#include <stdexcept>
 #include <string>
 #include <string_view>
 
@@ -26,15 +26,16 @@ inline std::string label_of(const std::string& host) {
   return host.substr(0, host.find('.'));
 }
 
-/// A UUID that begins with the label in hexadecimal, so these ids sort as their labels do.
+/// A UUID that begins with the label in hexadecimal, so these ids sort as their labels do. A
+/// label has at most six bytes.
 inline std::string id_named(std::string_view label) {
-  if (label.size() > 4) throw std::invalid_argument("the label of an id has at most 4 bytes");
+  constexpr std::array<std::size_t, 6> places = {0, 2, 4, 6, 9, 11};
   constexpr std::string_view digits = "0123456789abcdef";
-  std::string id = "00000000" + sample::client_id(0).substr(8);
+  std::string id = "00000000-0000" + sample::client_id(0).substr(13);
   for (std::size_t i = 0; i < label.size(); ++i) {
     const auto byte = static_cast<unsigned char>(label[i]);
-    id[2 * i] = digits[byte / 16];
-    id[2 * i + 1] = digits[byte % 16];
+    id[places.at(i)] = digits[byte / 16];
+    id[places.at(i) + 1] = digits[byte % 16];
   }
   return id;
 }

@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 
 #include "base/prng.hpp"
+#include "base/sample_names_test.hpp"
 #include "base/samples.hpp"
 #include "discovery/members_test.hpp"
 
@@ -37,13 +38,14 @@ class CatalogTest : public testing::Test {
 };
 
 TEST_F(CatalogTest, ShowsWhoOffersWhat) {
-  set({.name = "b", .address = "10.0.0.2:7420", .services = {{.id = "web", .name = "web"}}});
-  set({.name = "a",
+  set({.name = "b"_host, .address = "10.0.0.2:7420", .services = {{.id = "web", .name = "web"}}});
+  set({.name = "a"_host,
        .address = "10.0.0.1:7420",
        .services = {{.id = "db", .name = "db", .address = "db.example"},
                     {.id = "web-1", .name = "web"},
                     {.id = "web-2", .name = "web"}}});
-  EXPECT_THAT(texts(catalog_.instances_of("web")), ElementsAre("a/web-1", "a/web-2", "b/web"));
+  EXPECT_THAT(texts(catalog_.instances_of("web")),
+              ElementsAre("<a>/web-1"_named, "<a>/web-2"_named, "<b>/web"_named));
   EXPECT_EQ(host_of(catalog_.instances_of("web").back()), "10.0.0.2");
   EXPECT_EQ(host_of(catalog_.instances_of("db").front()), "db.example");
   EXPECT_THAT(catalog_.instances_of("cache"), IsEmpty());
@@ -52,44 +54,45 @@ TEST_F(CatalogTest, ShowsWhoOffersWhat) {
 TEST_F(CatalogTest, CountsTheChangesOfEachNameAlone) {
   const Service web{.id = "web", .name = "web"};
   const Service db{.id = "db", .name = "db"};
-  set({.name = "a", .services = {db, web}});
+  set({.name = "a"_host, .services = {db, web}});
   const std::uint64_t db_index = catalog_.index_of("db");
   const std::uint64_t web_index = catalog_.index_of("web");
   const std::uint64_t names_index = catalog_.names_index();
 
-  set({.name = "a", .rtt = std::chrono::nanoseconds(5), .services = {db, web}});
+  set({.name = "a"_host, .rtt = std::chrono::nanoseconds(5), .services = {db, web}});
   EXPECT_EQ(catalog_.index_of("web"), web_index) << "a round trip is no change";
 
-  set({.name = "a", .services = {db, {.id = "web", .name = "web", .health = Health::warning}}});
+  set({.name = "a"_host,
+       .services = {db, {.id = "web", .name = "web", .health = Health::warning}}});
   EXPECT_GT(catalog_.index_of("web"), web_index);
   EXPECT_EQ(catalog_.index_of("db"), db_index);
   EXPECT_EQ(catalog_.names_index(), names_index) << "the names and tags are as they were";
 
-  set({.name = "a", .state = MemberState::suspect, .services = {db}});
+  set({.name = "a"_host, .state = MemberState::suspect, .services = {db}});
   EXPECT_GT(catalog_.index_of("db"), db_index) << "look-ups show that its member is suspected";
   EXPECT_GT(catalog_.names_index(), names_index);
 }
 
 TEST_F(CatalogTest, GrowsItsNumbersAlsoWhenAServiceGoesAndComesBack) {
-  set({.name = "a", .services = {{.id = "web", .name = "web"}}});
+  set({.name = "a"_host, .services = {{.id = "web", .name = "web"}}});
   const std::uint64_t there = catalog_.index_of("web");
-  set({.name = "a", .state = MemberState::failed, .services = {{.id = "web", .name = "web"}}});
+  set({.name = "a"_host, .state = MemberState::failed, .services = {{.id = "web", .name = "web"}}});
   EXPECT_THAT(catalog_.instances_of("web"), IsEmpty()) << "it is gone with its owner";
   const std::uint64_t gone = catalog_.index_of("web");
   EXPECT_GT(gone, there);
-  set({.name = "a", .services = {{.id = "web", .name = "web"}}});
+  set({.name = "a"_host, .services = {{.id = "web", .name = "web"}}});
   EXPECT_GT(catalog_.index_of("web"), gone);
 }
 
 TEST_F(CatalogTest, FindsNamesWhateverTheirCase) {
-  set({.name = "a", .services = {{.id = "1", .name = "Web"}, {.id = "2", .name = "web"}}});
-  set({.name = "b", .services = {{.id = "3", .name = "webb"}}});
-  EXPECT_THAT(texts(catalog_.instances_of("WEB")), ElementsAre("a/1", "a/2"));
+  set({.name = "a"_host, .services = {{.id = "1", .name = "Web"}, {.id = "2", .name = "web"}}});
+  set({.name = "b"_host, .services = {{.id = "3", .name = "webb"}}});
+  EXPECT_THAT(texts(catalog_.instances_of("WEB")), ElementsAre("<a>/1"_named, "<a>/2"_named));
   const std::uint64_t before = catalog_.index_of("web");
 
-  set({.name = "a", .services = {{.id = "2", .name = "web"}}});
+  set({.name = "a"_host, .services = {{.id = "2", .name = "web"}}});
 
-  EXPECT_THAT(texts(catalog_.instances_of("Web")), ElementsAre("a/2"));
+  EXPECT_THAT(texts(catalog_.instances_of("Web")), ElementsAre("<a>/2"_named));
   EXPECT_GT(catalog_.index_of("web"), before) << "its watchers are woken";
 }
 

@@ -8,6 +8,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
+
 namespace rollcall::cli::doctor {
 namespace {
 
@@ -18,19 +20,20 @@ using testing::Not;
 
 /// Three members on three machines, all well.
 DoctorFacts healthy() {
-  AgentFacts agent{.name = "n1",
-                   .address = "10.0.0.1:7420",
-                   .version = "0.2.0",
-                   .sealed = true,
-                   .protocol_speaks = 2,
-                   .protocol_cluster = 2,
-                   .descriptors_max = 8192,
-                   .members = {{.name = "n1", .address = "10.0.0.1:7420", .version = "0.2.0"},
-                               {.name = "n2", .address = "10.0.0.2:7420", .version = "0.2.0"},
-                               {.name = "n3", .address = "10.0.0.3:7420", .version = "0.2.0"}},
-                   .outlooks = {{.member = "n1", .paths = {{.member = "n2"}, {.member = "n3"}}},
-                                {.member = "n2", .paths = {{.member = "n1"}, {.member = "n3"}}},
-                                {.member = "n3", .paths = {{.member = "n1"}, {.member = "n2"}}}}};
+  AgentFacts agent{
+      .name = "n1"_host,
+      .address = "10.0.0.1:7420",
+      .version = "0.2.0",
+      .sealed = true,
+      .protocol_speaks = 2,
+      .protocol_cluster = 2,
+      .descriptors_max = 8192,
+      .members = {{.name = "n1"_host, .address = "10.0.0.1:7420", .version = "0.2.0"},
+                  {.name = "n2"_host, .address = "10.0.0.2:7420", .version = "0.2.0"},
+                  {.name = "n3"_host, .address = "10.0.0.3:7420", .version = "0.2.0"}},
+      .outlooks = {{.member = "n1"_host, .paths = {{.member = "n2"_host}, {.member = "n3"_host}}},
+                   {.member = "n2"_host, .paths = {{.member = "n1"_host}, {.member = "n3"_host}}},
+                   {.member = "n3"_host, .paths = {{.member = "n1"_host}, {.member = "n2"_host}}}}};
   return {.http = "127.0.0.1:7480",
           .agent = std::move(agent),
           .data = DirectoryFacts{.path = "/data", .owner = "rollcall", .free_bytes = 5ULL << 30U},
@@ -75,7 +78,7 @@ TEST(DoctorJudgement, SaysThatAnIntroducerFoundNobody) {
   DoctorFacts facts = healthy();
   facts.agent->phase = "alone";
   EXPECT_EQ(complaints(facts), "") << "it was told to join nobody";
-  facts.agent->seeds = {"10.0.0.1", "n1:7420"};
+  facts.agent->seeds = {"10.0.0.1", "<n1>:7420"_named};
   EXPECT_EQ(complaints(facts), "") << "or only itself";
   facts.agent->seeds = {"10.0.0.1", "db1:7420", "db2:7420"};
   EXPECT_THAT(complaints(facts),
@@ -131,34 +134,36 @@ TEST(DoctorJudgement, SuspectsItsOwnNetworkIfItHearsNobody) {
 
 TEST(DoctorJudgement, NamesEachWayThatIsClosed) {
   DoctorFacts facts = healthy();
-  path(facts, "n2", "n3").stream = false;
-  path(facts, "n3", "n2").heard = false;  // what n2 sends does not arrive
+  path(facts, "n2"_host, "n3"_host).stream = false;
+  path(facts, "n3"_host, "n2"_host).heard = false;  // what n2 sends does not arrive
 
   EXPECT_EQ(complaints(facts),
-            "wrong reachability: n2 does not reach n3 over UDP and TCP\n"
-            "  ufw allow from 10.0.0.2 to any port 7420\n");
+            "wrong reachability: <n2> does not reach <n3> over UDP and TCP\n"
+            "  ufw allow from 10.0.0.2 to any port 7420\n"_named);
 
-  path(facts, "n2", "n3").stream = true;
-  path(facts, "n1", "n2").stream = false;
-  EXPECT_THAT(complaints(facts), HasSubstr("n1 does not reach n2 over TCP, n2 does not reach n3 "
-                                           "over UDP\n"));
+  path(facts, "n2"_host, "n3"_host).stream = true;
+  path(facts, "n1"_host, "n2"_host).stream = false;
+  EXPECT_THAT(complaints(facts),
+              HasSubstr("<n1> does not reach <n2> over TCP, <n2> does not reach <n3> "
+                        "over UDP\n"_named));
 }
 
 TEST(DoctorJudgement, ReportsADeadMemberOnceAndNotAsAFirewall) {
   DoctorFacts facts = healthy();
   facts.agent->members[2].state = "failed";
   facts.agent->outlooks.pop_back();
-  for (const char* from : {"n1", "n2"}) {
-    path(facts, from, "n3") = {.member = "n3", .stream = false, .heard = false, .state = "failed"};
+  for (const std::string& from : {"n1"_host, "n2"_host}) {
+    path(facts, from, "n3"_host) = {
+        .member = "n3"_host, .stream = false, .heard = false, .state = "failed"};
   }
-  EXPECT_EQ(complaints(facts), "wrong members: n3 failed\n  rollcall force-leave n3\n");
+  EXPECT_EQ(complaints(facts), "wrong members: <n3> failed\n  rollcall force-leave <n3>\n"_named);
 }
 
 TEST(DoctorJudgement, TellsWhenOthersHaveGivenAMemberUp) {
   DoctorFacts facts = healthy();
-  path(facts, "n2", "n3").state = "failed";
+  path(facts, "n2"_host, "n3"_host).state = "failed";
   EXPECT_EQ(complaints(facts),
-            "wrong reachability: n3 is alive for this agent, but failed for others\n");
+            "wrong reachability: <n3> is alive for this agent, but failed for others\n"_named);
 }
 
 TEST(DoctorJudgement, AnOpenClusterIsFineOnOneMachineOnly) {
@@ -190,21 +195,23 @@ TEST(DoctorJudgement, SaysWhoRunsWhichVersion) {
   DoctorFacts facts = healthy();
   facts.agent->members[1].version = "";
   facts.agent->protocol_cluster = 1;
-  EXPECT_THAT(complaints(facts),
-              HasSubstr("warning versions: 0.2.0 on n1, n3; older than 0.2 on n2; the cluster uses "
-                        "protocol 1 until all members support 2\n"));
+  EXPECT_THAT(
+      complaints(facts),
+      HasSubstr("warning versions: 0.2.0 on <n1>, <n3>; older than 0.2 on <n2>; the cluster uses "
+                "protocol 1 until all members support 2\n"_named));
 }
 
 TEST(DoctorJudgement, FindsWhoseClockIsWrong) {
   DoctorFacts facts = healthy();
   facts.agent->outlooks[2].clock_ahead = -90s;
-  facts.agent->outlooks.push_back({.member = "n4"});
+  facts.agent->outlooks.push_back({.member = "n4"_host});
   EXPECT_EQ(complaints(facts),
-            "warning clock: the clock of n3 differs from the others by 1m30s\n"
-            "  timedatectl set-ntp true\n");
+            "warning clock: the clock of <n3> differs from the others by 1m30s\n"
+            "  timedatectl set-ntp true\n"_named);
   facts.agent->outlooks.pop_back();
   facts.agent->outlooks[2].clock_ahead = 5s;
-  EXPECT_THAT(complaints(facts), HasSubstr("the clock of n3 differs")) << "n2 agrees with this one";
+  EXPECT_THAT(complaints(facts), HasSubstr("the clock of <n3> differs"_named))
+      << "n2 agrees with this one";
 
   for (OutlookFacts& outlook : facts.agent->outlooks) outlook.clock_ahead = 5s;
   EXPECT_THAT(complaints(facts), HasSubstr("the clock of this machine differs from the others by"));

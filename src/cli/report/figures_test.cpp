@@ -9,6 +9,7 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
+#include "base/sample_names_test.hpp"
 #include "cli/report/output.hpp"
 
 namespace rollcall::cli::report {
@@ -47,17 +48,17 @@ SeenEvent event(std::uint64_t index, Microseconds after, const std::string& type
 /// Three members over ten seconds; c crashes after four.
 Recording recording() {
   Recording result{.begun = begin, .ended = begin + 10s};
-  for (const std::string name : {"a", "b", "c"}) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
     result.accounts[name] = {account(name + "-1", 0s), account(name + "-1", 2s)};
   }
-  for (const std::string name : {"a", "b"}) {
+  for (const std::string& name : {"a"_host, "b"_host}) {
     result.accounts[name].push_back(account(name + "-1", 10s));
   }
-  result.silent["c"] = "gone";
-  result.crash = {.member = "c", .id = "c-1", .time = begin + 4s};
-  result.accounts["a"].back().events = {event(7, 4s + 3ms, "failed", "c")};
-  result.accounts["b"].back().events = {event(5, 4s + 1ms, "suspect", "c"),
-                                        event(6, 4s + 2ms, "failed", "c")};
+  result.silent["c"_host] = "gone";
+  result.crash = {.member = "c"_host, .id = "<c>-1"_named, .time = begin + 4s};
+  result.accounts["a"_host].back().events = {event(7, 4s + 3ms, "failed", "c"_host)};
+  result.accounts["b"_host].back().events = {event(5, 4s + 1ms, "suspect", "c"_host),
+                                             event(6, 4s + 2ms, "failed", "c"_host)};
   return result;
 }
 
@@ -74,7 +75,7 @@ TEST(ReportFiguresTest, TellWhoNoticedTheCrashWhen) {
   const Figures figures = figures_of(recording());
   ASSERT_TRUE(figures.crash);
   ASSERT_EQ(figures.crash->detections.size(), 2U);
-  EXPECT_EQ(figures.crash->detections[0].observer, "b");
+  EXPECT_EQ(figures.crash->detections[0].observer, "b"_host);
   EXPECT_EQ(figures.crash->detections[0].after, 2ms);
   EXPECT_EQ(figures.crash->detections[1].after, 3ms);
   EXPECT_THAT(figures.crash->unaware, IsEmpty());
@@ -85,41 +86,42 @@ TEST(ReportFiguresTest, TellWhoNoticedTheCrashWhen) {
 
 TEST(ReportFiguresTest, TellWhoDidNotNotice) {
   Recording it = recording();
-  it.accounts["a"].back().events.clear();
+  it.accounts["a"_host].back().events.clear();
   // This one began after the crash, and never saw c alive.
-  it.accounts["d"] = {account("d-1", 6s), account("d-1", 10s)};
-  EXPECT_THAT(figures_of(it).crash->unaware, ElementsAre("a"));
+  it.accounts["d"_host] = {account("<d>-1"_named, 6s), account("<d>-1"_named, 10s)};
+  EXPECT_THAT(figures_of(it).crash->unaware, ElementsAre("a"_host));
 }
 
 TEST(ReportFiguresTest, HoldClocksAgainstOneAnother) {
   Recording it = recording();
   // The clock of a is an hour ahead, as all its answers show.
-  for (Account& one : it.accounts["a"]) one.time += 1h;
-  it.accounts["a"].back().events.front().time += 1h;
+  for (Account& one : it.accounts["a"_host]) one.time += 1h;
+  it.accounts["a"_host].back().events.front().time += 1h;
   EXPECT_NEAR(figures_of(it).crash->detections[1].after.count(), 3, 0.6);
 
-  EXPECT_EQ(clock_ahead(recording().accounts["a"]), 0us) << "nothing speaks against that";
+  EXPECT_EQ(clock_ahead(recording().accounts["a"_host]), 0us) << "nothing speaks against that";
   EXPECT_EQ(clock_ahead({}), 0us);
 }
 
 TEST(ReportFiguresTest, TellARightVerdictFromAWrongOne) {
   Recording it = recording();
-  it.accounts["a"][1].events = {event(3, 1s, "failed", "b"), event(4, 1s, "suspect", "b")};
+  it.accounts["a"_host][1].events = {event(3, 1s, "failed", "b"_host),
+                                     event(4, 1s, "suspect", "b"_host)};
   // Told again, as each event is.
-  it.accounts["a"][2].events.push_back(event(3, 1s, "failed", "b"));
-  it.accounts["b"][2].events.push_back(event(9, 7s, "failed", "e"));
+  it.accounts["a"_host][2].events.push_back(event(3, 1s, "failed", "b"_host));
+  it.accounts["b"_host][2].events.push_back(event(9, 7s, "failed", "e"_host));
   const Figures figures = figures_of(it);
-  EXPECT_THAT(lines(figures.false_failures), ElementsAre("b by 1"));
-  EXPECT_THAT(lines(figures.false_suspicions), ElementsAre("b by 1"));
-  EXPECT_THAT(lines(figures.other_failures), ElementsAre("e by 1"));
+  EXPECT_THAT(lines(figures.false_failures), ElementsAre("<b> by 1"_named));
+  EXPECT_THAT(lines(figures.false_suspicions), ElementsAre("<b> by 1"_named));
+  EXPECT_THAT(lines(figures.other_failures), ElementsAre("<e> by 1"_named));
 }
 
 TEST(ReportFiguresTest, KnowAProcessThatHasAnotherIdSinceItWasDeclaredFailed) {
   Recording it = recording();
-  it.accounts["a"][1].events = {event(3, 1s, "failed", "b")};
-  it.accounts["b"][1].id = it.accounts["b"][2].id = "b-2";
+  it.accounts["a"_host][1].events = {event(3, 1s, "failed", "b"_host)};
+  it.accounts["b"_host][1].id = it.accounts["b"_host][2].id = "<b>-2"_named;
   const Figures figures = figures_of(it);
-  EXPECT_THAT(lines(figures.false_failures), ElementsAre("b by 1"));
+  EXPECT_THAT(lines(figures.false_failures), ElementsAre("<b> by 1"_named));
   EXPECT_THAT(figures.other_failures, IsEmpty());
   EXPECT_NEAR(figures.members[1].usage.bytes_sent, 100, 1e-6);
 }
@@ -139,8 +141,8 @@ TEST(ReportFiguresTest, MeasureWhatMembersUse) {
 TEST(ReportFiguresTest, PassOverARestart) {
   Recording it = recording();
   for (const auto after : {8s, 10s}) {
-    it.accounts["c"].push_back(account("c-2", after));
-    it.accounts["c"].back().uptime = after - 7s;
+    it.accounts["c"_host].push_back(account("<c>-2"_named, after));
+    it.accounts["c"_host].back().uptime = after - 7s;
   }
   const Figures figures = figures_of(it);
   EXPECT_NEAR(figures.members[2].usage.bytes_sent, 100, 1e-6);
@@ -150,10 +152,11 @@ TEST(ReportFiguresTest, PassOverARestart) {
 TEST(ReportFiguresTest, AreShownToPeopleAndPrograms) {
   const Figures figures = figures_of(recording());
   const std::string text = figures_text(figures, Colours::off);
-  EXPECT_THAT(text, AllOf(HasSubstr("first to know"), HasSubstr("2 ms (b)"),
-                          HasSubstr("all 2 knew"), HasSubstr("3 ms (a)"), HasSubstr("100 B/s")));
+  EXPECT_THAT(text,
+              AllOf(HasSubstr("first to know"), HasSubstr("2 ms (<b>)"_named),
+                    HasSubstr("all 2 knew"), HasSubstr("3 ms (<a>)"_named), HasSubstr("100 B/s")));
   const Json json = figures_json(figures);
-  EXPECT_EQ(json["crash"]["detected"][0].dump(), R"({"member":"b","after_ms":2.0})");
+  EXPECT_EQ(json["crash"]["detected"][0].dump(), R"({"member":"<b>","after_ms":2.0})"_named);
   EXPECT_EQ(json["members"][0]["cpu_percent"], 1.0);
   EXPECT_THAT(figures_page(figures), AllOf(HasSubstr("Who knew when"), Not(HasSubstr("http"))));
 }

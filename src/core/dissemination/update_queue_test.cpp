@@ -7,6 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/sample_names_test.hpp"
+
 namespace rollcall::core {
 namespace {
 
@@ -53,59 +55,59 @@ class UpdateQueueTest : public testing::Test {
 using Names = std::vector<std::string>;
 
 TEST_F(UpdateQueueTest, SendsTheNewestFirst) {
-  queue_.add(add_member("a"), wire::Age::news);
-  queue_.add(add_member("b"), wire::Age::news);
+  queue_.add(add_member("a"_host), wire::Age::news);
+  queue_.add(add_member("b"_host), wire::Age::news);
 
-  EXPECT_EQ(fill(), (Names{"b", "a"}));
+  EXPECT_EQ(fill(), (Names{"b"_host, "a"_host}));
 }
 
 TEST_F(UpdateQueueTest, SendsWhatWasSentLessOftenFirst) {
-  queue_.add(add_member("a"), wire::Age::news);
-  EXPECT_EQ(fill(), Names{"a"});
-  queue_.add(add_member("b"), wire::Age::news);
+  queue_.add(add_member("a"_host), wire::Age::news);
+  EXPECT_EQ(fill(), Names{"a"_host});
+  queue_.add(add_member("b"_host), wire::Age::news);
 
-  EXPECT_EQ(fill(), (Names{"b", "a"}));
+  EXPECT_EQ(fill(), (Names{"b"_host, "a"_host}));
 }
 
 TEST_F(UpdateQueueTest, StopsAfterTheLimit) {
-  queue_.add(add_member("a"), wire::Age::news);
+  queue_.add(add_member("a"_host), wire::Age::news);
 
   for (std::size_t i = 0; i < queue_.send_limit(wire::Age::news); ++i)
-    EXPECT_EQ(fill(), Names{"a"});
+    EXPECT_EQ(fill(), Names{"a"_host});
 
   EXPECT_TRUE(fill().empty());
   EXPECT_TRUE(queue_.empty());
 }
 
 TEST_F(UpdateQueueTest, CountsACopyThatIsHeardAsOneThatNeedNotBeSent) {
-  const Slot a = add_member("a");
+  const Slot a = add_member("a"_host);
   queue_.add(a, wire::Age::news);
   const std::size_t limit = queue_.send_limit(wire::Age::news);
 
   for (std::size_t i = 0; i + 1 < limit; ++i) queue_.on_heard(a, LifeId{});
-  EXPECT_EQ(fill(), Names{"a"});
+  EXPECT_EQ(fill(), Names{"a"_host});
 
   EXPECT_TRUE(queue_.empty());
 }
 
 TEST_F(UpdateQueueTest, DoesNotCountWhatAnotherWitnessSays) {
-  const Slot a = add_member("a");
+  const Slot a = add_member("a"_host);
   queue_.add(a, wire::Age::news);
 
   for (std::size_t i = 0; i < queue_.send_limit(wire::Age::news); ++i) {
     queue_.on_heard(a, LifeId{1, 2});
   }
 
-  EXPECT_EQ(fill(), Names{"a"});
+  EXPECT_EQ(fill(), Names{"a"_host});
 }
 
 TEST_F(UpdateQueueTest, KeepsOneEntryAMember) {
-  const Slot a = add_member("a");
+  const Slot a = add_member("a"_host);
   queue_.add(a, wire::Age::news);
   queue_.add(a, wire::Age::news);
 
   EXPECT_EQ(queue_.size(), 1U);
-  EXPECT_EQ(fill(), Names{"a"});
+  EXPECT_EQ(fill(), Names{"a"_host});
 }
 
 TEST_F(UpdateQueueTest, FillsADatagramAndLeavesTheRestForTheNext) {
@@ -123,7 +125,7 @@ TEST_F(UpdateQueueTest, FillsADatagramAndLeavesTheRestForTheNext) {
 }
 
 TEST_F(UpdateQueueTest, CallsAVerdictNewsOnlyWhileItIsFresh) {
-  const Slot a = add_member("a");
+  const Slot a = add_member("a"_host);
   queue_.add(a, wire::Age::news);
   EXPECT_EQ(queue_.peek(a)->age, wire::Age::news);
 

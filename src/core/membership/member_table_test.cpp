@@ -12,6 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
+#include "base/sample_names_test.hpp"
 #include "base/samples.hpp"
 
 namespace rollcall::core {
@@ -167,13 +168,13 @@ TEST(MemberTableTest, KnowsTheSameWhenItBeginsAsAnother) {
 
 TEST(MemberTableTest, BeginsWithTheAddressesOfAnother) {
   MemberTable base;
-  const Slot a = base.put(record_of("a", 1));
+  const Slot a = base.put(record_of("a"_host, 1));
   MemberTable derived;
   derived.begin_as(base);
-  const Address old_address = record_of("a", 1).address;
+  const Address old_address = record_of("a"_host, 1).address;
   EXPECT_EQ(derived.find_live_at(old_address), a);
 
-  derived.put(record_of("a", 2));
+  derived.put(record_of("a"_host, 2));
 
   EXPECT_EQ(derived.find_live_at(old_address), std::nullopt);
   EXPECT_EQ(base.find_live_at(old_address), a);
@@ -181,22 +182,22 @@ TEST(MemberTableTest, BeginsWithTheAddressesOfAnother) {
 
 TEST(MemberTableTest, KeepsTheSlotOfANameThroughItsLives) {
   MemberTable table;
-  const Slot first = table.put(record_of("a", 1));
+  const Slot first = table.put(record_of("a"_host, 1));
 
-  const Slot second = table.put(record_of("a", 2));
+  const Slot second = table.put(record_of("a"_host, 2));
 
   EXPECT_EQ(first, second);
   EXPECT_EQ(table.size(), 1U);
   EXPECT_FALSE(table.find(LifeId{1, 1}).has_value());
   EXPECT_EQ(table.find(LifeId{2, 2}), second);
-  EXPECT_EQ(table.find_live_at(record_of("a", 2).address), second);
+  EXPECT_EQ(table.find_live_at(record_of("a"_host, 2).address), second);
 }
 
 TEST(MemberTableTest, ReportsEachChangedSlotOnce) {
   MemberTable table;
-  const Slot a = table.put(record_of("a", 1));
-  table.put(record_of("a", 2));
-  const Slot b = table.put(record_of("b", 3));
+  const Slot a = table.put(record_of("a"_host, 1));
+  table.put(record_of("a"_host, 2));
+  const Slot b = table.put(record_of("b"_host, 3));
 
   EXPECT_EQ(table.take_changed(), (std::vector<Slot>{a, b}));
   EXPECT_TRUE(table.take_changed().empty());
@@ -209,11 +210,11 @@ TEST(MemberTableTest, ReportsEachChangedSlotOnce) {
 TEST(MemberTableTest, GivesEqualDigestsForEqualLiveRecordsInAnyOrder) {
   MemberTable one;
   MemberTable other;
-  one.put(record_of("a", 1));
-  one.put(record_of("b", 2));
-  one.put(record_of("c", 3, State::failed));
-  other.put(record_of("b", 2, State::suspect));
-  other.put(record_of("a", 1));
+  one.put(record_of("a"_host, 1));
+  one.put(record_of("b"_host, 2));
+  one.put(record_of("c"_host, 3, State::failed));
+  other.put(record_of("b"_host, 2, State::suspect));
+  other.put(record_of("a"_host, 1));
 
   EXPECT_EQ(one.digest(), other.digest());
 }
