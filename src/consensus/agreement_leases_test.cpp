@@ -227,8 +227,9 @@ class ChecksTest : public testing::Test {
   ChecksTest() : world({.members = 4}) {
     world.lead("m00"_host);
     world.run(1s);
-    for (int i = 0; i < 30; ++i)
-      world.join("m01"_host, "jobs", checked("c"_id + std::to_string(i)));
+    for (int i = 0; i < 30; ++i) {
+      world.join("m01"_host, "jobs", checked(id_named("c" + std::to_string(i))));
+    }
     world.run(200ms);
   }
   ~ChecksTest() override { world.check(); }

@@ -60,7 +60,7 @@ TEST_F(AgreementTest, ProposesAllAgainInOrderToANewLeader) {
   std::vector<RequestToken> asked;
   asked.reserve(20);
   for (int i = 0; i < 20; ++i) {
-    asked.push_back(world.join("m02"_host, "jobs", client("c"_id + std::to_string(i))));
+    asked.push_back(world.join("m02"_host, "jobs", client(id_named("c" + std::to_string(i)))));
   }
   world.run(100ms);
   world.is_deaf = false;
@@ -244,7 +244,8 @@ class WindowTest : public testing::Test {
   std::vector<RequestToken> joins(int first, int last, Duration within = 5s) {
     std::vector<RequestToken> asked;
     for (int i = first; i <= last; ++i) {
-      asked.push_back(world.join("m01"_host, "jobs", client("c"_id + std::to_string(i)), within));
+      asked.push_back(
+          world.join("m01"_host, "jobs", client(id_named("c" + std::to_string(i))), within));
     }
     return asked;
   }

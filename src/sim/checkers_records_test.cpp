@@ -37,7 +37,7 @@ TEST(RecordOrderTest, AcceptsWhatMovesForward) {
 }
 
 TEST(RecordOrderTest, ObjectsToWhatMovesBack) {
-  const std::pair<Standing, Standing> steps[] = {
+  const std::vector<std::pair<Standing, Standing>> steps = {
       {standing(second_life, 0, State::alive), standing(first_life, 9, State::alive)},
       {standing(first_life, 3, State::failed), standing(first_life, 9, State::alive)},
       {standing(first_life, 3, State::left), standing(first_life, 9, State::suspect)},

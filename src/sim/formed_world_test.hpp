@@ -51,6 +51,7 @@ class FormedWorldTest : public testing::Test {
   [[nodiscard]] Life life(HostId host) const { return world_.node(host).life(); }
   /// Gives the checker an event as if the observer had told it just now.
   template <class Checker>
+  // NOLINTNEXTLINE(readability-function-size): the parameters are the fields of the event
   void say(Checker& checker, HostId observer, core::EventKind kind, HostId about, const Life& life,
            const std::string& by = {}) {
     const core::Publish event{.kind = kind,

@@ -28,8 +28,9 @@ class FaultsTest : public ProcessTest {
     std::size_t total = 0;
     for (const AgentProcess* agent : agents) {
       EXPECT_GT(agent->count("member-join", agent->name()), 0U) << agent->name();
-      for (const AgentProcess* other : agents)
+      for (const AgentProcess* other : agents) {
         total += agent->count("member-failed", other->name());
+      }
     }
     return total;
   }

@@ -249,8 +249,9 @@ TEST_F(GroupLeadTest, ACommandAtATerminalIsStoppedContinuedAndInterrupted) {
 /// Without its disk the only voter begins a log anew, in which views have low numbers again.
 TEST_F(GroupLeadTest, WhoWaitsLeadsInAClusterThatWasBegunAnew) {
   const Agents agents = start_voters(1);
-  for (const std::string& id : {"b"_id, "c"_id, "d"_id})
+  for (const std::string& id : {"b"_id, "c"_id, "d"_id}) {
     ASSERT_TRUE(is_done(join(*agents[0], "job", id)));
+  }
   const Leader leader = lead("a"_id, *agents[0], "true");
   ASSERT_TRUE(eventually([&] { return ids(group(*agents[0], "job")).size() == 4; }));
 

@@ -168,8 +168,9 @@ class NetnsTest : public ProcessTest {
     for (const auto& entry : std::filesystem::directory_iterator("/proc", ignored)) {
       const std::string name = entry.path().filename();
       if (!std::ranges::all_of(name, [](char c) { return c >= '0' && c <= '9'; })) continue;
-      if (read_file(entry.path() / "cmdline").contains(text) && !has_ended(std::stoi(name)))
+      if (read_file(entry.path() / "cmdline").contains(text) && !has_ended(std::stoi(name))) {
         return true;
+      }
     }
     return false;
   }

@@ -29,7 +29,7 @@ class UpdateQueueTest : public testing::Test {
     Record record;
     record.name = name;
     record.life = {1, context_.prng.life_id()};
-    record.address = Address::v4(10, 0, 0, 1, static_cast<std::uint16_t>(next_port_++));
+    record.address = Address::v4(10, 0, 0, 1, next_port_++);
     return context_.table.put(record);
   }
 
@@ -72,8 +72,9 @@ TEST_F(UpdateQueueTest, SendsWhatWasSentLessOftenFirst) {
 TEST_F(UpdateQueueTest, StopsAfterTheLimit) {
   queue_.add(add_member("a"_host), wire::Age::news);
 
-  for (std::size_t i = 0; i < queue_.send_limit(wire::Age::news); ++i)
+  for (std::size_t i = 0; i < queue_.send_limit(wire::Age::news); ++i) {
     EXPECT_EQ(fill(), Names{"a"_host});
+  }
 
   EXPECT_TRUE(fill().empty());
   EXPECT_TRUE(queue_.empty());
@@ -111,8 +112,9 @@ TEST_F(UpdateQueueTest, KeepsOneEntryAMember) {
 }
 
 TEST_F(UpdateQueueTest, FillsADatagramAndLeavesTheRestForTheNext) {
-  for (int i = 0; i < 100; ++i)
+  for (int i = 0; i < 100; ++i) {
     queue_.add(add_member("member-" + std::to_string(i)), wire::Age::news);
+  }
 
   const Names first = fill();
   const Names second = fill();

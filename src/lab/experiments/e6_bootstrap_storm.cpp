@@ -88,6 +88,23 @@ constexpr std::array figures = {Figure{1000, 46, 901}, Figure{1500, 69, 1383},
 /// What one record costs on the wire, about: the goal on bytes is three times N of them.
 constexpr double record_bytes = 80;
 
+void add_summary(Findings& findings, std::size_t largest) {
+  findings.seen = "All " + std::to_string(largest) + " list each other after " +
+                  findings.told("rollcall", "until everybody lists everybody, median", largest) +
+                  " with rollcall and after " +
+                  findings.told("memberlist", "until everybody lists everybody, median", largest) +
+                  " by memberlist's rules; sizes that members report in between: " +
+                  findings.told("rollcall", "sizes reported, median", largest) + " and " +
+                  findings.told("memberlist", "sizes reported, median", largest) + ".";
+  findings.notes.emplace_back(
+      "The published figures are of real machines with five processes a core and are shaped by "
+      "their processors and bandwidth; in the simulator both are free, so they stand beside "
+      "and are not judged.");
+  findings.notes.emplace_back(
+      "Sizes are sampled once a second at every member that is in. Rapid reports 4 to 8 different "
+      "sizes because it decides on views; rollcall's weak membership has none.");
+}
+
 Findings run(const Experiment& self, const ExperimentOptions& options) {
   Findings findings;
   const auto sizes = sizes_of(self, options);
@@ -149,21 +166,7 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
     }
   }
   findings.plots.push_back(std::move(plot));
-  const std::size_t largest = sizes.back();
-  findings.seen = "All " + std::to_string(largest) + " list each other after " +
-                  findings.told("rollcall", "until everybody lists everybody, median", largest) +
-                  " with rollcall and after " +
-                  findings.told("memberlist", "until everybody lists everybody, median", largest) +
-                  " by memberlist's rules; sizes that members report in between: " +
-                  findings.told("rollcall", "sizes reported, median", largest) + " and " +
-                  findings.told("memberlist", "sizes reported, median", largest) + ".";
-  findings.notes.emplace_back(
-      "The published figures are of real machines with five processes a core and are shaped by "
-      "their processors and bandwidth; in the simulator both are free, so they stand beside "
-      "and are not judged.");
-  findings.notes.emplace_back(
-      "Sizes are sampled once a second at every member that is in. Rapid reports 4 to 8 different "
-      "sizes because it decides on views; rollcall's weak membership has none.");
+  add_summary(findings, sizes.back());
   return findings;
 }
 

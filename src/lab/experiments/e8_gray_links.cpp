@@ -94,7 +94,7 @@ class Audience {
 };
 
 struct Variant {
-  const char* name;
+  const char* name = "";
   core::Config config;
   [[nodiscard]] bool is_own() const { return config.profile == core::Profile::rollcall; }
 };
@@ -137,11 +137,17 @@ class Run {
   }
 
  private:
-  void add(const Variant& variant, std::size_t members, const std::string& fault,
-           const char* metric, const char* unit, double value, std::optional<Anchor> goal) {
-    if (!variant.is_own()) goal.reset();
-    findings_.add(
-        {std::string(variant.name) + ", " + fault, members, metric, unit, value, std::move(goal)});
+  struct Trial {
+    Variant variant;
+    std::size_t members = 0;
+    std::string fault;
+  };
+
+  void add(const Trial& trial, const char* metric, const char* unit, double value,
+           std::optional<Anchor> goal) {
+    if (!trial.variant.is_own()) goal.reset();
+    findings_.add({trial.variant.name + (", " + trial.fault), trial.members, metric, unit, value,
+                   std::move(goal)});
   }
 
   /// All that are faulty out, and nobody else.
@@ -160,21 +166,21 @@ class Run {
   void add_removals(const Variant& variant, std::size_t members, const std::string& fault,
                     const Audience& audience, std::size_t faulty) {
     const auto whole = static_cast<double>(faulty);
-    add(variant, members, fault, "faulty members removed", "members",
+    add({variant, members, fault}, "faulty members removed", "members",
         static_cast<double>(audience.faulty_removed()), at_least(whole));
-    add(variant, members, fault, "removals of each, at each healthy member", "times",
+    add({variant, members, fault}, "removals of each, at each healthy member", "times",
         audience.removals(), Anchor{.value = 1, .tolerance = 0.01, .source = "rollcall's goal"});
-    add(variant, members, fault, "returns of each, at each healthy member", "times",
+    add({variant, members, fault}, "returns of each, at each healthy member", "times",
         audience.returns(), at_most(0));
-    add(variant, members, fault, "healthy members removed", "members",
+    add({variant, members, fault}, "healthy members removed", "members",
         static_cast<double>(audience.healthy_removed()), at_most(0));
-    add(variant, members, fault, "members listed in the end, median", "members", audience.size(),
+    add({variant, members, fault}, "members listed in the end, median", "members", audience.size(),
         Anchor{.value = static_cast<double>(members) - whole,
                .tolerance = 0.0005,
                .source = "rollcall's goal"});
   }
 
-  std::set<HostId> draw(Stage& stage) {
+  static std::set<HostId> draw(Stage& stage) {
     const auto drawn = stage.draw_hosts(faulty_of(stage.size()));
     return {drawn.begin(), drawn.end()};
   }
@@ -229,7 +235,7 @@ class Run {
     Stage stage(stage_of(variant, members, 0.05));
     Audience audience(stage, {});
     audience.watch(uniform_time);
-    add(variant, members, fault, "members removed", "members",
+    add({variant, members, fault}, "members removed", "members",
         static_cast<double>(audience.healthy_removed()), at_most(0));
   }
 
@@ -243,7 +249,7 @@ class Run {
     stage.world().cut(pair[0], pair[1]);
     stage.world().cut(pair[1], pair[0]);
     audience.watch(pair_time);
-    add(variant, members, fault, "members removed", "members",
+    add({variant, members, fault}, "members removed", "members",
         static_cast<double>(audience.healthy_removed()), at_most(0));
   }
 
@@ -258,7 +264,7 @@ class Run {
         if (evicts(variant, bridge, partner)) ++evicted;
       }
     }
-    add(variant, bridge_members, fault, "placements of 15 with a member removed", "placements",
+    add({variant, bridge_members, fault}, "placements of 15 with a member removed", "placements",
         static_cast<double>(evicted), at_most(0));
   }
 

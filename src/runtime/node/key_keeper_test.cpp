@@ -107,8 +107,9 @@ TEST_F(KeyKeeperTest, ChangesTheKeyOfAllInThreeSteps) {
   EXPECT_EQ(change("c"_host, {.step = KeyStep::remove, .key = text_one}), "");
   spread();
 
-  for (const std::string& name : {"a"_host, "b"_host, "c"_host})
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
     EXPECT_THAT(keys(name), ElementsAre(text_two)) << name;
+  }
   EXPECT_THAT(change("a"_host, {.step = KeyStep::remove, .key = text_two}),
               HasSubstr("members seal with key"));
   EXPECT_THAT(change("a"_host, {.step = KeyStep::use, .key = text_one}),
@@ -171,8 +172,9 @@ TEST_F(KeyKeeperTest, AMemberThatHasJustJoinedWaitsUntilItKnowsTheOthers) {
 }
 
 TEST_F(KeyKeeperTest, ALaterChangeCountsWhateverItsMakerHasHeardOf) {
-  for (const std::string& name : {"a"_host, "b"_host})
+  for (const std::string& name : {"a"_host, "b"_host}) {
     start(name, std::string(seal::key_one) + "\nopen");
+  }
   EXPECT_EQ(change("a"_host, {.step = KeyStep::add, .key = seal::key_two}), "");
   members_.put_facts(*members_.find("a"_host),
                      core::FactList(static_cast<std::uint8_t>(core::Topic::keys), true));
@@ -255,8 +257,9 @@ TEST_F(KeyKeeperTest, AChangeOutlivesRestarts) {
 
   EXPECT_EQ(change("b"_host, {.step = KeyStep::remove, .key = text_one}), "");
   spread();
-  for (const std::string& name : {"a"_host, "b"_host, "c"_host})
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) {
     EXPECT_THAT(keys(name), ElementsAre(text_two)) << name;
+  }
 }
 
 /// Without a data directory, the number of the latest change is forgotten.
