@@ -3,6 +3,7 @@
 #include "terminal/screen_line.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "terminal/text.hpp"
 
@@ -27,11 +28,47 @@ std::string cut_to(std::string_view text, std::size_t columns) {
   return std::string(text.substr(0, byte_of_letter(text, columns - 1))) + "…";
 }
 
-std::string cut_middle(std::string_view text, std::size_t columns) {
+std::string cut_around(std::string_view text, std::size_t columns,
+                       const std::vector<std::size_t>& places) {
   const std::size_t letters = width(text);
-  if (letters <= columns) return std::string(text);
-  const std::size_t tail = columns / 2;
-  return cut_to(text, columns - tail).append(text.substr(byte_of_letter(text, letters - tail)));
+  if (letters <= columns || columns == 0) return cut_to(text, columns);
+  // The places get twice as much of their surroundings as the ends do.
+  const auto distance = [&](std::size_t letter) {
+    std::size_t least = 1 + (2 * std::min(letter, letters - 1 - letter));
+    for (const std::size_t place : places) {
+      least = std::min(least, std::max(place, letter) - std::min(place, letter));
+    }
+    return least;
+  };
+  std::vector<std::pair<std::size_t, std::size_t>> nearest;
+  nearest.reserve(letters);
+  for (std::size_t letter = 0; letter < letters; ++letter) {
+    nearest.emplace_back(distance(letter), letter);
+  }
+  std::ranges::sort(nearest);
+
+  std::vector<bool> is_kept(letters);
+  std::size_t used = 1;
+  for (const auto& [ignored, letter] : nearest) {
+    // A letter replaces the "…" of its gap, and leaves one on each side where the gap goes on.
+    const std::size_t more = (letter > 0 && !is_kept[letter - 1] ? 1U : 0U) +
+                             (letter + 1 < letters && !is_kept[letter + 1] ? 1U : 0U);
+    if (used + more > columns) continue;
+    is_kept[letter] = true;
+    used += more;
+  }
+
+  std::string shown;
+  for (std::size_t letter = 0; letter < letters; ++letter) {
+    const std::size_t bytes = byte_of_letter(text, 1);
+    if (is_kept[letter]) {
+      shown += text.substr(0, bytes);
+    } else if (letter == 0 || is_kept[letter - 1]) {
+      shown += "…";
+    }
+    text.remove_prefix(bytes);
+  }
+  return shown;
 }
 
 ScreenLine& ScreenLine::add(std::string_view text, Paint paint) {

@@ -46,7 +46,8 @@ class ScreenLine {
 
 /// The text, cut with "…" where it has more columns.
 std::string cut_to(std::string_view text, std::size_t columns);
-/// The same, cut in the middle: host names often differ only at their end.
-std::string cut_middle(std::string_view text, std::size_t columns);
+/// The same, cut wherever it is far from both ends and from the letters at these places.
+std::string cut_around(std::string_view text, std::size_t columns,
+                       const std::vector<std::size_t>& places);
 
 }  // namespace rollcall::cli

@@ -11,6 +11,7 @@
 
 #include "cli/monitor/details.hpp"
 #include "cli/monitor/member_table.hpp"
+#include "cli/monitor/short_names.hpp"
 #include "cli/monitor/summary.hpp"
 
 namespace rollcall::cli::monitor {
@@ -43,6 +44,12 @@ Layout layout_of(const Picture& picture, ScreenSize size, std::size_t body_lines
 
 using Lines = std::vector<ScreenLine>;
 
+/// The text for a line of which some columns are taken.
+std::string fitted_text(const Picture& picture, std::string text, std::size_t screen,
+                        std::size_t taken) {
+  return fitted(picture, {{std::move(text)}}, screen - std::min(screen, taken)).front().text;
+}
+
 void add_head(Lines& lines, const Picture& picture, const Choices& choices, std::size_t screen) {
   lines.emplace_back(screen)
       .add(" rollcall  cluster " + picture.cluster, Paint::bold)
@@ -50,7 +57,11 @@ void add_head(Lines& lines, const Picture& picture, const Choices& choices, std:
       .reverse();
   const auto add_row = [&](const std::vector<Sentence>& parts) {
     ScreenLine& line = lines.emplace_back(screen);
-    for (const Sentence& part : parts) line.add(" ").add(part.text, part.paint).add("  ");
+    std::string_view gap = " ";
+    const std::size_t spaces = (3 * parts.size()) - 2;
+    for (const Sentence& part : fitted(picture, parts, screen - std::min(screen, spaces))) {
+      line.add(std::exchange(gap, "   ")).add(part.text, part.paint);
+    }
   };
   add_row(counts_of(picture));
   if (!choices.filter.empty()) {
@@ -59,7 +70,9 @@ void add_head(Lines& lines, const Picture& picture, const Choices& choices, std:
   }
   add_row(facts_of(picture));
   for (const Sentence& alert : alerts_of(picture)) {
-    lines.emplace_back(screen).add(" ! ", alert.paint).add(alert.text, alert.paint);
+    lines.emplace_back(screen)
+        .add(" ! ", alert.paint)
+        .add(fitted_text(picture, alert.text, screen, 3), alert.paint);
   }
 }
 
@@ -113,7 +126,8 @@ void add_log(Lines& lines, const Picture& picture, const Choices& choices, std::
   if (height == 0) return;
   const bool is_of_one = choices.page == Page::details;
   lines.emplace_back(screen)
-      .add(is_of_one ? "  Events of " + choices.selected : "  Events")
+      .add(is_of_one ? fitted_text(picture, "  Events of " + choices.selected, screen, 0)
+                     : "  Events")
       .reverse();
   std::vector<const SeenEvent*> shown;
   for (const SeenEvent& event : std::views::reverse(picture.events)) {
@@ -126,7 +140,7 @@ void add_log(Lines& lines, const Picture& picture, const Choices& choices, std::
         .add("  ")
         .add_field(time, 8, Align::left, Paint::dim)
         .add("  ")
-        .add(event->sentence.text, event->sentence.paint);
+        .add(fitted_text(picture, event->sentence.text, screen, 12), event->sentence.paint);
   }
 }
 
@@ -173,7 +187,8 @@ std::vector<ScreenLine> draw(const Picture& picture, const Choices& choices, Scr
     case Page::details: {
       Lines details = details_page(picture, choices, screen, now);
       layout = layout_of(picture, size, details.size());
-      add_details(lines, std::move(details), choices.selected, layout.body, screen);
+      add_details(lines, std::move(details), fitted_text(picture, choices.selected, screen, 2),
+                  layout.body, screen);
       break;
     }
     case Page::help:

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "cli/monitor/details.hpp"
+#include "cli/monitor/short_names.hpp"
 
 namespace rollcall::cli::monitor {
 namespace {
@@ -64,7 +65,7 @@ ScreenLine row_of(const SeenMember& member, const Picture& picture, const Column
   const std::string age = member.since ? age_text(now - *member.since) : "-";
   ScreenLine line(columns.screen);
   line.add(sign_of(member.state), paint)
-      .add_field(cut_middle(member.name, columns.name), columns.name, Align::left,
+      .add_field(short_name(picture, member.name, columns.name), columns.name, Align::left,
                  is_plain ? name_paint : paint)
       .add(gap)
       .add_field(member.state, state_columns, Align::left, paint)
