@@ -7,6 +7,7 @@
 #include <gmock/gmock.h>
 #include <sys/stat.h>
 
+#include "base/samples.hpp"
 #include "process/agreement_cluster.hpp"
 
 /// The dashboard in a real browser, which asks real agents.
@@ -50,6 +51,15 @@ class Page {
   /// Of what a selector finds, there is this many.
   void has(const std::string& selector, const std::string& count) {
     does("wait_for\tdocument.querySelectorAll('" + selector + "').length " + count);
+  }
+  /// There are such boxes, and the name in each is neither cut nor outside of it.
+  void shows_whole_names_in(const std::string& box) {
+    has(box + " .name", "> 0");
+    does("wait_for\t[...document.querySelectorAll('" + box + " .name')].every((name) => {" +
+         "const inner = name.getBoundingClientRect(), outer = name.closest('" + box +
+         "').getBoundingClientRect(), cell = name.parentElement.getBoundingClientRect();"
+         "return name.scrollWidth <= name.clientWidth && inner.right <= cell.right + 1 && "
+         "inner.height <= outer.height; })");
   }
   /// That dialog is open.
   void shows_dialog(const std::string& title) {
@@ -252,6 +262,20 @@ TEST_F(DashboardMockTest, ShowsAThousandMembersAndDrawsOnlyTheRowsInSight) {
   page.clicks(".choices button", "List");
   page.shows("Address");
   page.has(".list-row", "< 40");
+}
+
+TEST_F(DashboardMockTest, ShowsLongNamesWholeInTilesAndInTheList) {
+  start_mock({"--members", "60", "--name-form", std::string(sample::host_forms.at(6))});
+  Page page(directory());
+  page.opens(port_.address());
+
+  for (const auto& [width, height] : {std::pair(1280, 800), {390, 844}}) {
+    page.fits(width, height, "light");
+    page.clicks(".choices button", "Tiles");
+    page.shows_whole_names_in(".tile");
+    page.clicks(".choices button", "List");
+    page.shows_whole_names_in(".list-row");
+  }
 }
 
 TEST_F(DashboardMockTest, BelievesAnEventThatOvertakesAListOfMembers) {

@@ -4,6 +4,7 @@
 // An agent that is not there, for work on the page and to measure it: a cluster of any size, made up,
 // in which something goes on happening.
 //   node mock/server.mjs [--overtake] [--port 7480] [--members 1000] [--failed 3] [--suspects 4] [--events-per-s 1] [--seed 1]
+//                        [--name-form node#]
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
@@ -17,6 +18,8 @@ const { values: flags } = parseArgs({
     suspects: text('4'),
     'events-per-s': text('1'),
     seed: text('1'),
+    // # is the member's number.
+    'name-form': text('node#'),
     // A member fails while the second list of members is on its way.
     overtake: { type: 'boolean', default: false },
   },
@@ -34,7 +37,7 @@ const ago = (seconds) => new Date(Date.now() - seconds * 1000).toISOString();
 const zones = ['eu-1a', 'eu-1b', 'us-2a'];
 const roles = ['web', 'api', 'db', 'cache'];
 const members = Array.from({ length: size }, (_, at) => ({
-  name: `node${at + 1}`,
+  name: flags['name-form'].replace('#', at + 1),
   id: hex(32),
   address: `10.0.${Math.floor(at / 250)}.${(at % 250) + 1}:7420`,
   state: 'alive',

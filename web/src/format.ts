@@ -42,3 +42,9 @@ const clock = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 export const clockTime = (time: string | number): string => clock.format(new Date(time));
 export const dayOf = (time: string | number): string => day.format(new Date(time));
+
+/** Tells the style sheet how much room names need. Longer ones wrap. */
+export function nameLength(members: readonly { name: string }[]): Record<string, string> {
+  const longest = members.reduce((most, member) => Math.max(most, member.name.length), 0);
+  return { '--name-length': String(Math.min(longest, 48)) };
+}

@@ -3,8 +3,9 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Member, State } from './api';
-import { age, compareNames, count, duration, milliseconds, plural } from './format';
+import { age, compareNames, count, duration, milliseconds, nameLength, plural } from './format';
 import { Mark, stateNames, states, stateSigns } from './mark';
+import { List } from './member_list';
 import type { Model } from './model';
 
 type Shape = 'tiles' | 'list';
@@ -126,7 +127,7 @@ export function Members({ model, onOpen }: { model: Model; onOpen: OnOpen }) {
 
 // --- Tiles --------------------------------------------------------------------------------------
 
-interface Shown {
+export interface Shown {
   members: Member[];
   self: string;
   onOpen: OnOpen;
@@ -187,6 +188,7 @@ function Tiles({ members, self, onOpen, tag }: Shown & { tag: string }) {
       <div
         role="group"
         aria-label="Members"
+        style={nameLength(members)}
         onClick={onClick}
         onKeyDown={onKeyDown}
         onFocusIn={note}
@@ -309,82 +311,4 @@ function neighbour(place: HTMLElement, from: HTMLElement, key: string): HTMLElem
   return key === 'ArrowDown'
     ? tiles.slice(at + 1).find(isBeside)
     : tiles.slice(0, Math.max(at, 0)).findLast(isBeside);
-}
-
-// --- List ---------------------------------------------------------------------------------------
-
-const rowHeight = 36;
-const listHeight = 15 * rowHeight;
-
-/** Only the rows that can be seen are in the page. */
-function List({ members, self, onOpen }: Shown) {
-  const [top, setTop] = useState(0);
-  const first = Math.max(0, Math.floor(top / rowHeight) - 5);
-  const last = Math.min(members.length, first + listHeight / rowHeight + 10);
-  if (members.length === 0) return null;
-  return (
-    <div class="list" role="table" aria-label="Members" aria-rowcount={members.length + 1}>
-      <div class="list-head" role="row">
-        <span role="columnheader">Member</span>
-        <span role="columnheader">Address</span>
-        <span role="columnheader" class="number">
-          Round trip
-        </span>
-        <span role="columnheader" class="number">
-          Unchanged for
-        </span>
-        <span role="columnheader" class="tags">
-          Tags
-        </span>
-      </div>
-      <div
-        class="list-rows"
-        style={{ height: `${Math.min(listHeight, members.length * rowHeight)}px` }}
-        onScroll={(event) => setTop(event.currentTarget.scrollTop)}
-      >
-        <div
-          style={{
-            height: `${members.length * rowHeight}px`,
-            paddingTop: `${first * rowHeight}px`,
-          }}
-        >
-          {members.slice(first, last).map((member, at) => (
-            <div
-              key={member.name}
-              role="row"
-              aria-rowindex={first + at + 2}
-              class="list-row"
-              onClick={() => onOpen(member)}
-            >
-              <span role="cell" class="who">
-                <Mark state={member.state} />
-                <button class="name">{member.name}</button>
-                <span class="soft">
-                  {member.name === self
-                    ? 'this agent'
-                    : member.state === 'alive'
-                      ? ''
-                      : stateNames[member.state]}
-                </span>
-              </span>
-              <span role="cell" class="address">
-                {member.address}
-              </span>
-              <span role="cell" class="number">
-                {milliseconds(member.rtt_ms)}
-              </span>
-              <span role="cell" class="number">
-                {duration(age(member.since))}
-              </span>
-              <span role="cell" class="tags">
-                {Object.entries(member.tags)
-                  .map(([key, value]) => `${key}=${value}`)
-                  .join(' ')}
-              </span>
-            </div>
-          ))}
-        </div>
-      </div>
-    </div>
-  );
 }
