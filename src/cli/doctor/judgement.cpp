@@ -146,7 +146,8 @@ Finding judge_members(const AgentFacts& agent) {
     finding.advice.push_back({"check how long each has been silent", "rollcall suspects"});
   }
   for (const std::string& name : first_of(failed)) {
-    finding.advice.push_back({"start the agent of " + name + "; or, if it will not come back",
+    finding.advice.push_back({"start the agent of " + name +
+                                  ", or check the network if it runs; if it will not come back",
                               "rollcall force-leave " + name});
   }
   return finding;
