@@ -78,7 +78,7 @@ AgentFacts facts_in(const Json& status, const Json& config) {
 
 // --- Whom members reach --------------------------------------------------------------------------
 
-OutlookFacts outlook_in(const Json& answer) {
+OutlookFacts outlook_in(const Json& answer, std::chrono::steady_clock::time_point asked) {
   OutlookFacts outlook{.member = field_text(answer, "member")};
   const Json told = Json::parse(field_text(answer, "text"), nullptr, /*allow_exceptions=*/false);
   if (field_text(answer, "state") != "answered" || !told.is_object()) {
@@ -88,6 +88,8 @@ OutlookFacts outlook_in(const Json& answer) {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   outlook.clock_ahead = std::chrono::milliseconds(number<std::int64_t>(told, "time_ms")) -
                         std::chrono::floor<std::chrono::milliseconds>(now);
+  outlook.answer_time =
+      std::chrono::ceil<std::chrono::milliseconds>(std::chrono::steady_clock::now() - asked);
   for (const Json& path : part(told, "paths")) {
     outlook.paths.push_back({.member = field_text(path, "member"),
                              .stream = flag(path, "stream"),
@@ -114,11 +116,12 @@ std::string target_for(const AgentFacts& agent) {
 void ask_for_outlooks(const AgentOptions& options, AgentFacts& agent) {
   const auto server = server_of(options);
   if (!server) return;
-  const auto on_event = [&agent](const http::StreamEvent& event) {
+  const auto asked = std::chrono::steady_clock::now();
+  const auto on_event = [&agent, asked](const http::StreamEvent& event) {
     const Json answer = Json::parse(event.data, nullptr, /*allow_exceptions=*/false);
     if (event.type == "end") agent.outlook_trouble = field_text(answer, "error");
     if (event.type == "answer" && field_text(answer, "state") != "heard") {
-      agent.outlooks.push_back(outlook_in(answer));
+      agent.outlooks.push_back(outlook_in(answer, asked));
     }
     return http::Flow::go_on;
   };

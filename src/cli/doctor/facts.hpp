@@ -35,8 +35,10 @@ struct OutlookFacts {
   /// Why it did not answer; empty: it did.
   std::string trouble = {};
   std::vector<PathFacts> paths = {};
-  /// How far its clock is ahead of this machine's.
+  /// How far the time in its answer was ahead of this machine's when the answer arrived.
   std::chrono::milliseconds clock_ahead{0};
+  /// From the question to the answer. It read its clock at some moment in between.
+  std::chrono::milliseconds answer_time{0};
 };
 
 /// A running agent, by its own words.

@@ -183,8 +183,10 @@ Finding judge_clocks(const DoctorFacts& facts) {
   if (facts.agent) {
     for (const OutlookFacts& outlook : facts.agent->outlooks) {
       if (!outlook.trouble.empty() || outlook.member == facts.agent->name) continue;
-      ahead.push_back(outlook.clock_ahead);
-      if (std::chrono::abs(outlook.clock_ahead) > clock_apart_max) apart.push_back(outlook.member);
+      // The smallest difference that fits the answer: a slow answer is no slow clock.
+      ahead.push_back(
+          std::clamp(0ms, outlook.clock_ahead, outlook.clock_ahead + outlook.answer_time));
+      if (std::chrono::abs(ahead.back()) > clock_apart_max) apart.push_back(outlook.member);
     }
   }
   if (!apart.empty()) {

@@ -217,6 +217,16 @@ TEST(DoctorJudgement, FindsWhoseClockIsWrong) {
   EXPECT_THAT(complaints(facts), HasSubstr("the clock of this machine differs from the others by"));
 }
 
+TEST(DoctorJudgement, DoesNotTakeALateAnswerForAWrongClock) {
+  DoctorFacts facts = healthy();
+  facts.agent->outlooks[2].clock_ahead = -1500ms;
+  facts.agent->outlooks[2].answer_time = 1600ms;
+  EXPECT_EQ(complaints(facts), "");
+
+  facts.agent->outlooks[2].clock_ahead = -6600ms;
+  EXPECT_THAT(complaints(facts), HasSubstr("<n3> differs from the others by 5.0s"_named));
+}
+
 TEST(DoctorJudgement, LooksAtThisMachine) {
   DoctorFacts facts = healthy();
   facts.agent->descriptors_max = 64;
