@@ -15,13 +15,20 @@ constexpr std::size_t name_columns_min = 13;
 /// For names in a sentence that is cut anyway.
 constexpr std::size_t name_columns_usual = 24;
 
-/// The text, with `change` applied to each word that names a member.
+/// Events also name members that are no longer listed.
+bool is_long_name(const Picture& picture, std::string_view word) {
+  if (word.size() <= name_columns_min) return false;
+  return picture.find(word) != nullptr ||
+         std::ranges::find(picture.events, word, &SeenEvent::member) != picture.events.end();
+}
+
+/// The text, with `change` applied to each long name of a member.
 template <class Change>
 std::string with_names(const Picture& picture, std::string_view text, const Change& change) {
   std::string result;
   while (!text.empty()) {
     const std::string_view word = text.substr(0, text.find_first_of(" ,:;()'"));
-    result += picture.find(word) != nullptr ? change(word) : std::string(word);
+    result += is_long_name(picture, word) ? change(word) : std::string(word);
     const std::string_view separator = text.substr(word.size(), 1);
     result += separator;
     text.remove_prefix(word.size() + separator.size());

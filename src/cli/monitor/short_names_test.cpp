@@ -65,6 +65,14 @@ TEST_F(MonitorShortNamesTest, ASmallScreenTellsWhoFailedAndHowTheAgentIs) {
               HasSubstr(" failed, reported by "));
 }
 
+TEST_F(MonitorShortNamesTest, ShortensTheNameOfAMemberThatIsNoLongerListed) {
+  const Json removed = event_json(8, "member-reap", member_json(sample::host_name(206), "failed"));
+  take(picture_, {.about = About::past_events, .answer = Json::array({removed})}, noon);
+  ASSERT_EQ(picture_.find(sample::host_name(206)), nullptr);
+
+  EXPECT_THAT(screen({}), ContainsRegex("-206[^ ]* was removed from the list\n"));
+}
+
 TEST_F(MonitorShortNamesTest, LeavesWholeWhatFits) {
   const std::string text = sample::host_name(16) + " failed, reported by " + sample::host_name(26);
 
