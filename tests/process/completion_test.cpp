@@ -26,8 +26,7 @@ class CompletionTest : public testing::Test {
   /// What `rollcall WORDS` prints, in a file.
   std::string printed(const std::string& words) {
     const std::string file = (directory_.path() / "printed").string();
-    const RunResult result =
-        run({"sh", "-c", "'" + program_under_test() + "' " + words + " > " + file});
+    const RunResult result = run({"sh", "-c", program_for_shell() + " " + words + " > " + file});
     EXPECT_EQ(result.status, 0) << result.err;
     return file;
   }
@@ -35,11 +34,11 @@ class CompletionTest : public testing::Test {
   std::string typed(const std::string& shell, const std::string& lines) {
     const std::string input = (directory_.path() / "lines").string();
     std::ofstream(input) << "rollcall() { echo \"called: $*;\"; }\n" << lines;
-    const RunResult result = run(
-        {"sh", "-c",
-         "cd " + directory_.path().string() +
-             " && python3 " ROLLCALL_SOURCE_DIR "/tests/clients/typed.py " + shell + " < " + input},
-        {"TERM=xterm", "HOME=" + directory_.path().string()});
+    const RunResult result = run({"sh", "-c",
+                                  "cd " + directory_.path().string() + " && python3 " +
+                                      shell_word(ROLLCALL_SOURCE_DIR "/tests/clients/typed.py") +
+                                      " " + shell + " < " + input},
+                                 {"TERM=xterm", "HOME=" + directory_.path().string()});
     EXPECT_EQ(result.status, 0) << result.err;
     return result.out;
   }

@@ -229,7 +229,7 @@ TEST_F(GroupLeadTest, ACommandAtATerminalIsStoppedContinuedAndInterrupted) {
   const Agents agents = start_voters(1);
   const auto script = directory() / "job.sh";
   std::ofstream(script) << "set -m\n"
-                        << program_under_test() << " group lead job " << "a"_id
+                        << program_for_shell() << " group lead job " << "a"_id
                         << " --ttl 60s -- sh -c '"
                            "trap \"echo interrupted; exit 5\" INT; echo ready; read word; "
                            "echo got $word; while :; do sleep 0.05; done'\n"

@@ -8,6 +8,7 @@
 
 #include <gmock/gmock.h>
 
+#include "base/text.hpp"
 #include "http/server.hpp"
 #include "process/agents.hpp"
 
@@ -157,8 +158,8 @@ TEST_F(HandlersSoloTest, KeepTheUpstreamsOfNginx) {
                            .err = place + "/proxy.err"})};
 
   // A line for each run, written before the upstreams are: nginx writes its own log later.
-  const std::string handler = "service:web=echo >> " + place +
-                              "/runs; " ROLLCALL_SOURCE_DIR "/examples/nginx/upstreams.py " +
+  const std::string handler = "service:web=echo >> " + place + "/runs; " +
+                              shell_word(ROLLCALL_SOURCE_DIR "/examples/nginx/upstreams.py") + " " +
                               place + "/web.conf " + nginx + " -s reload";
   std::vector<AgentProcess*> agents = {
       &start({.name = host_name(1), .flags = {"--handler", handler}})};

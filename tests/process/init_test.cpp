@@ -103,7 +103,7 @@ TEST_F(InitTest, ThreeMachinesFormASealedClusterWithTheLineThatIsPrinted) {
     std::string words;
     for (const std::string& word : machines[i]->particulars()) words += " '" + word + "'";
     const RunResult next =
-        run({"sh", "-c", show_key + " | " + program_under_test() + line.substr(8) + words});
+        run({"sh", "-c", show_key + " | " + program_for_shell() + line.substr(8) + words});
     ASSERT_EQ(next.status, 0) << next.err;
     EXPECT_THAT(line_with(next.out, "rollcall init --join "), line);
   }

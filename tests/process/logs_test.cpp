@@ -94,7 +94,7 @@ TEST_F(LogsTest, EndWithTheirReader) {
   start_three();
   ASSERT_EQ(logs({"generate", "--size", "50MB"}).status, 0);
   const std::string asking =
-      program_under_test() + " logs grep '' --http " + agents_.front()->http() + " | head -n 1";
+      program_for_shell() + " logs grep '' --http " + agents_.front()->http() + " | head -n 1";
   for (int i = 0; i < 6; ++i) {  // more than a member searches at a time
     EXPECT_THAT(run({"/bin/sh", "-c", asking}).out, HasSubstr("made by"));
   }

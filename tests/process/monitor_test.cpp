@@ -20,7 +20,8 @@ class Terminal {
     std::ofstream(directory_ / "script")
         << "settings=$(stty -g)\n"
         << "echo 'before the monitor'\n"
-        << "sh -c 'echo $$ >" << (directory_ / "pid").string() << "; exec " << command << "'\n"
+        << "sh -c " << shell_word("echo $$ >" + (directory_ / "pid").string() + "; exec " + command)
+        << "\n"
         << "echo \"ended with $?\"\n"
         << "[ \"$settings\" = \"$(stty -g)\" ] && echo 'as it was'\n"
         << "exec sleep 1000\n";
@@ -70,7 +71,7 @@ class MonitorTest : public ProcessTest {
   }
   [[nodiscard]] Terminal monitor(const AgentProcess& agent, const std::string& flags = "") const {
     EXPECT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
-    return {directory(), program_under_test() + " monitor --http " + agent.http() + " " + flags};
+    return {directory(), program_for_shell() + " monitor --http " + agent.http() + " " + flags};
   }
 };
 
@@ -160,7 +161,7 @@ TEST_F(MonitorTest, ShowsAThousandMembers) {
        .out = log,
        .err = log});
   ASSERT_TRUE(eventually([&] { return read_file(log).contains("members"); })) << read_file(log);
-  Terminal terminal(directory(), program_under_test() + " monitor --http " + port.address());
+  Terminal terminal(directory(), program_for_shell() + " monitor --http " + port.address());
 
   terminal.shows("1000 members   3 failed   4 suspected   993 alive");
   terminal.gets("End");

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <string>
 
+#include "base/text.hpp"
+
 namespace rollcall {
 
 /// The program `rollcall` that the process tests run: that of this build, or the one that the
@@ -12,6 +14,11 @@ namespace rollcall {
 inline std::string program_under_test() {
   const char* other = std::getenv("PROGRAM_UNDER_TEST");
   return other != nullptr ? other : ROLLCALL_BINARY;
+}
+
+/// The same for a shell's command line. Its path may contain spaces.
+inline std::string program_for_shell() {
+  return shell_word(program_under_test());
 }
 
 }  // namespace rollcall

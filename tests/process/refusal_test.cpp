@@ -159,7 +159,7 @@ TEST_F(ProcessTest, AnAgentWithoutANetworkDoesNotStart) {
   };
   if (alone("true").status != 0) GTEST_SKIP() << "only root can make a network of its own";
   const RunResult result =
-      alone("timeout 60 " + program_under_test() + " agent --http off --join 192.0.2.1:7420");
+      alone("timeout 60 " + program_for_shell() + " agent --http off --join 192.0.2.1:7420");
   EXPECT_EQ(result.status, 1);
   EXPECT_THAT(result.err, HasSubstr("agent: this machine has no address that 192.0.2.1:7420"));
 }
