@@ -53,11 +53,11 @@ if(ROLLCALL_PROGRAMS)
   rollcall_room(agent DEPENDS runtime http documents discovery
                 LINKS rollcall_yaml rollcall_log nlohmann_json::nlohmann_json CLI11::CLI11
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})
-  rollcall_embed(rollcall_agent agent/dashboard_files "${PROJECT_SOURCE_DIR}/web/dist"
+  rollcall_embed(rollcall_agent agent/files/dashboard_files "${PROJECT_SOURCE_DIR}/web/dist"
                  index.html app.js app.css)
-  rollcall_embed(rollcall_agent agent/openapi_files "${PROJECT_SOURCE_DIR}/src/agent/openapi"
+  rollcall_embed(rollcall_agent agent/files/openapi_files "${PROJECT_SOURCE_DIR}/src/agent/openapi"
                  openapi.json)
-  rollcall_embed(rollcall_agent agent/unit_files "${PROJECT_SOURCE_DIR}/deploy/systemd"
+  rollcall_embed(rollcall_agent agent/files/unit_files "${PROJECT_SOURCE_DIR}/deploy/systemd"
                  rollcall.service)
   rollcall_room(terminal DEPENDS base documents LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
   rollcall_room(cli DEPENDS agent http launcher terminal documents charts

@@ -11,7 +11,7 @@
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
-#include "agent/config_sources.hpp"
+#include "agent/config/config_sources.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -8,7 +8,7 @@
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "base/text.hpp"
 #include "cli/agent_client.hpp"
 #include "cli/commands.hpp"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "terminal/failure.hpp"
 
 namespace rollcall::cli {

@@ -7,7 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api_json.hpp"
+#include "agent/api/api_json.hpp"
 #include "base/leading.hpp"
 #include "base/text.hpp"
 #include "cli/group_lease.hpp"

@@ -7,7 +7,7 @@
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
-#include "agent/group_request.hpp"
+#include "agent/api/group_request.hpp"
 #include "base/text.hpp"
 #include "terminal/checks.hpp"
 

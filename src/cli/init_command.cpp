@@ -16,8 +16,8 @@
 #include <termios.h>
 #include <unistd.h>
 
-#include "agent/config.hpp"
-#include "agent/own_address.hpp"
+#include "agent/config/config.hpp"
+#include "agent/config/own_address.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "cli/commands.hpp"

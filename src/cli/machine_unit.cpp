@@ -8,7 +8,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "agent/unit_files.hpp"
+#include "agent/files/unit_files.hpp"
 
 namespace rollcall::cli {
 namespace {

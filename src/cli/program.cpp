@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/program.hpp"
 
-#include "agent/agent_command.hpp"
-#include "agent/config_sources.hpp"
+#include "agent/config/config_sources.hpp"
+#include "agent/daemon/agent_command.hpp"
 #include "cli/commands.hpp"
 #include "cli/help.hpp"
 #include "cli/lab_program.hpp"

@@ -14,8 +14,8 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-#include "agent/config_sources.hpp"
-#include "agent/rescue.hpp"
+#include "agent/config/config_sources.hpp"
+#include "agent/daemon/rescue.hpp"
 #include "cli/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/machine_user.hpp"

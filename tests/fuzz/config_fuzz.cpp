@@ -11,7 +11,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/config.hpp"
+#include "agent/config/config.hpp"
 #include "base/bytes.hpp"
 #include "base/check.hpp"
 

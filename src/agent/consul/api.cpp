@@ -9,7 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api_json.hpp"
+#include "agent/api/api_json.hpp"
 #include "agent/consul/filter_fields.hpp"
 #include "agent/consul/read.hpp"
 #include "base/text.hpp"

@@ -8,7 +8,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/agent_port.hpp"
+#include "agent/api/agent_port.hpp"
 #include "agent/consul/objects.hpp"
 #include "agent/consul/registration.hpp"
 #include "discovery/catalog.hpp"

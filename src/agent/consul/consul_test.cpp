@@ -3,12 +3,12 @@
 #include <gmock/gmock.h>
 #include <nlohmann/json.hpp>
 
+#include "agent/api/fake_agent_test.hpp"
 #include "agent/consul/api.hpp"
 #include "agent/consul/duration.hpp"
 #include "agent/consul/filter.hpp"
 #include "agent/consul/filter_fields.hpp"
 #include "agent/consul/registration.hpp"
-#include "agent/fake_agent_test.hpp"
 #include "discovery/members_test.hpp"
 #include "http/recording_responder_test.hpp"
 

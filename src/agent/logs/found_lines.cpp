@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "agent/api_json.hpp"
+#include "agent/api/api_json.hpp"
 
 namespace rollcall::agent {
 namespace {

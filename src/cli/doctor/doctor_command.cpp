@@ -12,9 +12,9 @@
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
-#include "agent/config.hpp"
-#include "agent/own_address.hpp"
-#include "agent/start_check.hpp"
+#include "agent/config/config.hpp"
+#include "agent/config/own_address.hpp"
+#include "agent/config/start_check.hpp"
 #include "cli/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/config_failure.hpp"

@@ -10,8 +10,8 @@
 
 #include <yaml-cpp/yaml.h>
 
-#include "agent/config.hpp"
-#include "agent/config_file.hpp"
+#include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 #include "base/ids.hpp"
 #include "cli/machine_unit.hpp"
 #include "cli/remote/host_facts.hpp"

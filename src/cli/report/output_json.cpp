@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api_json.hpp"
+#include "agent/api/api_json.hpp"
 #include "cli/report/output.hpp"
 
 namespace rollcall::cli::report {

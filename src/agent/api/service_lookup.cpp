@@ -1,0 +1,143 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/api/service_lookup.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <set>
+#include <string_view>
+
+#include <nlohmann/json.hpp>
+
+#include "agent/api/api.hpp"
+#include "agent/api/api_json.hpp"
+#include "base/address.hpp"
+#include "base/text.hpp"
+#include "discovery/distance.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+using discovery::Instance;
+using Json = nlohmann::ordered_json;
+
+/// What a name of a label cannot have becomes '_'.
+std::string label_of(std::string text) {
+  constexpr std::string_view allowed =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+  for (char& c : text) {
+    if (!allowed.contains(c)) c = '_';
+  }
+  return text;
+}
+
+/// {"id","service","address","port","tags","meta","health","note","member","state","rtt_ms"}
+Json instance_json(const MemberList& members, const Instance& instance) {
+  const auto& [member, service] = instance;
+  Json json = {{"id", service->id},
+               {"service", service->name},
+               {"address", host_of(instance)},
+               {"port", service->port},
+               {"tags", service->tags},
+               {"meta", service->meta},
+               {"health", to_text(service->health)},
+               {"note", service->note},
+               {"member", member->name},
+               {"state", to_text(member->state)},
+               {"rtt_ms", nullptr}};
+  using Milliseconds = std::chrono::duration<double, std::milli>;
+  const auto distance = discovery::distance_between(members, members.self(), *member);
+  if (distance && member->name != members.self().name) {
+    json["rtt_ms"] = Milliseconds(distance->rtt).count();
+  }
+  return json;
+}
+
+}  // namespace
+
+bool ServiceFilter::matches(const Service& service) const {
+  if (service.health != Health::passing && wants_passing) return false;
+  if (service.health == Health::critical && !wants_critical) return false;
+  return std::ranges::all_of(
+      tags, [&](const std::string& tag) { return std::ranges::binary_search(service.tags, tag); });
+}
+
+std::expected<ServiceFilter, http::Problem> filter_of(const http::Request& request,
+                                                      const MemberList& members) {
+  ServiceFilter filter;
+  for (const auto& [name, value] : request.query) {
+    if (name == "tag") filter.tags.push_back(value);
+  }
+  const auto passing = switch_parameter(request, "passing", false);
+  if (!passing) return std::unexpected(passing.error());
+  const auto critical = switch_parameter(request, "critical", false);
+  if (!critical) return std::unexpected(critical.error());
+  if (const auto near = request.parameter("near")) {
+    filter.near = *near == "self" ? members.self().name : *near;
+    if (members.find(filter.near) == nullptr) {
+      return std::unexpected(invalid_value(
+          "found '" + shown(*near) + "'; allowed: self, or the name of a member", "near"));
+    }
+  }
+  filter.wants_passing = *passing;
+  filter.wants_critical = *critical;
+  return filter;
+}
+
+Json look_up(const discovery::Catalog& catalog, const std::string& name,
+             const ServiceFilter& filter) {
+  std::vector<Instance> found = catalog.instances_of(name);
+  std::erase_if(found, [&filter](const Instance& one) { return !filter.matches(*one.service); });
+  if (!filter.near.empty()) discovery::sort_by_distance(found, catalog.members(), filter.near);
+  Json instances = Json::array();
+  for (const Instance& one : found) instances.push_back(instance_json(catalog.members(), one));
+  return {{"service", name},
+          {"count", instances.size()},
+          {"index", catalog.index_of(name)},
+          {"instances", std::move(instances)}};
+}
+
+Json list_services(const discovery::Catalog& catalog) {
+  Json services = Json::array();
+  for (const auto& [name, offer] : catalog.offers()) {
+    std::size_t passing = 0;
+    std::set<std::string> tags;
+    for (const Instance& one : offer.instances) {
+      if (one.service->health == Health::passing) ++passing;
+      tags.insert(one.service->tags.begin(), one.service->tags.end());
+    }
+    services.push_back({{"service", name},
+                        {"count", offer.instances.size()},
+                        {"passing", passing},
+                        {"tags", tags}});
+  }
+  return {{"count", services.size()}, {"services", std::move(services)}};
+}
+
+Json prometheus_targets(const discovery::Catalog& catalog) {
+  Json list = Json::array();
+  for (const auto& [name, offer] : catalog.offers()) {
+    for (const Instance& one : offer.instances) {
+      const auto& [member, service] = one;
+      if (service->port == 0 || service->health == Health::critical) continue;
+      Json labels = {{"__meta_rollcall_service", name},
+                     {"__meta_rollcall_id", service->id},
+                     {"__meta_rollcall_member", member->name},
+                     {"__meta_rollcall_health", to_text(service->health)},
+                     {"__meta_rollcall_tags", ","}};
+      // With a comma on both sides of each, so that ",eu," finds one.
+      for (const std::string& tag : service->tags) {
+        labels["__meta_rollcall_tags"].get_ref<std::string&>() += tag + ",";
+      }
+      for (const auto& [key, value] : service->meta) {
+        labels["__meta_rollcall_meta_" + label_of(key)] = value;
+      }
+      list.push_back({{"targets", {to_text(HostPort{host_of(one), service->port})}},
+                      {"labels", std::move(labels)}});
+    }
+  }
+  return list;
+}
+
+}  // namespace rollcall::agent

@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/api/value_json.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "agent/api/service_json.hpp"
+#include "schema/values.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+/// The kinds that JSON has a form of its own for; the rest are text.
+struct JsonForm {
+  const schema::Settings& settings;
+  const schema::Key& key;
+
+  Json operator()(const schema::AddressListField& field) const { return field.at.get(settings); }
+  Json operator()(const schema::RangeListField& field) const { return field.at.get(settings); }
+  Json operator()(const schema::PathListField& field) const { return field.at.get(settings); }
+  Json operator()(const schema::ServiceListField& field) const {
+    Json services = Json::array();
+    for (const Service& service : field.at.get(settings)) {
+      const Service plain{.name = service.name, .port = service.port};
+      const std::string word =
+          service.name + (service.port == 0 ? "" : ":" + std::to_string(service.port));
+      services.push_back(service == plain ? Json(word) : service_json(service));
+    }
+    return services;
+  }
+  Json operator()(const schema::TagsField& field) const {
+    Json tags = Json::object();
+    for (const auto& [name, value] : field.at.get(settings)) tags[name] = value;
+    return tags;
+  }
+  Json operator()(const schema::SwitchField& field) const {
+    return field.on == "true" ? Json(field.at.get(settings)) : text();
+  }
+  Json operator()(const schema::CountField& field) const { return number(field); }
+  Json operator()(const schema::NumberField& field) const { return number(field); }
+  Json operator()(const auto&) const { return text(); }
+
+ private:
+  [[nodiscard]] Json text() const { return schema::value_text(settings, key); }
+  [[nodiscard]] Json number(const auto& field) const {
+    const auto value = field.at.get(settings);
+    return value == 0 && !field.zero_word.empty() ? text() : Json(value);
+  }
+};
+
+}  // namespace
+
+Json value_json(const schema::Settings& settings, const schema::Key& key) {
+  return std::visit(JsonForm{settings, key}, key.field);
+}
+
+}  // namespace rollcall::agent

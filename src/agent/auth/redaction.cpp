@@ -1,0 +1,47 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/auth/redaction.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+constexpr std::string_view scheme_end = "://";
+constexpr std::string_view omitted = "...";
+
+/// The text up to and including the first of the separators, and a mark for the rest.
+std::string cut_after(std::string_view text, std::string_view separators, std::size_t from) {
+  const std::size_t at = text.find_first_of(separators, from);
+  if (at == std::string_view::npos || at + 1 == text.size()) return std::string(text);
+  return std::string(text.substr(0, at + 1)).append(omitted);
+}
+
+}  // namespace
+
+std::string redacted_target(std::string_view target) {
+  std::string text = cut_after(target, "?#", 0);
+  const std::size_t scheme = text.find(scheme_end);
+  if (scheme == std::string::npos) return text;
+  const std::size_t host = scheme + scheme_end.size();
+  const std::size_t user_end = text.rfind('@', text.find('/', host));
+  if (user_end != std::string::npos && user_end >= host) text.erase(host, user_end + 1 - host);
+  return text;
+}
+
+std::string redacted_action(std::string_view action) {
+  // A command line may begin with NAME=VALUE.
+  const std::size_t word_end = action.find_first_of(" \t\n=");
+  const std::size_t scheme = action.find(scheme_end);
+  if (scheme >= word_end) return cut_after(action, " \t\n=", 0);
+  return cut_after(redacted_target(action), "/ \t\n", scheme + scheme_end.size());
+}
+
+void redact(schema::Settings& settings) {
+  for (auto& [trigger, action] : settings.handlers) action = redacted_action(action);
+  for (Service& service : settings.services) {
+    std::string& target = service.check.target;
+    const bool is_command = service.check.type == CheckType::command;
+    target = is_command ? redacted_action(target) : redacted_target(target);
+  }
+}
+
+}  // namespace rollcall::agent

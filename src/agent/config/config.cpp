@@ -1,0 +1,352 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/config/config.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <cstring>
+#include <fstream>
+#include <iterator>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "agent/api/value_json.hpp"
+#include "agent/auth/certificate_watch.hpp"
+#include "agent/auth/token_gate.hpp"
+#include "agent/config/config_agreement.hpp"
+#include "agent/config/config_protections.hpp"
+#include "agent/handlers/event_handlers.hpp"
+#include "base/peer_address.hpp"
+#include "base/text.hpp"
+#include "discovery/dns_message.hpp"
+#include "http/server.hpp"
+#include "runtime/embedding/checked_options.hpp"
+#include "runtime/node/hosts_file.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+using Json = nlohmann::ordered_json;
+
+std::string unknown_key_message(const std::string& key) {
+  if (key == "config") return "a configuration file cannot name another one; remove this";
+  const std::string_view meant = schema::nearest_key(key);
+  if (!meant.empty()) return "no such key; did you mean " + std::string(meant) + "?";
+  return "no such key; 'rollcall agent --help' lists them all";
+}
+
+/// Collects the layers of one configuration.
+bool is_dns_domain(const std::string& text) {
+  const auto domain = discovery::parse_dns_name(text);
+  return domain && std::ranges::all_of(*domain, is_valid_label);
+}
+
+class Resolver {
+ public:
+  void add(const RawConfig& layer) {
+    problems_.insert(problems_.end(), layer.problems.begin(), layer.problems.end());
+    config_.warnings.insert(config_.warnings.end(), layer.warnings.begin(), layer.warnings.end());
+    for (const Assignment& assignment : layer.assignments) add(assignment);
+  }
+
+  std::expected<Config, ConfigProblems> finish() {
+    shorten_default_timeout();
+    if (problems_.empty()) check_whole();
+    if (!problems_.empty()) return std::unexpected(std::move(problems_));
+    return std::move(config_);
+  }
+
+ private:
+  void add(const Assignment& assignment) {
+    const Key* const key = schema::find_key(assignment.key);
+    if (key == nullptr) {
+      problems_.push_back({assignment.origin, assignment.key, unknown_key_message(assignment.key)});
+      return;
+    }
+    const bool was_protected = is_protected_by(*key);
+    if (auto assigned = schema::assign(config_.settings, *key, assignment.value); !assigned) {
+      problems_.push_back({assignment.origin, assignment.key, std::move(assigned).error()});
+      return;
+    }
+    if (was_protected && !is_protected_by(*key)) {
+      problems_.push_back({assignment.origin, assignment.key,
+                           "is empty, which would switch off the protection of " +
+                               agent::to_text(config_.origin_of(key->name)) +
+                               "; give a value, or remove it there"});
+      return;
+    }
+    config_.origins.insert_or_assign(std::string(key->name), assignment.origin);
+  }
+
+  [[nodiscard]] bool is_protected_by(const Key& key) const {
+    return is_protection(key) && !schema::value_text(config_.settings, key).empty();
+  }
+
+  /// Who asks only for a shorter interval should not be told that the default timeout is longer.
+  void shorten_default_timeout() {
+    Settings& settings = config_.settings;
+    if (config_.origins.contains("probe-timeout")) return;
+    settings.probe_timeout = std::min(settings.probe_timeout, settings.probe_interval / 2);
+  }
+
+  void check_whole() {
+    for (const FieldProblem& problem : runtime::problems_of(config_.settings)) {
+      report(problem.field, problem.message);
+    }
+    const std::string& domain = config_.settings.dns_domain;
+    if (!is_dns_domain(domain)) {
+      report("dns-domain", "found '" + shown(domain) +
+                               "'; allowed: a domain, such as rollcall or svc.example.com");
+    }
+    for (const auto& problems :
+         {problems_of_agreement(config_.settings), problems_of_certificate(config_.settings),
+          problems_of_handlers(config_.settings)}) {
+      for (const KeyProblem& problem : problems) report(problem.key, problem.message);
+    }
+  }
+
+  void report(const std::string& key, std::string message) {
+    problems_.push_back({config_.origin_of(key), key, std::move(message)});
+  }
+
+  Config config_;
+  ConfigProblems problems_;
+};
+
+/// A word that YAML reads back as the same text without quotes.
+bool is_plain_word(const std::string& text) {
+  if (parse_duration(text)) return true;
+  if (text == "null" || text == "Null" || text == "NULL") return false;
+  if (text == "true" || text == "false") return false;
+  constexpr std::string_view first = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ/";
+  constexpr std::string_view further = "0123456789._/-";
+  return !text.empty() && first.find(text.front()) != std::string_view::npos &&
+         std::ranges::all_of(text, [&](char c) {
+           return first.find(c) != std::string_view::npos ||
+                  further.find(c) != std::string_view::npos;
+         });
+}
+
+std::string yaml_value(const Json& value) {
+  if (value.is_string()) {
+    const auto text = value.get<std::string>();
+    return is_plain_word(text) ? text : value.dump();
+  }
+  return value.dump();  // JSON is YAML
+}
+
+bool has_no_value(const Json& value) {
+  return (value.is_string() && value.get<std::string>().empty()) ||
+         (value.is_structured() && value.empty());
+}
+
+/// The members that a hosts file names, as text.
+std::expected<std::vector<std::string>, ConfigProblem> read_hosts(const std::string& file) {
+  const auto found = runtime::read_hosts_file(file);
+  if (!found) {
+    Origin origin{.source = Origin::Source::file, .name = file};
+    origin.line = found.error().line;
+    origin.column = origin.line > 0 ? 1 : 0;
+    return std::unexpected(ConfigProblem{origin, "hosts", found.error().message});
+  }
+  std::vector<std::string> hosts;
+  for (const HostPort& host : *found) hosts.push_back(peer_text(host));
+  return hosts;
+}
+
+/// "DURATION|auto, 100ms to 1h".
+std::string allowed_text(const Key& key) {
+  const std::string range = schema::range_text(key);
+  return schema::value_name(key) + (range.empty() ? "" : ", " + range);
+}
+
+/// The key of the cluster. One that did not get here must not make an open cluster.
+std::expected<std::string, ConfigProblem> key_in(const Environment& environment,
+                                                 const std::vector<std::string>& own_variables) {
+  const std::string variable = "ROLLCALL_KEY";
+  const auto key = environment(variable);
+  const bool is_set = key || std::ranges::find(own_variables, variable) != own_variables.end();
+  if (is_set && key.value_or("").find_first_not_of(" \t\r\n") == std::string::npos) {
+    return std::unexpected(
+        ConfigProblem{{.source = Origin::Source::environment, .name = variable},
+                      "",
+                      "is empty; give it a key, or unset it for members that speak in the open"});
+  }
+  return key.value_or("");
+}
+
+std::string_view to_text(Scope scope) {
+  return scope == Scope::cluster ? "cluster" : "local";
+}
+std::string_view to_text(Reload reload) {
+  switch (reload) {
+    case Reload::at_start:
+      return "at start";
+    case Reload::on_sighup:
+      return "on SIGHUP";
+    case Reload::live:
+      return "while the cluster runs";
+  }
+  return "at start";
+}
+
+}  // namespace
+
+Origin Config::origin_of(std::string_view key) const {
+  const auto found = origins.find(key);
+  return found == origins.end() ? Origin{} : found->second;
+}
+
+std::expected<Config, ConfigProblems> resolve(const std::vector<RawConfig>& layers) {
+  Resolver resolver;
+  for (const RawConfig& layer : layers) resolver.add(layer);
+  return resolver.finish();
+}
+
+std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
+                                                  const Environment& environment,
+                                                  const std::vector<std::string>& own_variables) {
+  std::vector<RawConfig> layers;
+  const auto file = flags.config_file ? flags.config_file : environment("ROLLCALL_CONFIG");
+  if (file) layers.push_back(read_config_file(*file));
+  layers.push_back(read_environment(environment));
+  layers.push_back(flags.raw);
+  auto config = resolve(layers);
+  if (!config) return config;
+  for (const auto& sentences :
+       {overruled_variables(environment, *config), ignored_variables(own_variables)}) {
+    config->warnings.insert(config->warnings.end(), sentences.begin(), sentences.end());
+  }
+  config->file = file.value_or("");
+  if (config->settings.key_file.empty()) {
+    auto key = key_in(environment, own_variables);
+    if (!key) return std::unexpected(ConfigProblems{std::move(key).error()});
+    if (!key->empty()) {
+      config->origins.insert_or_assign(
+          "key-file", Origin{.source = Origin::Source::environment, .name = "ROLLCALL_KEY"});
+    }
+    config->settings.keys = std::move(*key);
+  }
+  std::ranges::move(empty_protections(*config, own_variables),
+                    std::back_inserter(config->warnings));
+  return config;
+}
+
+std::expected<Config, ConfigProblems> load_config_file(const std::string& file) {
+  auto config = resolve({read_config_file(file)});
+  if (config) config->warnings = empty_protections(*config, {});
+  return config;
+}
+
+std::string dump_yaml(const Config& config) {
+  std::string yaml;
+  for (const Key& key : schema::all_keys()) {
+    const Json value = value_json(config.settings, key);
+    // A key without a value, such as a name that is the host's, cannot be written as one.
+    if (has_no_value(value)) yaml += "# ";
+    yaml += std::string(key.name) + ": " + yaml_value(value);
+    const Origin origin = config.origin_of(key.name);
+    if (origin.source != Origin::Source::built_in) yaml += "  # " + agent::to_text(origin);
+    yaml += '\n';
+  }
+  return yaml;
+}
+
+Json config_json(const Config& config) {
+  Json json = Json::object();
+  for (const Key& key : schema::all_keys()) {
+    json[std::string(key.name)] = value_json(config.settings, key);
+  }
+  return json;
+}
+
+Json config_details_json(const Config& config) {
+  Json json = Json::object();
+  for (const Key& key : schema::all_keys()) {
+    json[std::string(key.name)] = {{"value", value_json(config.settings, key)},
+                                   {"default", value_json({}, key)},
+                                   {"origin", agent::to_text(config.origin_of(key.name))},
+                                   {"allowed", allowed_text(key)},
+                                   {"variable", schema::variable_name(key)},
+                                   {"scope", to_text(key.scope)},
+                                   {"taken", to_text(key.reload)},
+                                   {"help", key.help}};
+  }
+  return json;
+}
+
+std::expected<std::vector<std::string>, ConfigProblem> seeds_of(const Config& config) {
+  std::vector<std::string> seeds = config.settings.seeds;
+  if (config.settings.hosts_file.empty()) return seeds;
+  auto hosts = read_hosts(config.settings.hosts_file);
+  if (!hosts) return std::unexpected(std::move(hosts).error());
+  seeds.insert(seeds.end(), hosts->begin(), hosts->end());
+  return seeds;
+}
+
+ConfigProblems problems_at_start(const Config& config) {
+  ConfigProblems problems;
+  const Settings& settings = config.settings;
+  for (const auto& [key, address] : {std::pair("http", &settings.http),
+                                     {"dns", &settings.dns},
+                                     {"consul-api", &settings.consul_api}}) {
+    if (address->empty()) continue;
+    const auto problem = http::Server::problem_of(*address);
+    if (!problem) continue;
+    const bool may_pass = problem->kind != http::BindError::Kind::bad_address;
+    problems.push_back({config.origin_of(key), key, problem->message, may_pass});
+  }
+  if (const auto seeds = seeds_of(config); !seeds) problems.push_back(seeds.error());
+  if (const auto password = registry_password_of(config); !password) {
+    problems.push_back(password.error());
+  }
+  if (const std::string& file = config.settings.token_file; !file.empty()) {
+    if (const auto tokens = read_token_file(file); !tokens) {
+      problems.push_back({config.origin_of("token-file"), "token-file", tokens.error()});
+    }
+  }
+  if (!config.settings.http_cert_file.empty()) {
+    const auto read = read_certificate(config.settings, std::chrono::system_clock::now());
+    if (!read) {
+      const KeyProblem& problem = read.error();
+      problems.push_back({config.origin_of(problem.key), problem.key, problem.message});
+    }
+  }
+  if (!problems.empty()) return problems;
+  const auto checked = runtime::check_options(static_cast<const Options&>(config.settings));
+  if (checked) return {};
+  const Error& error = checked.error();
+  const bool may_pass = error.code == ErrorCode::cannot_bind;
+  return {{config.origin_of(error.field), error.field, error.message, may_pass}};
+}
+
+std::string reference_markdown() {
+  std::string text = "| key | value | default | meaning |\n| --- | --- | --- | --- |\n";
+  for (const Key& key : schema::all_keys()) {
+    std::string value = schema::value_name(key);
+    for (std::size_t at = 0; (at = value.find('|', at)) != std::string::npos; at += 2) {
+      value.insert(at, "\\");
+    }
+    const std::string given = schema::value_text({}, key);
+    const std::string range = schema::range_text(key);
+    text += "| `" + std::string(key.name) + "` | `" + value + "`" +
+            (range.empty() ? "" : ", " + range) + " | " + (given.empty() ? "" : "`" + given + "`") +
+            " | " + std::string(key.help);
+    if (!key.aliases.empty()) {
+      text += " Also:";
+      for (const std::string_view alias : key.aliases) text += " `" + std::string(alias) + "`";
+      text += ".";
+    }
+    if (key.reload == Reload::live) text += " One of the cluster's settings.";
+    if (key.scope == Scope::cluster && key.reload != Reload::live) {
+      text += " Should be the same on every member.";
+    }
+    if (key.reload == Reload::on_sighup) text += " Reread on SIGHUP.";
+    text += " |\n";
+  }
+  return text;
+}
+
+}  // namespace rollcall::agent

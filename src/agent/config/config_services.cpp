@@ -1,0 +1,85 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/config/config_services.hpp"
+
+#include <charconv>
+#include <cstdint>
+
+#include <nlohmann/json.hpp>
+#include <yaml-cpp/yaml.h>
+
+#include "agent/api/service_json.hpp"
+#include "base/text.hpp"
+#include "runtime/node/service_facts.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+using Json = nlohmann::ordered_json;
+using Converted = std::expected<Json, std::string>;
+
+/// A service, its check or meta, and their values.
+constexpr int levels_max = 3;
+
+/// Words are text, however they look: a tag 5 is "5". Only these fields are numbers.
+Json scalar_json(const std::string& name, const std::string& text) {
+  std::uint64_t number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  const bool is_number = error == std::errc() && end == text.data() + text.size();
+  const bool is_numeric =
+      name == "port" || name == "misses" || name == "successes" || name == "status";
+  return is_number && is_numeric ? Json(number) : Json(text);
+}
+
+Converted to_json(const std::string& name, const YAML::Node& node, int levels);
+
+Converted map_json(const YAML::Node& map, int levels) {
+  Json json = Json::object();
+  for (const auto& entry : map) {
+    if (!entry.first.IsScalar()) return std::unexpected("found a key that is not a plain word");
+    const std::string& key = entry.first.Scalar();
+    if (json.contains(key)) return std::unexpected("found '" + shown(key) + "' twice");
+    auto value = to_json(key, entry.second, levels - 1);
+    if (!value) return value;
+    json[key] = std::move(*value);
+  }
+  return json;
+}
+
+Converted to_json(const std::string& name, const YAML::Node& node, int levels) {
+  if (levels == 0) {
+    return std::unexpected(shown(name) + ": found a value that is nested too deeply");
+  }
+  if (node.IsNull()) return Json();
+  if (node.IsScalar() && is_utf8(node.Scalar())) return scalar_json(name, node.Scalar());
+  if (node.IsMap()) return map_json(node, levels);
+  if (!node.IsSequence()) return std::unexpected(shown(name) + ": found bytes that are not UTF-8");
+  Json list = Json::array();
+  for (const auto& item : node) {
+    auto value = to_json(name, item, levels - 1);
+    if (!value) return value;
+    list.push_back(std::move(*value));
+  }
+  return list;
+}
+
+}  // namespace
+
+std::expected<Service, std::string> service_of(const YAML::Node& map) {
+  const Converted json = to_json("", map, levels_max);
+  if (!json) return std::unexpected(json.error());
+  const auto service = service_in(*json, {}, CommandChecks::allowed);
+  if (!service) {
+    const http::Problem& problem = service.error();
+    return std::unexpected((problem.field.empty() ? "" : problem.field + ": ") + problem.message);
+  }
+  // What the agent would object to at its start is said here, where its place is known.
+  if (const auto checked = runtime::checked_service(*service); !checked) {
+    const Error& error = checked.error();
+    return std::unexpected((error.field == "service" ? "name" : error.field) + ": " +
+                           error.message);
+  }
+  return *service;
+}
+
+}  // namespace rollcall::agent

@@ -1,0 +1,20 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/daemon/memory.hpp"
+
+#include <malloc.h>
+
+namespace rollcall::agent {
+
+void prefer_little_memory() {
+  constexpr int threshold = 128 << 10;
+  mallopt(M_ARENA_MAX, 1);
+  mallopt(M_MMAP_THRESHOLD, threshold);
+  mallopt(M_TRIM_THRESHOLD, threshold);
+}
+
+void release_free_memory() {
+  malloc_trim(0);
+}
+
+}  // namespace rollcall::agent

@@ -1,0 +1,146 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/daemon/rescue.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "agent/api/agreement_json.hpp"
+#include "agent/api/api_json.hpp"
+#include "runtime/agreement/groups_conversion.hpp"
+#include "runtime/agreement/stopped_log.hpp"
+#include "runtime/storage/backup.hpp"
+#include "runtime/storage/durable_file.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+constexpr auto others_timeout = std::chrono::seconds(3);
+
+std::chrono::seconds since_1970() {
+  return std::chrono::duration_cast<std::chrono::seconds>(
+      std::chrono::system_clock::now().time_since_epoch());
+}
+
+AgreedFacts facts_of(const runtime::BackupHead& head, const registry::Registry& registry) {
+  AgreedFacts facts{.cluster = head.cluster,
+                    .log = to_text(head.log),
+                    .taken = std::chrono::system_clock::time_point(head.taken)};
+  for (const auto& [name, group] : registry.groups()) {
+    if (name == registry::cluster_group || group.is_empty()) continue;
+    ++facts.groups;
+    facts.clients += group.size();
+  }
+  return facts;
+}
+
+}  // namespace
+
+std::expected<AgreedFacts, Error> save_backup(const std::filesystem::path& file,
+                                              std::string_view bytes) {
+  const auto backup = runtime::decode_backup(as_bytes(bytes));
+  if (!backup) {
+    return std::unexpected(
+        Error{ErrorCode::storage, "what the agent answered " + backup.error(), {}});
+  }
+  if (auto written = runtime::write_durably(file, as_bytes(bytes)); !written) {
+    return std::unexpected(written.error());
+  }
+  return facts_of(backup->head, backup->registry);
+}
+
+std::expected<std::string, Error> backup_json(const std::filesystem::path& file) {
+  const auto backup = runtime::read_backup(file);
+  if (!backup) return std::unexpected(backup.error());
+  std::string json = "{\"cluster\":";
+  append_string(json, backup->head.cluster);
+  json += ",\"log\":\"" + to_text(backup->head.log) +
+          "\",\"taken\":" + std::to_string(backup->head.taken.count()) + ",\"groups\":[";
+  for (const auto& [name, group] : backup->registry.groups()) {
+    Group shown{.view = runtime::to_public(group.view()), .members = {}};
+    for (const auto& [standing, member] : group.members()) {
+      shown.members.push_back(runtime::to_public(member, name, backup->registry));
+    }
+    if (json.back() != '[') json += ',';
+    append_group(json, shown);
+  }
+  return json + "]}";
+}
+
+std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& file,
+                                                 const std::filesystem::path& directory,
+                                                 const std::string& cluster,
+                                                 const seal::KeySource& keys) {
+  const auto backup = runtime::read_backup(file);
+  if (!backup) return std::unexpected(backup.error());
+  const std::string& name = cluster.empty() ? backup->head.cluster : cluster;
+  const auto running = runtime::running_members(backup->registry, name, keys, others_timeout);
+  // With a key, members of the backup's own cluster answer to its name only. They are not in the
+  // way of a copy with another name.
+  const auto are_of_the_original = [&] {
+    return name != backup->head.cluster &&
+           runtime::running_members(backup->registry, backup->head.cluster, keys, others_timeout);
+  };
+  if (!running && !are_of_the_original()) return std::unexpected(running.error());
+  if (running && !running->empty()) {
+    return std::unexpected(Error{ErrorCode::not_allowed,
+                                 "members of cluster '" + name + "' are running, such as " +
+                                     running->front() +
+                                     ", and the restored log would replace theirs: stop all agents "
+                                     "first, or choose another --cluster",
+                                 {}});
+  }
+  if (auto done = runtime::restore_log(*backup, directory, name, since_1970()); !done) {
+    return std::unexpected(done.error());
+  }
+  AgreedFacts facts = facts_of(backup->head, backup->registry);
+  facts.cluster = name;
+  return facts;
+}
+
+struct Survivor::Impl {
+  runtime::StoppedLog log;
+};
+
+Survivor::Survivor(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+Survivor::Survivor(Survivor&&) noexcept = default;
+Survivor& Survivor::operator=(Survivor&&) noexcept = default;
+Survivor::~Survivor() = default;
+
+std::expected<Survivor, Error> Survivor::open(const std::filesystem::path& directory) {
+  auto log = runtime::StoppedLog::open(directory);
+  if (!log) return std::unexpected(log.error());
+  return Survivor(std::make_unique<Impl>(std::move(*log)));
+}
+
+AgreedFacts Survivor::facts() const {
+  return facts_of({.cluster = impl_->log.cluster(), .log = impl_->log.log()},
+                  impl_->log.registry());
+}
+std::string Survivor::member() const {
+  return impl_->log.member();
+}
+std::uint64_t Survivor::last_entry() const {
+  return consensus::raft::number(impl_->log.last().index);
+}
+bool Survivor::votes() const {
+  return impl_->log.votes();
+}
+
+std::expected<std::vector<Survivor::OtherVoter>, Error> Survivor::find_others(
+    const seal::KeySource& keys) const {
+  auto found = impl_->log.find_others(keys, others_timeout);
+  if (!found) return std::unexpected(found.error());
+  std::vector<OtherVoter> others;
+  for (auto& other : *found) {
+    others.push_back({.name = std::move(other.name), .answers = other.answers});
+  }
+  std::ranges::sort(others, {}, &OtherVoter::name);
+  return others;
+}
+
+std::expected<std::filesystem::path, Error> Survivor::go_on_alone() {
+  return impl_->log.go_on_alone(since_1970());
+}
+
+}  // namespace rollcall::agent

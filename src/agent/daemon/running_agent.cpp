@@ -1,0 +1,619 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/daemon/running_agent.hpp"
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <filesystem>
+#include <tuple>
+#include <utility>
+
+#include <sys/resource.h>
+
+#include "agent/api/api.hpp"
+#include "agent/config/own_address.hpp"
+#include "base/address.hpp"
+#include "base/address_range.hpp"
+#include "base/bytes.hpp"
+#include "base/version.hpp"
+#include "http/guard.hpp"
+#include "runtime/storage/durable_file.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+using namespace std::chrono_literals;
+using Clock = MainLoop::Clock;
+
+/// How long answers under way may take when the agent stops.
+constexpr auto http_grace = 500ms;
+/// How often the phase is looked at, while it is about to change and otherwise.
+constexpr auto look_interval_joining = 100ms;
+constexpr auto look_interval = 1s;
+/// timeout(1), and a terminal beside a supervisor, signal a process twice in one go.
+constexpr auto same_signal = 100ms;
+/// A leave ends by itself after its own timeout, and may begin a second late, for what programs
+/// have told the others; this much later something is wrong.
+constexpr auto leave_margin = 2s;
+constexpr std::size_t sessions_bytes_max = std::size_t{1} << 20U;
+
+/// ROLLCALL_HTTP says where an agent listens, and to commands which agent they ask: whoever exports
+/// it for the second has an agent listen there too. Says so; empty: the address is from elsewhere.
+std::string surprise_of_http(const Config& config) {
+  const Origin origin = config.origin_of("http");
+  if (origin.source != Origin::Source::environment) return {};
+  return "the API's address is the one that " + origin.name +
+         " says. Commands use that variable too, to find their agent; to set only this agent's "
+         "address, use --http";
+}
+
+StartFailure http_failure(const Config& config, const http::BindError& error) {
+  using Kind = http::BindError::Kind;
+  const bool is_usage = error.kind == Kind::bad_address;
+  const std::string surprise = surprise_of_http(config);
+  return {.exit_code = is_usage ? 2 : 1,
+          .text = "agent: the HTTP API " + error.message +
+                  "; choose another --http HOST:PORT, or --http off" +
+                  (surprise.empty() ? "" : "; " + surprise)};
+}
+
+StartFailure port_failure(const Config& config, const DiscoveryPorts::Problem& problem) {
+  if (problem.is_usage) {
+    return {2, to_text(ConfigProblem{config.origin_of(problem.key), problem.key, problem.message})};
+  }
+  return {1, "agent: " + problem.message + "; choose another --" + problem.key +
+                 " HOST:PORT, or --" + problem.key + " off"};
+}
+
+StartFailure certificate_failure(const Config& config, const KeyProblem& problem) {
+  return {
+      .exit_code = 2,
+      .text = to_text(ConfigProblem{config.origin_of(problem.key), problem.key, problem.message})};
+}
+
+StartFailure agent_failure(const Config& config, const Error& error) {
+  if (error.code != ErrorCode::invalid_option) {
+    return {.exit_code = 1, .text = "agent: " + error.message};
+  }
+  return {
+      .exit_code = 2,
+      .text = to_text(ConfigProblem{config.origin_of(error.field), error.field, error.message})};
+}
+
+/// The configuration with what was found at the start.
+Config in_force(Config config, const Agent& agent) {
+  config.settings.name = agent.options().name;
+  config.settings.bind = agent.options().bind;
+  config.settings.advertise = agent.address();
+  return config;
+}
+
+LogLevel level_of(EventType type) {
+  switch (type) {
+    case EventType::member_suspect:
+    case EventType::member_failed:
+    case EventType::protocol_warning:
+      return LogLevel::warn;
+    case EventType::name_conflict:
+      return LogLevel::error;
+    case EventType::member_join:
+    case EventType::member_alive:
+    case EventType::member_leave:
+    case EventType::member_update:
+    case EventType::member_reap:
+    case EventType::protocol_changed:
+    case EventType::view:
+    case EventType::leader_changed:
+    case EventType::user_event:
+      break;
+  }
+  return LogLevel::info;
+}
+
+/// What became of the cluster's settings: from which version to which, and each that changed.
+void append_change(LogFields& fields, const SettingsNews& news) {
+  fields["from"] = news.from.number;
+  fields["to"] = news.to.number;
+  fields["scope"] = news.is_local ? "local" : "cluster";
+  for (const SettingDifference& one : news.differences) {
+    fields[one.name] = one.from + " -> " + one.to;
+  }
+}
+
+/// Whether "HOST:PORT" is on this very host, whichever host reads it.
+bool is_loopback_host(const std::string& host_port) {
+  const auto parsed = parse_host_port(host_port, std::uint16_t{0});
+  return parsed &&
+         (parsed->host == "localhost" || parsed->host == "::1" || parsed->host.starts_with("127."));
+}
+
+Clock::time_point after(Clock::time_point now, Duration interval) {
+  if (interval == Duration::zero()) return Clock::time_point::max();
+  return now + std::chrono::duration_cast<Clock::duration>(interval);
+}
+
+/// Where clients find the API.
+std::string http_text(const Settings& settings) {
+  if (settings.http.empty()) return "off";
+  return (settings.http_cert_file.empty() ? "" : "https://") + settings.http;
+}
+
+/// Why an API that others than this host reach there is not safe; empty: it is.
+std::string weakness_of_api(const Settings& settings, const std::string& address) {
+  if (address.empty() || is_loopback_host(address)) return {};
+  const bool is_plain = settings.http_cert_file.empty();
+  // A client that shows a certificate is known without a token.
+  const bool is_open = settings.token_file.empty() && settings.http_client_ca_file.empty();
+  std::string text;
+  if (is_plain) {
+    text =
+        "does not use TLS, so its traffic can be read in transit (--http-cert-file, "
+        "--http-key-file)";
+  }
+  if (is_open) {
+    text += std::string(text.empty() ? "" : ", and ") +
+            "does not require a token, so anyone who can reach it can do what an operator can "
+            "(--token-file)";
+  }
+  return text;
+}
+
+/// Clients of both APIs get at most half of the file descriptors: the member needs the rest.
+http::Limits api_limits(const Settings& settings) {
+  http::Limits limits;
+  rlimit descriptors{};
+  if (::getrlimit(RLIMIT_NOFILE, &descriptors) != 0) return limits;
+  const std::size_t share = settings.consul_api.empty() ? 2 : 4;
+  limits.connections_max =
+      std::min<std::size_t>(limits.connections_max, descriptors.rlim_cur / share);
+  limits.streams_max = std::min(limits.streams_max, limits.connections_max * 3 / 4);
+  return limits;
+}
+
+}  // namespace
+
+std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
+    Config config, std::vector<std::string> seeds, Log& log, MainLoop& loop) {
+  const http::Limits limits = api_limits(config.settings);
+  std::unique_ptr<http::Server> server;
+  if (!config.settings.http.empty()) {
+    auto bound = http::Server::bind(config.settings.http, limits);
+    if (!bound) return std::unexpected(http_failure(config, bound.error()));
+    server = std::move(*bound);
+    config.settings.http = server->address();
+  }
+  auto ports = DiscoveryPorts::bind(config.settings, limits);
+  if (!ports) return std::unexpected(port_failure(config, ports.error()));
+  std::optional<runtime::TlsIdentity> identity;
+  if (!config.settings.http_cert_file.empty()) {
+    auto read = read_certificate(config.settings, std::chrono::system_clock::now());
+    if (!read) return std::unexpected(certificate_failure(config, read.error()));
+    identity = std::move(*read);
+  }
+  Options options = static_cast<const Options&>(config.settings);
+  auto password = registry_password_of(config);
+  if (!password) return std::unexpected(StartFailure{2, to_text(password.error())});
+  options.agreement.registry_password = std::move(*password);
+  if (const std::string why = lack_of_network(config, seeds); !why.empty()) {
+    return std::unexpected(StartFailure{1, "agent: " + why});
+  }
+  auto agent = Agent::create(std::move(options));
+  if (!agent) return std::unexpected(agent_failure(config, agent.error()));
+  config = in_force(std::move(config), *agent);
+
+  std::unique_ptr<RunningAgent> running(
+      new RunningAgent(std::move(config), std::move(seeds), std::move(*agent), log, loop));
+  running->ports_ = std::move(*ports);
+  if (server) running->serve(std::move(server));
+  if (identity) running->use_tls(*identity);
+  running->begin_to_answer();
+  running->log_start();
+  running->begin_event_log();
+  return running;
+}
+
+RunningAgent::RunningAgent(Config config, std::vector<std::string> seeds, Agent agent, Log& log,
+                           MainLoop& loop)
+    : log_(log),
+      loop_(loop),
+      seeds_(std::move(seeds)),
+      agent_(std::move(agent)),
+      config_(std::move(config)),
+      port_(agent_, [&loop](std::function<void()> work) { loop.post(std::move(work)); }),
+      arrival_(port_),
+      next_stats_(after(Clock::now(), config_.get()->settings.stats_interval)),
+      next_look_(Clock::now()),
+      views_(config_.get()->settings.name) {}
+
+RunningAgent::~RunningAgent() {
+  stop();
+}
+
+void RunningAgent::serve(std::unique_ptr<http::Server> server) {
+  server_ = std::move(server);
+  if (const auto config = config_.get(); !config->settings.token_file.empty()) {
+    ask_for_tokens(config->settings);
+  }
+  const ApiContext context{
+      .agent = port_,
+      .config = [this] { return config_.get(); },
+      .run_later = [this](std::function<void()> work) { loop_.post(std::move(work)); },
+      .knows_services = [this] { return arrival_.is_over(); },
+      .wake_streams = [server = server_.get()] { server->wake_streams(); },
+      .metrics = &metrics_,
+      .sign_in = sign_in_ ? &*sign_in_ : nullptr};
+  router_.emplace(make_api(context, http::Guard(server_->address())));
+  if (!sign_in_) return;
+  router_->set_gate([this](const http::Request& request, http::Right needed) {
+    return sign_in_->objection(request, needed, Clock::now());
+  });
+}
+
+void RunningAgent::ask_for_tokens(const Settings& settings) {
+  gate_.emplace(
+      settings.token_file, [this](const std::string& trouble) { complain(trouble); }, Clock::now());
+  using Transport = SignIn::Transport;
+  SignIn::Setup setup{
+      .bound_address = server_->address(),
+      .transport = settings.http_cert_file.empty() ? Transport::plain : Transport::tls};
+  if (!settings.data_dir.empty()) {
+    const auto file = std::filesystem::path(settings.data_dir) / "sessions";
+    if (const auto kept = runtime::read_file(file, sessions_bytes_max)) {
+      setup.kept = as_text(*kept);
+    }
+    setup.save = [this, file](std::string text) {
+      loop_.post([&log = log_, file, text = std::move(text)] {
+        const auto done = runtime::write_durably(file, as_bytes(text), runtime::Readers::owner);
+        if (done) return;
+        log.write(LogLevel::warn,
+                  "browsers must sign in again after a restart: " + done.error().message);
+      });
+    };
+  }
+  sign_in_.emplace(*gate_, std::move(setup), Clock::now());
+}
+
+void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
+  certificate_.emplace(
+      config_.get()->settings, identity,
+      [this](const auto& context, CertificateWatch::Authorities authorities) {
+        if (server_) server_->use_tls(context);
+        ports_.use_tls(context);
+        if (authorities == CertificateWatch::Authorities::same) return;
+        if (server_) server_->disconnect_clients();
+        ports_.disconnect_clients();
+      },
+      [this](LogLevel level, const std::string& text) { log_.write(level, text); });
+}
+
+void RunningAgent::begin_to_answer() {
+  const auto config = config_.get();
+  const auto knows_services = [this] { return arrival_.is_over(); };
+  if (!config->settings.handlers.empty()) {
+    handlers_.emplace(config->settings.handlers,
+                      EventHandlers::Host{.agent = port_,
+                                          .knows_services = knows_services,
+                                          .complain = [this](const std::string& trouble) {
+                                            log_.write(LogLevel::warn, trouble);
+                                          }});
+    answerers_.emplace(config->settings.handlers, agent_);
+  }
+  logs_.emplace(config->settings, agent_);
+  wakes_ = agent_.on_new_events([this] { wake_readers(); });
+  ports_.start({.agent = port_,
+                .knows_services = knows_services,
+                .complain = [this](const std::string& trouble) { complain(trouble); }},
+               config->settings);
+  if (!server_) return;
+  server_->start([this](const http::Request& request, const http::Responder& responder) {
+    router_->handle(request, metrics_.counted(responder));
+  });
+}
+
+void RunningAgent::wake_readers() {
+  if (server_) server_->wake_streams();
+  ports_.wake();
+  if (handlers_) handlers_->wake();
+}
+
+void RunningAgent::stop() {
+  wakes_ = {};
+  if (handlers_) handlers_->stop();
+  if (answerers_) answerers_->stop();
+  if (logs_) logs_->stop();
+  ports_.stop(http_grace);
+  if (server_) server_->stop(http_grace);
+  agent_.close();
+  events_ = {};
+}
+
+// --- The log ------------------------------------------------------------------------------------
+
+void RunningAgent::log_start() const {
+  const auto config = config_.get();
+  const Settings& settings = config->settings;
+  const MemberList members = agent_.members();
+  LogFields fields = {{"version", version()},
+                      {"name", settings.name},
+                      {"id", members.self().id},
+                      {"cluster", settings.cluster},
+                      {"bind", settings.bind},
+                      {"advertise", settings.advertise},
+                      {"http", http_text(settings)},
+                      {"detector", to_text(agent_.settings()->settings.detector)},
+                      {"profile", schema::value_text(settings, *schema::find_key("profile"))}};
+  append_settings(fields);
+  if (!settings.dns.empty()) fields["dns"] = settings.dns;
+  if (!settings.consul_api.empty()) fields["consul_api"] = settings.consul_api;
+  if (!settings.data_dir.empty()) fields["data_dir"] = settings.data_dir;
+  if (!seeds_.empty()) fields["join"] = seeds_;
+  if (!settings.hosts_file.empty()) fields["hosts"] = settings.hosts_file;
+  if (settings.broadcast) fields["broadcast_port"] = settings.broadcast_port;
+  log_.write(LogLevel::info, "agent started", fields);
+  if (const std::string surprise = surprise_of_http(*config); !surprise.empty()) {
+    log_.write(LogLevel::info, surprise, {{"http", settings.http}});
+  }
+  log_open_ports(settings);
+  log_unheard_addresses(settings);
+  if (settings.allow_faults) {
+    log_.write(LogLevel::warn,
+               "anyone who can reach the API can break this member's network (--allow-faults); do "
+               "not use this in production");
+  }
+  const bool looks_for_others =
+      !seeds_.empty() || !settings.hosts_file.empty() || settings.broadcast;
+  const bool begins = settings.agreement.is_introducer || settings.agreement.bootstrap_expect > 0;
+  if (!looks_for_others && !begins) {
+    log_.write(LogLevel::warn,
+               "no --join is given, so this member starts a cluster of its own; if that is "
+               "intended, add --is-introducer");
+  }
+  log_unreachable_address(settings);
+}
+
+/// What others than this host reach, and is not protected.
+void RunningAgent::log_open_ports(const Settings& settings) const {
+  if (!agent_.status().sealed && !is_loopback_host(settings.bind)) {
+    const bool has_key = !settings.key_file.empty() || !settings.keys.empty();
+    log_.write(
+        LogLevel::warn,
+        has_key ? "traffic between members is not sealed: anyone who can reach a member's port "
+                  "can read it and become a member; if `rollcall keys list` shows a key that all "
+                  "have, type `rollcall keys use ID`"
+                : "this cluster has no key: anyone who can reach a member's port can read its "
+                  "traffic and become a member; give all members the same key with --key-file "
+                  "(`rollcall keygen` prints one)");
+  }
+  for (const auto& [name, key, address] : {std::tuple("the HTTP API ", "http", &settings.http),
+                                           {"Consul's API ", "consul_api", &settings.consul_api}}) {
+    const std::string weakness = weakness_of_api(settings, *address);
+    if (weakness.empty()) continue;
+    log_.write(LogLevel::warn, name + weakness + "; set these, or keep it on loopback",
+               {{key, *address}});
+  }
+}
+
+/// Of names it is not known here which address they will have.
+void RunningAgent::log_unheard_addresses(const Settings& settings) const {
+  const auto allowed = AllowList::parse(settings.allow);
+  if (!allowed || allowed->is_empty()) return;
+  const auto is_unheard = [&allowed](const std::string& text) {
+    const auto address = parse_address(text);
+    return address && !allowed->allows(*address);
+  };
+  if (is_unheard(settings.advertise)) {
+    log_.write(LogLevel::warn,
+               "this member's own address is not in its --allow list, so members with the same "
+               "list ignore it; add it there",
+               {{"advertise", settings.advertise}, {"allow", settings.allow}});
+  }
+  for (const std::string& seed : seeds_) {
+    if (!is_unheard(seed)) continue;
+    log_.write(LogLevel::warn,
+               "a member to join is not in the --allow list, so this member ignores its answers; "
+               "add it there",
+               {{"join", seed}, {"allow", settings.allow}});
+  }
+}
+
+/// Others, told a loopback address, would talk to themselves.
+void RunningAgent::log_unreachable_address(const Settings& settings) const {
+  if (!is_loopback_host(settings.advertise)) return;
+  if (settings.broadcast && !is_loopback_host(settings.bind)) {
+    return log_.write(
+        LogLevel::warn,
+        "this member advertises a loopback address, so members found on the LAN cannot reach it; "
+        "start it when its network is up, or give this host's address with --advertise",
+        {{"advertise", settings.advertise}});
+  }
+  for (const std::string& seed : seeds_) {
+    if (is_loopback_host(seed)) continue;
+    return log_.write(LogLevel::warn,
+                      "this member advertises a loopback address, which only this host can reach, "
+                      "but a seed is on another host; give this host's address with --advertise",
+                      {{"advertise", settings.advertise}, {"seed", seed}});
+  }
+}
+
+/// The member was up before anybody could subscribe, so what it has told already is read from
+/// what it keeps, and the subscription only says that there is more.
+void RunningAgent::begin_event_log() {
+  events_ = agent_.subscribe([this](const Event&) { log_new_events(); });
+  log_new_events();
+}
+
+void RunningAgent::log_new_events() {
+  const std::lock_guard lock(events_mutex_);
+  for (EventBatch batch = agent_.events_since(logged_); !batch.events.empty();
+       batch = agent_.events_since(logged_)) {
+    if (batch.gap) {
+      log_.write(LogLevel::warn, "events were lost before they could be logged",
+                 {{"after", logged_}, {"until", batch.events.front()->index - 1}});
+    }
+    for (const auto& event : batch.events) {
+      metrics_.on_event(*event);
+      log_event(*event);
+    }
+    logged_ = batch.events.back()->index;
+    last_event_ = Clock::now();
+  }
+}
+
+/// Settings that were kept win over those that the agent was started with: that is said.
+void RunningAgent::append_settings(LogFields& fields) const {
+  const auto now = agent_.settings();
+  if (now->version.number == 0) return;
+  fields["settings_version"] = now->version.number;
+  fields["settings_by"] = now->by;
+}
+
+void RunningAgent::log_event(const Event& event) {
+  if (auto record = views_.on_event(event)) {
+    log_.record(level_of(event.type), std::move(*record));
+  }
+  if (event.type == EventType::view) return;  // all of it has been said
+  LogFields fields = {{"member", event.member.name}, {"address", event.member.address}};
+  if (!event.by.empty()) fields["by"] = event.by;
+  if (event.settings) append_change(fields, *event.settings);
+  if (event.type == EventType::leader_changed) {
+    fields["leader"] = event.view ? event.view->leader : std::string();
+  }
+  if (event.user) {
+    fields["event"] = event.user->name;
+    fields["payload"] = event.user->payload;
+    if (event.user->is_replayed) fields["replayed"] = true;
+  }
+  if (!event.message.empty()) fields["reason"] = event.message;
+  fields["id"] = event.member.id;
+  fields["incarnation"] = event.member.incarnation;
+  fields["index"] = event.index;
+  log_.write(level_of(event.type), to_text(event.type), fields);
+}
+
+void RunningAgent::log_phase(Phase phase) const {
+  LogFields fields = {{"phase", to_text(phase)}};
+  const bool is_meant = config_.get()->settings.agreement.is_introducer;
+  switch (phase) {
+    case Phase::joined:
+      fields["members"] = agent_.members().size();
+      return log_.write(LogLevel::info, "this member is in the cluster", fields);
+    case Phase::alone:
+      if (!seeds_.empty()) fields["join"] = seeds_;
+      return log_.write(is_meant ? LogLevel::info : LogLevel::warn,
+                        "no other member could be joined yet; still trying", fields);
+    case Phase::conflict:
+      fields["name"] = config_.get()->settings.name;
+      return log_.write(LogLevel::error,
+                        "another live member has this name, so this one stays out of the cluster; "
+                        "give it another --name, or stop the other member and join again",
+                        fields);
+    case Phase::aside:
+      return log_.write(LogLevel::error,
+                        "this member's own network loses most of its traffic, while other members "
+                        "reach each other: it stands aside until that is over",
+                        fields);
+    case Phase::left:
+      return log_.write(LogLevel::info, "this member has left the cluster", fields);
+    case Phase::starting:
+    case Phase::joining:
+    case Phase::leaving:
+      break;
+  }
+  log_.write(LogLevel::debug, "the phase changed", fields);
+}
+
+/// Each stage is told when it first begins; those of further tries are many.
+void RunningAgent::log_join_stages(const Status& status) {
+  struct Stage {
+    JoinStage stage;
+    const char* what;
+  };
+  constexpr std::array<Stage, 4> stages = {{
+      {JoinStage::saved_peers, "looking for the cluster: asking previously known members"},
+      {JoinStage::seeds, "looking for the cluster: asking the seeds"},
+      {JoinStage::hosts_file, "looking for the cluster: asking the members in the hosts file"},
+      {JoinStage::lan, "looking for the cluster: asking on the LAN"},
+  }};
+  for (const Stage& one : stages) {
+    const auto at = static_cast<std::size_t>(one.stage);
+    const std::uint64_t before = std::exchange(join_stages_.at(at), status.join_stages.at(at));
+    if (status.join_stages.at(at) == before) continue;
+    log_.write(before == 0 ? LogLevel::info : LogLevel::debug, one.what,
+               {{"join_stage", to_text(one.stage)}});
+  }
+  if (std::exchange(join_stage_, status.join_stage) == status.join_stage) return;
+  if (status.join_stage == JoinStage::waiting) {
+    log_.write(LogLevel::debug, "the cluster was not found; trying again later",
+               {{"join_stage", to_text(status.join_stage)}});
+  }
+}
+
+/// In a configuration that was edited later, it has no effect.
+void RunningAgent::log_voters() {
+  const Groups* const groups = agent_.groups();
+  const std::size_t wanted = groups == nullptr ? 0 : groups->status().voters_wanted;
+  if (wanted == 0) return;  // there is no log yet
+  are_voters_compared_ = true;
+  const auto config = config_.get();
+  const std::size_t given = config->settings.agreement.voters;
+  const bool is_given = config->origin_of("voters").source != Origin::Source::built_in;
+  if (!is_given || given == wanted) return;
+  log_.write(LogLevel::warn,
+             "the cluster has " + std::to_string(wanted) +
+                 " voters: the setting 'voters' counts only when its log begins; to change their "
+                 "number, type `rollcall voters " +
+                 std::to_string(given) + "`",
+             {{"voters", given}});
+}
+
+void RunningAgent::look(Clock::time_point now) {
+  if (certificate_) certificate_->look(now, std::chrono::system_clock::now());
+  const Status status = agent_.status();
+  const Phase phase = status.phase;
+  log_join_stages(status);
+  if (std::exchange(phase_, phase) != phase) log_phase(phase);
+  const bool has_arrived = arrival_.is_over();
+  if (std::exchange(has_arrived_, has_arrived) != has_arrived) wake_readers();
+  if (has_arrived && !are_voters_compared_) log_voters();
+  const bool is_settled = phase != Phase::starting && phase != Phase::joining &&
+                          status.join_stage == JoinStage::none && has_arrived;
+  next_look_ = now + (is_settled ? Clock::duration(look_interval) : look_interval_joining);
+}
+
+void RunningAgent::tick(Clock::time_point now) {
+  if (now >= next_look_) look(now);
+  if (now >= next_stats_) {
+    log_.write(LogLevel::info, "STATS",
+               stats_.next({agent_.status(), agent_.members(), agent_.settings()}));
+    next_stats_ = after(now, config_.get()->settings.stats_interval);
+  }
+}
+
+Clock::time_point RunningAgent::next_tick() const {
+  return std::min(next_look_, next_stats_);
+}
+
+// --- The end ------------------------------------------------------------------------------------
+
+bool RunningAgent::leave() {
+  log_.write(LogLevel::info, "leaving the cluster");
+  // Shared, since the answer may come when nobody waits for it any more.
+  const auto is_done = std::make_shared<bool>(false);
+  agent_.leave([&loop = loop_, &log = log_, is_done](const std::expected<void, Error>& done) {
+    loop.post([&log, is_done, done] {
+      *is_done = true;
+      if (!done) log.write(LogLevel::warn, "leaving: " + done.error().message);
+    });
+  });
+  const auto begun = Clock::now();
+  const auto deadline = after(begun, config_.get()->settings.leave_timeout) + leave_margin;
+  while (!*is_done && Clock::now() < deadline) {
+    const auto signal = loop_.wait(deadline);
+    const bool is_end = signal == SIGTERM || signal == SIGINT;
+    if (is_end && Clock::now() > begun + same_signal) return false;
+  }
+  return true;
+}
+
+}  // namespace rollcall::agent

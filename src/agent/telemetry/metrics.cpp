@@ -1,0 +1,297 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/telemetry/metrics.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <utility>
+
+#include "agent/telemetry/metrics_text.hpp"
+#include "base/version.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+using Seconds = std::chrono::duration<double>;
+using Type = MetricsText::Type;
+
+constexpr std::array<MemberState, 4> member_states = {MemberState::alive, MemberState::suspect,
+                                                      MemberState::failed, MemberState::left};
+constexpr unsigned status_class = 100;
+
+double number(auto value) {
+  return static_cast<double>(value);
+}
+
+void write_member(MetricsText& out, const MetricsSample& sample) {
+  const Status& status = sample.status;
+  out.family("build_info", Type::gauge, "The version of this agent and of its protocol.")
+      .sample(1, {{"version", version()}, {"protocol", std::to_string(status.protocol)}});
+  out.gauge("cluster_protocol", "The latest protocol that all live members speak.",
+            status.cluster_protocol);
+  out.gauge("uptime_seconds", "How long this agent has run.", Seconds(status.uptime).count());
+  out.gauge("ready", "Whether this member is ready, as /readyz reports it.",
+            sample.is_ready ? 1 : 0);
+  out.gauge(
+      "health_score",
+      "How much this member extends its timeouts because it is slow itself: 0 (healthy) to 8.",
+      status.health);
+  out.gauge("loop_lag_seconds", "How late the protocol's timers have fired recently.",
+            Seconds(status.loop_lag).count());
+  out.counter("pauses_total", "Pauses of this process that it detected.", number(status.pauses));
+  out.gauge("faults", "Injected faults that are active on this member.", number(status.faults));
+  out.family("members", Type::gauge, "Members that this agent knows, by state.");
+  for (const MemberState state : member_states) {
+    out.sample(number(sample.members.count(state)), {{"state", to_text(state)}});
+  }
+}
+
+void write_detector(MetricsText& out, const Status& status, const Metrics::Numbers& numbers) {
+  out.counter("probes_total", "Probes of other members.", number(status.probes));
+  out.counter("probes_unanswered_total", "Probes whose first ping was not answered in time.",
+              number(status.probes_unanswered));
+  out.counter("probes_failed_total", "Probes that got no answer, not even through other members.",
+              number(status.probes_failed));
+  out.family("round_trip_seconds", Type::histogram, "Round-trip times to other members.")
+      .sample(status.round_trips);
+  out.counter("suspicions_total", "Suspicions that this member raised or heard of.",
+              number(status.suspicions));
+  out.counter("refutations_total", "Suspicions of itself that this member refuted.",
+              number(status.refutations));
+  out.counter("verdicts_total", "Failures of members that this one found or heard of.",
+              number(status.failures));
+  out.family("suspicion_duration_seconds", Type::histogram,
+             "How long members were suspected, as seen by this member, by outcome.")
+      .sample(numbers.refuted, {{"outcome", "refuted"}})
+      .sample(numbers.failed, {{"outcome", "failed"}});
+  out.family("events_total", Type::counter, "Events that this agent has seen, by type.");
+  for (std::size_t i = 0; i < numbers.events.size(); ++i) {
+    out.sample(number(numbers.events.at(i)), {{"type", to_text(static_cast<EventType>(i))}});
+  }
+}
+
+void write_traffic(MetricsText& out, const Status& status) {
+  out.family("datagrams_total", Type::counter, "Datagrams, by direction.")
+      .sample(number(status.datagrams_received), {{"direction", "in"}})
+      .sample(number(status.datagrams_sent), {{"direction", "out"}});
+  out.family("datagram_bytes_total", Type::counter, "Bytes of datagrams, by direction.")
+      .sample(number(status.bytes_received), {{"direction", "in"}})
+      .sample(number(status.bytes_sent), {{"direction", "out"}});
+  out.family("messages_total", Type::counter, "Messages within datagrams, by kind and direction.");
+  for (const MessageTraffic& one : status.messages) {
+    out.sample(number(one.received), {{"kind", one.kind}, {"direction", "in"}});
+    out.sample(number(one.sent), {{"kind", one.kind}, {"direction", "out"}});
+  }
+  out.family("message_bytes_total", Type::counter,
+             "Bytes of messages within datagrams, by kind and direction.");
+  for (const MessageTraffic& one : status.messages) {
+    out.sample(number(one.bytes_received), {{"kind", one.kind}, {"direction", "in"}});
+    out.sample(number(one.bytes_sent), {{"kind", one.kind}, {"direction", "out"}});
+  }
+  const std::uint64_t named = status.datagrams_foreign + status.datagrams_not_allowed;
+  out.family("datagrams_refused_total", Type::counter, "Datagrams that were rejected, by reason.")
+      .sample(number(status.datagrams_foreign), {{"reason", "key"}})
+      .sample(number(status.datagrams_not_allowed), {{"reason", "address"}})
+      .sample(number(status.datagrams_refused - named), {{"reason", "other"}});
+  out.counter("datagrams_dropped_total", "Datagrams dropped on purpose (drop-rate).",
+              number(status.datagrams_dropped));
+  out.family("streams_refused_total", Type::counter, "Streams that were refused, by reason.")
+      .sample(number(status.streams_not_allowed), {{"reason", "address"}})
+      .sample(number(status.streams_refused), {{"reason", "other"}});
+  out.family("waiting", Type::gauge, "Items waiting to be sent or answered, by kind.")
+      .sample(number(status.waiting.updates), {{"kind", "updates"}})
+      .sample(number(status.waiting.facts), {{"kind", "facts"}})
+      .sample(number(status.waiting.streams), {{"kind", "streams"}});
+}
+
+void write_agreement(MetricsText& out, const MetricsSample& sample) {
+  if (!sample.agreement) return;
+  const AgreementStatus& now = *sample.agreement;
+  out.family("agreement_role", Type::gauge,
+             "The role of this member in the replicated log: 1 for the current one.")
+      .sample(1, {{"role", now.role}});
+  out.gauge("agreement_has_leader", "Whether this member knows the leader of the log.",
+            now.leader.empty() ? 0 : 1);
+  out.gauge("agreement_can_write", "Whether writes would be accepted now.",
+            now.trouble.empty() ? 1 : 0);
+  out.gauge("agreement_term", "The term of the log.", number(now.term));
+  out.gauge("agreement_commit_index", "The last committed entry that this member knows.",
+            number(now.commit));
+  out.gauge("agreement_applied_index", "The last entry that this member has applied.",
+            number(now.applied));
+  if (now.stale_for) {
+    out.gauge("agreement_stale_seconds", "How stale this member's copy of the log may be.",
+              Seconds(*now.stale_for).count());
+  }
+  // One that has failed keeps its seat while nobody can take its place.
+  const auto votes = [&sample](const std::string& name) {
+    const Member* const member = sample.members.find(name);
+    return member != nullptr &&
+           (member->state == MemberState::alive || member->state == MemberState::suspect);
+  };
+  out.gauge("agreement_voters", "Members that vote, without those that have failed.",
+            number(std::ranges::count_if(now.voters, votes)));
+  out.gauge("agreement_voters_wanted",
+            "The wanted number of voters; 0 if this member does not know it.",
+            number(now.voters_wanted));
+  out.gauge("agreement_leases", "Leases that this member watches as the leader of the log.",
+            number(now.leases));
+  out.family("agreement_snapshots_total", Type::counter,
+             "Snapshots of the log's state, made here or received from the leader.")
+      .sample(number(now.snapshots_taken), {{"origin", "own"}})
+      .sample(number(now.snapshots_received), {{"origin", "leader"}});
+  out.family("agreement_write_seconds", Type::histogram,
+             "Time from a write request at this agent until it was committed.")
+      .sample(now.write_times);
+}
+
+void write_groups(MetricsText& out, const MetricsSample& sample) {
+  if (!sample.groups) return;
+  std::size_t groups = 0;
+  std::size_t members = 0;
+  for (const View& view : *sample.groups) {
+    if (view.group == "cluster") continue;
+    ++groups;
+    members += view.members.size();
+  }
+  out.gauge("groups", "Named groups, without the cluster's own.", number(groups));
+  out.gauge("group_members", "Members of all named groups.", number(members));
+}
+
+int health_number(Health health) {
+  switch (health) {
+    case Health::passing:
+      return 2;
+    case Health::warning:
+      return 1;
+    case Health::critical:
+      return 0;
+  }
+  return 0;
+}
+
+void write_services(MetricsText& out, const MetricsSample& sample) {
+  out.family("service_checks_total", Type::counter,
+             "Checks of this agent's own services, by what they found.");
+  for (const Health health : {Health::passing, Health::warning, Health::critical}) {
+    out.sample(number(sample.status.checks.at(static_cast<std::size_t>(health))),
+               {{"health", to_text(health)}});
+  }
+  out.family("service_health", Type::gauge,
+             "Services of this agent's own member: 2 passing, 1 warning, 0 critical.");
+  for (const Service& service : sample.members.self().services) {
+    out.sample(health_number(service.health), {{"service", service.name}, {"id", service.id}});
+  }
+}
+
+void write_api(MetricsText& out, const Metrics::Numbers& numbers) {
+  out.family("http_answers_total", Type::counter, "Answers of the HTTP API, by status.");
+  constexpr std::array<std::string_view, 6> classes = {"", "1xx", "2xx", "3xx", "4xx", "5xx"};
+  for (std::size_t i = 2; i < classes.size(); ++i) {
+    out.sample(number(numbers.answers.at(i)), {{"status", classes.at(i)}});
+  }
+  out.counter("http_streams_total", "Event streams that were opened.", number(numbers.streams));
+  out.family("http_answer_seconds", Type::histogram, "How long the answers of the HTTP API took.")
+      .sample(numbers.answer_times);
+}
+
+}  // namespace
+
+/// Counts the answer on its way to the server.
+class Metrics::Ticket final : public http::Responder::Ticket {
+ public:
+  Ticket(Metrics& metrics, http::Responder next) : metrics_(metrics), next_(std::move(next)) {}
+
+  void respond(http::Response response) override {
+    metrics_.on_answer(response.status, Clock::now() - begun_);
+    next_.respond(std::move(response));
+  }
+  void stream(std::unique_ptr<http::StreamSource> source) override {
+    metrics_.on_stream();
+    next_.stream(std::move(source));
+  }
+  void wait(http::WaitingAnswer answer) override {
+    answer.answer = std::make_unique<Late>(metrics_, std::move(answer.answer), begun_);
+    next_.wait(std::move(answer));
+  }
+
+ private:
+  class Late final : public http::LateAnswer {
+   public:
+    Late(Metrics& metrics, std::unique_ptr<http::LateAnswer> next, Clock::time_point begun)
+        : metrics_(metrics),
+          next_(std::move(next)),
+          begun_(begun) {}
+    std::optional<http::Response> look(Time time) override {
+      auto response = next_->look(time);
+      if (response) metrics_.on_answer(response->status, Clock::now() - begun_);
+      return response;
+    }
+
+   private:
+    Metrics& metrics_;
+    std::unique_ptr<http::LateAnswer> next_;
+    Clock::time_point begun_;
+  };
+
+  Metrics& metrics_;
+  http::Responder next_;
+  Clock::time_point begun_ = Clock::now();
+};
+
+http::Responder Metrics::counted(const http::Responder& responder) {
+  return http::Responder(std::make_shared<Ticket>(*this, responder));
+}
+
+void Metrics::on_answer(unsigned status, std::chrono::nanoseconds time) {
+  const std::lock_guard lock(mutex_);
+  ++numbers_.answers.at(std::min<std::size_t>(status / status_class, numbers_.answers.size() - 1));
+  numbers_.answer_times.add(time);
+}
+
+void Metrics::on_stream() {
+  const std::lock_guard lock(mutex_);
+  ++numbers_.streams;
+}
+
+void Metrics::on_event(const Event& event) {
+  const std::lock_guard lock(mutex_);
+  ++numbers_.events.at(static_cast<std::size_t>(event.type));
+  if (event.type == EventType::member_suspect) {
+    suspected_.insert_or_assign(event.member.name, event.time);
+    return;
+  }
+  const auto suspicion = suspected_.find(event.member.name);
+  const bool is_refuted = event.type == EventType::member_alive;
+  const bool is_over = is_refuted || event.type == EventType::member_failed ||
+                       event.type == EventType::member_leave ||
+                       event.type == EventType::member_reap ||
+                       event.type == EventType::member_join;  // of another life
+  if (suspicion == suspected_.end()) {
+    // A crash that the member's host reported, so that nobody had to wait.
+    if (event.type == EventType::member_failed) numbers_.failed.add({});
+    return;
+  }
+  if (!is_over) return;
+  // The wall clock may have been set back meanwhile.
+  const auto time = std::max(event.time - suspicion->second, std::chrono::system_clock::duration{});
+  if (is_refuted) numbers_.refuted.add(time);
+  if (event.type == EventType::member_failed) numbers_.failed.add(time);
+  suspected_.erase(suspicion);
+}
+
+std::string metrics_page(const MetricsSample& sample) {
+  MetricsText out;
+  write_member(out, sample);
+  write_detector(out, sample.status, sample.numbers);
+  write_traffic(out, sample.status);
+  write_agreement(out, sample);
+  write_groups(out, sample);
+  write_services(out, sample);
+  write_api(out, sample.numbers);
+  return out.take();
+}
+
+}  // namespace rollcall::agent
