@@ -13,7 +13,7 @@
 #include <thread>
 #include <vector>
 
-#include "cli/agent_client.hpp"
+#include "cli/client/agent_client.hpp"
 #include "cli/monitor/news.hpp"
 #include "launcher/system.hpp"
 

@@ -9,7 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "cli/agent_client.hpp"
+#include "cli/client/agent_client.hpp"
 
 namespace rollcall::cli::monitor {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "cli/agent_client.hpp"
+#include "cli/client/agent_client.hpp"
 #include "terminal/failure.hpp"
 
 namespace rollcall::cli::monitor {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/agent_client.hpp"
+#include "cli/client/agent_client.hpp"
 
 namespace rollcall::cli::monitor {
 namespace {

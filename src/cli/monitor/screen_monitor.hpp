@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "cli/agent_client.hpp"
+#include "cli/client/agent_client.hpp"
 #include "terminal/failure.hpp"
 
 namespace rollcall::cli::monitor {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-#include "cli/agent_client.hpp"
+#include "cli/client/agent_client.hpp"
 #include "cli/report/recording.hpp"
 
 namespace rollcall::cli::report {

@@ -15,8 +15,8 @@
 #include <unistd.h>
 
 #include "base/text.hpp"
-#include "cli/agent_client.hpp"
-#include "cli/cluster_options.hpp"
+#include "cli/client/agent_client.hpp"
+#include "cli/cluster/cluster_options.hpp"
 #include "cli/commands.hpp"
 #include "cli/report/figures.hpp"
 #include "cli/report/output.hpp"

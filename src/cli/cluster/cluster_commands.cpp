@@ -1,0 +1,328 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <utility>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include "agent/config/config.hpp"
+#include "base/text.hpp"
+#include "cli/client/agent_client.hpp"
+#include "cli/cluster/cluster_options.hpp"
+#include "cli/commands.hpp"
+#include "launcher/cluster.hpp"
+#include "seal/key_ring.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/table.hpp"
+#include "terminal/text.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+using launcher::Cluster;
+
+Outcome<std::chrono::milliseconds> parse_patience(const std::string& text) {
+  const auto duration = parse_duration(text);
+  if (!duration || *duration <= Duration::zero()) {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "cluster",
+                                   .why = "--timeout: '" + text + "' is not a positive duration",
+                                   .todo = "write it as 500ms, 30s or 2m"});
+  }
+  return std::chrono::duration_cast<std::chrono::milliseconds>(*duration);
+}
+
+// --- up and down ---------------------------------------------------------------------------------
+
+struct UpFlags {
+  bool encrypt = false;
+  ClusterOptions cluster;
+  launcher::UpOptions up;
+  std::string timeout = "30s";
+};
+
+std::string check_driver(const std::string& text) {
+  const bool is_known = text == "ssh" || launcher::parse_driver(text);
+  return is_known ? "" : "'" + text + "' is not one of local, netns, ssh";
+}
+
+/// Flags for agents that no agent takes would be kept, and refused at every start.
+Outcome<agent::Config> config_of(const std::vector<std::string>& flags) {
+  const auto nothing = [](const std::string&) -> std::optional<std::string> { return {}; };
+  auto config = agent::load_config(agent::parse_flags(flags), nothing, {});
+  if (config) return *std::move(config);
+  return std::unexpected(
+      Failure{.code = ExitCode::usage,
+              .what = "cluster up",
+              .why = to_text(config.error().front()),
+              .todo = "'rollcall agent --help' lists the flags allowed after '--'"});
+}
+
+Outcome<ExitCode> run_up(UpFlags& flags, const std::string& driver) {
+  if (flags.up.extra) {
+    const auto config = config_of(*flags.up.extra);
+    if (!config) return std::unexpected(config.error());
+    flags.up.has_tls = !config->settings.http_cert_file.empty();
+  }
+  const auto patience = parse_patience(flags.timeout);
+  if (!patience) return std::unexpected(patience.error());
+  flags.up.patience = *patience;
+  flags.up.driver = launcher::parse_driver(driver);
+  if (flags.encrypt) flags.up.key = seal::new_key();
+  return outcome_of(open_cluster(flags.cluster).up(flags.up));
+}
+
+/// Flags that only agents on this machine can have.
+Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
+                                const UpFlags& flags) {
+  for (const std::string name : {"--nodes", "--name-prefix", "--base-port", "--base-http",
+                                 "--allow-faults", "--encrypt", "--dir"}) {
+    if (up.count(name) == 0 && !flags.up.extra) continue;
+    return std::unexpected(Failure{
+        .code = ExitCode::usage,
+        .what = "cluster up",
+        .why = (flags.up.extra ? "flags behind '--'" : name) + " cannot be used with --inventory",
+        .todo = "the inventory lists the hosts, and under 'settings' those of their agents"});
+  }
+  const auto patience = parse_patience(up.count("--timeout") == 0 ? "60s" : flags.timeout);
+  if (!patience) return std::unexpected(patience.error());
+  return remote_up(remote, std::chrono::ceil<std::chrono::seconds>(*patience));
+}
+
+void add_up(CLI::App& family, Invocation& invocation, const SharedRemote& remote) {
+  auto& up = add_command(family, "up", "Start agents until the cluster has the number asked for");
+  auto flags = std::make_shared<UpFlags>();
+  launcher::Shape& shape = flags->up.shape;
+  up.add_option("--nodes", shape.nodes,
+                "How many nodes; default: as many as there are, or 3 in a new cluster")
+      ->check(whole_number(1, launcher::nodes_max))
+      ->type_name("N");
+  up.add_option("--name-prefix", shape.name_prefix,
+                "What each node's name begins with, before its number")
+      ->type_name("TEXT")
+      ->default_str(std::string(launcher::name_prefix_default));
+  up.add_option("--driver", remote->driver,
+                "Run the agents as plain processes (local), each in its own network namespace "
+                "(netns), or on "
+                "other machines (ssh)")
+      ->check(check_driver)
+      ->type_name("local|netns|ssh")
+      ->default_str("local");
+  up.add_option("--base-port", shape.base_port,
+                "Port of node1; with the local driver node2 gets the next one, and so on")
+      ->check(whole_number(1, port_max))
+      ->type_name("PORT")
+      ->default_str("7420");
+  up.add_option("--base-http", shape.base_http,
+                "HTTP port of node1; the others follow in the same way")
+      ->check(whole_number(1, port_max))
+      ->type_name("PORT")
+      ->default_str("7480");
+  up.add_flag("--allow-faults", flags->up.allow_faults,
+              "Allow network faults (partition, cut, loss) with the local driver");
+  up.add_flag("--encrypt", flags->encrypt,
+              "Seal (encrypt and authenticate) the agents' traffic with a new key");
+  up.add_option("--timeout", flags->timeout, "How long to wait until every agent sees all others")
+      ->type_name("DURATION")
+      ->capture_default_str();
+  add_inventory_flag(up, remote);
+  add_directory(up, flags->cluster);
+  up.footer("Flags after '--' are passed to every agent: rollcall cluster up -- --log-level debug");
+  up.callback([flags, remote, &up, &invocation] {
+    if (invocation.has_rest) flags->up.extra = std::exchange(invocation.rest, {});
+    invocation.has_rest = false;
+    invocation.action = [flags, remote, &up] {
+      return here_or_there(
+          *remote, [&] { return run_up(*flags, remote->driver); },
+          [&] { return run_remote_up(*remote, up, *flags); });
+    };
+  });
+}
+
+struct DownFlags {
+  ClusterOptions cluster;
+  std::string timeout = "10s";
+  bool remove_files = false;
+};
+
+Outcome<ExitCode> run_down(const DownFlags& flags) {
+  using Files = launcher::DownOptions::Files;
+  const auto patience = parse_patience(flags.timeout);
+  if (!patience) return std::unexpected(patience.error());
+  return outcome_of(open_cluster(flags.cluster)
+                        .down({.patience = *patience,
+                               .files = flags.remove_files ? Files::remove : Files::keep}));
+}
+
+void add_down(CLI::App& family, Invocation& invocation, const SharedRemote& remote) {
+  auto& down = add_command(family, "down", "Have all agents leave, and kill those that do not");
+  auto flags = std::make_shared<DownFlags>();
+  down.add_flag("--purge", flags->remove_files, "Remove the agents' logs and data too");
+  down.add_option("--timeout", flags->timeout,
+                  "How long agents may take to leave before they are killed")
+      ->type_name("DURATION")
+      ->capture_default_str();
+  add_directory(down, flags->cluster);
+  add_inventory_flag(down, remote);
+  down.callback([flags, remote, &invocation] {
+    invocation.action = [flags, remote] {
+      using Files = RemoteCluster::Files;
+      return here_or_there(
+          *remote, [&] { return run_down(*flags); },
+          [&] { return remote_down(*remote, flags->remove_files ? Files::remove : Files::keep); });
+    };
+  });
+}
+
+// --- status --------------------------------------------------------------------------------------
+
+void print_status(const launcher::ClusterStatus& list) {
+  Table table({{"NODE"},
+               {"PID", Align::right},
+               {"PROCESS"},
+               {"PHASE"},
+               {"ADDRESS"},
+               {"HTTP"},
+               {"ALIVE", Align::right},
+               {"MEMBERS", Align::right}});
+  for (const launcher::NodeStatus& status : list.nodes) {
+    const bool gone = status.process == launcher::ProcessState::gone;
+    const bool running = status.process == launcher::ProcessState::running;
+    const Paint there = running ? Paint::green : Paint::yellow;
+    const Paint paint = gone ? Paint::red : there;
+    table.add({status.node.name, gone ? "-" : std::to_string(status.node.process.pid),
+               Cell(std::string(to_text(status.process)), paint),
+               status.view ? status.view->phase : "-", status.node.bind, status.node.api(),
+               status.view ? std::to_string(status.view->alive.size()) : "-",
+               status.view ? std::to_string(status.view->members) : "-"});
+  }
+  std::cout << table.text(stdout_colours());
+  for (const std::string& line : launcher::describe(list.faults)) std::cout << line << '\n';
+}
+
+Json node_json(const launcher::NodeStatus& status) {
+  const bool gone = status.process == launcher::ProcessState::gone;
+  Json json{{"node", status.node.name},
+            {"pid", gone ? Json() : Json(status.node.process.pid)},
+            {"process", to_text(status.process)},
+            {"phase", status.view ? Json(status.view->phase) : Json()},
+            {"address", status.node.bind},
+            {"http", status.node.api()},
+            {"network", status.node.network.empty() ? Json() : Json(status.node.network)}};
+  json["alive"] = status.view ? Json(status.view->alive) : Json();
+  json["members"] = status.view ? Json(status.view->members) : Json();
+  return json;
+}
+
+Outcome<ExitCode> run_status(const ClusterOptions& options) {
+  const auto list = open_cluster(options).status();
+  if (!list) return std::unexpected(failure_of(list.error()));
+  if (!options.json) {
+    print_status(*list);
+    return ExitCode::done;
+  }
+  Json nodes = Json::array();
+  for (const launcher::NodeStatus& node : list->nodes) nodes.push_back(node_json(node));
+  print_json({{"driver", launcher::to_text(list->driver)},
+              {"nodes", nodes},
+              {"faults", launcher::json_of(list->faults)}});
+  return ExitCode::done;
+}
+
+void add_status(CLI::App& family, Invocation& invocation, const SharedRemote& remote) {
+  auto& status =
+      add_command(family, "status", "Show each node, its process and the members that it sees");
+  auto options = std::make_shared<ClusterOptions>();
+  add_inventory_flag(status, remote);
+  add_directory(status, *options);
+  status.add_flag("--json", options->json, "Print as JSON");
+  status.callback([options, remote, &invocation] {
+    invocation.action = [options, remote] {
+      return here_or_there(
+          *remote, [&] { return run_status(*options); },
+          [&] {
+            return remote_status(*remote, options->json ? StatusForm::json : StatusForm::table);
+          });
+    };
+  });
+}
+
+// --- one node or several -------------------------------------------------------------------------
+
+void add_kill(CLI::App& family, Invocation& invocation) {
+  auto& kill = add_command(family, "kill", "Send a signal to nodes, by default SIGKILL");
+  auto options = std::make_shared<ClusterOptions>();
+  auto signal = std::make_shared<std::string>("KILL");
+  add_nodes(kill, *options)->required();
+  kill.add_option("--signal", *signal, "The signal, by name or number")
+      ->type_name("SIGNAL")
+      ->capture_default_str();
+  add_directory(kill, *options);
+  kill.callback([options, signal, &invocation] {
+    invocation.action = [options, signal]() -> Outcome<ExitCode> {
+      const auto number = launcher::parse_signal(*signal);
+      if (!number) {
+        return std::unexpected(Failure{.code = ExitCode::usage,
+                                       .what = "cluster kill",
+                                       .why = "--signal: '" + *signal + "' is not a signal",
+                                       .todo = "write it as TERM, SIGTERM or 15"});
+      }
+      return outcome_of(open_cluster(*options).kill(options->nodes, *number));
+    };
+  });
+}
+
+}  // namespace
+
+void add_cluster_commands(CLI::App& program, Invocation& invocation) {
+  auto& family =
+      add_command(program, "cluster", "Run a whole cluster on this machine, or on others over ssh");
+  family.require_subcommand(1);
+  auto remote = std::make_shared<RemoteOptions>();
+  add_inventory_flag(family, remote);
+  family.add_option("--driver", remote->driver, "ssh, with --inventory")
+      ->check(check_driver)
+      ->type_name("ssh");
+  add_up(family, invocation, remote);
+  add_down(family, invocation, remote);
+  add_status(family, invocation, remote);
+  add_remote_commands(family, invocation, remote);
+  add_kill(family, invocation);
+  add_node_command(family, invocation,
+                   {"pause", "Freeze nodes (SIGSTOP)",
+                    [](Cluster& cluster, const auto& names) { return cluster.pause(names); }});
+  add_node_command(family, invocation,
+                   {"resume", "Resume paused nodes (SIGCONT)",
+                    [](Cluster& cluster, const auto& names) { return cluster.resume(names); }});
+  add_node_command(
+      family, invocation,
+      {"start", "Start nodes that are not running", [](Cluster& cluster, const auto& names) {
+         return cluster.start(names, launcher::UpOptions{}.patience);
+       }});
+  add_cluster_network_commands(family, invocation);
+  add_cluster_scenario_command(family, invocation);
+  add_cluster_exec_command(family, invocation, remote);
+  // Nothing is done to this machine's agents that was meant for others.
+  family.callback([remote, &family, &invocation] {
+    const std::string name = family.get_subcommands().front()->get_name();
+    constexpr std::array both = {"up", "down", "status", "setup", "upgrade", "exec"};
+    const bool is_for_both = std::ranges::find(both, name) != both.end();
+    if (is_for_both || (remote->inventory.empty() && remote->driver != "ssh")) return;
+    invocation.action = [name]() -> Outcome<ExitCode> {
+      return std::unexpected(
+          Failure{.code = ExitCode::usage,
+                  .what = "cluster " + name,
+                  .why = "this cannot be done over ssh",
+                  .todo = "with --inventory there are up, down, status, setup, upgrade and exec"});
+    };
+  });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,80 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <iostream>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "cli/cluster/cluster_options.hpp"
+#include "launcher/namespaces.hpp"
+#include "launcher/process.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+/// Runs the command for one node after the other; with several, each output has a heading.
+Outcome<ExitCode> run_exec(const ClusterOptions& options, const std::vector<std::string>& command) {
+  const auto nodes = open_cluster(options).nodes(options.nodes);
+  if (!nodes) return std::unexpected(failure_of(nodes.error()));
+  std::vector<std::string> failed;
+  int status = 0;
+  for (const launcher::NodeRecord& node : *nodes) {
+    if (nodes->size() > 1) std::cout << "== " << node.name << '\n';
+    const auto environment = launcher::command_environment(launcher::current_environment(), node,
+                                                           launcher::own_program());
+    std::cout.flush();
+    const auto result =
+        launcher::within(node.network, [&] { return launcher::run(command, environment); });
+    if (!result) {
+      return std::unexpected(Failure{.what = "cluster exec", .why = result.error()});
+    }
+    if (*result == 0) continue;
+    status = *result;
+    failed.push_back(node.name + " (exit status " + std::to_string(*result) + ")");
+  }
+  // The exit status of a single command is the command's own.
+  if (nodes->size() == 1) return static_cast<ExitCode>(status);
+  if (failed.empty()) return ExitCode::done;
+  return std::unexpected(Failure{.what = "cluster exec",
+                                 .why = "the command failed for " + std::to_string(failed.size()) +
+                                        " of " + std::to_string(nodes->size()) + " nodes",
+                                 .details = failed});
+}
+
+}  // namespace
+
+void add_cluster_exec_command(CLI::App& family, Invocation& invocation,
+                              const SharedRemote& remote) {
+  auto& exec = add_command(family, "exec", "Run a command once for each node");
+  auto options = std::make_shared<ClusterOptions>();
+  add_nodes(exec, *options);
+  add_inventory_flag(exec, remote);
+  add_directory(exec, *options);
+  exec.footer(
+      "Put the command after '--'. It runs with ROLLCALL_HTTP and ROLLCALL_NODE set:\n"
+      "  rollcall cluster exec -- rollcall members --state alive\n"
+      "  rollcall cluster exec node2 -- sh -c 'echo $ROLLCALL_NODE'");
+  exec.callback([options, remote, &invocation] {
+    auto command = std::exchange(invocation.rest, {});
+    invocation.has_rest = false;
+    invocation.action = [options, remote, command]() -> Outcome<ExitCode> {
+      if (!command.empty()) {
+        return here_or_there(
+            *remote, [&] { return run_exec(*options, command); },
+            [&] { return remote_exec(*remote, options->nodes, command); });
+      }
+      return std::unexpected(
+          Failure{.code = ExitCode::usage,
+                  .what = "cluster exec",
+                  .why = "no command was given",
+                  .todo = "put it after '--', as in 'rollcall cluster exec -- rollcall members'"});
+    };
+  });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,67 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/cluster/remote/remote_commands.hpp"
+#include "cli/commands.hpp"
+#include "launcher/cluster.hpp"
+#include "terminal/failure.hpp"
+
+namespace CLI {
+class App;
+class Option;
+}  // namespace CLI
+
+/// What the commands of the family `rollcall cluster` have in common.
+namespace rollcall::cli {
+
+constexpr std::uint64_t port_max = 65'535;
+
+struct ClusterOptions {
+  std::string directory = {};
+  std::vector<std::string> nodes = {};
+  bool json = false;
+};
+
+void add_directory(CLI::App& command, ClusterOptions& options);
+CLI::Option* add_nodes(CLI::App& command, ClusterOptions& options);
+
+/// What it does is told on `notices`.
+launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& notices = std::cout);
+
+Failure failure_of(const launcher::Problem& problem);
+Outcome<ExitCode> outcome_of(const launcher::Done& result);
+
+/// A command that does one thing to some nodes.
+struct NodeCommand {
+  std::string name;
+  std::string summary;
+  std::function<launcher::Done(launcher::Cluster&, const launcher::Names&)> action;
+};
+void add_node_command(CLI::App& family, Invocation& invocation, const NodeCommand& command);
+
+using SharedRemote = std::shared_ptr<RemoteOptions>;
+
+/// Does one thing on this machine, or another on those of an inventory.
+template <class Here, class There>
+Outcome<ExitCode> here_or_there(const RemoteOptions& remote, const Here& here, const There& there) {
+  const auto is_there = is_remote(remote);
+  if (!is_there) return std::unexpected(is_there.error());
+  return *is_there ? there() : here();
+}
+
+/// exec.
+void add_cluster_exec_command(CLI::App& family, Invocation& invocation, const SharedRemote& remote);
+/// partition, cut, loss, link-down, link-up and heal.
+void add_cluster_network_commands(CLI::App& family, Invocation& invocation);
+/// run-scenario.
+void add_cluster_scenario_command(CLI::App& family, Invocation& invocation);
+
+}  // namespace rollcall::cli

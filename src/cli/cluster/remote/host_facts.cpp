@@ -1,0 +1,138 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/cluster/remote/host_facts.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+#include "cli/client/agent_client.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+/// One fact a line; the configuration has as many as it needs.
+constexpr std::string_view look_script = R"sh(
+say() { printf '%s=%s\n' "$1" "$2"; }
+hash_of() { sha256sum "$1" | cut -c 1-64; }
+say machine "$(uname -m)"
+set -- $SSH_CONNECTION
+address=$3
+case $address in
+  # The host itself, or through a tunnel: its own address, if it has one only.
+  127.* | ::1)
+    set -- $(hostname -I 2>/dev/null | tr ' ' '\n' | grep -v :)
+    if [ $# = 1 ]; then address=$1; fi ;;
+esac
+say address "$address"
+if command -v systemctl >/dev/null; then say systemd yes; fi
+if [ -e "$program" ]; then say program "$(hash_of "$program")"; fi
+say package "$(dpkg-query -W -f '${db:Status-Status} ${Version}' rollcall 2>/dev/null |
+  sed -n 's/^installed //p')"
+if [ -e "$packaged_program" ]; then say packaged "$(hash_of "$packaged_program")"; fi
+if [ -e "$config" ]; then sed 's/^/config=/; $a\' "$config"; fi
+if [ -s "$directory/cluster.key" ]; then say key "$(hash_of "$directory/cluster.key")"; fi
+if [ -s "$directory/tokens" ]; then say tokens yes; fi
+if [ -e "$restart" ]; then say restart yes; fi
+if systemctl is-active --quiet rollcall 2>/dev/null; then
+  say active yes
+  say status "$(rollcall status --json 2>/dev/null | tr -d '\n')"
+  say members "$(rollcall members --state alive --json 2>/dev/null | tr -d '\n')"
+fi
+)sh";
+
+bool take_line(std::string_view key, const std::string& value, HostFacts& facts) {
+  if (key == "machine") {
+    facts.machine = value;
+  } else if (key == "address") {
+    facts.address = value;
+  } else if (key == "systemd") {
+    facts.has_systemd = true;
+  } else if (key == "program") {
+    facts.program_hash = value;
+  } else if (key == "package") {
+    facts.package_version = value;
+  } else if (key == "packaged") {
+    facts.packaged_hash = value;
+  } else if (key == "config") {
+    facts.config += value + "\n";
+  } else if (key == "key") {
+    facts.key_hash = value;
+  } else if (key == "tokens") {
+    facts.has_tokens = true;
+  } else if (key == "restart") {
+    facts.needs_restart = true;
+  } else if (key == "active") {
+    facts.is_active = true;
+  } else {
+    return false;
+  }
+  return true;
+}
+
+void take_status(const Json& status, HostFacts& facts) {
+  facts.version = field_text(status, "version");
+  facts.phase = field_text(status, "phase");
+  const Json& agreement = field_in(status, "agreement");
+  facts.trouble = field_text(agreement, "trouble");
+  if (facts.trouble.empty()) facts.trouble = field_text(agreement, "unready");
+  facts.leads_log = field_text(agreement, "role") == "leader";
+}
+
+void take_members(const Json& list, HostFacts& facts) {
+  const Json& members = field_in(list, "members");
+  if (!members.is_array()) return;
+  for (const Json& member : members) facts.alive.push_back(field_text(member, "name"));
+  std::ranges::sort(facts.alive);
+}
+
+}  // namespace
+
+std::string agent_environment() {
+  // The API listens where the configuration says.
+  return std::string("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n") +
+         "program=" + remote_path::program + "\npackaged_program=" + remote_path::packaged_program +
+         "\nconfig=" + remote_path::config + "\ndirectory=" + remote_path::directory +
+         "\nrestart=" + remote_path::restart +
+         R"sh(
+ROLLCALL_TOKEN=$(cat "$directory/operator.token" 2>/dev/null)
+ROLLCALL_HTTP=$(sed -n 's/^http: *//p' "$config" 2>/dev/null | tr -d "'\"" | sed 's/ .*//')
+export PATH ROLLCALL_TOKEN
+if [ -n "$ROLLCALL_HTTP" ]; then export ROLLCALL_HTTP; else unset ROLLCALL_HTTP; fi
+)sh";
+}
+
+std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
+  HostFacts facts;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const std::size_t end = std::min(text.find('\n', begin), text.size());
+    const std::string line = text.substr(begin, end - begin);
+    begin = end + 1;
+    const std::size_t equals = line.find('=');
+    if (equals == std::string::npos) continue;
+    const std::string key = line.substr(0, equals);
+    const std::string value = line.substr(equals + 1);
+    if (take_line(key, value, facts)) continue;
+    const Json json = Json::parse(value, nullptr, false);
+    if (key == "status") take_status(json, facts);
+    if (key == "members") take_members(json, facts);
+  }
+  if (facts.machine.empty()) {
+    return std::unexpected("there is no usable shell: " + shown(text.substr(0, text.find('\n'))));
+  }
+  return facts;
+}
+
+std::expected<HostFacts, std::string> look_at(const Ssh& ssh) {
+  const auto result = ssh.run(agent_environment() + std::string(look_script));
+  if (!result) return std::unexpected(result.error());
+  if (result->status != 0 && result->out.starts_with("sudo:")) {
+    return std::unexpected("root's rights are needed: " +
+                           result->out.substr(0, result->out.find('\n')));
+  }
+  return parse_facts(result->out);
+}
+
+}  // namespace rollcall::cli

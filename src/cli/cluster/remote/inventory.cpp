@@ -1,0 +1,209 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/cluster/remote/inventory.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <yaml-cpp/yaml.h>
+
+#include "base/text.hpp"
+#include "documents/documents.hpp"
+#include "documents/map_reader.hpp"
+#include "documents/values.hpp"
+#include "documents/yaml.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+using documents::MapReader;
+using documents::Problems;
+
+constexpr std::size_t inventory_bytes_max = std::size_t{1} << 20U;
+constexpr std::size_t ssh_port_max = 65'535;
+constexpr std::array<std::string_view, 6> inventory_keys = {"cluster",    "program",  "package",
+                                                            "ssh-config", "settings", "hosts"};
+constexpr std::array<std::string_view, 5> host_keys = {"name", "ssh", "address", "program",
+                                                       "settings"};
+/// What the inventory says itself, and where the files are on every host.
+constexpr std::array<std::pair<std::string_view, std::string_view>, 5> own_settings = {{
+    {"cluster", "write 'cluster:' at the top of the inventory"},
+    {"name", "write 'name:' beside 'settings:' of the host"},
+    {"key-file", "the key is always in /etc/rollcall/cluster.key"},
+    {"token-file", "the tokens are always in /etc/rollcall/tokens"},
+    {"data-dir", "the data is always in /var/lib/rollcall"},
+}};
+
+documents::Read<std::string> read_name(std::string_view text) {
+  if (is_valid_name(text)) return std::string(text);
+  return std::unexpected("found '" + shown(text) + "'; allowed: " + std::string(name_rule));
+}
+
+/// A word for a command line: it must not be read as a flag.
+documents::Read<std::string> read_inventory_word(std::string_view text) {
+  const bool is_word = !text.empty() && !text.starts_with('-') &&
+                       text.find_first_of(" \t\r\n'\"") == std::string_view::npos;
+  if (is_word) return std::string(text);
+  return std::unexpected("found '" + shown(text) +
+                         "'; allowed: a host, without spaces, quotes or a leading '-'");
+}
+
+std::string yaml_of(const YAML::Node& node) {
+  YAML::Emitter out;
+  out << YAML::Flow << node;
+  return out.c_str();
+}
+
+class InventoryReader {
+ public:
+  InventoryReader(std::filesystem::path directory, std::filesystem::path own_program,
+                  Problems& problems)
+      : directory_(std::move(directory)),
+        program_(std::move(own_program)),
+        problems_(problems) {}
+
+  void read(const YAML::Node& root, Inventory& inventory) {
+    const MapReader top(root, "", inventory_keys, problems_);
+    top.read("cluster", inventory.cluster, read_name);
+    read_path(top, "program", program_);
+    read_path(top, "package", inventory.package);
+    read_path(top, "ssh-config", inventory.ssh_config);
+    has_package_ = top.has("package");
+    if (top.has("program") && has_package_) {
+      top.problem("package", "found beside 'program'; allowed: one of the two");
+    }
+    read_settings(top, settings_);
+    const YAML::Node* const hosts = top.find("hosts");
+    if (hosts == nullptr || !hosts->IsSequence() || hosts->size() == 0) {
+      top.problem("hosts", "found none; allowed: a list of hosts, as in [db1, db2, db3]");
+      return;
+    }
+    if (hosts->size() > remote_hosts_max) {
+      top.problem("hosts", "found " + std::to_string(hosts->size()) + "; allowed: at most " +
+                               std::to_string(remote_hosts_max));
+      return;
+    }
+    for (const YAML::Node& node : *hosts) {
+      inventory.hosts.push_back(
+          read_host(node, "hosts[" + std::to_string(inventory.hosts.size()) + "]"));
+    }
+  }
+
+ private:
+  void read_path(const MapReader& map, std::string_view key, std::filesystem::path& path) const {
+    map.read(key, path, [&](std::string_view text) -> documents::Read<std::filesystem::path> {
+      // Whether it is there matters only to the commands that install it.
+      if (!text.empty()) return directory_ / std::filesystem::path(text);
+      return std::unexpected("found nothing; allowed: a file");
+    });
+  }
+
+  void read_settings(const MapReader& map, GivenSettings& settings) const {
+    const YAML::Node* const node = map.find("settings");
+    if (node == nullptr || node->IsNull()) return;
+    if (!node->IsMap()) {
+      map.problem("settings",
+                  "found no map; allowed: settings of an agent, as in {log-level: debug}");
+      return;
+    }
+    for (const auto& entry : *node) {
+      const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "";
+      const documents::Place place = documents::place_of(entry.first.Mark());
+      const auto* const own =
+          std::ranges::find_if(own_settings, [&](const auto& one) { return one.first == key; });
+      if (own != own_settings.end()) {
+        problems_.push_back({place, map.path_of("settings") + "." + key,
+                             "cannot be set here; " + std::string(own->second)});
+        continue;
+      }
+      settings.insert_or_assign(key, GivenSetting{yaml_of(entry.second), place});
+    }
+  }
+
+  RemoteHost read_host(const YAML::Node& node, const std::string& path) {
+    RemoteHost host{.program = program_, .settings = settings_};
+    if (node.IsScalar()) {
+      take_name(node.Scalar(), documents::place_of(node.Mark()), path, host);
+      host.ssh = host.name;
+      return host;
+    }
+    const MapReader map(node, path, host_keys, problems_);
+    if (!node.IsMap()) return host;
+    if (const YAML::Node* const name = map.find("name"); name != nullptr && name->IsScalar()) {
+      take_name(name->Scalar(), documents::place_of(name->Mark()), path + ".name", host);
+    } else {
+      map.problem("name", "found none; allowed: the host's name, which is also the member's");
+    }
+    host.ssh = host.name;
+    map.read("ssh", host.ssh, read_inventory_word);
+    split_port(map, host);
+    map.read("address", host.address, read_inventory_word);
+    if (map.has("program") && has_package_) {
+      map.problem("program", "found beside a 'package' for all hosts; allowed: one of the two");
+    }
+    read_path(map, "program", host.program);
+    read_settings(map, host.settings);
+    return host;
+  }
+
+  void take_name(const std::string& text, documents::Place place, const std::string& path,
+                 RemoteHost& host) {
+    const auto name = read_name(text);
+    if (!name) {
+      problems_.push_back({place, path, name.error()});
+    } else if (!names_.insert(*name).second) {
+      problems_.push_back({place, path, "found '" + *name + "' again; allowed: each host once"});
+    } else {
+      host.name = *name;
+    }
+  }
+
+  /// "admin@db2:2222". More than one colon: an IPv6 address without a port.
+  static void split_port(const MapReader& map, RemoteHost& host) {
+    const std::size_t colon = host.ssh.find(':');
+    if (colon == std::string::npos || colon != host.ssh.rfind(':')) return;
+    const std::string_view text = std::string_view(host.ssh).substr(colon + 1);
+    const auto port = documents::read_count(text, 1, ssh_port_max);
+    if (!port) {
+      map.problem("ssh", "the port: " + port.error());
+      return;
+    }
+    host.ssh_port = static_cast<std::uint16_t>(*port);
+    host.ssh.resize(colon);
+  }
+
+  std::filesystem::path directory_;
+  std::filesystem::path program_;
+  GivenSettings settings_;
+  bool has_package_ = false;
+  std::set<std::string> names_;
+  Problems& problems_;
+};
+
+}  // namespace
+
+std::expected<Inventory, Problems> parse_inventory(const std::string& text, const std::string& file,
+                                                   const std::filesystem::path& own_program) {
+  const auto root = documents::parse_yaml(text);
+  if (!root) return std::unexpected(Problems{root.error()});
+  Inventory inventory{.file = file};
+  Problems problems;
+  const std::filesystem::path directory = std::filesystem::absolute(file).parent_path();
+  InventoryReader(directory, own_program, problems).read(*root, inventory);
+  if (!problems.empty()) return std::unexpected(std::move(problems));
+  return inventory;
+}
+
+std::expected<Inventory, Problems> read_inventory(const std::string& file,
+                                                  const std::filesystem::path& own_program) {
+  const auto text = documents::read_text(file, inventory_bytes_max);
+  if (!text) return std::unexpected(Problems{{{}, "", text.error()}});
+  return parse_inventory(*text, file, own_program);
+}
+
+}  // namespace rollcall::cli

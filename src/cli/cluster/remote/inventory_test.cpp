@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/cluster/remote/inventory.hpp"
+
+#include <string>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace rollcall::cli {
+namespace {
+
+using testing::HasSubstr;
+
+const std::string some_program = "/usr/bin/env";
+
+Inventory good(const std::string& text) {
+  auto inventory = parse_inventory(text, "/etc/hosts.yaml", some_program);
+  EXPECT_TRUE(inventory.has_value())
+      << to_text(inventory.has_value() ? documents::Problem{} : inventory.error().front(), "");
+  return inventory.value_or(Inventory{});
+}
+
+/// All that is wrong, a line each.
+std::string wrong(const std::string& text) {
+  const auto inventory = parse_inventory(text, "/etc/hosts.yaml", some_program);
+  std::string lines;
+  if (inventory) return "nothing";
+  for (const auto& problem : inventory.error()) lines += to_text(problem, "hosts.yaml") + "\n";
+  return lines;
+}
+
+TEST(Inventory, IsAListOfNamesAtLeast) {
+  const Inventory inventory = good("hosts: [db1, db2]");
+
+  ASSERT_EQ(inventory.hosts.size(), 2U);
+  EXPECT_EQ(inventory.cluster, "default");
+  EXPECT_EQ(inventory.hosts[1].name, "db2");
+  EXPECT_EQ(inventory.hosts[1].ssh, "db2");
+  EXPECT_EQ(inventory.hosts[1].program, some_program);
+}
+
+TEST(Inventory, SaysHowAHostIsReached) {
+  const Inventory inventory = good(
+      "hosts:\n"
+      "  - {name: a, ssh: admin@10.0.0.1:2222, address: 192.168.0.1}\n"
+      "  - {name: b, ssh: 'fd00::7'}\n");
+
+  EXPECT_EQ(inventory.hosts[0].ssh, "admin@10.0.0.1");
+  EXPECT_EQ(inventory.hosts[0].ssh_port, 2222);
+  EXPECT_EQ(inventory.hosts[0].address, "192.168.0.1");
+  EXPECT_EQ(inventory.hosts[1].ssh, "fd00::7");
+  EXPECT_EQ(inventory.hosts[1].ssh_port, 0);
+}
+
+TEST(Inventory, LetsAHostDifferFromTheOthers) {
+  const Inventory inventory = good(
+      "settings: {log-level: debug, tag: {zone: a}}\n"
+      "hosts: [one, {name: two, settings: {tag: {zone: b}}}]\n");
+
+  EXPECT_EQ(inventory.hosts[0].settings.at("tag").value, "{zone: a}");
+  EXPECT_EQ(inventory.hosts[1].settings.at("tag").value, "{zone: b}");
+  EXPECT_EQ(inventory.hosts[1].settings.at("log-level").value, "debug");
+}
+
+TEST(Inventory, NamesEverythingThatIsWrong) {
+  const std::string text = wrong(
+      "ssh-config:\n"
+      "settings: {data-dir: /x}\n"
+      "hosts: [a, a, 'b c', {ssh: -oProxyCommand=x}, {name: d, ssh: 'd:99999', adress: e}]\n");
+
+  EXPECT_THAT(text, HasSubstr("hosts.yaml:1:1"));
+  EXPECT_THAT(text, HasSubstr("hosts.yaml:2:12: settings.data-dir: cannot be set here"));
+  EXPECT_THAT(text, HasSubstr("hosts.yaml:3:12: hosts[1]: found 'a' again"));
+  EXPECT_THAT(text, HasSubstr("hosts.yaml:3:15: hosts[2]: found 'b c'"));
+  EXPECT_THAT(text, HasSubstr("hosts[3].name: found none"));
+  EXPECT_THAT(text, HasSubstr("hosts[3].ssh: found '-oProxyCommand=x'"));
+  EXPECT_THAT(text, HasSubstr("hosts[4].ssh: the port: found '99999'"));
+  EXPECT_THAT(text, HasSubstr("hosts[4].adress: unknown key; did you mean address?"));
+}
+
+TEST(Inventory, NeedsHosts) {
+  for (const std::string text : {"", "hosts:", "hosts: []", "hosts: {a: b}", "cluster: x"}) {
+    EXPECT_THAT(wrong(text), HasSubstr("allowed: ")) << text;
+  }
+  EXPECT_THAT(wrong("hosts: ["), HasSubstr("YAML"));
+}
+
+TEST(InventoryQuoteTest, IsRefusedWhereItOpens) {
+  const auto inventory = parse_inventory(
+      "hosts: [db1.example.org]\nsettings:\n  log-file: \"/var/log/r\n  allow: 10.0.0.0/8\n",
+      "hosts.yaml", "rollcall");
+
+  ASSERT_FALSE(inventory.has_value());
+  EXPECT_THAT(to_text(inventory.error().front(), "hosts.yaml"),
+              testing::StartsWith("hosts.yaml:3:13: the quote that opens here is not closed"));
+}
+
+}  // namespace
+}  // namespace rollcall::cli

@@ -1,0 +1,118 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <expected>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "cli/cluster/remote/host_facts.hpp"
+#include "cli/cluster/remote/inventory.hpp"
+#include "cli/cluster/remote/remote_package.hpp"
+#include "cli/cluster/remote/remote_program.hpp"
+#include "cli/cluster/remote/ssh.hpp"
+#include "terminal/failure.hpp"
+
+namespace rollcall::cli {
+
+/// A host, and what was found there, or why it cannot be used.
+struct SeenHost {
+  const RemoteHost* host = nullptr;
+  std::expected<HostFacts, std::string> facts = std::unexpected(std::string());
+  /// What its configuration must be; empty while that is not known.
+  std::string config = {};
+};
+using SeenHosts = std::vector<SeenHost>;
+
+/// Agents on the machines of an inventory, each run by its systemd. Every command looks at what is
+/// there, and does what is missing: it can be repeated after any interruption.
+///
+/// Order:   hosts are worked on side by side; an upgrade takes one after the other.
+/// Errors:  which hosts failed, and why; what was done to the others stays.
+/// Threads: one.
+class RemoteCluster {
+ public:
+  /// Called by one thread at a time.
+  using Tell = std::function<void(const std::string& line)>;
+  using Names = std::vector<std::string>;
+
+  RemoteCluster(const Inventory& inventory, Tell tell)
+      : inventory_(inventory),
+        tell_(std::move(tell)) {}
+
+  /// Installs the program, the configuration, the key and the unit where they are missing. Agents
+  /// that run are left as they are.
+  Outcome<void> set_up();
+  /// Sets up what is missing, starts the agents, and waits until all see each other.
+  Outcome<void> up(std::chrono::seconds patience);
+  /// Brings these hosts, or all, to the program and the settings of the inventory.
+  ///
+  /// Order: one host at a time, and only when all others are ready; the leader of the log last. The
+  ///        first failure ends it.
+  Outcome<void> upgrade(const Names& names, std::chrono::seconds patience);
+  /// Has the agents leave, and not start again with their machines.
+  enum class Files : std::uint8_t { keep, remove };
+  Outcome<void> down(Files files);
+
+  /// The hosts of these names, or all.
+  [[nodiscard]] Outcome<SeenHosts> hosts(const Names& names) const;
+  /// Looks at them anew.
+  void look(SeenHosts& hosts) const;
+  [[nodiscard]] Ssh ssh_to(const RemoteHost& host) const { return {host, inventory_.ssh_config}; }
+
+ private:
+  using Step = std::expected<void, std::string>;
+  /// Between two looks at hosts that are not as they should be.
+  static constexpr std::chrono::milliseconds look_pause{200};
+
+  void tell(const SeenHost& host, const std::string& what);
+  /// Does it on every host that can be used. A host on which it fails cannot be used from then on.
+  static void on_each(SeenHosts& hosts, const std::function<Step(SeenHost&)>& work);
+  Outcome<void> prepare(SeenHosts& hosts);
+  Outcome<void> open_programs();
+  /// Whether the host has the inventory's package or program.
+  [[nodiscard]] bool has_program(const SeenHost& host) const;
+  [[nodiscard]] Step install_program(const SeenHost& host) const;
+  Outcome<void> choose_configs(SeenHosts& hosts) const;
+  [[nodiscard]] Outcome<std::string> find_key(const SeenHosts& hosts) const;
+  Step install(SeenHost& host, const std::string& key);
+  enum class Start : std::uint8_t {
+    if_stopped,
+    anew,
+    by_package  // which has restarted it if it ran
+  };
+  /// The error is the script's last words.
+  [[nodiscard]] Step run(const SeenHost& host, const std::string& script) const;
+  [[nodiscard]] Step start_agent(const SeenHost& host, Start how) const;
+  [[nodiscard]] Step wait_for_agent(const SeenHost& host, std::chrono::seconds patience) const;
+  /// Has systemd start the agent, and waits until it is ready.
+  [[nodiscard]] Step run_agent(const SeenHost& host, Start how,
+                               std::chrono::seconds patience) const;
+  Step renew(SeenHost& host, std::chrono::seconds patience);
+  [[nodiscard]] bool is_outdated(const SeenHost& host) const;
+  [[nodiscard]] Outcome<void> wait_until_ready(SeenHosts others,
+                                               std::chrono::seconds patience) const;
+  [[nodiscard]] Outcome<void> wait_until_all_see_all(SeenHosts& hosts,
+                                                     std::chrono::seconds patience) const;
+  /// Why hosts cannot be used, a line each.
+  [[nodiscard]] static std::vector<std::string> complaints(const SeenHosts& hosts);
+  [[nodiscard]] static Failure different_keys(const SeenHost& one, const SeenHost& other);
+  [[nodiscard]] static Outcome<void> result_of(const SeenHosts& hosts, const std::string& what);
+
+  const Inventory& inventory_;
+  Tell tell_;
+  std::mutex telling_;
+  std::optional<RemotePackage> package_;
+  /// Without a package: by their files.
+  std::map<std::filesystem::path, RemoteProgram> programs_;
+};
+
+}  // namespace rollcall::cli

@@ -1,0 +1,247 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/cluster/remote/remote_commands.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <iostream>
+#include <mutex>
+#include <optional>
+#include <utility>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+#include "cli/cluster/remote/side_by_side.hpp"
+#include "launcher/process.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/document_failure.hpp"
+#include "terminal/json.hpp"
+#include "terminal/table.hpp"
+#include "terminal/text.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+using Names = RemoteCluster::Names;
+
+Outcome<Inventory> inventory_of(const RemoteOptions& options) {
+  auto inventory = read_inventory(options.inventory, launcher::own_program());
+  if (inventory) return *std::move(inventory);
+  return std::unexpected(failure_of(inventory.error(), options.inventory, "cluster"));
+}
+
+/// Does something with the cluster of the inventory, telling each step.
+Outcome<ExitCode> with_cluster(const RemoteOptions& options,
+                               const std::function<Outcome<void>(RemoteCluster&)>& work) {
+  const auto inventory = inventory_of(options);
+  if (!inventory) return std::unexpected(inventory.error());
+  RemoteCluster cluster(*inventory, [](const std::string& line) {
+    std::cout << printable(line) << '\n' << std::flush;
+  });
+  if (auto done = work(cluster); !done) return std::unexpected(done.error());
+  return ExitCode::done;
+}
+
+// --- status --------------------------------------------------------------------------------------
+
+/// What systemd has of the agent, in a word.
+std::string service_of(const SeenHost& host) {
+  if (!host.facts) return "unreachable";
+  if (host.facts->is_active) return "active";
+  return host.facts->config.empty() ? "not set up" : "stopped";
+}
+
+std::string note_of(const SeenHost& host) {
+  if (!host.facts) return host.facts.error();
+  if (host.facts->is_active && host.facts->phase.empty()) return "the agent does not answer";
+  return host.facts->trouble;
+}
+
+void print_status(const SeenHosts& hosts) {
+  Table table({{"HOST"}, {"SERVICE"}, {"VERSION"}, {"PHASE"}, {"ALIVE", Align::right}, {"NOTE"}});
+  for (const SeenHost& host : hosts) {
+    const bool is_up = host.facts && host.facts->is_active;
+    table.add({host.host->name, Cell(service_of(host), is_up ? Paint::green : Paint::red),
+               is_up ? host.facts->version : "", is_up ? host.facts->phase : "",
+               is_up ? std::to_string(host.facts->alive.size()) : "", note_of(host)});
+  }
+  std::cout << table.text(stdout_colours());
+}
+
+Json status_json(const SeenHost& host) {
+  Json json{{"host", host.host->name}, {"service", service_of(host)}};
+  if (host.facts && host.facts->is_active) {
+    json["version"] = host.facts->version;
+    json["phase"] = host.facts->phase;
+    json["alive"] = host.facts->alive;
+  }
+  json["note"] = note_of(host);
+  return json;
+}
+
+}  // namespace
+
+void add_inventory_flag(CLI::App& command, const std::shared_ptr<RemoteOptions>& options) {
+  command
+      .add_option("--inventory", options->inventory,
+                  "A file that lists machines to use over ssh, in place of this one")
+      ->type_name("FILE");
+}
+
+Outcome<bool> is_remote(const RemoteOptions& options) {
+  const bool says_ssh = options.driver == "ssh";
+  if (says_ssh && options.inventory.empty()) {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "cluster",
+                                   .why = "--driver ssh needs the list of hosts",
+                                   .todo = "name it with --inventory FILE"});
+  }
+  if (!options.inventory.empty() && !options.driver.empty() && !says_ssh) {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "cluster",
+                                   .why = "--inventory is for --driver ssh, not " + options.driver,
+                                   .todo = "leave out one of the two"});
+  }
+  return !options.inventory.empty();
+}
+
+Outcome<ExitCode> remote_up(const RemoteOptions& options, std::chrono::seconds patience) {
+  return with_cluster(options, [&](RemoteCluster& cluster) { return cluster.up(patience); });
+}
+
+Outcome<ExitCode> remote_down(const RemoteOptions& options, RemoteCluster::Files files) {
+  return with_cluster(options, [&](RemoteCluster& cluster) { return cluster.down(files); });
+}
+
+Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form) {
+  return with_cluster(options, [&](RemoteCluster& cluster) -> Outcome<void> {
+    auto hosts = cluster.hosts({});
+    if (!hosts) return std::unexpected(hosts.error());
+    cluster.look(*hosts);
+    if (form == StatusForm::table) {
+      print_status(*hosts);
+      return {};
+    }
+    Json list = Json::array();
+    for (const SeenHost& host : *hosts) list.push_back(status_json(host));
+    print_json({{"driver", "ssh"}, {"hosts", list}});
+    return {};
+  });
+}
+
+Outcome<ExitCode> remote_exec(const RemoteOptions& options, const Names& names,
+                              const std::vector<std::string>& command) {
+  std::string script = agent_environment();
+  for (const std::string& word : command) script += shell_word(word) + " ";
+  int status = 0;
+  const auto done = with_cluster(options, [&](RemoteCluster& cluster) -> Outcome<void> {
+    const auto hosts = cluster.hosts(names);
+    if (!hosts) return std::unexpected(hosts.error());
+    std::vector<std::string> failed;
+    const auto show = [&](const std::string& name,
+                          const std::expected<RemoteResult, std::string>& result) {
+      if (hosts->size() > 1) std::cout << "== " << name << '\n';
+      if (!result) {
+        failed.push_back(name + ": " + result.error());
+        return;
+      }
+      std::cout << result->out << std::flush;
+      if (result->is_cut) {
+        failed.push_back(name + ": printed more than " + std::to_string(remote_output_max >> 20U) +
+                         " MiB; the rest is missing");
+      }
+      if (result->status == 0) return;
+      status = result->status;
+      failed.push_back(name + ": exit code " + std::to_string(status));
+    };
+    // Shown in the order of the inventory, each as soon as those before it are.
+    std::vector<std::optional<std::expected<RemoteResult, std::string>>> results(hosts->size());
+    std::size_t shown = 0;
+    std::mutex mutex;
+    side_by_side(hosts->size(), [&](std::size_t i) {
+      auto result = cluster.ssh_to(*hosts->at(i).host).run(script);
+      const std::lock_guard lock(mutex);
+      results[i] = std::move(result);
+      for (; shown < results.size() && results[shown]; ++shown) {
+        show(hosts->at(shown).host->name, *std::exchange(results[shown], std::nullopt));
+      }
+    });
+    // The exit code of a single command is the command's own.
+    if (failed.empty() || (hosts->size() == 1 && failed.size() == 1 && status != 0)) return {};
+    return std::unexpected(Failure{.what = "cluster exec",
+                                   .why = "the command failed on " + std::to_string(failed.size()) +
+                                          " of " + std::to_string(hosts->size()) + " hosts",
+                                   .details = failed});
+  });
+  if (!done) return std::unexpected(done.error());
+  return static_cast<ExitCode>(status);
+}
+
+// --- setup and upgrade ---------------------------------------------------------------------------
+
+namespace {
+
+struct UpgradeFlags {
+  Names names;
+  std::string timeout = "2m";
+};
+
+Outcome<ExitCode> run_upgrade(const RemoteOptions& options, const UpgradeFlags& flags) {
+  const auto patience =
+      std::chrono::duration_cast<std::chrono::seconds>(*parse_duration(flags.timeout));
+  return with_cluster(
+      options, [&](RemoteCluster& cluster) { return cluster.upgrade(flags.names, patience); });
+}
+
+Outcome<void> needs_inventory(const RemoteOptions& options, const std::string& command) {
+  const auto remote = is_remote(options);
+  if (!remote) return std::unexpected(remote.error());
+  if (*remote) return {};
+  return std::unexpected(Failure{.code = ExitCode::usage,
+                                 .what = "cluster " + command,
+                                 .why = "no hosts are given",
+                                 .todo = "name the file that lists them with --inventory FILE"});
+}
+
+}  // namespace
+
+void add_remote_commands(CLI::App& family, Invocation& invocation,
+                         const std::shared_ptr<RemoteOptions>& options) {
+  auto& setup = add_command(
+      family, "setup", "Install rollcall on the machines of an inventory, without starting it");
+  add_inventory_flag(setup, options);
+  setup.callback([options, &invocation] {
+    invocation.action = [options]() -> Outcome<ExitCode> {
+      if (auto given = needs_inventory(*options, "setup"); !given) {
+        return std::unexpected(given.error());
+      }
+      return with_cluster(*options, [](RemoteCluster& cluster) { return cluster.set_up(); });
+    };
+  });
+
+  auto& upgrade = add_command(
+      family, "upgrade",
+      "Bring the machines of an inventory to its program and settings, one after the other");
+  auto flags = std::make_shared<UpgradeFlags>();
+  upgrade.add_option("hosts", flags->names, "Only these hosts; default: all")->type_name("HOST");
+  upgrade
+      .add_option("--timeout", flags->timeout, "How long to wait for each host until it is ready")
+      ->check(check_duration)
+      ->type_name("DURATION")
+      ->capture_default_str();
+  add_inventory_flag(upgrade, options);
+  upgrade.callback([options, flags, &invocation] {
+    invocation.action = [options, flags]() -> Outcome<ExitCode> {
+      if (auto given = needs_inventory(*options, "upgrade"); !given) {
+        return std::unexpected(given.error());
+      }
+      return run_upgrade(*options, *flags);
+    };
+  });
+}
+
+}  // namespace rollcall::cli

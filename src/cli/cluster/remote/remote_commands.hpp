@@ -1,0 +1,41 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "cli/cluster/remote/remote_cluster.hpp"
+#include "terminal/commands.hpp"
+
+/// The commands of `rollcall cluster` for agents on other machines, which are told by --inventory.
+namespace rollcall::cli {
+
+/// Shared by the whole family: the flags may stand before or after the command's name.
+struct RemoteOptions {
+  std::string inventory;
+  /// "ssh", or what the other commands know.
+  std::string driver;
+};
+
+void add_inventory_flag(CLI::App& command, const std::shared_ptr<RemoteOptions>& options);
+
+/// Whether the command is for other machines.
+///
+/// Errors: usage; the driver and the inventory contradict each other.
+Outcome<bool> is_remote(const RemoteOptions& options);
+
+Outcome<ExitCode> remote_up(const RemoteOptions& options, std::chrono::seconds patience);
+Outcome<ExitCode> remote_down(const RemoteOptions& options, RemoteCluster::Files files);
+enum class StatusForm : std::uint8_t { table, json };
+Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form);
+Outcome<ExitCode> remote_exec(const RemoteOptions& options, const std::vector<std::string>& names,
+                              const std::vector<std::string>& command);
+
+/// setup and upgrade, which only other machines need.
+void add_remote_commands(CLI::App& family, Invocation& invocation,
+                         const std::shared_ptr<RemoteOptions>& options);
+
+}  // namespace rollcall::cli

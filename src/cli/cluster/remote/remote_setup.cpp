@@ -1,0 +1,149 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/cluster/remote/host_files.hpp"
+#include "cli/cluster/remote/remote_cluster.hpp"
+#include "seal/key_ring.hpp"
+#include "terminal/document_failure.hpp"
+
+namespace rollcall::cli {
+
+Outcome<void> RemoteCluster::open_programs() {
+  if (!inventory_.package.empty()) {
+    auto package = RemotePackage::open(inventory_.package);
+    if (!package) return std::unexpected(Failure{.what = "cluster", .why = package.error()});
+    package_ = *std::move(package);
+    return {};
+  }
+  for (const RemoteHost& host : inventory_.hosts) {
+    if (programs_.contains(host.program)) continue;
+    auto program = RemoteProgram::open(host.program);
+    if (!program) return std::unexpected(Failure{.what = "cluster", .why = program.error()});
+    programs_.emplace(host.program, *std::move(program));
+  }
+  return {};
+}
+
+bool RemoteCluster::has_program(const SeenHost& host) const {
+  return package_ ? package_->is_on(*host.facts)
+                  : programs_.at(host.host->program).is_on(*host.facts);
+}
+
+RemoteCluster::Step RemoteCluster::install_program(const SeenHost& host) const {
+  const Ssh ssh = ssh_to(*host.host);
+  return package_ ? package_->install(ssh)
+                  : programs_.at(host.host->program).install(ssh, *host.facts);
+}
+
+Outcome<void> RemoteCluster::choose_configs(SeenHosts& hosts) const {
+  std::vector<std::string> members;
+  const auto failure = [this](const documents::Problems& problems) {
+    return std::unexpected(failure_of(problems, inventory_.file, "cluster"));
+  };
+  for (const SeenHost& host : hosts) {
+    const auto address = member_address(*host.host, host.facts ? host.facts->address : "");
+    if (address) {
+      members.push_back(*address);
+    } else if (host.facts) {
+      return failure(address.error());
+    }
+  }
+  for (SeenHost& host : hosts) {
+    auto config = remote_config(inventory_, *host.host, members);
+    if (!config) return failure(config.error());
+    host.config = *std::move(config);
+  }
+  return {};
+}
+
+/// The cluster's, or a new one.
+Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
+  const SeenHost* owner = nullptr;
+  std::string unseen;
+  for (const SeenHost& host : hosts) {
+    if (!host.facts) unseen += (unseen.empty() ? "" : ", ") + host.host->name;
+    if (!host.facts || host.facts->key_hash.empty()) continue;
+    // While keys change, a member that runs has the newest.
+    if (owner == nullptr || (host.facts->is_active && !owner->facts->is_active)) owner = &host;
+  }
+  if (owner == nullptr && unseen.empty()) return seal::new_key() + "\n";
+  if (owner == nullptr) {
+    // With a new key, the others would begin a second cluster.
+    return std::unexpected(
+        Failure{.what = "cluster",
+                .why = "no host that can be reached has the cluster's key, and these cannot be "
+                       "reached: " +
+                       unseen,
+                .todo = "make them reachable; for a new cluster, take them out of the inventory",
+                .details = complaints(hosts)});
+  }
+  for (const SeenHost& host : hosts) {
+    const bool differs = host.facts && !host.facts->key_hash.empty() && !host.facts->is_active &&
+                         !owner->facts->is_active && host.facts->key_hash != owner->facts->key_hash;
+    if (differs) return std::unexpected(different_keys(*owner, host));
+  }
+  const auto key = ssh_to(*owner->host).run(std::string("cat ") + remote_path::key);
+  std::string why = "the file is not one of keys";
+  if (!key) {
+    why = key.error();
+  } else if (key->status != 0) {
+    why = last_words(*key);
+  } else if (seal::KeyRing::parse(key->out, inventory_.cluster)) {
+    return key->out;
+  }
+  return std::unexpected(
+      Failure{.what = "cluster",
+              .why = "cannot read the cluster's key on " + owner->host->name + ": " + why});
+}
+
+RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key) {
+  HostFacts& facts = *host.facts;
+  if (!facts.has_systemd) return std::unexpected("it has no systemd");
+  const bool is_new = facts.config.empty();
+  const bool is_own = is_new || is_own_config(facts.config);
+  // Nobody misses an agent that has found no other. The others are for 'upgrade' to restart.
+  const bool is_free = !facts.is_active || facts.phase == "alone";
+  const bool is_other = is_own && needs_restart(facts.config, host.config);
+  if (is_free && !has_program(host)) {
+    if (Step done = install_program(host); !done) return done;
+    tell(host, "installed the program");
+    facts.needs_restart = true;
+  }
+  if (!is_own) {
+    tell(host,
+         std::string("keeps ") + remote_path::config + ", which was written or edited by hand");
+  }
+  // Without a file, the agent could not start again.
+  const bool may_write = is_own && (is_new || is_free || !is_other);
+  const NewHostFiles files{.config = may_write ? host.config : "",
+                           .key = key,
+                           .keeps_unit = !is_own,
+                           .are_for_restart = may_write && is_other && facts.is_active};
+  const auto result = ssh_to(*host.host).run(install_script(files));
+  if (!result) return std::unexpected(result.error());
+  if (result->status != 0) return std::unexpected("cannot be set up: " + last_words(*result));
+  if (is_new) tell(host, "is set up");
+  facts.needs_restart = facts.needs_restart || is_other;
+  if (!is_free && is_outdated(host)) {
+    tell(host,
+         "runs with another program or other settings; 'rollcall cluster upgrade' changes that");
+  }
+  return {};
+}
+
+Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
+  if (auto opened = open_programs(); !opened) return opened;
+  look(hosts);
+  if (auto chosen = choose_configs(hosts); !chosen) return chosen;
+  const auto key = find_key(hosts);
+  if (!key) return std::unexpected(key.error());
+  on_each(hosts, [&](SeenHost& host) { return install(host, *key); });
+  return {};
+}
+
+Outcome<void> RemoteCluster::set_up() {
+  auto all = hosts({});
+  if (auto prepared = prepare(*all); !prepared) return prepared;
+  return result_of(*all, "setup");
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,114 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/cluster/remote/ssh.hpp"
+
+#include <cerrno>
+#include <utility>
+
+#include <fcntl.h>
+
+#include "launcher/captured.hpp"
+#include "launcher/process.hpp"
+#include "launcher/system.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+/// What ssh itself exits with when there is no connection.
+constexpr int no_connection = 255;
+
+/// Runs its arguments as root. sudo forgets where the connection came from.
+constexpr std::string_view as_root =
+    "if [ \"$(id -u)\" = 0 ]; then exec \"$@\"; "
+    "else exec sudo -n -- env \"SSH_CONNECTION=$SSH_CONNECTION\" \"$@\"; fi";
+
+/// What a script prints begins behind this line. Before it stands what the user's login shell has
+/// to say.
+constexpr std::string_view output_mark = "--- rollcall ---\n";
+
+/// ssh explains itself in several lines; the last one says what came of it.
+std::string last_line(std::string text) {
+  std::erase(text, '\r');
+  while (text.ends_with('\n')) text.pop_back();
+  return text.substr(text.rfind('\n') + 1);
+}
+
+}  // namespace
+
+std::string last_words(const RemoteResult& result) {
+  const std::string line = last_line(result.out);
+  return line.empty() ? "exit code " + std::to_string(result.status) : line;
+}
+
+Ssh::Ssh(const RemoteHost& host, const std::filesystem::path& config) : destination_(host.ssh) {
+  // Nobody can answer a question while many hosts are asked at once.
+  command_ = {"ssh", "-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"};
+  command_.insert(command_.end(), {"-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3"});
+  command_.insert(command_.end(), {"-o", "LogLevel=ERROR"});
+  if (!config.empty()) command_.insert(command_.end(), {"-F", config.string()});
+  if (host.ssh_port != 0) {
+    command_.insert(command_.end(), {"-p", std::to_string(host.ssh_port)});
+  }
+}
+
+std::expected<RemoteResult, std::string> Ssh::run(const std::string& script) const {
+  // A script that arrives in part must do nothing. Its status must not be taken for ssh's own.
+  const launcher::Descriptor input(launcher::memory_file(
+      "main() {\necho '" + std::string(output_mark.substr(0, output_mark.size() - 1)) + "'\n" +
+      script +
+      "\n}\nmain </dev/null 2>&1\nstatus=$?\n[ $status != 255 ] || status=254\nexit $status\n"));
+  if (!input.valid()) {
+    return std::unexpected("cannot keep a script in memory: " + launcher::error_text(errno));
+  }
+  return start({"sh", "-s"}, input.get());
+}
+
+std::expected<void, std::string> Ssh::copy(const std::filesystem::path& file,
+                                           const std::string& to) const {
+  const launcher::Descriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!input.valid()) {
+    return std::unexpected("cannot read " + file.string() + ": " + launcher::error_text(errno));
+  }
+  std::error_code ignored;
+  const std::string size = std::to_string(std::filesystem::file_size(file, ignored));
+  // Two operators may copy at once.
+  const std::string part = shell_word(to + ".part") + "$$";
+  // A connection that is cut looks like the end of the file.
+  const std::string folder = shell_word(std::filesystem::path(to).parent_path().string());
+  const std::string script = "exec 2>&1; umask 022; mkdir -p " + folder + "; cat >" + part +
+                             " && [ \"$(wc -c <" + part + ")\" -eq " + size + " ] && chmod 755 " +
+                             part + " && mv " + part + " " + shell_word(to) + " || { rm -f " +
+                             part + "; exit 1; }";
+  const auto result = start({"sh", "-c", script}, input.get());
+  if (!result) return std::unexpected(result.error());
+  if (result->status == 0) return {};
+  return std::unexpected("cannot write " + to + ": " + last_words(*result));
+}
+
+std::expected<RemoteResult, std::string> Ssh::start(const std::vector<std::string>& remote,
+                                                    int input) const {
+  std::string words = "exec sh -c " + shell_word(as_root) + " sh";
+  for (const std::string& word : remote) words += " " + shell_word(word);
+  launcher::CapturePlan plan{.command = command_,
+                             .environment = launcher::current_environment(),
+                             .input = input,
+                             .out_max = remote_output_max};
+  plan.command.insert(plan.command.end(), {"--", destination_, words});
+  auto captured = launcher::capture(plan);
+  if (!captured) return std::unexpected(captured.error());
+  const std::string said = last_line(captured->complaint);
+  if (captured->status == no_connection) {
+    const bool is_new = said.starts_with("Host key verification failed");
+    return std::unexpected(
+        (said.empty() ? "the connection was lost" : said) +
+        (is_new ? " Type 'ssh " + destination_ + "' once, and accept its key" : std::string()));
+  }
+  // Commands speak on stdout alone: this is of the shell, or of sudo.
+  if (captured->status != 0 && captured->out.empty()) captured->out = said;
+  const std::size_t mark = captured->out.find(output_mark);
+  if (mark != std::string::npos) captured->out.erase(0, mark + output_mark.size());
+  return RemoteResult{
+      .status = captured->status, .out = std::move(captured->out), .is_cut = captured->is_cut};
+}
+
+}  // namespace rollcall::cli

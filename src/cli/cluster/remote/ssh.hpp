@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <expected>
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/text.hpp"
+#include "cli/cluster/remote/inventory.hpp"
+
+/// Commands on other machines, by the system's own ssh, with the operator's keys and configuration.
+namespace rollcall::cli {
+
+/// What a command on another machine did.
+struct RemoteResult {
+  int status = 0;
+  /// The first remote_output_max bytes of what it printed, errors too.
+  std::string out;
+  bool is_cut = false;
+};
+/// The last line that it printed, or else its exit code.
+std::string last_words(const RemoteResult& result);
+constexpr std::size_t remote_output_max = std::size_t{4} << 20U;
+
+/// Runs commands on one host, as root: with sudo, if ssh logs in as another user.
+///
+/// Errors:  half a sentence that says why the host could not be reached, or may not be used.
+/// Limits:  a connection that does not answer for 15 s is given up.
+/// Threads: any.
+class Ssh {
+ public:
+  Ssh(const RemoteHost& host, const std::filesystem::path& config);
+
+  /// A script for sh. It travels over standard input, so no list of processes shows it.
+  [[nodiscard]] std::expected<RemoteResult, std::string> run(const std::string& script) const;
+  /// Copies a file to this path, for root, replaced whole or not at all.
+  [[nodiscard]] std::expected<void, std::string> copy(const std::filesystem::path& file,
+                                                      const std::string& to) const;
+
+ private:
+  [[nodiscard]] std::expected<RemoteResult, std::string> start(
+      const std::vector<std::string>& remote, int input) const;
+
+  std::vector<std::string> command_;
+  std::string destination_;
+};
+
+}  // namespace rollcall::cli

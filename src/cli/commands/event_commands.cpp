@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <iostream>
+#include <limits>
+#include <memory>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+#include "cli/client/agent_client.hpp"
+#include "cli/client/event_follower.hpp"
+#include "cli/commands.hpp"
+#include "cli/output/event_text.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/table.hpp"
+#include "terminal/text.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+struct EventsOptions {
+  AgentOptions agent;
+  FollowPlan plan;
+  std::string retry = "1m";
+};
+
+Outcome<ExitCode> run_events(EventsOptions& options) {
+  const auto retry = parse_duration(options.retry);
+  if (!retry) {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "events",
+                                   .why = "--retry: '" + options.retry + "' is not a duration",
+                                   .todo = "write it as 500ms, 30s or 10m"});
+  }
+  options.plan.retry = std::chrono::duration_cast<std::chrono::milliseconds>(*retry);
+  const Colours colours = stdout_colours();
+  const bool as_json = options.agent.json;
+  EventFollower follower(options.agent, options.plan,
+                         {.event =
+                              [as_json, colours](const std::string& data) {
+                                // Each line at once: whoever waits for it may be a program.
+                                std::cout << (as_json ? data : event_line(data, colours)) << '\n'
+                                          << std::flush;
+                                return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
+                              },
+                          .remark =
+                              [](const std::string& text) {
+                                std::cerr << "rollcall: events: " << printable(text) << '\n';
+                              }});
+  return follower.run();
+}
+
+struct SendOptions {
+  AgentOptions agent;
+  std::string name;
+  std::string payload;
+};
+
+Outcome<ExitCode> run_send(const SendOptions& options) {
+  const auto answer =
+      ask(options.agent, {.what = "event",
+                          .method = "POST",
+                          .target = "/v1/user-events/" + http::percent_encoded(options.name),
+                          .body = options.payload});
+  if (!answer) return std::unexpected(answer.error());
+  if (options.agent.json) print_json(*answer);
+  return ExitCode::done;
+}
+
+void add_event_command(CLI::App& program, Invocation& invocation) {
+  auto& event = add_command(program, "event", "Send an event to the handlers on all members");
+  auto options = std::make_shared<SendOptions>();
+  event.add_option("name", options->name, "The event's name")->required()->type_name("NAME");
+  event.add_option("payload", options->payload, "The event's payload")->type_name("TEXT");
+  add_agent_flags(event, options->agent);
+  event.footer("A text that begins with '-' stands behind '--': rollcall event deploy -- -v7");
+  event.callback([options, &invocation] {
+    take_text_behind(invocation, options->payload);
+    invocation.action = [options] { return run_send(*options); };
+  });
+}
+
+}  // namespace
+
+void add_event_commands(CLI::App& program, Invocation& invocation) {
+  add_event_command(program, invocation);
+  auto& events = add_command(program, "events", "Follow the events of the cluster, in order");
+  auto options = std::make_shared<EventsOptions>();
+  events
+      .add_option("--since", options->plan.since,
+                  "Start after the event with this index; 0 shows all that the agent still has")
+      ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
+      ->type_name("INDEX");
+  events.add_flag("!--no-follow,--follow", options->plan.follow,
+                  "Keep following new events (the default), or stop after the past ones");
+  events
+      .add_option("--retry", options->retry,
+                  "How long to keep retrying when the agent stops answering")
+      ->type_name("DURATION")
+      ->capture_default_str();
+  add_agent_flags(events, options->agent);
+  events.callback(
+      [options, &invocation] { invocation.action = [options] { return run_events(*options); }; });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,99 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <csignal>
+#include <iostream>
+#include <memory>
+#include <utility>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include "cli/commands/group_options.hpp"
+#include "terminal/text.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr const char* ttl_default = "10s";
+constexpr auto retry_pause = 500ms;
+
+void print_joined(const Json& answer, const AgentOptions& agent) {
+  if (agent.json) return print_json(answer);
+  std::cout << printable(field_text(answer, "id") + " is in " + field_text(answer, "group") +
+                         (answer.value("leads", false) ? " and leads it" : "") + " (view " +
+                         field_text(answer, "view") + ")")
+            << '\n';
+}
+
+/// Stays until a signal ends it; joins again when it was lost.
+Outcome<ExitCode> keep(GroupLease& lease, const std::string& what, const sigset_t& signals) {
+  constexpr timespec pause{.tv_sec = 0, .tv_nsec = std::chrono::nanoseconds(retry_pause).count()};
+  for (;;) {
+    const int signal = sigtimedwait(&signals, nullptr, &pause);
+    if (signal == SIGTERM || signal == SIGINT || signal == SIGHUP) {
+      const auto left = lease.leave();
+      if (!left && left.error().agent_code != "unknown-member") {
+        return std::unexpected(left.error());
+      }
+      return ExitCode::done;
+    }
+    if (!lease.is_lost()) continue;
+    std::cerr << "rollcall: " << what << ": it was removed; joining again\n";
+    if (const auto joined = lease.join(); !joined) {
+      std::cerr << to_text(joined.error());
+    }
+  }
+}
+
+Outcome<ExitCode> run_group_join(const ClientOptions& options, bool keeps) {
+  const auto place = place_of(options, "group join");
+  if (!place) return std::unexpected(place.error());
+  if (!keeps) {
+    const auto answer = ask(options.agent, {.what = place->what,
+                                            .method = "PUT",
+                                            .target = member_target(place->group, place->id),
+                                            .body = place->body});
+    if (!answer) return std::unexpected(answer.error());
+    print_joined(*answer, options.agent);
+    return ExitCode::done;
+  }
+  sigset_t signals;
+  sigemptyset(&signals);
+  for (const int number : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, number);
+  sigset_t before;
+  pthread_sigmask(SIG_BLOCK, &signals, &before);
+  GroupLease lease(options.agent, *place);
+  Outcome<ExitCode> ended = ExitCode::done;
+  if (const auto answer = lease.join()) {
+    print_joined(*answer, options.agent);
+    std::cout << std::flush;
+    ended = keep(lease, place->what, signals);
+  } else {
+    ended = std::unexpected(answer.error());
+  }
+  pthread_sigmask(SIG_SETMASK, &before, nullptr);
+  return ended;
+}
+
+}  // namespace
+
+void add_group_join_command(CLI::App& family, Invocation& invocation) {
+  auto& join = add_command(family, "join", "Add a client to a group, or update its details");
+  auto options = std::make_shared<ClientOptions>();
+  auto keeps = std::make_shared<bool>(false);
+  add_client_flags(join, *options);
+  join.add_flag("--keep", *keeps,
+                "Keep running and send heartbeats; leave when a signal arrives (--ttl is then 10s "
+                "by default)");
+  join.footer("The group 'auto' stands for the group with the fewest members.");
+  join.callback([options, keeps, &invocation] {
+    if (*keeps && options->ttl.empty()) options->ttl = ttl_default;
+    invocation.action = [options, keeps] { return run_group_join(*options, *keeps); };
+  });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,86 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <chrono>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include "cli/client/agent_client.hpp"
+#include "cli/commands.hpp"
+#include "terminal/checks.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+/// A health check asks often, and must end before the next one.
+constexpr std::chrono::seconds answer_time_max{3};
+constexpr std::chrono::milliseconds pause_between_tries{200};
+
+struct HealthOptions {
+  AgentOptions agent;
+  std::string level = "alive";
+  std::string wait = "0s";
+};
+
+std::string target_of(const std::string& level) {
+  if (level == "alive") return "/healthz";
+  return level == "member" ? "/readyz?for=membership" : "/readyz";
+}
+
+/// Another try may end otherwise: nothing answers yet, or it is not ready yet.
+bool may_change(const Failure& failure) {
+  return failure.code == ExitCode::no_agent || failure.code == ExitCode::refused;
+}
+
+Outcome<ExitCode> run_health(const HealthOptions& options) {
+  const auto wait = parse_duration(options.wait).value_or(Duration::zero());
+  const auto deadline = Clock::now() + std::chrono::duration_cast<Clock::duration>(wait);
+  for (;;) {
+    const auto answer =
+        ask(options.agent,
+            {.what = "health", .target = target_of(options.level), .timeout = answer_time_max});
+    if (answer) {
+      options.agent.json ? print_json(*answer) : void(std::cout << options.level << '\n');
+      return ExitCode::done;
+    }
+    const auto now = Clock::now();
+    if (now >= deadline || !may_change(answer.error())) return std::unexpected(answer.error());
+    std::this_thread::sleep_for(std::min<Clock::duration>(pause_between_tries, deadline - now));
+  }
+}
+
+}  // namespace
+
+void add_health_command(CLI::App& program, Invocation& invocation) {
+  auto& health = add_command(program, "health",
+                             "Check that the agent answers, is in the cluster, or is ready");
+  auto options = std::make_shared<HealthOptions>();
+  health
+      .add_option("level", options->level,
+                  "alive: the agent answers. member: it is in the cluster. ready: the cluster also "
+                  "accepts writes, and all its voters were there since this agent began")
+      ->check(one_of({"alive", "member", "ready"}))
+      ->type_name("alive|member|ready")
+      ->capture_default_str();
+  health.add_option("--wait", options->wait, "How long to wait until it is so")
+      ->check(check_duration)
+      ->type_name("DURATION")
+      ->capture_default_str();
+  add_agent_flags(health, options->agent);
+  health.footer(
+      "It needs no token. The exit code is 0 if it is so, 1 if not, and 3 if no agent answers.\n"
+      "  rollcall health ready --wait 1m");
+  health.callback(
+      [options, &invocation] { invocation.action = [options] { return run_health(*options); }; });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,401 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <chrono>
+#include <fstream>
+#include <iostream>
+#include <iterator>
+#include <memory>
+#include <string>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+
+#include "cli/client/agent_client.hpp"
+#include "cli/commands.hpp"
+#include "seal/key_ring.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/table.hpp"
+#include "terminal/text.hpp"
+
+/// keys: which keys the members of a cluster have, and changing them.
+namespace rollcall::cli {
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+/// The other members follow within moments; whichever has not by then is named.
+constexpr std::chrono::seconds follow_time_max{10};
+constexpr std::chrono::seconds save_time_max{2};
+constexpr std::chrono::seconds news_time_max{5};
+constexpr std::chrono::milliseconds keys_poll_interval{20};
+
+struct KeysOptions {
+  AgentOptions agent;
+  std::string key;  // or its id
+  std::string file;
+  std::vector<std::string> cut_off;
+  std::vector<std::string> expel;
+};
+
+std::vector<std::string> ids_in(const Json& object) {
+  std::vector<std::string> ids;
+  for (const Json& id : object.value("keys", Json::array())) {
+    if (id.is_string()) ids.push_back(id.get<std::string>());
+  }
+  return ids;
+}
+
+std::vector<Json> member_rows(const Json& report) {
+  const Json members = report.value("members", Json::array());
+  return {members.begin(), members.end()};
+}
+
+Outcome<Json> ask_for_keys(const KeysOptions& options) {
+  return ask(options.agent, {.what = "keys", .target = "/v1/keys"});
+}
+
+// --- list ----------------------------------------------------------------------------------------
+
+/// A row for each member: what it seals with, and what it understands.
+void print_keys(const Json& report) {
+  Table table({{"MEMBER"}, {"SEALS WITH"}, {"ALSO OPENS"}, {""}});
+  const std::vector<std::string> own = ids_in(report);
+  for (const Json& member : member_rows(report)) {
+    const std::vector<std::string> ids = ids_in(member);
+    const bool is_expelled = member.value("expelled", false);
+    const std::string name = printable(field_text(member, "name"));
+    if (ids.empty()) {
+      const bool is_running = member.value("running", true);
+      table.add(
+          {name, "", "",
+           is_running ? Cell("not known yet", Paint::yellow) : Cell("not running", Paint::yellow)});
+      continue;
+    }
+    std::string others;
+    for (std::size_t i = 1; i < ids.size(); ++i) others += (i > 1 ? " " : "") + ids[i];
+    std::string note = ids == own ? "" : "differs from this agent's keys";
+    if (is_expelled) note = "expelled";
+    if (!member.value("saved", true)) {
+      note += note.empty() ? "" : "; ";
+      note += "not in its key file";
+    }
+    table.add({name, Cell(ids.front(), ids.front() == "open" ? Paint::yellow : Paint::none), others,
+               Cell(note, Paint::yellow)});
+  }
+  std::cout << table.text(stdout_colours());
+}
+
+Outcome<ExitCode> run_list(const KeysOptions& options) {
+  const auto report = ask_for_keys(options);
+  if (!report) return std::unexpected(report.error());
+  if (options.agent.json) {
+    print_json(*report);
+  } else {
+    print_keys(*report);
+  }
+  return ExitCode::done;
+}
+
+// --- Changing them -------------------------------------------------------------------------------
+
+bool are_saved(const Json& report) {
+  return std::ranges::all_of(member_rows(report),
+                             [](const Json& member) { return member.value("saved", true); });
+}
+
+/// Whether it is to get the keys that the others have.
+bool is_to_follow(const Json& member) {
+  return member.value("running", true) && !member.value("expelled", false);
+}
+
+/// Waits until all members that run have the keys of the agent asked, and a little longer until
+/// they are in their files.
+Outcome<Json> wait_for_members(const KeysOptions& options) {
+  const Clock::time_point deadline = Clock::now() + follow_time_max;
+  const Clock::time_point saved_by = Clock::now() + save_time_max;
+  for (;;) {
+    auto report = ask_for_keys(options);
+    if (!report) return report;
+    if (report->value("agreed", false) && (are_saved(*report) || Clock::now() > saved_by)) {
+      return report;
+    }
+    if (Clock::now() < deadline) {
+      std::this_thread::sleep_for(keys_poll_interval);
+      continue;
+    }
+    std::string behind;
+    for (const Json& member : member_rows(*report)) {
+      const auto ids = ids_in(member);
+      if (!is_to_follow(member) || ids == ids_in(*report)) continue;
+      behind += (behind.empty() ? "" : ", ") + printable(field_text(member, "name"));
+    }
+    return std::unexpected(Failure{
+        .what = "keys",
+        .why = "this agent has changed its keys, but " + behind + " did not follow within 10 s",
+        .todo = "check 'rollcall keys list', and repeat the step"});
+  }
+}
+
+/// An agent that has joined just now learns the others' keys within moments. If it does not, it
+/// refuses the change itself.
+void wait_for_news(const KeysOptions& options) {
+  const Clock::time_point deadline = Clock::now() + news_time_max;
+  const auto is_known = [](const Json& member) {
+    return !member.value("running", true) || !ids_in(member).empty();
+  };
+  while (Clock::now() < deadline) {
+    const auto report = ask_for_keys(options);
+    if (!report || std::ranges::all_of(member_rows(*report), is_known)) return;
+    std::this_thread::sleep_for(keys_poll_interval);
+  }
+}
+
+Outcome<Json> change(const KeysOptions& options, Question question) {
+  wait_for_news(options);
+  question.what = "keys";
+  const auto changed = ask(options.agent, question);
+  if (!changed) return changed;
+  auto report = wait_for_members(options);
+  if (report && ids_in(*report) != ids_in(*changed)) {
+    return std::unexpected(Failure{
+        .what = "keys",
+        .why = "the keys were changed through another member at the same time, and that change won",
+        .todo = "check 'rollcall keys list', and repeat the step if necessary"});
+  }
+  return report;
+}
+
+Outcome<Json> post_step(const KeysOptions& options, const char* step, const std::string& key) {
+  Json body{{"step", step}, {"cut_off", options.cut_off}};
+  if (!key.empty()) body["key"] = key;
+  // The members remember it for the steps that follow.
+  if (!options.expel.empty() && body["step"] == "add") body["expel"] = options.expel;
+  return change(options, {.method = "POST", .target = "/v1/keys", .body = body.dump()});
+}
+
+/// Names are letters, digits and a few signs that need no encoding.
+Outcome<Json> remove_key(const KeysOptions& options, const std::string& id) {
+  std::string target = "/v1/keys?id=" + id;
+  for (std::size_t i = 0; i < options.cut_off.size(); ++i) {
+    target += (i == 0 ? "&cut-off=" : ",") + options.cut_off[i];
+  }
+  return change(options, {.method = "DELETE", .target = target});
+}
+
+std::string members_text(const Json& report) {
+  const auto members = member_rows(report);
+  const auto running = std::ranges::count_if(members, is_to_follow);
+  if (running == 1) return "the only member";
+  return running == 2 ? "both members" : "all " + std::to_string(running) + " members";
+}
+
+Outcome<ExitCode> tell(const KeysOptions& options, const Outcome<Json>& report,
+                       const std::string& what) {
+  if (!report) return std::unexpected(report.error());
+  if (options.agent.json) {
+    print_json(*report);
+  } else {
+    std::cout << what << members_text(*report) << '\n';
+  }
+  return ExitCode::done;
+}
+
+/// Whether nobody can read what is sent to the agent.
+bool is_private(const AgentOptions& agent) {
+  const auto server = server_of(agent);
+  if (!server) return true;  // asking it says what is wrong
+  return server->tls || server->host.starts_with("127.") || server->host == "localhost" ||
+         server->host == "::1";
+}
+
+Failure misuse(const std::string& why) {
+  return {.code = ExitCode::usage, .what = "keys", .why = why};
+}
+
+/// What was given on the command line, on standard input or in a file; "" if nothing was.
+Outcome<std::string> text_given(const KeysOptions& options) {
+  std::string text = options.key;
+  if (text == "-") {
+    text.assign(std::istreambuf_iterator<char>(std::cin), {});
+    if (text.empty()) return std::unexpected(misuse("standard input is empty"));
+  } else if (!options.file.empty()) {
+    std::ifstream file(options.file);
+    text.assign(std::istreambuf_iterator<char>(file), {});
+    if (!file || text.empty()) {
+      return std::unexpected(misuse(options.file + " cannot be read, or is empty"));
+    }
+  }
+  return text;
+}
+
+/// The id of the key that was given by its id, or whole. A whole key does not leave this process.
+Outcome<std::string> id_given(const KeysOptions& options) {
+  const auto text = text_given(options);
+  if (!text) return text;
+  if (text->empty()) {
+    return std::unexpected(misuse("no key is given; 'rollcall keys list' shows them"));
+  }
+  std::string id = text->substr(0, text->find_last_not_of(" \t\r\n") + 1);
+  if (seal::parse_key_id(id)) return id;
+  const auto keys = seal::KeyRing::parse(*text, "");
+  if (keys && keys->keys().size() == 1) return seal::key_id_text(keys->first().id);
+  return std::unexpected(misuse(
+      "this is neither a key nor a key's id (8 hexadecimal digits, as in 'rollcall keys list')"));
+}
+
+/// Without a key the agent makes a new one, which then is never on its way in the open.
+Outcome<ExitCode> run_add(const KeysOptions& options) {
+  const auto key = text_given(options);
+  if (!key) return std::unexpected(key.error());
+  if (!key->empty() && !is_private(options.agent)) {
+    return std::unexpected(Failure{
+        .what = "keys add",
+        .why = "the key would travel unencrypted to " + options.agent.http,
+        .todo = "omit KEY so that the agent creates one, or run this on the agent's machine"});
+  }
+  const auto report = post_step(options, "add", *key);
+  if (!report) return std::unexpected(report.error());
+  KeysOptions added = options;
+  added.key = key->empty() ? ids_in(*report).back() : *key;
+  added.file.clear();
+  return tell(options, report, *id_given(added) + " is now known to ");
+}
+
+Outcome<ExitCode> run_use(const KeysOptions& options) {
+  const auto id = id_given(options);
+  if (!id) return std::unexpected(id.error());
+  return tell(options, post_step(options, "use", *id), *id + " is now used by ");
+}
+
+Outcome<ExitCode> run_remove(const KeysOptions& options) {
+  const auto id = id_given(options);
+  if (!id) return std::unexpected(id.error());
+  return tell(options, remove_key(options, *id), *id + " was removed from ");
+}
+
+/// Members that do not run and may not be cut off: they would hold up the last step.
+std::string missing_members(const KeysOptions& options, const Json& report) {
+  std::string names;
+  for (const Json& member : member_rows(report)) {
+    const std::string name = field_text(member, "name");
+    const bool is_given_up = std::ranges::find(options.cut_off, name) != options.cut_off.end() ||
+                             std::ranges::find(options.expel, name) != options.expel.end() ||
+                             member.value("expelled", false);
+    if (!member.value("running", true) && !is_given_up) names += (names.empty() ? "" : ", ") + name;
+  }
+  return printable(names);
+}
+
+/// All steps at once, to a new key.
+Outcome<ExitCode> run_rotate(const KeysOptions& options) {
+  const auto before = ask_for_keys(options);
+  if (!before) return std::unexpected(before.error());
+  if (const std::string missing = missing_members(options, *before); !missing.empty()) {
+    return std::unexpected(Failure{
+        .what = "keys rotate",
+        .why = "these members are not running, and could not rejoin with the key that they have: " +
+               missing + "; nothing was changed",
+        .todo = "start them first; or, for members that are gone or will get a new key file, add "
+                "--cut-off NAME"});
+  }
+  const auto added = post_step(options, "add", "");
+  if (!added) return std::unexpected(added.error());
+  const std::string id = ids_in(*added).back();
+  auto report = post_step(options, "use", id);
+  for (const std::string& old : ids_in(*before)) {
+    if (!report) break;
+    report = remove_key(options, old);
+  }
+  if (!report) {
+    Failure failure = report.error();
+    failure.why += " (key " + id + " was added; 'rollcall keys list' shows the current state)";
+    return std::unexpected(failure);
+  }
+  if (const auto left = ids_in(*report); left != std::vector<std::string>{id}) {
+    return std::unexpected(Failure{
+        .what = "keys rotate",
+        .why = "somebody else changed the keys meanwhile: key " + id + " is not the only one",
+        .todo = "check what is there with 'rollcall keys list', and run this again"});
+  }
+  return tell(options, report, "key " + id + " is now the only key on ");
+}
+
+using Run = Outcome<ExitCode> (*)(const KeysOptions&);
+
+struct Step {
+  CLI::App& command;
+  std::shared_ptr<KeysOptions> options;
+};
+
+Step add_step(CLI::App& family, Invocation& invocation, const char* name, const char* help,
+              Run run) {
+  auto& command = add_command(family, name, help);
+  auto options = std::make_shared<KeysOptions>();
+  command.callback([&invocation, options, run] {
+    invocation.action = [options, run] { return run(*options); };
+  });
+  return {command, std::move(options)};
+}
+
+void add_key(const Step& step, const char* type, const char* help) {
+  step.command.add_option("key", step.options->key, help)->type_name(type);
+  step.command.add_option("--file", step.options->file, "Read the key from a file")
+      ->type_name("FILE")
+      ->excludes("key");
+}
+
+void add_cut_off(const Step& step) {
+  step.command
+      .add_option("--cut-off", step.options->cut_off,
+                  "A member that may be cut off; it then needs a new key file")
+      ->type_name("NAME")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(check_name);
+}
+
+void add_expel(const Step& step) {
+  step.command
+      .add_option("--expel", step.options->expel,
+                  "A member that gets no new keys from now on, for example after a theft; all "
+                  "others need identities (--identity-file)")
+      ->type_name("NAME")
+      ->delimiter(',')
+      ->allow_extra_args(false)
+      ->check(check_name);
+}
+
+}  // namespace
+
+void add_keys_command(CLI::App& program, Invocation& invocation) {
+  auto& keys = add_command(program, "keys", "Show and change the cluster's keys");
+  keys.require_subcommand(1);
+
+  const Step list =
+      add_step(keys, invocation, "list", "Show which member has which keys", run_list);
+  const Step add =
+      add_step(keys, invocation, "add", "Add a key that all members can open with", run_add);
+  const Step use =
+      add_step(keys, invocation, "use", "Have all members seal with this key", run_use);
+  const Step remove =
+      add_step(keys, invocation, "remove", "Remove a key from all members", run_remove);
+  add_key(add, "KEY|-", "The key, or - to read it from standard input; default: a new one");
+  for (const Step& step : {use, remove}) {
+    add_key(step, "ID|KEY|-", "Its id as 'rollcall keys list' shows it, or the key itself");
+  }
+  const Step rotate = add_step(keys, invocation, "rotate",
+                               "Create a new key, use it, and remove the others", run_rotate);
+  for (const Step& step : {use, remove, rotate}) add_cut_off(step);
+  for (const Step& step : {add, rotate}) add_expel(step);
+  for (const Step& step : {list, add, use, remove, rotate}) {
+    add_agent_flags(step.command, step.options->agent);
+  }
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,181 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <cstdint>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+#include <unistd.h>
+
+#include "agent/logs/line_matcher.hpp"
+#include "base/text.hpp"
+#include "cli/client/log_stream.hpp"
+#include "cli/commands/log_commands.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/table.hpp"
+
+/// logs grep: one pattern, searched in the logs of all members.
+namespace rollcall::cli {
+namespace {
+
+struct GrepOptions : LogMembers {
+  std::string pattern;
+  std::vector<std::string> files;
+  bool is_literal = false;
+  bool ignores_case = false;
+  bool counts = false;
+  bool has_numbers = false;
+  std::uint64_t lines_max = 0;
+  std::string since;
+  std::string until;
+};
+
+std::string target_of(const GrepOptions& options) {
+  std::string target = "/v1/logs/search?pattern=" + http::percent_encoded(options.pattern);
+  const auto add = [&target](std::string_view name, const std::string& value) {
+    target.append("&").append(name).append("=").append(http::percent_encoded(value));
+  };
+  if (options.is_literal) add("literal", "true");
+  if (options.ignores_case) add("ignore_case", "true");
+  if (options.counts) add("count", "true");
+  if (options.has_numbers) add("numbers", "true");
+  if (options.lines_max > 0) add("max", std::to_string(options.lines_max));
+  if (!options.since.empty()) add("since", options.since);
+  if (!options.until.empty()) add("until", options.until);
+  for (const std::string& file : options.files) add("file", file);
+  return target;
+}
+
+/// Prints lines as grep does, behind the member that has them.
+class LinePrinter {
+ public:
+  void print(const Json& found) const {
+    const std::string member = printable(field_text(found, "member"));
+    for (const Json& line : found.value("lines", Json::array())) {
+      const std::string number = field_text(line, "line");
+      std::cout << painted(member, Paint::green, colours_) << colon_
+                << painted(printable(field_text(line, "file")), Paint::dim, colours_) << colon_;
+      if (!number.empty()) std::cout << painted(number, Paint::yellow, colours_) << colon_;
+      std::cout << text_of(field_text(line, "text")) << (line.contains("cut") ? "…\n" : "\n");
+    }
+  }
+
+ private:
+  /// Only a terminal can be commanded by what is in a log.
+  [[nodiscard]] std::string text_of(const std::string& text) const {
+    if (!is_terminal_) return text;
+    std::string shown;
+    for (std::size_t begin = 0; begin <= text.size();) {
+      const std::size_t end = std::min(text.find('\t', begin), text.size());
+      shown += printable(std::string_view(text).substr(begin, end - begin));
+      if (end < text.size()) shown += '\t';
+      begin = end + 1;
+    }
+    return shown;
+  }
+
+  bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
+  Colours colours_ = stdout_colours();
+  std::string colon_ = painted(":", Paint::dim, colours_);
+};
+
+std::uint64_t found_by(const Json& result) {
+  return result.value("found", std::uint64_t{0});
+}
+
+void print_counts(const LogTally& tally, std::uint64_t total) {
+  for (const auto& [member, result] : tally.results) {
+    std::cout << printable(member) << ':' << found_by(result) << '\n';
+  }
+  std::cout << "total:" << total << '\n';
+}
+
+void print_summary(const LogTally& tally, std::uint64_t total) {
+  const std::string text = std::to_string(total) + (total == 1 ? " line; " : " lines; ") +
+                           std::to_string(tally.results.size()) + " of " +
+                           std::to_string(tally.asked) + " members answered";
+  std::cout << painted(text, Paint::dim, Colours::on) << '\n';
+}
+
+Outcome<ExitCode> run_grep(const GrepOptions& options) {
+  const agent::LinePattern pattern{.text = options.pattern,
+                                   .kind = options.is_literal
+                                               ? agent::LinePattern::Kind::literal
+                                               : agent::LinePattern::Kind::expression,
+                                   .ignores_case = options.ignores_case};
+  if (const auto matcher = agent::LineMatcher::create(pattern); !matcher) {
+    return std::unexpected(
+        Failure{.code = ExitCode::usage,
+                .what = "logs grep",
+                .why = "'" + shown(options.pattern) + "': " + matcher.error(),
+                .todo = options.is_literal ? "" : "search for the text itself with -F"});
+  }
+  const LinePrinter printer;
+  const auto tally = follow_logs(options, {.target = target_of(options)}, [&](const Json& found) {
+    if (!options.counts) printer.print(found);
+  });
+  if (!tally) return std::unexpected(tally.error());
+  std::uint64_t total = 0;
+  for (const auto& [member, result] : tally->results) total += found_by(result);
+  if (!options.agent.json) {
+    if (options.counts) {
+      print_counts(*tally, total);
+    } else if (stdout_colours() == Colours::on) {
+      print_summary(*tally, total);
+    }
+  }
+  return total > 0 && tally->is_complete() ? ExitCode::done : ExitCode::refused;
+}
+
+}  // namespace
+
+void add_log_grep(CLI::App& family, Invocation& invocation) {
+  auto& grep = add_command(family, "grep", "Search the logs of all members, or of some, at once");
+  auto options = std::make_shared<GrepOptions>();
+  grep.add_option("pattern", options->pattern, "A regular expression, as RE2 reads it")
+      ->type_name("PATTERN");
+  grep.add_option("files", options->files,
+                  "Search only these files: names or paths, which may have * and ?")
+      ->type_name("FILE");
+  grep.add_flag("-F,--fixed-strings", options->is_literal, "The pattern is a plain text");
+  grep.add_flag("-i,--ignore-case", options->ignores_case, "Ignore case");
+  grep.add_flag("-c,--count", options->counts,
+                "Print only how many lines match: for each member, and in total");
+  grep.add_flag("-n,--line-number", options->has_numbers, "Print the number of each line");
+  grep.add_option("-m,--max-count", options->lines_max, "Stop after this many lines of each member")
+      ->check(whole_number(1, 1'000'000'000))
+      ->type_name("NUMBER");
+  grep.add_option("--since", options->since,
+                  "Only lines logged since then: how long ago, or a time")
+      ->type_name("TIME");
+  grep.add_option("--until", options->until, "Only lines logged before then")->type_name("TIME");
+  add_log_members(grep, *options);
+  grep.footer(
+      "A pattern that begins with '-' stands behind '--': rollcall logs grep -F -- '-x' FILE");
+  grep.callback([options, &grep, &invocation] {
+    bool has_pattern = grep.count("pattern") > 0;
+    std::vector<std::string> words = std::exchange(invocation.rest, {});
+    invocation.has_rest = false;
+    if (!has_pattern && !words.empty()) {
+      has_pattern = true;
+      options->pattern = words.front();
+      words.erase(words.begin());
+    }
+    options->files.insert(options->files.end(), words.begin(), words.end());
+    invocation.action = [options, has_pattern]() -> Outcome<ExitCode> {
+      if (has_pattern) return run_grep(*options);
+      return std::unexpected(Failure{.code = ExitCode::usage,
+                                     .what = "logs grep",
+                                     .why = "the pattern is missing",
+                                     .todo = "put it first: rollcall logs grep PATTERN"});
+    };
+  });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,277 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+#include <nlohmann/json.hpp>
+#include <poll.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include "agent/config/config_sources.hpp"
+#include "agent/daemon/rescue.hpp"
+#include "cli/client/agent_client.hpp"
+#include "cli/commands.hpp"
+#include "cli/install/machine_user.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/table.hpp"
+#include "terminal/text.hpp"
+
+/// backup, restore, recover: for the day on which most voters are lost.
+namespace rollcall::cli {
+namespace {
+
+Failure failure(const std::string& what, const Error& error) {
+  return {.what = what, .why = error.message};
+}
+
+std::string amount_text(const agent::AgreedFacts& facts) {
+  return std::to_string(facts.groups) + (facts.groups == 1 ? " group" : " groups") + " with " +
+         std::to_string(facts.clients) + (facts.clients == 1 ? " member" : " members");
+}
+
+/// "a, b and c".
+std::string list_text(const std::vector<std::string>& names) {
+  std::string text;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    if (i > 0) text += i + 1 == names.size() ? " and " : ", ";
+    text += names[i].empty() ? "a member with an unknown name" : names[i];
+  }
+  return printable(text);
+}
+
+// --- backup --------------------------------------------------------------------------------------
+struct BackupOptions {
+  AgentOptions agent;
+  std::string file;
+  bool show = false;
+};
+
+Outcome<ExitCode> show_backup(const BackupOptions& options) {
+  const auto text = agent::backup_json(options.file);
+  if (!text) return std::unexpected(failure("backup", text.error()));
+  const Json backup = Json::parse(*text);
+  if (options.agent.json) {
+    print_json(backup);
+    return ExitCode::done;
+  }
+  Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS"}});
+  for (const Json& group : backup.at("groups")) {
+    std::string members;
+    for (const Json& member : group.at("members")) {
+      members += (members.empty() ? "" : ", ") + field_text(member, "id");
+    }
+    table.add({field_text(group, "group"), field_text(group, "view"), field_text(group, "leader"),
+               printable(members)});
+  }
+  std::cout << table.text(stdout_colours());
+  return ExitCode::done;
+}
+
+Outcome<ExitCode> run_backup(const BackupOptions& options) {
+  if (options.show) return show_backup(options);
+  const auto server = server_of(options.agent);
+  if (!server) return std::unexpected(failure_of(server.error(), options.agent, "backup"));
+  constexpr std::chrono::minutes timeout{2};
+  const auto answer =
+      http::fetch(*server, {.target = "/v1/backup", .token = options.agent.token}, timeout);
+  if (!answer) return std::unexpected(failure_of(answer.error(), options.agent, "backup"));
+  if (answer->status != 200) {
+    return std::unexpected(failure_of_status(answer->status, answer->body, "backup"));
+  }
+  const auto facts = agent::save_backup(options.file, answer->body);
+  if (!facts) return std::unexpected(failure("backup", facts.error()));
+  if (options.agent.json) {
+    print_json({{"file", options.file},
+                {"cluster", facts->cluster},
+                {"log", facts->log},
+                {"groups", facts->groups},
+                {"members", facts->clients}});
+  } else {
+    std::cout << printable(options.file) << " contains the replicated state of cluster "
+              << printable(facts->cluster) << ": " << amount_text(*facts) << '\n';
+  }
+  return ExitCode::done;
+}
+
+void add_backup(CLI::App& program, Invocation& invocation) {
+  auto& command = add_command(program, "backup", "Save the replicated state to a file");
+  auto options = std::make_shared<BackupOptions>();
+  command.add_option("file", options->file, "The file; an existing one is replaced")
+      ->required()
+      ->type_name("FILE");
+  command.add_flag("--show", options->show, "List what the file contains, without asking an agent");
+  add_agent_flags(command, options->agent);
+  command.callback(
+      [&invocation, options] { invocation.action = [options] { return run_backup(*options); }; });
+}
+
+/// How the others can be asked, where members seal what they say.
+void add_key_options(CLI::App& command, seal::KeySource& keys) {
+  command
+      .add_option("--key-file", keys.file,
+                  "The cluster's key file; or give the key itself in ROLLCALL_KEY")
+      ->type_name("FILE")
+      ->envname("ROLLCALL_KEY_FILE");
+  keys.text = agent::process_environment()("ROLLCALL_KEY").value_or("");
+}
+
+// --- restore -------------------------------------------------------------------------------------
+struct RestoreOptions {
+  seal::KeySource keys;
+  std::string file;
+  std::string directory;
+  std::string cluster;
+};
+
+Outcome<ExitCode> run_restore(const RestoreOptions& options) {
+  const auto facts =
+      agent::restore_backup(options.file, options.directory, options.cluster, options.keys);
+  if (!facts) return std::unexpected(failure("restore", facts.error()));
+  give_to_owner(options.directory);
+  std::cout << printable(options.directory) << " has a new log with " << amount_text(*facts)
+            << " of cluster " << printable(facts->cluster)
+            << ".\nStart an agent with this --data-dir"
+            << (options.cluster.empty() ? "" : " and --cluster")
+            << " first, then the others with empty data directories.\n";
+  return ExitCode::done;
+}
+
+void add_restore(CLI::App& program, Invocation& invocation) {
+  auto& command = add_command(program, "restore", "Start a new log from a backup");
+  auto options = std::make_shared<RestoreOptions>();
+  command.add_option("file", options->file, "A file written by 'rollcall backup'")
+      ->required()
+      ->type_name("FILE");
+  command
+      .add_option("--data-dir", options->directory, "An empty data directory for the first agent")
+      ->required()
+      ->type_name("DIR");
+  add_key_options(command, options->keys);
+  command.add_option("--cluster", options->cluster, "A new name for the cluster")
+      ->type_name("NAME")
+      ->check(check_name);
+  command.callback(
+      [&invocation, options] { invocation.action = [options] { return run_restore(*options); }; });
+}
+
+// --- recover -------------------------------------------------------------------------------------
+struct RecoverOptions {
+  seal::KeySource keys;
+  std::string directory;
+  bool yes = false;
+};
+
+bool confirm() {
+  std::cout << "Continue? [y/N] " << std::flush;
+  std::string answer;
+  std::getline(std::cin, answer);
+  return answer == "y" || answer == "Y" || answer == "yes";
+}
+
+/// Whether somebody has typed, or piped, anything at all.
+bool has_input() {
+  pollfd input{STDIN_FILENO, POLLIN, 0};
+  int bytes = 0;
+  return ::poll(&input, 1, 0) == 1 && ::ioctl(STDIN_FILENO, FIONREAD, &bytes) == 0 && bytes > 0;
+}
+
+/// Why nothing needs to be recovered, or nothing may be; nothing: it may.
+std::optional<Failure> objection(const agent::Survivor& survivor,
+                                 const std::vector<agent::Survivor::OtherVoter>& others) {
+  std::vector<std::string> here;
+  for (const auto& other : others) {
+    if (other.answers) here.push_back(other.name);
+  }
+  const std::size_t voters = others.size() + (survivor.votes() ? 1 : 0);
+  const std::size_t able = here.size() + (survivor.votes() ? 1 : 0);
+  if (2 * able <= voters) return std::nullopt;
+  const std::string why =
+      here.empty() ? survivor.member() + " is the only voter already"
+                   : list_text(here) + (here.size() == 1 ? " answers" : " answer") +
+                         (survivor.votes() ? ", and can form a majority with " + survivor.member()
+                                           : ", and can form a majority");
+  return Failure{.what = "recover",
+                 .why = why + ", so there is nothing to recover",
+                 .todo = "start the agent of " + survivor.member()};
+}
+
+void describe(const agent::Survivor& survivor,
+              const std::vector<agent::Survivor::OtherVoter>& others) {
+  std::vector<std::string> lost;
+  for (const auto& other : others) {
+    if (!other.answers) lost.push_back(other.name);
+  }
+  const agent::AgreedFacts facts = survivor.facts();
+  std::cout << printable(survivor.member()) << " has the log of cluster "
+            << printable(facts.cluster) << " up to entry " << survivor.last_entry() << ": "
+            << amount_text(facts) << ".\n";
+  if (!survivor.votes()) {
+    std::cout << "It is not a voter, and may lack the latest entries. If a voter still has its "
+                 "disk, recover that one instead.\n";
+  }
+  std::cout << (lost.size() == 1 ? "This voter does not answer: " : "These voters do not answer: ")
+            << list_text(lost)
+            << ".\n"
+               "Entries that only they had are lost. If they do come back, they put their own data "
+               "aside and follow this log.\n";
+}
+
+Outcome<ExitCode> run_recover(const RecoverOptions& options) {
+  auto survivor = agent::Survivor::open(options.directory);
+  if (!survivor) return std::unexpected(failure("recover", survivor.error()));
+  const auto others = survivor->find_others(options.keys);
+  if (!others) return std::unexpected(failure("recover", others.error()));
+  if (auto why = objection(*survivor, *others)) return std::unexpected(std::move(*why));
+  describe(*survivor, *others);
+  const bool is_asked = !options.yes && isatty(STDIN_FILENO) == 1;
+  if (!options.yes && !is_asked && !survivor->votes()) {
+    return std::unexpected(Failure{.what = "recover",
+                                   .why = "nothing was changed, because this member is not a voter",
+                                   .todo = "add --yes if no voter still has its disk"});
+  }
+  // A script is not asked, but an answer that it gives counts.
+  if (!options.yes && (is_asked || has_input()) && !confirm()) {
+    return std::unexpected(Failure{.what = "recover", .why = "nothing was changed"});
+  }
+  const auto before = survivor->go_on_alone();
+  if (!before) return std::unexpected(failure("recover", before.error()));
+  give_to_owner(options.directory);
+  std::cout << printable(survivor->member())
+            << " is now the only voter. Start its agent, then the others: they become voters once "
+               "they have caught up.\n"
+               "The previous log is in "
+            << printable(before->string()) << "; remove that file once everything works.\n";
+  return ExitCode::done;
+}
+
+void add_recover(CLI::App& program, Invocation& invocation) {
+  auto& command = add_command(
+      program, "recover", "Make one surviving voter the only one, after most were lost for good");
+  auto options = std::make_shared<RecoverOptions>();
+  command
+      .add_option("--data-dir", options->directory,
+                  "The data directory of the surviving voter; stop its agent first")
+      ->required()
+      ->type_name("DIR");
+  add_key_options(command, options->keys);
+  command.add_flag("--yes", options->yes, "Do not ask for confirmation");
+  command.callback(
+      [&invocation, options] { invocation.action = [options] { return run_recover(*options); }; });
+}
+
+}  // namespace
+
+void add_rescue_commands(CLI::App& program, Invocation& invocation) {
+  add_backup(program, invocation);
+  add_restore(program, invocation);
+  add_recover(program, invocation);
+}
+
+}  // namespace rollcall::cli

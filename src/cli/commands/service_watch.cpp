@@ -1,0 +1,88 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/service_watch.hpp"
+
+#include <chrono>
+#include <iostream>
+#include <map>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "cli/client/view_follower.hpp"
+#include "terminal/text.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+/// Instances by where they are: "10.0.0.1:80  db1", and how they are.
+using Instances = std::map<std::string, std::string>;
+
+Instances instances_in(const Json& answer) {
+  Instances found;
+  for (const Json& one : answer.value("instances", Json::array())) {
+    std::string state = field_text(one, "health");
+    if (field_text(one, "state") == "suspect") state += ", its member is suspected";
+    const std::string note = field_text(one, "note");
+    std::string where = endpoint_text(one);
+    where.append("  ").append(field_text(one, "member"));
+    if (!note.empty()) state.append(": ").append(note);
+    found[printable(where)] = printable(state);
+  }
+  return found;
+}
+
+void print_differences(const Instances& before, const Instances& now) {
+  const std::string time = clock_text(std::chrono::system_clock::now());
+  const auto print = [&time](char sign, const std::string& where, const std::string& how) {
+    std::cout << time << "  " << sign << " " << where << (how.empty() ? "" : "  ") << how << '\n';
+  };
+  for (const auto& [where, how] : before) {
+    if (!now.contains(where)) print('-', where, "");
+  }
+  for (const auto& [where, how] : now) {
+    const auto known = before.find(where);
+    if (known == before.end()) {
+      print('+', where, how);
+    } else if (known->second != how) {
+      print('~', where, how);
+    }
+  }
+}
+
+}  // namespace
+
+std::string endpoint_text(const Json& instance) {
+  std::string host = printable(field_text(instance, "address"));
+  const std::string port = field_text(instance, "port");
+  if (port == "0") return host;
+  return (host.contains(':') ? "[" + host + "]" : host) + ":" + port;
+}
+
+Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& target) {
+  Instances before;
+  bool is_first = true;
+  const auto show = [&before, &is_first, as_json = agent.json](const std::string& data,
+                                                               const Json& answer) {
+    if (as_json) {
+      std::cout << data << '\n';
+    } else {
+      Instances now = instances_in(answer);
+      if (std::exchange(is_first, false) && now.empty()) {
+        std::cout << clock_text(std::chrono::system_clock::now()) << "  no member offers it yet\n";
+      }
+      print_differences(before, now);
+      before = std::move(now);
+    }
+    std::cout << std::flush;  // whoever waits for it may be a program
+    return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
+  };
+  ViewFollower follower(
+      agent, {.what = "service watch", .target = target, .event = "service", .number = "index"},
+      {.view = show, .remark = [](const std::string& text) {
+         std::cerr << "rollcall: service watch: " << printable(text) << '\n';
+       }});
+  return follower.run();
+}
+
+}  // namespace rollcall::cli

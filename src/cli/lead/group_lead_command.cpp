@@ -1,0 +1,128 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <CLI/App.hpp>
+#include <CLI/Config.hpp>
+#include <CLI/Formatter.hpp>
+
+#include "base/leading.hpp"
+#include "base/text.hpp"
+#include "cli/commands/group_options.hpp"
+#include "cli/lead/group_lead.hpp"
+#include "cli/lead/group_lead_memory.hpp"
+#include "terminal/checks.hpp"
+
+namespace rollcall::cli {
+namespace {
+
+using namespace std::chrono_literals;
+
+constexpr const char* lead_ttl_default = "10s";
+/// Of a lease: what a command gets to end by itself, and the most that it can be given.
+constexpr int grace_share = 4;
+constexpr int grace_share_max = 2;
+/// Less tells no two machines apart from two runs.
+constexpr std::chrono::nanoseconds once_for_min = 1s;
+
+struct LeadOptions {
+  ClientOptions client;
+  std::string grace;
+  std::string wait;
+  std::string once_for;
+  std::vector<std::string> command;
+};
+
+std::unexpected<Failure> wrong_lead(const std::string& why, const std::string& todo) {
+  return std::unexpected(
+      Failure{.code = ExitCode::usage, .what = "group lead", .why = why, .todo = todo});
+}
+
+Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
+  ClientOptions client = options.client;
+  const std::string key = std::string(auto_meta_key) + "=";
+  const auto is_given = [&key](const std::string& pair) { return pair.starts_with(key); };
+  if (std::ranges::none_of(client.meta, is_given)) {
+    client.meta.push_back(key + std::string(auto_meta_off));
+  }
+  auto place = place_of(client, "group lead");
+  if (!place) return std::unexpected(place.error());
+  if (options.command.empty()) {
+    return wrong_lead("no command was given",
+                      "put it after '--', as in 'rollcall group lead db $HOSTNAME -- ./serve'");
+  }
+  if (options.client.group == "auto") {
+    return wrong_lead("the group to lead must be named", "give its name instead of 'auto'");
+  }
+  if (place->ttl < LeaseTerms::ttl_min) {
+    return wrong_lead("--ttl: found '" + options.client.ttl + "'; allowed: at least " +
+                          duration_text(LeaseTerms::ttl_min),
+                      "");
+  }
+  LeadPlan plan{
+      .agent = options.client.agent, .place = std::move(*place), .command = options.command};
+  plan.grace = plan.place.ttl / grace_share;
+  if (!options.grace.empty()) plan.grace = parse_duration(options.grace).value_or(plan.grace);
+  if (plan.grace > plan.place.ttl / grace_share_max) {
+    return wrong_lead("--grace: found '" + options.grace + "'; allowed: at most half of --ttl, " +
+                          duration_text(plan.place.ttl / grace_share_max),
+                      "");
+  }
+  if (!options.wait.empty()) plan.wait = parse_duration(options.wait);
+  if (options.once_for.empty()) return plan;
+  plan.once_for = parse_duration(options.once_for);
+  if (plan.once_for < once_for_min) {
+    return wrong_lead("--once-for: found '" + options.once_for + "'; allowed: at least " +
+                          duration_text(once_for_min),
+                      "");
+  }
+  if (const std::string memory = RunMemory::group_of(plan.place.group); !is_valid_name(memory)) {
+    return wrong_lead("--once-for needs a group '" + memory + "', whose name is too long",
+                      "give the group a shorter name");
+  }
+  return plan;
+}
+
+}  // namespace
+
+void add_group_lead_command(CLI::App& family, Invocation& invocation) {
+  auto& command = add_command(family, "lead", "Run a command while this client leads a group");
+  auto options = std::make_shared<LeadOptions>();
+  add_client_flags(command, options->client);
+  options->client.ttl = lead_ttl_default;
+  command.get_option("--ttl")->default_str(lead_ttl_default);
+  command
+      .add_option("--grace", options->grace,
+                  "Time between SIGTERM and SIGKILL when the command must stop; default: a quarter "
+                  "of --ttl")
+      ->check(check_duration)
+      ->type_name("DURATION");
+  command.add_option("--wait", options->wait, "How long to wait for leadership; default: forever")
+      ->check(check_duration)
+      ->type_name("DURATION");
+  command
+      .add_option("--once-for", options->once_for,
+                  "Skip the command if it succeeded on any machine within this time")
+      ->check(check_duration)
+      ->type_name("DURATION");
+  command.footer(
+      "Put the command after '--'. It runs with ROLLCALL_GROUP, ROLLCALL_ID and ROLLCALL_VIEW "
+      "set.\n"
+      "ROLLCALL_VIEW is a fencing token: it is higher than that of every earlier leader.\n"
+      "Exit code: that of the command, or 75 if leadership was lost and the command was stopped.\n"
+      "  rollcall group lead db $HOSTNAME -- ./serve-as-primary\n"
+      "  rollcall group lead backup $HOSTNAME --once-for 12h -- ./backup");
+  command.callback([options, &invocation] {
+    options->command = std::exchange(invocation.rest, {});
+    invocation.has_rest = false;
+    invocation.action = [options]() -> Outcome<ExitCode> {
+      const auto plan = lead_plan(*options);
+      if (!plan) return std::unexpected(plan.error());
+      return lead(*plan);
+    };
+  });
+}
+
+}  // namespace rollcall::cli

@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/output/shown_pairs.hpp"
+
+#include <algorithm>
+
+#include <CLI/App.hpp>
+#include <nlohmann/json.hpp>
+
+#include "terminal/screen_line.hpp"
+
+namespace rollcall::cli {
+
+void ShownPairs::add_flags(CLI::App& command, const std::string& what) {
+  auto* const show = command
+                         .add_option("--show-" + what, keys,
+                                     "Show only these keys of the " + what + " in the table")
+                         ->delimiter(',')
+                         ->allow_extra_args(false)
+                         ->type_name("KEY[,...]");
+  command.add_flag("--no-" + what, is_hidden, "Show no " + what + " in the table")->excludes(show);
+}
+
+std::string ShownPairs::text(const Json& member, const char* field) const {
+  // --json has longer values whole.
+  constexpr std::size_t value_columns_max = 1025;
+  std::string text;
+  if (is_hidden || !member.contains(field) || !member[field].is_object()) return text;
+  for (const auto& [key, value] : member[field].items()) {
+    if (!keys.empty() && std::ranges::find(keys, key) == keys.end()) continue;
+    text.append(text.empty() ? "" : " ").append(key).append("=");
+    text += cut_to(field_text(member[field], key), value_columns_max);
+  }
+  return text;
+}
+
+}  // namespace rollcall::cli
