@@ -12,8 +12,8 @@
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
 #include "consensus/log.hpp"
-#include "consensus/log_rank.hpp"
 #include "consensus/raft/messages.hpp"
+#include "consensus/replica/log_rank.hpp"
 #include "registry/commands.hpp"
 #include "registry/lease_keeper.hpp"
 

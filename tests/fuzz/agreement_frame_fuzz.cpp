@@ -12,7 +12,7 @@
 
 #include "base/check.hpp"
 #include "consensus/frames.hpp"
-#include "consensus/replica.hpp"
+#include "consensus/replica/replica.hpp"
 
 namespace rollcall::consensus {
 namespace {

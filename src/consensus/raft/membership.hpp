@@ -36,7 +36,7 @@ struct Membership {
   /// its directory.
   std::map<VoterId, std::string> names;
 
-  // --- where two logs meet (consensus/log_rank.hpp) ---
+  // --- where two logs meet (consensus/replica/log_rank.hpp) ---
   /// The greatest number of voters that there ever were.
   std::uint8_t most = 0;
   /// How often an operator has made one survivor the only voter.

@@ -20,7 +20,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
-#include "consensus/agreement.hpp"
+#include "consensus/coordinator/agreement.hpp"
 #include "runtime/agreement/agreement_news.hpp"
 #include "runtime/agreement/client_checks.hpp"
 #include "runtime/agreement/groups_board.hpp"

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "consensus/agreement.hpp"
+#include "consensus/coordinator/agreement.hpp"
 #include "registry/registry.hpp"
 #include "rollcall/groups.hpp"
 

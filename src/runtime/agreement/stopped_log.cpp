@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-#include "consensus/log_rank.hpp"
+#include "consensus/replica/log_rank.hpp"
 #include "registry/commands.hpp"
 #include "runtime/agreement/vote_probe.hpp"
 #include "runtime/system/errors.hpp"

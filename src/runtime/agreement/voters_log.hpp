@@ -14,7 +14,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/ids.hpp"
-#include "consensus/replica.hpp"
+#include "consensus/replica/replica.hpp"
 #include "rollcall/error.hpp"
 #include "runtime/agreement/log_engine.hpp"
 

@@ -16,7 +16,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "base/time.hpp"
-#include "consensus/replica.hpp"
+#include "consensus/replica/replica.hpp"
 #include "runtime/agreement/registry_copy.hpp"
 #include "runtime/agreement/voters_log.hpp"
 #include "runtime/storage/raft_writer.hpp"

@@ -8,7 +8,7 @@
 
 #include "base/bytes.hpp"
 #include "consensus/raft/effects.hpp"
-#include "consensus/replica.hpp"
+#include "consensus/replica/replica.hpp"
 
 namespace rollcall::runtime {
 

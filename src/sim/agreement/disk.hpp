@@ -12,7 +12,7 @@
 
 #include "base/bytes.hpp"
 #include "base/prng.hpp"
-#include "consensus/replica.hpp"
+#include "consensus/replica/replica.hpp"
 
 namespace rollcall::sim::agreement {
 

@@ -12,7 +12,7 @@
 #include <gtest/gtest.h>
 
 #include "consensus/mutants.hpp"
-#include "consensus/replica_life_test.hpp"
+#include "consensus/replica/replica_life_test.hpp"
 
 namespace rollcall::consensus {
 
