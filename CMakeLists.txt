@@ -28,7 +28,8 @@ rollcall_room(core DEPENDS wire schema)
 rollcall_room(registry DEPENDS base)
 rollcall_room(consensus DEPENDS registry)
 rollcall_room(seal DEPENDS base LINKS sodium)
-rollcall_room(runtime DEPENDS core consensus seal PCH asio
+rollcall_room(member DEPENDS core consensus seal)
+rollcall_room(runtime DEPENDS member PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     OpenSSL::SSL ${rollcall_nghttp2})
 
@@ -65,7 +66,7 @@ if(ROLLCALL_PROGRAMS)
   rollcall_program(rollcall src/cli/main.cpp LINKS rollcall_cli)
 
   # What needs no agent but a simulator is a program of its own, so that agents do not carry one.
-  rollcall_room(sim DEPENDS core consensus)
+  rollcall_room(sim DEPENDS member)
   rollcall_room(lab DEPENDS sim documents charts LINKS rollcall_yaml nlohmann_json::nlohmann_json)
   rollcall_room(lab_cli DEPENDS lab terminal LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
   rollcall_program(rollcall-lab src/lab_cli/main.cpp LINKS rollcall_lab_cli)

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The dependency rule of ARCHITECTURE.md, on every #include of the tree.
 
-base <- {wire, schema} <- core <- {runtime, sim}; base <- registry <- consensus <- {runtime, sim};
+base <- {wire, schema} <- core; base <- registry <- consensus;
+{core, consensus, seal} <- member <- {runtime, sim};
 runtime <- {http, discovery} <- agent <- cli; sim <- lab <- lab_cli; launcher, documents and charts
 stand on base; terminal is what cli and lab_cli share.
 The pure rooms see neither the operating system nor a third party.
@@ -23,18 +24,23 @@ ROOMS = {
     "core": {"base", "schema", "wire", "core", "rollcall"},
     "registry": {"base", "registry"},
     "consensus": {"base", "registry", "consensus"},
-    "sim": {"base", "schema", "wire", "core", "registry", "consensus", "sim"},
+    "member": {
+        "base", "schema", "wire", "core", "registry", "consensus", "seal", "member", "rollcall"},
+    "sim": {
+        "base", "schema", "wire", "core", "registry", "consensus", "seal", "member", "sim",
+        "rollcall"},
     "documents": {"base", "documents"},
     "charts": {"base", "charts"},
     "lab": {"base", "schema", "wire", "core", "documents", "charts", "sim", "lab"},
     "runtime": {
         "base", "schema", "wire", "core", "registry", "consensus", "runtime", "rollcall",
-        "seal"},
+        "seal", "member"},
     "launcher": {"base", "launcher"},
     "http": {"base", "http", "runtime", "rollcall"},
     "discovery": {"base", "discovery", "runtime", "rollcall"},
     "agent": {
-        "base", "schema", "agent", "discovery", "documents", "http", "runtime", "rollcall", "seal"},
+        "base", "schema", "agent", "discovery", "documents", "http", "runtime", "rollcall", "seal",
+        "member"},
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
@@ -54,7 +60,7 @@ INNER_ROOMS = {
     "runtime/embedding": {
         "embedding", "node", "etcd", "agreement", "network", "storage", "system"},
 }
-PURE = {"base", "schema", "wire", "core", "registry", "consensus", "sim", "rollcall"}
+PURE = {"base", "schema", "wire", "core", "registry", "consensus", "member", "sim", "rollcall"}
 
 # third party: the rooms that may see it, or the folder of a room.
 PARTIES = {

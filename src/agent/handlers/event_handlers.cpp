@@ -22,7 +22,7 @@
 #include "agent/handlers/handler_trigger.hpp"
 #include "base/text.hpp"
 #include "discovery/catalog.hpp"
-#include "runtime/node/service_facts.hpp"
+#include "member/services/service_facts.hpp"
 #include "runtime/system/command.hpp"
 #include "runtime/system/thread.hpp"
 #include "runtime/system/worker.hpp"
@@ -205,7 +205,7 @@ class EventHandlers::Handler {
     }
     const bool is_state = !trigger_.service.empty();
     complain_("handler " + on_ + ": '" + shown(redacted_action(action_)) + "' failed" +
-              (is_state ? ", retrying: " : ": ") + runtime::fitting_note(trouble));
+              (is_state ? ", retrying: " : ": ") + member::fitting_note(trouble));
     if (!is_state) return;
     // Nobody knows how far it came, so that even what was told before is to be told again.
     told_ = 0;

@@ -10,8 +10,6 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.hpp"
-#include "registry/commands.hpp"
-#include "runtime/agreement/agent_tags.hpp"
 #include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
@@ -22,23 +20,6 @@ constexpr Duration timeout_max = std::chrono::hours(1);
 
 Instant until(Duration timeout, Instant now) {
   return now + std::clamp(timeout, Duration::zero(), timeout_max);
-}
-
-/// The others are for the log.
-bool is_for_agreement(const consensus::Frame& frame) {
-  return std::holds_alternative<consensus::Renew>(frame) ||
-         std::holds_alternative<consensus::RenewReply>(frame) ||
-         std::holds_alternative<consensus::CutReport>(frame) ||
-         std::holds_alternative<consensus::CheckFailed>(frame);
-}
-
-/// Why a command of another member's must not reach the log; nothing: it may. One that only a later
-/// version of rollcall can judge would stop all members of this one.
-std::optional<consensus::LogRefusal> refusal_of(Bytes command) {
-  const auto decoded = registry::decode_command(command);
-  if (decoded) return std::nullopt;
-  return decoded.error() == registry::CommandError::too_new ? consensus::LogRefusal::no_leader
-                                                            : consensus::LogRefusal::too_large;
 }
 
 }  // namespace
@@ -336,12 +317,8 @@ void AgreementLoop::warn(std::string message) {
 
 void AgreementLoop::on_peer_frame(const std::string& from, consensus::Frame frame) {
   if (is_stopped_) return;
-  if (const auto* const proposed = std::get_if<consensus::ProposeFrame>(&frame)) {
-    if (const auto why = refusal_of(proposed->command)) {
-      return links_.send(from, consensus::ProposeRefused{.token = proposed->token, .why = *why});
-    }
-  }
-  if (!is_for_agreement(frame)) return engine_->on_frame(from, std::move(frame));
+  if (const auto refusal = member::refusal_of(frame)) return links_.send(from, *refusal);
+  if (!member::is_for_agreement(frame)) return engine_->on_frame(from, std::move(frame));
   drive([&](Instant now) { agreement_.on_frame(from, frame, now, effects_); });
 }
 

@@ -21,6 +21,8 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "consensus/coordinator/agreement.hpp"
+#include "member/commands.hpp"
+#include "member/log/log_rules.hpp"
 #include "runtime/agreement/agreement_news.hpp"
 #include "runtime/agreement/client_checks.hpp"
 #include "runtime/agreement/groups_board.hpp"
@@ -39,12 +41,7 @@ struct LeftLog;
 ///
 /// Threads: called on the agreement's thread; they take effect later.
 struct NodeHooks {
-  /// LogEngine::standing() has changed.
-  std::function<void(const LogEngine::Standing&)> set_standing;
-  /// This life of the member was removed.
-  std::function<void(LifeId, std::uint64_t boot_above)> begin_life;
-  /// These members are missed.
-  std::function<void(std::vector<std::string>)> look_for;
+  std::function<void(member::Command)> command;
   std::function<void(std::vector<AgreementNews>)> tell;
 };
 
@@ -82,9 +79,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   static constexpr Duration refresh_interval = std::chrono::milliseconds(250);
   /// The same while all is well: an agent at rest is to sleep.
   static constexpr Duration rest_interval = std::chrono::seconds(1);
-  /// So often a voter looks for voters that are away: one that lost its disk, and knows nobody, is
-  /// to be found before it begins a log of its own.
-  static constexpr Duration look_interval = std::chrono::milliseconds(500);
 
   explicit AgreementLoop(const AgreementSetup& setup);
   ~AgreementLoop();

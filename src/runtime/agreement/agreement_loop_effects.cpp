@@ -98,7 +98,8 @@ Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
   const bool is_new = complaint != complaint_;
   complaint_ = std::move(complaint);
   if (has_told_caught_up_ && complaint_.empty()) return rest_interval;
-  const Duration longest = current.voters_lack.empty() ? rest_interval : look_interval;
+  const Duration longest =
+      current.voters_lack.empty() ? rest_interval : member::voter_search_interval;
   refresh_ = is_new ? refresh_interval : std::min(2 * refresh_, longest);
   return refresh_;
 }
@@ -121,23 +122,17 @@ void AgreementLoop::publish(Instant now) {
 }
 
 void AgreementLoop::look_for_voters(const consensus::LogStatus& current, Instant now) {
-  const bool votes = current.role == "leader" || current.role == "voter";
-  if (!votes || now - looked_ < look_interval) return;
+  if (now - looked_ < member::voter_search_interval) return;
   looked_ = now;
-  std::vector<std::string> missed;
-  for (const consensus::Peer& peer : peers_) {
-    if (!peer.is_live() && std::ranges::find(current.voters, peer.name) != current.voters.end()) {
-      missed.push_back(peer.name);
-    }
-  }
-  if (!missed.empty()) hooks_.look_for(std::move(missed));
+  std::vector<std::string> missed = member::missed_voters(current, peers_);
+  if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
 }
 
 void AgreementLoop::publish_standing() {
   const LogEngine::Standing standing = engine_->standing();
   if (standing == standing_) return;
   standing_ = standing;
-  hooks_.set_standing(standing);
+  hooks_.command(standing);
 }
 
 // --- Effects ---------------------------------------------------------------------------------
@@ -203,7 +198,7 @@ void AgreementLoop::perform(consensus::BeginNewLife& effect) {
   news.message =
       "the agreed view has removed this member, or contains a later start of a member with its "
       "name; it rejoins as if it had restarted";
-  hooks_.begin_life(ended_life_, effect.boot_above);
+  hooks_.command(core::BeginLifeCommand{ended_life_, effect.boot_above});
 }
 
 }  // namespace rollcall::runtime

@@ -9,6 +9,7 @@
 #include "base/bytes.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
+#include "member/log/system_tags.hpp"
 
 namespace rollcall::runtime {
 
@@ -67,17 +68,7 @@ class LogEngine {
   /// actual value.
   virtual void want_voters(std::uint8_t wanted) = 0;
   [[nodiscard]] virtual consensus::LogStatus status() const = 0;
-  /// What other members are told of this one: consensus::Peer's fields of the same names.
-  struct Standing {
-    std::uint64_t voter = 0;
-    consensus::LogId log;
-    std::uint16_t expects = 0;
-    bool votes_from_memory = false;
-    bool gives_up_vote = false;
-    bool finds_voters_whole = false;
-    bool knows_a_log = false;
-    bool operator==(const Standing&) const = default;
-  };
+  using Standing = member::Advertisement;
   [[nodiscard]] virtual Standing standing() const = 0;
   /// Ends at once; done is called, on any thread, when the data directory is free again. No call to
   /// the host comes after it, and no turn.

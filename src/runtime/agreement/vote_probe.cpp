@@ -7,7 +7,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "runtime/agreement/agent_tags.hpp"
+#include "member/log/system_tags.hpp"
 #include "runtime/network/exchanges.hpp"
 #include "runtime/system/errors.hpp"
 #include "runtime/system/random_seed.hpp"
@@ -93,8 +93,8 @@ class VoteProbe final : StreamHost {
   }
 
   static std::optional<LogEngine::Standing> standing_in(const wire::Update& record) {
-    const auto text = wire::find_tag(record.tags, standing_tag);
-    return text ? parse_standing(*text) : LogEngine::Standing();
+    const auto text = wire::find_tag(record.tags, member::advertisement_tag);
+    return text ? member::parse_advertisement(*text) : LogEngine::Standing();
   }
 
   // Nobody opens a stream to a probe.

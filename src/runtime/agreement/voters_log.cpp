@@ -45,7 +45,7 @@ VotersLogImpl::VotersLogImpl(asio::io_context& io, Replica replica, const Voters
     : io_(io),
       host_(host),
       replica_(std::move(replica)),
-      expects_(setup.config.begins_alone ? std::uint16_t{1} : setup.config.bootstrap_expect),
+      expects_(member::members_expected(setup.config)),
       votes_from_memory_(setup.directory.empty()),
       trouble_(std::move(opened.trouble)),
       pending_bytes_max_(setup.waiting_bytes_max),
@@ -318,16 +318,7 @@ consensus::LogStatus VotersLogImpl::status() const {
 }
 
 LogEngine::Standing VotersLogImpl::standing() const {
-  const raft::Raft* const own = replica_.raft();
-  if (own == nullptr) return {.voter = 0, .log = replica_.log(), .expects = 0};
-  const bool has_entries = own->stored() > raft::Index::none;
-  return {.voter = raft::number(own->config().self),
-          .log = has_entries ? replica_.log() : consensus::LogId{},
-          .expects = expects_,
-          .votes_from_memory = votes_from_memory_,
-          .gives_up_vote = replica_.gives_up_vote(),
-          .finds_voters_whole = replica_.finds_voters_whole(),
-          .knows_a_log = !has_entries && !replica_.announced_log().is_nobody()};
+  return member::advertisement_of(replica_, expects_, votes_from_memory_);
 }
 
 // --- Time, and the end -----------------------------------------------------------------------

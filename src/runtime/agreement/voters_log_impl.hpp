@@ -13,6 +13,7 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "member/log/log_rules.hpp"
 #include "runtime/agreement/voters_log.hpp"
 #include "runtime/agreement/voters_log_disk.hpp"
 #include "runtime/storage/raft_store.hpp"

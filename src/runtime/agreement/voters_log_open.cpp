@@ -11,9 +11,6 @@
 namespace rollcall::runtime {
 namespace {
 
-/// Voters take their snapshots up to so much later than they could, each by an own share.
-constexpr double snapshot_spread = 0.25;
-
 RaftStore::Owner owner_of(const VotersLogSetup& setup) {
   Prng chance(setup.config.seed);
   const std::uint64_t drawn = std::max<std::uint64_t>(1, chance.next());
@@ -66,18 +63,12 @@ std::expected<OpenedDirectory, Error> open_raft_store(const VotersLogSetup& setu
 
 std::expected<consensus::Replica, consensus::raft::RestoreError> make_replica(
     const VotersLogSetup& setup, OpenedDirectory& opened) {
-  consensus::ReplicaConfig config = setup.config;
-  if (opened.stored.log.is_nobody()) config.lost_log = setup.kept_log;
-  config.ended = opened.ended;
-  config.raft.self = opened.store ? opened.store->voter() : raft::VoterId::nobody;
-  if (!opened.store) {
-    config.begins_alone = false;
-    config.bootstrap_expect = 0;
-  }
-  // So that not all voters take their snapshots at the same index, and the cluster a break.
-  config.raft.snapshot_entries +=
-      static_cast<std::uint64_t>(static_cast<double>(config.raft.snapshot_entries) *
-                                 snapshot_spread * Prng(raft::number(config.raft.self)).unit());
+  const consensus::ReplicaConfig config = member::replica_config(
+      setup.config, {.voter = opened.store ? opened.store->voter() : raft::VoterId::nobody,
+                     .stored_log = opened.stored.log,
+                     .kept_log = setup.kept_log,
+                     .ended = opened.ended,
+                     .has_left_a_log = !setup.ended.empty()});
   return consensus::Replica::create(config, std::move(opened.stored), current_instant());
 }
 

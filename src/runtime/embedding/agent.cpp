@@ -164,10 +164,10 @@ void Agent::register_service(const Service& service, DoneCallback done) {
 }
 std::expected<void, Error> Agent::deregister_service(const std::string& id) {
   return wait_for_agent<std::expected<void, Error>>(
-      impl_->may_wait(), [&](auto done) { impl_->deregister_service(id, std::move(done)); });
+      impl_->may_wait(), [&](auto done) { deregister_service(id, std::move(done)); });
 }
 void Agent::deregister_service(const std::string& id, DoneCallback done) {
-  impl_->deregister_service(id, std::move(done));
+  impl_->command(member::DeregisterService{id}, std::move(done));
 }
 std::expected<void, Error> Agent::send_event(const std::string& name, const std::string& payload) {
   return wait_for_agent<std::expected<void, Error>>(
@@ -207,13 +207,12 @@ Subscription Agent::answer_in_parts(const std::string& name, PartsHandler handle
 }
 std::expected<void, Error> Agent::report_service(const std::string& id, Health health,
                                                  const std::string& note) {
-  return wait_for_agent<std::expected<void, Error>>(impl_->may_wait(), [&](auto done) {
-    impl_->report_service(id, health, note, std::move(done));
-  });
+  return wait_for_agent<std::expected<void, Error>>(
+      impl_->may_wait(), [&](auto done) { report_service(id, health, note, std::move(done)); });
 }
 void Agent::report_service(const std::string& id, Health health, const std::string& note,
                            DoneCallback done) {
-  impl_->report_service(id, health, note, std::move(done));
+  impl_->command(member::ReportService{id, health, note}, std::move(done));
 }
 
 std::expected<KeyReport, Error> Agent::change_keys(const KeyChange& change) {

@@ -8,7 +8,6 @@
 
 #include "base/check.hpp"
 #include "base/prng.hpp"
-#include "runtime/agreement/agent_tags.hpp"
 #include "runtime/agreement/voters_log.hpp"
 #include "runtime/etcd/etcd_log.hpp"
 #include "runtime/storage/backup.hpp"
@@ -37,7 +36,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.cluster = options.cluster;
   setup.cluster_id = agreed_cluster_id(options.cluster);
   setup.directory = options.data_dir;
-  if (ended.empty()) setup.kept_log = kept_log;
+  setup.kept_log = kept_log;
   setup.ended = ended;
   return setup;
 }
@@ -126,20 +125,9 @@ AgreementHooks hooks_to(const std::shared_ptr<AgreementLoop>& agreement) {
 
 NodeHooks hooks_to(const std::shared_ptr<NodeLoop>& node_loop) {
   const std::weak_ptr<NodeLoop> weak = node_loop;
-  return {.set_standing =
-              [weak](const LogEngine::Standing& standing) {
-                const auto loop = weak.lock();
-                if (!loop) return;
-                if (!standing.log.is_nobody()) loop->keep_log(standing.log);
-                loop->set_system_tag(std::string(standing_tag), standing_text(standing));
-              },
-          .begin_life =
-              [weak](const LifeId& ended, std::uint64_t boot_above) {
-                if (const auto loop = weak.lock()) loop->begin_life(ended, boot_above);
-              },
-          .look_for =
-              [weak](std::vector<std::string> names) {
-                if (const auto loop = weak.lock()) loop->look_for(std::move(names));
+  return {.command =
+              [weak](member::Command command) {
+                if (const auto loop = weak.lock()) loop->submit(std::move(command));
               },
           .tell =
               [weak](std::vector<AgreementNews> news) {

@@ -26,15 +26,6 @@ namespace {
 
 using runtime::NodeLoop;
 
-/// Why a command was not even given to the core.
-Error unanswered_error(NodeLoop::Unanswered why) {
-  if (why == NodeLoop::Unanswered::closed) return closed_error();
-  return {ErrorCode::frozen,
-          "this member is frozen on purpose, and does nothing until that ends; set other faults, "
-          "or none, to end it",
-          {}};
-}
-
 /// The origins too, where the numbers are the same.
 std::string mismatch_text(const SettingsVersion& in_force, const SettingsVersion& expected) {
   const bool is_number = in_force.number != expected.number;
@@ -79,9 +70,9 @@ void take_kept_settings(const runtime::Store& store, const std::string& director
                         runtime::NodeSetup& setup) {
   std::string trouble = store.settings_trouble();
   if (store.settings()) {
-    const auto problems = core::validate(store.settings()->settings, setup.config.profile);
+    const auto problems = core::validate(store.settings()->settings, setup.member.config.profile);
     if (problems.empty()) {
-      setup.settings = store.settings();
+      setup.member.saved_settings = store.settings();
       return;
     }
     trouble = problems.front().field + ": " + problems.front().message;
@@ -132,12 +123,18 @@ Error to_error(const core::CommandDone& done) {
   return {ErrorCode::not_allowed, "this member is leaving; join again once it has left", {}};
 }
 
+/// A command that the node has refused is an error, too.
+member::Outcome with_refusals(const member::Outcome& outcome) {
+  const auto* const done = outcome ? std::get_if<core::CommandDone>(&*outcome) : nullptr;
+  if (done == nullptr || done->result == core::CommandResult::done) return outcome;
+  return std::unexpected(to_error(*done));
+}
+
 /// Any command whose only result is that it was done.
-void give(NodeLoop& node_loop, core::Command command, Agent::DoneCallback done) {
-  node_loop.command(std::move(command), [done = std::move(done)](const NodeLoop::Outcome& result) {
-    if (!result) return done(std::unexpected(unanswered_error(result.error())));
-    if (result->result == core::CommandResult::done) return done({});
-    done(std::unexpected(to_error(*result)));
+void give(NodeLoop& node_loop, member::Command command, Agent::DoneCallback done) {
+  node_loop.command(std::move(command), [done = std::move(done)](const member::Outcome& outcome) {
+    const member::Outcome result = with_refusals(outcome);
+    result ? done({}) : done(std::unexpected(result.error()));
   });
 }
 
@@ -176,33 +173,40 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
     if (!lan) return std::unexpected(lan.error());
     setup.lan = std::move(*lan);
   }
-  setup.config = std::move(checked->config);
+  setup.member.config = std::move(checked->config);
   consensus::LogId kept_log;
   if (!checked->options.data_dir.empty()) {
     auto store = open_member_store(checked->options);
     if (!store) return std::unexpected(store.error());
-    setup.boot = store->boot();
-    setup.saved_peers = store->peers();
+    setup.member.has_directory = true;
+    setup.member.boot = store->boot();
+    setup.member.saved_peers = store->peers();
+    setup.member.saved_services = store->services();
+    setup.member.keys.changes = store->key_changes();
     take_kept_settings(*store, checked->options.data_dir, setup);
     kept_log = store->log();
     setup.store = std::move(*store);
   }
-  setup.seed = random_seed();
-  setup.seeds = std::move(checked->seeds);
+  setup.member.seed = random_seed();
+  setup.member.seeds = std::move(checked->seeds);
   setup.hosts_file = checked->options.hosts_file;
   setup.hosts = std::move(checked->hosts);
   setup.sockets = std::move(*sockets);
   setup.allow_faults = checked->options.allow_faults;
   if (checked->keys) setup.keys = std::make_shared<runtime::KeysInForce>(checked->keys);
   setup.key_file = checked->options.key_file;
-  setup.services = std::move(checked->services);
-  setup.identity = {.own = checked->identity, .accepts_unsigned = checked->options.accept_unsigned};
-  setup.config.accepts_unsigned = checked->options.accept_unsigned;
+  setup.member.keys.keys = checked->keys;
+  setup.member.keys.has_file = !setup.key_file.empty();
+  setup.member.has_log = checked->options.agreement.enabled;
+  setup.member.services = std::move(checked->services);
+  setup.member.identity = {.own = checked->identity,
+                           .accepts_unsigned = checked->options.accept_unsigned};
+  setup.member.config.accepts_unsigned = checked->options.accept_unsigned;
 
   std::shared_ptr<runtime::AgreementLoop> agreement;
   if (checked->options.agreement.enabled) {
     auto opened = runtime::open_agreement(checked->options, kept_log, setup.sockets.local_end(),
-                                          setup.keys, setup.identity);
+                                          setup.keys, setup.member.identity);
     if (!opened) return std::unexpected(opened.error());
     agreement = std::move(*opened);
   }
@@ -265,12 +269,10 @@ void Agent::Impl::join(const std::vector<std::string>& seeds, JoinCallback done)
         Error{ErrorCode::invalid_option, "no seed is given; give HOST:PORT of a member", "join"}));
   }
   node_loop_->command(core::JoinCommand{std::move(*parsed)},
-                      [done = std::move(done)](const NodeLoop::Outcome& result) {
-                        if (!result) return done(std::unexpected(unanswered_error(result.error())));
-                        if (result->result == core::CommandResult::done) {
-                          return done(JoinReport{result->attempts});
-                        }
-                        done(std::unexpected(to_error(*result)));
+                      [done = std::move(done)](const member::Outcome& outcome) {
+                        const member::Outcome result = with_refusals(outcome);
+                        if (!result) return done(std::unexpected(result.error()));
+                        done(JoinReport{std::get<core::CommandDone>(*result).attempts});
                       });
 }
 
@@ -282,7 +284,7 @@ void Agent::Impl::leave(consensus::Departure departure, DoneCallback done) {
                                });
 }
 
-void Agent::Impl::command(core::Command command, DoneCallback done) {
+void Agent::Impl::command(member::Command command, DoneCallback done) {
   if (is_closed_) return done(std::unexpected(closed_error()));
   give(*node_loop_, std::move(command), std::move(done));
 }
@@ -292,11 +294,11 @@ void Agent::Impl::change_settings(const SettingsChange& change, SettingsScope sc
                                   SettingsCallback done) {
   if (is_closed_) return done(std::unexpected(closed_error()));
   const auto answer = [board = board_, expected,
-                       done = std::move(done)](const NodeLoop::Outcome& result) {
-    if (!result) return done(std::unexpected(unanswered_error(result.error())));
+                       done = std::move(done)](const member::Outcome& outcome) {
+    const member::Outcome result = with_refusals(outcome);
     const auto in_force = board->settings();
-    if (result->result == core::CommandResult::done) return done(*in_force);
-    Error error = to_error(*result);
+    if (result) return done(*in_force);
+    Error error = result.error();
     if (error.code == ErrorCode::version_mismatch) {
       error.message = mismatch_text(in_force->version, expected.value_or(SettingsVersion{}));
     }
@@ -313,55 +315,48 @@ void Agent::Impl::change_settings(const SettingsChange& change, SettingsScope sc
 
 void Agent::Impl::unsteady(UnsteadyCallback done) const {
   if (is_closed_) return done(std::unexpected(closed_error()));
-  node_loop_->unsteady([done = std::move(done)](auto list) {
-    if (!list) return done(std::unexpected(closed_error()));
-    done(std::move(*list));
+  node_loop_->inspect([done = std::move(done)](const member::LocalMember* local) {
+    if (local == nullptr) return done(std::unexpected(closed_error()));
+    done(runtime::steadiness_of_members(local->node(), runtime::read_clocks()));
   });
 }
 
 void Agent::Impl::keys(KeysCallback done) const {
   if (is_closed_) return done(std::unexpected(closed_error()));
-  node_loop_->keys(std::move(done));
+  node_loop_->inspect([done = std::move(done)](const member::LocalMember* local) {
+    done(local == nullptr ? std::unexpected(closed_error()) : local->key_report());
+  });
 }
 
 void Agent::Impl::change_keys(const KeyChange& change, KeysCallback done) {
   if (is_closed_) return done(std::unexpected(closed_error()));
-  node_loop_->change_keys(change, std::move(done));
+  node_loop_->command(change, [done = std::move(done)](const member::Outcome& outcome) {
+    outcome ? done(std::get<KeyReport>(*outcome)) : done(std::unexpected(outcome.error()));
+  });
 }
 
 void Agent::Impl::register_service(const Service& service, DoneCallback done) {
   if (is_closed_) return done(std::unexpected(closed_error()));
   auto checked = runtime::checked_service(service);
   if (!checked) return done(std::unexpected(std::move(checked).error()));
-  node_loop_->register_service(std::move(*checked), std::move(done));
-}
-
-void Agent::Impl::deregister_service(const std::string& id, DoneCallback done) {
-  if (is_closed_) return done(std::unexpected(closed_error()));
-  node_loop_->deregister_service(id, std::move(done));
+  command(member::RegisterService{std::move(*checked)}, std::move(done));
 }
 
 void Agent::Impl::send_event(const std::string& name, const std::string& payload,
                              DoneCallback done) {
   if (is_closed_) return done(std::unexpected(closed_error()));
   UserEvent event{.name = name, .payload = payload};
-  if (auto checked = runtime::UserEvents::check(event); !checked) {
+  if (auto checked = member::UserEvents::check(event); !checked) {
     return done(std::unexpected(std::move(checked).error()));
   }
-  node_loop_->send_user_event(std::move(event), std::move(done));
+  command(std::move(event), std::move(done));
 }
 
 void Agent::Impl::query(const Query& query, QueryHooks hooks) {
-  auto checked = runtime::check_query(query);
+  auto checked = member::check_query(query);
   if (is_closed_) checked = std::unexpected(closed_error());
   if (checked) return node_loop_->query(query, std::move(hooks));
   if (hooks.done) hooks.done(std::unexpected(std::move(checked).error()));
-}
-
-void Agent::Impl::report_service(const std::string& id, Health health, const std::string& note,
-                                 DoneCallback done) {
-  if (is_closed_) return done(std::unexpected(closed_error()));
-  node_loop_->report_service(id, health, note, std::move(done));
 }
 
 void Agent::Impl::set_faults(const FaultPlan& plan, DoneCallback done) {

@@ -32,19 +32,16 @@ class Agent::Impl {
   /// Hands over first what this member leads.
   void leave(consensus::Departure departure, DoneCallback done);
   /// Any command whose only result is that it was done.
-  void command(core::Command command, DoneCallback done);
+  void command(member::Command command, DoneCallback done);
   void change_settings(const SettingsChange& change, SettingsScope scope,
                        const std::optional<SettingsVersion>& expected, SettingsCallback done);
   void unsteady(UnsteadyCallback done) const;
   void keys(KeysCallback done) const;
   void change_keys(const KeyChange& change, KeysCallback done);
   void register_service(const Service& service, DoneCallback done);
-  void deregister_service(const std::string& id, DoneCallback done);
   void send_event(const std::string& name, const std::string& payload, DoneCallback done);
   void query(const Query& query, QueryHooks hooks);
   [[nodiscard]] runtime::QueryHandlers& query_handlers() { return node_loop_->query_handlers(); }
-  void report_service(const std::string& id, Health health, const std::string& note,
-                      DoneCallback done);
   void set_faults(const FaultPlan& plan, DoneCallback done);
   void close();
 

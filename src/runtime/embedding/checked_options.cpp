@@ -11,7 +11,7 @@
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "core/facts/tags.hpp"
-#include "runtime/agreement/agent_tags.hpp"
+#include "member/log/system_tags.hpp"
 #include "runtime/embedding/agent_agreement.hpp"
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/network/resolver.hpp"
@@ -63,7 +63,7 @@ core::Config make_config(const Options& options) {
   config.cluster = options.cluster;
   config.name = options.name;
   config.tags = options.tags;
-  add_version_tag(config.tags);
+  member::add_version_tag(config.tags);
   config.protocol_untold = 1;  // rollcall 0.1 does not say it
   config.profile = options.profile;
   config.leave_timeout = options.leave_timeout;
@@ -160,7 +160,8 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
           invalid_option("service", "'" + id + "' is given twice; allowed: each id once"));
     }
   }
-  if (auto problem = problem_with(checked.services)) return std::unexpected(std::move(*problem));
+  if (auto problem = member::problem_with(checked.services))
+    return std::unexpected(std::move(*problem));
   const auto bind = parse_endpoint(options.bind, "bind");
   if (!bind) return std::unexpected(bind.error());
   checked.bind = *bind;
@@ -195,9 +196,9 @@ std::expected<std::vector<HostPort>, Error> parse_seeds(const std::vector<std::s
 
 std::optional<Error> check_tags(const Tags& tags) {
   for (const auto& [key, value] : tags) {
-    if (!is_system_tag(key)) continue;
+    if (!member::is_system_tag(key)) continue;
     return invalid_option("tag",
-                          "'" + key + "' begins with '" + std::string(system_tag_prefix) +
+                          "'" + key + "' begins with '" + std::string(wire::system_tag_prefix) +
                               "', which is reserved for rollcall's own tags; choose another key");
   }
   auto problem = core::problem_with_tags(tags);

@@ -37,7 +37,7 @@ struct CheckedOptions {
   /// This member's identity; if null, any member that has the keys can speak for all others.
   seal::SharedIdentity identity;
 
-  Services services;
+  member::Services services;
 
   /// Seeds and hosts.
   [[nodiscard]] std::vector<HostPort> named() const {

@@ -27,22 +27,6 @@ std::expected<T, Error> wait_for_groups(const Groups& groups, Start start) {
 
 }  // namespace
 
-std::string_view to_text(CheckType type) {
-  switch (type) {
-    case CheckType::none:
-      return "none";
-    case CheckType::tcp:
-      return "tcp";
-    case CheckType::http:
-      return "http";
-    case CheckType::grpc:
-      return "grpc";
-    case CheckType::command:
-      return "command";
-  }
-  return "unknown";
-}
-
 void Groups::set_voters(std::size_t, Timeout, Callback<void> done) {
   const auto answer = std::move(done);
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody votes here", "voters"}));

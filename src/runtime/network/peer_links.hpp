@@ -19,11 +19,13 @@
 #include "consensus/log.hpp"
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/frame_stream.hpp"
-#include "runtime/network/stream_identity.hpp"
 #include "runtime/system/socket_address.hpp"
+#include "seal/stream_identity.hpp"
 #include "wire/messages.hpp"
 
 namespace rollcall::runtime {
+
+using seal::StreamIdentity;
 
 /// Receives the events of the links: the agreement loop.
 ///

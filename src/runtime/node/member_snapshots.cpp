@@ -7,9 +7,9 @@
 
 #include "core/facts/tags.hpp"
 #include "core/membership/own_word.hpp"
-#include "runtime/agreement/agent_tags.hpp"
-#include "runtime/node/service_facts.hpp"
-#include "runtime/node/surveyor.hpp"
+#include "member/coordinates/surveyor.hpp"
+#include "member/log/system_tags.hpp"
+#include "member/services/service_facts.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -76,10 +76,10 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
     member.protocol = versions.latest;
   }
   member.has_identity = core::proof_of(record).has_value();
-  member.services = services_of(table, slot);
-  member.tags = user_tags(core::tags_of(table, slot));
+  member.services = member::services_of(table, slot);
+  member.tags = member::user_tags(core::tags_of(table, slot));
   if (record.rtt > Duration::zero()) member.rtt = record.rtt;
-  member.coordinates = coordinates_of(table, slot);
+  member.coordinates = member::coordinates_of(table, slot);
   if (member.coordinates == Coordinates{}) member.coordinates.reset();
   return member;
 }

@@ -12,10 +12,10 @@
 #include "core/effects.hpp"
 #include "core/membership/member_table.hpp"
 #include "core/node.hpp"
+#include "member/services/service_facts.hpp"
 #include "rollcall/event.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/steadiness.hpp"
-#include "runtime/node/service_facts.hpp"
 
 namespace rollcall::runtime {
 
@@ -35,7 +35,7 @@ struct Clocks {
 class MemberSnapshots {
  public:
   /// `own_services` outlives this: how they are checked only this member knows.
-  MemberSnapshots(std::string self, const Services& own_services)
+  MemberSnapshots(std::string self, const member::Services& own_services)
       : self_(std::move(self)),
         own_services_(own_services) {}
 
@@ -69,7 +69,7 @@ class MemberSnapshots {
   void sort_in_added(std::size_t sorted);
 
   std::string self_;
-  const Services& own_services_;
+  const member::Services& own_services_;
   std::vector<Entry> entries_;     // by slot
   std::vector<core::Slot> order_;  // the slots in use, by name
 };

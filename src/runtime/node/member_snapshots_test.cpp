@@ -27,7 +27,7 @@ class MemberSnapshotsTest : public testing::Test {
   }
 
   core::MemberTable table_;
-  Services no_services_;
+  member::Services no_services_;
   MemberSnapshots snapshots_{"b"_host, no_services_};
   Clocks clocks_{Instant(10s), std::chrono::system_clock::time_point(1000s)};
 };

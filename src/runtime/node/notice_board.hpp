@@ -10,9 +10,9 @@
 #include "rollcall/member.hpp"
 #include "rollcall/settings.hpp"
 #include "runtime/network/fault_layer.hpp"
+#include "runtime/network/health_checks.hpp"
 #include "runtime/node/event_log.hpp"
 #include "runtime/node/message_tally.hpp"
-#include "runtime/node/service_checks.hpp"
 #include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
@@ -38,7 +38,7 @@ struct StatusNumbers {
   std::size_t faults = 0;
   FaultCounts fault_counts;
   MessageTally::Traffic messages;
-  ServiceChecks::Found checks{};
+  HealthChecks::Counts checks{};
 };
 
 /// Everything that readers see of a running member: who is there, how it goes, what it is tuned

@@ -14,10 +14,6 @@
 
 namespace rollcall::runtime {
 
-/// Behind the name of a question whose asker takes the answer in parts. No query can have such a
-/// name, so these questions reach no handler that answers at once, and the other way round.
-inline constexpr std::string_view in_parts_suffix = "/parts";
-
 /// Who answers queries on this member, by their name; the latest takes the place of others.
 ///
 /// Threads: any.

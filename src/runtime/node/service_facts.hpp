@@ -2,56 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
 #include <expected>
-#include <map>
 #include <optional>
-#include <string>
-#include <string_view>
-#include <vector>
 
-#include "core/facts/fact_list.hpp"
-#include "core/membership/member_table.hpp"
+#include "base/address.hpp"
+#include "member/services/service_facts.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/service.hpp"
+#include "runtime/network/client_target.hpp"
 
-/// Services as members tell them to one another: a fact each, under core::Topic::services.
-///
-/// Source: PROTOCOL.md, "Facts".
+/// What a service that a user describes may have.
 namespace rollcall::runtime {
-
-/// Services by id.
-using Services = std::map<std::string, Service, std::less<>>;
-
-/// One service, encoded.
-inline constexpr std::size_t service_bytes_max = std::size_t{4} << 10U;
-/// Service::note.
-inline constexpr std::size_t service_note_bytes_max = 256;
-/// Of service_bytes_max, what its program may fill: its health and a note come later.
-inline constexpr std::size_t service_content_bytes_max = 3800;
-/// All services of a member.
-inline constexpr std::size_t services_bytes_max = std::size_t{60} << 10U;
 
 /// The service with its id filled in and its tags in order; invalid_option, with the field, if it
 /// is none.
 std::expected<Service, Error> checked_service(Service service);
 
-/// What is wrong with all services of a member together, if anything.
-std::optional<Error> problem_with(const Services& services);
-
-/// What somebody else wrote, cut to what a note may have.
-std::string fitting_note(std::string_view text);
-
-/// The service must have passed checked_service(). Others are not told how it is checked.
-enum class Reader : std::uint8_t { others, own_disk };
-std::string encode_service(const Service& service, Reader reader = Reader::others);
-/// Nothing, if that is none: it may be of a later version.
-std::optional<Service> decode_service(std::string_view id, std::string_view encoded);
-
-/// Notes are left out where all together would be too long with them.
-core::FactMap to_facts(const Services& services);
-/// What that member offers, by id.
-std::vector<Service> services_of(const core::MemberTable& members, core::Slot slot);
+/// Where the check of a valid service goes; `member` is the address of the member that offers it.
+std::optional<ClientTarget> target_of(const Service& service, const Address& member);
 
 }  // namespace rollcall::runtime

@@ -9,6 +9,10 @@
 namespace rollcall::runtime {
 namespace {
 
+using member::decode_service;
+using member::encode_service;
+using member::fitting_note;
+using member::Reader;
 using testing::HasSubstr;
 
 std::string problem(const Service& service) {

@@ -5,84 +5,59 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "runtime/storage/durable_file.hpp"
+#include "runtime/system/key_file.hpp"
 
 namespace rollcall::runtime {
+namespace {
 
-StoreWriter::StoreWriter(Store store, Worker& disk) : disk_(disk), store_(std::move(store)) {}
+using member::WriteResult;
 
-void StoreWriter::save_boot(std::uint64_t boot) {
-  enqueue(Kind::boot, [boot](Store& store) { return store.save_boot(boot); });
-}
+struct PersistVisitor {
+  std::optional<Store>& store;
+  const std::string& key_file;
 
-void StoreWriter::save_peers(std::vector<Address> peers) {
-  enqueue(Kind::peers,
-          [peers = std::move(peers)](Store& store) { return store.save_peers(peers); });
-}
-
-void StoreWriter::save_settings(core::VersionedSettings settings) {
-  enqueue(Kind::settings,
-          [settings = std::move(settings)](Store& store) { return store.save_settings(settings); });
-}
-
-void StoreWriter::save_services(Store::ServiceRows services, OnResult on_result) {
-  enqueue(Kind::services,
-          [services = std::move(services), on_result = std::move(on_result)](Store& store) {
-            Result result = store.save_services(services);
-            on_result(result);
-            return result;
-          });
-}
-
-void StoreWriter::save_key_changes(std::string changes) {
-  enqueue(Kind::key_changes,
-          [changes = std::move(changes)](Store& store) { return store.save_key_changes(changes); });
-}
-
-void StoreWriter::save_log(const consensus::LogId& log) {
-  enqueue(Kind::log, [log](Store& store) { return store.save_log(log); });
-}
-
-void StoreWriter::retry() {
-  const std::lock_guard lock(mutex_);
-  if (!waiting_.empty()) schedule();
-}
-
-void StoreWriter::enqueue(Kind kind, Write write) {
-  const std::lock_guard lock(mutex_);
-  waiting_.insert_or_assign(kind, std::move(write));
-  schedule();
-}
-
-/// With the lock held. At most one write and one close of each member wait, so that there is
-/// always a place in the queue.
-void StoreWriter::schedule() {
-  if (std::exchange(is_scheduled_, true)) return;
-  ROLLCALL_CHECK(disk_.post([self = shared_from_this()] { self->write_all(); }));
-}
-
-void StoreWriter::write_all() {
-  std::map<Kind, Write> writes;
-  {
-    const std::lock_guard lock(mutex_);
-    is_scheduled_ = false;
-    std::swap(writes, waiting_);
+  WriteResult operator()(const core::PersistBoot& value) { return store->save_boot(value.boot); }
+  WriteResult operator()(const core::PersistPeers& value) { return store->save_peers(value.peers); }
+  WriteResult operator()(const core::PersistSettings& value) {
+    return store->save_settings(value.settings);
   }
-  if (!store_) return;
-  std::optional<Error> failure;
-  for (auto& [kind, write] : writes) {
-    const Result result = write(*store_);
-    if (result) continue;
-    failure = result.error();
-    const std::lock_guard lock(mutex_);
-    waiting_.try_emplace(kind, std::move(write));
+  WriteResult operator()(const member::PersistServices& value) {
+    return store->save_services(value.rows);
   }
-  if (failure) on_failed_(*failure);
+  WriteResult operator()(const member::PersistKeyChanges& value) {
+    return store->save_key_changes(value.encoded);
+  }
+  WriteResult operator()(const member::PersistLog& value) { return store->save_log(value.log); }
+  /// The comments of the file stay.
+  WriteResult operator()(const member::PersistKeyFile& value) const {
+    auto before = read_key_file(key_file);
+    if (!before) return std::unexpected(before.error());
+    std::string text = value.keys->file_text(*before);
+    seal::wipe(*before);
+    WriteResult written = write_durably(key_file, as_bytes(text), Readers::owner);
+    seal::wipe(text);
+    return written;
+  }
+};
+
+}  // namespace
+
+StoreWriter::StoreWriter(std::optional<Store> store, std::string key_file, Worker& disk)
+    : disk_(disk),
+      files_(std::make_shared<Files>(Files{std::move(store), std::move(key_file)})),
+      has_files_(files_->store || !files_->key_file.empty()) {}
+
+void StoreWriter::write(member::Persist value, std::function<void(const WriteResult&)> done) {
+  ROLLCALL_CHECK(disk_.post([files = files_, value = std::move(value), done = std::move(done)] {
+    done(std::visit(PersistVisitor{files->store, files->key_file}, value));
+  }));
 }
 
 void StoreWriter::close(std::function<void()> done) {
-  ROLLCALL_CHECK(disk_.post([self = shared_from_this(), done = std::move(done)] {
-    self->write_all();
-    self->store_.reset();
+  if (!has_files_) return done();  // and no thread is started for that
+  ROLLCALL_CHECK(disk_.post([files = files_, done = std::move(done)] {
+    files->store.reset();
     done();
   }));
 }

@@ -2,64 +2,39 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
-#include <expected>
 #include <functional>
-#include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <utility>
-#include <vector>
 
+#include "member/effects.hpp"
 #include "runtime/storage/store.hpp"
 #include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime {
 
-/// Writes to a store on the disk thread, without blocking the caller. Only the newest value of each
-/// kind is written.
+/// Performs a member's Persist effects on the disk thread, in order.
 ///
-/// Errors:  a failed write is reported to on_failed, on the disk thread. Its value waits, and is
-///          tried again with the next save, retry() or close().
-/// Limits:  one value of each kind waits; a newer one replaces it.
-/// Threads: any.
-class StoreWriter : public std::enable_shared_from_this<StoreWriter> {
+/// Limits:  the member asks for one write at a time, and for one of each kind when it stops.
+/// Threads: any; callbacks run on the disk thread.
+class StoreWriter {
  public:
-  using Result = std::expected<void, Error>;
-  using OnFailed = std::function<void(const Error&)>;
-  using OnResult = std::function<void(const Result&)>;
+  /// The store is missing without a data directory, and the path is empty without a key file.
+  StoreWriter(std::optional<Store> store, std::string key_file, Worker& disk);
 
-  StoreWriter(Store store, Worker& disk);
-
-  /// Set before the first save.
-  void on_failed(OnFailed on_failed) { on_failed_ = std::move(on_failed); }
-  void save_boot(std::uint64_t boot);
-  void save_peers(std::vector<Address> peers);
-  void save_settings(core::VersionedSettings settings);
-  /// Calls back on the disk thread after each attempt, and not at all if newer rows replace these.
-  void save_services(Store::ServiceRows services, OnResult on_result);
-  void save_key_changes(std::string changes);
-  void save_log(const consensus::LogId& log);
-  void retry();
-  /// Writes what waits, gives the directory back, and calls done on the disk thread.
+  void write(member::Persist value, std::function<void(const member::WriteResult&)> done);
+  /// Gives the directory back after the last write.
   void close(std::function<void()> done);
 
  private:
-  enum class Kind : std::uint8_t { boot, peers, settings, services, key_changes, log };
-  using Write = std::function<Result(Store&)>;
-
-  void enqueue(Kind kind, Write write);
-  void schedule();
-  void write_all();
+  struct Files {
+    std::optional<Store> store;
+    std::string key_file;
+  };
 
   Worker& disk_;
-  OnFailed on_failed_;
-  std::mutex mutex_;
-  bool is_scheduled_ = false;
-  std::map<Kind, Write> waiting_;
-  std::optional<Store> store_;  // the disk thread only
+  std::shared_ptr<Files> files_;  // the disk thread only
+  bool has_files_;
 };
 
 }  // namespace rollcall::runtime

@@ -2,29 +2,4 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <string>
-#include <string_view>
-#include <utility>
-
-#include "rollcall/error.hpp"
-
-/// Errors of the embedding API that several files answer with.
-namespace rollcall {
-
-inline Error invalid_option(std::string_view field, std::string message) {
-  return {ErrorCode::invalid_option, std::move(message), std::string(field)};
-}
-
-inline Error closed_error() {
-  return {ErrorCode::closed, "the agent is closed", {}};
-}
-
-inline Error frozen_error() {
-  return {ErrorCode::frozen, "this member is frozen on purpose; nothing was changed", {}};
-}
-
-inline Error storage_error(std::string message) {
-  return {ErrorCode::storage, std::move(message), "data-dir"};
-}
-
-}  // namespace rollcall
+#include "schema/errors.hpp"

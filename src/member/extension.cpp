@@ -1,0 +1,41 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/extension.hpp"
+
+#include "wire/datagram.hpp"
+#include "wire/stream.hpp"
+
+namespace rollcall::member {
+
+wire::Envelope envelope_of(const core::Node& node) {
+  return {.cluster = wire::cluster_hash(node.config().cluster),
+          .sender = node.life().id,
+          .health = static_cast<std::uint8_t>(node.health())};
+}
+
+core::Publish warning_of(const core::Node& node, std::string message) {
+  const auto slot = node.members().find(node.life().id);
+  return {.kind = core::EventKind::protocol_warning,
+          .name = node.config().name,
+          .life = node.life(),
+          .incarnation = slot ? node.members().at(*slot).incarnation : 0,
+          .address = node.config().advertise,
+          .by = {},
+          .message = std::move(message)};
+}
+
+void Context::warn(std::string message) const {
+  effects->add(warning_of(node_, std::move(message)));
+}
+
+void Context::answer(CommandId id, Outcome outcome) const {
+  if (id != unanswered) add(Done{id, std::move(outcome)});
+}
+
+core::Slice Context::frame(const wire::StreamMessage& message) const {
+  ByteVector bytes;
+  wire::encode_frame(envelope_of(node_), message, bytes);
+  return effects->keep(bytes);
+}
+
+}  // namespace rollcall::member

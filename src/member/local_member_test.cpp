@@ -1,0 +1,287 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/local_member.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+
+#include "base/sample_names_test.hpp"
+#include "seal/keys_test.hpp"
+#include "wire/stream.hpp"
+
+namespace rollcall::member {
+namespace {
+
+using namespace std::chrono_literals;
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+/// One member alone, whose disk ends a write when the test says so.
+class LocalMemberTest : public testing::Test {
+ protected:
+  LocalMemberTest() { start(true); }
+
+  void start(bool has_directory) {
+    member::Setup setup{.has_directory = has_directory};
+    setup.config.name = "a"_host;
+    setup.config.advertise = Address::v4(10, 0, 0, 1, 7420);
+    setup.keys = {.keys = std::make_shared<const seal::KeyRing>(seal::ring(seal::key_one)),
+                  .has_file = true};
+    member_.emplace(std::move(setup), now_, WallTime(now_.time_since_epoch()));
+    member_->start(now_, effects_);
+    collect();
+    while (writing_) end_write();
+  }
+  CommandId give(const Command& command) {
+    const CommandId id{++commands_};
+    member_->on_command(id, command, now_, effects_);
+    collect();
+    return id;
+  }
+  void end_write(const WriteResult& result = {}) {
+    ASSERT_TRUE(writing_);
+    writing_.reset();
+    member_->on_stored(result, now_, effects_);
+    collect();
+  }
+  void fail_write() { end_write(std::unexpected(Error{ErrorCode::storage, "no space left"})); }
+  void run_for(Duration duration) {
+    const Instant end = now_ + duration;
+    while (member_->next_deadline() <= end) {
+      now_ = std::max(now_, member_->next_deadline());
+      member_->on_deadline(now_, effects_);
+      collect();
+    }
+    now_ = end;
+  }
+  void collect() {
+    for (Effect& effect : std::exchange(effects_.own, {})) {
+      if (const auto* const done = std::get_if<Done>(&effect)) {
+        EXPECT_TRUE(outcomes_.emplace(done->id, done->outcome).second) << "answered twice";
+      } else if (const auto* const value = std::get_if<Persist>(&effect)) {
+        writing_ = *value;
+      }
+      seen_.push_back(std::move(effect));
+    }
+  }
+  /// "waits", "done", or the error's message.
+  [[nodiscard]] std::string outcome(CommandId id) const {
+    const auto found = outcomes_.find(id);
+    if (found == outcomes_.end()) return "waits";
+    return found->second ? "done" : found->second.error().message;
+  }
+  template <class Kind>
+  [[nodiscard]] std::vector<Kind> seen() const {
+    std::vector<Kind> list;
+    for (const Effect& effect : seen_) {
+      if (const auto* const one = std::get_if<Kind>(&effect)) list.push_back(*one);
+    }
+    return list;
+  }
+  CommandId offer(Service service = {}) {
+    if (service.id.empty()) service.id = "checkout-api";
+    service.name = "checkout-api";
+    return give(RegisterService{std::move(service)});
+  }
+  [[nodiscard]] Health health() const { return member_->services().at("checkout-api").health; }
+
+  Instant now_{1000h};
+  std::optional<LocalMember> member_;
+  Effects effects_;
+  std::optional<Persist> writing_;
+  std::map<CommandId, Outcome> outcomes_;
+  std::vector<Effect> seen_;
+  std::uint64_t commands_ = 0;
+};
+
+// --- Storing ---------------------------------------------------------------------------------
+
+TEST_F(LocalMemberTest, AWriteAnswersTheCommandsBeforeItAndNotThoseAfter) {
+  const CommandId first = offer({.id = "first"});
+  const CommandId second = offer({.id = "second"});
+  const CommandId third = offer({.id = "third"});
+  EXPECT_EQ(outcome(first), "waits");
+
+  end_write();
+  EXPECT_EQ(outcome(first), "done");
+  EXPECT_EQ(outcome(second), "waits");
+  EXPECT_EQ(std::get<PersistServices>(writing_.value()).rows.size(), 3U);
+
+  end_write();
+  EXPECT_EQ(outcome(second), "done");
+  EXPECT_EQ(outcome(third), "done");
+  EXPECT_FALSE(writing_);
+}
+
+TEST_F(LocalMemberTest, ARepeatedCommandIsNotAcknowledgedWhileItsWriteFails) {
+  const CommandId first = offer();
+  fail_write();
+  EXPECT_THAT(outcome(first), HasSubstr("no space left; the change is in effect but not stored"));
+
+  const CommandId again = offer();
+  EXPECT_EQ(outcome(again), "waits");
+  end_write();
+  EXPECT_EQ(outcome(again), "done");
+  EXPECT_EQ(outcome(offer()), "done") << "it is stored, so that costs no write";
+}
+
+TEST_F(LocalMemberTest, AFailedWriteIsRepeatedAfterASecond) {
+  offer();
+  fail_write();
+
+  run_for(Persister::retry_interval - 1ms);
+  EXPECT_FALSE(writing_);
+  run_for(1ms);
+  EXPECT_EQ(std::get<PersistServices>(writing_.value()).rows.size(), 1U);
+}
+
+TEST_F(LocalMemberTest, ADiskThatHangsIsATimeout) {
+  const CommandId id = offer();
+
+  run_for(Persister::wait_max - 1ms);
+  EXPECT_EQ(outcome(id), "waits");
+  run_for(1ms);
+  end_write();
+
+  EXPECT_EQ(outcomes_.at(id).error().code, ErrorCode::timeout);
+}
+
+TEST_F(LocalMemberTest, AStopFailsWhatWaitsAndWritesWhatIsNotStored) {
+  offer({.id = "first"});
+  const CommandId second = offer({.id = "second"});
+
+  member_->stop(now_, effects_);
+  collect();
+
+  EXPECT_THAT(outcome(second), HasSubstr("closed before the change was stored"));
+  EXPECT_EQ(std::get<PersistServices>(writing_.value()).rows.size(), 2U);
+}
+
+TEST_F(LocalMemberTest, WithoutADirectoryNothingWaitsForTheDisk) {
+  start(false);
+
+  EXPECT_EQ(outcome(offer()), "done");
+  EXPECT_FALSE(writing_);
+}
+
+TEST_F(LocalMemberTest, AChangeOfSettingsIsAnsweredAfterItsWrite) {
+  const CommandId id = give(core::ChangeSettingsCommand{{.indirect_probes = 5}, {}, {}});
+  EXPECT_EQ(outcome(id), "waits");
+  ASSERT_TRUE(std::holds_alternative<core::PersistSettings>(writing_.value()));
+
+  fail_write();
+
+  EXPECT_THAT(outcome(id), HasSubstr("no space left"));
+}
+
+TEST_F(LocalMemberTest, AChangeOfKeysIsAnsweredAfterTheFileAndTheRecordOfIt) {
+  const CommandId id = give(KeyChange{.step = KeyStep::add, .key = seal::key_two});
+  EXPECT_EQ(std::get<PersistKeyFile>(writing_.value()).keys->keys().size(), 2U);
+  EXPECT_EQ(seen<UseKeys>().size(), 1U);
+
+  end_write();
+  EXPECT_EQ(outcome(id), "waits");
+  ASSERT_TRUE(std::holds_alternative<PersistKeyChanges>(writing_.value()));
+  end_write();
+
+  ASSERT_EQ(outcome(id), "done");
+  EXPECT_TRUE(std::get<KeyReport>(*outcomes_.at(id)).members.at(0).saved);
+}
+
+TEST_F(LocalMemberTest, AKeyFileThatCannotBeWrittenFailsTheChange) {
+  const CommandId id = give(KeyChange{.step = KeyStep::add, .key = seal::key_two});
+
+  fail_write();
+
+  EXPECT_THAT(outcome(id), HasSubstr("not stored"));
+  EXPECT_FALSE(member_->key_report()->members.at(0).saved);
+}
+
+// --- Time ------------------------------------------------------------------------------------
+
+TEST_F(LocalMemberTest, AServiceIsCriticalExactlyOneTtlAfterItsLastReport) {
+  offer({.ttl = 30s});
+  run_for(20s);
+  give(ReportService{"checkout-api", Health::passing, ""});
+
+  run_for(30s - 1ms);
+  EXPECT_EQ(health(), Health::passing);
+  run_for(1ms);
+  EXPECT_EQ(health(), Health::critical);
+}
+
+TEST_F(LocalMemberTest, ATtlBeginsAgainAfterTheProcessWasStopped) {
+  offer({.ttl = 30s});
+
+  now_ += 10min;
+  run_for(30s - 1ms);
+  EXPECT_EQ(health(), Health::passing);
+  run_for(1ms);
+  EXPECT_EQ(health(), Health::critical);
+}
+
+TEST_F(LocalMemberTest, AServiceIsRemovedWhenItHasBeenCriticalWithoutABreak) {
+  offer({.health = Health::critical, .remove_after = 1min});
+  run_for(50s);
+  give(ReportService{"checkout-api", Health::passing, ""});
+  give(ReportService{"checkout-api", Health::critical, ""});
+  run_for(30s);
+  give(ReportService{"checkout-api", Health::critical, "still down"});
+
+  run_for(30s - 1ms);
+  EXPECT_EQ(member_->services().size(), 1U);
+  run_for(1ms);
+  EXPECT_EQ(member_->services().size(), 0U);
+}
+
+TEST_F(LocalMemberTest, ALeaveWaitsUntilTheLastEventHasHadTimeToSpread) {
+  give(UserEvent{.name = "deploy", .payload = "v2"});
+  const CommandId leave = give(core::LeaveCommand{});
+
+  run_for(UserEvents::leave_rest - 1ms);
+  EXPECT_EQ(member_->node().phase(), Phase::joined);
+  run_for(1ms);
+  EXPECT_EQ(outcome(leave), "done");
+}
+
+// --- Queries ---------------------------------------------------------------------------------
+
+TEST_F(LocalMemberTest, AQueryThatItsHandlerNeverAnswersEndsAtItsTimeout) {
+  const CommandId query = give(StartQuery{{.name = "uptime", .timeout = 12s}});
+  give(HandlerLookup{seen<CallHandler>().at(0).call, true});
+
+  run_for(12s - 1ms);
+  EXPECT_EQ(outcome(query), "waits");
+  EXPECT_EQ(seen<QueryWaits>().size(), 3U) << "at once, and every five seconds";
+  run_for(1ms);
+
+  EXPECT_EQ(outcome(query), "done");
+  std::vector<AnswerState> states;
+  for (const QueryAnswered& one : seen<QueryAnswered>()) states.push_back(one.answer.state);
+  EXPECT_THAT(states, ElementsAre(AnswerState::heard, AnswerState::silent));
+}
+
+/// A stream that was told to end is never heard of again.
+TEST_F(LocalMemberTest, ASecondQuestionOnAStreamTakesNoPlaceForGood) {
+  const std::string asker = "a"_host;
+  ByteVector frame;
+  wire::encode_frame(
+      envelope_of(member_->node()),
+      wire::Question{.asker = asker, .name = "never", .payload = "", .patience_ms = 1}, frame);
+
+  for (std::size_t i = 0; i <= QueryServer::calls_max; ++i) {
+    for (int twice = 0; twice < 2; ++twice) {
+      member_->on_request(core::StreamId{i}, {}, frame, now_, effects_);
+    }
+  }
+  collect();
+
+  EXPECT_EQ(seen<CallHandler>().size(), QueryServer::calls_max + 1);
+}
+
+}  // namespace
+}  // namespace rollcall::member

@@ -1,0 +1,66 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/log/log_bridge.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace rollcall::member {
+
+Duration copy_interval(Duration time_per_member, const core::Node& node) {
+  constexpr Duration usual_lag = std::chrono::milliseconds(5);
+  constexpr Duration longest = std::chrono::milliseconds(250);
+  const auto members = static_cast<std::int64_t>(node.members().size());
+  return std::min(time_per_member * members * (1 + node.lag() / usual_lag), longest);
+}
+
+LogBridge::LogBridge(Context& context, bool has_log) : Extension(context), has_log_(has_log) {
+  for (const auto& [key, value] : context.node().config().tags) {
+    if (is_system_tag(key)) system_tags_.emplace(key, value);
+  }
+}
+
+bool LogBridge::on_command(CommandId id, const Command& command) {
+  if (const auto* const advertisement = std::get_if<Advertisement>(&command)) {
+    advertise(*advertisement);
+    return true;
+  }
+  const auto* const set = std::get_if<core::SetTagsCommand>(std::get_if<core::Command>(&command));
+  if (set != nullptr) set_tags(id, set->tags);
+  return set != nullptr;
+}
+
+void LogBridge::advertise(const Advertisement& advertisement) {
+  const consensus::LogId& log = advertisement.log;
+  if (!log.is_nobody() && std::exchange(persisted_log_, log) != log) {
+    context_.persister.put(PersistLog{log});
+  }
+  system_tags_.insert_or_assign(std::string(advertisement_tag), advertisement_text(advertisement));
+  set_tags(unanswered, user_tags(context_.node().config().tags));
+}
+
+void LogBridge::set_tags(CommandId id, Tags tags) {
+  tags.insert(system_tags_.begin(), system_tags_.end());
+  context_.give_node(core::SetTagsCommand{std::move(tags)}, id);
+}
+
+/// A member that is still joining, or is kept out, must not be taken for alone: it could bootstrap
+/// a second log.
+void LogBridge::after_input(std::span<const core::Slot> changed) {
+  if (!has_log_) return;
+  const core::Node& node = context_.node();
+  if (!changed.empty() && peers_.update(node.members(), changed)) are_peers_new_ = true;
+  if (!are_peers_new_) return;
+  const Phase phase = node.phase();
+  has_looked_ = has_looked_ || (phase != Phase::starting && phase != Phase::joining &&
+                                phase != Phase::conflict && !node.is_shut_out());
+  if (!has_looked_) return;
+  due_ = published_ + copy_interval(time_per_member, node);
+  if (context_.now < due_) return;
+  published_ = context_.now;
+  due_ = never;
+  are_peers_new_ = false;
+  context_.add(PublishPeers{peers_.list()});
+}
+
+}  // namespace rollcall::member

@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "member/extension.hpp"
+#include "member/log/agent_peers.hpp"
+
+namespace rollcall::member {
+
+/// How long to wait between two copies of the member list: longer in a larger cluster, and on a
+/// busier machine. One change is thus passed on at once, and a thousand joins cost few copies.
+Duration copy_interval(Duration time_per_member, const core::Node& node);
+
+/// Between gossip and the replicated log: the members go one way, and this member's Advertisement
+/// goes the other. It also keeps rollcall's own tags when a user sets the rest.
+class LogBridge final : public Extension {
+ public:
+  static constexpr Duration time_per_member = std::chrono::microseconds(40);
+
+  /// Without a log, no PublishPeers is ever asked for.
+  LogBridge(Context& context, bool has_log);
+
+  bool on_command(CommandId id, const Command& command) override;
+  void after_input(std::span<const core::Slot> changed) override;
+  [[nodiscard]] Instant next_deadline() const override { return due_; }
+
+ private:
+  void advertise(const Advertisement& advertisement);
+  void set_tags(CommandId id, Tags tags);
+
+  bool has_log_;
+  Tags system_tags_;
+  consensus::LogId persisted_log_;
+  AgentPeers peers_;
+  bool are_peers_new_ = false;
+  /// It has joined, or has found nobody to join.
+  bool has_looked_ = false;
+  Instant published_{};
+  Instant due_ = never;
+};
+
+}  // namespace rollcall::member

@@ -1,0 +1,19 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+
+#include "base/mutants.hpp"
+
+/// Deliberately broken members (base/mutants.hpp).
+namespace rollcall::member {
+
+enum class Mutant : std::uint8_t {
+  none,
+  followers_hide_the_log,  // a member without a vote does not advertise that there is a log
+  key_changes_forgotten,   // a restart forgets the latest change of the keys
+  answers_before_writing,  // a command is acknowledged when its write is queued
+};
+
+}  // namespace rollcall::member

@@ -1,0 +1,139 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/network/health_checks.hpp"
+
+#include <utility>
+
+#include "runtime/system/clock.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+/// Nothing: the probe says nothing about its subject.
+std::optional<Health> health_of(ClientProbe::Verdict verdict, HealthChecks::Subject subject) {
+  using enum ClientProbe::Verdict;
+  if (verdict == well) return Health::passing;
+  const bool is_miss =
+      verdict == missed || (verdict == unable && subject == HealthChecks::Subject::service);
+  return is_miss ? std::optional(Health::critical) : std::nullopt;
+}
+
+Health health_of(const CommandResult& result) {
+  if (result.exit_code == 0) return Health::passing;
+  return result.exit_code == 1 ? Health::warning : Health::critical;
+}
+
+/// The first line that it wrote, or how it ended.
+std::string note_of(const CommandResult& result) {
+  std::string line = result.output.substr(0, result.output.find('\n'));
+  if (!line.empty()) return line;
+  return result.exit_code ? "exit code " + std::to_string(*result.exit_code) : result.output;
+}
+
+}  // namespace
+
+HealthChecks::HealthChecks(boost::asio::io_context& io, Resolver& resolver, std::uint64_t seed)
+    : io_(io),
+      resolver_(resolver),
+      commands_(io),
+      prng_(seed),
+      timer_(io) {}
+
+void HealthChecks::begin(const std::string& key, Plan plan) {
+  end(key);
+  const Duration delay_max = plan.subject == Subject::client ? plan.check.interval : Duration();
+  due_.set(key, current_instant() + prng_.between(Duration::zero(), delay_max));
+  checks_.emplace(key, std::make_shared<Check>(Check{.plan = std::move(plan)}));
+  arm_timer();
+}
+
+void HealthChecks::end(const std::string& key) {
+  const auto ended = checks_.extract(key);
+  if (ended.empty()) return;
+  due_.remove(key);
+  cancel_probe(*ended.mapped());
+  arm_timer();  // another may have waited for the place of its probe
+}
+
+void HealthChecks::end_all() {
+  for (const auto& [key, check] : std::exchange(checks_, {})) cancel_probe(*check);
+  due_.clear();
+}
+
+void HealthChecks::stop() {
+  *alive_ = false;
+  timer_.cancel();
+  end_all();
+  commands_.stop();
+}
+
+void HealthChecks::cancel_probe(Check& check) {
+  if (check.probe == nullptr) return;
+  std::exchange(check.probe, nullptr)->cancel();
+  --probes_;
+}
+
+void HealthChecks::start_due() {
+  const Instant now = current_instant();
+  while (probes_ < probes_max && due_.next() <= now) {
+    const std::string key = *due_.take_due(now);
+    start(key, checks_.at(key));
+  }
+  arm_timer();
+}
+
+void HealthChecks::start(const std::string& key, const std::shared_ptr<Check>& check) {
+  constexpr double jitter = 0.1;
+  const GroupCheck& plan = check->plan.check;
+  check->next_due = current_instant() + prng_.between(scaled(plan.interval, 1 - jitter),
+                                                      scaled(plan.interval, 1 + jitter));
+  const std::weak_ptr<Check> weak = check;
+  if (plan.type == CheckType::command) {
+    const auto done = [this, key, weak](const CommandResult& result) {
+      if (const auto own = weak.lock()) on_result(key, *own, health_of(result), note_of(result));
+    };
+    const bool is_taken = commands_.run({.line = plan.target, .timeout = plan.timeout}, done);
+    if (!is_taken) due_.set(key, check->next_due);
+    return;
+  }
+  ++probes_;
+  check->probe =
+      ClientProbe::start(io_, resolver_, check->plan.target, plan.timeout,
+                         [this, key, weak](ClientProbe::Verdict verdict, const std::string& found) {
+                           const auto own = weak.lock();
+                           if (!own) return;
+                           own->probe = nullptr;
+                           --probes_;
+                           on_result(key, *own, health_of(verdict, own->plan.subject), found);
+                         });
+}
+
+void HealthChecks::on_result(const std::string& key, Check& check, std::optional<Health> health,
+                             const std::string& note) {
+  due_.set(key, check.next_due);
+  start_due();
+  if (!health) return;
+  ++counts_.at(static_cast<std::size_t>(*health));
+  const bool is_miss = health == Health::critical;
+  check.misses = is_miss ? check.misses + 1 : 0;
+  check.successes = is_miss ? 0 : check.successes + 1;
+  const bool is_too_few = is_miss
+                              ? check.misses < check.plan.check.misses
+                              : check.is_critical && check.successes < check.plan.check.successes;
+  if (is_too_few) return;
+  check.is_critical = is_miss;
+  check.plan.on_health(*health, note);
+}
+
+void HealthChecks::arm_timer() {
+  if (probes_ >= probes_max || armed_for_ <= due_.next()) return;
+  armed_for_ = due_.next();
+  timer_.expires_at(to_steady(armed_for_));  // cancels the previous wait
+  timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {
+    if (error || !*alive) return;
+    armed_for_ = never;
+    start_due();
+  });
+}
+
+}  // namespace rollcall::runtime

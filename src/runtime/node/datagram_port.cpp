@@ -1,0 +1,72 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/node/datagram_port.hpp"
+
+#include <utility>
+
+#include "wire/datagram.hpp"
+
+namespace rollcall::runtime {
+
+DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup)
+    : family_(setup.sockets.family),
+      faults_(setup.faults),
+      keys_(std::move(setup.keys)),
+      allowed_(std::move(setup.sockets.allowed)),
+      udp_(loop.io(),
+           {.fd = std::move(setup.sockets.udp),
+            .family = family_,
+            .source = setup.sockets.source,
+            .allowed = allowed_,
+            .prng = Prng(setup.seed)},
+           loop.batch()),
+      messages_(wire::cluster_hash(node.config().cluster)) {
+  if (keys_) sealed_.emplace(keys_, node);
+  if (!setup.lan) return;
+  lan_ = std::make_shared<LanSocket>(loop.io(), std::move(*setup.lan), udp_.native_handle(),
+                                     setup.sockets.address);
+}
+
+void DatagramPort::send(const Address& to, Bytes datagram) {
+  if (!has_faults()) return enqueue(to, datagram);
+  // What was held back does not stay in place.
+  faults_->pass(Way::out, to, datagram,
+                [this](const Address& peer, Bytes bytes) { send_now(peer, bytes); });
+}
+
+void DatagramPort::send_now(const Address& to, Bytes datagram) {
+  enqueue(to, datagram);
+  udp_.flush();
+}
+
+void DatagramPort::enqueue(const Address& to, Bytes datagram) {
+  messages_.add(MessageTally::Way::out, datagram);
+  udp_.send(to, sealed_ ? sealed_->seal(to, datagram) : datagram);
+  if (const auto ping = sealed_ ? sealed_->ping_for_next_life(to, datagram) : std::nullopt) {
+    udp_.send(to, *ping);
+  }
+}
+
+bool DatagramPort::cast(Bytes datagram) {
+  if (!lan_ || (has_faults() && faults_->loses_cast())) return true;
+  messages_.add(MessageTally::Way::out, datagram);
+  const bool is_sent = lan_->cast(sealed_ ? sealed_->seal_for_all(datagram) : datagram);
+  return !std::exchange(could_cast_, is_sent) || is_sent;
+}
+
+void DatagramPort::flush() {
+  udp_.flush();
+  if (sealed_) sealed_->on_settled();
+}
+
+void DatagramPort::use_keys(SharedKeys keys) {
+  keys_->set(std::move(keys));
+  sealed_->on_keys_changed();
+}
+
+void DatagramPort::close() {
+  if (lan_) lan_->close();
+  udp_.close();
+}
+
+}  // namespace rollcall::runtime

@@ -1,0 +1,84 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <memory>
+#include <optional>
+
+#include "core/node.hpp"
+#include "runtime/network/bound_sockets.hpp"
+#include "runtime/network/fault_layer.hpp"
+#include "runtime/network/lan_socket.hpp"
+#include "runtime/network/loop.hpp"
+#include "runtime/network/udp_socket.hpp"
+#include "runtime/node/message_tally.hpp"
+#include "runtime/node/sealed_datagrams.hpp"
+
+namespace rollcall::runtime {
+
+/// The way of datagrams between a member and its sockets: injected faults, counting, encryption.
+///
+/// Threads: none; the loop's thread.
+class DatagramPort {
+ public:
+  struct Setup {
+    /// Its UDP socket and allow list are taken.
+    BoundSockets& sockets;
+    std::optional<LanListeners> lan;
+    /// Null: datagrams are not encrypted.
+    std::shared_ptr<KeysInForce> keys;
+    /// Null unless faults are allowed.
+    FaultLayer* faults = nullptr;
+    std::uint64_t seed = 0;
+  };
+
+  DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup);
+
+  /// The bytes must stay in place until flush().
+  void send(const Address& to, Bytes datagram);
+  /// Past the faults, and at once.
+  void send_now(const Address& to, Bytes datagram);
+  /// To the LAN. False: it could not be sent, although the last one could.
+  [[nodiscard]] bool cast(Bytes datagram);
+  void flush();
+
+  /// Calls give(from, plaintext) for a datagram that is genuine and gets through the faults now.
+  template <class Give>
+  void open(const Address& from, Bytes datagram, Instant now, const Give& give) {
+    const auto plain = sealed_ ? sealed_->open(from, datagram, now) : datagram;
+    if (!plain) return;
+    const auto counted = [&](const Address& peer, Bytes bytes) {
+      messages_.add(MessageTally::Way::in, bytes);
+      give(peer, bytes);
+    };
+    has_faults() ? faults_->pass(Way::in, from, *plain, counted) : counted(from, *plain);
+  }
+
+  void use_keys(SharedKeys keys);
+  void close();
+
+  [[nodiscard]] UdpSocket& socket() { return udp_; }
+  /// Null where this member takes no part in the LAN.
+  [[nodiscard]] LanSocket* lan() const { return lan_.get(); }
+  [[nodiscard]] const std::shared_ptr<KeysInForce>& keys() const { return keys_; }
+  [[nodiscard]] bool allows(const Address& from) const { return allowed_.allows(from); }
+  [[nodiscard]] bool reaches(const Address& to) const { return can_reach(family_, to); }
+  [[nodiscard]] std::uint64_t foreign() const { return sealed_ ? sealed_->refused() : 0; }
+  [[nodiscard]] const MessageTally::Traffic& traffic() const { return messages_.traffic(); }
+
+ private:
+  [[nodiscard]] bool has_faults() const { return faults_ != nullptr && faults_->any(); }
+  void enqueue(const Address& to, Bytes datagram);
+
+  Family family_;
+  FaultLayer* faults_;
+  std::shared_ptr<KeysInForce> keys_;
+  std::optional<SealedDatagrams> sealed_;
+  AllowList allowed_;
+  UdpSocket udp_;
+  std::shared_ptr<LanSocket> lan_;
+  bool could_cast_ = true;
+  MessageTally messages_;
+};
+
+}  // namespace rollcall::runtime

@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/node/publisher.hpp"
+
+#include <utility>
+
+#include "runtime/node/settings_conversion.hpp"
+
+namespace rollcall::runtime {
+
+Clocks read_clocks() {
+  return {current_instant(), std::chrono::system_clock::now()};
+}
+
+Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> board)
+    : local_(local),
+      board_(std::move(board)),
+      snapshots_(local.node().config().name, local.services()) {}
+
+void Publisher::add(const core::Publish& news) {
+  if (news.kind == EventType::protocol_warning) hurry();
+  const Clocks clocks = read_clocks();
+  Member member = snapshots_.describe(news, local_.node().members(), clocks);
+  // Of rollcall's own tags readers know nothing.
+  if (news.kind == EventType::member_update && !is_news(member)) return;
+  if (news.kind == EventType::member_join || news.kind == EventType::member_update) {
+    updates_.insert_or_assign(member.name, events_.size());
+  }
+  append(news, std::move(member), clocks);
+}
+
+Event& Publisher::add_own(const core::Publish& news) {
+  hurry();
+  const Clocks clocks = read_clocks();
+  return append(news, snapshots_.describe(news, local_.node().members(), clocks), clocks);
+}
+
+Event& Publisher::append(const core::Publish& news, Member member, Clocks clocks) {
+  Event& event = events_.emplace_back();
+  event.type = news.kind;
+  event.time = clocks.wall;
+  event.member = std::move(member);
+  event.by = news.by;
+  event.message = news.message;
+  if (!news.settings.empty()) event.settings = to_public(news.settings.front());
+  return event;
+}
+
+/// Against the newest event that waits to be published, or else the list of members.
+bool Publisher::is_news(const Member& member) const {
+  const auto last = updates_.find(member.name);
+  return last == updates_.end() ? snapshots_.is_news(member)
+                                : differ(events_.at(last->second).member, member);
+}
+
+/// Returns whether the events may be published now; if not, due_ says when.
+bool Publisher::publish_members() {
+  // Readers are told when a state began by the wall clock, which may be set at any time.
+  const ClockSteps::Wall::duration step = clock_steps_.take();
+  if (step != ClockSteps::Wall::duration::zero() && snapshots_.size() > 0) {
+    snapshots_.shift(step);
+    board_->set_members(snapshots_.list());
+  }
+  const std::vector<core::Slot> changed = local_.take_changed_members();
+  changed_.insert(changed_.end(), changed.begin(), changed.end());
+  if (changed_.empty() && events_.empty()) return false;
+  const Clocks clocks = read_clocks();
+  due_ = published_ + member::copy_interval(time_per_member, local_.node());
+  if (clocks.steady < due_) return false;
+  published_ = clocks.steady;
+  due_ = never;
+  if (changed_.empty()) return true;
+  snapshots_.update(local_.node().members(), changed_, clocks);
+  changed_.clear();
+  board_->set_members(snapshots_.list());
+  return true;
+}
+
+}  // namespace rollcall::runtime
