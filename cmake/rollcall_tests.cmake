@@ -193,8 +193,8 @@ if(ROLLCALL_TESTS)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/*.cpp")
   rollcall_test_program(rollcall_known_bad_tests LABEL simulation
                         SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
-                        SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim>
-                        LINKS rollcall_core_mutable rollcall_consensus)
+                        SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim> $<TARGET_OBJECTS:rollcall_member>
+                        LINKS rollcall_core_mutable rollcall_consensus rollcall_seal)
 endif()
 
 # tests/simulation/known_bad/raft likewise, with a consensus room that can be told to be wrong
@@ -217,7 +217,7 @@ if(ROLLCALL_TESTS)
                         LINKS rollcall_consensus_mutable)
 endif()
 
-# tests/simulation/known_bad/agreement likewise, with both rooms of the agreement. The registry's
+# tests/simulation/known_bad/agreement likewise, with both rooms of the agreement and the member. The registry's
 # objects are linked one by one, so that none comes from the right registry behind the consensus
 # room.
 if(ROLLCALL_TESTS)
@@ -227,13 +227,19 @@ if(ROLLCALL_TESTS)
   target_link_libraries(rollcall_registry_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
   target_include_directories(rollcall_registry_mutable PUBLIC "${PROJECT_SOURCE_DIR}/src")
   rollcall_use_pch(rollcall_registry_mutable std)
+  get_target_property(member_sources rollcall_member SOURCES)
+  add_library(rollcall_member_mutable OBJECT EXCLUDE_FROM_ALL ${member_sources})
+  target_compile_definitions(rollcall_member_mutable PUBLIC ROLLCALL_MUTANTS)
+  target_link_libraries(rollcall_member_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
+  rollcall_use_pch(rollcall_member_mutable std)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/agreement/*.cpp")
   rollcall_test_program(rollcall_agreement_known_bad_tests LABEL simulation
                         SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
                         SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim>
                                 $<TARGET_OBJECTS:rollcall_registry_mutable>
-                        LINKS rollcall_consensus_mutable rollcall_core)
+                                $<TARGET_OBJECTS:rollcall_member_mutable>
+                        LINKS rollcall_consensus_mutable rollcall_core rollcall_seal)
 endif()
 
 # The model of the agreement protocol (docs/raft.pml), where spin is there to look at it.

@@ -40,18 +40,16 @@ struct alignas(64) Process {
     NodeInput input;
   };
 
-  /// Advertises where the host is.
-  Process(ProcessId own_id, const HostClock& own_clock, Prng own_chance, const core::Config& config,
-          std::uint64_t boot, std::uint64_t seed, Instant now)
-      : node(config, boot, seed, own_clock.local(now)),
-        clock(own_clock),
+  /// The world then gives it one of `light` and `whole`.
+  Process(ProcessId own_id, const HostClock& own_clock, Prng own_chance, const Address& own_address)
+      : clock(own_clock),
         id(own_id),
         chance(own_chance),
-        address(config.advertise) {}
+        address(own_address) {}
 
   // What every input needs comes first, in busy_bytes: most of the time nothing of a process is in
   // the processor's caches.
-  core::Node node;
+  std::optional<core::Node> light;
   HostClock clock;
   /// The node's deadline that the queue has an event for, and the time of that event.
   Instant armed_for = never;
@@ -72,6 +70,12 @@ struct alignas(64) Process {
   std::uint64_t published = 0;
   std::deque<Waiting> inbox;
   std::vector<NodeInput> late_timers;
+  std::unique_ptr<member::LocalMember> whole;
+
+  [[nodiscard]] const core::Node& node() const { return light ? *light : whole->node(); }
+  [[nodiscard]] Instant next_deadline() const {
+    return light ? light->next_deadline() : whole->next_deadline();
+  }
 
   [[nodiscard]] Instant local(Instant now) const { return clock.local(now); }
   [[nodiscard]] Instant world_time(Instant local_time) const {

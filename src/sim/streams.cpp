@@ -56,8 +56,10 @@ void Streams::continue_exchange(ProcessId by, core::ExchangeId id, Bytes frame, 
   if (found == opened_.end()) {
     // The peer has closed since it answered; only now does the opener get to hear of it.
     fabric_.after(Duration::zero(), [this, by, id] {
-      deliver_(by, Source::wire, [id](core::Node& node, Instant now, core::Effects& effects) {
-        node.on_exchange_failed(id, ExchangeError::reset, now, effects);
+      deliver_(by, Source::wire, [id](const Turn& turn) {
+        turn.give([id](auto& to, auto now, auto& effects) {
+          to.on_exchange_failed(id, ExchangeError::reset, now, effects);
+        });
       });
     });
     return;
@@ -142,12 +144,11 @@ void Streams::finish_connect(ConnectionId id) {
   connection->end(Side::acceptor) = {*listener, true};
   connection->is_established = true;
   by_process_[*listener].insert(id);
-  deliver_(connection->end(Side::opener).process, Source::wire,
-           [this, id](core::Node&, Instant, core::Effects&) {
-             Connection* opened = find_open(id, Side::opener);
-             if (opened == nullptr) return;
-             send(id, Side::opener, {ItemKind::frame, std::move(opened->first_frame)});
-           });
+  deliver_(connection->end(Side::opener).process, Source::wire, [this, id](const Turn&) {
+    Connection* opened = find_open(id, Side::opener);
+    if (opened == nullptr) return;
+    send(id, Side::opener, {ItemKind::frame, std::move(opened->first_frame)});
+  });
 }
 
 void Streams::expire_later(ConnectionId id, Duration timeout) {
@@ -156,11 +157,11 @@ void Streams::expire_later(ConnectionId id, Duration timeout) {
     Connection* connection = find_open(id, Side::opener);
     if (connection == nullptr) return;
     deliver_(connection->end(Side::opener).process, Source::timer,
-             [this, id, request](core::Node& node, Instant now, core::Effects& effects) {
+             [this, id, request](const Turn& turn) {
                const Connection* waiting = find_open(id, Side::opener);
                if (waiting == nullptr || waiting->request_count != request) return;
                if (waiting->is_awaited) {
-                 take_end(id, Side::opener, CloseReason::timeout, {node, now, effects});
+                 take_end(id, Side::opener, CloseReason::timeout, turn);
                }
              });
   });
@@ -252,10 +253,8 @@ void Streams::hand_over(ConnectionId id, Side to, Item item) {
     return;
   }
   deliver_(connection->end(to).process, Source::wire,
-           [this, id, to, taken = std::move(item)](core::Node& node, Instant now,
-                                                   core::Effects& effects) {
+           [this, id, to, taken = std::move(item)](const Turn& turn) {
              if (find_open(id, to) == nullptr) return;
-             const Turn turn{node, now, effects};
              switch (taken.kind) {
                case ItemKind::frame:
                  return take_frame(id, to, taken.bytes, turn);
@@ -269,45 +268,55 @@ void Streams::hand_over(ConnectionId id, Side to, Item item) {
 
 // --- What nodes are told ---------------------------------------------------------------------
 
-void Streams::take_frame(ConnectionId id, Side at, Bytes frame, Turn turn) {
+void Streams::take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn) {
   Connection& connection = connections_.at(id);
   if (at == Side::acceptor) {
     Address from = fabric_.address(connection.end(Side::opener).process.host);
     from.port = static_cast<std::uint16_t>(first_ephemeral_port + id % ephemeral_port_count);
-    turn.node.on_request(core::StreamId{id}, from, frame, turn.now, turn.effects);
+    turn.give([&](auto& to, auto now, auto& effects) {
+      to.on_request(core::StreamId{id}, from, frame, now, effects);
+    });
     return;
   }
   if (!connection.is_awaited) return;  // unasked for
   connection.is_awaited = false;
   if (connection.use == Use::exchange) {
-    turn.node.on_exchange_reply(core::ExchangeId{connection.opener_id}, frame, turn.now,
-                                turn.effects);
+    turn.give([&](auto& to, auto now, auto& effects) {
+      to.on_exchange_reply(core::ExchangeId{connection.opener_id}, frame, now, effects);
+    });
   } else {
-    turn.node.on_watch_opened(core::WatchId{connection.opener_id}, frame, turn.now, turn.effects);
+    turn.give([&](auto& to, auto now, auto& effects) {
+      to.on_watch_opened(core::WatchId{connection.opener_id}, frame, now, effects);
+    });
   }
 }
 
-void Streams::take_end(ConnectionId id, Side at, CloseReason reason, Turn turn) {
+void Streams::take_end(ConnectionId id, Side at, CloseReason reason, const Turn& turn) {
   const Connection& connection = connections_.at(id);
   const Use use = connection.use;
   const bool was_awaited = connection.is_awaited;
   const std::uint64_t opener_id = connection.opener_id;
   close_end(id, at);
   if (at == Side::acceptor) {
-    turn.node.on_stream_closed(core::StreamId{id}, reason, turn.now, turn.effects);
+    turn.give([&](auto& to, auto now, auto& effects) {
+      to.on_stream_closed(core::StreamId{id}, reason, now, effects);
+    });
   } else if (use == Use::watch) {
-    turn.node.on_watch_closed(core::WatchId{opener_id}, reason, turn.now, turn.effects);
+    turn.give([&](auto& to, auto now, auto& effects) {
+      to.on_watch_closed(core::WatchId{opener_id}, reason, now, effects);
+    });
   } else if (was_awaited) {
-    turn.node.on_exchange_failed(core::ExchangeId{opener_id}, to_exchange_error(reason), turn.now,
-                                 turn.effects);
+    turn.give([&](auto& to, auto now, auto& effects) {
+      to.on_exchange_failed(core::ExchangeId{opener_id}, to_exchange_error(reason), now, effects);
+    });
   }
 }
 
 void Streams::fail_later(ConnectionId id, Side side, Source source, CloseReason reason) {
   deliver_(connections_.at(id).end(side).process, source,
-           [this, id, side, reason](core::Node& node, Instant now, core::Effects& effects) {
+           [this, id, side, reason](const Turn& turn) {
              if (find_open(id, side) != nullptr) {
-               take_end(id, side, reason, {node, now, effects});
+               take_end(id, side, reason, turn);
              }
            });
 }

@@ -16,11 +16,9 @@
 #include "core/node.hpp"
 #include "sim/fabric.hpp"
 #include "sim/host_id.hpp"
+#include "sim/turn.hpp"
 
 namespace rollcall::sim {
-
-/// One input, ready to be given to the node it is for.
-using NodeInput = std::move_only_function<void(core::Node&, Instant, core::Effects&)>;
 
 /// Whether an input came over the wire or is a timer of the process's own. A frozen process has
 /// neither; one whose receiving is held has its timers.
@@ -103,13 +101,6 @@ class Streams {
     [[nodiscard]] Flow& flow(Side side) { return flows[static_cast<std::size_t>(side)]; }
   };
   using OpenedKey = std::tuple<ProcessId, Use, std::uint64_t>;
-  /// The node an input is being given to, while it is.
-  struct Turn {
-    core::Node& node;
-    Instant now;
-    core::Effects& effects;
-  };
-
   static constexpr Side other(Side side) {
     return side == Side::opener ? Side::acceptor : Side::opener;
   }
@@ -127,8 +118,8 @@ class Streams {
   void arrive(ConnectionId id, Side from, std::uint64_t number, Item item);
   void hand_over(ConnectionId id, Side to, Item item);
 
-  void take_frame(ConnectionId id, Side at, Bytes frame, Turn turn);
-  void take_end(ConnectionId id, Side at, core::CloseReason reason, Turn turn);
+  void take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn);
+  void take_end(ConnectionId id, Side at, core::CloseReason reason, const Turn& turn);
   void fail_later(ConnectionId id, Side side, Source source, core::CloseReason reason);
 
   void close_end(ConnectionId id, Side side);

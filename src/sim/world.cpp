@@ -61,7 +61,7 @@ void World::set_config(HostId host, core::Config config) {
   at(host).config = std::move(config);
 }
 
-Process& World::spawn(HostId host) {
+Process& World::spawn(HostId host, std::vector<HostPort> seeds) {
   Host& home = at(host);
   ROLLCALL_CHECK(!is_running(host) && fabric_.is_powered(host));
   const ProcessId id{host, ++home.runs};
@@ -70,22 +70,28 @@ Process& World::spawn(HostId host) {
   Prng chance(hash_combine(seed, 1));
   const HostClock clock(now(), chance.between(1h, 1000h), home.drift_ppm);
   home.config.advertise = fabric_.address(host);
-  processes_[index_of(host)] =
-      &place_of(host).emplace(id, clock, chance, home.config, ++home.saved_boot, seed, now());
-  if (home.saved_settings) process_at(host)->node.set_settings(*home.saved_settings);
+  Process& process = place_of(host).emplace(id, clock, chance, home.config.advertise);
+  processes_[index_of(host)] = &process;
+  if (options_.machines != nullptr) {
+    member::Setup setup{.config = home.config, .seed = seed, .seeds = std::move(seeds)};
+    options_.machines->complete(host, setup);
+    process.whole = std::make_unique<member::LocalMember>(std::move(setup), clock.local(now()),
+                                                          wall_clock(host));
+  } else {
+    process.light.emplace(home.config, ++home.saved_boot, seed, clock.local(now()));
+    if (home.saved_settings) process.light->set_settings(*home.saved_settings);
+    process.light->set_homes(std::move(seeds), home.saved_peers);
+  }
   fabric_.listen(host, home.runs);
   note(home.config.name + " starts");
   judge_soundness(host);
-  Process& process = *process_at(host);
   note_life(process);
   return process;
 }
 
 void World::start(HostId host, std::vector<HostPort> seeds) {
-  Process& process = spawn(host);
-  process.node.set_homes(std::move(seeds), at(host).saved_peers);
-  drive(process, [&](core::Node& node, Instant local, core::Effects& effects) {
-    node.start(local, effects);
+  drive(spawn(host, std::move(seeds)), [](const Turn& turn) {
+    turn.give([](auto& to, auto local, auto& effects) { to.start(local, effects); });
   });
 }
 
@@ -95,7 +101,8 @@ void World::start_formed() {
   for (const HostId host : hosts()) {
     if (is_running(host)) continue;
     started.push_back(host);
-    const core::Node& node = spawn(host).node;
+    core::Node& node = spawn(host, {}).light.value();
+    node.set_homes({}, {});
     const core::Slot self = *node.members().find(node.life().id);
     core::Record record = node.members().at(self);
     record.since = Instant{};  // before all their clocks began
@@ -107,9 +114,8 @@ void World::start_formed() {
   static_cast<void>(everybody.take_changed());
   for (const HostId host : started) {
     process_at(host)->roster = &everybody;
-    drive(*process_at(host), [&](core::Node& node, Instant local, core::Effects& effects) {
-      node.start_among(everybody, local, effects);
-    });
+    drive(*process_at(host),
+          [&](const Turn& turn) { turn.light->start_among(everybody, turn.now, turn.effects); });
   }
 }
 
@@ -144,7 +150,7 @@ void World::fetch_ahead() {
   constexpr std::size_t steps_to_node = 3;
   if (!fabric_.queue().has_moved_on()) return;
   if (const Process* process = next_process(steps_to_process)) process->fetch();
-  if (const Process* process = next_process(steps_to_node)) process->node.fetch();
+  if (const Process* process = next_process(steps_to_node)) process->node().fetch();
 }
 
 /// Whose turn it will probably be after so many others; null if that is not known.
@@ -173,6 +179,9 @@ void World::handle(const Due& due) {
 void World::on_arrival(std::uint32_t slot) {
   if (waits_at_line(slot)) return;
   const Packet& packet = packets_.at(slot);
+  if (options_.machines != nullptr && at(packet.target).is_rejecting) {
+    return answer_unreachable(slot, packet.target);
+  }
   // A process that runs listens; nearly always it is where it was when the packet was sent.
   if (Process* process = process_at(packet.target);
       process != nullptr && are_equal(process->address, packet.to)) {
@@ -227,15 +236,19 @@ void World::give_packet(Process& process, std::uint32_t slot) {
     if (options_.transcript != nullptr) {
       note(name(process.id.host) + " hears that nothing listens at " + names_.text(packet.to));
     }
-    drive(process, [&](core::Node& node, Instant local, core::Effects& effects) {
-      node.on_unreachable(packet.to, core::Unreachable::port, local, effects);
+    drive(process, [&](const Turn& turn) {
+      turn.give([&](auto& to, auto local, auto& effects) {
+        to.on_unreachable(packet.to, core::Unreachable::port, local, effects);
+      });
     });
   } else if (!is_dropped(process)) {
     for (const DatagramSink& sink : datagram_sinks_) {
       sink(packet.sender.host, process.id.host, packet.bytes);
     }
-    drive(process, [&](core::Node& node, Instant local, core::Effects& effects) {
-      node.on_datagram(packet.from, packet.bytes, local, effects);
+    drive(process, [&](const Turn& turn) {
+      turn.give([&](auto& to, auto local, auto& effects) {
+        to.on_datagram(packet.from, packet.bytes, local, effects);
+      });
     });
   }
   packets_.give_back(slot);
@@ -243,7 +256,7 @@ void World::give_packet(Process& process, std::uint32_t slot) {
 
 /// The share that the settings in force at the process have it throw away.
 bool World::is_dropped(Process& process) {
-  const double rate = process.node.config().drop_rate;
+  const double rate = process.node().config().drop_rate;
   return rate > 0 && process.chance.chance(rate);
 }
 
@@ -286,9 +299,9 @@ void World::on_deadline(HostId host, Instant due) {
   if (process->last_deadline != now()) process->deadlines_at_once = 0;
   process->last_deadline = now();
   ROLLCALL_CHECK(++process->deadlines_at_once < deadlines_at_once_max);
-  if (process->local(now()) >= process->node.next_deadline()) {
-    drive(*process, [](core::Node& node, Instant local, core::Effects& effects) {
-      node.on_deadline(local, effects);
+  if (process->local(now()) >= process->next_deadline()) {
+    drive(*process, [](const Turn& turn) {
+      turn.give([&](auto& to, auto local, auto& effects) { to.on_deadline(local, effects); });
     });
   } else {
     arm(*process);
@@ -298,14 +311,22 @@ void World::on_deadline(HostId host, Instant due) {
 template <class Input>
 void World::drive(Process& process, Input&& input) {
   effects_.clear();
-  input(process.node, process.local(now()), effects_);
+  const Instant local = process.local(now());
+  if (process.light) {
+    input(Turn{.light = &*process.light, .now = local, .effects = effects_});
+  } else {
+    process.whole->set_wall_clock(local, wall_clock(process.id.host));
+    input(Turn{.whole = process.whole.get(), .now = local, .effects = effects_});
+    for (member::Effect& effect : effects_.own) options_.machines->perform(process.id.host, effect);
+    effects_.own.clear();
+  }
   if (!effects_.empty()) note_life(process);  // a node that renews its life says so
   for (const core::Effect& effect : effects_.list()) perform(process, effect);
   arm(process);
 }
 
 void World::arm(Process& process) {
-  const Instant deadline = process.world_time(process.node.next_deadline());
+  const Instant deadline = process.world_time(process.next_deadline());
   if (deadline == never) return;
   // An event that comes too early asks again; so only an earlier deadline needs another event.
   if (process.armed_at != never && process.armed_for <= deadline) return;
@@ -317,7 +338,7 @@ void World::arm(Process& process) {
 }
 
 void World::note_life(Process& process) {
-  const Life life = process.node.life();
+  const Life life = process.node().life();
   if (life == process.life) return;
   process.life = life;
   lives_[life.id] = process.id.host;
@@ -326,11 +347,9 @@ void World::note_life(Process& process) {
 
 core::CommandId World::command(HostId host, core::Command command) {
   const core::CommandId id{++command_count_};
-  deliver(
-      {host, at(host).runs}, Source::wire,
-      [id, asked = std::move(command)](core::Node& node, Instant local, core::Effects& effects) {
-        node.on_command(id, asked, local, effects);
-      });
+  deliver({host, at(host).runs}, Source::wire, [id, asked = std::move(command)](const Turn& turn) {
+    turn.light->on_command(id, asked, turn.now, turn.effects);
+  });
   return id;
 }
 
@@ -366,7 +385,7 @@ std::vector<HostId> World::hosts() const {
 
 const core::Node& World::node(HostId host) const {
   ROLLCALL_CHECK(is_running(host));
-  return process_at(host)->node;
+  return process_at(host)->node();
 }
 
 const core::MemberTable* World::roster(HostId host) const {
@@ -375,7 +394,7 @@ const core::MemberTable* World::roster(HostId host) const {
 
 std::vector<core::Slot> World::take_changed_members(HostId host) {
   ROLLCALL_CHECK(is_running(host));
-  return process_at(host)->node.take_changed_members();
+  return process_at(host)->light.value().take_changed_members();
 }
 
 HostPort World::seed_of(HostId host) const {
@@ -388,6 +407,11 @@ std::optional<HostId> World::host_of(const LifeId& life) const {
   const Process* process = process_at(found->second);
   if (process == nullptr || process->life.id != life) return std::nullopt;
   return found->second;
+}
+
+member::WallTime World::wall_clock(HostId host) const {
+  constexpr Duration since_1970 = std::chrono::hours(24 * 365 * 56);
+  return member::WallTime(since_1970 + wall_time(host));
 }
 
 std::optional<Instant> World::sound_since(HostId host) const {

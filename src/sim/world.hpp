@@ -31,6 +31,20 @@
 
 namespace rollcall::sim {
 
+/// What whole members need beyond the network: disks, keys, programs, and the log beside them.
+class Machines {
+ public:
+  /// Adds what the machine has to what a process starts with.
+  virtual void complete(HostId host, member::Setup& setup) = 0;
+  /// It must not give inputs from inside this call.
+  virtual void perform(HostId host, member::Effect& effect) = 0;
+  /// Whether one can decrypt what the other sends.
+  [[nodiscard]] virtual bool share_key(HostId one, HostId other) const = 0;
+
+ protected:
+  ~Machines() = default;
+};
+
 struct WorldOptions {
   std::uint64_t seed = 1;
   LinkOptions link{};
@@ -38,6 +52,9 @@ struct WorldOptions {
   Duration timer_lateness_max = 200us;
   /// Where every datagram, fault and event is written down; nowhere if null.
   std::ostream* transcript = nullptr;
+  /// With these, each process is a member::LocalMember. Without, it is a core::Node alone: the
+  /// light mode, which holds a hundred thousand.
+  Machines* machines = nullptr;
 };
 
 /// Whether a process that starts finds what an earlier one on its host has kept.
@@ -89,6 +106,7 @@ class World {
   [[nodiscard]] Instant now() const { return fabric_.now(); }
   void run_for(Duration duration) { run_until(now() + duration); }
   void run_until(Instant end);
+  void after(Duration delay, Fabric::Task task) { fabric_.after(delay, std::move(task)); }
   /// Runs until the condition holds, looking every step; false if it does not within the limit.
   [[nodiscard]] bool run_until(const std::function<bool()>& condition, Duration limit,
                                Duration step = 10ms);
@@ -97,6 +115,11 @@ class World {
   core::CommandId command(HostId host, core::Command command);
   /// What became of it; nothing while it is under way.
   [[nodiscard]] const core::CommandDone* outcome(core::CommandId id) const;
+
+  /// To the running process, later if it is frozen.
+  void give(HostId host, NodeInput input) {
+    deliver({host, run(host)}, Source::wire, std::move(input));
+  }
 
   // --- Faults --------------------------------------------------------------------------------
   /// The process ends at once; its host answers for it.
@@ -118,6 +141,10 @@ class World {
   void mend(HostId from, HostId to);
   void set_link(const LinkOptions& link);
   void set_loss(HostId host, const HostLoss& loss);
+  /// A firewall answers the datagrams for the host with "port unreachable".
+  void set_rejecting(HostId host, bool is_rejecting) { at(host).is_rejecting = is_rejecting; }
+  /// The host gets another address, whether or not its process runs.
+  void move(HostId host, const Address& address);
   /// The zones of a host, and the links within a zone or between two, both ways.
   void set_zone(HostId host, ZoneId zone);
   void set_zone_link(ZoneId one, ZoneId other, const LinkOptions& link);
@@ -143,6 +170,12 @@ class World {
   [[nodiscard]] std::uint32_t run(HostId host) const { return at(host).runs; }
   /// The node of the host's running process.
   [[nodiscard]] const core::Node& node(HostId host) const;
+  /// The host's running process, which must be a whole member.
+  [[nodiscard]] const member::LocalMember& whole(HostId host) const {
+    return *process_at(host)->whole;
+  }
+  [[nodiscard]] const HostClock& clock(HostId host) const { return process_at(host)->clock; }
+  [[nodiscard]] Fabric& fabric() { return fabric_; }
   /// What the running process of the host knew from the first moment, when start_formed() started
   /// it; else null.
   [[nodiscard]] const core::MemberTable* roster(HostId host) const;
@@ -177,6 +210,8 @@ class World {
   }
   /// The time of day on the host, since the beginning of time.
   [[nodiscard]] Duration wall_time(HostId host) const;
+  /// The same, as a date.
+  [[nodiscard]] member::WallTime wall_clock(HostId host) const;
   /// Datagrams dropped because the host's line was full, in and out.
   [[nodiscard]] std::uint64_t dropped_at_line(HostId host) {
     return fabric_.network().line_in(host).dropped() + fabric_.network().line_out(host).dropped();
@@ -216,6 +251,7 @@ class World {
     std::uint32_t runs = 0;
     bool is_lossy = false;
     bool is_starved = false;
+    bool is_rejecting = false;
     std::int64_t drift_ppm = 0;
     Duration wall_clock_step{};
     std::optional<Instant> sound_since;
@@ -230,7 +266,7 @@ class World {
   [[nodiscard]] Process* process_at(HostId host) const { return processes_[index_of(host)]; }
   [[nodiscard]] Process* find(ProcessId id);
 
-  Process& spawn(HostId host);
+  Process& spawn(HostId host, std::vector<HostPort> seeds);
 
   // Inputs (world.cpp)
   void handle(const Due& due);
@@ -252,6 +288,7 @@ class World {
 
   // Effects (world_effects.cpp)
   void perform(Process& process, const core::Effect& effect);
+  void start_exchange(const Process& process, const core::StartExchange& effect);
   void note_effect(const Process& process, const core::Effect& effect);
   void send_datagram(Process& process, const core::SendDatagram& effect);
   void cast_datagram(Process& process, const core::CastDatagram& effect);
@@ -284,7 +321,7 @@ class World {
   std::unordered_map<std::uint64_t, core::CommandDone> outcomes_;
   std::uint64_t command_count_ = 0;
   Instant healed_at_{};
-  core::Effects effects_;
+  member::Effects effects_;
   std::vector<std::function<void(const Observation&)>> sinks_;
   std::vector<DatagramSink> datagram_sinks_;
 };

@@ -27,9 +27,7 @@ void World::perform(Process& process, const core::Effect& effect) {
   const auto bytes = [this](core::Slice slice) { return effects_.bytes(slice); };
   std::visit(
       Match{[](const core::SendDatagram&) {},
-            [&](const core::StartExchange& start) {
-              streams_.start_exchange(id, start.id, start.to, bytes(start.frame), start.timeout);
-            },
+            [&](const core::StartExchange& start) { start_exchange(process, start); },
             [&](const core::ContinueExchange& more) {
               streams_.continue_exchange(id, more.id, bytes(more.frame), more.timeout);
             },
@@ -50,9 +48,18 @@ void World::perform(Process& process, const core::Effect& effect) {
             [](const core::FactsTold&) {},
             [&](const core::Publish& event) { publish(process, event); },
             [&](const core::CommandDone& done) {
-              outcomes_[static_cast<std::uint64_t>(done.id)] = done;
+              if (process.light) outcomes_[static_cast<std::uint64_t>(done.id)] = done;
             }},
       effect);
+}
+
+void World::start_exchange(const Process& process, const core::StartExchange& effect) {
+  const ByteVector question = member::is_query(effect.id)
+                                  ? process.whole->question(effect.id, {}, process.local(now()))
+                                  : ByteVector();
+  streams_.start_exchange(process.id, effect.id, effect.to,
+                          question.empty() ? effects_.bytes(effect.frame) : Bytes(question),
+                          effect.timeout);
 }
 
 void World::note_effect(const Process& process, const core::Effect& effect) {
@@ -91,6 +98,7 @@ void World::launch(const Process& process, HostId target, const Address& to, Byt
   }
   if (!waited || !fabric_.path_is_up(source, target)) return;
   if (network.loses_datagram(source, target)) return;
+  if (options_.machines != nullptr && !options_.machines->share_key(source, target)) return;
   const std::uint32_t slot = packets_.take();
   Packet& packet = packets_.at(slot);
   packet.from = process.address;
@@ -112,21 +120,21 @@ void World::resolve(Process& process, const core::Resolve& effect) {
   }
   fabric_.after(
       lookup_time, [this, id = process.id, question = effect.id, addresses = std::move(found)] {
-        deliver(id, Source::wire,
-                [question, addresses](core::Node& node, Instant local, core::Effects& effects) {
-                  const auto error =
-                      addresses.empty() ? core::ResolveError::not_found : core::ResolveError::none;
-                  node.on_resolved(question, addresses, error, local, effects);
-                });
+        deliver(id, Source::wire, [question, addresses](const Turn& turn) {
+          const auto error =
+              addresses.empty() ? core::ResolveError::not_found : core::ResolveError::none;
+          turn.give([&](auto& to, auto local, auto& effects) {
+            to.on_resolved(question, addresses, error, local, effects);
+          });
+        });
       });
 }
 
 void World::read_hosts(Process& process) {
   fabric_.after(lookup_time, [this, id = process.id] {
-    deliver(id, Source::wire,
-            [hosts = at(id.host).hosts](core::Node& node, Instant local, core::Effects& effects) {
-              node.on_hosts(hosts, local, effects);
-            });
+    deliver(id, Source::wire, [hosts = at(id.host).hosts](const Turn& turn) {
+      turn.give([&](auto& to, auto local, auto& effects) { to.on_hosts(hosts, local, effects); });
+    });
   });
 }
 

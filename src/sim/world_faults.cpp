@@ -61,12 +61,14 @@ void World::restart(HostId host, Disk disk, std::vector<HostPort> seeds,
     home.saved_peers.clear();
     home.saved_settings.reset();
   }
-  if (address) {
-    fabric_.move_host(host, *address);
-    names_.know(*address, home.config.name);
-    streams_.check_later();
-  }
+  if (address) move(host, *address);
   start(host, std::move(seeds));
+}
+
+void World::move(HostId host, const Address& address) {
+  fabric_.move_host(host, address);
+  names_.know(address, name(host));
+  streams_.check_later();
 }
 
 void World::set_ability(HostId host, Ability ability) {

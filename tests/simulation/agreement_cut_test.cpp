@@ -18,8 +18,8 @@ constexpr ClientOptions nobody = {.seed = 1, .clients = 0, .groups = 1};
 
 class AgreementCut : public testing::TestWithParam<std::uint64_t> {
  protected:
-  static WorldOptions steady(std::size_t members) {
-    WorldOptions options;
+  static WholeOptions steady(std::size_t members) {
+    WholeOptions options;
     options.seed = GetParam();
     options.members = members;
     options.snapshot_entries = 1000;
@@ -29,10 +29,10 @@ class AgreementCut : public testing::TestWithParam<std::uint64_t> {
     return trial.checkers().reference().cluster().number();
   }
   /// Ten members, the leader among them in every other run; the other voters can decide.
-  std::vector<std::size_t> ten_but_voters(AgreementWorld& world) const {
+  std::vector<std::size_t> ten_but_voters(WholeCluster& world) const {
     std::vector<std::size_t> ten;
     const std::size_t leader = world.leader().value();
-    const raft::Membership membership = world.replica(leader).raft()->membership();
+    const raft::Membership membership = world.log(leader)->replica().raft()->membership();
     if (GetParam() % 2 == 1) ten.push_back(leader);
     for (std::size_t member = 0; ten.size() < 10; ++member) {
       if (!membership.is_voter(world.disk(member)->voter())) ten.push_back(member);
@@ -46,11 +46,9 @@ class AgreementCut : public testing::TestWithParam<std::uint64_t> {
 
 TEST_P(AgreementCut, RemovesTenThatAreLostTogetherInOneView) {
   Trial trial(steady(24), nobody);
-  AgreementWorld& world = trial.world();
+  WholeCluster& world = trial.world();
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
-  // Detectors that agree within a suspicion time of one another.
-  world.detectors().set({.silence_min = 300ms, .silence_max = 350ms, .look_interval = 20ms});
   world.run_for(3s);
   const std::uint64_t before = view(trial);
 
@@ -70,10 +68,10 @@ TEST_P(AgreementCut, RemovesNobodyWhomLessThanAMajorityAccuses) {
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
   const std::uint64_t before = view(trial);
-  AgreementWorld& world = trial.world();
+  WholeCluster& world = trial.world();
 
   for (std::size_t observer = 0; observer < 3; ++observer) {
-    world.detectors().accuse(observer, 5, world.now() + 15s);
+    world.accuse(observer, 5, world.now() + 15s);
   }
   world.run_for(20s);
 
@@ -85,7 +83,7 @@ TEST_P(AgreementCut, LetsARemovedLiveMemberComeBackAsANewLife) {
   Trial trial(steady(5), nobody);
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
-  AgreementWorld& world = trial.world();
+  WholeCluster& world = trial.world();
   world.run_for(5s);  // so that there are enough voters without it
   const std::size_t subject = world.leader() == 4U ? 3 : 4;
   const Life old = world.life(subject);
@@ -93,7 +91,7 @@ TEST_P(AgreementCut, LetsARemovedLiveMemberComeBackAsANewLife) {
   world.partition({subject});
   world.run_for(8s);
   EXPECT_EQ(trial.checkers().reference().cluster().find(world.name(subject)), nullptr);
-  world.net().mend_all();
+  world.mend_network();
 
   EXPECT_TRUE(is_formed(trial)) << trial.missing();
   EXPECT_LT(old, world.life(subject));
@@ -104,7 +102,7 @@ TEST_P(AgreementCut, LetsNobodyDecideWithoutAMajority) {
   Trial trial(steady(6), nobody);
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
-  AgreementWorld& world = trial.world();
+  WholeCluster& world = trial.world();
   world.run_for(5s);
   // Only voters can decide: cut all of them off from one another.
   for (std::size_t one = 0; one < 6; ++one) world.partition({one});
@@ -115,8 +113,8 @@ TEST_P(AgreementCut, LetsNobodyDecideWithoutAMajority) {
     registry::MemberSpec spec;
     spec.id = "late";
     spec.address = "10.0.0.1:1";
-    world.join(member, {.group = "jobs", .member = spec}, 2s,
-               [&](const auto& result) { refused += result ? 0U : 1U; });
+    world.log(member)->join({.group = "jobs", .member = spec}, 2s,
+                            [&](const auto& result) { refused += result ? 0U : 1U; });
   }
   world.run_for(5s);
 

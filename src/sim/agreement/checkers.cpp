@@ -6,7 +6,7 @@
 
 namespace rollcall::sim::agreement {
 
-void Checkers::watch(AgreementWorld& world, const WorldOptions& options) {
+void Checkers::watch(WholeCluster& world, const WholeOptions& options) {
   world_ = &world;
   options_ = options;
   reference_.emplace(world.cluster());
@@ -70,7 +70,7 @@ void Checkers::on_changed(Run run, const std::vector<registry::ViewDelta>& chang
 void Checkers::on_reset(Run run) {
   Given& given = given_[run];
   given.numbers.clear();
-  for (const auto& [name_of_group, group] : world_->registry(run.member).groups()) {
+  for (const auto& [name_of_group, group] : world_->log(run.member)->registry().groups()) {
     given.numbers[name_of_group] = group.number();
     if (group.number() == 0) continue;
     const registry::ViewDelta* const known = view(name_of_group, group.number());

@@ -17,7 +17,7 @@
 #include "registry/registry.hpp"
 #include "sim/agreement/history.hpp"
 #include "sim/agreement/observer.hpp"
-#include "sim/agreement/world.hpp"
+#include "sim/agreement/whole_cluster.hpp"
 #include "sim/checkers_violations.hpp"
 
 namespace rollcall::sim::agreement {
@@ -44,7 +44,7 @@ class Checkers final : public Observer {
   Checkers() = default;
 
   /// Before anything starts.
-  void watch(AgreementWorld& world, const WorldOptions& options);
+  void watch(WholeCluster& world, const WholeOptions& options);
   /// The next moment of the world's history.
   Moment next_moment() { return ++moment_; }
   [[nodiscard]] History& history() { return history_; }
@@ -73,6 +73,8 @@ class Checkers final : public Observer {
   [[nodiscard]] std::size_t restored() const { return restored_; }
   [[nodiscard]] std::size_t expired() const { return expired_; }
   [[nodiscard]] std::size_t cuts() const { return cuts_; }
+
+  [[nodiscard]] std::uint64_t inputs() const { return inputs_; }
 
   void on_start(Run run) override;
   void on_committed(Run run, const consensus::Committed& committed) override;
@@ -116,8 +118,8 @@ class Checkers final : public Observer {
   [[nodiscard]] std::string name(Run run) const;
   [[nodiscard]] std::string time() const;
 
-  AgreementWorld* world_ = nullptr;
-  WorldOptions options_;
+  WholeCluster* world_ = nullptr;
+  WholeOptions options_;
   Moment moment_ = 0;
   History history_;
   std::map<std::string, Violations, std::less<>> violations_;
@@ -134,6 +136,7 @@ class Checkers final : public Observer {
   std::size_t restored_ = 0;
   std::size_t expired_ = 0;
   std::size_t cuts_ = 0;
+  std::uint64_t inputs_ = 0;
 };
 
 }  // namespace rollcall::sim::agreement

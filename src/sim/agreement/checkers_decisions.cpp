@@ -73,7 +73,8 @@ void Checkers::check_removal(const registry::ClusterRemoval& removal, std::size_
   const auto subject = world_->find(removal.id);
   if (!subject) return object("cuts", removal.id + " was removed, who is no member");
   const std::size_t others = std::max<std::size_t>(1, reference_->cluster().size() - 1);
-  const std::size_t needed = std::min({options_.cut.high, sure_voices(leader) / 2 + 1, others});
+  const std::size_t needed =
+      std::min({registry::CutConfig().high, sure_voices(leader) / 2 + 1, others});
   const std::size_t found = accusers(*subject, removal.life);
   if (found >= needed) return;
   object("cuts", removal.id + " life " + std::to_string(removal.life.boot) + " (now " +
@@ -82,7 +83,7 @@ void Checkers::check_removal(const registry::ClusterRemoval& removal, std::size_
                      " observers; needed: " + std::to_string(needed));
 }
 
-/// Members of the view whom the leader has heard all the time, and itself.
+/// Members of the view whom the leader has held for live all the time, and itself.
 std::size_t Checkers::sure_voices(std::size_t leader) const {
   // Longer ago than any decision that is committed only now could have been made.
   constexpr Duration margin = std::chrono::seconds(6);
@@ -90,10 +91,10 @@ std::size_t Checkers::sure_voices(std::size_t leader) const {
   for (std::size_t member = 0; member < world_->size(); ++member) {
     const registry::Member* const known = reference_->cluster().find(world_->name(member));
     if (known == nullptr || known->spec.life != world_->life(member)) continue;
-    const Detectors& detectors = world_->detectors();
-    const Instant since = detectors.heard_since(leader, member);
+    const Verdicts& verdicts = world_->verdicts();
+    const Instant since = verdicts.live_since(leader, member);
     const bool is_heard = since != never && world_->now() - since >= margin;
-    const Instant accused = detectors.accused(leader, member, known->spec.life);
+    const Instant accused = verdicts.accused(leader, member, known->spec.life, world_->now());
     const bool is_doubted = accused != never && world_->now() - accused <= margin;
     if (member == leader || (is_heard && !is_doubted)) ++voices;
   }
@@ -101,10 +102,10 @@ std::size_t Checkers::sure_voices(std::size_t leader) const {
 }
 
 std::size_t Checkers::accusers(std::size_t subject, const Life& life) const {
-  const Duration memory = options_.cut.report_lifetime + std::chrono::seconds(6);
+  const Duration memory = registry::CutConfig().report_lifetime + std::chrono::seconds(6);
   std::size_t count = 0;
   for (std::size_t observer = 0; observer < world_->size(); ++observer) {
-    const Instant when = world_->detectors().accused(observer, subject, life);
+    const Instant when = world_->verdicts().accused(observer, subject, life, world_->now());
     if (when != never && world_->now() - when <= memory) ++count;
   }
   return count;

@@ -95,7 +95,8 @@ void Checkers::note_leader(Run run, std::uint64_t term, std::map<std::uint64_t, 
 }
 
 void Checkers::on_settled(Run run) {
-  const raft::Raft* const raft = world_->replica(run.member).raft();
+  ++inputs_;
+  const raft::Raft* const raft = world_->log(run.member)->replica().raft();
   if (raft != nullptr && raft->role() == raft::Role::leader) {
     note_leader(run, raft::number(raft->term()), raft_leaders_);
   }
@@ -104,8 +105,8 @@ void Checkers::on_settled(Run run) {
 
 /// Now and then: it costs as much as a snapshot.
 void Checkers::compare(Run run, Given& given) {
-  constexpr std::uint64_t every = 8;
-  const registry::Registry& registry = world_->registry(run.member);
+  constexpr std::uint64_t every = 24;
+  const registry::Registry& registry = world_->log(run.member)->registry();
   if (registry.index() != reference_->index() || registry.index() < given.compared + every) return;
   given.compared = registry.index();
   if (registry.snapshot() != reference_->snapshot()) {

@@ -28,7 +28,7 @@ registry::Check check_of_client() {
 
 }  // namespace
 
-Clients::Clients(AgreementWorld& world, Checkers& checkers, const ClientOptions& options)
+Clients::Clients(WholeCluster& world, Checkers& checkers, const ClientOptions& options)
     : world_(world),
       checkers_(checkers),
       prng_(options.seed),
@@ -55,7 +55,7 @@ void Clients::begin() {
 }
 
 void Clients::think(std::size_t number, std::uint64_t operation, Duration time) {
-  world_.timeline().after(time, [this, number, operation] {
+  world_.after(time, [this, number, operation] {
     if (clients_[number].operation == operation) act(number);
   });
 }
@@ -72,12 +72,12 @@ void Clients::end_operation(std::size_t number, std::uint64_t operation) {
   think(number, clients_[number].operation, prng_.between(options_.think_min, options_.think_max));
 }
 
-std::size_t Clients::choose_member(Client& client) {
+LogProcess* Clients::choose_agent(Client& client) {
   constexpr double is_faithful = 0.8;
   if (!world_.is_running(client.favourite) || !prng_.chance(is_faithful)) {
     client.favourite = prng_.below(world_.size());
   }
-  return client.favourite;
+  return world_.log(client.favourite);
 }
 
 void Clients::act(std::size_t number) {
@@ -149,18 +149,18 @@ void Clients::change_mind(Client& client) {
 void Clients::fail_checks() {
   constexpr Duration two_misses = milliseconds(400);
   for (std::size_t member = 0; member < world_.size(); ++member) {
-    if (!world_.is_running(member) || world_.is_paused(member)) continue;
-    const std::set<registry::LeaseName> checks = world_.checks(member);
+    if (world_.log(member) == nullptr || world_.is_paused(member)) continue;
+    const std::set<registry::LeaseName> checks = world_.log(member)->checks();
     for (const registry::LeaseName& lease : checks) {
       const auto client = std::ranges::find_if(
           clients_, [&](const Client& one) { return one.spec.id == lease.id; });
       const bool is_dead = client->wish == Wish::dead && world_.now() - client->died >= two_misses;
-      if (!is_dead || !world_.is_running(member)) continue;
+      if (!is_dead) continue;
       checkers_.on_check_failed(lease);
-      world_.fail_check(member, lease);
+      world_.log(member)->fail_check(lease);
     }
   }
-  world_.timeline().after(two_misses, [this] { fail_checks(); });
+  world_.after(two_misses, [this] { fail_checks(); });
 }
 
 std::string Clients::missing() const {

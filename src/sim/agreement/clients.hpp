@@ -12,7 +12,7 @@
 #include "base/time.hpp"
 #include "registry/types.hpp"
 #include "sim/agreement/checkers.hpp"
-#include "sim/agreement/world.hpp"
+#include "sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -35,7 +35,7 @@ struct ClientOptions {
 ///        answered later.
 class Clients {
  public:
-  Clients(AgreementWorld& world, Checkers& checkers, const ClientOptions& options);
+  Clients(WholeCluster& world, Checkers& checkers, const ClientOptions& options);
 
   void begin();
   /// From now on nobody does anything but what it takes to be where it wants to be.
@@ -66,7 +66,8 @@ class Clients {
   /// An operation begins: if nothing is heard of it for long, the next one does.
   std::uint64_t begin_operation(std::size_t number);
   void end_operation(std::size_t number, std::uint64_t operation);
-  std::size_t choose_member(Client& client);
+  /// Null: nobody listens there.
+  LogProcess* choose_agent(Client& client);
   void change_mind(Client& client);
 
   void join(std::size_t number);
@@ -84,7 +85,7 @@ class Clients {
   void note_failure(History::Id id, consensus::RequestFailure failure);
   void fail_checks();
 
-  AgreementWorld& world_;
+  WholeCluster& world_;
   Checkers& checkers_;
   Prng prng_;
   ClientOptions options_;

@@ -31,18 +31,16 @@ void Clients::join(std::size_t number) {
   if (!are_calm_ && !client.last_life.id.is_nobody() && prng_.chance(0.1)) {
     spec.life = client.last_life;
   }
+  LogProcess* const agent = choose_agent(client);
+  if (agent == nullptr) return end_operation(number, operation);
   const History::Id id = checkers_.history().invoke(
       client.group, JoinOperation{.id = spec.id, .life = spec.life, .address = spec.address},
       checkers_.next_moment());
-  const bool is_heard =
-      world_.join(choose_member(client), {.group = client.group, .member = spec}, timeout,
-                  [this, number, operation, id](const WriteResult& result) {
-                    if (note(id, result)) on_joined(number, operation, result);
-                    end_operation(number, operation);
-                  });
-  if (is_heard) return;
-  checkers_.history().drop(id);
-  end_operation(number, operation);
+  agent->join({.group = client.group, .member = spec}, timeout,
+              [this, number, operation, id](const WriteResult& result) {
+                if (note(id, result)) on_joined(number, operation, result);
+                end_operation(number, operation);
+              });
 }
 
 void Clients::on_joined(std::size_t number, std::uint64_t operation, const WriteResult& result) {
@@ -63,17 +61,15 @@ void Clients::leave(std::size_t number) {
   const std::uint64_t operation = begin_operation(number);
   // Half of them say which life leaves.
   const Life life = !are_calm_ && prng_.chance(0.5) ? client.spec.life : Life{};
+  LogProcess* const agent = choose_agent(client);
+  if (agent == nullptr) return end_operation(number, operation);
   const History::Id id = checkers_.history().invoke(
       client.group, LeaveOperation{.id = client.spec.id, .life = life}, checkers_.next_moment());
-  const bool is_heard = world_.leave_group(
-      choose_member(client), {.group = client.group, .id = client.spec.id, .life = life}, timeout,
-      [this, number, operation, id](const WriteResult& result) {
-        if (note(id, result)) on_left(number, operation, result);
-        end_operation(number, operation);
-      });
-  if (is_heard) return;
-  checkers_.history().drop(id);
-  end_operation(number, operation);
+  agent->leave({.group = client.group, .id = client.spec.id, .life = life}, timeout,
+               [this, number, operation, id](const WriteResult& result) {
+                 if (note(id, result)) on_left(number, operation, result);
+                 end_operation(number, operation);
+               });
 }
 
 void Clients::on_left(std::size_t number, std::uint64_t operation, const WriteResult& result) {
@@ -93,52 +89,55 @@ void Clients::on_left(std::size_t number, std::uint64_t operation, const WriteRe
 void Clients::remove(std::size_t number) {
   const std::uint64_t operation = begin_operation(number);
   const Client& victim = clients_[prng_.below(clients_.size())];
+  LogProcess* const agent = choose_agent(clients_[number]);
+  if (agent == nullptr) return end_operation(number, operation);
   checkers_.on_removal(victim.group, victim.spec.id);
-  const bool is_heard = world_.remove(
-      choose_member(clients_[number]), victim.group, victim.spec.id, timeout,
-      [this, number, operation, group = victim.group](const WriteResult& result) {
-        if (result && result->status == Status::done) {
-          const registry::ViewDelta* const delta = checkers_.view(group, result->number);
-          if (delta == nullptr || delta->left.empty()) {
-            checkers_.object("log", "a removal from " + group + " was acknowledged without a view");
-          }
-          ++acknowledged_;
-        }
-        end_operation(number, operation);
-      });
-  if (!is_heard) end_operation(number, operation);
+  agent->remove({victim.group, victim.spec.id}, timeout,
+                [this, number, operation, group = victim.group](const WriteResult& result) {
+                  if (result && result->status == Status::done) {
+                    const registry::ViewDelta* const delta = checkers_.view(group, result->number);
+                    if (delta == nullptr || delta->left.empty()) {
+                      checkers_.object(
+                          "log", "a removal from " + group + " was acknowledged without a view");
+                    }
+                    ++acknowledged_;
+                  }
+                  end_operation(number, operation);
+                });
 }
 
 void Clients::read(std::size_t number) {
   Client& client = clients_[number];
   const std::uint64_t operation = begin_operation(number);
+  LogProcess* const agent = choose_agent(client);
+  if (agent == nullptr) return end_operation(number, operation);
   const History::Id id =
       checkers_.history().invoke(client.group, ReadOperation{}, checkers_.next_moment());
-  const bool is_heard = world_.read(
-      choose_member(client), timeout, [this, number, operation, id](const auto& result) {
-        if (result) {
-          const registry::Group* const group = (*result)->find(clients_[number].group);
-          Outcome outcome{.number = 0, .members = {}};
-          if (group != nullptr) {
-            outcome.number = group->number();
-            outcome.members = group->view().members;
-          }
-          checkers_.history().complete(id, std::move(outcome), checkers_.next_moment());
-          ++reads_;
-        }
-        end_operation(number, operation);
-      });
-  if (!is_heard) end_operation(number, operation);
+  agent->read(timeout, [this, number, operation, id](const auto& result) {
+    if (result) {
+      const registry::Group* const group = (*result)->find(clients_[number].group);
+      Outcome outcome{.number = 0, .members = {}};
+      if (group != nullptr) {
+        outcome.number = group->number();
+        outcome.members = group->view().members;
+      }
+      checkers_.history().complete(id, std::move(outcome), checkers_.next_moment());
+      ++reads_;
+    }
+    end_operation(number, operation);
+  });
 }
 
 void Clients::renew(std::size_t number) {
   Client& client = clients_[number];
   const std::uint64_t operation = begin_operation(number);
   const Instant invoked = world_.now();
+  LogProcess* const agent = choose_agent(client);
+  if (agent == nullptr) return end_operation(number, operation);
   const History::Id id = checkers_.history().invoke(
       client.group, HeartbeatOperation{client.spec.id}, checkers_.next_moment());
-  const bool is_heard = world_.heartbeat(
-      choose_member(client), client.group, client.spec.id, timeout,
+  agent->heartbeat(
+      {client.group, client.spec.id}, timeout,
       [this, number, operation, id, invoked](const std::expected<Heartbeat, RequestFailure>& beat) {
         Client& renewing = clients_[number];
         if (beat && *beat != Heartbeat::not_leading) {
@@ -156,7 +155,6 @@ void Clients::renew(std::size_t number) {
         if (is_lost && renewing.operation == operation) renewing.is_settled = false;
         end_operation(number, operation);
       });
-  if (!is_heard) end_operation(number, operation);
 }
 
 bool Clients::note(History::Id id, const WriteResult& result) {

@@ -27,7 +27,7 @@ VirtualDisk::Ended VirtualDisk::end_write(Prng& prng) {
   ROLLCALL_CHECK(!under_way_.empty());
   Ended ended{.write = std::move(under_way_.front()), .is_stored = false};
   under_way_.pop_front();
-  ended.is_stored = !is_full_ && !prng.chance(failing_);
+  ended.is_stored = !refuses(prng);
   const auto* const keep = std::get_if<consensus::KeepLog>(&ended.write);
   if (ended.is_stored) {
     if (keep_first_) perform(*keep_first_);

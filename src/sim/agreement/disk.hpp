@@ -51,6 +51,16 @@ class VirtualDisk {
   /// The chance that a write is refused.
   void set_failing(double chance) { failing_ = chance; }
 
+  /// No write ends until it is over.
+  void set_hanging(bool is_hanging) { is_hanging_ = is_hanging; }
+  [[nodiscard]] bool is_hanging() const { return is_hanging_; }
+  [[nodiscard]] bool is_sound() const { return !is_full_ && !is_hanging_ && failing_ == 0; }
+  void mend() {
+    is_full_ = is_hanging_ = false;
+    failing_ = 0;
+  }
+  [[nodiscard]] bool refuses(Prng& prng) const { return is_full_ || prng.chance(failing_); }
+
   void put(DiskWrite write) { under_way_.push_back(std::move(write)); }
   [[nodiscard]] bool is_idle() const { return under_way_.empty(); }
   struct Ended {
@@ -76,6 +86,7 @@ class VirtualDisk {
   ByteVector received_;  // pieces of a snapshot that arrives; a crash takes them away
 
   bool is_full_ = false;
+  bool is_hanging_ = false;
   double failing_ = 0;
   std::deque<DiskWrite> under_way_;
   std::optional<DiskWrite> refused_;

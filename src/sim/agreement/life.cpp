@@ -15,8 +15,8 @@ namespace {
 constexpr Duration ready_max = 60s;
 constexpr Duration gap_max = 5s;
 
-WorldOptions world_of_life(std::uint64_t seed, Prng& prng) {
-  WorldOptions options;
+WholeOptions world_of_life(std::uint64_t seed, Prng& prng) {
+  WholeOptions options;
   options.seed = seed;
   options.members = 3 + prng.below(3);
   options.beginning = Beginning::each;
@@ -39,12 +39,13 @@ class OrdinaryLife {
  public:
   OrdinaryLife(std::uint64_t seed, Prng& prng)
       : prng_(prng),
-        trial_(world_of_life(seed, prng), clients_of_life(prng)),
+        trial_(world_of_life(seed, prng), clients_of_life(prng), {.probe_interval = 20s}),
         world_(trial_.world()) {}
 
   LifeResult live(Duration lasts) {
     const Instant end = world_.now() + lasts;
     trial_.begin();
+    trial_.operations().begin(3s);
     bool goes_on = is_soon_ready("the first start");
     while (goes_on && world_.now() < end) {
       const std::string event = befall();
@@ -55,14 +56,19 @@ class OrdinaryLife {
     result_.trial = {
         .violations = trial_.violations(), .undecided = trial_.undecided(), .counts = {}};
     result_.trial.counts.committed = trial_.checkers().committed();
+    result_.trial.counts.keys_removed = trial_.operations().keys_removed();
+    result_.trial.counts.promises_checked = trial_.promises().checks();
     result_.trial.counts.acknowledged = trial_.clients().acknowledged();
-    result_.trial.counts.inputs = world_.inputs();
+    result_.trial.counts.inputs = trial_.checkers().inputs();
     return std::move(result_);
   }
 
  private:
   std::string befall() {
-    switch (prng_.below(5)) {
+    switch (prng_.below(6)) {
+      case 5:
+        lose_voters();
+        return "the absence of all voters";
       case 0:
         restart(any(), draw_directory());
         return "a restart";
@@ -85,8 +91,7 @@ class OrdinaryLife {
   Directory draw_directory() { return prng_.chance(0.5) ? Directory::kept : Directory::lost; }
 
   [[nodiscard]] bool is_ready(std::size_t member) const {
-    if (!world_.is_running(member) || world_.replica(member).log().is_nobody()) return false;
-    return world_.replica(member).status(world_.local(member)).unready.empty();
+    return world_.why_not_ready(member).empty() && !world_.log(member)->replica().log().is_nobody();
   }
   [[nodiscard]] bool are_ready() const {
     for (std::size_t member = 0; member < world_.size(); ++member) {
@@ -100,8 +105,7 @@ class OrdinaryLife {
     for (std::size_t member = 0; member < world_.size(); ++member) {
       if (is_ready(member)) continue;
       why += "\n  " + world_.name(member) + ": ";
-      why += world_.is_running(member) ? world_.replica(member).status(world_.local(member)).unready
-                                       : "does not run";
+      why += world_.why_not_ready(member);
     }
     trial_.checkers().object("liveness", "a minute after " + event + " not all are ready" + why);
     return false;
@@ -135,10 +139,10 @@ class OrdinaryLife {
     registry::MemberSpec spec;
     spec.id = "writer";
     spec.address = "10.0.0.1:" + std::to_string(1 + ++writes_);
-    world_.join(other, {.group = "writers", .member = spec}, gap_max,
-                [this, answered_at](const auto& result) {
-                  if (result) *answered_at = world_.now();
-                });
+    world_.log(other)->join({.group = "writers", .member = spec}, gap_max,
+                            [this, answered_at](const auto& result) {
+                              if (result) *answered_at = world_.now();
+                            });
     static_cast<void>(world_.run_until([&] { return answered_at->has_value(); }, gap_max));
     if (*answered_at) {
       result_.gaps.push_back(**answered_at - before);
@@ -149,10 +153,20 @@ class OrdinaryLife {
     world_.run_for(prng_.between(0s, 60s));
     world_.restart(lost, draw_directory());
   }
+  /// One of them is back first, on a new disk, and meets only members without a vote.
+  void lose_voters() {
+    const std::vector<std::string> names = world_.log(0)->status().voters;
+    if (names.size() != 3 || world_.size() == 3) return;
+    for (const std::string& name : names) world_.crash(world_.find(name).value());
+    world_.restart(world_.find(names.front()).value(), Directory::lost);
+    world_.run_for(prng_.between(0s, 20s));
+    world_.heal();
+  }
+
   void pull_cable() {
     world_.partition({any()});
     world_.run_for(prng_.between(0s, 20s));
-    world_.net().mend_all();
+    world_.mend_network();
   }
   void lose_power() {
     for (std::size_t member = 0; member < world_.size(); ++member) world_.crash(member);
@@ -164,7 +178,7 @@ class OrdinaryLife {
 
   Prng& prng_;
   Trial trial_;
-  AgreementWorld& world_;
+  WholeCluster& world_;
   LifeResult result_;
   std::size_t writes_ = 0;
 };

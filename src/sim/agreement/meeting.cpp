@@ -48,7 +48,7 @@ class Meeting {
     for (std::size_t member = 0; member < world_.size(); ++member) world_.start(member);
     if (!has_one_log(20s)) return "no log was begun";
     if (!write_some(0)) return "no write was answered";
-    const consensus::LogId old = world_.replica(0).log();
+    const consensus::LogId old = world_.log(0)->replica().log();
 
     const std::size_t founder = prng_.below(world_.size());
     const std::size_t other = founder == 0 ? 1 : 0;
@@ -56,13 +56,14 @@ class Meeting {
     world_.restart(founder, Directory::lost);
     if (!write_some(founder)) return "the founder has begun no log";
     if (!write_some(other)) return "the others do not go on";
-    if (world_.replica(founder).log() == old) return "there is only one log";
+    if (world_.log(founder)->replica().log() == old) return "there is only one log";
     world_.run_for(prng_.between(0s, 20s));
 
-    world_.net().mend_all();
+    world_.mend_network();
     if (!has_one_log(60s)) return "both logs go on";
-    if (world_.replica(founder).log() != old) return "the older log has not gone on";
-    if (world_.ended(founder).size() != 1) return "the founder has not put its log aside";
+    if (world_.log(founder)->replica().log() != old) return "the older log has not gone on";
+    if (world_.machine(founder).directory.ended.size() != 1)
+      return "the founder has not put its log aside";
     const std::map<std::string, std::uint64_t> before = highest_.numbers();
     for (std::size_t group = 0; group < groups; ++group) {
       const auto number = write(other, group);
@@ -85,11 +86,9 @@ class Meeting {
     return world_.run_until(
         [this] {
           for (std::size_t member = 0; member < world_.size(); ++member) {
-            if (!world_.is_running(member)) return false;
-            const consensus::Replica& replica = world_.replica(member);
-            const bool is_ready = replica.status(world_.local(member)).unready.empty();
-            const consensus::LogId& log = replica.log();
-            if (!is_ready || log.is_nobody() || log != world_.replica(0).log()) return false;
+            if (!world_.why_not_ready(member).empty()) return false;
+            const consensus::LogId& log = world_.log(member)->replica().log();
+            if (log.is_nobody() || log != world_.log(0)->replica().log()) return false;
           }
           return true;
         },
@@ -103,10 +102,10 @@ class Meeting {
       registry::MemberSpec spec;
       spec.id = sample::client_id(++clients_);
       spec.address = "10.0.0.1:1";
-      world_.join(member, {.group = name_of(group), .member = spec}, 2s,
-                  [number](const auto& result) {
-                    if (result) *number = result->number;
-                  });
+      world_.log(member)->join({.group = name_of(group), .member = spec}, 2s,
+                               [number](const auto& result) {
+                                 if (result) *number = result->number;
+                               });
       if (world_.run_until([&] { return number->has_value(); }, 2s)) return *number;
     }
     return std::nullopt;
@@ -120,7 +119,7 @@ class Meeting {
 
   HighestNumbers highest_;
   Prng prng_;
-  AgreementWorld world_;
+  WholeCluster world_;
   std::size_t clients_ = 0;
 };
 

@@ -8,11 +8,12 @@
 #include <vector>
 
 #include "consensus/log.hpp"
+#include "member/effects.hpp"
 #include "registry/types.hpp"
 
 namespace rollcall::sim::agreement {
 
-/// One process of a member: the nth start.
+/// One LogProcess of a member: the nth start.
 struct Run {
   std::size_t member = 0;
   std::uint64_t start = 0;
@@ -38,6 +39,9 @@ class Observer {
   virtual void on_reset(Run) {}
   /// After each input, when all its effects are done.
   virtual void on_settled(Run) {}
+  /// The process of a member has started, with what it found on its disk.
+  virtual void on_member_start(std::size_t /*member*/) {}
+  virtual void on_member_effect(std::size_t /*member*/, const member::Effect&) {}
   /// Something that no code may do, whatever happens to it.
   virtual void on_broken(Run, const std::string&) {}
 };
@@ -70,6 +74,12 @@ class Observers final : public Observer {
   }
   void on_settled(Run run) override {
     tell([&](Observer& one) { one.on_settled(run); });
+  }
+  void on_member_start(std::size_t member) override {
+    tell([&](Observer& one) { one.on_member_start(member); });
+  }
+  void on_member_effect(std::size_t member, const member::Effect& effect) override {
+    tell([&](Observer& one) { one.on_member_effect(member, effect); });
   }
   void on_broken(Run run, const std::string& what) override {
     tell([&](Observer& one) { one.on_broken(run, what); });

@@ -11,13 +11,17 @@ namespace rollcall::sim::agreement {
 
 using namespace std::chrono_literals;
 
-Trial::Trial(const WorldOptions& options, const ClientOptions& clients)
+Trial::Trial(const WholeOptions& options, const ClientOptions& clients,
+             const PromiseOptions& promises)
     : world_(options, observers_),
       clients_(world_, checkers_, clients),
-      watchers_(world_, checkers_, hash_combine(options.seed, 1)) {
+      watchers_(world_, checkers_, hash_combine(options.seed, 1)),
+      operator_(world_, checkers_, hash_combine(options.seed, 2)),
+      promises_(world_, checkers_, promises) {
   checkers_.watch(world_, options);
   observers_.add(checkers_);
   observers_.add(watchers_);
+  observers_.add(operator_);
   watchers_.add(std::string(registry::cluster_group));
   for (std::size_t group = 0; group < clients.groups; ++group) {
     watchers_.add("g" + std::to_string(group));
@@ -32,10 +36,13 @@ void Trial::begin() {
   }
   clients_.begin();
   watchers_.begin();
+  promises_.begin();
 }
 
 void Trial::end(Duration limit) {
+  promises_.note_faults();
   world_.heal();
+  operator_.stop();
   clients_.calm_down();
   watchers_.stay();
   // A moment of agreement may be followed by news that were under way: it must last.
@@ -47,11 +54,12 @@ void Trial::end(Duration limit) {
     world_.run_for(lasting);
     is_over = missing().empty();
   }
-  if (!is_over) {
+  needs_recovery_ = !is_over && world_.has_lost_majority();
+  if (!is_over && !needs_recovery_) {
     checkers_.object("liveness", missing() + ", " + std::to_string(to_seconds(limit)) +
                                      " s after everything was healed" + text());
   }
-  use_all();
+  if (!needs_recovery_) use_all();
   checkers_.check_no_gaps();
   check_history();
 }
@@ -60,14 +68,15 @@ std::string Trial::text() const {
   std::string text;
   for (std::size_t member = 0; member < world_.size(); ++member) {
     text += "\n  " + world_.name(member) + ": ";
-    if (!world_.is_running(member)) {
+    if (world_.log(member) == nullptr) {
       text += "down";
       continue;
     }
-    const consensus::LogStatus status = world_.replica(member).status(world_.local(member));
-    text += status.role + ", term " + std::to_string(status.term) + ", leader " + status.leader +
-            ", commit " + std::to_string(status.commit) + ", applied " +
-            std::to_string(status.applied) + ", voters";
+    const consensus::LogStatus status = world_.log(member)->status();
+    text += std::string(to_text(world_.local(member).node().phase())) + ", " + status.role +
+            ", term " + std::to_string(status.term) + ", leader " + status.leader + ", commit " +
+            std::to_string(status.commit) + ", applied " + std::to_string(status.applied) +
+            ", voters";
     for (const std::string& voter : status.voters) text += " " + voter;
     text += ", learners";
     for (const std::string& learner : status.learners) text += " " + learner;
@@ -84,22 +93,23 @@ std::string Trial::missing() {
   std::string text = clients_.missing();
   if (text.empty()) text = watchers_.missing();
   if (text.empty()) text = missing_checks();
+  if (text.empty()) text = operator_.missing();
   return text;
 }
 
 std::string Trial::missing_of(std::size_t member) {
   const std::string& name = world_.name(member);
-  if (!world_.is_running(member)) return name + " does not run";
+  if (world_.log(member) == nullptr) return name + " does not run";
   const registry::Member* const known = checkers_.reference().cluster().find(name);
   if (known == nullptr) return name + " is not in the view";
   if (known->spec.life != world_.life(member)) return name + " is in the view with another life";
-  if (world_.registry(member).index() != checkers_.reference().index()) {
-    return name + " has applied index " + std::to_string(world_.registry(member).index()) + " of " +
-           std::to_string(checkers_.reference().index());
+  if (world_.log(member)->registry().index() != checkers_.reference().index()) {
+    return name + " has applied index " + std::to_string(world_.log(member)->registry().index()) +
+           " of " + std::to_string(checkers_.reference().index());
   }
-  if (world_.leadership(member).leader.empty()) return name + " knows no leader";
-  const consensus::LogId& log = world_.replica(member).log();
-  if (log.is_nobody() || log != world_.replica(0).log()) {
+  if (world_.log(member)->leadership().leader.empty()) return name + " knows no leader";
+  const consensus::LogId& log = world_.log(member)->replica().log();
+  if (log.is_nobody() || log != world_.log(0)->replica().log()) {
     return name + " has another log than " + world_.name(0);
   }
   if (!world_.leader()) return "nobody leads";
@@ -119,7 +129,7 @@ std::string Trial::missing_checks() {
   }
   std::set<std::pair<std::string, registry::LeaseName>> done;
   for (std::size_t member = 0; member < world_.size(); ++member) {
-    for (const auto& lease : world_.checks(member)) done.emplace(world_.name(member), lease);
+    for (const auto& lease : world_.log(member)->checks()) done.emplace(world_.name(member), lease);
   }
   return wanted == done ? "" : "checks are not done by those who are responsible";
 }
@@ -130,12 +140,13 @@ void Trial::use_all() {
   const std::size_t asked = 2 * world_.size();
   std::size_t answered = 0;
   for (std::size_t member = 0; member < world_.size(); ++member) {
+    if (world_.log(member) == nullptr) continue;
     registry::MemberSpec spec;
     spec.id = "last-" + std::to_string(member);
     spec.address = "10.0.0.1:1";
     const auto count = [&](const auto& result) { answered += result.has_value() ? 1U : 0U; };
-    world_.join(member, {.group = "last", .member = spec}, soon, count);
-    world_.read(member, soon, count);
+    world_.log(member)->join({.group = "last", .member = spec}, soon, count);
+    world_.log(member)->read(soon, count);
   }
   world_.run_for(soon + 1s);
   if (answered == asked) return;

@@ -11,26 +11,33 @@
 #include "sim/agreement/checkers.hpp"
 #include "sim/agreement/clients.hpp"
 #include "sim/agreement/observer.hpp"
+#include "sim/agreement/operator.hpp"
+#include "sim/agreement/promises.hpp"
 #include "sim/agreement/watchers.hpp"
-#include "sim/agreement/world.hpp"
+#include "sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
 
-/// A world with its clients, watchers and checkers.
+/// Whole members with their clients, watchers, operator and checkers.
 class Trial {
  public:
-  Trial(const WorldOptions& options, const ClientOptions& clients);
+  Trial(const WholeOptions& options, const ClientOptions& clients,
+        const PromiseOptions& promises = {});
 
-  [[nodiscard]] AgreementWorld& world() { return world_; }
+  [[nodiscard]] WholeCluster& world() { return world_; }
   [[nodiscard]] Checkers& checkers() { return checkers_; }
   [[nodiscard]] Clients& clients() { return clients_; }
 
-  /// Starts all members, a little apart, and then clients and watchers.
+  [[nodiscard]] Operator& operations() { return operator_; }
+  [[nodiscard]] Promises& promises() { return promises_; }
+
+  /// Starts all members, a little apart, and then clients, watchers and promises.
   void begin();
   /// Heals everything, and objects (`liveness`) to what is not as it must be within the limit:
   /// everybody is in the agreed view and has all of the log, clients are where they want to be,
   /// checks are done by whom they should be, watchers have seen everything, and a write and a read
-  /// through each member succeed. Then asks for linearizability.
+  /// through each member succeed. Then asks for linearizability. Nothing is expected of a log
+  /// that has lost its majority for good.
   void end(Duration limit = std::chrono::seconds(40));
   /// What the checkers object to, a line each that begins with the checker's name; empty: nothing.
   [[nodiscard]] std::string violations() const { return checkers_.text(); }
@@ -39,6 +46,7 @@ class Trial {
   /// that is no objection, and no proof either.
   [[nodiscard]] const std::string& undecided() const { return undecided_; }
 
+  [[nodiscard]] bool needs_recovery() const { return needs_recovery_; }
   /// Empty, or the first thing that is not yet as it must be in the end.
   [[nodiscard]] std::string missing();
 
@@ -52,10 +60,13 @@ class Trial {
 
   Observers observers_;
   Checkers checkers_;
-  AgreementWorld world_;
+  WholeCluster world_;
   Clients clients_;
   Watchers watchers_;
+  Operator operator_;
+  Promises promises_;
   std::string undecided_;
+  bool needs_recovery_ = false;
 };
 
 /// What a run came to, to see that runs reach what they are for.
@@ -69,11 +80,17 @@ struct TrialCounts {
   std::size_t renewed = 0;
   std::size_t reads = 0;
   std::uint64_t inputs = 0;
+  /// Of the operator.
+  std::size_t changes = 0;
+  std::size_t keys_removed = 0;
+  std::size_t promises_checked = 0;
+  Duration simulated{};
 };
 struct TrialResult {
   std::string violations;
   std::string undecided;  // Trial::undecided()
   TrialCounts counts;
+  bool needs_recovery = false;
 };
 
 /// A drawn world, drawn faults for a while, then peace. One seed, one course of events.

@@ -12,10 +12,10 @@ using namespace std::chrono_literals;
 
 namespace {
 
-WorldOptions draw_world(std::uint64_t seed, Prng& prng) {
+WholeOptions draw_world(std::uint64_t seed, Prng& prng) {
   constexpr std::array<std::size_t, 5> voters = {1, 3, 3, 3, 5};
   constexpr std::array<std::int64_t, 3> drifts = {0, 200, 20'000};
-  WorldOptions options;
+  WholeOptions options;
   options.seed = seed;
   options.members = 3 + prng.below(5);
   options.without_directory = prng.below(options.members - 2);
@@ -24,7 +24,7 @@ WorldOptions draw_world(std::uint64_t seed, Prng& prng) {
   options.snapshot_entries = 15 + prng.below(60);
   options.trailing_entries = prng.below(20);
   options.drift_ppm_max = drifts[prng.below(drifts.size())];
-  options.streams.delay_max = prng.between(200us, 10ms);
+  options.delay_max = prng.between(200us, 10ms);
   options.disk_delay_max = prng.between(100us, 5ms);
   return options;
 }
@@ -40,13 +40,13 @@ ClientOptions draw_clients(Prng& prng) {
 /// What befalls members, one after the other.
 class Faults {
  public:
-  Faults(AgreementWorld& world, Prng& prng) : world_(world), prng_(prng) {}
+  Faults(WholeCluster& world, Prng& prng) : world_(world), prng_(prng) {}
 
   void befall() {
     const std::size_t member = prng_.below(world_.size());
     switch (prng_.below(9)) {
       case 0:
-        return world_.crash(member);
+        return world_.crash(member, prng_.chance(0.3) ? Death::host : Death::process);
       case 8:
         return fail_power();
       case 1:
@@ -67,10 +67,7 @@ class Faults {
 
  private:
   void befall_process(std::size_t member) {
-    if (!world_.is_running(member)) {
-      const bool is_lost = prng_.chance(0.2) && world_.may_lose_directory(member);
-      return world_.restart(member, is_lost ? Directory::lost : Directory::kept);
-    }
+    if (!world_.is_running(member)) return world_.restart(member, draw_directory(member));
     switch (prng_.below(4)) {
       case 0:
         return world_.leave(member);
@@ -82,25 +79,39 @@ class Faults {
         return world_.pause(member);
     }
   }
+  /// A founder that remembers no log would begin another one.
+  Directory draw_directory(std::size_t member) {
+    if (!prng_.chance(0.3) || !world_.may_lose_log(member)) return Directory::kept;
+    const Machine& machine = world_.machine(member);
+    if (prng_.chance(0.5) && !machine.directory.log.is_nobody()) return Directory::log_lost;
+    return machine.begins_alone ? Directory::kept : Directory::lost;
+  }
+
   void befall_net(std::size_t member) {
     std::set<std::size_t> side = {member};
-    switch (prng_.below(4)) {
+    switch (prng_.below(6)) {
+      case 4:
+        return world_.block_udp(member);
+      case 5:
+        return world_.reject_udp(member);
       case 0:
         side.insert(prng_.below(world_.size()));
         return world_.partition(side);
       case 1:
-        return world_.net().cut(member, prng_.below(world_.size()));
+        return world_.cut(member, prng_.below(world_.size()));
       case 2:
-        return world_.net().mend_all();
+        return world_.mend_network();
       default:
-        return world_.net().set({.delay_max = prng_.between(100us, 60ms),
-                                 .breaks = prng_.chance(0.5) ? 0.0 : 0.02 * prng_.unit()});
+        const Duration delay_max = prng_.between(200us, 60ms);
+        return world_.degrade_network(delay_max, prng_.chance(0.5) ? 0.0 : 0.02 * prng_.unit());
     }
   }
   void befall_disk(std::size_t member) {
     VirtualDisk* const disk = world_.disk(member);
     if (disk == nullptr) return;
-    switch (prng_.below(4)) {
+    switch (prng_.below(5)) {
+      case 4:
+        return disk->set_hanging(true);
       case 0:
         return disk->set_full(true);
       case 1:
@@ -108,8 +119,7 @@ class Faults {
       case 2:
         return world_.set_disk_delay(prng_.between(100us, 60ms));
       default:
-        disk->set_failing(0);
-        return disk->set_full(false);
+        return disk->mend();
     }
   }
   /// One observer, or two, are wrong about a member for a while.
@@ -117,18 +127,20 @@ class Faults {
     for (std::size_t i = 1 + prng_.below(2); i > 0; --i) {
       // One after the other: what a call draws for its arguments has an order of the compiler's.
       const std::size_t observer = prng_.below(world_.size());
-      world_.detectors().accuse(observer, member, world_.now() + prng_.between(200ms, 3s));
+      world_.accuse(observer, member, world_.now() + prng_.between(200ms, 3s));
     }
   }
   /// Long enough for the others to go on without it, and for clients to wait for it.
   void pause_for_a_while(std::size_t member) {
     world_.pause(member);
-    world_.timeline().after(prng_.between(500ms, 4s), [this, member] { world_.resume(member); });
+    world_.after(prng_.between(500ms, 4s), [this, member] { world_.resume(member); });
   }
   /// All at once, so that only what is on disks is left.
   void fail_power() {
     if (prng_.chance(0.5)) return;
-    for (std::size_t member = 0; member < world_.size(); ++member) world_.crash(member);
+    for (std::size_t member = 0; member < world_.size(); ++member) {
+      world_.crash(member, Death::host);
+    }
     for (std::size_t member = 0; member < world_.size(); ++member) {
       if (prng_.chance(0.7)) world_.start(member);
     }
@@ -149,15 +161,15 @@ class Faults {
   }
   /// Else soon nothing would be left to go wrong.
   void recover(std::size_t member) {
-    world_.net().mend_all();
+    world_.mend_network();
     for (std::size_t one = 0; one < world_.size(); ++one) {
       if (!world_.is_running(one) && (one == member || prng_.chance(0.7))) world_.start(one);
       if (prng_.chance(0.7)) world_.resume(one);
-      if (world_.disk(one) != nullptr && prng_.chance(0.7)) world_.disk(one)->set_full(false);
+      if (world_.disk(one) != nullptr && prng_.chance(0.7)) world_.disk(one)->mend();
     }
   }
 
-  AgreementWorld& world_;
+  WholeCluster& world_;
   Prng& prng_;
 };
 
@@ -171,7 +183,11 @@ TrialCounts counts_of(Trial& trial) {
           .acknowledged = trial.clients().acknowledged(),
           .renewed = trial.clients().renewed(),
           .reads = trial.clients().reads(),
-          .inputs = trial.world().inputs()};
+          .inputs = checkers.inputs(),
+          .changes = trial.operations().changes(),
+          .keys_removed = trial.operations().keys_removed(),
+          .promises_checked = trial.promises().checks(),
+          .simulated = trial.world().now().time_since_epoch()};
 }
 
 }  // namespace
@@ -179,19 +195,23 @@ TrialCounts counts_of(Trial& trial) {
 TrialResult run_drawn_trial(std::uint64_t seed) {
   constexpr Duration faults_last = 15s;
   Prng prng(hash_combine(seed, 7));
-  const WorldOptions options = draw_world(prng.next(), prng);
+  const WholeOptions options = draw_world(prng.next(), prng);
   Trial trial(options, draw_clients(prng));
   trial.begin();
+  trial.operations().begin(150ms);
   trial.world().run_for(prng.between(200ms, 3s));
   Faults faults(trial.world(), prng);
   const Instant until = trial.world().now() + faults_last;
   while (trial.world().now() < until) {
+    trial.promises().note_faults();
     faults.befall();
     trial.world().run_for(prng.between(20ms, 500ms));
   }
   trial.end();
-  return {
-      .violations = trial.violations(), .undecided = trial.undecided(), .counts = counts_of(trial)};
+  return {.violations = trial.violations(),
+          .undecided = trial.undecided(),
+          .counts = counts_of(trial),
+          .needs_recovery = trial.needs_recovery()};
 }
 
 }  // namespace rollcall::sim::agreement

@@ -8,7 +8,7 @@ namespace rollcall::sim::agreement {
 
 void Watchers::begin() {
   come_and_go();
-  world_.timeline().after(std::chrono::milliseconds(150), [this] { begin(); });
+  world_.after(std::chrono::milliseconds(150), [this] { begin(); });
 }
 
 void Watchers::come_and_go() {
@@ -17,14 +17,14 @@ void Watchers::come_and_go() {
     if (watcher.at && !are_staying_ && prng_.chance(goes)) watcher.at.reset();
     if (watcher.at) continue;
     const std::size_t member = prng_.below(world_.size());
-    if (!world_.is_running(member) || world_.is_paused(member)) continue;
+    if (world_.log(member) == nullptr || world_.is_paused(member)) continue;
     watcher.at = world_.run(member);
     resume(watcher);
   }
 }
 
 void Watchers::resume(Watcher& watcher) {
-  const registry::Registry& registry = world_.registry(watcher.at->member);
+  const registry::Registry& registry = world_.log(watcher.at->member)->registry();
   const auto deltas = registry.deltas_since(watcher.group, watcher.last);
   if (deltas) {
     for (const registry::ViewDelta* delta : *deltas) show(watcher, *delta);

@@ -13,7 +13,7 @@
 #include "registry/types.hpp"
 #include "sim/agreement/checkers.hpp"
 #include "sim/agreement/observer.hpp"
-#include "sim/agreement/world.hpp"
+#include "sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -23,7 +23,7 @@ namespace rollcall::sim::agreement {
 /// number.
 class Watchers final : public Observer {
  public:
-  Watchers(AgreementWorld& world, Checkers& checkers, std::uint64_t seed)
+  Watchers(WholeCluster& world, Checkers& checkers, std::uint64_t seed)
       : world_(world),
         checkers_(checkers),
         prng_(seed) {}
@@ -52,7 +52,7 @@ class Watchers final : public Observer {
   void resume(Watcher& watcher);
   void show(Watcher& watcher, const registry::ViewDelta& delta);
 
-  AgreementWorld& world_;
+  WholeCluster& world_;
   Checkers& checkers_;
   Prng prng_;
   std::vector<Watcher> watchers_;

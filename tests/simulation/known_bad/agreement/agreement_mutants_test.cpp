@@ -12,24 +12,31 @@
 
 #include "consensus/mutants.hpp"
 #include "consensus/raft/mutants.hpp"
+#include "member/mutants.hpp"
 #include "registry/mutants.hpp"
+#include "sim/agreement/life.hpp"
 #include "sim/agreement/trial.hpp"
 
 namespace rollcall::sim::agreement {
 
 using Above = consensus::Mutant;
 using Below = consensus::raft::Mutant;
+using Whole = member::Mutant;
 using State = registry::Mutant;
 
-/// A mistake in one of the three rooms, and the checker that must object.
+/// A mistake in one of the rooms, and the checker that must object.
 struct KnownBad {
   State state = State::none;
   Above above = Above::none;
   Below below = Below::none;
+  Whole whole = Whole::none;
   std::string_view checker;
+  /// It shows in ordinary life, and not within the seconds of a drawn trial.
+  bool needs_life = false;
 
   [[nodiscard]] std::string name() const {
     if (state != State::none) return std::string(name_of_mutant(state));
+    if (whole != Whole::none) return std::string(name_of_mutant(whole));
     if (above != Above::none) return std::string(name_of_mutant(above));
     return std::string(name_of_mutant(below));
   }
@@ -56,10 +63,13 @@ constexpr KnownBad known_bad[] = {
     {.above = Above::reset_not_told, .checker = "views"},
     {.below = Below::reads_unconfirmed, .checker = "linearizability"},
     {.below = Below::acknowledges_unstored, .checker = "log"},
+    {.whole = Whole::followers_hide_the_log, .checker = "log", .needs_life = true},
+    {.whole = Whole::key_changes_forgotten, .checker = "liveness"},
+    {.whole = Whole::answers_before_writing, .checker = "durability"},
 };
-constexpr std::size_t own_mutants = mutant_count<State> + mutant_count<Above>;
+constexpr std::size_t own_mutants = mutant_count<State> + mutant_count<Above> + mutant_count<Whole>;
 constexpr std::size_t raft_mutants = 2;
-// Every mutant of these two rooms, but "none", has its row.
+// Every mutant of these three rooms, but "none", has its row.
 static_assert(std::size(known_bad) == own_mutants + raft_mutants);
 
 /// Some mistakes need a rare course of events.
@@ -68,16 +78,17 @@ constexpr std::uint64_t seeds_max = 1000;
 /// The mutants go when the test is over.
 class MutantGuard {
  public:
-  explicit MutantGuard(const KnownBad& known) { choose(known.state, known.above, known.below); }
-  ~MutantGuard() { choose(State::none, Above::none, Below::none); }
+  explicit MutantGuard(const KnownBad& known) { choose(known); }
+  ~MutantGuard() { choose({}); }
   MutantGuard(const MutantGuard&) = delete;
   MutantGuard& operator=(const MutantGuard&) = delete;
 
  private:
-  static void choose(State state, Above above, Below below) {
-    choose_mutant(state);
-    choose_mutant(above);
-    choose_mutant(below);
+  static void choose(const KnownBad& known) {
+    choose_mutant(known.state);
+    choose_mutant(known.above);
+    choose_mutant(known.below);
+    choose_mutant(known.whole);
   }
 };
 
@@ -93,7 +104,8 @@ TEST_P(AgreementMutants, AreObjectedTo) {
   const MutantGuard guard(GetParam());
   std::string last;
   for (std::uint64_t seed = 1; seed <= seeds_max; ++seed) {
-    last = run_drawn_trial(seed).violations;
+    last = GetParam().needs_life ? run_ordinary_life(seed, 5min).trial.violations
+                                 : run_drawn_trial(seed).violations;
     if (!has_objection_of(GetParam().checker, last)) continue;
     RecordProperty("seed", static_cast<int>(seed));
     return;

@@ -1,0 +1,233 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/agreement/log_process.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace rollcall::sim::agreement {
+
+using consensus::RequestToken;
+
+std::shared_ptr<LogProcess> LogProcess::create(Surroundings around, const Setup& setup) {
+  const Instant local = around.world.clock(around.host).local(around.world.now());
+  auto replica = consensus::Replica::create(member::replica_config(setup.replica, setup.directory),
+                                            around.disk.stored(), local);
+  if (replica) return std::make_shared<LogProcess>(std::move(around), setup, std::move(*replica));
+  around.observer.on_broken(around.run, "what the disk gave back was refused: " +
+                                            std::string(raft::to_text(replica.error())));
+  return nullptr;
+}
+
+LogProcess::LogProcess(Surroundings around, const Setup& setup, consensus::Replica replica)
+    : around_(std::move(around)),
+      setup_(setup),
+      clock_(around_.world.clock(around_.host)),
+      replica_(std::move(replica)),
+      agreement_(setup.agreement, local()),
+      copy_(setup.agreement.cluster) {}
+
+void LogProcess::start() {
+  around_.observer.on_start(around_.run);
+  settle();
+  search_voters();
+}
+
+// --- One input, and all that follows from it ---------------------------------------------------
+
+void LogProcess::give(Input input, From from) {
+  if (paused_since_ != never) {
+    held_.emplace_back(from, std::move(input));
+    return;
+  }
+  input();
+  settle();
+}
+
+Fabric::Task LogProcess::later(Input input) {
+  return [weak = weak_from_this(), input = std::move(input)] {
+    if (const auto self = weak.lock()) input();
+  };
+}
+
+template <class Call>
+void LogProcess::to_agreement(Call call) {
+  consensus::AgreementEffects effects;
+  call(local(), effects);
+  perform_all(effects);
+}
+
+void LogProcess::settle() {
+  give_events();
+  replica_.check_invariants();
+  agreement_.check_invariants();
+  const member::Advertisement now = member::advertisement_of(
+      replica_, member::members_expected(setup_.replica), setup_.votes_from_memory);
+  if (std::exchange(advertised_, now) != now) around_.command(now);
+  around_.observer.on_settled(around_.run);
+  arm_timer();
+}
+
+/// Each event's effects are performed before the next event is given.
+void LogProcess::give_events() {
+  while (!events_.empty()) {
+    consensus::LogEvent event = std::move(events_.front());
+    events_.pop_front();
+    if (const auto* const one = std::get_if<consensus::Committed>(&event)) {
+      around_.observer.on_committed(around_.run, *one);
+    } else if (const auto* const restored = std::get_if<consensus::Restored>(&event)) {
+      around_.observer.on_restored(around_.run, *restored);
+    } else if (const auto* const leadership = std::get_if<consensus::Leadership>(&event)) {
+      around_.observer.on_leadership(around_.run, *leadership);
+    } else if (const auto* const ended = std::get_if<consensus::Ended>(&event)) {
+      around_.on_ended(*ended);
+      continue;
+    }
+    to_agreement(
+        [&](auto now, auto& effects) { agreement_.on_log(std::move(event), now, effects); });
+  }
+}
+
+void LogProcess::arm_timer() {
+  const Instant due = std::min(replica_.next_deadline(), agreement_.next_deadline());
+  const Instant now = around_.world.now();
+  const Instant at = due <= local() ? now : clock_.world_time(due);
+  if (at >= timer_at_) return;
+  timer_at_ = at;
+  around_.world.after(at - now, later([this] { on_timer(); }));
+}
+
+void LogProcess::on_timer() {
+  constexpr std::size_t in_a_row_max = 1000;
+  const Instant moment = around_.world.now();
+  if (paused_since_ != never || moment < timer_at_) return;
+  timers_in_a_row_ = std::exchange(last_timer_, moment) == moment ? timers_in_a_row_ + 1 : 0;
+  if (timers_in_a_row_ > in_a_row_max) return broken("its deadline is always now");
+  timer_at_ = never;
+  give([this] {
+    to_replica([this](auto now, auto& effects) {
+      if (replica_.next_deadline() <= now) replica_.on_deadline(now, effects);
+    });
+    to_agreement([this](auto now, auto& effects) {
+      if (agreement_.next_deadline() <= now) agreement_.on_deadline(now, effects);
+    });
+  });
+}
+
+void LogProcess::search_voters() {
+  around_.world.after(member::voter_search_interval, later([this] { search_voters(); }));
+  if (paused_since_ != never || std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
+  std::vector<std::string> missed = member::missed_voters(status(), peers_);
+  if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
+}
+
+// --- Inputs ------------------------------------------------------------------------------------
+
+void LogProcess::on_peers(const consensus::Peers& peers) {
+  give([this, peers] {
+    peers_ = peers;
+    to_replica([this](auto now, auto& effects) { replica_.on_peers(peers_, now, effects); });
+    to_agreement([this](auto now, auto& effects) { agreement_.on_peers(peers_, now, effects); });
+  });
+}
+
+void LogProcess::on_frame(const std::string& from, consensus::Frame frame) {
+  give([this, from, frame = std::move(frame)]() mutable {
+    if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
+    if (member::is_for_agreement(frame)) {
+      to_agreement(
+          [&](auto now, auto& effects) { agreement_.on_frame(from, frame, now, effects); });
+    } else {
+      to_replica([&](auto now, auto& effects) {
+        replica_.on_frame(from, std::move(frame), now, effects);
+      });
+    }
+  });
+}
+
+void LogProcess::on_unreachable(const std::string& peer) {
+  give([this, peer] {
+    to_replica([&](auto now, auto& effects) { replica_.on_unreachable(peer, now, effects); });
+  });
+}
+
+void LogProcess::prepare_to_leave() {
+  give([this] {
+    to_replica([this](auto now, auto& effects) { replica_.prepare_to_leave(now, effects); });
+  });
+}
+
+void LogProcess::pause() {
+  paused_since_ = std::min(paused_since_, around_.world.now());
+}
+
+void LogProcess::resume() {
+  if (paused_since_ == never) return;
+  const Duration pause = around_.world.now() - std::exchange(paused_since_, never);
+  timer_at_ = never;
+  if (pause > registry::LeaseKeeper::lateness_min) agreement_.on_paused(pause, local());
+  // Streams of members and of clients are read side by side: either may come first.
+  const From first = around_.prng.chance(0.5) ? From::client : From::world;
+  auto held = std::exchange(held_, {});
+  std::ranges::stable_partition(held, [first](const auto& one) { return one.first == first; });
+  for (auto& [from, input] : held) give(std::move(input), from);
+  arm_timer();
+}
+
+// --- Clients -----------------------------------------------------------------------------------
+
+template <class Value, class Ask>
+void LogProcess::ask(Waiting<Value>& waiting, Duration timeout, Answer<Value> answer, Ask asked) {
+  const RequestToken token{++requests_};
+  waiting.emplace(token, std::move(answer));
+  give(
+      [this, token, timeout, asked = std::move(asked)] {
+        to_agreement([&](auto now, auto& effects) { asked(token, now + timeout, now, effects); });
+      },
+      From::client);
+}
+
+void LogProcess::join(registry::Join join, Duration timeout, Answer<registry::Result> answer) {
+  ask(writes_, timeout, std::move(answer),
+      [this, join = std::move(join)](auto token, auto&&... rest) {
+        agreement_.submit(token, join, rest...);
+      });
+}
+
+void LogProcess::leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer) {
+  ask(writes_, timeout, std::move(answer),
+      [this, leave = std::move(leave)](auto token, auto&&... rest) {
+        agreement_.submit(token, leave, rest...);
+      });
+}
+
+void LogProcess::remove(registry::MemberName member, Duration timeout,
+                        Answer<registry::Result> answer) {
+  ask(writes_, timeout, std::move(answer),
+      [this, member = std::move(member)](auto token, auto&&... rest) {
+        agreement_.submit_removal(token, member, rest...);
+      });
+}
+
+void LogProcess::read(Duration timeout, Answer<const registry::Registry*> answer) {
+  ask(reads_, timeout, std::move(answer), [this](auto&&... all) { agreement_.read(all...); });
+}
+
+void LogProcess::heartbeat(registry::MemberName member, Duration timeout,
+                           Answer<registry::Heartbeat> answer) {
+  ask(heartbeats_, timeout, std::move(answer),
+      [this, member = std::move(member)](auto token, auto&&... rest) {
+        agreement_.heartbeat(token, member, rest...);
+      });
+}
+
+void LogProcess::fail_check(const registry::LeaseName& lease) {
+  give(
+      [this, lease] {
+        to_agreement(
+            [&](auto now, auto& effects) { agreement_.on_check_failed(lease, now, effects); });
+      },
+      From::client);
+}
+
+}  // namespace rollcall::sim::agreement

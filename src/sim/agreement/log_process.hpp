@@ -1,0 +1,168 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <deque>
+#include <expected>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "consensus/coordinator/agreement.hpp"
+#include "member/commands.hpp"
+#include "member/log/log_rules.hpp"
+#include "sim/agreement/disk.hpp"
+#include "sim/agreement/observer.hpp"
+#include "sim/world.hpp"
+
+namespace rollcall::sim::agreement {
+
+/// What the agreement thread is in an agent: the replica and the agreement of one member, from its
+/// start to its end, or to the end of its log.
+///
+/// It performs effects as replica.hpp and agreement.hpp ask: each once, in order, before the next
+/// input. What is decided between them is member/log/log_rules.hpp.
+class LogProcess : public std::enable_shared_from_this<LogProcess> {
+ public:
+  template <class Value>
+  using Answer = std::function<void(const std::expected<Value, consensus::RequestFailure>&)>;
+
+  /// All of it outlives the process.
+  struct Surroundings {
+    World& world;
+    HostId host;
+    Run run;
+    Observer& observer;
+    Prng& prng;
+    VirtualDisk& disk;
+    /// Calls back when the disk has had its time for one write.
+    std::function<void(Fabric::Task)> after_write;
+    std::function<void(const std::string& to, ByteVector frame)> send;
+    std::function<void(member::Command)> command;
+    std::function<void(const consensus::Ended&)> on_ended;
+  };
+  struct Setup {
+    consensus::ReplicaConfig replica;
+    member::LogDirectory directory;
+    consensus::AgreementConfig agreement;
+    bool votes_from_memory = false;
+  };
+
+  /// Null if the disk has what no replica could have written; the observer is told.
+  static std::shared_ptr<LogProcess> create(Surroundings around, const Setup& setup);
+  LogProcess(Surroundings around, const Setup& setup, consensus::Replica replica);
+  void start();
+
+  void on_peers(const consensus::Peers& peers);
+  void on_frame(const std::string& from, consensus::Frame frame);
+  void on_unreachable(const std::string& peer);
+  void prepare_to_leave();
+  void pause();
+  void resume();
+
+  void join(registry::Join join, Duration timeout, Answer<registry::Result> answer);
+  void leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer);
+  void remove(registry::MemberName member, Duration timeout, Answer<registry::Result> answer);
+  void read(Duration timeout, Answer<const registry::Registry*> answer);
+  void heartbeat(registry::MemberName member, Duration timeout, Answer<registry::Heartbeat> answer);
+  void fail_check(const registry::LeaseName& lease);
+
+  [[nodiscard]] const consensus::Replica& replica() const { return replica_; }
+  [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
+  [[nodiscard]] const consensus::Leadership& leadership() const { return agreement_.leadership(); }
+  [[nodiscard]] consensus::LogStatus status() const { return replica_.status(local()); }
+  [[nodiscard]] const std::set<registry::LeaseName>& checks() const { return checks_; }
+
+ private:
+  enum class From : std::uint8_t { world, client };
+  using Input = std::function<void()>;
+  template <class Value>
+  using Waiting = std::map<consensus::RequestToken, Answer<Value>>;
+
+  [[nodiscard]] Instant local() const { return clock_.local(around_.world.now()); }
+  void give(Input input, From from = From::world);
+  /// If this process still runs then.
+  [[nodiscard]] Fabric::Task later(Input input);
+  template <class Call>
+  void to_replica(Call call);
+  template <class Call>
+  void to_agreement(Call call);
+  template <class Value, class Ask>
+  void ask(Waiting<Value>& waiting, Duration timeout, Answer<Value> answer, Ask asked);
+  template <class Value, class Result>
+  void answer(Waiting<Value>& waiting, consensus::RequestToken token, const Result& result);
+  void settle();
+  void give_events();
+  void arm_timer();
+  void on_timer();
+  void search_voters();
+  void broken(const std::string& what) const { around_.observer.on_broken(around_.run, what); }
+
+  // log_process_effects.cpp
+  void perform_all(consensus::ReplicaEffects& effects);
+  void perform_all(consensus::AgreementEffects& effects);
+  void perform(consensus::SendFrame& one) { send(one.to, one.frame); }
+  void perform(consensus::KeepLog& keep) { put(keep); }
+  void perform(raft::Store& store) { put(std::move(store)); }
+  void perform(raft::StoreChunk& chunk) { put(std::move(chunk)); }
+  void perform(consensus::SendRaftChunk& one);
+  void perform(raft::Apply& apply);
+  void perform(raft::RestoreSnapshot& restore);
+  void perform(raft::TakeSnapshot& take);
+  void perform(consensus::SendFetchedPiece& one);
+  void perform(consensus::GiveUpSnapshot& give_up);
+  void perform(consensus::LogEvent& event) { events_.push_back(std::move(event)); }
+  void perform(consensus::ProposeToLog& propose);
+  void perform(consensus::ReadFromLog& read);
+  void perform(consensus::SendToMember& one) { send(one.to, one.frame); }
+  void perform(consensus::Answered& answered);
+  void perform(consensus::ReadAnswered& answered);
+  void perform(consensus::HeartbeatAnswered& answered);
+  void perform(consensus::Changed& changed) const;
+  void perform(consensus::Reset& reset);
+  static void perform(consensus::LeaderNews&) {}
+  void perform(consensus::BeginCheck& begin);
+  void perform(consensus::EndCheck& end);
+  void perform(consensus::BeginNewLife& begin);
+  void send(const std::string& to, const consensus::Frame& frame) const;
+  void put(DiskWrite write);
+  void serve_disk();
+  void on_written(const VirtualDisk::Ended& ended);
+
+  Surroundings around_;
+  Setup setup_;
+  HostClock clock_;
+  consensus::Replica replica_;
+  consensus::Agreement agreement_;
+  /// The registry that snapshots are taken of.
+  registry::Registry copy_;
+  /// What the log has delivered and the agreement was not given yet.
+  std::deque<consensus::LogEvent> events_;
+  consensus::Peers peers_;
+  std::optional<member::Advertisement> advertised_;
+  std::set<registry::LeaseName> checks_;
+
+  std::uint64_t requests_ = 0;
+  Waiting<registry::Result> writes_;
+  Waiting<const registry::Registry*> reads_;
+  Waiting<registry::Heartbeat> heartbeats_;
+
+  Instant paused_since_ = never;
+  std::vector<std::pair<From, Input>> held_;  // what came while it was paused
+  Instant timer_at_ = never;
+  Instant last_timer_{};
+  std::size_t timers_in_a_row_ = 0;  // at the same moment
+};
+
+template <class Call>
+void LogProcess::to_replica(Call call) {
+  consensus::ReplicaEffects effects;
+  call(local(), effects);
+  perform_all(effects);
+}
+
+}  // namespace rollcall::sim::agreement

@@ -1,0 +1,181 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <utility>
+
+#include "sim/agreement/log_process.hpp"
+
+/// What the replica and the agreement ask of the world.
+namespace rollcall::sim::agreement {
+
+void LogProcess::perform_all(consensus::ReplicaEffects& effects) {
+  for (auto& effect : effects) std::visit([&](auto& one) { this->perform(one); }, effect);
+}
+
+void LogProcess::perform_all(consensus::AgreementEffects& effects) {
+  for (auto& effect : effects) std::visit([&](auto& one) { this->perform(one); }, effect);
+}
+
+// --- Streams -----------------------------------------------------------------------------------
+
+void LogProcess::send(const std::string& to, const consensus::Frame& frame) const {
+  ByteVector bytes;
+  consensus::encode_frame(frame, bytes);
+  if (bytes.size() > consensus::frame_bytes_max) {
+    broken("sends a frame of " + std::to_string(bytes.size()) + " bytes");
+  }
+  around_.send(to, std::move(bytes));
+}
+
+void LogProcess::perform(consensus::SendRaftChunk& one) {
+  auto& chunk = std::get<raft::InstallChunk>(one.head.message);
+  auto data = around_.disk.read(chunk.snapshot.last, chunk.offset, one.size);
+  if (!data) return;
+  chunk.data = std::move(*data);
+  send(one.to, one.head);
+}
+
+void LogProcess::perform(consensus::SendFetchedPiece& one) {
+  auto data = around_.disk.read(one.snapshot, one.offset, one.size);
+  if (!data) return;
+  one.reply.what = consensus::FetchedPiece{.snapshot = one.snapshot,
+                                           .size = around_.disk.data().size(),
+                                           .offset = one.offset,
+                                           .data = std::move(*data)};
+  send(one.to, one.reply);
+}
+
+// --- The disk ----------------------------------------------------------------------------------
+
+void LogProcess::put(DiskWrite write) {
+  const bool was_idle = around_.disk.is_idle();
+  around_.disk.put(std::move(write));
+  if (was_idle) serve_disk();
+}
+
+/// The disk writes on while the process is paused; only the answers wait.
+void LogProcess::serve_disk() {
+  around_.after_write(later([this] {
+    const VirtualDisk::Ended ended = around_.disk.end_write(around_.prng);
+    if (!around_.disk.is_idle()) serve_disk();
+    give([this, ended] { on_written(ended); });
+  }));
+}
+
+void LogProcess::on_written(const VirtualDisk::Ended& ended) {
+  to_replica([&](Instant now, consensus::ReplicaEffects& effects) {
+    if (const auto* const store = std::get_if<raft::Store>(&ended.write)) {
+      ended.is_stored ? replica_.on_stored(store->id, now, effects)
+                      : replica_.on_store_refused(store->id, now, effects);
+    } else if (const auto* const chunk = std::get_if<raft::StoreChunk>(&ended.write)) {
+      ended.is_stored ? replica_.on_chunk_stored(chunk->id, now, effects)
+                      : replica_.on_chunk_refused(chunk->id, now, effects);
+    } else if (const auto* const save = std::get_if<SaveSnapshot>(&ended.write)) {
+      ended.is_stored ? replica_.on_snapshot_saved(save->snapshot.size, now, effects)
+                      : replica_.on_snapshot_failed(now, effects);
+    }
+  });
+}
+
+void LogProcess::perform(raft::Apply& apply) {
+  for (raft::Index at = apply.first; at <= apply.last; at = raft::next(at)) {
+    const raft::Entry& entry = replica_.entry(at);
+    if (entry.kind != raft::EntryKind::command) continue;
+    const auto applied = copy_.apply({.term = raft::number(entry.term),
+                                      .index = raft::number(entry.index),
+                                      .command = entry.payload});
+    if (!applied) broken("the log has a command of a later version");
+  }
+}
+
+void LogProcess::perform(raft::RestoreSnapshot& restore) {
+  const VirtualDisk& disk = around_.disk;
+  const bool is_there = disk.snapshot() && disk.snapshot()->last == restore.snapshot.last;
+  auto restored = is_there ? registry::Registry::restore(disk.data(), setup_.agreement.cluster)
+                           : std::unexpected(registry::RestoreError::foreign);
+  if (!restored) {
+    return broken("its snapshot cannot be restored: " +
+                  std::string(registry::to_text(restored.error())));
+  }
+  copy_ = std::move(*restored);
+}
+
+void LogProcess::perform(raft::TakeSnapshot& take) {
+  SaveSnapshot save;
+  save.data = copy_.snapshot();
+  save.snapshot = {.last = take.last, .membership = take.membership, .size = save.data.size()};
+  put(std::move(save));
+}
+
+void LogProcess::perform(consensus::GiveUpSnapshot& give_up) {
+  const raft::Position last = give_up.snapshot.last;
+  if (!around_.disk.snapshot() || around_.disk.snapshot()->last != last) {
+    return broken("delivers a snapshot that is not on its disk");
+  }
+  events_.emplace_back(consensus::Restored{.term = raft::number(last.term),
+                                           .index = raft::number(last.index),
+                                           .snapshot = around_.disk.data()});
+}
+
+// --- Between the log and the agreement ---------------------------------------------------------
+
+void LogProcess::perform(consensus::ProposeToLog& propose) {
+  to_replica([&](Instant now, consensus::ReplicaEffects& effects) {
+    ByteVector command = std::move(propose.command);
+    if (propose.term == 0) return replica_.propose(propose.token, std::move(command), now, effects);
+    replica_.propose_as_leader(propose.token, std::move(command), propose.term, now, effects);
+  });
+}
+
+void LogProcess::perform(consensus::ReadFromLog& read) {
+  to_replica([&](auto now, auto& effects) { replica_.read(read.token, now, effects); });
+}
+
+// --- Answers, and what readers are told --------------------------------------------------------
+
+template <class Value, class Result>
+void LogProcess::answer(Waiting<Value>& waiting, consensus::RequestToken token,
+                        const Result& result) {
+  auto asked = waiting.extract(token);
+  asked.empty() ? broken("answers a request twice") : asked.mapped()(result);
+}
+
+void LogProcess::perform(consensus::Answered& answered) {
+  answer(writes_, answered.token, answered.result);
+}
+
+void LogProcess::perform(consensus::ReadAnswered& answered) {
+  if (answered.result) return answer(reads_, answered.token, &registry());
+  answer(reads_, answered.token, std::unexpected(answered.result.error()));
+}
+
+void LogProcess::perform(consensus::HeartbeatAnswered& answered) {
+  answer(heartbeats_, answered.token, answered.result);
+}
+
+void LogProcess::perform(consensus::Changed& changed) const {
+  around_.observer.on_changed(around_.run, changed.changes);
+}
+
+void LogProcess::perform(consensus::Reset&) {
+  checks_.clear();
+  around_.observer.on_reset(around_.run);
+}
+
+void LogProcess::perform(consensus::BeginCheck& begin) {
+  if (!checks_.insert(begin.lease).second)
+    broken("begins the check of " + begin.lease.id + " twice");
+}
+
+void LogProcess::perform(consensus::EndCheck& end) {
+  if (checks_.erase(end.lease) > 0) return;
+  broken("ends a check of " + end.lease.id + " that it has not begun");
+}
+
+void LogProcess::perform(consensus::BeginNewLife& begin) {
+  const auto self = std::ranges::find(peers_, setup_.agreement.self, &consensus::Peer::name);
+  if (self != peers_.end())
+    around_.command(core::BeginLifeCommand{self->life.id, begin.boot_above});
+}
+
+}  // namespace rollcall::sim::agreement

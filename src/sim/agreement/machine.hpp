@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "member/local_member.hpp"
+#include "sim/agreement/disk.hpp"
+#include "sim/agreement/log_process.hpp"
+
+namespace rollcall::sim::agreement {
+
+/// rollcall.db and raft.db.
+struct DataDirectory {
+  explicit DataDirectory(raft::VoterId voter) : raft_db(voter) {}
+
+  std::uint64_t boot = 0;
+  std::vector<Address> peers;
+  std::optional<core::VersionedSettings> settings;
+  member::ServiceRows services;
+  std::string key_changes;
+  consensus::LogId log;
+
+  /// Its faults are those of the whole disk.
+  VirtualDisk raft_db;
+  std::vector<consensus::EndedLog> ended;
+};
+
+/// A whole member's process, beside what the world has of it.
+struct WholeProcess {
+  Instant started{};
+  std::optional<Instant> joined = {};
+  seal::SharedKeys keys = nullptr;
+  /// Null between two logs.
+  std::shared_ptr<LogProcess> log = nullptr;
+  /// member::LogDirectory's.
+  consensus::LogId kept_log = {};
+  bool has_left_a_log = false;
+  /// As the member published them last.
+  consensus::Peers peers = {};
+  /// The members that its agreement is falsely told have failed, and until when.
+  std::map<std::string, Instant> accused = {};
+  std::optional<member::Persist> writing = {};
+  std::map<member::CommandId, std::function<void(const member::Outcome&)>> commands = {};
+  bool is_paused = false;
+  bool is_leaving = false;
+};
+
+/// A whole member's machine, with what outlives its processes.
+struct Machine {
+  /// Without one, each process begins with an empty `directory`, whose disk has no faults.
+  bool has_directory = true;
+  DataDirectory directory;
+  /// Counts the directories that it has had.
+  std::uint64_t directories = 1;
+  seal::SharedKeys key_file = nullptr;
+  bool begins_alone = false;
+  std::uint64_t log_starts = 0;
+  std::optional<WholeProcess> process = {};
+};
+
+}  // namespace rollcall::sim::agreement

@@ -1,0 +1,338 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "sim/agreement/whole_cluster.hpp"
+
+#include <algorithm>
+
+#include "base/check.hpp"
+#include "base/samples.hpp"
+#include "member/readiness.hpp"
+#include "sim/match.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+/// From one thread of an agent to another.
+constexpr Duration thread_hop = 20us;
+
+}  // namespace
+
+std::string draw_key(Prng& prng) {
+  seal::begin_sodium();
+  seal::Secret secret{};
+  for (unsigned char& byte : secret) byte = static_cast<unsigned char>(prng.next());
+  return seal::KeyRing({seal::Key(secret, "")}).file_text("");
+}
+
+WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
+    : options_(options),
+      observer_(observer),
+      prng_(options.seed),
+      world_({.seed = prng_.next(), .link = {.delay_max = options.delay_max}, .machines = this}),
+      links_(world_.fabric(), prng_.next(),
+             {.admits = [this](HostId from, HostId to) { return admits(from, to); },
+              .deliver = [this](HostId from, HostId to,
+                                const ByteVector& bytes) { deliver(from, to, bytes); },
+              .on_broken =
+                  [this](HostId from, HostId to) {
+                    if (auto* const sender = log(index_of(from)))
+                      sender->on_unreachable(world_.name(to));
+                  }}),
+      disk_delay_max_(options.disk_delay_max) {
+  ROLLCALL_CHECK(options.without_directory < options.members);
+  const auto keys = std::make_shared<const seal::KeyRing>(
+      seal::KeyRing::parse(draw_key(prng_), core::Config().cluster).value());
+  for (std::size_t member = 0; member < options.members; ++member) add_machine(member, keys);
+}
+
+void WholeCluster::add_machine(std::size_t member, const seal::SharedKeys& keys) {
+  core::Config config;
+  config.name = sample::host_name(member);
+  config.tags = {{"app.kubernetes.io/name", "rollcall"}};
+  member::add_version_tag(config.tags);
+  world_.add_host(std::move(config));
+  const std::int64_t range = options_.drift_ppm_max;
+  const std::size_t drawn = prng_.below(static_cast<std::size_t>(2 * range + 1));
+  world_.set_drift(host(member), static_cast<std::int64_t>(drawn) - range);
+  machines_.push_back({.has_directory = member + options_.without_directory < options_.members,
+                       .directory = DataDirectory(new_voter()),
+                       .key_file = keys,
+                       .begins_alone = options_.beginning == Beginning::each ||
+                                       (member == 0 && options_.beginning == Beginning::alone)});
+}
+
+void WholeCluster::in_process(std::size_t member, Duration delay,
+                              std::function<void(WholeProcess&)> call) {
+  after(delay, [this, member, run = world_.run(host(member)), call = std::move(call)] {
+    if (is_running(member) && world_.run(host(member)) == run) call(*machines_[member].process);
+  });
+}
+
+// --- What the member starts with, and asks for -------------------------------------------------
+
+void WholeCluster::complete(HostId host, member::Setup& setup) {
+  Machine& machine = machines_[index_of(host)];
+  DataDirectory& directory = machine.directory;
+  machine.process = {.started = now(), .keys = machine.key_file, .kept_log = directory.log};
+  setup.boot = ++directory.boot;
+  setup.keys = {.keys = machine.key_file, .has_file = true, .changes = directory.key_changes};
+  const std::string id(common_service);
+  setup.services = {{id, {.id = id, .name = id, .port = 9100}}};
+  setup.has_log = true;
+  setup.has_directory = machine.has_directory;
+  setup.saved_peers = directory.peers;
+  setup.saved_settings = directory.settings;
+  setup.saved_services = directory.services;
+}
+
+void WholeCluster::command(std::size_t member, member::Command command,
+                           std::function<void(const member::Outcome&)> done) {
+  if (!is_running(member)) return;
+  const member::CommandId id = done ? member::CommandId{++commands_} : member::unanswered;
+  if (done) machines_[member].process->commands.emplace(id, std::move(done));
+  in_process(member, thread_hop, [this, member, id, command = std::move(command)](WholeProcess&) {
+    world_.give(host(member), [id, command](const Turn& turn) {
+      turn.whole->on_command(id, command, turn.now, turn.effects);
+    });
+  });
+}
+
+void WholeCluster::perform(HostId host, member::Effect& effect) {
+  const std::size_t member = index_of(host);
+  WholeProcess& process = *machines_[member].process;
+  if (!process.joined && local(member).node().phase() == Phase::joined) process.joined = now();
+  observer_.on_member_effect(member, effect);
+  std::visit(Match{[&](const member::Persist& value) { persist(member, value); },
+                   [&](const member::Done& done) {
+                     const auto asker = process.commands.extract(done.id);
+                     if (asker.empty()) return observer_.on_broken(run(member), "answers twice");
+                     asker.mapped()(done.outcome);
+                   },
+                   [&](const member::UseKeys& use) { process.keys = use.keys; },
+                   [&](const member::PublishPeers& published) {
+                     process.peers = published.peers;
+                     in_process(member, thread_hop, [this, member](auto&) { give_peers(member); });
+                   },
+                   // The machine's program echoes queries, and its services have no checks.
+                   [&](const member::CallHandler& call) {
+                     command(member, member::HandlerLookup{call.call, true});
+                     command(member, member::HandlerResult{call.call,
+                                                           AnswerPart{call.query.payload, true}});
+                   },
+                   [](const auto&) {}},
+             std::as_const(effect));
+}
+
+bool WholeCluster::share_key(HostId one, HostId other) const {
+  if (!is_running(index_of(one)) || !is_running(index_of(other))) return true;
+  const seal::KeyRing& keys = *machine(index_of(other)).process->keys;
+  return std::ranges::any_of(machine(index_of(one)).process->keys->keys(),
+                             [&](const seal::Key& key) { return keys.find(key.id) != nullptr; });
+}
+
+// --- The disk ----------------------------------------------------------------------------------
+
+void WholeCluster::after_write(std::size_t member, Fabric::Task task) {
+  constexpr Duration fastest = 20us;
+  const bool is_hanging = machine(member).directory.raft_db.is_hanging();
+  const Duration delay = is_hanging ? 100ms : prng_.between(fastest, fastest + disk_delay_max_);
+  after(delay, [this, member, run = world_.run(host(member)), task = std::move(task)]() mutable {
+    if (!is_running(member) || world_.run(host(member)) != run) return;
+    machine(member).directory.raft_db.is_hanging() ? after_write(member, std::move(task)) : task();
+  });
+}
+
+void WholeCluster::persist(std::size_t member, const member::Persist& value) {
+  machines_[member].process->writing = value;
+  after_write(member, [this, member] {
+    const member::Persist written =
+        *std::exchange(machines_[member].process->writing, std::nullopt);
+    member::WriteResult result;
+    if (machine(member).directory.raft_db.refuses(prng_)) {
+      result = std::unexpected(Error{ErrorCode::storage, "No space left on device", "data-dir"});
+    } else {
+      store(member, written);
+    }
+    world_.give(host(member), [result](const Turn& turn) {
+      turn.whole->on_stored(result, turn.now, turn.effects);
+    });
+  });
+}
+
+void WholeCluster::store(std::size_t member, const member::Persist& value) {
+  DataDirectory& to = machines_[member].directory;
+  std::visit(
+      Match{[&](const core::PersistBoot& one) { to.boot = one.boot; },
+            [&](const core::PersistPeers& one) { to.peers = one.peers; },
+            [&](const core::PersistSettings& one) { to.settings = one.settings; },
+            [&](const member::PersistServices& one) { to.services = one.rows; },
+            [&](const member::PersistKeyFile& one) { machines_[member].key_file = one.keys; },
+            [&](const member::PersistKeyChanges& one) { to.key_changes = one.encoded; },
+            [&](const member::PersistLog& one) { to.log = one.log; }},
+      value);
+}
+
+// --- The log beside the member -----------------------------------------------------------------
+
+LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
+  const Machine& own = machine(member);
+  LogProcess::Setup setup;
+  consensus::ReplicaConfig& config = setup.replica;
+  config.self = name(member);
+  config.raft.snapshot_entries = options_.snapshot_entries;
+  config.raft.trailing_entries = options_.trailing_entries;
+  config.raft.chunk_bytes = 700;
+  config.raft.append_entries_max = 8;
+  config.raft.append_window = 4;
+  config.raft.promote_gap_max = 20;
+  config.fetch_bytes_max = 2000;
+  config.begins_alone = own.begins_alone;
+  if (options_.beginning == Beginning::each) config.begin_silence = 3s;
+  if (options_.beginning == Beginning::together && own.has_directory) {
+    config.bootstrap_expect = static_cast<std::uint16_t>(size() - options_.without_directory);
+  }
+  config.unix_seconds =
+      static_cast<std::uint64_t>(world_.wall_clock(host(member)).time_since_epoch() / 1s);
+  config.seed = prng_.next();
+  config.voters_wanted = options_.voters_wanted;
+  config.voter_replace_after = options_.voter_replace_after;
+
+  setup.directory = {.voter = own.directory.raft_db.voter(),
+                     .stored_log = own.directory.raft_db.log(),
+                     .kept_log = own.process->kept_log,
+                     .ended = own.directory.ended,
+                     .has_left_a_log = own.process->has_left_a_log};
+  setup.agreement.self = name(member);
+  setup.agreement.cluster = cluster_;
+  setup.agreement.session = prng_.life_id();
+  setup.votes_from_memory = !own.has_directory;
+  return setup;
+}
+
+void WholeCluster::start_log(std::size_t member) {
+  Machine& own = machines_[member];
+  ++own.log_starts;
+  own.process->log = LogProcess::create(
+      {.world = world_,
+       .host = host(member),
+       .run = run(member),
+       .observer = observer_,
+       .prng = prng_,
+       .disk = own.directory.raft_db,
+       .after_write = [this, member](Fabric::Task task) { after_write(member, std::move(task)); },
+       .send = [this, member](const std::string& to,
+                              ByteVector frame) { send(member, to, std::move(frame)); },
+       .command = [this, member](member::Command one) { command(member, std::move(one)); },
+       .on_ended = [this, member](const consensus::Ended& ended) { leave_log(member, ended); }},
+      log_setup(member));
+  if (!own.process->log) return;
+  own.process->log->start();
+  if (own.process->is_paused) own.process->log->pause();
+}
+
+void WholeCluster::end_log(std::size_t member) {
+  if (log(member) == nullptr) return;
+  machines_[member].process->log.reset();
+  machines_[member].directory.raft_db.crash(prng_);
+  observer_.on_end(run(member));
+}
+
+/// The process stays, and comes to the other log as a new voter.
+void WholeCluster::leave_log(std::size_t member, const consensus::Ended& ended) {
+  in_process(member, thread_hop, [this, member, ended](WholeProcess& process) {
+    end_log(member);
+    replace_raft_db(member);
+    if (ended.is_decided) machines_[member].directory.ended.push_back(ended.what);
+    process.has_left_a_log = !machine(member).directory.ended.empty();
+    start_log(member);
+    give_peers(member);
+  });
+}
+
+void WholeCluster::replace_raft_db(std::size_t member) {
+  VirtualDisk& raft_db = machines_[member].directory.raft_db;
+  lost_voters_.insert(raft_db.voter());
+  raft_db = VirtualDisk(new_voter());
+}
+
+void WholeCluster::give_peers(std::size_t member) {
+  WholeProcess& process = *machines_[member].process;
+  std::erase_if(process.accused, [this](const auto& one) { return one.second <= now(); });
+  if (process.peers.empty() || !process.log) return;
+  consensus::Peers peers = process.peers;
+  for (std::size_t subject = 0; subject < size(); ++subject) {
+    const auto found = std::ranges::find(peers, name(subject), &consensus::Peer::name);
+    consensus::Peer* const peer = found == peers.end() ? nullptr : &*found;
+    if (peer != nullptr && process.accused.contains(peer->name)) peer->state = LifeState::failed;
+    verdicts_.note(member, subject, peer, process.started, now());
+  }
+  process.log->on_peers(peers);
+}
+
+void WholeCluster::send(std::size_t member, const std::string& to, ByteVector frame) {
+  const auto target = find(to);
+  if (target && *target != member)
+    return links_.send(host(member), host(*target), std::move(frame));
+  observer_.on_broken(run(member), "sends to \"" + to + "\", who is no other member");
+}
+
+bool WholeCluster::admits(HostId from, HostId to) const {
+  if (!world_.is_running(from) || !world_.is_running(to) || !share_key(from, to)) return false;
+  const consensus::Peers& peers = machine(index_of(from)).process->peers;
+  const auto known = std::ranges::find(peers, world_.name(to), &consensus::Peer::name);
+  return known != peers.end() && parse_address(known->address) == world_.address(to) &&
+         world_.whole(to).admit(life(index_of(from)).id, world_.name(from), {}, {}).has_value();
+}
+
+void WholeCluster::deliver(HostId from, HostId to, const ByteVector& bytes) {
+  auto frame = consensus::decode_frame(bytes);
+  if (!frame) {
+    return observer_.on_broken(
+        run(index_of(from)), "its frame cannot be decoded: " + std::string(to_text(frame.error())));
+  }
+  if (auto* const receiver = log(index_of(to)))
+    receiver->on_frame(world_.name(from), std::move(*frame));
+}
+
+// --- Queries -----------------------------------------------------------------------------------
+
+std::optional<std::size_t> WholeCluster::find(std::string_view name) const {
+  for (std::size_t member = 0; member < size(); ++member) {
+    if (this->name(member) == name) return member;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::size_t> WholeCluster::leader() const {
+  std::optional<std::size_t> found;
+  std::uint64_t term = 0;
+  for (std::size_t member = 0; member < size(); ++member) {
+    if (log(member) == nullptr) continue;
+    const consensus::Leadership& known = log(member)->leadership();
+    if (known.term < term || (known.term == term && !known.is_leading)) continue;
+    term = known.term;
+    found = known.is_leading ? std::optional(member) : std::nullopt;
+  }
+  return found;
+}
+
+std::string WholeCluster::why_not_ready(std::size_t member) const {
+  if (log(member) == nullptr) return "it does not run";
+  const core::Node& node = local(member).node();
+  const bool may_bootstrap =
+      machine(member).begins_alone ||
+      (options_.beginning == Beginning::together && machine(member).has_directory);
+  const std::string why =
+      member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
+  return why.empty() ? log(member)->status().unready : why;
+}
+
+bool WholeCluster::answers_lookups(std::size_t member) const {
+  if (!is_running(member)) return false;
+  const WholeProcess& process = *machine(member).process;
+  return member::may_answer_lookups(
+      now() - process.started,
+      process.joined ? std::optional(now() - *process.joined) : std::nullopt);
+}
+
+}  // namespace rollcall::sim::agreement

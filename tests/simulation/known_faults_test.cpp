@@ -1,0 +1,110 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+//
+// Promises that today's member breaks (docs/simulator.md, "Known faults"). Each test expects the
+// objection. Once its fault is mended it fails, and is turned round.
+#include <gmock/gmock.h>
+
+#include "sim/agreement/trial.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+using testing::HasSubstr;
+
+class KnownFault : public testing::Test {
+ protected:
+  void SetUp() override {
+    trial_.begin();
+    ASSERT_TRUE(world_.run_until([this] { return trial_.missing().empty(); }, 20s));
+    world_.run_for(15s);
+    ASSERT_EQ(trial_.violations(), "");
+  }
+  [[nodiscard]] std::size_t cluster_leader() const {
+    return world_.find(world_.log(0)->registry().cluster().leader()->spec.id).value();
+  }
+  /// The first member with that role in the log.
+  [[nodiscard]] std::size_t with_role(std::string_view role, std::size_t from = 0) const {
+    while (world_.log(from)->status().role != role) ++from;
+    return from;
+  }
+  std::string after(Duration time) {
+    world_.run_for(time);
+    return trial_.violations();
+  }
+
+  Trial trial_{{.members = 5, .voter_replace_after = 30s},
+               {.clients = 0, .groups = 1},
+               {.excuses_known_faults = false}};
+  WholeCluster& world_ = trial_.world();
+};
+
+TEST_F(KnownFault, AVoterWhoseDiskHangsStaysReady) {
+  world_.disk(with_role("voter"))->set_hanging(true);
+
+  EXPECT_THAT(after(20s), HasSubstr("ready: "));
+}
+
+TEST_F(KnownFault, AMemberWithoutAPathToTheLeaderStaysReady) {
+  const std::size_t follower = with_role("follower");
+  world_.cut(follower, with_role("leader"));
+  world_.cut(with_role("leader"), follower);
+
+  EXPECT_THAT(after(20s), HasSubstr("ready: "));
+}
+
+TEST_F(KnownFault, ALeaderThatIsCutOffGoesOnNamingItself) {
+  world_.partition({cluster_leader()});
+
+  EXPECT_THAT(after(30s), HasSubstr("one-leader: "));
+}
+
+TEST_F(KnownFault, AnAgentWhoseNetworkComesLateSaysThatThereIsNoService) {
+  world_.partition({4});
+  world_.restart(4);
+
+  EXPECT_THAT(after(5s), HasSubstr("lookups: "));
+}
+
+TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoService) {
+  // Whom each of them reaches first is chance.
+  for (int restarts = 0; restarts < 30 && !trial_.violations().contains("lookups: "); ++restarts) {
+    for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
+    world_.run_for(20s);
+    world_.heal();
+    world_.run_for(15s);
+  }
+
+  EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
+}
+
+TEST_F(KnownFault, AFirewallThatRejectsDatagramsProvesARunningMemberDead) {
+  world_.reject_udp(4);
+
+  EXPECT_THAT(after(3s), HasSubstr("proven-dead: "));
+}
+
+TEST_F(KnownFault, AMemberWhoseAddressChangesWhileItRunsIsDeclaredDead) {
+  world_.world().move(WholeCluster::host(with_role("follower")), Address::v4(10, 0, 9, 9, 7420));
+
+  EXPECT_THAT(after(10s), HasSubstr("proven-dead: "));
+}
+
+/// No rule can win this one: the only other copy of the write is away.
+TEST_F(KnownFault, ADiskThatGoesBackToACopyLosesAWrite) {
+  const std::size_t leader = with_role("leader");
+  const std::size_t forgetful = with_role("voter");
+  const std::size_t absent = with_role("voter", forgetful + 1);
+  const DataDirectory copy = world_.machine(forgetful).directory;
+  world_.crash(absent);
+  world_.run_for(3s);
+
+  for (std::size_t member = 0; member < world_.size(); ++member) world_.crash(member);
+  world_.restart(forgetful, copy);
+  world_.restart(absent);
+
+  EXPECT_THAT(after(10s), HasSubstr("log: ")) << "without " << world_.name(leader);
+}
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
