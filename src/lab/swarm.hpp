@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 
+#include "lab/runner.hpp"
 #include "lab/scenario.hpp"
 
 /// Clusters and trouble that nobody thought of.
@@ -14,6 +15,10 @@ namespace rollcall::lab {
 /// A random cluster of 3 to 40 members, with random settings, a random network and random
 /// faults, then peace, after which all must agree. One seed, one scenario.
 Scenario draw_scenario(std::uint64_t seed);
+
+/// A random cluster of 3 to 7 whole members, with a log, disks, keys, services and clients, under
+/// random faults. Of the result, only the seed, the time and the violations are filled in.
+RunResult run_whole_members(std::uint64_t seed);
 
 struct ShrinkOptions {
   /// Whether a scenario still shows what is looked for.

@@ -8,6 +8,7 @@
 
 #include "base/prng.hpp"
 #include "lab/swarm.hpp"
+#include "sim/agreement/trial.hpp"
 
 namespace rollcall::lab {
 namespace {
@@ -210,6 +211,15 @@ class ScenarioDrawing {
 };
 
 }  // namespace
+
+RunResult run_whole_members(std::uint64_t seed) {
+  sim::agreement::TrialResult trial = sim::agreement::run_drawn_trial(seed);
+  RunResult result;
+  result.seed = seed;
+  result.simulated = trial.counts.simulated;
+  result.violations = std::move(trial.violations);
+  return result;
+}
 
 Scenario draw_scenario(std::uint64_t seed) {
   return ScenarioDrawing(seed).draw(seed);

@@ -61,7 +61,9 @@ void add_simulate_commands(CLI::App& program, Invocation& invocation) {
       add_command(program, "simulate", "Run a cluster in virtual time, with faults and checkers");
   auto options = std::make_shared<SimulateOptions>();
   simulate.add_option("scenario", options->scenario, "The scenario, YAML")->type_name("FILE");
-  simulate.add_option("--seed", options->seed, "The seed of the first run; default 1")
+  simulate
+      .add_option("--seed", options->seed,
+                  "The seed of the first run; default 1, and a random one with --swarm")
       ->check(whole_number(0, seed_max))
       ->type_name("N");
   simulate
@@ -79,6 +81,12 @@ void add_simulate_commands(CLI::App& program, Invocation& invocation) {
                   "Instead of a scenario, draw this many at random, one per seed")
       ->check(whole_number(1, runs_max))
       ->type_name("N");
+  simulate
+      .add_option("--only", options->only,
+                  "With --swarm: only clusters of whole members, or only the larger light ones")
+      ->check(CLI::IsMember({"whole", "light"}))
+      ->needs("--swarm")
+      ->type_name("KIND");
   simulate
       .add_option("--out", options->out,
                   "Directory for the shrunk scenarios of failing seeds; default: the current one")

@@ -22,6 +22,8 @@ struct SimulateOptions {
   std::string transcript = {};
 
   std::optional<std::size_t> swarm = {};
+  /// "whole" or "light": the one kind of cluster that the swarm runs; empty: both.
+  std::string only = {};
   /// Where the swarm writes the scenarios that fail.
   std::string out = ".";
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fstream>
 #include <iostream>
+#include <random>
 
 #include <nlohmann/json.hpp>
 
@@ -102,32 +103,50 @@ Json swarm_json(const SwarmResult& result) {
           {"failures", std::move(failures)}};
 }
 
+/// Short enough to type.
+std::uint64_t fresh_seed() {
+  return std::random_device()() % 1'000'000'000 + 1;
+}
+
+/// Adds the run to the result. Returns its failure; null if it holds.
+SwarmFailure* add_run(SwarmResult& result, lab::RunResult run) {
+  result.simulated += run.simulated;
+  return run.holds() ? nullptr : &result.failures.emplace_back(SwarmFailure{.run = std::move(run)});
+}
+
+void run_seed(std::uint64_t seed, const SimulateOptions& options, SwarmResult& result,
+              ProgressLine& progress) {
+  SwarmFailure* failure = nullptr;
+  if (options.only != "light") failure = add_run(result, lab::run_whole_members(seed));
+  if (failure == nullptr && options.only != "whole") {
+    failure = add_run(result, lab::run_scenario(lab::draw_scenario(seed), {.seed = seed}));
+    const bool shrinks = failure != nullptr && result.failures.size() <= shrunk_max;
+    const auto made = shrinks ? make_small(*failure, options, progress) : Outcome<void>();
+    if (!made) {
+      // What was found counts more than the file.
+      failure->file.clear();
+      progress.hide();
+      std::cerr << "rollcall: simulate: " << made.error().why << "; " << made.error().todo << '\n';
+    }
+  }
+  if (failure == nullptr) return;
+  progress.hide();
+  if (!options.json) print_failure(*failure);
+}
+
 }  // namespace
 
 Outcome<ExitCode> simulate_swarm(const SimulateOptions& options) {
-  SwarmResult result{.first = options.seed.value_or(1), .count = *options.swarm};
+  SwarmResult result{.first = options.seed.value_or(fresh_seed()), .count = *options.swarm};
   ProgressLine progress;
   for (std::size_t i = 0; i < result.count; ++i) {
     const std::uint64_t seed = result.first + i;
     progress.show(static_cast<double>(i) / static_cast<double>(result.count),
                   "seed " + std::to_string(seed) + ", " + std::to_string(result.failures.size()) +
                       " failures");
-    lab::RunResult run = lab::run_scenario(lab::draw_scenario(seed), {.seed = seed});
-    result.simulated += run.simulated;
-    if (run.holds()) continue;
-    SwarmFailure& failure = result.failures.emplace_back(SwarmFailure{.run = std::move(run)});
-    if (result.failures.size() <= shrunk_max) {
-      if (const auto made = make_small(failure, options, progress); !made) {
-        // What was found counts more than the file.
-        failure.file.clear();
-        progress.hide();
-        std::cerr << "rollcall: simulate: " << made.error().why << "; " << made.error().todo
-                  << '\n';
-      }
-    }
-    progress.hide();
-    if (!options.json) print_failure(failure);
+    run_seed(seed, options, result, progress);
   }
+  progress.hide();
   options.json ? print_json(swarm_json(result)) : print_swarm(result);
   return result.failures.empty() ? ExitCode::done : ExitCode::refused;
 }

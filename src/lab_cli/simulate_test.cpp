@@ -151,12 +151,21 @@ TEST_F(SimulateTest, ExplainsMisuse) {
 }
 
 TEST(SimulateSwarmTest, TellsHowManyHold) {
-  const Result result = simulate({"--swarm", "3"});
+  const Result result = simulate({"--swarm", "3", "--seed", "1"});
 
   EXPECT_EQ(result.status, 0) << result.out;
   EXPECT_THAT(result.out, StartsWith("3 clusters, "));
   EXPECT_THAT(result.out, HasSubstr(" of virtual time, seeds 1 to 3: all hold\n"));
-  EXPECT_EQ(nlohmann::json::parse(simulate({"--swarm", "3", "--json"}).out).at("clusters"), 3);
+}
+
+TEST(SimulateSwarmTest, BeginsWithAFreshSeedEachTime) {
+  const auto run = [] {
+    return nlohmann::json::parse(simulate({"--swarm", "2", "--only", "whole", "--json"}).out);
+  };
+  const nlohmann::json first = run();
+
+  EXPECT_EQ(first.at("clusters"), 2);
+  EXPECT_NE(first.at("first_seed"), run().at("first_seed"));
 }
 
 TEST(SimulateTextTest, ShowsAboutThreeDigits) {
