@@ -28,8 +28,9 @@ rollcall_room(core DEPENDS wire schema)
 rollcall_room(registry DEPENDS base)
 rollcall_room(consensus DEPENDS registry)
 rollcall_room(seal DEPENDS base LINKS sodium)
+rollcall_room(os)
 rollcall_room(member DEPENDS core consensus seal)
-rollcall_room(runtime DEPENDS member PCH asio
+rollcall_room(runtime DEPENDS member os PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     OpenSSL::SSL ${rollcall_nghttp2})
 
@@ -47,7 +48,7 @@ target_link_libraries(rollcall_library INTERFACE "$<LINK_ONLY:rollcall_runtime>"
 if(ROLLCALL_PROGRAMS)
   rollcall_room(documents DEPENDS base LINKS rollcall_yaml)
   rollcall_room(charts DEPENDS base)
-  rollcall_room(launcher DEPENDS base LINKS nlohmann_json::nlohmann_json Threads::Threads)
+  rollcall_room(launcher DEPENDS base os LINKS nlohmann_json::nlohmann_json Threads::Threads)
   rollcall_room(http DEPENDS runtime PCH asio
                 LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
   rollcall_room(discovery DEPENDS runtime PCH asio LINKS Boost::headers Threads::Threads resolv)

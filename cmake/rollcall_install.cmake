@@ -17,7 +17,7 @@ install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT license)
 
 # --- the library -------------------------------------------------------------------------------
 # In the order in which a linker wants them.
-set(rooms runtime member core consensus registry seal wire schema base)
+set(rooms runtime member core consensus registry seal os wire schema base)
 list(TRANSFORM rooms PREPEND rollcall_ OUTPUT_VARIABLE room_targets)
 install(DIRECTORY include/rollcall DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT library
         FILES_MATCHING PATTERN "*.hpp")

@@ -21,6 +21,7 @@ ROOMS = {
     "schema": {"base", "schema", "rollcall"},
     "wire": {"base", "wire"},
     "seal": {"base", "seal"},
+    "os": {"os"},
     "core": {"base", "schema", "wire", "core", "rollcall"},
     "registry": {"base", "registry"},
     "consensus": {"base", "registry", "consensus"},
@@ -34,8 +35,8 @@ ROOMS = {
     "lab": {"base", "schema", "wire", "core", "documents", "charts", "sim", "lab"},
     "runtime": {
         "base", "schema", "wire", "core", "registry", "consensus", "runtime", "rollcall",
-        "seal", "member"},
-    "launcher": {"base", "launcher"},
+        "seal", "os", "member"},
+    "launcher": {"base", "launcher", "os"},
     "http": {"base", "http", "runtime", "rollcall"},
     "discovery": {"base", "discovery", "runtime", "rollcall"},
     "agent": {
@@ -44,7 +45,7 @@ ROOMS = {
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
-        "seal", "terminal"},
+        "os", "seal", "terminal"},
     "lab_cli": {"base", "lab", "lab_cli", "terminal"},
     "rollcall": {"rollcall"},
 }

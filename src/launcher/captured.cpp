@@ -5,40 +5,21 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <optional>
 #include <string_view>
 
 #include <fcntl.h>
-#include <spawn.h>
 #include <sys/mman.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "launcher/system.hpp"
 #include "launcher/tools.hpp"
+#include "os/spawn.hpp"
 
 namespace rollcall::launcher {
 namespace {
 
 constexpr off_t complaint_bytes_max = 4096;
-
-/// What the child has instead of this program's descriptors, freed at the end.
-class FileActions {
- public:
-  FileActions() { posix_spawn_file_actions_init(&actions_); }
-  ~FileActions() { posix_spawn_file_actions_destroy(&actions_); }
-  FileActions(const FileActions&) = delete;
-  FileActions& operator=(const FileActions&) = delete;
-
-  void open_null(int as) {
-    posix_spawn_file_actions_addopen(&actions_, as, "/dev/null", O_RDONLY, 0);
-  }
-  /// A descriptor that is handed on as itself loses its close-on-exec flag.
-  void hand_on(int from, int as) { posix_spawn_file_actions_adddup2(&actions_, from, as); }
-  [[nodiscard]] const posix_spawn_file_actions_t* get() const { return &actions_; }
-
- private:
-  posix_spawn_file_actions_t actions_{};
-};
 
 std::string read_all(int from, std::size_t kept_max, bool* is_cut = nullptr) {
   std::string text;
@@ -51,13 +32,6 @@ std::string read_all(int from, std::size_t kept_max, bool* is_cut = nullptr) {
     if (is_cut != nullptr && length > kept_max - text.size()) *is_cut = true;
     text.append(buffer.data(), std::min(length, kept_max - text.size()));
   }
-}
-
-int wait_for(pid_t pid) {
-  int status = 0;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
 }  // namespace
@@ -91,21 +65,21 @@ std::expected<Captured, std::string> capture(const CapturePlan& plan) {
   const Descriptor read_end(ends[0]);
   Descriptor write_end(ends[1]);
 
-  FileActions files;
-  plan.input < 0 ? files.open_null(STDIN_FILENO) : files.hand_on(plan.input, STDIN_FILENO);
-  files.hand_on(write_end.get(), STDOUT_FILENO);
-  files.hand_on(complaints.get(), STDERR_FILENO);
-  if (plan.kept >= 0) files.hand_on(plan.kept, plan.kept);
-  pid_t pid = 0;
-  const int error = ::posix_spawn(&pid, program->c_str(), files.get(), nullptr,
-                                  pointers(plan.command).data(), pointers(plan.environment).data());
-  if (error != 0) {
-    return std::unexpected("cannot run " + program->string() + ": " + error_text(error));
+  const auto child =
+      os::spawn({.program = *program,
+                 .arguments = plan.command,
+                 .environment = plan.environment,
+                 .input = plan.input < 0 ? os::null_fd : plan.input,
+                 .output = write_end.get(),
+                 .error = complaints.get(),
+                 .passed_fd = plan.kept < 0 ? std::nullopt : std::optional(plan.kept)});
+  if (!child) {
+    return std::unexpected("cannot run " + program->string() + ": " + error_text(child.error()));
   }
   write_end.close();
   Captured captured;
   captured.out = read_all(read_end.get(), plan.out_max, &captured.is_cut);
-  captured.status = wait_for(pid);
+  captured.status = os::wait_for_exit(*child);
   const off_t length = ::lseek(complaints.get(), 0, SEEK_END);
   ::lseek(complaints.get(), std::max<off_t>(length - complaint_bytes_max, 0), SEEK_SET);
   captured.complaint = read_all(complaints.get(), complaint_bytes_max);

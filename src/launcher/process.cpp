@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "launcher/process.hpp"
 
-#include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
@@ -10,7 +9,6 @@
 #include <sstream>
 
 #include <fcntl.h>
-#include <linux/close_range.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -71,64 +69,6 @@ std::optional<ProcStat> stat_of(const ProcessIdentity& process) {
   return stat;
 }
 
-void reset_signals() {
-  sigset_t none;
-  sigemptyset(&none);
-  sigprocmask(SIG_SETMASK, &none, nullptr);
-  for (const int signal : {SIGPIPE, SIGINT, SIGTERM, SIGHUP, SIGCHLD}) std::signal(signal, SIG_DFL);
-}
-
-/// A pipe whose ends no program inherits.
-struct Pipe {
-  static std::optional<Pipe> create() {
-    std::array<int, 2> ends{};
-    if (pipe2(ends.data(), O_CLOEXEC) != 0) return std::nullopt;
-    return std::optional<Pipe>(std::in_place, ends[0], ends[1]);
-  }
-  Pipe(int read, int write) : read_end(read), write_end(write) {}
-
-  Descriptor read_end;
-  Descriptor write_end;
-};
-
-/// What the child needs, as memory that it need not allocate.
-struct ChildPlan {
-  const char* program;
-  char* const* arguments;
-  char* const* environment;
-  int log;
-};
-
-/// In the child, between fork and exec: only calls that are safe there. Waits for the word to go
-/// on, which does not come if the parent ends. Tells the parent what failed through the other
-/// pipe, which a successful exec closes.
-[[noreturn]] void become(const ChildPlan& plan, Pipe& release, const Pipe& report) {
-  release.write_end.close();
-  char word = 0;
-  if (read(release.read_end.get(), &word, sizeof word) != sizeof word) _exit(127);
-  setsid();
-  reset_signals();
-  const int null = ::open("/dev/null", O_RDONLY);
-  if (null >= 0 && dup2(null, STDIN_FILENO) >= 0 && dup2(plan.log, STDOUT_FILENO) >= 0 &&
-      dup2(plan.log, STDERR_FILENO) >= 0) {
-    close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
-    execve(plan.program, plan.arguments, plan.environment);
-  }
-  const int error = errno;
-  static_cast<void>(write(report.write_end.get(), &error, sizeof error) == 0);
-  _exit(127);
-}
-
-/// Lets the child go on, and learns how that went: half a sentence if it did not.
-std::optional<std::string> let_go(Pipe& release, Pipe& report) {
-  report.write_end.close();
-  const char word = 1;
-  static_cast<void>(write(release.write_end.get(), &word, sizeof word) == 0);
-  int error = 0;
-  if (read(report.read_end.get(), &error, sizeof error) <= 0) return std::nullopt;
-  return error_text(error);
-}
-
 std::string ending_text(int status) {
   if (WIFEXITED(status)) return "exit status " + std::to_string(WEXITSTATUS(status));
   const int signal = WTERMSIG(status);
@@ -184,57 +124,38 @@ std::expected<ProcessIdentity, std::string> spawn(const SpawnPlan& plan) {
   if (!log.valid()) {
     return std::unexpected("cannot write " + plan.log_file.string() + ": " + error_text(errno));
   }
-  auto release = Pipe::create();
-  auto report = Pipe::create();
-  if (!release || !report) return std::unexpected("cannot create a pipe: " + error_text(errno));
-  const std::vector<char*> arguments = pointers(plan.arguments);
-  const std::vector<char*> environment = pointers(plan.environment);
-
-  const pid_t pid = fork();
-  if (pid < 0) return std::unexpected("cannot start a process: " + error_text(errno));
-  if (pid == 0) {
-    become({.program = plan.program.c_str(),
-            .arguments = arguments.data(),
-            .environment = environment.data(),
-            .log = log.get()},
-           *release, *report);
-  }
-  const std::optional<ProcStat> stat = read_stat(pid);
-  ProcessIdentity process{
-      .pid = pid, .start_ticks = stat ? stat->start_ticks : 0, .boot_id = boot_id()};
+  ProcessIdentity process;
   std::optional<std::string> failure;
-  if (!stat) {
-    failure = "it exited before it was recorded";
-  } else if (plan.record) {
-    failure = plan.record(process);
-  }
-  if (failure) {
-    release->write_end.close();
-  } else if (const auto error = let_go(*release, *report)) {
-    failure = "cannot run " + plan.program.string() + ": " + *error;
-  }
-  if (!failure) return process;
-  waitpid(pid, nullptr, 0);
-  return std::unexpected(*failure);
+  const auto record = [&](pid_t pid) {
+    const std::optional<ProcStat> stat = read_stat(pid);
+    process = {.pid = pid, .start_ticks = stat ? stat->start_ticks : 0, .boot_id = boot_id()};
+    if (!stat) {
+      failure = "it exited before it was recorded";
+    } else if (plan.record) {
+      failure = plan.record(process);
+    }
+    return !failure;
+  };
+  const auto child = os::spawn({.program = plan.program,
+                                .arguments = plan.arguments,
+                                .environment = plan.environment,
+                                .input = os::null_fd,
+                                .output = log.get(),
+                                .error = log.get(),
+                                .group = os::ProcessGroup::session,
+                                .isolation = os::Isolation::full,
+                                .approve = record});
+  if (child) return process;
+  return std::unexpected(
+      failure.value_or("cannot run " + plan.program.string() + ": " + error_text(child.error())));
 }
 
 std::expected<int, std::string> run(const std::vector<std::string>& command,
                                     const std::vector<std::string>& environment) {
-  const std::vector<char*> arguments = pointers(command);
-  const std::vector<char*> variables = pointers(environment);
-  const pid_t pid = fork();
-  if (pid < 0) return std::unexpected("cannot start a process: " + error_text(errno));
-  if (pid == 0) {
-    environ = const_cast<char**>(variables.data());
-    execvp(arguments[0], arguments.data());
-    const std::string message = command[0] + ": " + error_text(errno) + "\n";
-    static_cast<void>(write(STDERR_FILENO, message.data(), message.size()) == 0);
-    _exit(errno == ENOENT ? 127 : 126);
-  }
-  int status = 0;
-  while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  const auto child = os::spawn(
+      {.arguments = command, .environment = environment, .exec_failure = os::ExecFailure::printed});
+  if (!child) return std::unexpected("cannot start a process: " + error_text(child.error()));
+  return os::wait_for_exit(*child);
 }
 
 bool can_listen(const std::string& address) {
@@ -252,12 +173,6 @@ bool can_listen(const std::string& address) {
   const bool is_taken = !is_free && errno == EADDRINUSE;
   ::close(fd);
   return !is_taken;
-}
-
-std::vector<std::string> current_environment() {
-  std::vector<std::string> list;
-  for (char** variable = environ; *variable != nullptr; ++variable) list.emplace_back(*variable);
-  return list;
 }
 
 std::filesystem::path own_program() {

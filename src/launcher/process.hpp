@@ -11,6 +11,8 @@
 #include <string_view>
 #include <vector>
 
+#include "os/spawn.hpp"
+
 namespace rollcall::launcher {
 
 /// One process and no other, however often its number is given away again: the number, when it
@@ -75,8 +77,7 @@ std::expected<int, std::string> run(const std::vector<std::string>& command,
 /// address.
 bool can_listen(const std::string& address);
 
-/// This program's own environment as "NAME=value".
-std::vector<std::string> current_environment();
+using os::current_environment;
 
 /// The file of the running program, for starting more of it.
 std::filesystem::path own_program();

@@ -20,6 +20,7 @@
 #include "cli/lead/group_lead_signals.hpp"
 #include "cli/lead/group_lead_standing.hpp"
 #include "http/client.hpp"
+#include "os/spawn.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -41,13 +42,10 @@ bool may_be_granted_later(const Failure& failure) {
 std::vector<std::string> command_environment(const GroupPlace& place) {
   constexpr std::array<std::string_view, 3> own = {
       "ROLLCALL_GROUP=", "ROLLCALL_VIEW=", "ROLLCALL_ID="};
-  std::vector<std::string> list;
-  for (char** variable = environ; *variable != nullptr; ++variable) {
-    const std::string_view text = *variable;
-    const bool is_own =
-        std::ranges::any_of(own, [text](std::string_view name) { return text.starts_with(name); });
-    if (!is_own) list.emplace_back(text);
-  }
+  std::vector<std::string> list = os::current_environment();
+  std::erase_if(list, [&own](const std::string& text) {
+    return std::ranges::any_of(own, [&](std::string_view name) { return text.starts_with(name); });
+  });
   list.push_back("ROLLCALL_GROUP=" + place.group);
   list.push_back("ROLLCALL_ID=" + place.id);
   return list;

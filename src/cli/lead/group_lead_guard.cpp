@@ -23,6 +23,7 @@
 #include "cli/lead/child_command.hpp"
 #include "cli/lead/descendants.hpp"
 #include "launcher/system.hpp"
+#include "os/spawn.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -167,7 +168,7 @@ class Guard {
         stopped(WSTOPSIG(status));
         continue;
       }
-      status_ = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+      status_ = os::exit_code_of(status);
       command_->return_terminal();
     }
   }

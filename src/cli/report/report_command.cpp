@@ -10,7 +10,6 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
-#include <spawn.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -22,6 +21,7 @@
 #include "cli/report/output.hpp"
 #include "cli/report/recorder.hpp"
 #include "launcher/system.hpp"
+#include "os/spawn.hpp"
 #include "terminal/checks.hpp"
 
 /// report: a running cluster, measured.
@@ -53,24 +53,18 @@ Failure failure(ExitCode code, std::string why, std::string todo) {
 /// stderr, where it does not disturb the report.
 Outcome<void> run_command(const std::vector<std::string>& command,
                           const std::function<bool()>& is_over) {
-  posix_spawn_file_actions_t actions{};
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
-  const std::vector<char*> words = launcher::pointers(command);
-  pid_t pid = 0;
-  const int error = posix_spawnp(&pid, words.front(), &actions, nullptr, words.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) {
+  const auto child = os::spawn({.arguments = command, .output = STDERR_FILENO});
+  if (!child) {
     return std::unexpected(
         failure(ExitCode::refused,
-                "'" + command.front() + "' cannot be run: " + launcher::error_text(error),
+                "'" + command.front() + "' cannot be run: " + launcher::error_text(child.error()),
                 "name a command that ends the process of --crash"));
   }
   int status = 0;
-  while (waitpid(pid, &status, WNOHANG) == 0) {
+  while (waitpid(*child, &status, WNOHANG) == 0) {
     if (is_over()) {
-      ::kill(pid, SIGKILL);
-      waitpid(pid, &status, 0);
+      ::kill(*child, SIGKILL);
+      os::wait_for_exit(*child);
       return {};
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(1));

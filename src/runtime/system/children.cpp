@@ -23,19 +23,19 @@ OwnChildren& own_children() {
 
 }  // namespace
 
-OwnChild::OwnChild(const std::function<int(pid_t&)>& start) {
+OwnChild::OwnChild(const std::function<std::expected<pid_t, int>()>& start) {
   OwnChildren& own = own_children();
   // Held while it starts: it may end before its number is known here.
   const std::lock_guard lock(own.mutex);
-  error_ = start(pid_);
-  if (error_ == 0) own.pids.insert(pid_);
+  child_ = start();
+  if (child_) own.pids.insert(*child_);
 }
 
 OwnChild::~OwnChild() {
-  if (error_ != 0) return;
+  if (!child_) return;
   OwnChildren& own = own_children();
   const std::lock_guard lock(own.mutex);
-  own.pids.erase(pid_);
+  own.pids.erase(*child_);
 }
 
 void reap_inherited_children() {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <expected>
 #include <functional>
 
 #include <sys/types.h>
@@ -17,18 +18,17 @@ namespace rollcall::runtime {
 /// A process that this program started, until somebody has waited for it.
 class OwnChild {
  public:
-  /// `start` sets the process id, and returns 0 or an error of errno(3), which error() then gives.
-  explicit OwnChild(const std::function<int(pid_t&)>& start);
+  /// `start` returns the process id, or an error of errno(3), which error() then gives.
+  explicit OwnChild(const std::function<std::expected<pid_t, int>()>& start);
   ~OwnChild();
   OwnChild(const OwnChild&) = delete;
   OwnChild& operator=(const OwnChild&) = delete;
 
-  [[nodiscard]] pid_t pid() const { return pid_; }
-  [[nodiscard]] int error() const { return error_; }
+  [[nodiscard]] pid_t pid() const { return child_.value_or(0); }
+  [[nodiscard]] int error() const { return child_ ? 0 : child_.error(); }
 
  private:
-  pid_t pid_ = 0;
-  int error_ = 0;
+  std::expected<pid_t, int> child_;
 };
 
 /// Collects the exit status of inherited children that have ended. Those that OwnChild started are

@@ -11,10 +11,11 @@
 namespace rollcall::runtime {
 namespace {
 
-int start_and_end(pid_t& pid) {
-  pid = ::fork();
+std::expected<pid_t, int> start_and_end() {
+  const pid_t pid = ::fork();
   if (pid == 0) ::_exit(7);
-  return pid < 0 ? errno : 0;
+  if (pid < 0) return std::unexpected(errno);
+  return pid;
 }
 
 /// Waits until it has ended, and leaves its exit status where it is.
@@ -29,8 +30,7 @@ bool has_status(pid_t pid) {
 }
 
 TEST(Children, AreReapedUnlessThisProgramStartedThem) {
-  pid_t inherited = 0;
-  ASSERT_EQ(start_and_end(inherited), 0);
+  const pid_t inherited = start_and_end().value();
   await_end(inherited);
 
   reap_inherited_children();

@@ -11,14 +11,13 @@
 #include <utility>
 #include <vector>
 
-#include <fcntl.h>
 #include <poll.h>
-#include <spawn.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/text.hpp"
+#include "os/spawn.hpp"
 #include "runtime/system/children.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/system/unique_fd.hpp"
@@ -35,57 +34,20 @@ CommandResult command_failure(std::string_view what, int error) {
   return {.exit_code = {}, .output = std::string(what) + ": " + std::strerror(error)};
 }
 
-/// This process's environment without the cluster's key, terminated by a null pointer.
-std::vector<char*> environment_without_key() {
-  std::vector<char*> variables;
-  for (char** entry = environ; entry != nullptr && *entry != nullptr; ++entry) {
-    if (!std::string_view(*entry).starts_with("ROLLCALL_KEY=")) variables.push_back(*entry);
-  }
-  variables.push_back(nullptr);
-  return variables;
+std::expected<pid_t, int> spawn_shell(const std::string& line, int channel) {
+  std::vector<std::string> environment = os::current_environment();
+  std::erase_if(environment,
+                [](const std::string& variable) { return variable.starts_with("ROLLCALL_KEY="); });
+  // Without isolation, sockets of this process would stay open as long as the command runs.
+  return os::spawn({.program = "/bin/sh",
+                    .arguments = {"sh", "-c", line},
+                    .environment = std::move(environment),
+                    .input = channel,
+                    .output = channel,
+                    .error = channel,
+                    .group = os::ProcessGroup::own,
+                    .isolation = os::Isolation::full});
 }
-
-/// What posix_spawn(3) is told, freed at the end.
-class SpawnPlan {
- public:
-  explicit SpawnPlan(int channel) {
-    posix_spawn_file_actions_init(&actions_);
-    for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-      posix_spawn_file_actions_adddup2(&actions_, channel, standard);
-    }
-    // Sockets of this process would stay open as long as the command runs.
-    posix_spawn_file_actions_addclosefrom_np(&actions_, STDERR_FILENO + 1);
-    posix_spawnattr_init(&attributes_);
-    sigset_t none;
-    sigset_t all;
-    sigemptyset(&none);
-    sigfillset(&all);
-    posix_spawnattr_setsigmask(&attributes_, &none);
-    posix_spawnattr_setsigdefault(&attributes_, &all);
-    posix_spawnattr_setpgroup(&attributes_, 0);
-    posix_spawnattr_setflags(
-        &attributes_, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP);
-  }
-  ~SpawnPlan() {
-    posix_spawn_file_actions_destroy(&actions_);
-    posix_spawnattr_destroy(&attributes_);
-  }
-  SpawnPlan(const SpawnPlan&) = delete;
-  SpawnPlan& operator=(const SpawnPlan&) = delete;
-
-  /// Returns 0, or an error of errno(3).
-  int run(std::string line, pid_t& pid) const {
-    std::string shell = "sh";
-    std::string flag = "-c";
-    const std::array<char*, 4> words = {shell.data(), flag.data(), line.data(), nullptr};
-    return ::posix_spawn(&pid, "/bin/sh", &actions_, &attributes_, words.data(),
-                         environment_without_key().data());
-  }
-
- private:
-  posix_spawn_file_actions_t actions_{};
-  posix_spawnattr_t attributes_{};
-};
 
 /// A command that has been started.
 class RunningCommand {
@@ -186,7 +148,7 @@ CommandResult run_command(const CommandPlan& plan, int stop) {
   }
   UniqueFd ours(ends[0]);
   UniqueFd theirs(ends[1]);
-  const OwnChild child([&](pid_t& pid) { return SpawnPlan(theirs.get()).run(plan.line, pid); });
+  const OwnChild child([&] { return spawn_shell(plan.line, theirs.get()); });
   if (child.error() != 0) return command_failure("it cannot be started", child.error());
   theirs.reset();
   return RunningCommand(child.pid(), std::move(ours), plan).await(plan.timeout, stop);
