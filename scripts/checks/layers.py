@@ -53,10 +53,11 @@ ROOMS = {
 INNER_ROOMS = {
     "runtime/system": {"system"},
     "runtime/tls": {"tls"},
+    "runtime/http": {"http", "system", "tls"},
     "runtime/storage": {"storage", "system"},
-    "runtime/network": {"network", "system", "tls"},
+    "runtime/network": {"network", "http", "system", "tls"},
     "runtime/agreement": {"agreement", "network", "storage", "system"},
-    "runtime/etcd": {"etcd", "agreement", "system", "tls"},
+    "runtime/etcd": {"etcd", "agreement", "http", "system", "tls"},
     "runtime/node": {"node", "agreement", "network", "storage", "system"},
     "runtime/embedding": {
         "embedding", "node", "etcd", "agreement", "network", "storage", "system"},
@@ -67,7 +68,8 @@ PURE = {"base", "schema", "wire", "core", "registry", "consensus", "member", "si
 PARTIES = {
     "boost": {
         "runtime/agreement", "runtime/embedding", "runtime/etcd", "runtime/network",
-        "runtime/node", "runtime/system", "runtime/tls", "http", "discovery", "agent", "cli"},
+        "runtime/node", "runtime/system", "runtime/tls", "http", "discovery", "agent", "cli",
+        "runtime/http"},
     "sodium.h": {"seal"},
     "sqlite3.h": {"runtime/storage"},
     "nghttp2/nghttp2.h": {"runtime/network"},

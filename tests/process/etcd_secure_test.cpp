@@ -8,7 +8,7 @@
 #include "base/sample_names_test.hpp"
 #include "process/etcd_members.hpp"
 #include "runtime/etcd/api.hpp"
-#include "runtime/etcd/http_link.hpp"
+#include "runtime/etcd/transport.hpp"
 
 /// etcd with users, and with TLS.
 namespace rollcall::runtime::etcd {
@@ -88,9 +88,11 @@ class EtcdTlsLibraryTest : public EtcdMembers {
   /// Lets only "root" in, with the password "all".
   void turn_users_on() {
     const EtcdConfig config = config_of(options());
-    const auto link = make_http_link(io, *make_tls(config));
+    std::shared_ptr<runtime::HttpConnection> link;
     bool is_open = false;
     ASSERT_TRUE(test::eventually([&] {
+      if (link) link->close();
+      link = runtime::make_http_connection(io, *make_tls(config));
       link->open(config.servers.front(), 1s, [&](auto opened) { is_open = opened.has_value(); });
       return until([&] { return is_open; }, 1s);
     }));
@@ -99,8 +101,8 @@ class EtcdTlsLibraryTest : public EtcdMembers {
                                      {"user/grant", R"({"user":"root","role":"root"})"},
                                      {"enable", "{}"}}) {
       std::optional<unsigned> status;
-      link->ask({.path = std::string("/v3/auth/") + path, .body = body}, 5s,
-                [&](auto answer) { status = answer ? answer->status : 0; });
+      link->request(gateway_request(std::string("/v3/auth/") + path, body), 5s,
+                    [&](auto answer) { status = answer ? answer->status : 0; });
       ASSERT_TRUE(until([&] { return status.has_value(); }));
       ASSERT_EQ(200U, *status) << path;
     }

@@ -125,9 +125,9 @@ void Client::attempt(const CallPtr& call) {
     idle_.pop_back();
     return prepare(call);
   }
-  call->link = make_http_link(io_, tls_);
+  call->link = make_http_connection(io_, tls_);
   call->link->open(servers_[server_], std::min(connect_timeout, call->attempt_timeout),
-                   scope_.wrap([this, call](const std::expected<void, HttpFailure>& opened) {
+                   scope_.wrap([this, call](const std::expected<void, HttpError>& opened) {
                      if (!opened) return on_link_failure(call, opened.error());
                      prepare(call);
                    }));
@@ -140,14 +140,15 @@ void Client::prepare(const CallPtr& call) {
 }
 
 void Client::ask_version(const CallPtr& call) {
-  call->link->ask({.path = "/version"}, call->attempt_timeout,
-                  scope_.wrap([this, call](const std::expected<HttpAnswer, HttpFailure>& answer) {
-                    if (!answer) return on_link_failure(call, answer.error());
-                    on_version(call, *answer);
-                  }));
+  call->link->request(
+      gateway_request("/version"), call->attempt_timeout,
+      scope_.wrap([this, call](const std::expected<HttpResponse, HttpError>& answer) {
+        if (!answer) return on_link_failure(call, answer.error());
+        on_version(call, *answer);
+      }));
 }
 
-void Client::on_version(const CallPtr& call, const HttpAnswer& answer) {
+void Client::on_version(const CallPtr& call, const HttpResponse& answer) {
   const std::optional<std::string> version = read_version(answer.body);
   if (!version) {
     const bool is_name_refused = answer.status == misdirected_status;
@@ -169,14 +170,15 @@ void Client::authenticate(const CallPtr& call) {
     return;
   }
   is_authenticating_ = true;
-  call->link->ask({.path = "/v3/auth/authenticate", .body = authenticate_json(user_, password_)},
-                  call->attempt_timeout,
-                  scope_.wrap([this, call](const std::expected<HttpAnswer, HttpFailure>& answer) {
-                    on_authenticated(call, answer);
-                  }));
+  call->link->request(
+      gateway_request("/v3/auth/authenticate", authenticate_json(user_, password_)),
+      call->attempt_timeout,
+      scope_.wrap([this, call](const std::expected<HttpResponse, HttpError>& answer) {
+        on_authenticated(call, answer);
+      }));
 }
 
-void Client::on_authenticated(const CallPtr& call, std::expected<HttpAnswer, HttpFailure> answer) {
+void Client::on_authenticated(const CallPtr& call, std::expected<HttpResponse, HttpError> answer) {
   is_authenticating_ = false;
   if (!answer) {
     on_no_token(call, answer.error());
@@ -189,15 +191,15 @@ void Client::on_authenticated(const CallPtr& call, std::expected<HttpAnswer, Htt
   end_authentication();
 }
 
-void Client::on_no_token(const CallPtr& call, const HttpFailure& failure) {
+void Client::on_no_token(const CallPtr& call, const HttpError& failure) {
   const bool is_idle_link = call->is_reused;
-  if (!failure.was_closed || is_idle_link) return on_link_failure(call, failure);
+  if (!was_closed_unanswered(failure) || is_idle_link) return on_link_failure(call, failure);
   give_server_up(call,
                  {.why = "closes the connection when asked for a token; some versions do so if the "
                          "user or password is wrong, or if authentication is disabled"});
 }
 
-void Client::on_user_refused(const CallPtr& call, const HttpAnswer& answer) {
+void Client::on_user_refused(const CallPtr& call, const HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   if (refusal && says_users_are_off(*refusal)) {
     is_open_ = true;
@@ -217,14 +219,14 @@ void Client::end_authentication() {
 
 void Client::send(const CallPtr& call) {
   call->token = token_;
-  call->link->ask({.path = call->path, .body = call->body, .token = token_}, call->attempt_timeout,
-                  scope_.wrap([this, call](std::expected<HttpAnswer, HttpFailure> answer) {
-                    if (!answer) return on_link_failure(call, answer.error());
-                    on_answer(call, *std::move(answer));
-                  }));
+  call->link->request(gateway_request(call->path, call->body, token_), call->attempt_timeout,
+                      scope_.wrap([this, call](std::expected<HttpResponse, HttpError> answer) {
+                        if (!answer) return on_link_failure(call, answer.error());
+                        on_answer(call, *std::move(answer));
+                      }));
 }
 
-void Client::on_answer(const CallPtr& call, HttpAnswer answer) {
+void Client::on_answer(const CallPtr& call, HttpResponse answer) {
   // A stream's error may come with status 200.
   if (answer.status != ok_status || answer.body.starts_with("{\"error\"")) {
     return on_refusal(call, answer);
@@ -234,7 +236,7 @@ void Client::on_answer(const CallPtr& call, HttpAnswer answer) {
   finish(call, std::move(answer.body));
 }
 
-void Client::on_refusal(const CallPtr& call, const HttpAnswer& answer) {
+void Client::on_refusal(const CallPtr& call, const HttpResponse& answer) {
   const std::optional<Refusal> refusal = read_refusal(answer.body);
   const Cure cure = refusal ? cure_of(*refusal) : Cure::other_server;
   if (cure == Cure::new_token && drop_token(call)) return prepare(call);
@@ -256,15 +258,15 @@ bool Client::drop_token(const CallPtr& call) {
   return true;
 }
 
-void Client::on_link_failure(const CallPtr& call, const HttpFailure& failure) {
+void Client::on_link_failure(const CallPtr& call, const HttpError& failure) {
   // Servers close connections that nobody uses, and those of some versions do so in place of
   // refusing a token.
   const bool may_be_token = !call->is_reused && !call->token.empty();
-  if (failure.was_closed && (call->is_reused || (may_be_token && drop_token(call)))) {
+  if (was_closed_unanswered(failure) && (call->is_reused || (may_be_token && drop_token(call)))) {
     drop_link(call);
     return attempt(call);
   }
-  give_server_up(call, {.why = failure.what});
+  give_server_up(call, {.why = error_text(failure)});
 }
 
 void Client::give_server_up(const CallPtr& call, const ServerFault& fault) {
@@ -350,28 +352,26 @@ void Client::watch(const std::string& key, const std::string& end, Revision sinc
                    std::function<void(WatchNews)> news, std::function<void(std::string)> ended) {
   unwatch();
   watch_ended_ = std::move(ended);
-  watch_ = make_http_link(io_, tls_);
-  const HttpRequest request{
-      .path = "/v3/watch", .body = watch_json(key, end, since), .token = token_};
-  watch_->open(
-      servers_[server_], connect_timeout,
-      watch_scope_.wrap([this, request, news = std::move(news), round = round_,
-                         server = server_](const std::expected<void, HttpFailure>& opened) {
-        if (opened) return begin_watch(request, news);
-        next_server(round, server, {.why = opened.error().what});
-        end_watch(opened.error().what);
-      }));
+  watch_ = make_http_connection(io_, tls_);
+  const HttpRequest request = gateway_request("/v3/watch", watch_json(key, end, since), token_);
+  watch_->open(servers_[server_], connect_timeout,
+               watch_scope_.wrap([this, request, news = std::move(news), round = round_,
+                                  server = server_](const std::expected<void, HttpError>& opened) {
+                 if (opened) return begin_watch(request, news);
+                 next_server(round, server, {.why = error_text(opened.error())});
+                 end_watch(error_text(opened.error()));
+               }));
 }
 
 void Client::begin_watch(const HttpRequest& request, std::function<void(WatchNews)> news) {
-  watch_->follow(request, 3s,
-                 watch_scope_.wrap([this, news = std::move(news)](std::string_view line) {
-                   std::optional<WatchNews> read = read_watch(line);
-                   if (read) return news(*std::move(read));
-                   const auto refusal = read_refusal(line);
-                   end_watch(refusal ? refusal->message : "a line that etcd's API does not define");
-                 }),
-                 watch_scope_.wrap([this](const std::string& why) { end_watch(why); }));
+  read_lines(*watch_, request, 3s,
+             watch_scope_.wrap([this, news = std::move(news)](std::string_view line) {
+               std::optional<WatchNews> read = read_watch(line);
+               if (read) return news(*std::move(read));
+               const auto refusal = read_refusal(line);
+               end_watch(refusal ? refusal->message : "a line that etcd's API does not define");
+             }),
+             watch_scope_.wrap([this](const std::string& why) { end_watch(why); }));
 }
 
 void Client::end_watch(std::string why) {

@@ -18,9 +18,9 @@
 #include "base/time.hpp"
 #include "runtime/etcd/api.hpp"
 #include "runtime/etcd/config.hpp"
-#include "runtime/etcd/http_link.hpp"
 #include "runtime/etcd/refusals.hpp"
 #include "runtime/etcd/scope.hpp"
+#include "runtime/etcd/transport.hpp"
 
 namespace rollcall::runtime::etcd {
 
@@ -86,24 +86,24 @@ class Client {
  private:
   struct Call;
   using CallPtr = std::shared_ptr<Call>;
-  using LinkPtr = std::shared_ptr<HttpLink>;
+  using LinkPtr = std::shared_ptr<HttpConnection>;
   using Faults = std::map<std::size_t, ServerFault>;  // by server
 
   void call(std::string path, std::string body, const Patience& patience, Done<std::string> done);
   void attempt(const CallPtr& call);
   void prepare(const CallPtr& call);
   void ask_version(const CallPtr& call);
-  void on_version(const CallPtr& call, const HttpAnswer& answer);
+  void on_version(const CallPtr& call, const HttpResponse& answer);
   void authenticate(const CallPtr& call);
-  void on_authenticated(const CallPtr& call, std::expected<HttpAnswer, HttpFailure> answer);
-  void on_no_token(const CallPtr& call, const HttpFailure& failure);
-  void on_user_refused(const CallPtr& call, const HttpAnswer& answer);
+  void on_authenticated(const CallPtr& call, std::expected<HttpResponse, HttpError> answer);
+  void on_no_token(const CallPtr& call, const HttpError& failure);
+  void on_user_refused(const CallPtr& call, const HttpResponse& answer);
   void end_authentication();
   void send(const CallPtr& call);
-  void on_answer(const CallPtr& call, HttpAnswer answer);
-  void on_refusal(const CallPtr& call, const HttpAnswer& answer);
+  void on_answer(const CallPtr& call, HttpResponse answer);
+  void on_refusal(const CallPtr& call, const HttpResponse& answer);
   bool drop_token(const CallPtr& call);
-  void on_link_failure(const CallPtr& call, const HttpFailure& failure);
+  void on_link_failure(const CallPtr& call, const HttpError& failure);
   void give_server_up(const CallPtr& call, const ServerFault& fault);
   void finish(const CallPtr& call, std::expected<std::string, Failure> result);
   void keep_link(const CallPtr& call);

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "runtime/etcd/api.hpp"
-#include "runtime/etcd/http_link.hpp"
+#include "runtime/http/codec.hpp"
 
 /// What etcd means by an answer other than the one that was asked for.
 ///
@@ -34,6 +34,6 @@ struct ServerFault {
   /// It runs and answers, but an operator must set it up differently.
   bool is_setup = false;
 };
-ServerFault fault_in(const HttpAnswer& answer);
+ServerFault fault_in(const HttpResponse& answer);
 
 }  // namespace rollcall::runtime::etcd

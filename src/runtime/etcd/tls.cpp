@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <utility>
 
-#include "runtime/etcd/http_link.hpp"
+#include "runtime/etcd/transport.hpp"
 
 namespace rollcall::runtime::etcd {
 namespace {

@@ -40,6 +40,13 @@ TEST(HttpQuestionTest, SaysWhatIsNoAnswer) {
   EXPECT_THAT(hear("SSH-2.0-OpenSSH_9.2\r\n\r\n"), StartsWith("ill: no HTTP answer: "));
 }
 
+TEST(HttpQuestionTest, JudgesALargeAnswerByItsHead) {
+  const auto question = make_http_question(target("http://web/"));
+
+  EXPECT_EQ(text(question->hear("HTTP/1.1 200 OK\r\nContent-Length: 9000000\r\n\r\n")),
+            "well: status 200");
+}
+
 /// A frame of HTTP/2 for the first stream, or the connection: RFC 9113, section 4.1.
 std::string frame(char type, char flags, bool is_of_stream, const std::string& content) {
   return "\0\0"s + static_cast<char>(content.size()) + type + flags + "\0\0\0"s +

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "runtime/etcd/http_link.hpp"
+#include "runtime/etcd/transport.hpp"
 
 #include <optional>
 #include <string>
@@ -21,26 +21,26 @@ namespace {
 namespace asio = boost::asio;
 
 /// A link to a server that says what the test has it say.
-class HttpLinkTest : public testing::Test {
+class EtcdTransportTest : public testing::Test {
  protected:
-  HttpLinkTest() {
-    std::optional<std::expected<void, HttpFailure>> opened;
+  EtcdTransportTest() {
+    std::optional<std::expected<void, HttpError>> opened;
     link_->open(HostPort{"127.0.0.1", acceptor_.local_endpoint().port()}, test_deadline,
                 [&opened](auto result) { opened = std::move(result); });
     acceptor_.async_accept(server_, [](boost::system::error_code) {});
     EXPECT_TRUE(run_until(io_, [&] { return opened.has_value() && server_.is_open(); }));
     EXPECT_TRUE(opened->has_value());
   }
-  ~HttpLinkTest() override { link_->close(); }
+  ~EtcdTransportTest() override { link_->close(); }
 
   void ask(Duration timeout = test_deadline) {
     answer_.reset();
-    link_->ask({.path = "/v3/kv/put", .body = "{}", .token = "secret"}, timeout,
-               [this](auto result) { answer_ = std::move(result); });
+    link_->request(gateway_request("/v3/kv/put", "{}", "secret"), timeout,
+                   [this](auto result) { answer_ = std::move(result); });
   }
   void follow(Duration timeout = test_deadline) {
-    link_->follow(
-        {.path = "/v3/watch", .body = "{}", .token = {}}, timeout,
+    read_lines(
+        *link_, gateway_request("/v3/watch", "{}"), timeout,
         [this](std::string_view line) { lines_.emplace_back(line); },
         [this](std::string why) { ended_ = std::move(why); });
   }
@@ -57,8 +57,8 @@ class HttpLinkTest : public testing::Test {
 
   asio::io_context io_;
   asio::ip::tcp::socket server_{io_};
-  std::shared_ptr<HttpLink> link_ = make_http_link(io_, nullptr);
-  std::optional<std::expected<HttpAnswer, HttpFailure>> answer_;
+  std::shared_ptr<HttpConnection> link_ = make_http_connection(io_, nullptr);
+  std::optional<std::expected<HttpResponse, HttpError>> answer_;
   std::vector<std::string> lines_;
   std::optional<std::string> ended_;
 
@@ -66,7 +66,7 @@ class HttpLinkTest : public testing::Test {
   asio::ip::tcp::acceptor acceptor_{io_, {asio::ip::make_address("127.0.0.1"), 0}};
 };
 
-TEST_F(HttpLinkTest, AsksOneAfterTheOtherOnOneConnection) {
+TEST_F(EtcdTransportTest, AsksOneAfterTheOtherOnOneConnection) {
   ask();
   const std::string asked = request();
   say("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\non");
@@ -86,36 +86,36 @@ TEST_F(HttpLinkTest, AsksOneAfterTheOtherOnOneConnection) {
   EXPECT_NE(std::string::npos, asked.find("\r\nContent-Length: 2\r\n")) << asked;
 }
 
-TEST_F(HttpLinkTest, TellsAnIdleConnectionThatWasClosedFromABrokenAnswer) {
+TEST_F(EtcdTransportTest, TellsAnIdleConnectionThatWasClosedFromABrokenAnswer) {
   ask();
   request();
   server_.close();
   ASSERT_TRUE(run_until(io_, [&] { return answer_.has_value(); }));
 
-  EXPECT_EQ("connection closed", answer_->error().what);
-  EXPECT_TRUE(answer_->error().was_closed);
+  EXPECT_EQ("connection closed", error_text(answer_->error()));
+  EXPECT_TRUE(was_closed_unanswered(answer_->error()));
 }
 
-TEST_F(HttpLinkTest, SaysThatAnAnswerBrokeOff) {
+TEST_F(EtcdTransportTest, SaysThatAnAnswerBrokeOff) {
   ask();
   request();
   say("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\non");
   server_.close();
   ASSERT_TRUE(run_until(io_, [&] { return answer_.has_value(); }));
 
-  EXPECT_EQ("connection closed", answer_->error().what);
-  EXPECT_FALSE(answer_->error().was_closed);
+  EXPECT_EQ("connection closed", error_text(answer_->error()));
+  EXPECT_FALSE(was_closed_unanswered(answer_->error()));
 }
 
-TEST_F(HttpLinkTest, WaitsNoLongerThanItWasTold) {
+TEST_F(EtcdTransportTest, WaitsNoLongerThanItWasTold) {
   ask(20ms);
   ASSERT_TRUE(run_until(io_, [&] { return answer_.has_value(); }));
 
-  EXPECT_EQ("no answer in time", answer_->error().what);
-  EXPECT_FALSE(answer_->error().was_closed);
+  EXPECT_EQ("no answer in time", error_text(answer_->error()));
+  EXPECT_FALSE(was_closed_unanswered(answer_->error()));
 }
 
-TEST_F(HttpLinkTest, CannotBeAskedAgainWhenTheServerWantsToClose) {
+TEST_F(EtcdTransportTest, CannotBeAskedAgainWhenTheServerWantsToClose) {
   ask();
   request();
   say("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n");
@@ -124,10 +124,10 @@ TEST_F(HttpLinkTest, CannotBeAskedAgainWhenTheServerWantsToClose) {
 
   ask();
   ASSERT_TRUE(run_until(io_, [&] { return answer_.has_value(); }));
-  EXPECT_TRUE(answer_->error().was_closed);
+  EXPECT_TRUE(was_closed_unanswered(answer_->error()));
 }
 
-TEST_F(HttpLinkTest, FollowsLinesHoweverTheyComeInPieces) {
+TEST_F(EtcdTransportTest, FollowsLinesHoweverTheyComeInPieces) {
   follow();
   request();
   say("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n6\r\none\ntw\r\n");
@@ -141,14 +141,14 @@ TEST_F(HttpLinkTest, FollowsLinesHoweverTheyComeInPieces) {
   EXPECT_EQ("it closed the stream", *ended_);
 }
 
-TEST_F(HttpLinkTest, EndsAStreamWhoseFirstLineDoesNotCome) {
+TEST_F(EtcdTransportTest, EndsAStreamWhoseFirstLineDoesNotCome) {
   follow(20ms);
   ASSERT_TRUE(run_until(io_, [&] { return ended_.has_value(); }));
 
   EXPECT_EQ("no answer in time", *ended_);
 }
 
-TEST_F(HttpLinkTest, SaysWhatTheServerSaidInPlaceOfAStream) {
+TEST_F(EtcdTransportTest, SaysWhatTheServerSaidInPlaceOfAStream) {
   follow();
   request();
   say("HTTP/1.1 401 Unauthorized\r\nContent-Length: 8\r\n\r\nno entry");
