@@ -10,6 +10,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/ids.hpp"
+
 namespace rollcall::launcher {
 namespace {
 
@@ -28,9 +30,7 @@ std::uint32_t hash_of(std::string_view text) {
 }
 
 std::string hex_hash_of(std::string_view text) {
-  std::array<char, 16> digits{};
-  std::snprintf(digits.data(), digits.size(), "%08x", hash_of(text));
-  return digits.data();
+  return hex_text(hash_of(text)).substr(8);  // the hash has 32 bits
 }
 
 std::string quoted_port(const std::string& node) {

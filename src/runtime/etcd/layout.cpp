@@ -7,6 +7,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/ids.hpp"
 #include "registry/limits.hpp"
 
 namespace rollcall::runtime::etcd {
@@ -22,14 +23,6 @@ constexpr std::size_t piece_digits = 8;
 
 static_assert(registry::command_bytes_max + proposal_length_bytes + proposal_head_bytes <=
               entry_bytes_max);
-
-std::string hex(std::uint64_t value, std::size_t digits) {
-  std::string text(digits, '0');
-  for (std::size_t at = digits; at > 0 && value != 0; --at, value >>= 4U) {
-    text[at - 1] = "0123456789abcdef"[value & 15U];
-  }
-  return text;
-}
 
 std::optional<std::uint64_t> from_hex(std::string_view text) {
   std::uint64_t value = 0;
@@ -54,7 +47,7 @@ std::uint64_t take(std::string_view& from, std::size_t bytes) {
 
 /// The object that a value is; null if it is none.
 Json object_of(std::string_view value) {
-  Json json = Json::parse(value, nullptr, /*allow_exceptions=*/false);
+  const Json json = Json::parse(value, nullptr, /*allow_exceptions=*/false);
   return json.is_object() ? json : Json();
 }
 
@@ -75,11 +68,12 @@ std::optional<std::uint64_t> hex_of(const Json& json, const char* name) {
 Keys::Keys(std::string_view cluster) : prefix_("/rollcall/" + std::string(cluster) + "/") {}
 
 std::string Keys::log(std::uint64_t index) const {
-  return prefix_ + "log/" + hex(index, index_digits);
+  return prefix_ + "log/" + hex_text(index);
 }
 
 std::string Keys::piece(std::uint64_t snapshot, std::uint32_t piece) const {
-  return prefix_ + "snapshot/" + hex(snapshot, index_digits) + "/" + hex(piece, piece_digits);
+  return prefix_ + "snapshot/" + hex_text(snapshot) + "/" +
+         hex_text(piece).substr(index_digits - piece_digits);
 }
 
 std::optional<std::uint64_t> Keys::log_index(std::string_view key) const {
@@ -122,8 +116,7 @@ std::optional<Entry> decode_entry(std::string_view value) {
 }
 
 std::string encode_meta(const Meta& meta) {
-  return Json{{"format", meta.format},
-              {"log", hex(meta.log.high, index_digits) + hex(meta.log.low, index_digits)}}
+  return Json{{"format", meta.format}, {"log", hex_text(meta.log.high) + hex_text(meta.log.low)}}
       .dump();
 }
 
@@ -141,7 +134,7 @@ std::optional<Meta> decode_meta(std::string_view value) {
 }
 
 std::string encode_claim(const Claim& claim) {
-  return Json{{"name", claim.name}, {"claim", hex(claim.claim, index_digits)}}.dump();
+  return Json{{"name", claim.name}, {"claim", hex_text(claim.claim)}}.dump();
 }
 
 std::optional<Claim> decode_claim(std::string_view value) {
@@ -157,7 +150,7 @@ std::string encode_manifest(const Manifest& manifest) {
               {"index", manifest.index},
               {"bytes", manifest.bytes},
               {"pieces", manifest.pieces},
-              {"checksum", hex(manifest.checksum, index_digits)}}
+              {"checksum", hex_text(manifest.checksum)}}
       .dump();
 }
 
