@@ -23,16 +23,16 @@ inline constexpr std::string_view auto_meta_off = "off";
 /// asked for that.
 struct LeaseTerms {
   static constexpr Duration ttl_min = std::chrono::seconds(1);
-  /// Between two looks whether the client's id is free.
+  /// Between two checks whether the client's id is free.
   static constexpr Duration claim_pause = std::chrono::milliseconds(250);
 
   Duration ttl{};
 
   /// Between two heartbeats, and before the next one after one that failed.
-  [[nodiscard]] constexpr Duration beat() const { return ttl / 4; }
-  [[nodiscard]] constexpr Duration retry() const { return ttl / 20; }
+  [[nodiscard]] constexpr Duration heartbeat_interval() const { return ttl / 4; }
+  [[nodiscard]] constexpr Duration retry_interval() const { return ttl / 20; }
   /// For the answer to a heartbeat.
-  [[nodiscard]] constexpr Duration patience() const {
+  [[nodiscard]] constexpr Duration request_timeout() const {
     return std::clamp<Duration>(ttl / 4, std::chrono::milliseconds(100), std::chrono::seconds(5));
   }
   /// What the client keeps back: two clocks may run apart by a twentieth, and a busy machine takes
@@ -75,8 +75,6 @@ class GroupStanding {
     if (news.leads && since_ == 0) since_ = news.view;
     if (!news.leads) since_ = 0;
   }
-  /// A client that was removed leads nothing, whatever was heard.
-  void forget() { since_ = 0; }
   /// Since it joined, it was taken out: the lease of a member of this id is another's now.
   [[nodiscard]] bool is_out() const { return out_with_ > joined_; }
   /// The number of the first view that it leads since, as far as was seen; 0: it does not.

@@ -7,7 +7,6 @@
 #include <csignal>
 #include <cstring>
 #include <iostream>
-#include <memory>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -18,7 +17,6 @@
 #include "cli/lead/group_lead_guardian.hpp"
 #include "cli/lead/group_lead_memory.hpp"
 #include "cli/lead/group_lead_signals.hpp"
-#include "cli/lead/group_lead_standing.hpp"
 #include "http/client.hpp"
 #include "os/spawn.hpp"
 #include "terminal/text.hpp"
@@ -105,22 +103,13 @@ class Leading {
     const auto before = member_since();
     if (!before) return std::unexpected(before.error());
     if (*before) return false;
-    // What was heard before may be of a log that is gone, with higher numbers.
-    standing_->end();
-    standing_ = std::make_shared<Standing>();
     const auto joined = lease_.join();
     if (!joined) return std::unexpected(joined.error());
-    const auto view = joined->value("view", std::uint64_t{0});
     const auto since = member_since();
-    // Who came at the same moment has made of the member what it is, or we of his.
-    if (!joined->value("changed", false) || !since || *since != view) {
-      lease_.stop();
-      if (!since) return std::unexpected(since.error());
-      return false;
-    }
-    standing_->join(view, joined->value("leads", false));
-    follow_standing(plan_.agent, plan_.place, view, standing_, Signals::nudge);
-    return true;
+    if (since && lease_.claim(*joined, *since)) return true;
+    lease_.stop();
+    if (!since) return std::unexpected(since.error());
+    return false;
   }
 
   /// The view that a member of this id joined with; nothing: there is none.
@@ -163,10 +152,9 @@ class Leading {
 
   Ended await_leadership() {
     while ((token_ = token_now()) == 0) {
-      if (!holds()) {
+      if (!lease_.keeper().is_held()) {
         remark("the lease has ended; joining again");
         lease_.stop();
-        standing_->forget();
         if (auto ended = claim()) return ended;
         continue;
       }
@@ -198,17 +186,13 @@ class Leading {
     }
   }
 
-  /// Whether the lease is this process's own, as far as is known.
-  [[nodiscard]] bool holds() const {
-    return !lease_.is_lost() && !lease_.has_lapsed() && !standing_->is_out();
-  }
   /// What the command may be begun with; 0: it may not.
   [[nodiscard]] std::uint64_t token_now() const {
-    return holds() && LeaseClock::now() < term_at() ? standing_->leads_since() : 0;
+    return lease_.keeper().token(LeaseClock::now() + plan_.grace);
   }
   /// So that the command has its grace and is gone before the lease could be another's.
   [[nodiscard]] LeaseClock::time_point term_at() const { return kill_at() - plan_.grace; }
-  [[nodiscard]] LeaseClock::time_point kill_at() const { return lease_.held_until() - margin_; }
+  [[nodiscard]] LeaseClock::time_point kill_at() const { return lease_.keeper().deadline(); }
 
   Outcome<ExitCode> run_command() {
     const WallTime began = std::chrono::system_clock::now();
@@ -265,11 +249,10 @@ class Leading {
 
   [[nodiscard]] std::string loss_now() const {
     const std::string& group = plan_.place.group;
-    if (lease_.is_lost() || standing_->is_out()) {
-      return plan_.place.id + " was removed from " + group;
-    }
-    if (standing_->leads_since() != token_) return plan_.place.id + " no longer leads " + group;
-    if (lease_.has_lapsed() || LeaseClock::now() >= term_at()) return lapse_text();
+    const GroupLease::Keeper keeper = lease_.keeper();
+    if (keeper.state() == LeaseState::removed) return plan_.place.id + " was removed from " + group;
+    if (keeper.leads_since() != token_) return plan_.place.id + " no longer leads " + group;
+    if (keeper.token(LeaseClock::now() + plan_.grace) == 0) return lapse_text();
     return {};
   }
   [[nodiscard]] std::string lapse_text() const {
@@ -327,7 +310,6 @@ class Leading {
   std::vector<pid_t> others_;  // children that were there before
   std::chrono::nanoseconds margin_;
   LeaseClock::time_point give_up_at_;
-  std::shared_ptr<Standing> standing_ = std::make_shared<Standing>();
   RunMemory memory_;
   GroupLease lease_;
   bool has_met_agent_ = false;

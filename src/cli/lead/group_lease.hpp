@@ -4,12 +4,15 @@
 
 #include <chrono>
 #include <condition_variable>
+#include <cstdint>
 #include <functional>
+#include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 
-#include "base/leading.hpp"
+#include "base/lease_keeper.hpp"
 #include "cli/client/agent_client.hpp"
 #include "rollcall/candidate.hpp"
 #include "terminal/failure.hpp"
@@ -30,56 +33,60 @@ struct GroupPlace {
 /// "/v1/groups/G/members/ID"
 std::string member_target(const std::string& group, const std::string& id);
 
-/// One client's lease in a group, kept by heartbeats on a thread of its own.
+/// The view that the member of this id joined with, if the answer lists members and has this one.
+std::optional<std::uint64_t> joined_with(const Json& group, const std::string& id);
+
+/// Drives a LeaseKeeper through an agent's HTTP API: one thread sends the heartbeats, and after
+/// claim() another follows the group's views.
 ///
-/// The lease is counted, by this program's own clock, from before the renewing request was sent.
-/// The cluster counts from a later moment, so the lease always ends here first.
-///
-/// Threads: the functions by one; `news` is called by that of the heartbeats.
+/// Threads: one calls the functions; `on_change` is called by the other two, and must not call
+///          back.
 class GroupLease {
  public:
-  using Clock = LeaseClock;
+  using Keeper = LeaseKeeper<LeaseClock::time_point>;
 
-  /// `news`: it was renewed, or lost.
-  GroupLease(AgentOptions agent, GroupPlace place, std::function<void()> news = {});
+  /// `on_change`: keeper() may have changed.
+  GroupLease(AgentOptions agent, GroupPlace place, std::function<void()> on_change = [] {});
   ~GroupLease();
   GroupLease(const GroupLease&) = delete;
   GroupLease& operator=(const GroupLease&) = delete;
 
-  /// Joins, or joins again; heartbeats go on from then. The agent's answer.
+  /// Joins, or joins again, and starts the heartbeats. Returns the agent's answer.
   Outcome<Json> join();
-  /// Ends the heartbeats, and lets the lease run out.
-  void stop() { end(); }
+  /// LeaseKeeper::claim() with the answer to join().
+  [[nodiscard]] bool claim(const Json& joined, std::optional<std::uint64_t> member_since);
+  /// Ends the heartbeats, and lets the lease expire.
+  void stop();
   /// Ends the heartbeats and leaves.
   Outcome<Json> leave();
 
-  /// The client has lost its lease: a heartbeat was refused.
-  [[nodiscard]] bool is_lost() const;
-  /// A heartbeat was answered after the lease had ended by this program's clock, and taken: it may
-  /// have renewed the lease of another that has come with the same id meanwhile. Until join().
-  [[nodiscard]] bool has_lapsed() const;
-  [[nodiscard]] Clock::time_point held_until() const;
-  /// The group, as the agent named it: not `auto`.
-  [[nodiscard]] const std::string& group() const { return place_.group; }
+  /// A copy of the current state.
+  [[nodiscard]] Keeper keeper() const;
+  /// The client is no longer in the group.
+  [[nodiscard]] bool is_lost() const { return keeper().state() == LeaseState::removed; }
 
  private:
-  void begin();
-  void end();
-  void beat();
-  bool renew();
+  /// The state of one join. The thread that follows views cannot be interrupted, so it is detached,
+  /// and ends at the first view after this is gone.
+  struct Session {
+    explicit Session(Duration ttl) : keeper(ttl) {}
+
+    std::mutex mutex;
+    Keeper keeper;
+    bool is_stopping = false;
+    std::condition_variable stopping;
+  };
+
+  void follow_views(std::uint64_t since) const;
+  void send_heartbeats();
+  [[nodiscard]] bool await_next_heartbeat() const;
+  [[nodiscard]] HeartbeatResult send_heartbeat() const;
 
   AgentOptions agent_;
   GroupPlace place_;
-  std::function<void()> news_;
-  LeaseTerms terms_;
-
-  mutable std::mutex mutex_;
-  std::condition_variable changed_;
-  Clock::time_point held_until_;
-  bool is_lost_ = false;
-  bool has_lapsed_ = false;
-  bool is_ending_ = false;
-  std::thread thread_;
+  std::function<void()> on_change_;
+  std::shared_ptr<Session> session_;
+  std::thread heartbeats_;
 };
 
 }  // namespace rollcall::cli

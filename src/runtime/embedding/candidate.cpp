@@ -9,7 +9,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/leading.hpp"
+#include "base/lease_keeper.hpp"
 #include "base/text.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
@@ -32,8 +32,10 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
       : groups_(groups),
         group_(options.group),
         spec_(spec_of(options)),
-        terms_{.ttl = options.ttl},
-        on_change_(std::move(on_change)) {}
+        ttl_(options.ttl),
+        timeout_(LeaseTerms{.ttl = ttl_}.request_timeout()),
+        on_change_(std::move(on_change)),
+        keeper_(ttl_) {}
 
   static GroupMemberSpec spec_of(const CandidateOptions& options) {
     GroupMemberSpec spec{.id = options.id,
@@ -74,13 +76,10 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   using Lock = std::unique_lock<std::mutex>;
   using Time = LeaseClock::time_point;
 
-  /// Whether the lease of this id is this program's own.
-  [[nodiscard]] bool holds() const { return has_lease_ && !standing_.is_out(); }
   [[nodiscard]] std::optional<Leadership> leadership_now() const {
-    const Time until = held_until_ - terms_.margin();
-    const bool leads = holds() && standing_.leads_since() != 0 && LeaseClock::now() < until;
-    if (!leads) return std::nullopt;
-    return Leadership{.token = standing_.leads_since(), .until = until};
+    const std::uint64_t token = keeper_.token(LeaseClock::now());
+    if (token == 0) return std::nullopt;
+    return Leadership{.token = token, .until = keeper_.deadline()};
   }
 
   // --- on the agreement's thread -----------------------------------------------------------------
@@ -94,7 +93,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   }
   /// Views were skipped.
   void look_anew() {
-    groups_.get(group_, Consistency::local, terms_.patience(),
+    groups_.get(group_, Consistency::local, timeout_,
                 [weak = weak_from_this()](const std::expected<Group, Error>& group) {
                   const auto self = weak.lock();
                   if (!self || !group) return;
@@ -109,7 +108,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   void see(const GroupStanding::News& news) {
     {
       const std::lock_guard lock(mutex_);
-      standing_.see(news);
+      keeper_.on_view(news);
     }
     wake_.notify_all();
   }
@@ -130,25 +129,23 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
         keep(lock);
       }
     }
-    // What has ended may be another's of this id by now.
-    const bool is_own = (holds() && LeaseClock::now() < held_until_) || is_joining_;
-    has_lease_ = false;
+    const bool is_own = keeper_.may_leave(LeaseClock::now()) || is_joining_;
+    keeper_.release();
     if (is_own) leave(lock);
   }
   /// Waits for the answer, but not for ever: this may be asked for by who would have to give it.
   void leave(Lock& lock) {
     const auto is_done = std::make_shared<bool>(false);
     lock.unlock();
-    groups_.leave(group_, spec_.id, terms_.patience(),
-                  [self = shared_from_this(), is_done](const auto&) {
-                    {
-                      const std::lock_guard here(self->mutex_);
-                      *is_done = true;
-                    }
-                    self->wake_.notify_all();
-                  });
+    groups_.leave(group_, spec_.id, timeout_, [self = shared_from_this(), is_done](const auto&) {
+      {
+        const std::lock_guard here(self->mutex_);
+        *is_done = true;
+      }
+      self->wake_.notify_all();
+    });
     lock.lock();
-    wake_.wait_for(lock, terms_.patience(), [&] { return *is_done; });
+    wake_.wait_for(lock, timeout_, [&] { return *is_done; });
   }
 
   /// Becomes a member of the group. An id that is there already is another program's, or that of an
@@ -166,23 +163,20 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     return has_joined;
   }
   bool join(Lock& lock) {
-    // What was heard before may be of a log that is gone, with higher numbers.
-    standing_ = {};
-    const Time asked = LeaseClock::now();
+    keeper_ = LeaseKeeper<Time>(ttl_);
+    const Time sent = LeaseClock::now();
     const auto joined = ask<GroupOutcome>(
-        lock, [&](auto done) { groups_.join(group_, spec_, terms_.patience(), std::move(done)); });
+        lock, [&](auto done) { groups_.join(group_, spec_, timeout_, std::move(done)); });
     if (!joined) return note(joined.error().message);
     if (!joined->changed) is_joining_ = false;
     const auto since = member_since(lock);
     if (!since) return note(since.error().message);
-    // Who came at the same moment has made of the member what it is, or we of his.
-    if (!joined->changed || *since != joined->view) {
+    if (!keeper_.claim({.view = joined->view, .changed = joined->changed, .leads = joined->leads},
+                       *since)) {
       is_joining_ = false;
       return note("another came as " + spec_.id + " to " + group_ + " at the same moment");
     }
-    held_until_ = asked + terms_.ttl;
-    has_lease_ = true;
-    standing_.join(joined->view, joined->leads);
+    keeper_.on_granted(sent, LeaseClock::now());
     trouble_.clear();
     return true;
   }
@@ -190,7 +184,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   /// The view that a member of this id joined with; nothing: there is none.
   std::expected<std::optional<std::uint64_t>, Error> member_since(Lock& lock) {
     const auto group = ask<Group>(lock, [&](auto done) {
-      groups_.get(group_, Consistency::linearizable, terms_.patience(), std::move(done));
+      groups_.get(group_, Consistency::linearizable, timeout_, std::move(done));
     });
     if (group) return joined_with(*group);
     if (group.error().code == ErrorCode::unknown_member) return std::nullopt;
@@ -199,33 +193,25 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
 
   /// Until the lease is lost, or may be another's.
   void keep(Lock& lock) {
-    Duration next = terms_.beat();
-    while (has_lease_) {
-      pause(lock, LeaseClock::now() + next, [this] { return !holds(); });
-      if (is_ending_) return;
-      if (!holds()) {
-        note(spec_.id + " was removed from " + group_);
-        break;
-      }
-      const Time asked = LeaseClock::now();
-      const auto renewed = ask<void>(lock, [&](auto done) {
-        groups_.heartbeat(group_, spec_.id, terms_.patience(), std::move(done));
-      });
-      next = renewed ? terms_.beat() : terms_.retry();
-      if (renewed && LeaseClock::now() < held_until_) {
-        held_until_ = std::max(held_until_, asked + terms_.ttl);
-        trouble_.clear();
-        continue;
-      }
-      // Taken after it had ended by this program's clock, it may have renewed the lease of another
-      // that has come with the same id meanwhile.
-      const bool is_lost = renewed || renewed.error().code == ErrorCode::unknown_member;
-      if (!renewed) note(renewed.error().message);
-      if (is_lost) break;
+    for (;;) {
+      pause(lock, keeper_.next_heartbeat(), [this] { return !keeper_.is_held(); });
+      if (is_ending_ || !keeper_.is_held()) break;
+      send_heartbeat(lock);
     }
-    if (is_ending_) return;
-    has_lease_ = false;
-    standing_.forget();
+    if (keeper_.state() == LeaseState::removed) note(spec_.id + " was removed from " + group_);
+  }
+  void send_heartbeat(Lock& lock) {
+    const Time sent = LeaseClock::now();
+    const auto answer = ask<void>(
+        lock, [&](auto done) { groups_.heartbeat(group_, spec_.id, timeout_, std::move(done)); });
+    keeper_.on_heartbeat(result_of(answer), sent, LeaseClock::now());
+    if (!answer) note(answer.error().message);
+    if (answer && keeper_.is_held()) trouble_.clear();
+  }
+  static HeartbeatResult result_of(const std::expected<void, Error>& answer) {
+    if (answer) return HeartbeatResult::renewed;
+    return answer.error().code == ErrorCode::unknown_member ? HeartbeatResult::unknown_member
+                                                            : HeartbeatResult::failed;
   }
 
   bool note(std::string trouble) {
@@ -280,14 +266,13 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   Groups& groups_;
   const std::string group_;
   const GroupMemberSpec spec_;
-  const LeaseTerms terms_;
+  const Duration ttl_;
+  const Duration timeout_;  // of each request
   const OnChange on_change_;
 
   mutable std::mutex mutex_;
   std::condition_variable wake_;
-  GroupStanding standing_;
-  Time held_until_{};
-  bool has_lease_ = false;
+  LeaseKeeper<Time> keeper_;
   bool is_joining_ = false;  // it may be a member without having heard so
   bool is_ending_ = false;
   std::uint64_t told_ = 0;

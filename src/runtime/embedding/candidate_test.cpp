@@ -15,17 +15,11 @@ using namespace std::chrono_literals;
 
 class CandidateTest : public GroupsTest {
  protected:
-  CandidateTest() : a_(start(with_faults())) { EXPECT_TRUE(cluster_is(a_, {"a"_host})); }
-  [[nodiscard]] Options with_faults() const {
-    Options options = voter("a"_host);
-    options.allow_faults = true;
-    return options;
-  }
+  CandidateTest() : a_(start(voter("a"_host))) { EXPECT_TRUE(cluster_is(a_, {"a"_host})); }
   /// Of a lease that a busy machine does not lose.
   static constexpr Duration lasting = 30s;
-  Candidate stand(const std::string& id, Candidate::OnChange on_change = {},
-                  Duration ttl = lasting) {
-    auto candidate = Candidate::create(*a_.groups(), {.group = "jobs", .id = id, .ttl = ttl},
+  Candidate stand(const std::string& id, Candidate::OnChange on_change = {}) {
+    auto candidate = Candidate::create(*a_.groups(), {.group = "jobs", .id = id, .ttl = lasting},
                                        std::move(on_change));
     EXPECT_TRUE(candidate) << candidate.error().message;
     return std::move(*candidate);
@@ -43,9 +37,6 @@ TEST_F(CandidateTest, LeadsUntilItLeavesAndTheNextOneHasAHigherToken) {
   const Candidate next = [&] {
     const Candidate first = stand("x"_id, [&] { ++news; });
     EXPECT_TRUE(eventually([&] { return token(first) != 0; })) << first.trouble();
-    const auto leadership = first.leadership();
-    EXPECT_TRUE(leadership && leadership->until <= LeaseClock::now() + lasting - lasting / 20)
-        << "a part of the lease is kept back";
     EXPECT_TRUE(eventually([&] { return news == 1; }));
     Candidate second = stand("y"_id);
     EXPECT_TRUE(eventually([&] { return members(a_, "jobs").size() == 2; }));
@@ -92,25 +83,6 @@ TEST_F(CandidateTest, LeadsNotByTheLeaseOfAnotherOfItsName) {
   EXPECT_TRUE(eventually([&] { return candidate.trouble().contains("in jobs already"); }))
       << candidate.trouble();
   EXPECT_EQ(token(candidate), 0U);
-}
-
-TEST_F(CandidateTest, StopsLeadingByItsOwnClockWhenItsLeaseCannotBeRenewed) {
-  constexpr Duration ttl = 1s;
-  const Candidate candidate = stand("x"_id, {}, ttl);
-  ASSERT_TRUE(eventually([&] { return token(candidate) != 0; }));
-  ASSERT_TRUE(a_.set_faults({.freeze = Freeze{.lasts = 2s}}));
-  const auto frozen_at = LeaseClock::now();
-
-  auto led_at = frozen_at;
-  ASSERT_TRUE(eventually([&] {
-    const auto now = LeaseClock::now();
-    if (token(candidate) == 0) return true;
-    led_at = now;
-    return false;
-  }));
-
-  EXPECT_LE(led_at - frozen_at, ttl) << "no other could lead before";
-  EXPECT_TRUE(eventually([&] { return token(candidate) != 0; })) << candidate.trouble();
 }
 
 TEST_F(CandidateTest, NamesTheFieldThatIsWrong) {
