@@ -29,8 +29,10 @@ Seen = tuple[str, str, float]  # an event: its type, the member's name, seconds 
 
 class Agent:
     def __init__(self, binary: pathlib.Path, directory: pathlib.Path, index: int, port: int,
-                 http_port: int, flags: Sequence[str], prefix: Sequence[str] = ()) -> None:
-        self.name = samples.host_name(index + 1)
+                 http_port: int, flags: Sequence[str], prefix: Sequence[str] = (),
+                 name: str = "") -> None:
+        self.binary = binary  # for the starts that follow
+        self.name = name or samples.host_name(index + 1)
         self.address = f"{LOOPBACK}:{port}"
         self.port = port
         self.http_port = http_port
@@ -38,7 +40,8 @@ class Agent:
         data.mkdir(exist_ok=True)
         data.chmod(0o777)
         self._log = directory / f"{self.name}.log"
-        self._arguments = [*prefix, str(binary), "agent", "--name", self.name,
+        self._prefix = prefix
+        self._arguments = ["agent", "--name", self.name,
                            "--bind", self.address, "--http", f"{LOOPBACK}:{http_port}",
                            "--data-dir", str(data), *flags]
         self._process: processes.Process | None = None
@@ -59,7 +62,8 @@ class Agent:
         return self._process
 
     def start(self, *more: str) -> None:
-        self._process = processes.Process([*self._arguments, *more], self._log)
+        command = [*self._prefix, str(self.binary), *self._arguments, *more]
+        self._process = processes.Process(command, self._log)
 
     def request(self, method: str, path: str, body: Json | None = None,
                 timeout: float = 30.0) -> Json:

@@ -39,9 +39,12 @@ class Process:
                                            stderr=subprocess.STDOUT)
         self.id = self._popen.pid
 
+    def has_ended(self) -> bool:
+        return self._popen.poll() is not None
+
     def check(self) -> None:
         """Raises when the process has ended by itself."""
-        if self._popen.poll() is not None:
+        if self.has_ended():
             tail = self.log.read_text(errors="replace")[-500:]
             raise GaveUp(f"process ended with {self._popen.returncode}: {tail}")
 
