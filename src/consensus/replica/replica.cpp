@@ -2,12 +2,152 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "consensus/replica/replica.hpp"
 
-#include <utility>
+#include <concepts>
 
 #include "base/check.hpp"
-#include "consensus/replica/replica_state.hpp"
+#include "consensus/replica/fetch_server.hpp"
+#include "consensus/replica/fetcher.hpp"
+#include "consensus/replica/read_index.hpp"
+#include "consensus/replica/status_reporter.hpp"
 
 namespace rollcall::consensus {
+
+/// Connects the parts. Each part uses only those above it. An input goes to the parts that it
+/// concerns, and then each part's tick() does whatever has become due.
+class Replica::State final : public LocalLog::Listener {
+ public:
+  State(const ReplicaConfig& config, LogId id, std::optional<raft::Raft> raft, Instant now)
+      : context{.config = config,
+                .prng = Prng(hash_combine(config.seed, hash_bytes(config.self))),
+                .now = now,
+                .clock_seconds = config.unix_seconds,
+                .clock_read_at = now},
+        log(context, *this, id, std::move(raft)) {}
+
+  ReplicaContext context;
+  LocalLog log;
+  LeaderTracker leader{context, log};
+  Bootstrap bootstrap{context, log};
+  LogMerge merge{context, log, leader};
+  Fetcher fetcher{context, log, leader, merge};
+  FetchServer server{context, log, leader, merge};
+  ReadIndex reads{context, log, leader};
+  Autopilot autopilot{context, log, leader};
+  StatusReporter reporter{context, log, leader, bootstrap, autopilot};
+
+  template <class Handler>
+  void input(Instant now, ReplicaEffects& effects, Handler handler) {
+    ROLLCALL_CHECK(now >= context.now);
+    autopilot.before_input(now);
+    context.now = now;
+    context.effects = &effects;
+    if (!std::exchange(has_started_, true)) log.deliver_stored_snapshot();
+    handler();
+    tick();
+    context.effects = nullptr;
+  }
+
+  [[nodiscard]] Instant next_deadline() const {
+    if (!has_started_) return context.now;
+    return std::min({log.raft() != nullptr ? log.raft()->next_deadline() : never,
+                     bootstrap.next_deadline(), merge.next_deadline(), fetcher.next_deadline(),
+                     server.next_deadline(), reads.next_deadline(), autopilot.next_deadline()});
+  }
+
+  void check_invariants() const {
+    if (has_started_) log.check_invariants();
+    fetcher.check_invariants();
+    server.check_invariants();
+    reads.check_invariants();
+  }
+
+  void propose(ProposalToken token, ByteVector command) {
+    std::optional<LogRefusal> refusal;
+    if (command.size() > context.config.raft.command_bytes_max) {
+      refusal = LogRefusal::too_large;
+    } else if (log.leads()) {
+      refusal = log.append(std::move(command));
+    } else if (const std::string_view to = leader.name(); !to.empty()) {
+      context.send(to,
+                   ProposeFrame{.log = log.id(), .token = token, .command = std::move(command)});
+    } else {
+      refusal = LogRefusal::no_leader;
+    }
+    if (refusal) context.emit(ProposalRefused{.token = token, .why = *refusal});
+  }
+
+  void on_frame(const std::string& from, Frame& frame) {
+    if (from == context.config.self) {
+      ++context.counters.frames_misdirected;
+    } else if (!merge.refuse_if_ended(from, frame)) {
+      std::visit([&](auto& one) { handle(from, one); }, frame);
+    }
+  }
+
+ private:
+  using From = const std::string&;
+
+  void tick() {
+    bootstrap.tick();
+    log.tick();
+    leader.tick();
+    merge.tick();
+    autopilot.tick();
+    fetcher.tick();
+    if (auto next = leader.change()) {
+      const std::string& before = leader.published().leader;
+      if (next->leader != before) reads.on_leader_lost(before);
+      leader.publish(std::move(*next));
+      server.on_leadership_changed();
+    }
+    reporter.tick();
+    reads.tick();
+    server.tick();
+    check_invariants();
+  }
+
+  void handle(From from, RaftFrame& frame) { log.on_raft_frame(from, frame); }
+  void handle(From from, BeginAsk& frame) { bootstrap.on_ask(from, frame); }
+  void handle(From from, BeginReply& frame) { bootstrap.on_reply(from, frame); }
+  void handle(From from, ReadFrame& frame) { reads.on_request(from, frame); }
+  void handle(From from, ReadReply& frame) { reads.on_reply(from, frame); }
+  void handle(From from, Fetch& frame) { server.on_fetch(from, frame); }
+  void handle(From from, FetchReply& frame) { fetcher.on_reply(from, frame); }
+  void handle(From from, Meet& frame) { merge.on_meet(from, frame); }
+  void handle(From, LogOver& frame) { merge.on_log_over(frame); }
+  void handle(From, WantVoters& frame) {
+    if (log.accepts(frame.log) && log.leads()) autopilot.want_voters(frame.wanted);
+  }
+  void handle(From from, ProposeFrame& frame) {
+    std::optional<LogRefusal> refusal = LogRefusal::no_leader;
+    if (log.accepts(frame.log) && log.leads()) refusal = log.append(std::move(frame.command));
+    if (refusal) context.send(from, ProposeRefused{.token = frame.token, .why = *refusal});
+  }
+  void handle(From, ProposeRefused& frame) const {
+    context.emit(ProposalRefused{.token = frame.token, .why = frame.why});
+  }
+  template <class Other>
+    requires std::constructible_from<std::variant<Renew, RenewReply, CutReport, CheckFailed>, Other>
+  void handle(From, Other&) {
+    ++context.counters.frames_misdirected;
+  }
+
+  void on_elected() override { autopilot.on_elected(); }
+  void on_not_leader() override { autopilot.on_not_leader(); }
+  void on_transfer_failed() override { autopilot.wake(); }
+  void on_membership_committed(const raft::Membership& membership) override {
+    if (log.leads()) autopilot.wake();
+    merge.on_membership_committed(membership);
+  }
+  void on_snapshot_delivered(const raft::Membership& membership) override {
+    merge.on_membership_committed(membership);
+  }
+  void on_read_result(raft::ReadId id, std::optional<raft::Index> index) override {
+    reads.on_result(id, index);
+  }
+
+  bool has_started_ = false;  // there was an input
+};
 
 std::expected<Replica, raft::RestoreError> Replica::create(const ReplicaConfig& config,
                                                            ReplicaStored stored, Instant now) {
@@ -30,141 +170,113 @@ Replica::Replica(Replica&&) noexcept = default;
 Replica& Replica::operator=(Replica&&) noexcept = default;
 
 void Replica::set_clock(std::uint64_t unix_seconds, Instant now) {
-  state_->set_clock(unix_seconds, now);
+  state_->context.clock_seconds = unix_seconds;
+  state_->context.clock_read_at = now;
 }
 
 void Replica::on_peers(const Peers& peers, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->on_peers(peers);
-  state_->settle();
+  state_->input(now, effects, [&] {
+    const std::optional<Life> leader_before = state_->log.leader_life();
+    state_->context.peers = peers;
+    std::ranges::sort(state_->context.peers, {}, &Peer::name);
+    state_->log.on_peers(leader_before);
+    state_->autopilot.on_peers();
+    state_->merge.on_peers();
+    state_->fetcher.on_peers();
+  });
 }
 
 void Replica::on_frame(const std::string& from, Frame frame, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->on_frame(from, frame);
-  state_->settle();
+  state_->input(now, effects, [&] { state_->on_frame(from, frame); });
 }
 
 void Replica::on_unreachable(const std::string& peer, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->on_unreachable(peer);
-  state_->settle();
+  state_->input(now, effects, [&] {
+    state_->server.drop(peer);
+    state_->fetcher.on_unreachable(peer);
+    state_->reads.on_leader_lost(peer);
+  });
 }
 
 void Replica::on_stored(raft::StoreId id, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->with_raft(
-      [&](raft::Raft& raft, Instant at, raft::Effects& out) { raft.on_stored(id, at, out); });
-  state_->settle();
+  state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_stored, id); });
 }
-
 void Replica::on_store_refused(raft::StoreId id, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->with_raft([&](raft::Raft& raft, Instant at, raft::Effects& out) {
-    raft.on_store_refused(id, at, out);
-  });
-  state_->settle();
+  state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_store_refused, id); });
 }
-
 void Replica::on_chunk_stored(raft::ChunkId id, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->with_raft(
-      [&](raft::Raft& raft, Instant at, raft::Effects& out) { raft.on_chunk_stored(id, at, out); });
-  state_->settle();
+  state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_chunk_stored, id); });
 }
-
 void Replica::on_chunk_refused(raft::ChunkId id, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->with_raft([&](raft::Raft& raft, Instant at, raft::Effects& out) {
-    raft.on_chunk_refused(id, at, out);
-  });
-  state_->settle();
+  state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_chunk_refused, id); });
 }
-
 void Replica::on_snapshot_saved(std::uint64_t size, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->with_raft([&](raft::Raft& raft, Instant at, raft::Effects& out) {
-    raft.on_snapshot_saved(size, at, out);
-  });
-  state_->settle();
+  state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_snapshot_saved, size); });
 }
-
 void Replica::on_snapshot_failed(Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->with_raft(
-      [](raft::Raft& raft, Instant at, raft::Effects& out) { raft.on_snapshot_failed(at, out); });
-  state_->settle();
+  state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_snapshot_failed); });
 }
 
 void Replica::propose(ProposalToken token, ByteVector command, Instant now,
                       ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->propose(token, std::move(command));
-  state_->settle();
+  state_->input(now, effects, [&] { state_->propose(token, std::move(command)); });
 }
 
 void Replica::propose_as_leader(ProposalToken token, ByteVector command, std::uint64_t term,
                                 Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->propose_as_leader(token, std::move(command), raft::Term{term});
-  state_->settle();
+  state_->input(now, effects, [&] {
+    const bool leads_that_term = state_->log.leads() && raft()->term() == raft::Term{term};
+    if (leads_that_term) state_->propose(token, std::move(command));
+  });
 }
 
 void Replica::read(ReadToken token, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->read(token);
-  state_->settle();
+  state_->input(now, effects, [&] { state_->reads.read(token); });
 }
-
 void Replica::prepare_to_leave(Instant now, ReplicaEffects& effects, Departure departure) {
-  state_->begin(now, effects);
-  state_->prepare_to_leave(departure);
-  state_->settle();
+  state_->input(now, effects, [&] { state_->autopilot.prepare_to_leave(departure); });
 }
-
 void Replica::want_voters(std::uint8_t wanted, Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->want_voters(wanted);
-  state_->settle();
-}
-
-bool Replica::has_handed_over() const {
-  return state_->has_handed_over();
+  state_->input(now, effects, [&] { state_->autopilot.want_voters(wanted); });
 }
 
 void Replica::on_deadline(Instant now, ReplicaEffects& effects) {
-  state_->begin(now, effects);
-  state_->on_deadline();
-  state_->settle();
+  state_->input(now, effects, [&] {
+    const bool is_due = raft() != nullptr && now >= raft()->next_deadline();
+    if (is_due) state_->log.input(&raft::Raft::on_deadline);
+  });
 }
 
 Instant Replica::next_deadline() const {
   return state_->next_deadline();
 }
 const raft::Entry& Replica::entry(raft::Index index) const {
-  ROLLCALL_CHECK(state_->raft() != nullptr);
-  return state_->raft()->entry(index);
+  ROLLCALL_CHECK(raft() != nullptr);
+  return raft()->entry(index);
 }
 LogStatus Replica::status(Instant now) const {
-  return state_->status(now);
+  return state_->reporter.status(now);
+}
+bool Replica::has_handed_over() const {
+  return state_->autopilot.has_handed_over();
 }
 bool Replica::gives_up_vote() const {
-  return state_->gives_up_vote();
+  return state_->autopilot.gives_up_vote();
 }
 bool Replica::finds_voters_whole() const {
-  return state_->finds_voters_whole();
+  return state_->autopilot.finds_voters_whole();
 }
 const LogId& Replica::log() const {
-  return state_->log();
+  return state_->log.id();
 }
 LogId Replica::announced_log() const {
-  return state_->announced_log();
+  return state_->log.announced_id();
 }
 const ReplicaCounters& Replica::counters() const {
-  return state_->counters();
+  return state_->context.counters;
 }
 const raft::Raft* Replica::raft() const {
-  return state_->raft();
+  return state_->log.raft();
 }
 void Replica::check_invariants() const {
   state_->check_invariants();

@@ -455,6 +455,20 @@ TEST_F(ReplicaTest, WhoLostItsDirectoryComesBackAsANewVoter) {
       << world_.text();
 }
 
+TEST_F(ReplicaTest, TheLeadersRefusalOfAForwardedProposalIsPassedOn) {
+  three_voters();
+  Replica& follower = *world_.host("b"_host).replica;
+  ReplicaEffects effects;
+
+  follower.on_frame("a"_host, ProposeRefused{ProposalToken{7}, LogRefusal::overloaded},
+                    world_.now(), effects);
+
+  ASSERT_FALSE(effects.empty());
+  const auto& refused = std::get<ProposalRefused>(std::get<LogEvent>(effects[0]));
+  EXPECT_EQ(refused.token, ProposalToken{7});
+  EXPECT_EQ(refused.why, LogRefusal::overloaded);
+}
+
 TEST_F(ReplicaTest, MembersThatStopTogetherDoNotPassTheLeadRound) {
   three_voters();
   const std::uint64_t term = world_.host(world_.leader()).leadership.term;

@@ -1,0 +1,55 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "consensus/replica/leader_tracker.hpp"
+#include "consensus/replica/voter_keeper.hpp"
+
+namespace rollcall::consensus {
+
+/// On the leader, carries out the changes of the voters that VoterKeeper plans. On a member that is
+/// about to leave, knows when its leadership and its vote have been handed over.
+class Autopilot {
+ public:
+  Autopilot(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader);
+
+  /// Before the context's time advances to `now`.
+  void before_input(Instant now);
+  void on_peers();
+  void on_elected();
+  void on_not_leader();
+  /// Plans again at the next tick.
+  void wake() { plan_at_ = context_.now; }
+  void want_voters(std::uint8_t wanted);
+  void prepare_to_leave(Departure departure);
+  void tick();
+  [[nodiscard]] Instant next_deadline() const { return plan_at_; }
+
+  [[nodiscard]] bool has_handed_over() const;
+  [[nodiscard]] bool gives_up_vote() const { return departure_ == Departure::leave; }
+  [[nodiscard]] bool finds_voters_whole() const { return log_.leads() && shortfall_.empty(); }
+  /// On the leader: what the voters lack, as a sentence.
+  [[nodiscard]] const std::string& shortfall() const { return shortfall_; }
+
+ private:
+  [[nodiscard]] VotersNow voters_now(const std::vector<raft::PeerStatus>& progress) const;
+  [[nodiscard]] std::optional<raft::MembershipChange> due_note() const;
+  [[nodiscard]] bool take(VoterStep step);
+
+  ReplicaContext& context_;
+  LocalLog& log_;
+  const LeaderTracker& leader_;
+  VoterKeeper keeper_;
+  Instant plan_at_ = never;             // never unless this member leads
+  Instant listens_since_{};             // it has led without a pause since then
+  std::string shortfall_;               // as of the latest plan
+  std::uint8_t voters_asked_ = 0;       // by an operator in this term; 0: by none
+  std::optional<Departure> departure_;  // set from prepare_to_leave() until this member is back
+  /// It leaves, and another member has led since. If leadership returns, it stays: otherwise
+  /// members that stop together would pass it round without end.
+  bool has_passed_lead_ = false;
+  Life own_life_;          // in the latest member list
+  bool was_away_ = false;  // that list had this member as failed or left
+};
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,151 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/replica/bootstrap.hpp"
+
+#include "consensus/mutants.hpp"
+
+namespace rollcall::consensus {
+namespace {
+
+constexpr Duration ask_again_min = std::chrono::milliseconds(100);
+constexpr Duration ask_again_max = std::chrono::milliseconds(500);
+/// A listening member wakes up this often. After a longer gap it was stopped, and heard nobody.
+constexpr Duration listen_step = std::chrono::milliseconds(250);
+constexpr Duration listen_gap_max = std::chrono::seconds(1);
+
+}  // namespace
+
+/// Stopped between persisting the log's id and storing its first entry.
+bool Bootstrap::was_interrupted() const {
+  return is_store_new() && !log_.id().is_nobody() && log_.was_drawn_here();
+}
+
+void Bootstrap::tick() {
+  const ReplicaConfig& config = context_.config;
+  if (context_.peers.empty()) return;
+  if (!first_peers_at_) first_peers_at_ = listened_at_ = context_.now;
+  const Duration gap = context_.now - std::exchange(listened_at_, context_.now);
+  if (gap <= listen_gap_max) listened_for_ += gap;
+  if (!is_blank() && !was_interrupted()) return round_.reset();
+
+  const bool is_taken = context_.others_have_a_log();
+  const bool may_begin =
+      (listened_for_ >= config.begin_silence && !is_taken) || is_mutant(LifeMutant::begins_unheard);
+  if (was_interrupted() && may_begin) return begin_log();
+  if (was_interrupted() && is_taken) log_.abandon_id();
+  if (!is_blank() || (is_taken && !may_begin)) return round_.reset();
+  if (config.bootstrap_expect > 0) return wait_for_expected();
+  if (config.begins_alone && may_begin) negotiate(candidates(1));
+}
+
+void Bootstrap::begin_log() {
+  const ReplicaConfig& config = context_.config;
+  if (is_blank()) log_.adopt(new_log_id(self(), context_.unix_now(), context_.prng.next()));
+  round_.reset();
+  promise_.reset();
+  log_.input(&raft::Raft::bootstrap,
+             raft::Membership{.voters = {self()},
+                              .learners = {},
+                              .wanted = static_cast<std::uint8_t>(config.voters_wanted),
+                              .seats = 1,
+                              .names = {{self(), config.self}},
+                              .most = 1});
+}
+
+std::vector<const Peer*> Bootstrap::candidates(std::uint16_t expects) const {
+  std::vector<const Peer*> others;
+  for (const Peer& peer : context_.peers) {
+    const bool waits = peer.state == Peer::State::alive && peer.voter != 0 &&
+                       peer.log.is_nobody() && peer.expects == expects;
+    if (waits && peer.name != context_.config.self) others.push_back(&peer);
+  }
+  return others;
+}
+
+/// Of the members that wait for one another, the one with the lowest voter id bootstraps.
+void Bootstrap::wait_for_expected() {
+  const auto others = candidates(context_.config.bootstrap_expect);
+  const bool is_first = std::ranges::all_of(
+      others, [this](const Peer* peer) { return peer->voter > raft::number(self()); });
+  if (others.size() + 1 >= context_.config.bootstrap_expect && is_first) return negotiate(others);
+  end_round();
+}
+
+void Bootstrap::negotiate(const std::vector<const Peer*>& others) {
+  if (!is_free_for(self())) return;
+  if (round_) {
+    const bool all = std::ranges::all_of(
+        others, [this](const Peer* peer) { return round_->granted.contains(peer->name); });
+    if (all) return begin_log();
+    if (context_.now < round_->expires) return;
+    withdraw();
+  }
+  if (others.empty() || is_mutant(LifeMutant::begins_unasked)) return begin_log();
+  if (context_.now >= retry_at_) ask(others);
+}
+
+void Bootstrap::ask(const std::vector<const Peer*>& others) {
+  // A round ends long before the promises that it collects.
+  constexpr int rounds_a_promise = 8;
+  ++round_token_;
+  round_ = Round{.expires = context_.now + context_.config.begin_promise / rounds_a_promise};
+  promise_ = Promise{.to = self(), .expires = context_.now + context_.config.begin_promise};
+  for (const Peer* peer : others) {
+    round_->asked.insert(peer->name);
+    context_.send(peer->name, BeginAsk{.from = self(), .token = round_token_});
+  }
+}
+
+/// Releases the promises, so that the next member to ask finds everybody free.
+void Bootstrap::withdraw() {
+  for (const std::string& name : round_->asked) {
+    context_.send(name, BeginAsk{.from = self(), .token = round_token_, .is_withdrawn = true});
+  }
+  end_round();
+  retry_at_ = context_.now + context_.prng.between(ask_again_min, ask_again_max);
+}
+
+void Bootstrap::end_round() {
+  round_.reset();
+  if (promise_ && promise_->to == self()) promise_.reset();
+}
+
+void Bootstrap::on_ask(const std::string& from, const BeginAsk& ask) {
+  if (ask.is_withdrawn) {
+    if (promise_ && promise_->to == ask.from && ask.from != self()) promise_.reset();
+    return;
+  }
+  const bool granted = is_blank() && is_free_for(ask.from) && !context_.others_have_a_log();
+  if (granted) {
+    promise_ = Promise{.to = ask.from, .expires = context_.now + context_.config.begin_promise};
+    round_.reset();
+  }
+  context_.send(from, BeginReply{.granted = granted, .log = log_.id(), .token = ask.token});
+}
+
+void Bootstrap::on_reply(const std::string& from, const BeginReply& reply) {
+  if (!round_ || reply.token != round_token_ || !round_->asked.contains(from)) {
+    ++context_.counters.frames_late;
+  } else if (reply.granted) {
+    round_->granted.insert(from);
+  } else {
+    withdraw();  // another member asks too, or has a log: the member list will show which
+  }
+}
+
+Instant Bootstrap::next_deadline() const {
+  if (!is_blank() && !was_interrupted()) return never;
+  Instant at = never;
+  const auto add = [&](Instant when) {
+    if (when > context_.now) at = std::min(at, when);
+  };
+  if (round_) add(round_->expires);
+  if (promise_) add(promise_->expires);
+  add(retry_at_);
+  if (first_peers_at_ && (context_.config.begins_alone || was_interrupted())) {
+    add(context_.now + std::min(listen_step, context_.config.begin_silence - listened_for_));
+  }
+  return at;
+}
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <set>
+
+#include "consensus/replica/local_log.hpp"
+
+namespace rollcall::consensus {
+
+/// Begins the log, with this member as its only voter. As the leader it then adds the others, so
+/// nobody needs to know all the first voters.
+///
+/// A cluster has one log, so a member looks for another first. It listens for longer than others
+/// take to contact a failed member, and it needs a promise from all that could bootstrap too.
+class Bootstrap {
+ public:
+  Bootstrap(ReplicaContext& context, LocalLog& log) : context_(context), log_(log) {}
+
+  void on_ask(const std::string& from, const BeginAsk& ask);
+  void on_reply(const std::string& from, const BeginReply& reply);
+  void tick();
+  [[nodiscard]] Instant next_deadline() const;
+
+  /// The other members without a log that wait for so many (Peer::expects).
+  [[nodiscard]] std::vector<const Peer*> candidates(std::uint16_t expects) const;
+  /// When the first member list arrived.
+  [[nodiscard]] std::optional<Instant> listens_since() const { return first_peers_at_; }
+
+ private:
+  struct Promise {
+    raft::VoterId to{};
+    Instant expires{};
+  };
+  struct Round {
+    Instant expires{};
+    std::set<std::string> asked = {};
+    std::set<std::string> granted = {};
+  };
+
+  [[nodiscard]] raft::VoterId self() const { return context_.config.raft.self; }
+  [[nodiscard]] bool is_store_new() const {
+    return log_.raft() != nullptr && log_.raft()->is_new();
+  }
+  [[nodiscard]] bool is_blank() const { return is_store_new() && log_.id().is_nobody(); }
+  [[nodiscard]] bool was_interrupted() const;
+  [[nodiscard]] bool is_free_for(raft::VoterId asker) const {
+    return !promise_ || context_.now >= promise_->expires || promise_->to == asker;
+  }
+  void wait_for_expected();
+  void negotiate(const std::vector<const Peer*>& others);
+  void ask(const std::vector<const Peer*>& others);
+  void withdraw();
+  void end_round();
+  void begin_log();
+
+  ReplicaContext& context_;
+  LocalLog& log_;
+  std::optional<Instant> first_peers_at_;
+  Instant listened_at_{};           // the latest tick
+  Duration listened_for_{};         // without the time in which the process was stopped
+  std::optional<Promise> promise_;  // the only member, maybe this one, that may bootstrap
+  std::optional<Round> round_;      // this member's request for promises
+  std::uint64_t round_token_ = 0;   // of the latest round; replies to others do not count
+  Instant retry_at_{};              // no round begins before it
+};
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,126 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/replica/fetch_server.hpp"
+
+#include "base/check.hpp"
+#include "consensus/mutants.hpp"
+
+namespace rollcall::consensus {
+
+void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
+  drop(from);
+  const bool is_for_this_log = fetch.log.is_nobody() || log_.accepts(fetch.log);
+  const auto end = merge_.committed_end();
+  if (end && fetch.log == end->log && fetch.after >= log_.delivered()) {
+    return context_.send(from, LogOver{*end});
+  }
+  const bool waits = is_for_this_log && log_.participates() &&
+                     fetch.after >= log_.raft()->applied() && fetch.patience_ms > 0;
+  if (!waits || held_.size() >= context_.config.fetches_held_max) return answer(from, fetch);
+  const Duration asked = std::chrono::milliseconds(fetch.patience_ms);
+  const Instant due = context_.now + std::min(asked, context_.config.fetch_patience);
+  held_[from] = {.fetch = fetch, .due = due};
+  due_.emplace(due, from);
+}
+
+void FetchServer::drop(const std::string& follower) {
+  if (const auto held = held_.extract(follower)) due_.erase({held.mapped().due, follower});
+}
+
+void FetchServer::release(const std::string& follower) {
+  answer(follower, held_.at(follower).fetch);
+  drop(follower);
+}
+
+void FetchServer::answer(const std::string& to, const Fetch& fetch) {
+  FetchReply reply = reply_to(fetch);
+  const auto* piece = std::get_if<FetchedPiece>(&reply.what);
+  if (piece == nullptr) return context_.send(to, std::move(reply));
+  const raft::Position snapshot = piece->snapshot;
+  const std::uint64_t offset = piece->offset;
+  const auto size = std::min<std::uint64_t>(context_.config.fetch_bytes_max, piece->size - offset);
+  context_.add(SendFetchedPiece{
+      .to = to, .reply = std::move(reply), .snapshot = snapshot, .offset = offset, .size = size});
+}
+
+FetchReply FetchServer::reply_to(const Fetch& fetch) const {
+  const auto stale = std::chrono::ceil<std::chrono::milliseconds>(leader_.stale_for(context_.now));
+  FetchReply reply{
+      .log = log_.announced_id(),
+      .token = fetch.token,
+      .term = leader_.term(),
+      .leader = std::string(leader_.name()),
+      .voters = {},
+      .stale_ms = static_cast<std::uint32_t>(std::min<std::int64_t>(stale.count(), UINT32_MAX)),
+      .what = FetchElsewhere{}};
+  if (!log_.participates()) {
+    if (leader_.has_hint()) {
+      reply.voters = leader_.hint().voters;
+      reply.voters_wanted = leader_.hint().voters_wanted;
+    }
+    return reply;
+  }
+  const raft::Raft& raft = *log_.raft();
+  reply.voters_wanted = raft.membership().wanted;
+  for (const raft::VoterId voter : raft.membership().voters) {
+    const std::string_view name = log_.name_of(voter);
+    if (!name.empty()) reply.voters.emplace_back(name);
+  }
+  if (!fetch.log.is_nobody() && fetch.log != log_.id()) return reply;
+  if (raft::next(fetch.after) >= raft.first() || !raft.snapshot()) {
+    reply.what = entries_after(fetch.after);
+    return reply;
+  }
+  const raft::SnapshotMeta& snapshot = *raft.snapshot();
+  const bool resumes = fetch.snapshot == snapshot.last && fetch.offset < snapshot.size;
+  reply.what = FetchedPiece{.snapshot = snapshot.last,
+                            .size = snapshot.size,
+                            .offset = resumes ? fetch.offset : 0,
+                            .data = {}};
+  return reply;
+}
+
+FetchedEntries FetchServer::entries_after(raft::Index after) const {
+  const raft::Raft& raft = *log_.raft();
+  FetchedEntries fetched{.entries = {}, .upto = after, .applied = std::max(after, raft.applied())};
+  std::size_t bytes = 0;
+  for (raft::Index at = raft::next(after); at <= raft.applied(); at = raft::next(at)) {
+    const raft::Entry& entry = raft.entry(at);
+    const bool is_skipped = is_mutant(Mutant::fetch_skips_entries) && raft::number(at) % 8 == 0;
+    if (entry.kind == raft::EntryKind::command && !is_skipped) {
+      bytes += size_of(entry);
+      const bool full = bytes > context_.config.fetch_bytes_max ||
+                        fetched.entries.size() >= raft::Config::entries_max;
+      if (full && !fetched.entries.empty()) break;
+      fetched.entries.push_back(entry);
+    }
+    fetched.upto = at;
+  }
+  return fetched;
+}
+
+void FetchServer::tick() {
+  const bool has_leader_changed = std::exchange(has_leader_changed_, false);
+  if (held_.empty()) return;
+  const bool all = has_leader_changed || !log_.participates();
+  const raft::Index applied = log_.raft()->applied();
+  if (all || applied > served_) {
+    std::vector<std::string> ready;
+    for (const auto& [follower, held] : held_) {
+      if (all || held.fetch.after < applied) ready.push_back(follower);
+    }
+    for (const std::string& follower : ready) release(follower);
+    served_ = applied;
+  }
+  if (next_deadline() > context_.now) return;
+  // Those that are due soon are answered with the first, and ask again together: a voter to which a
+  // hundred members come wakes up a few times a second, and not for each of them.
+  const Instant soon = context_.now + context_.config.fetch_patience / 2;
+  while (next_deadline() <= soon) release(std::string(due_.begin()->second));
+}
+
+void FetchServer::check_invariants() const {
+  ROLLCALL_CHECK(held_.size() == due_.size());
+}
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,52 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "consensus/replica/log_merge.hpp"
+
+namespace rollcall::consensus {
+
+/// Serves what is applied here to followers without a vote, and holds a fetch until there is
+/// something new (a long poll).
+class FetchServer {
+ public:
+  FetchServer(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader,
+              const LogMerge& merge)
+      : context_(context),
+        log_(log),
+        leader_(leader),
+        merge_(merge) {}
+
+  void on_fetch(const std::string& from, const Fetch& fetch);
+  /// Forgets the follower's fetch, if one is held.
+  void drop(const std::string& follower);
+  void on_leadership_changed() { has_leader_changed_ = true; }
+  void tick();
+  void check_invariants() const;
+  [[nodiscard]] Instant next_deadline() const { return due_.empty() ? never : due_.begin()->first; }
+
+ private:
+  struct Held {
+    Fetch fetch;
+    Instant due{};
+  };
+
+  void answer(const std::string& to, const Fetch& fetch);
+  void release(const std::string& follower);
+  [[nodiscard]] FetchReply reply_to(const Fetch& fetch) const;
+  [[nodiscard]] FetchedEntries entries_after(raft::Index after) const;
+
+  ReplicaContext& context_;
+  LocalLog& log_;
+  const LeaderTracker& leader_;
+  const LogMerge& merge_;
+  std::map<std::string, Held> held_;               // by follower; at most fetches_held_max
+  std::set<std::pair<Instant, std::string>> due_;  // one for each of held_
+  raft::Index served_{};                           // no held fetch lacks an entry up to here
+  bool has_leader_changed_ = false;                // since the last tick
+};
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,176 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/replica/fetcher.hpp"
+
+#include <functional>
+
+#include "base/check.hpp"
+#include "registry/limits.hpp"
+
+namespace rollcall::consensus {
+
+/// A participant fetches only when it has heard no leader for so long that the others may have gone
+/// on without it.
+Instant Fetcher::needed_from() const {
+  if (!log_.participates()) return context_.now;
+  const auto since = leader_.core_leaderless_since();
+  return since ? *since + 2 * context_.config.raft.election_timeout : never;
+}
+
+void Fetcher::tick() {
+  if (context_.now < needed_from()) return stop();
+  if (timeout_at_ != never) {
+    if (context_.now < timeout_at_) return;
+    fail_source();
+  }
+  if (send_at_ != never && context_.now < send_at_) return;
+  if (source_.empty()) source_ = choose_source();
+  if (!source_.empty()) return send_fetch();
+  lacks_source_ = true;
+  send_at_ = context_.now + context_.config.fetch_retry_max;
+}
+
+Instant Fetcher::next_deadline() const {
+  Instant at = std::min(send_at_, timeout_at_);
+  if (leader_.has_hint()) at = std::min(at, leader_.hint().expires);
+  const Instant needed = needed_from();
+  return needed > context_.now ? std::min(at, needed) : at;
+}
+
+void Fetcher::on_peers() {
+  const Peer* source = context_.peer(source_);
+  if (!source_.empty() && (source == nullptr || !can_serve(*source))) fail_source();
+  const bool is_first_log =
+      !std::exchange(log_exists_, context_.others_have_a_log()) && log_exists_;
+  if (is_first_log) backoff_ = context_.config.fetch_retry_min;
+  const bool may_succeed = std::exchange(lacks_source_, false) || is_first_log;
+  if (may_succeed && send_at_ != never) send_at_ = context_.now;
+}
+
+void Fetcher::stop() {
+  source_.clear();
+  download_.reset();
+  send_at_ = timeout_at_ = never;
+  failures_ = 0;
+  backoff_ = context_.config.fetch_retry_min;
+  leader_.expire_hint();  // from now on the core knows better
+}
+
+void Fetcher::fail_source() {
+  const ReplicaConfig& config = context_.config;
+  ++context_.counters.fetches_failed;
+  ++failures_;
+  source_.clear();
+  timeout_at_ = never;
+  send_at_ = context_.now + context_.prng.between(backoff_ / 2, backoff_);
+  backoff_ =
+      std::min(2 * backoff_, log_exists_ ? config.fetch_retry_max : config.fetch_retry_without_log);
+}
+
+bool Fetcher::can_serve(const Peer& peer) const {
+  const bool same_log = (log_.id().is_nobody() && context_.ended(peer.log) == nullptr) ||
+                        peer.log.is_nobody() || peer.log == log_.id();
+  return peer.is_live() && same_log && peer.voter != 0 && peer.name != context_.config.self;
+}
+
+/// First the voters that the last reply named, then the members that advertise the log; the next
+/// one after each failure. If none advertises it, any may have it already. And a member of another
+/// log may know what became of this one.
+std::string Fetcher::choose_source() const {
+  struct Choice {
+    std::uint64_t order = 0;
+    const Peer* peer = nullptr;
+  };
+  std::vector<Choice> named;
+  std::vector<Choice> others;
+  const std::uint64_t self = hash_bytes(context_.config.self);
+  const std::vector<std::string>& voters = leader_.hint().voters;
+  for (const Peer& peer : context_.peers) {
+    if (!can_serve(peer) && !(merge_.is_isolated() && log_.is_foreign(peer))) continue;
+    const Choice choice{.order = hash_combine(hash_bytes(peer.name), self), .peer = &peer};
+    (std::ranges::find(voters, peer.name) != voters.end() ? named : others).push_back(choice);
+  }
+  std::ranges::sort(named, {}, &Choice::order);
+  const auto has_log = [](const Choice& choice) { return !choice.peer->log.is_nobody(); };
+  if (std::ranges::any_of(others, has_log)) std::erase_if(others, std::not_fn(has_log));
+  std::ranges::sort(others, {}, &Choice::order);
+  named.insert(named.end(), others.begin(), others.end());
+  return named.empty() ? std::string() : named[failures_ % named.size()].peer->name;
+}
+
+void Fetcher::send_fetch() {
+  const ReplicaConfig& config = context_.config;
+  const auto wait_ms = std::clamp<std::int64_t>(
+      std::chrono::ceil<std::chrono::milliseconds>(config.fetch_patience).count(), 0, UINT32_MAX);
+  sent_at_ = context_.now;
+  timeout_at_ = context_.now + config.fetch_patience + config.fetch_timeout;
+  send_at_ = never;
+  context_.send(source_, Fetch{.log = log_.id(),
+                               .token = ++token_,
+                               .after = log_.delivered(),
+                               .patience_ms = static_cast<std::uint32_t>(wait_ms),
+                               .snapshot = download_ ? download_->snapshot : raft::Position{},
+                               .offset = download_ ? download_->data.size() : 0});
+}
+
+void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
+  if (timeout_at_ == never || from != source_ || reply.token != token_) {
+    ++context_.counters.frames_late;
+    return;
+  }
+  timeout_at_ = never;
+  if (!reply.log.is_nobody()) {
+    if (context_.ended(reply.log) != nullptr) return fail_source();
+    if (log_.id().is_nobody()) log_.adopt(reply.log);
+    if (!log_.accepts(reply.log)) return fail_source();
+  }
+  leader_.on_fetch_reply(reply);
+  std::visit([this](auto& what) { on_fetched(what); }, reply.what);
+}
+
+void Fetcher::on_fetched(FetchedEntries& fetched) {
+  for (raft::Entry& entry : fetched.entries) {
+    if (entry.index <= log_.delivered()) continue;
+    context_.emit(Committed{.term = raft::number(entry.term),
+                            .index = raft::number(entry.index),
+                            .command = std::move(entry.payload)});
+  }
+  const bool has_progress = fetched.upto > log_.delivered();
+  log_.mark_delivered(fetched.upto);
+  download_.reset();
+  failures_ = 0;
+  backoff_ = context_.config.fetch_retry_min;
+  // A voter that does not hold the fetch, or knows less, must not be polled in a tight loop.
+  send_at_ = has_progress ? context_.now : std::max(context_.now, sent_at_ + backoff_);
+}
+
+void Fetcher::on_fetched(FetchedPiece& fetched) {
+  if (!download_ || download_->snapshot != fetched.snapshot || download_->size != fetched.size) {
+    download_ = FetchedPiece{.snapshot = fetched.snapshot, .size = fetched.size, .data = {}};
+  }
+  ByteVector& data = download_->data;
+  const bool fits = fetched.offset == data.size() && fetched.snapshot.index > log_.delivered() &&
+                    fetched.size <= registry::snapshot_bytes_max &&
+                    fetched.data.size() <= fetched.size - data.size() &&
+                    (!fetched.data.empty() || fetched.size == 0);
+  if (!fits) {
+    download_.reset();
+    return fail_source();
+  }
+  data.insert(data.end(), fetched.data.begin(), fetched.data.end());
+  send_at_ = context_.now;
+  backoff_ = context_.config.fetch_retry_min;
+  if (data.size() < download_->size) return;
+  ++context_.counters.snapshots_fetched;
+  log_.mark_delivered(fetched.snapshot.index);
+  context_.emit(Restored{.term = raft::number(fetched.snapshot.term),
+                         .index = raft::number(fetched.snapshot.index),
+                         .snapshot = std::move(data)});
+  download_.reset();
+}
+
+void Fetcher::check_invariants() const {
+  ROLLCALL_CHECK(timeout_at_ == never || (!source_.empty() && send_at_ == never));
+}
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,57 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "consensus/replica/log_merge.hpp"
+
+namespace rollcall::consensus {
+
+/// Follows the log without a vote: one fetch at a time from one voter, which replies when it has
+/// something. Each member orders the voters by a hash with its own name, so they share the work.
+///
+/// Source: KIP-595, "A Raft protocol for the metadata quorum", 2020: followers fetch.
+class Fetcher {
+ public:
+  Fetcher(ReplicaContext& context, LocalLog& log, LeaderTracker& leader, const LogMerge& merge)
+      : context_(context),
+        log_(log),
+        leader_(leader),
+        merge_(merge) {}
+
+  void on_reply(const std::string& from, FetchReply& reply);
+  void on_peers();
+  void on_unreachable(const std::string& peer) {
+    if (peer == source_) fail_source();
+  }
+  void tick();
+  void check_invariants() const;
+  [[nodiscard]] Instant next_deadline() const;
+
+ private:
+  [[nodiscard]] Instant needed_from() const;
+  [[nodiscard]] bool can_serve(const Peer& peer) const;
+  [[nodiscard]] std::string choose_source() const;
+  void stop();
+  void fail_source();
+  void send_fetch();
+  void on_fetched(FetchedEntries& fetched);
+  void on_fetched(FetchedPiece& fetched);
+  void on_fetched(FetchElsewhere&) { fail_source(); }
+
+  ReplicaContext& context_;
+  LocalLog& log_;
+  LeaderTracker& leader_;
+  const LogMerge& merge_;
+  std::string source_;          // the member asked; empty: to be chosen, and no fetch is under way
+  std::uint64_t token_ = 0;     // of the latest fetch; replies to others are late
+  Instant sent_at_{};           // of the latest fetch
+  Instant timeout_at_ = never;  // never unless a fetch is under way
+  Instant send_at_ = never;     // never while a fetch is under way, or none is needed
+  std::size_t failures_ = 0;    // in a row; selects the next source
+  Duration backoff_ = context_.config.fetch_retry_min;  // doubles with each failure
+  bool lacks_source_ = false;                           // so the next member list ends the wait
+  bool log_exists_ = false;                             // by the latest member list
+  std::optional<FetchedPiece> download_;  // a snapshot, with its data from offset 0 so far
+};
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,83 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/replica/leader_tracker.hpp"
+
+namespace rollcall::consensus {
+
+void LeaderTracker::tick() {
+  if (log_.hears_leader()) {
+    core_lost_at_.reset();
+    if (log_.participates()) track_freshness();
+  } else if (log_.raft() != nullptr && !core_lost_at_) {
+    core_lost_at_ = context_.now;
+  }
+}
+
+/// To hear the leader is not enough: a disk that refuses writes keeps entries from being applied.
+void LeaderTracker::track_freshness() {
+  const raft::Raft& raft = *log_.raft();
+  if (checkpoint_ && raft.applied() < checkpoint_->commit) return;
+  if (checkpoint_) fresh_at_ = checkpoint_->known_at;
+  checkpoint_ = {.commit = raft.commit(), .known_at = context_.now};
+  if (raft.applied() >= checkpoint_->commit) fresh_at_ = context_.now;
+}
+
+void LeaderTracker::on_fetch_reply(FetchReply& reply) {
+  constexpr int timeouts_a_hint = 3;
+  if (has_hint() && reply.term < hint_.term) return;
+  hint_.term = reply.term;
+  hint_.leader = std::move(reply.leader);
+  if (!reply.voters.empty()) hint_.voters = std::move(reply.voters);
+  if (reply.voters_wanted != 0) hint_.voters_wanted = reply.voters_wanted;
+  hint_.expires = context_.now + timeouts_a_hint * context_.config.fetch_timeout;
+  const auto* entries = std::get_if<FetchedEntries>(&reply.what);
+  const bool is_all = entries != nullptr && entries->upto >= entries->applied;
+  if (!is_all || reply.stale_ms == UINT32_MAX || hint_.leader.empty()) return;
+  const Instant fresh = context_.now - std::chrono::milliseconds(reply.stale_ms);
+  fresh_at_ = std::max(fresh, fresh_at_.value_or(fresh));
+}
+
+std::string_view LeaderTracker::name() const {
+  if (log_.is_ending()) return {};
+  if (log_.hears_leader()) return log_.name_of(log_.raft()->leader());
+  // A hint that names this member is about a term that is over.
+  if (!has_hint() || hint_.leader == context_.config.self) return {};
+  if (log_.participates() && hint_.term <= log_.raft()->term()) return {};
+  return hint_.leader;
+}
+
+raft::Term LeaderTracker::term() const {
+  const raft::Term own = log_.raft() != nullptr ? log_.raft()->term() : raft::Term::none;
+  if (log_.hears_leader()) return own;
+  return name().empty() ? std::max(own, hint_.term) : hint_.term;
+}
+
+std::optional<Leadership> LeaderTracker::change() const {
+  const bool is_leading = log_.has_taken_over() && !log_.is_ending();
+  const std::uint64_t number = raft::number(term());
+  const std::string_view leader = name();
+  const bool is_same = published_.is_leading == is_leading && published_.term == number &&
+                       published_.leader == leader;
+  if (is_same) return std::nullopt;
+  return Leadership{.is_leading = is_leading, .term = number, .leader = std::string(leader)};
+}
+
+void LeaderTracker::publish(Leadership leadership) {
+  published_ = std::move(leadership);
+  published_lost_at_ = published_lost_at_.value_or(context_.now);
+  if (!published_.leader.empty()) published_lost_at_.reset();
+  context_.emit(published_);
+}
+
+Duration LeaderTracker::stale_for(Instant now) const {
+  if (!fresh_at_) return never - start_;
+  const ReplicaConfig& config = context_.config;
+  const Duration since = std::max(now - *fresh_at_, Duration::zero());
+  // Applying takes a moment, and a voter holds a fetch while there is nothing new.
+  const bool is_usual = log_.participates()
+                            ? log_.hears_leader() && since <= config.raft.election_timeout
+                            : since <= 2 * config.fetch_patience;
+  return is_usual ? Duration::zero() : since;
+}
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,65 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "consensus/replica/local_log.hpp"
+
+namespace rollcall::consensus {
+
+/// Knows who leads the log and how stale this member's state is, from the Raft core if that has a
+/// leader, and otherwise from the replies to fetches.
+class LeaderTracker {
+ public:
+  /// What voters said in their latest replies.
+  struct Hint {
+    raft::Term term{};
+    std::string leader;
+    std::vector<std::string> voters;
+    std::uint8_t voters_wanted = 0;
+    Instant expires{};  // of the term and the leader; the voters remain the best guess after it
+  };
+
+  LeaderTracker(ReplicaContext& context, const LocalLog& log)
+      : context_(context),
+        log_(log),
+        start_(context.now) {}
+
+  void tick();
+  void on_fetch_reply(FetchReply& reply);
+  void expire_hint() { hint_.expires = {}; }
+  /// Nothing if published() is still true.
+  [[nodiscard]] std::optional<Leadership> change() const;
+  void publish(Leadership leadership);
+
+  /// Empty if none is known, or if the log is ending.
+  [[nodiscard]] std::string_view name() const;
+  [[nodiscard]] raft::Term term() const;
+  [[nodiscard]] const Hint& hint() const { return hint_; }
+  [[nodiscard]] bool has_hint() const { return context_.now < hint_.expires; }
+  [[nodiscard]] const Leadership& published() const { return published_; }
+  [[nodiscard]] std::optional<Instant> core_leaderless_since() const { return core_lost_at_; }
+  [[nodiscard]] std::optional<Instant> leaderless_since() const { return published_lost_at_; }
+  [[nodiscard]] bool has_caught_up() const { return fresh_at_.has_value(); }
+  /// As LogStatus::stale_for.
+  [[nodiscard]] Duration stale_for(Instant now) const;
+
+ private:
+  struct Checkpoint {
+    raft::Index commit{};
+    Instant known_at{};
+  };
+
+  void track_freshness();
+
+  ReplicaContext& context_;
+  const LocalLog& log_;
+  Instant start_;
+  Hint hint_;
+  Leadership published_;                      // the latest Leadership event
+  std::optional<Instant> published_lost_at_;  // set while that event names no leader
+  std::optional<Instant> core_lost_at_;       // set while the core has no leader
+  std::optional<Instant> fresh_at_;           // all that was committed by then has been delivered
+  std::optional<Checkpoint> checkpoint_;  // once its commit is applied, its time becomes fresh_at_
+};
+
+}  // namespace rollcall::consensus

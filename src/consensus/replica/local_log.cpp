@@ -1,0 +1,183 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/replica/local_log.hpp"
+
+#include "base/check.hpp"
+
+namespace rollcall::consensus {
+namespace {
+
+/// Names of voters that are no longer in the member list.
+constexpr std::size_t forgotten_kept_max = 256;
+
+}  // namespace
+
+void LocalLog::adopt(const LogId& log) {
+  ROLLCALL_CHECK(id_.is_nobody() && !log.is_nobody());
+  id_ = log;
+  if (raft_) context_.add(KeepLog{log});
+}
+
+bool LocalLog::accepts(const LogId& log) {
+  if (log != id_) ++context_.counters.frames_of_another_log;
+  return log == id_;
+}
+
+bool LocalLog::was_drawn_here() const {
+  return id_.low == log_mark(context_.config.raft.self, id_.high);
+}
+
+/// An id that was drawn here is published once the first entry is stored. Otherwise, after a crash,
+/// others would wait for a log that nobody bootstraps.
+LogId LocalLog::announced_id() const {
+  const bool is_stored = !raft_ || raft_->stored() > raft::Index::none || !was_drawn_here();
+  return is_stored ? id_ : LogId{};
+}
+
+bool LocalLog::is_foreign(const Peer& peer) const {
+  return peer.is_live() && peer.name != context_.config.self && !peer.log.is_nobody() &&
+         peer.log != id_ && context_.ended(peer.log) == nullptr;
+}
+
+std::optional<LogRefusal> LocalLog::append(ByteVector command) {
+  if (is_ending()) return LogRefusal::no_leader;
+  const auto proposed = request(&raft::Raft::propose, std::move(command));
+  if (proposed) return std::nullopt;
+  if (proposed.error() == raft::ProposeError::too_large) return LogRefusal::too_large;
+  if (proposed.error() == raft::ProposeError::backlog) return LogRefusal::overloaded;
+  return LogRefusal::no_leader;
+}
+
+void LocalLog::deliver_stored_snapshot() {
+  if (!raft_ || !raft_->snapshot()) return;
+  raft::RestoreSnapshot restore{*raft_->snapshot()};
+  perform(restore);
+}
+
+void LocalLog::on_raft_frame(const std::string& from, RaftFrame& frame) {
+  if (!raft_ || frame.to != context_.config.raft.self || frame.log.is_nobody()) {
+    ++context_.counters.frames_misdirected;
+    return;
+  }
+  if (id_.is_nobody()) adopt(frame.log);
+  if (!accepts(frame.log)) return;
+  const bool has_room = names_.size() <= context_.peers.size() + forgotten_kept_max;
+  if (has_room) names_.try_emplace(frame.from, from);
+  input(&raft::Raft::on_message, frame.from, std::move(frame.message));
+}
+
+void LocalLog::tick() {
+  if (hears_leader()) is_removed_ = false;
+}
+
+void LocalLog::check_invariants() const {
+  ROLLCALL_CHECK(!raft_ || raft_->applied() <= delivered_);
+  ROLLCALL_CHECK(!raft_ || raft_->is_new() || !id_.is_nobody());
+}
+
+// --- names -------------------------------------------------------------------------------------
+void LocalLog::on_peers(const std::optional<Life>& leader_before) {
+  for (const Peer& one : context_.peers) {
+    if (one.voter == 0 || one.state == Peer::State::left) continue;
+    std::string& name = names_[raft::VoterId{one.voter}];
+    // Of two members that claim an id, the one that is alive keeps it.
+    const Peer* known = context_.peer(name);
+    const bool stands = known != nullptr && known->voter == one.voter &&
+                        known->state == Peer::State::alive && one.state != Peer::State::alive;
+    if (!stands) name = one.name;
+  }
+  const bool has_leader_failed = leader_before && leader_life() != leader_before;
+  if (has_leader_failed) input(&raft::Raft::on_failed, raft_->leader());
+  if (names_.size() <= context_.peers.size() + forgotten_kept_max) return;
+  std::erase_if(names_, [this](const auto& item) {
+    return context_.peer(item.second) == nullptr &&
+           !(raft_ && raft_->membership().is_member(item.first));
+  });
+}
+
+std::optional<Life> LocalLog::leader_life() const {
+  const Peer* const leader = raft_ ? context_.peer(name_of(raft_->leader())) : nullptr;
+  return leader != nullptr && leader->is_live() ? std::optional(leader->life) : std::nullopt;
+}
+
+std::string_view LocalLog::name_of(raft::VoterId id) const {
+  if (id == context_.config.raft.self && raft_) return context_.config.self;
+  if (const auto found = names_.find(id); found != names_.end()) return found->second;
+  if (!raft_) return {};
+  const auto& logged = raft_->membership().names;
+  const auto found = logged.find(id);
+  return found == logged.end() ? std::string_view() : std::string_view(found->second);
+}
+
+/// Empty, and counted, if the voter is unknown or is this member with a disk that it has lost.
+std::string_view LocalLog::route_to(raft::VoterId id) {
+  const std::string_view name = name_of(id);
+  if (!name.empty() && name != context_.config.self) return name;
+  ++context_.counters.sends_without_name;
+  return {};
+}
+
+// --- the core's effects ------------------------------------------------------------------------
+void LocalLog::perform_effects() {
+  for (raft::Effect& effect : raft_effects_.list()) {
+    std::visit([this](auto& one) { perform(one); }, effect);
+  }
+  raft_effects_.clear();
+}
+
+void LocalLog::perform(raft::Send& effect) {
+  const std::string_view name = route_to(effect.to);
+  if (name.empty()) return;
+  context_.send(name,
+                RaftFrame{id_, context_.config.raft.self, effect.to, std::move(effect.message)});
+}
+
+void LocalLog::perform(raft::SendChunk& effect) {
+  const std::string_view name = route_to(effect.to);
+  if (name.empty()) return;
+  raft::InstallChunk head{.term = effect.term,
+                          .snapshot = std::move(effect.snapshot),
+                          .offset = effect.offset,
+                          .round = effect.round,
+                          .data = {}};
+  context_.add(SendRaftChunk{.to = std::string(name),
+                             .head = {id_, context_.config.raft.self, effect.to, std::move(head)},
+                             .size = effect.size});
+}
+
+void LocalLog::perform(raft::Apply& effect) {
+  context_.add(effect);
+  for (raft::Index at = raft::next(std::max(delivered_, raft::previous(effect.first)));
+       at <= effect.last; at = raft::next(at)) {
+    const raft::Entry& entry = raft_->entry(at);
+    if (entry.kind != raft::EntryKind::command) continue;
+    context_.emit(Committed{
+        .term = raft::number(entry.term), .index = raft::number(at), .command = entry.payload});
+  }
+  mark_delivered(effect.last);
+}
+
+void LocalLog::perform(raft::RestoreSnapshot& effect) {
+  context_.add(effect);
+  if (effect.snapshot.last.index <= delivered_) return;
+  delivered_ = effect.snapshot.last.index;
+  context_.add(GiveUpSnapshot{effect.snapshot});
+  listener_.on_snapshot_delivered(effect.snapshot.membership);
+}
+
+void LocalLog::perform(raft::RoleChanged&) {
+  if (!leads()) return listener_.on_not_leader();
+  if (led_term_ == raft_->term()) return;
+  led_term_ = raft_->term();
+  term_start_ = raft_->last().index;
+  ROLLCALL_CHECK(raft_->entry(term_start_).kind == raft::EntryKind::no_op);
+  listener_.on_elected();
+}
+
+void LocalLog::perform(raft::MembershipChanged& effect) {
+  if (effect.settled == raft::Settled::appended) membership_at_ = effect.index;
+  if (effect.settled != raft::Settled::committed) return;
+  listener_.on_membership_committed(effect.membership);
+}
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,231 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/replica/status_reporter.hpp"
+
+#include "consensus/mutants.hpp"
+
+namespace rollcall::consensus {
+namespace {
+
+std::string hex(std::uint64_t number) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string text;
+  for (unsigned shift = 64; shift > 0; shift -= 4) text += digits[(number >> (shift - 4)) & 0xFU];
+  return text;
+}
+
+std::string joined(const std::vector<std::string>& names) {
+  std::string text;
+  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
+  return text;
+}
+
+constexpr std::string_view disk_text =
+    "the data directory cannot be written to: check whether its disk is full or read-only";
+
+}  // namespace
+
+void StatusReporter::tick() {
+  if (was_whole_ || !leader_.has_caught_up() || leader().empty()) return;
+  if (has_stale_seat() || !do_enough_vote()) return;
+  const Peer* const peer = context_.peer(leader());
+  was_whole_ =
+      log_.leads() ? autopilot_.finds_voters_whole() : peer != nullptr && peer->finds_voters_whole;
+  if (is_mutant(LifeMutant::ready_at_once)) was_whole_ = true;
+}
+
+/// Whether another voter has this member's name: an earlier life, whose disk is lost.
+bool StatusReporter::has_stale_seat() const {
+  const ReplicaConfig& config = context_.config;
+  if (!log_.participates()) return std::ranges::count(leader_.hint().voters, config.self) > 0;
+  const raft::Membership& membership = log_.raft()->membership();
+  return std::ranges::any_of(membership.names, [&](const auto& item) {
+    return item.second == config.self && item.first != config.raft.self &&
+           membership.is_voter(item.first);
+  });
+}
+
+/// As far as this member can see by itself: the leader's word may be from before it came.
+bool StatusReporter::do_enough_vote() const {
+  const auto candidates = static_cast<std::size_t>(std::ranges::count_if(
+      context_.peers, [](const Peer& one) { return one.is_live() && one.voter != 0; }));
+  const auto* const own = log_.participates() ? &log_.raft()->membership() : nullptr;
+  const std::size_t voters = own != nullptr ? own->voters.size() : leader_.hint().voters.size();
+  const std::size_t wanted = own != nullptr ? own->wanted : leader_.hint().voters_wanted;
+  const std::size_t able = std::min(candidates, wanted);
+  return voters >= able - (able % 2 == 0 && able > 0 ? 1 : 0);
+}
+
+LogStatus StatusReporter::status(Instant now) const {
+  LogStatus status{.engine = "raft",
+                   .log = log_.id(),
+                   .role = role_text(),
+                   .term = leader_.published().term,
+                   .leader = leader(),
+                   .commit = raft::number(log_.delivered()),
+                   .applied = raft::number(log_.delivered()),
+                   .voters = known_voters().all,
+                   .learners = {},
+                   .voters_wanted = leader_.hint().voters_wanted,
+                   .stale_for = leader_.stale_for(now),
+                   .trouble = trouble(),
+                   .unready = unready(now),
+                   .voters_lack = voters_lack()};
+  for (const std::string& name : status.voters) {
+    const Peer* const peer = context_.peer(name);
+    if (peer != nullptr && peer->votes_from_memory) status.voters_in_memory.push_back(name);
+  }
+  if (!log_.participates()) return status;
+  const raft::Raft& raft = *log_.raft();
+  status.commit = std::max(status.commit, raft::number(raft.commit()));
+  status.voters_wanted = raft.membership().wanted;
+  status.snapshots_taken = raft.counters().snapshots_taken;
+  status.snapshots_received = raft.counters().snapshots_installed;
+  for (const raft::VoterId id : raft.membership().learners) {
+    status.learners.push_back(voter_text(id));
+  }
+  std::ranges::sort(status.learners);
+  return status;
+}
+
+/// Only the leader knows what; the others know that there is something.
+std::string StatusReporter::voters_lack() const {
+  if (log_.leads()) return autopilot_.shortfall();
+  const Peer* const peer = context_.peer(leader());
+  if (peer == nullptr || peer->finds_voters_whole) return {};
+  return peer->name +
+         ", the log's leader, reports that the voters are not complete; run 'rollcall voters' "
+         "there for details";
+}
+
+std::string StatusReporter::role_text() const {
+  if (log_.id().is_nobody()) return "none";
+  if (log_.leads()) return "leader";
+  if (!log_.participates()) return "follower";
+  return log_.raft()->membership().is_voter(context_.config.raft.self) ? "voter" : "learner";
+}
+
+std::string StatusReporter::voter_text(raft::VoterId id) const {
+  const std::string_view name = log_.name_of(id);
+  return name.empty() ? "voter-" + hex(raft::number(id)) : std::string(name);
+}
+
+/// Elections come and go; a cluster that cannot decide stays so.
+std::string StatusReporter::unready(Instant now) const {
+  constexpr Duration election_grace = std::chrono::seconds(3);
+  constexpr Duration arrival = std::chrono::seconds(1);
+  if (log_.is_ending()) return trouble();
+  // Its voice is missing as if it were stopped: to stop another one could be one too many.
+  if (is_store_failing()) return std::string(disk_text);
+  if (log_.id().is_nobody() && !context_.others_have_a_log()) {
+    // It finds a log soon, or begins one.
+    if (context_.config.begins_alone && log_.raft() != nullptr) return no_log_text();
+    // Nothing is agreed yet, or this member has not heard of it.
+    const auto since = bootstrap_.listens_since();
+    return since && now - *since >= arrival ? std::string() : "this member has just started";
+  }
+  const Voters voters = known_voters();
+  const bool is_soon_led = was_whole_ && voters.have_quorum();
+  const auto leaderless = leader_.leaderless_since();
+  if (leaderless && (!is_soon_led || now - *leaderless >= election_grace)) return trouble();
+  if (was_whole_) return {};
+  if (!leader_.has_caught_up()) return "this member has not caught up with the replicated log yet";
+  if (log_.leads()) return autopilot_.shortfall();
+  return "not all voters have been reached since this member started: " +
+         (voters.missing.empty()
+              ? "'rollcall voters' at " + leader() + ", the leader, shows what is missing"
+              : joined(voters.missing) +
+                    (voters.missing.size() == 1 ? " is missing" : " are missing"));
+}
+
+std::string StatusReporter::trouble() const {
+  std::string other = other_log_text();
+  if (!leader().empty()) return other;
+  if (is_store_failing()) return std::string(disk_text);
+  if (!other.empty()) return other;
+  return log_.id().is_nobody() ? no_log_text() : no_leader_text();
+}
+
+/// What becomes of this member's log where there are others.
+std::string StatusReporter::other_log_text() const {
+  if (log_.id().is_nobody()) return {};
+  if (log_.is_ending()) {
+    return "two replicated logs met, and this member's, " + to_text(log_.id()) + ", gives way to " +
+           to_text(log_.successor()) +
+           ": its contents are saved aside, and this member follows the other log";
+  }
+  const auto foreign = std::ranges::find_if(
+      context_.peers, [this](const Peer& peer) { return log_.is_foreign(peer); });
+  if (foreign == context_.peers.end() || !leader().empty()) return {};
+  const std::string others =
+      ". Meanwhile " + foreign->name + " follows another log, " + to_text(foreign->log);
+  if (!log_.is_member()) {
+    return no_leader_text() + others + ", and this member will soon do the same";
+  }
+  return no_leader_text() + others +
+         ". Start the missing voters. If they are lost, 'rollcall recover' " +
+         "lets this member's log, " + to_text(log_.id()) +
+         ", continue; or stop this agent and move " +
+         "raft.db out of its data directory to give it up";
+}
+
+std::string StatusReporter::no_log_text() const {
+  const ReplicaConfig& config = context_.config;
+  if (!config.lost_log.is_nobody()) {
+    return "the log " + to_text(config.lost_log) +
+           " that this member took part in is missing from its data directory, and none of its "
+           "voters has answered yet: start the others; if none of them has it either, remove the "
+           "data directory";
+  }
+  if (context_.others_have_a_log()) return "no voter has answered yet";
+  const std::string member = std::to_string(config.bootstrap_expect);
+  if (config.bootstrap_expect > 0 && log_.raft() != nullptr) {
+    return "no log was begun: " + member + " members with --bootstrap-expect " + member +
+           " are needed, and " +
+           std::to_string(bootstrap_.candidates(config.bootstrap_expect).size() + 1) + " are here";
+  }
+  if (config.begins_alone && log_.raft() != nullptr) {
+    return "no log was begun yet: this member first looks for others that have one, or could begin "
+           "one";
+  }
+  return "no log was begun: start members with --is-introducer, or all with --bootstrap-expect N";
+}
+
+StatusReporter::Voters StatusReporter::known_voters() const {
+  Voters voters;
+  const auto note = [&](std::string name, std::string_view of, std::uint64_t id) {
+    const Peer* known = of.empty() ? nullptr : context_.peer(of);
+    const bool here = of == context_.config.self || (known != nullptr && known->is_live());
+    const bool is_another = here && known != nullptr && id != 0 && known->voter != 0 &&
+                            known->voter != id && of != context_.config.self;
+    if (!here) voters.missing.push_back(name);
+    if (is_another) voters.missing.push_back(name + " (runs without its data)");
+    voters.have_lost_data = voters.have_lost_data || is_another;
+    voters.all.push_back(std::move(name));
+  };
+  if (log_.participates()) {
+    for (const raft::VoterId id : log_.raft()->membership().voters) {
+      note(voter_text(id), log_.name_of(id), raft::number(id));
+    }
+  } else {
+    for (const std::string& name : leader_.hint().voters) note(name, name, 0);
+  }
+  std::ranges::sort(voters.all);
+  std::ranges::sort(voters.missing);
+  return voters;
+}
+
+std::string StatusReporter::no_leader_text() const {
+  const Voters voters = known_voters();
+  if (voters.all.empty()) return "no leader: this member does not know any voter yet";
+  const std::string of = "of the voters " + joined(voters.all);
+  if (voters.missing.empty()) return "no leader: " + of + " one is about to be elected";
+  return "no leader: " + of + ", these are missing: " + joined(voters.missing) +
+         (voters.have_quorum() ? "; the others are about to elect one"
+                               : "; more than half of them are needed") +
+         (voters.have_lost_data && !voters.have_quorum()
+              ? "; if that data is gone for good, 'rollcall recover' goes on with what is left"
+              : "");
+}
+
+}  // namespace rollcall::consensus

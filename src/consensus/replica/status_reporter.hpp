@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "consensus/replica/autopilot.hpp"
+#include "consensus/replica/bootstrap.hpp"
+
+namespace rollcall::consensus {
+
+/// Describes the log for operators, and decides when this member is ready. It changes no other
+/// part.
+class StatusReporter {
+ public:
+  StatusReporter(const ReplicaContext& context, const LocalLog& log, const LeaderTracker& leader,
+                 const Bootstrap& bootstrap, const Autopilot& autopilot)
+      : context_(context),
+        log_(log),
+        leader_(leader),
+        bootstrap_(bootstrap),
+        autopilot_(autopilot) {}
+
+  void tick();
+  [[nodiscard]] LogStatus status(Instant now) const;
+
+ private:
+  /// By name and sorted, as far as this member knows.
+  struct Voters {
+    std::vector<std::string> all;
+    std::vector<std::string> missing;  // not live, or live without their data
+    bool have_lost_data = false;       // some of the missing
+    [[nodiscard]] bool have_quorum() const {
+      return 2 * (all.size() - missing.size()) > all.size();
+    }
+  };
+
+  [[nodiscard]] const std::string& leader() const { return leader_.published().leader; }
+  [[nodiscard]] bool is_store_failing() const {
+    return log_.raft() != nullptr && log_.raft()->store_failing();
+  }
+  [[nodiscard]] bool has_stale_seat() const;
+  [[nodiscard]] bool do_enough_vote() const;
+  [[nodiscard]] Voters known_voters() const;
+  [[nodiscard]] std::string role_text() const;
+  [[nodiscard]] std::string voter_text(raft::VoterId id) const;
+  [[nodiscard]] std::string voters_lack() const;
+  [[nodiscard]] std::string unready(Instant now) const;
+  [[nodiscard]] std::string trouble() const;
+  [[nodiscard]] std::string other_log_text() const;
+  [[nodiscard]] std::string no_log_text() const;
+  [[nodiscard]] std::string no_leader_text() const;
+
+  const ReplicaContext& context_;
+  const LocalLog& log_;
+  const LeaderTracker& leader_;
+  const Bootstrap& bootstrap_;
+  const Autopilot& autopilot_;
+  /// The voters have been whole since this member started, which a rolling update waits for. It
+  /// stays set: a later loss of a voter is no reason to take all members away from their clients.
+  bool was_whole_ = false;
+};
+
+}  // namespace rollcall::consensus
