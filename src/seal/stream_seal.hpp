@@ -19,15 +19,16 @@ namespace rollcall::seal {
 /// does the same, and authenticates both greetings. The shared secret of the two, the cluster's key
 /// and both greetings yield two keys, one for each direction. So a recorded stream cannot be
 /// replayed, one side's data cannot be reflected back to it as the other's, and a cluster key that
-/// is stolen later does not open earlier streams. This is the exchange of Noise's pattern NNpsk0,
-/// built from libsodium's primitives.
+/// is stolen later does not open earlier streams. The construction is rollcall's own, from
+/// libsodium's primitives. It has the two messages of Noise's pattern NNpsk0 but derives its keys
+/// differently, so Noise's proofs and test vectors do not apply.
 ///
 /// Records are encrypted by ChaCha20-Poly1305; the nonce is their number, so that none can be left
 /// out, repeated or moved. The end of a stream is not authenticated if it falls between two
 /// records: frames contain their length, and an end between two of them proves nothing anyway.
 ///
 /// Threads: none; one thread uses it.
-/// Source:  PROTOCOL.md, "Sealing"; RFC 7748; RFC 8439; noiseprotocol.org, revision 34.
+/// Source:  PROTOCOL.md, "Sealing"; RFC 7748; RFC 8439; RFC 7693.
 class StreamSeal {
  public:
   static constexpr std::size_t greeting_bytes = 56;
