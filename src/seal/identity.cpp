@@ -11,6 +11,7 @@
 #include <sodium.h>
 
 #include "base/check.hpp"
+#include "seal/base64.hpp"
 #include "seal/little_endian.hpp"
 #include "seal/text_lines.hpp"
 
@@ -85,27 +86,8 @@ constexpr std::string_view authority_word = "authority";
 constexpr std::string_view certificate_word = "certificate";
 constexpr std::string_view key_word = "key";
 
-std::string base64(std::string_view bytes) {
-  std::string text(sodium_base64_encoded_len(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()),
-                    bytes.size(), sodium_base64_VARIANT_ORIGINAL);
-  text.pop_back();  // its end
-  return text;
-}
-
-template <std::size_t size>
-std::optional<std::array<unsigned char, size>> from_base64(std::string_view text) {
-  std::array<unsigned char, size> bytes{};
-  std::size_t read = 0;
-  const int result = sodium_base642bin(bytes.data(), bytes.size(), text.data(), text.size(),
-                                       nullptr, &read, nullptr, sodium_base64_VARIANT_ORIGINAL);
-  if (result != 0 || read != size) return std::nullopt;
-  return bytes;
-}
-
 std::string secret_line(std::string_view word, const Secret& seed) {
-  return std::string(word) + ' ' +
-         base64({reinterpret_cast<const char*>(seed.data()), seed.size()}) + '\n';
+  return std::string(word) + ' ' + to_base64(std::as_bytes(std::span(seed))) + '\n';
 }
 
 /// A line of such a file: a word and its value.
@@ -208,8 +190,8 @@ std::expected<std::string, std::string> new_identity(std::string_view authority,
   };
   add(member_word, name);
   add(cluster_word, cluster);
-  add(authority_word, base64(as_view(signer.open)));
-  add(certificate_word, base64(sign(signer.secret, member_word, as_bytes(vouched))));
+  add(authority_word, to_base64(as_bytes(as_view(signer.open))));
+  add(certificate_word, to_base64(as_bytes(sign(signer.secret, member_word, as_bytes(vouched)))));
   text += secret_line(key_word, seed);
   for (Secret* const secret : {&seed, &*authority_seed}) {
     sodium_memzero(secret->data(), secret->size());

@@ -12,6 +12,7 @@
 #include <sodium.h>
 
 #include "base/check.hpp"
+#include "seal/base64.hpp"
 #include "seal/text_lines.hpp"
 
 namespace rollcall::seal {
@@ -46,21 +47,10 @@ std::uint32_t id_of(const Secret& secret) {
   return std::max(id, std::uint32_t{1});  // 0 says that there is no key
 }
 
-std::optional<Secret> read_secret(std::string_view text) {
-  Secret secret{};
-  std::size_t size = 0;
-  const int result = sodium_base642bin(secret.data(), secret.size(), text.data(), text.size(),
-                                       nullptr, &size, nullptr, sodium_base64_VARIANT_ORIGINAL);
-  if (result != 0 || size != secret.size() || sodium_is_zero(secret.data(), secret.size()) == 1) {
-    return std::nullopt;
-  }
-  return secret;
-}
-
 std::optional<Key> read_key(std::string_view line, std::string_view cluster) {
   if (line == open_text) return Key();
-  auto secret = read_secret(line);
-  if (!secret) return std::nullopt;
+  auto secret = from_base64<secret_bytes>(line);
+  if (!secret || sodium_is_zero(secret->data(), secret->size()) == 1) return std::nullopt;
   Key key(*secret, cluster);
   sodium_memzero(secret->data(), secret->size());
   return key;
@@ -71,11 +61,7 @@ std::string key_name(std::uint32_t id) {
 }
 
 std::string secret_text(const Secret& secret) {
-  std::string text(sodium_base64_ENCODED_LEN(secret_bytes, sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(text.data(), text.size(), secret.data(), secret.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
-  text.pop_back();  // its end
-  return text;
+  return to_base64(std::as_bytes(std::span(secret)));
 }
 
 std::string line_text(std::size_t number) {

@@ -49,6 +49,12 @@ TEST(KeyRing, RefusesWhatIsNoKeyAndShowsNothingOfIt) {
   EXPECT_THAT(refusal("# none\n"), HasSubstr("there is no key"));
 }
 
+TEST(KeyRing, RefusesAKeyWithALetterThatIsNotAscii) {
+  const std::string damaged = std::string(key_one).replace(10, 2, "\u00e4");
+
+  EXPECT_THAT(refusal(damaged), HasSubstr("line 1: this is not a key (44 characters)"));
+}
+
 TEST(KeyRing, TheWordOpenStandsForNoKey) {
   const KeyRing keys = ring(std::string("open\n") + key_one);
 
