@@ -30,11 +30,6 @@ RunResult run_numbered(std::uint64_t seed) {
   return run_scenario(scenario, {.seed = seed});
 }
 
-/// The fault that docs/simulator.md describes. Once it is mended, the seed belongs to Found.
-TEST(KnownSwarmFault, AMemberThatLosesMostPacketsStillFailsAnother) {
-  EXPECT_NE(run_numbered(5911).violations, "");
-}
-
 class NumberedSwarm : public Swarm {};
 
 TEST_P(NumberedSwarm, HoldsWhatMustHold) {
@@ -43,8 +38,38 @@ TEST_P(NumberedSwarm, HoldsWhatMustHold) {
   EXPECT_TRUE(result.holds()) << result.violations << testing::PrintToString(result.broken);
 }
 
-INSTANTIATE_TEST_SUITE_P(Found, NumberedSwarm, testing::Values(658, 941, 2003, 2364, 4384),
+INSTANTIATE_TEST_SUITE_P(Found, NumberedSwarm, testing::Values(658, 941, 2003, 2364, 4384, 5911),
                          sim::seed_name);
 
 }  // namespace
 }  // namespace rollcall::lab
+
+// Faults that single seeds found, brought about on purpose: a seed gives another run whenever the
+// protocol changes.
+namespace rollcall::sim {
+namespace {
+
+class FoundByChance : public SimulationTest {};
+
+/// Swarm seed 5911. The verdict is due before the member's samples show that the fault is its own.
+TEST_P(FoundByChance, AMemberThatSuddenlyLosesNineOfTenPacketsFailsNobodyElse) {
+  core::Config config;
+  config.suspicion_time = 1s;
+  make_joined({.size = 12, .config = config});
+  world().run_for(10s);
+  const HostId lossy = draw_host();
+
+  world().set_loss(lossy, {.in = 0.86, .out = 0.9});
+  world().run_for(8s);
+
+  for (const HostId host : world().hosts()) {
+    if (host == lossy) continue;
+    EXPECT_EQ(world().node(host).life().boot, 1U) << "it had to begin another life";
+    EXPECT_EQ(verdicts().verdict_count(world().node(host).life().id), 0U);
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, FoundByChance, testing::ValuesIn(seeds(40)), seed_name);
+
+}  // namespace
+}  // namespace rollcall::sim

@@ -13,6 +13,11 @@ constexpr std::size_t samples_to_speak = 8;
 constexpr std::size_t samples_to_judge = 8;
 constexpr std::size_t answers_to_judge = 4;
 constexpr std::size_t answers_to_judge_under_loss = 2;
+/// One control may be lost to a member that has just failed. Beyond that, two answers may be
+/// chance.
+constexpr std::size_t controls_lost_freely = 1;
+constexpr std::size_t control_answers_min = 3;
+constexpr std::size_t controls_an_answer_max = 4;
 constexpr std::uint8_t lost_under_loss = 255 / 5;
 constexpr std::size_t samples_of_late = 16;
 constexpr std::size_t answers_poor = 2;
@@ -26,11 +31,17 @@ constexpr double score_unfit = 7;
 constexpr double score_max = 7.5;
 constexpr std::uint8_t lost_by_the_well = 255 / 16;
 /// What a sound member may lose above what others lose: two samples of a window.
-constexpr unsigned lost_above_others = 255 * 2 / PathHealth::window;
+constexpr unsigned lost_above_others = std::size_t{255} * 2 / PathHealth::window;
 
 static_assert(PathHealth::window <= 32, "the answers are bits of one word");
 
 }  // namespace
+
+void PathHealth::add_control(std::uint32_t sequence, Instant now) {
+  std::erase_if(controls_, [now](const Control& ping) { return ping.sent + control_time < now; });
+  if (controls_.size() == controls_max) controls_.erase(controls_.begin());
+  controls_.push_back({.sequence = sequence, .sent = now});
+}
 
 void PathHealth::expect(std::uint32_t sequence, Instant now, Instant until) {
   next_sample_ = now + sample_spacing;
@@ -38,6 +49,8 @@ void PathHealth::expect(std::uint32_t sequence, Instant now, Instant until) {
 }
 
 void PathHealth::on_answer(std::uint32_t sequence, Instant now) {
+  const auto control = std::ranges::find(controls_, sequence, &Control::sequence);
+  if (control != controls_.end()) control->is_answered = true;
   const auto found = std::ranges::find(open_, sequence, &Open::sequence);
   if (found == open_.end()) return;
   open_.erase(found);
@@ -127,6 +140,18 @@ bool PathHealth::may_judge(Instant now) const {
   if (count_ < samples_to_judge || answers >= answers_to_judge) return true;
   if (answers < answers_to_judge_under_loss) return false;
   return lost_by_others(begin_of_late(), now).value_or(0) >= lost_under_loss;
+}
+
+bool PathHealth::were_controls_answered(Instant until) const {
+  std::size_t sent = 0;
+  std::size_t answers = 0;
+  for (const Control& ping : controls_) {
+    if (ping.sent > until || ping.sent + control_time < until) continue;
+    ++sent;
+    if (ping.is_answered) ++answers;
+  }
+  return sent - answers <= controls_lost_freely ||
+         (answers >= control_answers_min && answers * controls_an_answer_max >= sent);
 }
 
 }  // namespace rollcall::core

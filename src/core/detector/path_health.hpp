@@ -20,7 +20,8 @@ namespace rollcall::core {
 /// not show. Every ack contains the share of its sender's samples that got no answer.
 ///
 /// Units:  shares lost in 1/255.
-/// Limits: a sample a second, the last window of them; the last reports_kept reports.
+/// Limits: a sample a second, the last window of them; the last reports_kept reports; the controls
+///         of the last control_time, at most controls_max.
 /// Source: Page, "Continuous Inspection Schemes", Biometrika 1954 (CUSUM), for when losses are too
 ///         many to be chance; the comparison of oneself with others is Lifeguard's (section 4, "who
 ///         is slow?"); measuring it by answered pings is ours (PROTOCOL.md, "Standing aside").
@@ -37,14 +38,21 @@ class PathHealth {
   static constexpr Duration sample_spacing = std::chrono::seconds(1);
   /// A sample unanswered for this long is lost.
   static constexpr Duration answer_time = std::chrono::seconds(1);
+  static constexpr Duration control_time = std::chrono::seconds(2);
+  static constexpr std::size_t controls_max = 64;
 
+  /// A ping has gone out to a member that should answer, whether or not it is also a sample.
+  void add_control(std::uint32_t sequence, Instant now);
   [[nodiscard]] bool wants_sample(Instant now) const { return now >= next_sample_; }
   /// A sample has gone out; unanswered until then it counts as lost.
   void expect(std::uint32_t sequence, Instant now, Instant until);
   /// A ping was answered; one that was not expected here changes nothing.
   void on_answer(std::uint32_t sequence, Instant now);
   /// This node did not run: it may have missed the answers.
-  void on_pause() { open_.clear(); }
+  void on_pause() {
+    open_.clear();
+    controls_.clear();
+  }
   /// What a member said of its own samples.
   void on_report(const LifeId& member, std::uint8_t lost, Instant now);
   void on_deadline(Instant now);
@@ -67,6 +75,10 @@ class PathHealth {
   /// Enough of the latest pings were answered to trust silence at all: half, or fewer where others
   /// lose as many.
   [[nodiscard]] bool may_judge(Instant now) const;
+  /// False if the controls of the control_time up to `until` show that this node's path loses
+  /// nearly everything. Samples take five seconds to show that, which is longer than a verdict may
+  /// take, and meanwhile one of hundreds of pings is answered by chance.
+  [[nodiscard]] bool were_controls_answered(Instant until) const;
   /// Samples answered, of those in the window.
   [[nodiscard]] std::size_t answered() const { return answered_of_last(count_); }
   [[nodiscard]] std::size_t size() const { return count_; }
@@ -76,6 +88,11 @@ class PathHealth {
     std::uint32_t sequence = 0;
     Instant sent{};
     Instant until{};
+  };
+  struct Control {
+    std::uint32_t sequence = 0;
+    bool is_answered = false;
+    Instant sent{};
   };
   struct Report {
     LifeId member;
@@ -92,6 +109,7 @@ class PathHealth {
   [[nodiscard]] Instant begin_of_late() const;
 
   std::vector<Open> open_;
+  std::vector<Control> controls_;  // in the order sent
   Instant next_sample_{};
   bool unfit_ = false;
   /// How much likelier four lost of five are than half, since that was last least likely.

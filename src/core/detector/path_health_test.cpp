@@ -35,6 +35,12 @@ class PathHealthTest : public testing::Test {
       pass();
     }
   }
+  void control(std::size_t answered, std::size_t lost) {
+    for (std::size_t i = 0; i < answered + lost; ++i) {
+      path_.add_control(++sequence_, now_);
+      if (i < answered) path_.on_answer(sequence_, now_);
+    }
+  }
   void report(std::uint8_t lost, Instant when) {
     path_.on_report(LifeId{++reporter_ % PathHealth::reporters_needed + 1, 1}, lost, when);
   }
@@ -179,6 +185,31 @@ TEST_F(PathHealthTest, JudgesWithHalfOfItsPingsAnswered) {
   EXPECT_FALSE(path_.may_judge(now_));
   answer(1);
   EXPECT_TRUE(path_.may_judge(now_));
+}
+
+TEST_F(PathHealthTest, TakesTwoAnswersAmongLostControlsForChance) {
+  control(1, 1);
+  EXPECT_TRUE(path_.were_controls_answered(now_)) << "one member may have failed";
+  control(0, 1);
+  EXPECT_FALSE(path_.were_controls_answered(now_));
+  control(1, 0);
+  EXPECT_FALSE(path_.were_controls_answered(now_));
+  control(1, 7);
+  EXPECT_TRUE(path_.were_controls_answered(now_)) << "three of twelve";
+  control(0, 1);
+  EXPECT_FALSE(path_.were_controls_answered(now_));
+}
+
+TEST_F(PathHealthTest, CountsNeitherOldControlsNorThoseStillUnderWay) {
+  control(0, 10);
+  const Instant last_check = now_ += PathHealth::control_time + 1ms;
+  EXPECT_TRUE(path_.were_controls_answered(last_check));
+
+  now_ += 1ms;
+  control(0, 10);
+
+  EXPECT_TRUE(path_.were_controls_answered(last_check));
+  EXPECT_FALSE(path_.were_controls_answered(now_));
 }
 
 TEST_F(PathHealthTest, DoesNotCountWhatItSleptThrough) {

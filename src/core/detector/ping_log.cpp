@@ -38,6 +38,7 @@ void PingLog::sample(Slot slot) {
 }
 
 void PingLog::count_as_sample(std::uint32_t sequence) {
+  context_.path.add_control(sequence, context_.now);
   if (!context_.path.wants_sample(context_.now)) return;
   const Duration wait = std::max(PathHealth::answer_time, context_.config.probe_timeout);
   context_.path.expect(sequence, context_.now, context_.now + wait);

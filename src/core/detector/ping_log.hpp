@@ -65,7 +65,8 @@ class PingLog {
   /// Pings a known member, chosen at random, to see how this node's pings are answered; not if
   /// there was such a ping just now.
   void sample(Slot slot);
-  /// The same for a ping that has just gone out for another purpose.
+  /// The same for a ping that has just gone out for another purpose. It counts as a control even
+  /// if it is too soon for another sample.
   void count_as_sample(std::uint32_t sequence);
   /// Sends a datagram to this node itself, to see that what arrives is read.
   void echo();

@@ -242,7 +242,8 @@ bool Suspicions::has_failed(const Suspicion& suspicion) const {
   if (is_mutant(Mutant::deaf_member_judges)) return true;
   // Whom nobody answers, or hardly anybody, may have lost its own network: it buries nobody.
   if (context_.others() < 2) return hears_itself_since(suspicion.last_look);
-  return context_.last_answered > suspicion.last_look && context_.path.may_judge(context_.now);
+  return context_.last_answered > suspicion.last_look && context_.path.may_judge(context_.now) &&
+         context_.path.were_controls_answered(suspicion.last_look);
 }
 
 /// With nobody else to ask, a node asks itself: if not even that arrives, it is its own input that
