@@ -4,9 +4,12 @@
 // Drawn clusters, faults and settings: what nobody thought of when writing the other tests.
 #include "lab/swarm.hpp"
 
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
 #include "lab/runner.hpp"
+#include "sim/checkers_bounds.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::lab {
@@ -67,6 +70,29 @@ TEST_P(FoundByChance, AMemberThatSuddenlyLosesNineOfTenPacketsFailsNobodyElse) {
     EXPECT_EQ(world().node(host).life().boot, 1U) << "it had to begin another life";
     EXPECT_EQ(verdicts().verdict_count(world().node(host).life().id), 0U);
   }
+}
+
+/// Every check of the earlier life that waits in the socket makes the new life announce itself, and
+/// all are read between two flushes. That once broke the bounds checker's limit on pushes.
+TEST_P(FoundByChance, AMemberThatIsFrozenAsItRestartsKeepsFewPushes) {
+  make_joined(8);
+  world().run_for(10s);
+  const HostId host = draw_joiner();
+  world().power_off(host);
+  world().power_on(host);
+  world().restart(host, Disk::kept, {cluster_->seed()});
+  world().freeze(host);
+  world().run_for(4s);
+
+  world().thaw(host);
+
+  std::size_t most = 0;
+  for (int i = 0; i < 20; ++i) {
+    most = std::max(most, world().node(host).queue_sizes().pushes);
+    world().run_for(500us);
+  }
+  EXPECT_LT(most, BoundsChecker::pushes_always);
+  EXPECT_EQ(cluster_->converge(30s), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, FoundByChance, testing::ValuesIn(seeds(40)), seed_name);
