@@ -25,10 +25,14 @@ void LeaderTracker::track_freshness() {
 void LeaderTracker::on_fetch_reply(FetchReply& reply) {
   constexpr int timeouts_a_hint = 3;
   if (has_hint() && reply.term < hint_.term) return;
-  hint_.term = reply.term;
-  hint_.leader = std::move(reply.leader);
   if (!reply.voters.empty()) hint_.voters = std::move(reply.voters);
   if (reply.voters_wanted != 0) hint_.voters_wanted = reply.voters_wanted;
+  // Who has no entries only repeats a hint. Two such members would renew each other's for ever.
+  const bool is_hearsay =
+      std::holds_alternative<FetchElsewhere>(reply.what) && !reply.leader.empty();
+  if (is_hearsay && reply.term == hint_.term) return;
+  hint_.term = reply.term;
+  hint_.leader = std::move(reply.leader);
   hint_.expires = context_.now + timeouts_a_hint * context_.config.fetch_timeout;
   const auto* entries = std::get_if<FetchedEntries>(&reply.what);
   const bool is_all = entries != nullptr && entries->upto >= entries->applied;

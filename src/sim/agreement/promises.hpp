@@ -30,7 +30,8 @@ struct PromiseOptions {
 /// proven-dead: nobody declares a process failed that runs and that all can reach.
 class Promises {
  public:
-  static constexpr Duration write_time_max = std::chrono::seconds(5);
+  /// A member without a vote believes for 6 s what a voter said of the leader.
+  static constexpr Duration write_time_max = std::chrono::seconds(8);
   static constexpr Duration overlap_max = std::chrono::seconds(10);
   static constexpr Duration spread_time_max = std::chrono::seconds(10);
   /// After a known fault has ended, its consequences are excused for so long.
