@@ -40,7 +40,7 @@ TEST(AgreementTrialReach, FaultsLeadToElectionsSnapshotsExpiriesAndCuts) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const TrialResult result = run_drawn_trial(seed);
     const TrialCounts& counts = result.counts;
-    decided += result.undecided.empty() ? 1U : 0U;
+    decided += result.undecided.empty() && !result.needs_recovery ? 1U : 0U;
     sum.committed += counts.committed;
     sum.terms += counts.terms;
     sum.restored += counts.restored;
@@ -49,6 +49,7 @@ TEST(AgreementTrialReach, FaultsLeadToElectionsSnapshotsExpiriesAndCuts) {
     sum.acknowledged += counts.acknowledged;
     sum.renewed += counts.renewed;
     sum.reads += counts.reads;
+    sum.changes += counts.changes;
   }
 
   EXPECT_EQ(decided, 20U);
@@ -60,6 +61,7 @@ TEST(AgreementTrialReach, FaultsLeadToElectionsSnapshotsExpiriesAndCuts) {
   EXPECT_GT(sum.acknowledged, 800U);
   EXPECT_GT(sum.renewed, 400U);
   EXPECT_GT(sum.reads, 500U);
+  EXPECT_GT(sum.changes, 200U);
 }
 
 }  // namespace
