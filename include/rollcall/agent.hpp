@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "rollcall/counters.hpp"
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/event.hpp"
@@ -111,10 +112,10 @@ struct Status {
   /// Refused datagrams: unsealed, sealed with an unknown key, or repeated.
   std::uint64_t datagrams_foreign = 0;
   /// Whether it proves its identity, and accepts only members that prove theirs
-  /// (Options::identity_file); and how many updates about members it ignored because no identity
-  /// proved them.
+  /// (Options::identity_file).
   bool has_identity = false;
-  std::uint64_t unproven = 0;
+  /// `unproven` and later counters: see counters.hpp.
+  ROLLCALL_ADDED_COUNTERS(ROLLCALL_COUNTER_FIELD)
   /// Dropped unread, because they came from an address outside Options::allow.
   std::uint64_t datagrams_not_allowed = 0;
   std::uint64_t streams_not_allowed = 0;

@@ -19,6 +19,7 @@
 #include "core/effects.hpp"
 #include "core/facts/fact_list.hpp"
 #include "core/membership/member_table.hpp"
+#include "rollcall/counters.hpp"
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/phase.hpp"
 
@@ -103,22 +104,8 @@ struct JoinTrouble {
 
 /// Counters since the start; each only grows.
 struct Counters {
-  std::uint64_t datagrams_received = 0;
-  std::uint64_t datagrams_sent = 0;
-  std::uint64_t bytes_received = 0;
-  std::uint64_t bytes_sent = 0;
-  std::uint64_t datagrams_refused = 0;  // did not decode
-  std::uint64_t wrong_cluster = 0;
-  std::uint64_t wrong_version = 0;
-  std::uint64_t messages_later = 0;  // of a later version, passed over
-  std::uint64_t unproven = 0;        // what was said of members without their identity's proof
-  std::uint64_t probes = 0;
-  std::uint64_t probes_unanswered = 0;  // the first ping, in time
-  std::uint64_t probes_failed = 0;
-  std::uint64_t suspicions = 0;
-  std::uint64_t refutations = 0;
-  std::uint64_t failures = 0;
-  std::uint64_t pauses = 0;  // own pauses noticed
+  /// What only sockets can count stays 0 here; the runtime adds it.
+  ROLLCALL_COUNTERS(ROLLCALL_COUNTER_FIELD)
   std::uint64_t exchanges = 0;
   /// How often each JoinStage of a try has begun, by its number.
   std::array<std::uint64_t, join_stage_count> join_stages{};

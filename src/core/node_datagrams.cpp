@@ -180,7 +180,7 @@ void Node::State::handle(const wire::Facts& facts, const Address&, const LifeId&
 }
 
 void Node::State::handle(const wire::Later&, const Address&, const LifeId&) {
-  ++context.counters.messages_later;
+  ++context.counters.messages_passed_over;
 }
 
 void Node::State::handle(const wire::Seek&, const Address& from, const LifeId& sender) {

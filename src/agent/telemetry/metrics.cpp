@@ -40,7 +40,6 @@ void write_member(MetricsText& out, const MetricsSample& sample) {
       status.health);
   out.gauge("loop_lag_seconds", "How late the protocol's timers have fired recently.",
             Seconds(status.loop_lag).count());
-  out.counter("pauses_total", "Pauses of this process that it detected.", number(status.pauses));
   out.gauge("faults", "Injected faults that are active on this member.", number(status.faults));
   out.family("members", Type::gauge, "Members that this agent knows, by state.");
   for (const MemberState state : member_states) {
@@ -48,20 +47,19 @@ void write_member(MetricsText& out, const MetricsSample& sample) {
   }
 }
 
+/// Counters without a metric of their own are left out, or are samples in write_traffic().
+void write_counters(MetricsText& out, const Status& status) {
+  const auto write = [&out](std::string_view metric, std::string_view help, std::uint64_t value) {
+    if (!metric.empty()) out.counter(metric, help, number(value));
+  };
+#define ROLLCALL_WRITE_COUNTER(name, metric, help) write(metric, help, status.name);
+  ROLLCALL_COUNTERS(ROLLCALL_WRITE_COUNTER)
+#undef ROLLCALL_WRITE_COUNTER
+}
+
 void write_detector(MetricsText& out, const Status& status, const Metrics::Numbers& numbers) {
-  out.counter("probes_total", "Probes of other members.", number(status.probes));
-  out.counter("probes_unanswered_total", "Probes whose first ping was not answered in time.",
-              number(status.probes_unanswered));
-  out.counter("probes_failed_total", "Probes that got no answer, not even through other members.",
-              number(status.probes_failed));
   out.family("round_trip_seconds", Type::histogram, "Round-trip times to other members.")
       .sample(status.round_trips);
-  out.counter("suspicions_total", "Suspicions that this member raised or heard of.",
-              number(status.suspicions));
-  out.counter("refutations_total", "Suspicions of itself that this member refuted.",
-              number(status.refutations));
-  out.counter("verdicts_total", "Failures of members that this one found or heard of.",
-              number(status.failures));
   out.family("suspicion_duration_seconds", Type::histogram,
              "How long members were suspected, as seen by this member, by outcome.")
       .sample(numbers.refuted, {{"outcome", "refuted"}})
@@ -95,8 +93,6 @@ void write_traffic(MetricsText& out, const Status& status) {
       .sample(number(status.datagrams_foreign), {{"reason", "key"}})
       .sample(number(status.datagrams_not_allowed), {{"reason", "address"}})
       .sample(number(status.datagrams_refused - named), {{"reason", "other"}});
-  out.counter("datagrams_dropped_total", "Datagrams dropped on purpose (drop-rate).",
-              number(status.datagrams_dropped));
   out.family("streams_refused_total", Type::counter, "Streams that were refused, by reason.")
       .sample(number(status.streams_not_allowed), {{"reason", "address"}})
       .sample(number(status.streams_refused), {{"reason", "other"}});
@@ -285,6 +281,7 @@ void Metrics::on_event(const Event& event) {
 std::string metrics_page(const MetricsSample& sample) {
   MetricsText out;
   write_member(out, sample);
+  write_counters(out, sample.status);
   write_detector(out, sample.status, sample.numbers);
   write_traffic(out, sample.status);
   write_agreement(out, sample);

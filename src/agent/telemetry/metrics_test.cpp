@@ -52,6 +52,19 @@ TEST(MetricsTest, KnowsHowSuspicionsEnd) {
   EXPECT_EQ(numbers.events.at(static_cast<std::size_t>(EventType::member_failed)), 2U);
 }
 
+TEST(MetricsTest, ExportsCountersUnderTheNamesOfTheTable) {
+  const auto self = std::make_shared<const Member>(Member{.name = "a"});
+  const MemberList members("a", std::make_shared<const MemberList::Storage>(1, self));
+
+  const std::string page =
+      metrics_page({.status = {.probes = 7, .failures = 2, .pauses = 3}, .members = members});
+
+  EXPECT_THAT(page, HasSubstr("\nrollcall_probes_total 7\n"));
+  EXPECT_THAT(page, HasSubstr("\nrollcall_verdicts_total 2\n"));
+  EXPECT_THAT(page, HasSubstr("\nrollcall_pauses_total 3\n"));
+  EXPECT_THAT(page, testing::Not(HasSubstr("rollcall_ ")));
+}
+
 TEST(MetricsTest, CountsAnswersOnTheirWay) {
   Metrics metrics;
   const auto answer = std::make_shared<http::RecordedAnswer>();

@@ -381,50 +381,40 @@ Status Agent::Impl::status() const {
   const runtime::StatusNumbers numbers = board_->numbers();
   const core::Counters& counters = numbers.counters;
   const runtime::SharedKeys keys = keys_ ? keys_->all() : nullptr;
-  return {.cluster = options_.cluster,
-          .name = options_.name,
-          .phase = numbers.phase,
-          .join_stage = numbers.join_stage,
-          .shut_out = numbers.is_shut_out,
-          .join_stages = counters.join_stages,
-          .health = numbers.health,
-          .loop_lag = numbers.lag,
-          .uptime = board_->uptime(),
-          .event_index = board_->events().newest(),
-          .datagrams_sent = counters.datagrams_sent,
-          .datagrams_received = counters.datagrams_received,
-          .datagrams_refused = counters.datagrams_refused + numbers.datagrams_cut +
-                               numbers.datagrams_foreign + numbers.datagrams_not_allowed,
-          .bytes_sent = counters.bytes_sent,
-          .bytes_received = counters.bytes_received,
-          .probes = counters.probes,
-          .probes_failed = counters.probes_failed,
-          .suspicions = counters.suspicions,
-          .refutations = counters.refutations,
-          .failures = counters.failures,
-          .pauses = counters.pauses,
-          .wrong_cluster = counters.wrong_cluster,
-          .wrong_version = counters.wrong_version,
-          .datagrams_dropped = numbers.datagrams_dropped,
-          .streams_refused = numbers.streams_refused,
-          .faults = numbers.faults,
-          .probes_unanswered = counters.probes_unanswered,
-          .messages_passed_over = counters.messages_later,
-          .protocol = wire::protocol_latest,
-          .cluster_protocol = protocol_of(board_->members()),
-          .sealed = keys && !keys->first().is_open(),
-          .accepts_open = !keys || keys->accepts_open(),
-          .datagrams_foreign = numbers.datagrams_foreign,
-          .has_identity = !options_.identity_file.empty(),
-          .unproven = counters.unproven,
-          .datagrams_not_allowed = numbers.datagrams_not_allowed,
-          .streams_not_allowed = numbers.streams_not_allowed,
-          .round_trips = counters.round_trips,
-          .waiting = {.updates = numbers.queues.updates + numbers.queues.pushes,
-                      .facts = numbers.queues.facts,
-                      .streams = numbers.queues.exchanges},
-          .messages = {numbers.messages.begin(), numbers.messages.end()},
-          .checks = numbers.checks};
+  Status status{.cluster = options_.cluster,
+                .name = options_.name,
+                .phase = numbers.phase,
+                .join_stage = numbers.join_stage,
+                .shut_out = numbers.is_shut_out,
+                .join_stages = counters.join_stages,
+                .health = numbers.health,
+                .loop_lag = numbers.lag,
+                .uptime = board_->uptime(),
+                .event_index = board_->events().newest(),
+                .faults = numbers.faults,
+                .protocol = wire::protocol_latest,
+                .cluster_protocol = protocol_of(board_->members()),
+                .sealed = keys && !keys->first().is_open(),
+                .accepts_open = !keys || keys->accepts_open(),
+                .has_identity = !options_.identity_file.empty(),
+                .round_trips = counters.round_trips,
+                .waiting = {.updates = numbers.queues.updates + numbers.queues.pushes,
+                            .facts = numbers.queues.facts,
+                            .streams = numbers.queues.exchanges},
+                .messages = {numbers.messages.begin(), numbers.messages.end()},
+                .checks = numbers.checks};
+#define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
+  ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
+#undef ROLLCALL_COPY_COUNTER
+  // Counted at the sockets, before anything reaches the core.
+  status.datagrams_refused +=
+      numbers.datagrams_cut + numbers.datagrams_foreign + numbers.datagrams_not_allowed;
+  status.datagrams_dropped += numbers.datagrams_dropped;
+  status.datagrams_foreign += numbers.datagrams_foreign;
+  status.datagrams_not_allowed += numbers.datagrams_not_allowed;
+  status.streams_refused += numbers.streams_refused;
+  status.streams_not_allowed += numbers.streams_not_allowed;
+  return status;
 }
 
 FaultsInForce Agent::Impl::faults() const {
