@@ -26,22 +26,6 @@ std::size_t width(std::string_view text) {
       text, [](char symbol) { return (static_cast<unsigned char>(symbol) & 0xC0U) != 0x80U; }));
 }
 
-std::optional<WallTime> parse_time(std::string_view text) {
-  std::tm parts{};
-  double seconds = 0;
-  char zone = '\0';
-  const std::string copy(text);
-  const int read =
-      std::sscanf(copy.c_str(), "%4d-%2d-%2dT%2d:%2d:%lf%c", &parts.tm_year, &parts.tm_mon,
-                  &parts.tm_mday, &parts.tm_hour, &parts.tm_min, &seconds, &zone);
-  if (read != 7 || zone != 'Z' || seconds < 0 || seconds > 61) return std::nullopt;
-  parts.tm_year -= 1900;
-  parts.tm_mon -= 1;
-  const auto whole = std::chrono::system_clock::from_time_t(timegm(&parts));
-  return whole +
-         std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(seconds));
-}
-
 std::string clock_text(WallTime time) {
   const auto since = time.time_since_epoch();
   const auto millis = std::chrono::floor<std::chrono::milliseconds>(since).count();

@@ -4,21 +4,16 @@
 
 #include <chrono>
 #include <cstddef>
-#include <optional>
 #include <string>
 #include <string_view>
 
 #include "base/text.hpp"
+#include "base/wall_time.hpp"
 
 namespace rollcall::cli {
 
 /// How many columns a terminal gives the text, taking each code point of UTF-8 as one.
 std::size_t width(std::string_view text);
-
-using WallTime = std::chrono::system_clock::time_point;
-
-/// Reads "2025-01-31T12:00:00.123Z" (RFC 3339 in UTC), with or without a fraction.
-std::optional<WallTime> parse_time(std::string_view text);
 
 /// "12:00:00.123", in the user's time zone.
 std::string clock_text(WallTime time);

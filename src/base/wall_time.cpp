@@ -1,0 +1,63 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "base/wall_time.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <cstdio>
+
+namespace rollcall {
+namespace {
+
+/// Replaces the zeros that end at `end` with the number.
+void fill_digits(std::string& text, std::size_t end, std::int64_t number) {
+  for (; number > 0; number /= 10) text[--end] = static_cast<char>('0' + number % 10);
+}
+
+}  // namespace
+
+// Without printf: a list of members has a time for each. The clock's years all have four digits.
+std::string exact_time_text(WallTime time) {
+  const auto micros = std::chrono::floor<std::chrono::microseconds>(time);
+  const auto day = std::chrono::floor<std::chrono::days>(micros);
+  const std::chrono::year_month_day date(day);
+  const std::chrono::hh_mm_ss clock(micros - day);
+  std::string text = "0000-00-00T00:00:00.000000Z";
+  fill_digits(text, 4, static_cast<int>(date.year()));
+  fill_digits(text, 7, static_cast<unsigned>(date.month()));
+  fill_digits(text, 10, static_cast<unsigned>(date.day()));
+  fill_digits(text, 13, clock.hours().count());
+  fill_digits(text, 16, clock.minutes().count());
+  fill_digits(text, 19, clock.seconds().count());
+  fill_digits(text, 26, clock.subseconds().count());
+  return text;
+}
+
+std::string time_text(WallTime time) {
+  std::string text = exact_time_text(time);
+  text.replace(text.size() - 4, 4, "Z");
+  return text;
+}
+
+std::optional<WallTime> parse_time(std::string_view text) {
+  constexpr int year_min = 1678;  // the clock's range
+  constexpr int year_max = 2261;
+  int year = 0;
+  unsigned month = 0;
+  unsigned day = 0;
+  unsigned hour = 0;
+  unsigned minute = 0;
+  double seconds = 0;
+  char zone = '\0';
+  const std::string copy(text);
+  const int read = std::sscanf(copy.c_str(), "%4d-%2u-%2uT%2u:%2u:%lf%c", &year, &month, &day,
+                               &hour, &minute, &seconds, &zone);
+  const auto date = std::chrono::year(year) / std::chrono::month(month) / std::chrono::day(day);
+  const bool is_date = date.ok() && year >= year_min && year <= year_max;
+  const bool is_clock = hour <= 24 && minute < 60 && seconds >= 0 && seconds <= 61;
+  if (read != 7 || zone != 'Z' || !is_date || !is_clock) return std::nullopt;
+  return std::chrono::sys_days(date) + std::chrono::hours(hour) + std::chrono::minutes(minute) +
+         std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(seconds));
+}
+
+}  // namespace rollcall
