@@ -52,7 +52,9 @@ if(ROLLCALL_PROGRAMS)
   rollcall_room(http DEPENDS runtime PCH asio
                 LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
   rollcall_room(discovery DEPENDS runtime PCH asio LINKS Boost::headers Threads::Threads resolv)
-  rollcall_room(agent DEPENDS runtime http documents discovery
+  rollcall_room(api DEPENDS runtime LINKS rollcall_log nlohmann_json::nlohmann_json Boost::headers)
+  rollcall_room(client DEPENDS api http LINKS Boost::headers)
+  rollcall_room(agent DEPENDS runtime api http documents discovery
                 LINKS rollcall_yaml rollcall_log nlohmann_json::nlohmann_json CLI11::CLI11
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})
   rollcall_embed(rollcall_agent agent/files/dashboard_files "${PROJECT_SOURCE_DIR}/web/dist"
@@ -62,8 +64,8 @@ if(ROLLCALL_PROGRAMS)
   rollcall_embed(rollcall_agent agent/files/unit_files "${PROJECT_SOURCE_DIR}/deploy/systemd"
                  rollcall.service)
   rollcall_room(terminal DEPENDS base documents LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
-  rollcall_room(cli DEPENDS agent http launcher terminal documents charts
-                LINKS rollcall_yaml CLI11::CLI11 nlohmann_json::nlohmann_json Boost::headers)
+  rollcall_room(cli DEPENDS agent client http launcher terminal documents charts
+                LINKS rollcall_yaml rollcall_log CLI11::CLI11 nlohmann_json::nlohmann_json Boost::headers)
   rollcall_program(rollcall src/cli/main.cpp LINKS rollcall_cli)
 
   # What needs no agent but a simulator is a program of its own, so that agents do not carry one.

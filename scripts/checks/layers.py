@@ -39,13 +39,15 @@ ROOMS = {
     "launcher": {"base", "launcher", "os"},
     "http": {"base", "http", "runtime", "rollcall"},
     "discovery": {"base", "discovery", "runtime", "rollcall"},
+    "api": {"base", "api", "runtime", "rollcall"},
+    "client": {"base", "api", "client", "http", "rollcall"},
     "agent": {
-        "base", "schema", "agent", "discovery", "documents", "http", "runtime", "rollcall", "seal",
-        "member"},
+        "base", "schema", "agent", "api", "discovery", "documents", "http", "runtime", "rollcall",
+        "seal", "member"},
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
-        "os", "seal", "terminal"},
+        "os", "seal", "terminal", "api", "client"},
     "lab_cli": {"base", "lab", "lab_cli", "terminal"},
     "rollcall": {"rollcall"},
 }
@@ -69,17 +71,18 @@ PARTIES = {
     "boost": {
         "runtime/agreement", "runtime/embedding", "runtime/etcd", "runtime/network",
         "runtime/node", "runtime/system", "runtime/tls", "http", "discovery", "agent", "cli",
-        "runtime/http"},
+        "api", "runtime/http"},
     "sodium.h": {"seal"},
     "sqlite3.h": {"runtime/storage"},
     "nghttp2/nghttp2.h": {"runtime/network"},
     "re2/re2.h": {"agent/consul", "agent/logs"},
     "zlib.h": {"agent/logs"},
     "yaml-cpp": {"agent", "cli", "documents", "lab"},
-    "nlohmann": {"http", "agent", "cli", "lab", "lab_cli", "launcher", "runtime/etcd", "terminal"},
+    "nlohmann": {
+        "api", "http", "agent", "cli", "lab", "lab_cli", "launcher", "runtime/etcd", "terminal"},
     "openssl": {"runtime/tls"},
     "spdlog": {"agent", "cli"},
-    "fmt": {"agent", "cli"},
+    "fmt": {"api", "agent", "cli"},
     "CLI": {"agent", "cli", "lab_cli", "terminal"},
 }
 # Parts of a third party that fewer may see than the rest of it.

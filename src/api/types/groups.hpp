@@ -1,0 +1,159 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/json.hpp"
+#include "api/types/checks.hpp"
+#include "rollcall/groups.hpp"
+#include "rollcall/service.hpp"
+
+namespace rollcall {
+
+BOOST_DESCRIBE_ENUM(Consistency, local, linearizable);
+BOOST_DESCRIBE_STRUCT(View, (), (group, number, leader, members, cause, term, index));
+BOOST_DESCRIBE_STRUCT(ViewChange::Departure, (), (id, cause));
+BOOST_DESCRIBE_STRUCT(ClusterLeader, (), (name, address, view, term));
+BOOST_DESCRIBE_STRUCT(GroupMemberSpec, (), (address, ttl, meta, check));
+
+}  // namespace rollcall
+
+/// Views, groups and leaders.
+namespace rollcall::api {
+
+ROLLCALL_API_FIELD(View::number, .name = "view");
+ROLLCALL_API_FIELD(View::members, .help = "Left out in the changes of large groups.");
+/// A view that has a leader has members, whether it lists them or not.
+template <>
+inline constexpr auto omit_if<&View::members> =
+    [](const View& view) { return !view.leader.empty() && view.members.empty(); };
+
+template <>
+inline constexpr bool is_sparse<GroupMemberSpec> = true;
+
+/// The age of an agent's copy. That of a linearizable read is written as a plain 0.
+struct Staleness {
+  Duration age = {};
+  bool is_linearizable = false;
+};
+
+template <>
+struct Codec<Staleness> : Codec<Duration> {
+  static void write(std::string& out, const Staleness& value, const Field& field) {
+    if (!value.is_linearizable) return Codec<Duration>::write(out, value.age, field);
+    out += '0';
+  }
+  static void read(const Reader& in, Staleness& value, const Field& field) {
+    Codec<Duration>::read(in, value.age, field);
+  }
+};
+
+struct Freshness {
+  Consistency consistency = {};
+  std::optional<Staleness> stale_ms = {};
+};
+BOOST_DESCRIBE_STRUCT(Freshness, (), (consistency, stale_ms));
+ROLLCALL_API_FIELD(Freshness::stale_ms, .help = "Null if the agent was never up to date.");
+
+struct Views {
+  std::uint64_t count = 0;
+  std::vector<Ref<View>> views = {};
+  std::optional<Freshness> freshness = {};
+};
+BOOST_DESCRIBE_STRUCT(Views, (), (count, views, freshness));
+ROLLCALL_API_FIELD(Views::freshness, .is_flat = true);
+
+struct GroupSummary {
+  std::string group = {};
+  std::uint64_t view = 0;
+  std::string leader = {};
+  std::uint64_t members = 0;
+};
+BOOST_DESCRIBE_STRUCT(GroupSummary, (), (group, view, leader, members));
+
+struct Groups {
+  std::uint64_t count = 0;
+  std::vector<GroupSummary> groups = {};
+  std::optional<Freshness> freshness = {};
+};
+BOOST_DESCRIBE_STRUCT(Groups, (), (count, groups, freshness));
+ROLLCALL_API_FIELD(Groups::freshness, .is_flat = true);
+
+struct GroupMember {
+  std::string id = {};
+  std::string address = {};
+  Ref<Tags> meta = {};
+  std::uint64_t since = 0;
+  Duration ttl = {};
+  std::string responsible = {};
+  std::optional<MemberCheck> check = {};
+};
+BOOST_DESCRIBE_STRUCT(GroupMember, (), (id, address, meta, since, ttl, responsible, check));
+ROLLCALL_API_FIELD(GroupMember::ttl, .help = "Null if the member has no lease.",
+                   .if_default = Default::null);
+ROLLCALL_API_FIELD(GroupMember::check, .if_default = Default::omitted);
+
+struct Group {
+  std::string group = {};
+  std::uint64_t view = 0;
+  std::string leader = {};
+  std::uint64_t term = 0;
+  std::uint64_t index = 0;
+  std::string cause = {};
+  std::uint64_t count = 0;
+  std::vector<GroupMember> members = {};
+  std::optional<Freshness> freshness = {};
+};
+BOOST_DESCRIBE_STRUCT(Group, (),
+                      (group, view, leader, term, index, cause, count, members, freshness));
+ROLLCALL_API_FIELD(Group::freshness, .is_flat = true);
+
+/// A view, and how it differs from the one before.
+struct ViewChange {
+  Ref<View> view = {};
+  std::vector<GroupMember> joined = {};
+  std::vector<rollcall::ViewChange::Departure> left = {};
+  std::vector<GroupMember> updated = {};
+};
+BOOST_DESCRIBE_STRUCT(ViewChange, (), (view, joined, left, updated));
+ROLLCALL_API_FIELD(ViewChange::view, .is_flat = true);
+
+struct GroupChange {
+  std::string group = {};
+  std::string id = {};
+  std::uint64_t view = 0;
+  bool changed = false;
+  std::optional<bool> leads = {};
+};
+BOOST_DESCRIBE_STRUCT(GroupChange, (), (group, id, view, changed, leads));
+ROLLCALL_API_FIELD(GroupChange::leads, .help = "Only after joining.",
+                   .if_default = Default::omitted);
+
+struct Renewed {
+  std::string group = {};
+  std::string id = {};
+  bool renewed = true;
+};
+BOOST_DESCRIBE_STRUCT(Renewed, (), (group, id, renewed));
+
+struct Voters {
+  std::uint64_t voters = 0;
+};
+BOOST_DESCRIBE_STRUCT(Voters, (), (voters));
+ROLLCALL_API_FIELD(Voters::voters, .help = "1, 3 or 5.", .allowed = "1, 3 or 5",
+                   .is_required = true);
+
+/// What `rollcall backup --show` prints.
+struct BackupContents {
+  std::string cluster = {};
+  std::string log = {};
+  std::int64_t taken = 0;
+  std::vector<Group> groups = {};
+};
+BOOST_DESCRIBE_STRUCT(BackupContents, (), (cluster, log, taken, groups));
+
+}  // namespace rollcall::api

@@ -1,0 +1,101 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/json.hpp"
+#include "api/types/checks.hpp"
+#include "api/types/members.hpp"
+#include "rollcall/service.hpp"
+
+namespace rollcall {
+
+BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
+BOOST_DESCRIBE_STRUCT(Service, (),
+                      (name, id, address, port, tags, meta, health, note, check, ttl,
+                       remove_after));
+
+}  // namespace rollcall
+
+/// Services: registering them, and looking them up.
+namespace rollcall::api {
+
+template <>
+inline constexpr bool is_sparse<Service> = true;
+
+struct Report {
+  Health health = {};
+  std::string note = {};
+};
+BOOST_DESCRIBE_STRUCT(Report, (), (health, note));
+ROLLCALL_API_FIELD(Report::health, .is_required = true);
+template <>
+inline constexpr bool is_sparse<Report> = true;
+
+struct Registered {
+  std::string id = {};
+};
+BOOST_DESCRIBE_STRUCT(Registered, (), (id));
+
+struct Reported {
+  std::string id = {};
+  Health health = {};
+};
+BOOST_DESCRIBE_STRUCT(Reported, (), (id, health));
+
+struct Removed {
+  bool removed = true;
+};
+BOOST_DESCRIBE_STRUCT(Removed, (), (removed));
+
+struct ServiceSummary {
+  std::string service = {};
+  std::uint64_t count = 0;
+  std::uint64_t passing = 0;
+  std::vector<std::string> tags = {};
+};
+BOOST_DESCRIBE_STRUCT(ServiceSummary, (), (service, count, passing, tags));
+
+struct ServiceList {
+  std::uint64_t count = 0;
+  std::vector<ServiceSummary> services = {};
+};
+BOOST_DESCRIBE_STRUCT(ServiceList, (), (count, services));
+
+struct Instance {
+  std::string id = {};
+  std::string service = {};
+  std::string address = {};
+  std::uint16_t port = 0;
+  std::vector<std::string> tags = {};
+  Tags meta = {};
+  Health health = {};
+  std::string note = {};
+  std::string member = {};
+  MemberState state = {};
+  std::optional<double> rtt_ms = {};
+};
+BOOST_DESCRIBE_STRUCT(Instance, (),
+                      (id, service, address, port, tags, meta, health, note, member, state,
+                       rtt_ms));
+
+struct Instances {
+  std::string service = {};
+  std::uint64_t count = 0;
+  std::uint64_t index = 0;
+  std::vector<Instance> instances = {};
+};
+BOOST_DESCRIBE_STRUCT(Instances, (), (service, count, index, instances));
+
+/// Source: prometheus.io, "HTTP SD".
+struct PrometheusTarget {
+  std::vector<std::string> targets = {};
+  Entries<std::string> labels = {};
+};
+BOOST_DESCRIBE_STRUCT(PrometheusTarget, (), (targets, labels));
+
+}  // namespace rollcall::api

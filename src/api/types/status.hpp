@@ -1,0 +1,145 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "api/json.hpp"
+#include "api/types/settings.hpp"
+#include "rollcall/counters.hpp"
+#include "rollcall/error.hpp"
+#include "rollcall/groups.hpp"
+#include "rollcall/phase.hpp"
+
+namespace rollcall {
+
+BOOST_DESCRIBE_ENUM(Phase, starting, joining, alone, joined, leaving, left, conflict, aside);
+BOOST_DESCRIBE_ENUM(JoinStage, none, saved_peers, seeds, hosts_file, lan, waiting);
+BOOST_DESCRIBE_STRUCT(FieldProblem, (), (field, message));
+BOOST_DESCRIBE_STRUCT(AgreementStatus::GivenUp, (), (log, successor, file));
+BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
+                      (role, term, leader, log, commit, applied, voters, learners, stale_for,
+                       trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up));
+
+}  // namespace rollcall
+
+/// The state of the agent itself, and its errors.
+namespace rollcall::api {
+
+ROLLCALL_API_FIELD(AgreementStatus::stale_for, .name = "stale_ms");
+
+struct Counters {
+  ROLLCALL_COUNTERS(ROLLCALL_COUNTER_FIELD)
+};
+#define ROLLCALL_COUNTER_NAME(name, metric, text) name,
+#define ROLLCALL_COUNTER_HELP(name, metric, text) \
+  ROLLCALL_API_FIELD(Counters::name, .help = (text));
+BOOST_DESCRIBE_STRUCT(Counters, (), (ROLLCALL_COUNTERS(ROLLCALL_COUNTER_NAME)));
+ROLLCALL_COUNTERS(ROLLCALL_COUNTER_HELP)
+#undef ROLLCALL_COUNTER_NAME
+#undef ROLLCALL_COUNTER_HELP
+
+struct ProtocolVersions {
+  unsigned speaks = 0;
+  unsigned cluster = 0;
+};
+BOOST_DESCRIBE_STRUCT(ProtocolVersions, (), (speaks, cluster));
+
+struct Security {
+  bool sealed = false;
+  bool accepts_open = false;
+  std::string identities = {};
+  std::string http = {};
+  bool tokens = false;
+  std::optional<std::vector<std::string>> without_identity = {};
+};
+BOOST_DESCRIBE_STRUCT(Security, (),
+                      (sealed, accepts_open, identities, http, tokens, without_identity));
+ROLLCALL_API_FIELD(Security::identities, .help = "none, accepted or required.");
+ROLLCALL_API_FIELD(Security::http, .help = "plain or tls.");
+ROLLCALL_API_FIELD(Security::without_identity, .if_default = Default::omitted);
+
+struct MemberCounts {
+  std::uint64_t alive = 0;
+  std::uint64_t suspect = 0;
+  std::uint64_t failed = 0;
+  std::uint64_t left = 0;
+};
+BOOST_DESCRIBE_STRUCT(MemberCounts, (), (alive, suspect, failed, left));
+
+struct Agreement {
+  std::string engine = "off";
+  std::optional<AgreementStatus> state = {};
+};
+BOOST_DESCRIBE_STRUCT(Agreement, (), (engine, state));
+ROLLCALL_API_FIELD(Agreement::engine,
+                   .help = "raft or etcd; or off, and then there are no other fields.");
+ROLLCALL_API_FIELD(Agreement::state, .is_flat = true);
+
+struct Status {
+  std::string cluster = {};
+  std::string name = {};
+  std::string id = {};
+  std::string address = {};
+  std::string version = {};
+  ProtocolVersions protocol = {};
+  Security security = {};
+  Phase phase = {};
+  JoinStage join_stage = {};
+  bool shut_out = false;
+  double uptime_s = 0;
+  unsigned health = 0;
+  Duration loop_lag_ms = {};
+  std::uint64_t event_index = 0;
+  std::uint64_t faults = 0;
+  std::uint64_t descriptors_max = 0;
+  MemberCounts members = {};
+  Entries<std::uint64_t> join_tries = {};
+  Agreement agreement = {};
+  Counters counters = {};
+};
+BOOST_DESCRIBE_STRUCT(Status, (),
+                      (cluster, name, id, address, version, protocol, security, phase, join_stage,
+                       shut_out, uptime_s, health, loop_lag_ms, event_index, faults,
+                       descriptors_max, members, join_tries, agreement, counters));
+ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
+ROLLCALL_API_FIELD(Status::counters, .is_flat = true);
+
+struct Ready {
+  std::string status = {};
+  std::optional<Phase> phase = {};
+};
+BOOST_DESCRIBE_STRUCT(Ready, (), (status, phase));
+ROLLCALL_API_FIELD(Ready::phase, .if_default = Default::omitted);
+
+struct Session {
+  bool tokens = false;
+  std::optional<std::string> role = {};
+};
+BOOST_DESCRIBE_STRUCT(Session, (), (tokens, role));
+
+struct ErrorDetail {
+  std::string code = {};
+  std::string message = {};
+  std::optional<std::string> field = {};
+  std::vector<FieldProblem> problems = {};
+};
+BOOST_DESCRIBE_STRUCT(ErrorDetail, (), (code, message, field, problems));
+ROLLCALL_API_FIELD(ErrorDetail::code, .help = "Kebab-case, and stable.");
+ROLLCALL_API_FIELD(ErrorDetail::field, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(ErrorDetail::problems, .if_default = Default::omitted);
+
+struct Error {
+  ErrorDetail error = {};
+  /// With version-mismatch.
+  std::optional<SettingsStamp> in_force = {};
+  std::optional<Phase> phase = {};
+};
+BOOST_DESCRIBE_STRUCT(Error, (), (error, in_force, phase));
+ROLLCALL_API_FIELD(Error::in_force, .is_flat = true);
+ROLLCALL_API_FIELD(Error::phase, .if_default = Default::omitted);
+
+}  // namespace rollcall::api
