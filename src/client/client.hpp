@@ -1,0 +1,131 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <concepts>
+#include <expected>
+#include <functional>
+#include <optional>
+#include <span>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+#include "api/operations.hpp"
+#include "http/client.hpp"
+
+/// A typed client of an agent's HTTP API, for the operations of api/operations.hpp.
+namespace rollcall::client {
+
+using Parameters = api::Entries<std::string>;
+
+/// The arguments of an operation.
+template <class Body = api::None>
+struct Request {
+  /// The values of the pattern's "{…}", in order.
+  std::vector<std::string> path = {};
+  Parameters query = {};
+  Body body = {};
+  /// For the whole answer; streams have timeouts of their own.
+  std::chrono::milliseconds timeout{10'000};
+  std::string if_match = {};
+  /// Ends the request early, from any thread.
+  std::stop_token stop = {};
+};
+
+template <class T>
+struct Answer : T {
+  /// As the agent sent it, with the fields that this version does not know.
+  std::string body = {};
+};
+
+/// What call() reads for an operation: of a stream, the answer that does not follow.
+template <class T>
+struct WholeOf : std::type_identity<T> {};
+template <class Item, class Whole>
+struct WholeOf<api::Stream<Item, Whole>> : std::type_identity<Whole> {};
+template <class T>
+using AnswerOf = Answer<typename WholeOf<T>::type>;
+
+/// The pattern with its values and the query, all percent-encoded.
+std::string target_of(std::string_view pattern, std::span<const std::string> path,
+                      const Parameters& query = {});
+
+/// Works with agents of any version: fields that an answer lacks have their defaults.
+///
+/// Errors:  as http::fetch(); bad_status for a status other than 2xx, with a body that
+///          api::from_answer<api::Error>() reads; not_http for an answer that is not JSON.
+/// Threads: any; every call waits, and has a connection of its own.
+class Client {
+ public:
+  template <class T>
+  using Result = std::expected<T, http::ClientError>;
+
+  explicit Client(http::ServerAddress server, std::string token = {})
+      : server_(std::move(server)),
+        token_(std::move(token)) {}
+
+  template <class T, class Body>
+  [[nodiscard]] Result<AnswerOf<T>> call(const api::Operation<T, Body>& operation,
+                                         const Request<Body>& request = {}) const {
+    auto body = fetch(encode(operation, request), request.timeout);
+    if (!body) return std::unexpected(std::move(body).error());
+    using Whole = typename WholeOf<T>::type;
+    if constexpr (api::Described<Whole>) {
+      auto value = api::from_answer<Whole>(*body);
+      if (!value) return std::unexpected(not_json());
+      return AnswerOf<T>{*std::move(value), *std::move(body)};
+    } else {
+      return AnswerOf<T>{{}, *std::move(body)};
+    }
+  }
+
+  /// Reads the events of a stream until the callback stops it or the connection ends.
+  template <class Item, class Whole, class Body>
+  [[nodiscard]] Result<http::StreamEnd> follow(
+      const api::Operation<api::Stream<Item, Whole>, Body>& operation, const Request<Body>& request,
+      const http::FollowTimeouts& timeouts,
+      const std::function<http::Flow(const http::StreamEvent&)>& on_event) const {
+    return http::follow(server_, encode(operation, request), timeouts,
+                        {.opened = {}, .event = on_event});
+  }
+
+  using OnAnswer = std::function<http::Flow(const Answer<QueryAnswer>&)>;
+  /// Sends a query and passes on each answer as it comes. Empty if the stream ended before the
+  /// query.
+  [[nodiscard]] Result<std::optional<api::QueryEnd>> follow_query(
+      Request<api::Text> request, const http::FollowTimeouts& timeouts,
+      const OnAnswer& on_answer) const;
+
+  /// The body of a 2xx answer to any request.
+  [[nodiscard]] Result<std::string> fetch(const http::ClientRequest& request,
+                                          std::chrono::milliseconds timeout) const;
+
+  static http::ClientError not_json();
+
+ private:
+  template <class T, class Body>
+  [[nodiscard]] http::ClientRequest encode(const api::Operation<T, Body>& operation,
+                                           const Request<Body>& request) const {
+    http::ClientRequest encoded{.method = std::string(operation.method),
+                                .target = target_of(operation.pattern, request.path, request.query),
+                                .token = token_,
+                                .if_match = request.if_match,
+                                .stop = request.stop};
+    if constexpr (std::same_as<Body, api::Text>) {
+      encoded.body = request.body.text;
+    } else if constexpr (!std::same_as<Body, api::None>) {
+      encoded.body = api::to_json(request.body);
+    }
+    return encoded;
+  }
+
+  http::ServerAddress server_;
+  std::string token_;
+};
+
+}  // namespace rollcall::client
