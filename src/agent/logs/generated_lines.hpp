@@ -8,15 +8,13 @@
 #include <vector>
 
 #include "agent/logs/line_time.hpp"
+#include "api/types/queries.hpp"
 #include "base/prng.hpp"
 
 namespace rollcall::agent {
 
 /// A text, and how many lines have it.
-struct CountedText {
-  std::string text;
-  std::uint64_t count = 0;
-};
+using api::CountedText;
 
 /// What a generated log is like. Equal recipes make equal logs.
 struct LogRecipe {

@@ -4,21 +4,14 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include "agent/logs/whole_json.hpp"
+#include "agent/api/api_json.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
 namespace {
-
-using Json = nlohmann::ordered_json;
-
-Json texts_json(const std::vector<CountedText>& texts) {
-  Json list = Json::array();
-  for (const auto& [text, count] : texts) list.push_back({{"text", text}, {"count", count}});
-  return list;
-}
 
 /// Empty: there is none.
 std::string problem_of(const LogOrder& order) {
@@ -48,39 +41,43 @@ std::string problem_of(const LogOrder& order) {
 
 }  // namespace
 
-std::string to_payload(const LogOrder& order) {
-  return whole_json({{"bytes", order.recipe.bytes},
-                     {"bytes_per_second", order.bytes_per_second},
-                     {"texts", texts_json(order.recipe.texts)},
-                     {"seed", order.recipe.seed},
-                     {"begin_ms", order.recipe.begin.time_since_epoch().count()}});
+api::LogOrder to_api(const LogOrder& order) {
+  return {.bytes = order.recipe.bytes,
+          .bytes_per_second = order.bytes_per_second,
+          .texts = order.recipe.texts,
+          .seed = order.recipe.seed,
+          .begin_ms = order.recipe.begin.time_since_epoch().count()};
 }
 
-std::expected<LogOrder, std::string> parse_log_order(std::string_view payload) try {
-  const Json json = Json::parse(payload);
-  LogOrder order;
-  order.recipe.bytes = json.at("bytes").get<std::uint64_t>();
-  order.bytes_per_second = json.value("bytes_per_second", std::uint64_t{0});
-  order.recipe.seed = json.value("seed", std::uint64_t{1});
-  order.recipe.begin =
-      LogTime(std::chrono::milliseconds(json.value("begin_ms", default_begin.count())));
-  for (const Json& one : json.value("texts", Json::array())) {
-    order.recipe.texts.push_back(
-        {.text = one.at("text").get<std::string>(), .count = one.at("count").get<std::uint64_t>()});
+std::string to_payload(const LogOrder& order) {
+  return api::to_json(to_api(order));
+}
+
+std::expected<LogOrder, std::string> parse_log_order(std::string_view payload) {
+  const auto json = json_in(std::string(payload), "send a JSON object with bytes");
+  if (!json) return std::unexpected("the order is not understood: " + json.error().message);
+  const auto read =
+      api::from_json(*json, api::Source::peer, api::LogOrder{.begin_ms = default_begin.count()});
+  if (!read) {
+    const auto& [field, message] = read.error();
+    return std::unexpected(fmt::format("the order is not understood: {}{}{}", field,
+                                       field.empty() ? "" : ": ", message));
   }
+  LogOrder order;
+  order.recipe.bytes = read->bytes;
+  order.recipe.texts = read->texts;
+  order.recipe.seed = read->seed;
+  order.recipe.begin = LogTime(std::chrono::milliseconds(read->begin_ms));
+  order.bytes_per_second = read->bytes_per_second;
   if (std::string problem = problem_of(order); !problem.empty()) {
     return std::unexpected(std::move(problem));
   }
   return order;
-} catch (const Json::exception& error) {
-  return std::unexpected("the order is not understood: " + std::string(error.what()));
 }
 
 std::string to_account(const std::string& path, const GeneratedLines& lines) {
-  return whole_json({{"file", path},
-                     {"bytes", lines.bytes()},
-                     {"lines", lines.lines()},
-                     {"texts", texts_json(lines.counts())}});
+  return api::to_json(api::GeneratedLog{
+      .file = path, .bytes = lines.bytes(), .lines = lines.lines(), .texts = lines.counts()});
 }
 
 }  // namespace rollcall::agent

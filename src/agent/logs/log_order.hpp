@@ -32,6 +32,7 @@ struct LogOrder {
   std::uint64_t bytes_per_second = 0;  // 0: as fast as it can
 };
 
+api::LogOrder to_api(const LogOrder& order);
 /// As the payload of the query. Source: PROTOCOL.md, "The query rollcall-logs-generate".
 std::string to_payload(const LogOrder& order);
 /// Errors: what is wrong with it, and what is allowed.

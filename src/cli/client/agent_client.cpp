@@ -9,6 +9,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config_sources.hpp"
@@ -47,12 +48,10 @@ std::string advice_on_certificate(const std::string& reason) {
 }
 
 /// Of an error that lists all that is wrong: the first field with its message, the others below.
-void list_problems(const Json& error, Failure& failure) {
-  const auto problems = error.find("problems");
-  if (problems == error.end() || !problems->is_array() || problems->empty()) return;
-  failure.why.clear();
-  for (const Json& problem : *problems) {
-    const std::string text = field_text(problem, "field") + ": " + field_text(problem, "message");
+void list_problems(const std::vector<FieldProblem>& problems, Failure& failure) {
+  if (!problems.empty()) failure.why.clear();
+  for (const auto& [field, message] : problems) {
+    const std::string text = fmt::format("{}: {}", field, message);
     if (failure.why.empty()) {
       failure.why = text;
     } else {
@@ -158,13 +157,12 @@ Failure failure_of(const http::ClientError& error, const AgentOptions& options,
 }
 
 Failure failure_of_status(unsigned status, const std::string& body, const std::string& what) {
-  const Json json = Json::parse(body, nullptr, /*allow_exceptions=*/false);
-  const Json error = json.is_object() ? json.value("error", Json()) : Json();
+  const api::ErrorDetail error = api::answer_or_default<api::Error>(body).error;
   Failure failure{.code = ExitCode::refused, .what = what, .todo = advice_for(status)};
-  if (error.is_object() && error.contains("message")) {
-    failure.why = field_text(error, "message");
-    failure.agent_code = field_text(error, "code");
-    const std::string field = field_text(error, "field");
+  if (!error.message.empty()) {
+    failure.why = error.message;
+    failure.agent_code = error.code;
+    const std::string field = error.field.value_or("");
     if (failure.agent_code == "invalid-value" && !field.empty()) {
       failure.why = field + ": " + failure.why;
     }
@@ -178,51 +176,52 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
     if (failure.agent_code == "role-too-low") {
       failure.todo = "give a token with that role with --token";
     }
-    list_problems(error, failure);
+    list_problems(error.problems, failure);
   } else {
     failure.why = "the agent answered with HTTP status " + std::to_string(status);
   }
   return failure;
 }
 
-Outcome<Json> ask(const AgentOptions& options, const Question& question) {
+Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what) {
   const auto server = server_of(options);
-  if (!server) return std::unexpected(failure_of(server.error(), options, question.what));
-  const auto answer = http::fetch(*server,
-                                  {.method = question.method,
-                                   .target = question.target,
-                                   .body = question.body,
-                                   .token = options.token,
-                                   .if_match = question.if_match,
-                                   .stop = question.stop},
-                                  question.timeout);
-  if (!answer) return std::unexpected(failure_of(answer.error(), options, question.what));
-  if (answer->status / 100 != 2) {
-    return std::unexpected(failure_of_status(answer->status, answer->body, question.what));
-  }
-  Json json = Json::parse(answer->body, nullptr, /*allow_exceptions=*/false);
-  if (json.is_discarded()) {
-    return std::unexpected(not_an_agent(options, question.what, "its answer is not JSON"));
-  }
-  return json;
+  if (!server) return std::unexpected(failure_of(server.error(), options, what));
+  return client::Client(*server, options.token);
 }
 
-std::string staleness_text(const Json& answer) {
-  constexpr double worth_telling_ms = 2'000;
-  constexpr double ms_of_second = 1'000;
-  if (!answer.is_object() || !answer.contains("stale_ms")) return "";
-  const Json& stale = answer.at("stale_ms");
-  if (stale.is_null()) {
+Outcome<Json> ask(const AgentOptions& options, const Question& question) {
+  const auto agent = client_of(options, question.what);
+  if (!agent) return std::unexpected(agent.error());
+  const auto body = agent->fetch({.method = question.method,
+                                  .target = question.target,
+                                  .body = question.body,
+                                  .if_match = question.if_match,
+                                  .stop = question.stop},
+                                 question.timeout);
+  if (!body) return std::unexpected(failure_of(body.error(), options, question.what));
+  Json json = Json::parse(*body, nullptr, /*allow_exceptions=*/false);
+  if (!json.is_discarded()) return json;
+  return std::unexpected(failure_of(client::Client::not_json(), options, question.what));
+}
+
+void print_body(const std::string& body) {
+  print_json(Json::parse(body));
+}
+
+std::string staleness_text(const std::optional<api::Freshness>& freshness) {
+  constexpr std::chrono::seconds worth_telling{2};
+  if (!freshness) return "";
+  if (!freshness->stale_ms) {
     return "this agent has not read the replicated log yet; 'rollcall status' shows why";
   }
-  if (!stale.is_number() || stale.get<double>() < worth_telling_ms) return "";
-  const auto seconds = static_cast<std::uint64_t>(stale.get<double>() / ms_of_second);
-  return "this answer may be out of date by " + std::to_string(seconds) +
-         " s; 'rollcall status' shows why";
+  const auto age = std::chrono::floor<std::chrono::seconds>(freshness->stale_ms->age);
+  if (age < worth_telling) return "";
+  return fmt::format("this answer may be out of date by {} s; 'rollcall status' shows why",
+                     age.count());
 }
 
-void tell_staleness(const Json& answer, const std::string& what) {
-  const std::string text = staleness_text(answer);
+void tell_staleness(const std::optional<api::Freshness>& freshness, const std::string& what) {
+  const std::string text = staleness_text(freshness);
   if (!text.empty()) std::cerr << "rollcall: " << what << ": " << text << '\n';
 }
 

@@ -4,9 +4,13 @@
 
 #include <chrono>
 #include <cstdint>
+#include <iostream>
+#include <optional>
 #include <stop_token>
 #include <string>
+#include <utility>
 
+#include "client/client.hpp"
 #include "http/client.hpp"
 #include "terminal/failure.hpp"
 #include "terminal/json.hpp"
@@ -37,7 +41,10 @@ void add_agent_flags(CLI::App& command, AgentOptions& options);
 /// For the agent at this address, what the environment says of it.
 AgentOptions agent_of_environment(const std::string& http);
 
-/// One question to an agent.
+/// A client of the agent; `what` is the command, for messages. Errors: usage.
+Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what);
+
+/// A request that is not one of api/operations.hpp, or whose body is text already.
 struct Question {
   /// The command that asks, for messages.
   std::string what;
@@ -51,10 +58,7 @@ struct Question {
   std::stop_token stop = {};
 };
 
-/// The agent's answer of status 2xx, as JSON.
-///
-/// Errors: no_agent when nothing (or nothing of rollcall's) answers; refused, with the agent's
-///         own words, for any other status; usage for an address that is none.
+/// Like the typed ask() below.
 Outcome<Json> ask(const AgentOptions& options, const Question& question);
 
 /// The address of the agent, read.
@@ -65,10 +69,48 @@ Failure failure_of(const http::ClientError& error, const AgentOptions& options,
 /// The failure that an answer with an error status means to the user.
 Failure failure_of_status(unsigned status, const std::string& body, const std::string& what);
 
+/// Calls an operation of the agent.
+///
+/// Errors: no_agent when nothing (or nothing of rollcall's) answers; refused, with the agent's
+///         own words, for a status other than 2xx; usage for an address that is none.
+template <class T, class Body>
+Outcome<client::AnswerOf<T>> ask(const AgentOptions& options, const std::string& what,
+                                 const api::Operation<T, Body>& operation,
+                                 const client::Request<Body>& request = {}) {
+  const auto agent = client_of(options, what);
+  if (!agent) return std::unexpected(agent.error());
+  auto answer = agent->call(operation, request);
+  if (!answer) return std::unexpected(failure_of(answer.error(), options, what));
+  return *std::move(answer);
+}
+
+/// Prints an answer's body with indentation.
+void print_body(const std::string& body);
+
+/// Ends a command with its answer: as the agent sent it with --json, and otherwise through `print`.
+template <class T, class Print>
+Outcome<ExitCode> present(const AgentOptions& options, const Outcome<client::Answer<T>>& answer,
+                          const Print& print) {
+  if (!answer) return std::unexpected(answer.error());
+  if (options.json) {
+    print_body(answer->body);
+  } else {
+    print(*answer);
+  }
+  return ExitCode::done;
+}
+
+/// Likewise, with a line that does not depend on the answer.
+template <class T>
+Outcome<ExitCode> present_line(const AgentOptions& options,
+                               const Outcome<client::Answer<T>>& answer, const std::string& line) {
+  return present(options, answer, [&line](const T&) { std::cout << line << '\n'; });
+}
+
 /// Of an answer from what the agent has, where that may be out of date: by how much; else "".
-std::string staleness_text(const Json& answer);
+std::string staleness_text(const std::optional<api::Freshness>& freshness);
 /// Says so on stderr, of a command's answer that is shown to people.
-void tell_staleness(const Json& answer, const std::string& what);
+void tell_staleness(const std::optional<api::Freshness>& freshness, const std::string& what);
 
 /// A field as it is; null if it is not there, or if this is no object.
 const Json& field_in(const Json& object, const std::string& key);

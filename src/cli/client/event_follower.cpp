@@ -6,8 +6,6 @@
 #include <thread>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 namespace rollcall::cli {
 namespace {
 
@@ -15,12 +13,6 @@ using namespace std::chrono_literals;
 
 /// Agents tell their uptime in milliseconds.
 constexpr auto uptime_rounding = 1ms;
-
-template <class Number>
-Number number_in(const Json& object, const char* key) {
-  const auto value = object.find(key);
-  return value != object.end() && value->is_number() ? value->get<Number>() : Number{};
-}
 
 }  // namespace
 
@@ -49,12 +41,12 @@ Outcome<ExitCode> EventFollower::run() {
 /// Learns how far the agent is, and whether it is still the same process.
 Outcome<void> EventFollower::look() {
   const Clock::time_point asked = Clock::now();
-  const auto status = ask(agent_, {.what = "events", .target = "/v1/status", .timeout = 5s});
+  const auto status = ask(agent_, "events", api::get_status, {.timeout = 5s});
   if (!status) return std::unexpected(status.error());
-  const auto uptime = std::chrono::duration_cast<Clock::duration>(
-      std::chrono::duration<double>(number_in<double>(*status, "uptime_s")));
+  const auto uptime =
+      std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(status->uptime_s));
   const Span began{.earliest = asked - uptime - uptime_rounding, .latest = Clock::now() - uptime};
-  newest_ = number_in<std::uint64_t>(*status, "event_index");
+  newest_ = status->event_index;
   const bool is_another = agent_began_ && began.earliest > agent_began_->latest;
   if (is_another || newest_ < last_) {
     sinks_.remark(is_another ? "the agent was restarted, and its event numbers start at 1 again"
@@ -86,18 +78,17 @@ Outcome<void> EventFollower::look_again() {
 std::expected<http::StreamEnd, http::ClientError> EventFollower::read() {
   const auto server = server_of(agent_);
   if (!server) return std::unexpected(server.error());
-  return http::follow(
-      *server, {.target = "/v1/events?since=" + std::to_string(last_), .token = agent_.token}, {},
-      {.opened = {}, .event = [this](const http::StreamEvent& event) { return on_event(event); }});
+  return client::Client(*server, agent_.token)
+      .follow(api::follow_events, {.query = {{"since", std::to_string(last_)}}}, {},
+              [this](const http::StreamEvent& event) { return on_event(event); });
 }
 
 http::Flow EventFollower::on_event(const http::StreamEvent& event) {
-  const Json json = Json::parse(event.data, nullptr, /*allow_exceptions=*/false);
-  const std::uint64_t index = json.is_object() ? number_in<std::uint64_t>(json, "index") : 0;
+  const std::uint64_t index = api::answer_or_default<api::Event>(event.data).index;
   if (index == 0) {  // not about a member: the agent's last word, or a hole in what it kept
-    const std::string message = field_text(json, "message");
-    sinks_.remark(message.empty() ? event.data : message);
-    if (json.is_object() && json.contains("until")) last_ = number_in<std::uint64_t>(json, "until");
+    const auto gap = api::answer_or_default<api::Gap>(event.data);
+    sinks_.remark(gap.message.empty() ? event.data : gap.message);
+    if (event.type == "gap") last_ = gap.until;
     return http::Flow::go_on;
   }
   if (index <= last_) return http::Flow::go_on;

@@ -7,7 +7,6 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
 #include "terminal/checks.hpp"
@@ -16,19 +15,6 @@
 namespace rollcall::cli {
 namespace {
 
-std::string target_of(const LogMembers& options, const LogRequest& request) {
-  std::string target = request.target;
-  const auto add = [&target](std::string_view name, const std::string& value) {
-    target.append(target.contains('?') ? "&" : "?");
-    target.append(name).append("=").append(http::percent_encoded(value));
-  };
-  for (const std::string& member : options.members) add("member", member);
-  for (const std::string& tag : options.tags) add("tag", tag);
-  if (!options.service.empty()) add("service", options.service);
-  add("timeout", options.timeout);
-  return target;
-}
-
 void complain(const std::string& member, const std::string& what) {
   std::cout << std::flush;
   std::cerr << "rollcall: logs: " << printable(member) << ": " << printable(what) << '\n';
@@ -36,20 +22,21 @@ void complain(const std::string& member, const std::string& what) {
 
 class Reader {
  public:
-  Reader(const LogMembers& options, const std::function<void(const Json&)>& on_found)
+  Reader(const AskedMembers& options, const OnFound& on_found)
       : options_(options),
         on_found_(on_found) {}
 
   http::Flow on_event(const http::StreamEvent& event) {
     has_begun_ = true;
-    const Json json = Json::parse(event.data, nullptr, /*allow_exceptions=*/false);
-    if (!json.is_object()) return http::Flow::go_on;
     if (options_.agent.json) std::cout << event.data << '\n';
-    if (event.type == "found" && !options_.agent.json) on_found_(json);
-    if (event.type == "answer") on_answer(json);
+    if (event.type == "found" && !options_.agent.json) {
+      on_found_(api::answer_or_default<api::Found>(event.data));
+    }
+    if (event.type == "answer") on_answer(api::answer_or_default<api::LogAnswer>(event.data));
     if (event.type == "end") {
-      tally_.asked = json.value("asked", std::size_t{0});
-      error_ = field_text(json, "error");
+      const auto end = api::answer_or_default<api::QueryEnd>(event.data);
+      tally_.asked = end.asked;
+      error_ = end.error;
       has_end_ = true;
     }
     std::cout << std::flush;  // whoever waits for it may be a program
@@ -77,33 +64,59 @@ class Reader {
   }
 
  private:
-  void on_answer(const Json& json) {
-    const std::string member = field_text(json, "member");
-    const std::string state = field_text(json, "state");
-    if (state == "answered") {
-      const Json& result = field_in(json, "result");
-      for (const Json& note : result.value("notes", Json::array())) {
-        complain(member, note.is_string() ? note.get<std::string>() : note.dump());
+  void on_answer(const api::LogAnswer& answer) {
+    if (answer.state == AnswerState::answered) {
+      const std::string result = answer.result.value_or(api::RawJson()).text;
+      for (const std::string& note : api::answer_or_default<api::SearchResult>(result).notes) {
+        complain(answer.member, note);
       }
-      tally_.results[member] = result;
-    } else if (state == "unknown") {
-      complain(member, "it cannot search logs; update rollcall there");
+      tally_.results[answer.member] = result;
+    } else if (answer.state == AnswerState::unknown) {
+      complain(answer.member, "it cannot search logs; update rollcall there");
     } else {
-      complain(member, field_text(json, "reason"));
+      complain(answer.member, answer.reason.value_or(""));
     }
   }
 
-  const LogMembers& options_;
-  const std::function<void(const Json&)>& on_found_;
+  const AskedMembers& options_;
+  const OnFound& on_found_;
   LogTally tally_;
   bool has_begun_ = false;
   bool has_end_ = false;
   std::string error_;
 };
 
+template <class T, class Body>
+Outcome<LogTally> follow_logs(const AskedMembers& options, const api::Operation<T, Body>& operation,
+                              const client::Request<Body>& request, const OnFound& on_found) {
+  const auto agent = client_of(options.agent, "logs");
+  if (!agent) return std::unexpected(agent.error());
+  const PatientOutput output;
+  Reader reader(options, on_found);
+  // The answer begins with the first word of a member, which has 5 s for that.
+  constexpr http::FollowTimeouts timeouts{.open = std::chrono::seconds(15)};
+  const auto end = agent->follow(operation, request, timeouts,
+                                 [&reader](const auto& event) { return reader.on_event(event); });
+  if (!end && reader.has_begun()) {
+    return std::unexpected(
+        Failure{.what = "logs",
+                .why = "the connection to the agent ended before all answers were in, so lines are "
+                       "missing; it ends when the output is not read for 30 s",
+                .todo = "ask again, and write the output to a file"});
+  }
+  if (!end) {
+    Failure failure = failure_of(end.error(), options.agent, "logs");
+    // The agent reads the times and names that were typed. Nothing found is another matter.
+    if (failure.agent_code == "invalid-value") failure.code = ExitCode::usage;
+    return std::unexpected(std::move(failure));
+  }
+  return reader.result();
+}
+
 }  // namespace
 
-void add_log_members(CLI::App& command, LogMembers& options) {
+void add_asked_members(CLI::App& command, AskedMembers& options, const char* default_timeout) {
+  options.timeout = default_timeout;
   const auto add_list = [&command](const char* flag, std::vector<std::string>& list,
                                    const char* help, const char* type) {
     command.add_option(flag, list, help)->allow_extra_args(false)->type_name(type);
@@ -119,36 +132,25 @@ void add_log_members(CLI::App& command, LogMembers& options) {
   add_agent_flags(command, options.agent);
 }
 
-Outcome<LogTally> follow_logs(const LogMembers& options, const LogRequest& request,
-                              const std::function<void(const Json&)>& on_found) {
-  const auto server = server_of(options.agent);
-  if (!server) return std::unexpected(failure_of(server.error(), options.agent, "logs"));
-  const PatientOutput output;
-  Reader reader(options, on_found);
-  // The answer begins with the first word of a member, which has 5 s for that.
-  constexpr http::FollowTimeouts timeouts{.open = std::chrono::seconds(15)};
-  const auto end = http::follow(*server,
-                                {.method = request.method,
-                                 .target = target_of(options, request),
-                                 .body = request.body,
-                                 .token = options.agent.token},
-                                timeouts, {.opened = {}, .event = [&reader](const auto& event) {
-                                             return reader.on_event(event);
-                                           }});
-  if (!end && reader.has_begun()) {
-    return std::unexpected(
-        Failure{.what = "logs",
-                .why = "the connection to the agent ended before all answers were in, so lines are "
-                       "missing; it ends when the output is not read for 30 s",
-                .todo = "ask again, and write the output to a file"});
-  }
-  if (!end) {
-    Failure failure = failure_of(end.error(), options.agent, "logs");
-    // The agent reads the times and names that were typed. Nothing found is another matter.
-    if (failure.agent_code == "invalid-value") failure.code = ExitCode::usage;
-    return std::unexpected(std::move(failure));
-  }
-  return reader.result();
+client::Parameters AskedMembers::parameters() const {
+  client::Parameters query;
+  for (const std::string& member : members) query.emplace_back("member", member);
+  for (const std::string& tag : tags) query.emplace_back("tag", tag);
+  if (!service.empty()) query.emplace_back("service", service);
+  query.emplace_back("timeout", timeout);
+  return query;
+}
+
+Outcome<LogTally> search_logs(const AskedMembers& options, const client::Parameters& search,
+                              const OnFound& on_found) {
+  client::Parameters query = options.parameters();
+  query.insert(query.end(), search.begin(), search.end());
+  return follow_logs(options, api::search_logs, {.query = std::move(query)}, on_found);
+}
+
+Outcome<LogTally> generate_logs(const AskedMembers& options, const api::LogOrder& order) {
+  return follow_logs(options, api::generate_logs, {.query = options.parameters(), .body = order},
+                     [](const api::Found&) {});
 }
 
 }  // namespace rollcall::cli

@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "terminal/text.hpp"
@@ -22,13 +23,10 @@ bool is_passing(const http::ClientError& error) {
 }
 
 /// "…, -a, +b": of a group too large to be told whole each time.
-std::string difference_text(const Json& view) {
+std::string difference_text(const api::ViewChange& change) {
   std::string text = "…";
-  for (const auto& [list, sign] : {std::pair("left", ", -"), {"joined", ", +"}}) {
-    for (const Json& member : view.value(list, Json::array())) {
-      text += sign + field_text(member, "id");
-    }
-  }
+  for (const auto& member : change.left) text += ", -" + member.id;
+  for (const auto& member : change.joined) text += ", +" + member.id;
   return text;
 }
 
@@ -101,18 +99,19 @@ void ViewFollower::remark(const std::string& text) const {
   if (sinks_.remark) sinks_.remark(text);
 }
 
-std::string view_line(const Json& view) {
-  std::string members;
-  for (const Json& member : view.value("members", Json::array())) {
-    const std::string name =
-        member.is_string() ? member.get<std::string>() : field_text(member, "id");
-    members += (members.empty() ? "" : ", ") + name;
+std::string view_line(const std::string& data) {
+  const auto change = api::answer_or_default<api::ViewChange>(data);
+  const View& view = *change.view;
+  std::vector<std::string> names = view.members;
+  // The members of a whole group are objects, which were not read as names.
+  if (!names.empty() && names.front().empty()) {
+    const auto group = api::answer_or_default<api::Group>(data);
+    std::ranges::transform(group.members, names.begin(), &api::GroupMember::id);
   }
-  if (!view.contains("members")) members = difference_text(view);
-  const std::string leader = field_text(view, "leader");
-  return printable("view " + field_text(view, "view") + "  " + field_text(view, "cause") +
-                   "  leader " + (leader.empty() ? "-" : leader) + "  members " +
-                   (members.empty() ? "-" : members));
+  std::string members = fmt::to_string(fmt::join(names, ", "));
+  if (names.empty()) members = view.leader.empty() ? "-" : difference_text(change);
+  return printable(fmt::format("view {}  {}  leader {}  members {}", view.number, view.cause,
+                               view.leader.empty() ? "-" : view.leader, members));
 }
 
 }  // namespace rollcall::cli

@@ -64,7 +64,7 @@ class ViewFollower {
 Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& what,
                                const std::string& target, std::optional<std::uint64_t> since);
 
-/// "view 12  joined  leader a  members a, b", of a view or of a group.
-std::string view_line(const Json& view);
+/// "view 12  joined  leader a  members a, b", of the JSON of a view or of a group.
+std::string view_line(const std::string& data);
 
 }  // namespace rollcall::cli

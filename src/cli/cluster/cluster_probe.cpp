@@ -14,17 +14,15 @@ namespace rollcall::cli {
 std::expected<launcher::AgentView, std::string> probe_agent(const std::string& http) {
   using namespace std::chrono_literals;
   const AgentOptions agent = agent_of_environment(http);
-  const auto status = ask(agent, {.what = "cluster", .target = "/v1/status", .timeout = 2s});
+  const auto status = ask(agent, "cluster", api::get_status, {.timeout = 2s});
   if (!status) return std::unexpected(status.error().why);
-  const auto list = ask(agent, {.what = "cluster", .target = "/v1/members", .timeout = 2s});
+  const auto list = ask(agent, "cluster", api::list_members, {.timeout = 2s});
   if (!list) return std::unexpected(list.error().why);
-  if (!list->is_object() || !list->contains("members") || !list->at("members").is_array()) {
-    return std::unexpected("malformed member list");
-  }
-  launcher::AgentView view{.phase = field_text(*status, "phase"), .alive = {}};
-  for (const Json& member : list->at("members")) {
+  if (list->members.empty()) return std::unexpected("malformed member list");
+  launcher::AgentView view{.phase = std::string(to_text(status->phase)), .alive = {}};
+  for (const auto& member : list->members) {
     ++view.members;
-    if (field_text(member, "state") == "alive") view.alive.push_back(field_text(member, "name"));
+    if (member->state == MemberState::alive) view.alive.push_back(member->name);
   }
   std::ranges::sort(view.alive);
   return view;

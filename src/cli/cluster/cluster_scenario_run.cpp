@@ -6,8 +6,6 @@
 #include <csignal>
 #include <thread>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/client/agent_client.hpp"
 #include "launcher/namespaces.hpp"
 
@@ -32,14 +30,8 @@ Names sorted(Names names) {
   return names;
 }
 
-Names members_of(const Json& view) {
-  return view.is_object() && view.contains("members") && view["members"].is_array()
-             ? sorted(view["members"].get<Names>())
-             : Names{};
-}
-
-std::string seen(const Json& view) {
-  return view.is_object() && view.contains("view") ? view.dump() : "no view";
+std::string seen(const View& view) {
+  return view.number == 0 ? "no view" : api::to_json(view);
 }
 
 std::string text_at(const ScenarioStep& step, const std::string& what,
@@ -100,10 +92,9 @@ ScenarioRun::Complaint ScenarioRun::perform(const StartStep& step) {
 }
 
 ScenarioRun::Complaint ScenarioRun::look_for_itself(const std::string& node) {
-  const auto answer = ask(node, "GET", "/v1/views/current");
-  if (!answer) return answer.error();
-  const Json view = Json::parse(*answer, nullptr, false);
-  return std::ranges::binary_search(members_of(view), node) ? "" : "is not in " + seen(view);
+  const auto view = ask(node, api::get_current_view);
+  if (!view) return view.error();
+  return std::ranges::count(view->members, node) > 0 ? "" : "is not in " + seen(*view);
 }
 
 ScenarioRun::Complaint ScenarioRun::start_next(const std::string& node) {
@@ -154,14 +145,14 @@ ScenarioRun::Complaint ScenarioRun::perform(const HealStep&) {
 ScenarioRun::Complaint ScenarioRun::perform(const RemoveStep& step) {
   // Asked without waiting for more than the request to be taken: a partly delivered removal has no
   // answer.
-  (void)ask(step.at, "DELETE",
-            "/v1/groups/cluster/members/" + step.node + "?cause=removed&timeout=1s");
+  (void)ask(step.at, api::leave_group,
+            {.path = {"cluster", step.node}, .query = {{"cause", "removed"}, {"timeout", "1s"}}});
   return "";
 }
 
 ScenarioRun::Complaint ScenarioRun::perform(const JoinStep& step) {
-  const auto answer = ask(step.at, "PUT", "/v1/groups/" + step.group + "/members/" + step.id,
-                          R"({"address":"127.0.0.1:1"})");
+  const auto answer = ask(step.at, api::join_group,
+                          {.path = {step.group, step.id}, .body = {.address = "127.0.0.1:1"}});
   return answer ? "" : answer.error();
 }
 
@@ -175,22 +166,18 @@ ScenarioRun::Complaint ScenarioRun::perform(const HistoryStep& step) {
   return until(step.at, step.within, [&](const std::string& node) { return look(step, node); });
 }
 
-std::expected<std::string, std::string> ScenarioRun::ask(const std::string& node,
-                                                         const std::string& method,
-                                                         const std::string& target,
-                                                         const std::string& body) {
+template <class T, class Body>
+std::expected<client::AnswerOf<T>, std::string> ScenarioRun::ask(
+    const std::string& node, const api::Operation<T, Body>& operation,
+    client::Request<Body> request) {
   const auto records = cluster_.nodes({node});
   if (!records) return std::unexpected(records.error().why);
   const launcher::NodeRecord& record = records->front();
-  return launcher::within(record.network, [&]() -> std::expected<std::string, std::string> {
-    const auto answer =
-        cli::ask(cli::agent_of_environment(record.api()), {.what = "run-scenario",
-                                                           .method = method,
-                                                           .target = target,
-                                                           .body = body,
-                                                           .timeout = answer_patience});
+  request.timeout = answer_patience;
+  return launcher::within(record.network, [&]() -> std::expected<client::AnswerOf<T>, std::string> {
+    auto answer = cli::ask(agent_of_environment(record.api()), "run-scenario", operation, request);
     if (!answer) return std::unexpected("says: " + answer.error().why);
-    return answer->dump();
+    return *std::move(answer);
   });
 }
 
@@ -201,35 +188,34 @@ ScenarioRun::Complaint ScenarioRun::look(const ExpectStep& step, const std::stri
     }
   }
   if (!step.view && !step.members && !step.leader && !step.cause) return "";
-  const auto answer = ask(node, "GET", "/v1/views/current");
-  if (!answer) return answer.error();
-  const Json view = Json::parse(*answer, nullptr, false);
-  const bool is_so = (!step.view || (view.contains("view") && view["view"] == *step.view)) &&
-                     (!step.members || members_of(view) == sorted(*step.members)) &&
-                     (!step.leader || field_text(view, "leader") == *step.leader) &&
-                     (!step.cause || field_text(view, "cause") == *step.cause);
-  return is_so ? "" : "has " + seen(view);
+  const auto view = ask(node, api::get_current_view);
+  if (!view) return view.error();
+  const bool is_so = (!step.view || view->number == *step.view) &&
+                     (!step.members || sorted(view->members) == sorted(*step.members)) &&
+                     (!step.leader || view->leader == *step.leader) &&
+                     (!step.cause || view->cause == *step.cause);
+  return is_so ? "" : "has " + seen(*view);
 }
 
 ScenarioRun::Complaint ScenarioRun::look_for_writes(const std::string& node, bool expected) {
-  const auto answer = ask(node, "PUT", "/v1/groups/scenario/members/" + node + "?timeout=1s",
-                          R"({"address":"127.0.0.1:1"})");
+  const auto answer = ask(node, api::join_group,
+                          {.path = {"scenario", node},
+                           .query = {{"timeout", "1s"}},
+                           .body = {.address = "127.0.0.1:1"}});
   if (answer.has_value() == expected) return "";
   return expected ? "refuses writes: " + answer.error() : "takes writes";
 }
 
 ScenarioRun::Complaint ScenarioRun::look(const HistoryStep& step, const std::string& node) {
-  const auto answer = ask(node, "GET", "/v1/views?since=" + std::to_string(step.from - 1));
-  if (!answer) return answer.error();
-  const Json list = Json::parse(*answer, nullptr, false);
-  const Json views = list.is_object() && list.contains("views") ? list["views"] : list;
-  if (!views.is_array()) return "lists no views";
+  const auto list =
+      ask(node, api::list_views, {.query = {{"since", std::to_string(step.from - 1)}}});
+  if (!list) return list.error();
   std::uint64_t number = step.from;
   for (const Names& members : step.views) {
-    const auto view = std::ranges::find_if(
-        views, [&](const Json& one) { return one.is_object() && one.value("view", 0U) == number; });
-    if (view == views.end()) return "has no view " + std::to_string(number);
-    if (members_of(*view) != sorted(members)) return "has " + seen(*view);
+    const auto view =
+        std::ranges::find_if(list->views, [&](const auto& one) { return one->number == number; });
+    if (view == list->views.end()) return "has no view " + std::to_string(number);
+    if (sorted((*view)->members) != sorted(members)) return "has " + seen(**view);
     ++number;
   }
   return "";

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "cli/cluster/cluster_scenario.hpp"
+#include "client/client.hpp"
 #include "launcher/cluster.hpp"
 #include "terminal/failure.hpp"
 
@@ -52,9 +53,10 @@ class ScenarioRun {
   Complaint start_next(const std::string& node);
   template <class Look>
   Complaint until(const Names& at, Duration within, const Look& look);
-  std::expected<std::string, std::string> ask(const std::string& node, const std::string& method,
-                                              const std::string& target,
-                                              const std::string& body = {});
+  template <class T, class Body>
+  std::expected<client::AnswerOf<T>, std::string> ask(const std::string& node,
+                                                      const api::Operation<T, Body>& operation,
+                                                      client::Request<Body> request = {});
   Complaint look(const ExpectStep& step, const std::string& node);
   Complaint look(const HistoryStep& step, const std::string& node);
   Complaint look_for_itself(const std::string& node);

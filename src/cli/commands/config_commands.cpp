@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <iostream>
 #include <memory>
+#include <utility>
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
@@ -19,6 +21,16 @@
 namespace rollcall::cli {
 namespace {
 
+using KeyValues = api::Entries<api::RawJson>;
+
+/// The agent's own names lead; aliases and underscores are understood as in a file.
+const KeyValues::value_type* find_setting(const KeyValues& values, const std::string& name) {
+  const schema::Key* const key = schema::find_key(name);
+  const std::string canonical = key == nullptr ? name : std::string(key->name);
+  const auto found = std::ranges::find(values, canonical, &KeyValues::value_type::first);
+  return found == values.end() ? nullptr : &*found;
+}
+
 // --- get -----------------------------------------------------------------------------------------
 
 struct GetOptions {
@@ -27,24 +39,20 @@ struct GetOptions {
 };
 
 Outcome<ExitCode> run_get(const GetOptions& options) {
-  const auto answer = ask(options.agent, {.what = "config get", .target = "/v1/config"});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.key.empty()) {
-    options.agent.json ? print_json(*answer) : print_properties(*answer);
-    return ExitCode::done;
-  }
-  // The agent's own names lead; aliases and underscores are understood as in a file.
-  const schema::Key* const key = schema::find_key(options.key);
-  const std::string name = key == nullptr ? options.key : std::string(key->name);
-  if (!answer->is_object() || !answer->contains(name)) {
+  const auto answer = ask(options.agent, "config get", api::get_config);
+  if (!answer || options.key.empty()) return present_properties(options.agent, answer);
+  const auto values = api::answer_or_default<KeyValues>(answer->body);
+  const auto* const found = find_setting(values, options.key);
+  if (found == nullptr) {
     return std::unexpected(Failure{.what = "config get",
                                    .why = "the agent has no key '" + options.key + "'",
                                    .todo = "'rollcall config get' lists all"});
   }
+  const std::string& json = found->second.text;
   if (options.agent.json) {
-    print_json(answer->at(name));
+    print_body(json);
   } else {
-    std::cout << field_text(*answer, name) << '\n';
+    std::cout << (json.starts_with('"') ? api::answer_or_default<std::string>(json) : json) << '\n';
   }
   return ExitCode::done;
 }
@@ -73,39 +81,32 @@ std::string check_assignment(const std::string& text) {
 }
 
 /// What came of the keys that were set.
-void print_set(const Json& answer, const Json& body) {
-  Json shown = Json::object();
-  const Json settings = answer.value("settings", Json::object());
-  for (const auto& [name, value] : body.items()) {
-    const schema::Key* const key = schema::find_key(name);
-    const std::string canonical = key == nullptr ? name : std::string(key->name);
-    if (settings.contains(canonical)) shown[canonical] = settings.at(canonical);
+void print_set(const api::ChangedSettings& answer, const api::Entries<std::string>& body) {
+  KeyValues shown;
+  for (const auto& [name, value] : body) {
+    if (const auto* const found = find_setting(answer.settings, name)) shown.push_back(*found);
   }
-  print_properties(shown);
-  std::cout << version_text(answer) << '\n';
+  print_properties(api::to_json(shown));
+  std::cout << version_text(answer.stamp) << '\n';
 }
 
 Outcome<ExitCode> run_set(const SetOptions& options) {
-  Json body = Json::object();
+  api::Entries<std::string> body;
   for (const std::string& assignment : options.assignments) {
     const std::size_t equals = assignment.find('=');
     const std::string key = assignment.substr(0, equals);
-    if (body.contains(key)) {
+    if (std::ranges::any_of(body, [&key](const auto& one) { return one.first == key; })) {
       return std::unexpected(Failure{.code = ExitCode::usage,
                                      .what = "config set",
                                      .why = "'" + key + "' is given twice",
                                      .todo = "give each key once"});
     }
-    body[key] = assignment.substr(equals + 1);
+    body.emplace_back(key, assignment.substr(equals + 1));
   }
-  const auto answer = ask_for_change(
-      options.terms, {.what = "config set",
-                      .method = "PATCH",
-                      .target = "/v1/config",
-                      .body = body.dump(-1, ' ', false, Json::error_handler_t::replace)});
-  if (!answer) return std::unexpected(answer.error());
-  options.terms.agent.json ? print_json(*answer) : print_set(*answer, body);
-  return ExitCode::done;
+  const AgentOptions& agent = options.terms.agent;
+  const auto answer =
+      ask(agent, "config set", api::change_config, change_request(options.terms, body));
+  return present(agent, answer, [&body](const auto& changed) { print_set(changed, body); });
 }
 
 void add_set(CLI::App& family, Invocation& invocation) {

@@ -7,7 +7,6 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
@@ -60,14 +59,9 @@ struct SendOptions {
 };
 
 Outcome<ExitCode> run_send(const SendOptions& options) {
-  const auto answer =
-      ask(options.agent, {.what = "event",
-                          .method = "POST",
-                          .target = "/v1/user-events/" + http::percent_encoded(options.name),
-                          .body = options.payload});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) print_json(*answer);
-  return ExitCode::done;
+  const auto answer = ask(options.agent, "event", api::send_event,
+                          {.path = {options.name}, .body = {options.payload}});
+  return present(options.agent, answer, [](const api::Sent&) {});
 }
 
 void add_event_command(CLI::App& program, Invocation& invocation) {

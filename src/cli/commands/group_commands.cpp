@@ -8,7 +8,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
@@ -16,7 +16,6 @@
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
 #include "cli/output/shown_pairs.hpp"
-#include "http/client.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
@@ -24,26 +23,17 @@
 namespace rollcall::cli {
 namespace {
 
-std::string group_target(const std::string& group) {
-  return "/v1/groups/" + http::percent_encoded(group);
-}
-
-void print_groups(const Json& answer) {
+void print_groups(const api::Groups& answer) {
   Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS", Align::right}});
-  for (const Json& group : answer.value("groups", Json::array())) {
-    table.add({field_text(group, "group"), field_text(group, "view"), field_text(group, "leader"),
-               field_text(group, "members")});
+  for (const api::GroupSummary& group : answer.groups) {
+    table.add(
+        {group.group, fmt::to_string(group.view), group.leader, fmt::to_string(group.members)});
   }
   std::cout << table.text(stdout_colours());
+  tell_staleness(answer.freshness, "groups");
 }
 
-std::string ttl_text(const Json& member) {
-  const std::string ttl = field_text(member, "ttl");
-  return ttl == "null" ? "-" : ttl;
-}
-
-void print_group_members(const Json& group, const ShownPairs& meta) {
-  const std::string leader = field_text(group, "leader");
+void print_group_members(const api::Group& group, const ShownPairs& meta) {
   Table table({{"ID"},
                {"ROLE"},
                {"ADDRESS"},
@@ -51,14 +41,15 @@ void print_group_members(const Json& group, const ShownPairs& meta) {
                {"TTL", Align::right},
                {"RESPONSIBLE"},
                {"META"}});
-  for (const Json& member : group.value("members", Json::array())) {
-    const std::string id = field_text(member, "id");
-    const bool leads = id == leader;
-    table.add({Cell(id, leads ? Paint::bold : Paint::none), leads ? "leader" : "member",
-               field_text(member, "address"), field_text(member, "since"), ttl_text(member),
-               field_text(member, "responsible"), meta.text(member, "meta")});
+  for (const api::GroupMember& member : group.members) {
+    const bool leads = member.id == group.leader;
+    table.add({Cell(member.id, leads ? Paint::bold : Paint::none), leads ? "leader" : "member",
+               member.address, fmt::to_string(member.since),
+               member.ttl == Duration::zero() ? "-" : duration_text(member.ttl), member.responsible,
+               meta.text(*member.meta)});
   }
   std::cout << table.text(stdout_colours());
+  tell_staleness(group.freshness, "group members");
 }
 
 struct ReadOptions {
@@ -67,8 +58,9 @@ struct ReadOptions {
   bool linearizable = false;
   ShownPairs shown_meta;
 
-  [[nodiscard]] std::string query() const {
-    return linearizable ? "?consistency=linearizable" : "";
+  [[nodiscard]] client::Parameters query() const {
+    if (!linearizable) return {};
+    return {{"consistency", "linearizable"}};
   }
 };
 
@@ -79,29 +71,16 @@ void add_linearizable(CLI::App& command, ReadOptions& options) {
 }
 
 Outcome<ExitCode> run_groups(const ReadOptions& options) {
-  const auto answer =
-      ask(options.agent, {.what = "groups", .target = "/v1/groups" + options.query()});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    print_groups(*answer);
-    tell_staleness(*answer, "groups");
-  }
-  return ExitCode::done;
+  const auto answer = ask(options.agent, "groups", api::list_groups, {.query = options.query()});
+  return present(options.agent, answer, print_groups);
 }
 
 Outcome<ExitCode> run_group_members(const ReadOptions& options) {
-  const auto answer = ask(options.agent, {.what = "group members",
-                                          .target = group_target(options.group) + options.query()});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    print_group_members(*answer, options.shown_meta);
-    tell_staleness(*answer, "group members");
-  }
-  return ExitCode::done;
+  const auto answer = ask(options.agent, "group members", api::get_group,
+                          {.path = {options.group}, .query = options.query()});
+  return present(options.agent, answer, [&options](const api::Group& group) {
+    print_group_members(group, options.shown_meta);
+  });
 }
 
 void add_members(CLI::App& family, Invocation& invocation) {
@@ -133,7 +112,8 @@ void add_watch(CLI::App& family, Invocation& invocation) {
   add_agent_flags(watch, options->agent);
   watch.callback([options, &invocation] {
     invocation.action = [options] {
-      return follow_views(options->agent, "group watch", group_target(options->group) + "/watch",
+      return follow_views(options->agent, "group watch",
+                          client::target_of(api::watch_group.pattern, {&options->group, 1}),
                           options->since);
     };
   });
@@ -145,39 +125,40 @@ struct MemberOptions {
   std::string id;
 };
 
-/// A command about one member of a group, which asks one thing of the agent.
-struct MemberCommand {
-  std::string name;
-  std::string summary;
-  std::string method;
-  std::string suffix;  // of the member's path
-  std::string done;    // what to say, with the id and the group about it
-};
-
-Outcome<ExitCode> run_member_command(const MemberOptions& options, const MemberCommand& command) {
-  const auto answer =
-      ask(options.agent, {.what = "group " + command.name,
-                          .method = command.method,
-                          .target = member_target(options.group, options.id) + command.suffix});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    const std::string view = field_text(*answer, "view");
-    std::cout << options.id << command.done << options.group
-              << (view.empty() ? "" : " (view " + view + ")") << '\n';
-  }
-  return ExitCode::done;
+/// `done` is what to say between the id and the group.
+Outcome<ExitCode> take_out(const MemberOptions& options, const std::string& what,
+                           const client::Parameters& query, std::string_view done) {
+  const auto answer = ask(options.agent, what, api::leave_group,
+                          {.path = {options.group, options.id}, .query = query});
+  return present(options.agent, answer, [&](const api::GroupChange& change) {
+    std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, options.group, change.view);
+  });
 }
 
-void add_member_command(CLI::App& family, Invocation& invocation, const MemberCommand& command) {
-  auto& app = add_command(family, command.name, command.summary);
+Outcome<ExitCode> run_group_leave(const MemberOptions& options) {
+  return take_out(options, "group leave", {}, "has left");
+}
+
+Outcome<ExitCode> run_group_remove(const MemberOptions& options) {
+  return take_out(options, "group remove", {{"cause", "removed"}}, "was removed from");
+}
+
+Outcome<ExitCode> run_group_heartbeat(const MemberOptions& options) {
+  const auto answer = ask(options.agent, "group heartbeat", api::renew_lease,
+                          {.path = {options.group, options.id}});
+  return present_line(options.agent, answer,
+                      options.id + " has renewed its lease in " + options.group);
+}
+
+void add_member_command(CLI::App& family, Invocation& invocation, const char* name,
+                        const char* summary, Outcome<ExitCode> (*run)(const MemberOptions&)) {
+  auto& app = add_command(family, name, summary);
   auto options = std::make_shared<MemberOptions>();
   add_group_word(app, options->group);
   add_id_word(app, options->id);
   add_agent_flags(app, options->agent);
-  app.callback([options, command, &invocation] {
-    invocation.action = [options, command] { return run_member_command(*options, command); };
+  app.callback([options, run, &invocation] {
+    invocation.action = [options, run] { return run(*options); };
   });
 }
 
@@ -194,15 +175,12 @@ void add_group_commands(CLI::App& program, Invocation& invocation) {
   family.require_subcommand(1);
   add_group_join_command(family, invocation);
   add_group_lead_command(family, invocation);
-  add_member_command(
-      family, invocation,
-      {"leave", "Take a client out of a group on its own behalf", "DELETE", "", " has left "});
-  add_member_command(family, invocation,
-                     {"heartbeat", "Renew a client's lease once", "POST", "/heartbeat",
-                      " has renewed its lease in "});
-  add_member_command(family, invocation,
-                     {"remove", "Take a client out of a group as an operator", "DELETE",
-                      "?cause=removed", " was removed from "});
+  add_member_command(family, invocation, "leave", "Take a client out of a group on its own behalf",
+                     run_group_leave);
+  add_member_command(family, invocation, "heartbeat", "Renew a client's lease once",
+                     run_group_heartbeat);
+  add_member_command(family, invocation, "remove", "Take a client out of a group as an operator",
+                     run_group_remove);
   add_members(family, invocation);
   add_watch(family, invocation);
 }

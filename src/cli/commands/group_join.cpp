@@ -8,6 +8,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/group_options.hpp"
@@ -23,9 +24,11 @@ constexpr auto retry_pause = 500ms;
 
 void print_joined(const Json& answer, const AgentOptions& agent) {
   if (agent.json) return print_json(answer);
-  std::cout << printable(field_text(answer, "id") + " is in " + field_text(answer, "group") +
-                         (answer.value("leads", false) ? " and leads it" : "") + " (view " +
-                         field_text(answer, "view") + ")")
+  const auto joined =
+      api::from_json<api::GroupChange>(answer, api::Source::answer).value_or(api::GroupChange());
+  std::cout << printable(fmt::format("{} is in {}{} (view {})", joined.id, joined.group,
+                                     joined.leads.value_or(false) ? " and leads it" : "",
+                                     joined.view))
             << '\n';
 }
 

@@ -2,19 +2,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/group_options.hpp"
 
+#include <algorithm>
+#include <concepts>
+
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
-#include "agent/api/group_request.hpp"
 #include "base/text.hpp"
 #include "terminal/checks.hpp"
 
 namespace rollcall::cli {
 namespace {
-
-constexpr std::uint64_t misses_max = 100;
 
 std::string check_pair(const std::string& text) {
   const std::size_t equals = text.find('=');
@@ -22,29 +22,42 @@ std::string check_pair(const std::string& text) {
   return is_pair ? "" : "'" + text + "' is not KEY=VALUE";
 }
 
-/// As the agent will read it.
-std::expected<GroupCheck, http::Problem> parse_check(const std::string& text) {
-  GroupCheck check;
-  const auto read = agent::read_check({{"check", text}}, check, agent::CommandChecks::refused);
-  if (!read) return std::unexpected(read.error());
-  return check;
-}
-
 std::string check_check(const std::string& text) {
-  const auto check = parse_check(text);
+  const auto check = api::from_json<GroupCheck>(text, api::Source::request);
   return check ? "" : check.error().message;
 }
 
-Json check_json(const ClientOptions& options) {
-  const GroupCheck asked = parse_check(options.check).value_or(GroupCheck());
-  Json check = {{"type", to_text(asked.type)}};
-  if (!asked.target.empty()) check["target"] = asked.target;
-  if (!options.check_interval.empty()) check["interval"] = options.check_interval;
-  if (!options.check_timeout.empty()) check["timeout"] = options.check_timeout;
-  if (options.check_misses > 0) check["misses"] = options.check_misses;
-  if (options.check_successes > 0) check["successes"] = options.check_successes;
-  if (options.check_status > 0) check["status"] = options.check_status;
-  return check;
+/// As the agent will read it.
+std::expected<GroupCheck, FieldProblem> check_of(const ClientOptions& options) {
+  auto word = api::from_json<GroupCheck>(options.check, api::Source::request);
+  if (!word) return word;
+  Json json = Json::parse(api::to_json(*word));
+  for (const auto& [name, value] : options.check_fields) {
+    if (!value.empty()) json[name] = value;
+  }
+  return api::from_json<GroupCheck>(json, api::Source::configuration);
+}
+
+bool has_flag(CheckOf checked, std::string_view name) {
+  if (name == "type" || name == "target") return false;  // --check gives both
+  const auto& of_clients = api::Codec<api::MemberCheck>::fields();
+  return checked == CheckOf::service || std::ranges::count(of_clients, name, &api::Field::name) > 0;
+}
+
+template <class Value>
+void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field& field) {
+  const std::string name(field.name);
+  auto* const flag =
+      command.add_option("--check-" + name, options.check_fields[name], std::string(field.help));
+  if constexpr (std::same_as<Value, Duration>) {
+    flag->check(check_duration)->type_name("DURATION");
+  } else if constexpr (std::unsigned_integral<Value>) {
+    flag->check(whole_number(field.min, field.max))->type_name("NUMBER");
+  }
+}
+
+Failure misused_flags(const std::string& what, const std::string& why, const std::string& todo) {
+  return {.code = ExitCode::usage, .what = what, .why = why, .todo = todo};
 }
 
 }  // namespace
@@ -63,7 +76,7 @@ void add_id_word(CLI::App& command, std::string& id) {
       ->type_name("ID");
 }
 
-void add_check_flags(CLI::App& command, ClientOptions& options, const char* help) {
+void add_check_flags(CLI::App& command, ClientOptions& options, CheckOf checked, const char* help) {
   command.add_option("--meta", options.meta, "A detail that others see with the id; repeatable")
       ->check(check_pair)
       ->allow_extra_args(false)
@@ -71,16 +84,11 @@ void add_check_flags(CLI::App& command, ClientOptions& options, const char* help
   command.add_option("--check", options.check, help)
       ->check(check_check)
       ->type_name("tcp://…|https://…|grpc://…");
-  command.add_option("--check-interval", options.check_interval, "The time between two checks")
-      ->check(check_duration)
-      ->type_name("DURATION");
-  command
-      .add_option("--check-timeout", options.check_timeout, "How long a check waits for an answer")
-      ->check(check_duration)
-      ->type_name("DURATION");
-  command.add_option("--check-misses", options.check_misses, "How many checks in a row must fail")
-      ->check(whole_number(1, misses_max))
-      ->type_name("NUMBER");
+  api::for_each_field<GroupCheck>([&]<class Descriptor>(Descriptor) {
+    constexpr api::Field field = api::field_of<GroupCheck, Descriptor>();
+    if (!has_flag(checked, field.name)) return;
+    add_check_flag<api::Fields<GroupCheck>::Value<Descriptor>>(command, options, field);
+  });
 }
 
 void add_client_flags(CLI::App& command, ClientOptions& options) {
@@ -94,37 +102,36 @@ void add_client_flags(CLI::App& command, ClientOptions& options) {
       ->check(check_duration)
       ->type_name("DURATION");
   add_check_flags(
-      command, options,
+      command, options, CheckOf::client,
       "Have a member of the cluster check that the client answers; it is removed if it does not");
   add_agent_flags(command, options.agent);
 }
 
-Outcome<Json> details_of(const ClientOptions& options, const std::string& what) {
-  const bool has_details = !options.check_interval.empty() || !options.check_timeout.empty() ||
-                           options.check_misses > 0 || options.check_successes > 0 ||
-                           options.check_status > 0;
+Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what) {
+  const bool has_details = std::ranges::any_of(options.check_fields,
+                                               [](const auto& one) { return !one.second.empty(); });
   if (options.check.empty() && has_details) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = what,
-                                   .why = "--check-… is given without --check",
-                                   .todo = "say what to check with --check tcp://HOST:PORT"});
+    return std::unexpected(misused_flags(what, "--check-… is given without --check",
+                                         "say what to check with --check tcp://HOST:PORT"));
   }
-  Json body = Json::object();
-  if (!options.address.empty()) body["address"] = options.address;
-  if (!options.ttl.empty()) body["ttl"] = options.ttl;
+  GroupMemberSpec spec{.address = options.address,
+                       .ttl = parse_duration(options.ttl).value_or(Duration{0})};
   for (const std::string& pair : options.meta) {
     const std::size_t equals = pair.find('=');
     const std::string key = pair.substr(0, equals);
-    if (body["meta"].contains(key)) {
-      return std::unexpected(Failure{.code = ExitCode::usage,
-                                     .what = what,
-                                     .why = "--meta: '" + key + "' is given twice",
-                                     .todo = "give each key once"});
+    if (!spec.meta.emplace(key, pair.substr(equals + 1)).second) {
+      return std::unexpected(
+          misused_flags(what, "--meta: '" + key + "' is given twice", "give each key once"));
     }
-    body["meta"][key] = pair.substr(equals + 1);
   }
-  if (!options.check.empty()) body["check"] = check_json(options);
-  return body;
+  if (options.check.empty()) return spec;
+  const auto check = check_of(options);
+  if (!check) {
+    return std::unexpected(
+        misused_flags(what, "--check-" + check.error().field + ": " + check.error().message, ""));
+  }
+  spec.check = *check;
+  return spec;
 }
 
 Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what) {
@@ -133,8 +140,8 @@ Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& wh
   return GroupPlace{.what = what,
                     .group = options.group,
                     .id = options.id,
-                    .body = body->dump(-1, ' ', false, Json::error_handler_t::replace),
-                    .ttl = parse_duration(options.ttl).value_or(Duration{0})};
+                    .body = api::to_json(*body),
+                    .ttl = body->ttl};
 }
 
 }  // namespace rollcall::cli

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -20,12 +22,8 @@ struct ClientOptions {
   std::string ttl;
   std::vector<std::string> meta;
   std::string check;
-  std::string check_interval;
-  std::string check_timeout;
-  std::uint64_t check_misses = 0;  // 0: the agent's default
-  // Of services only.
-  std::uint64_t check_successes = 0;
-  std::uint64_t check_status = 0;
+  /// The values of --check-NAME by name; empty if the flag is not given.
+  std::map<std::string, std::string> check_fields;
 };
 
 void add_group_word(CLI::App& command, std::string& group);
@@ -33,12 +31,13 @@ void add_id_word(CLI::App& command, std::string& id);
 /// GROUP, ID, --address, --ttl, --meta, --check… and those of the agent.
 void add_client_flags(CLI::App& command, ClientOptions& options);
 
-/// --meta and --check…, alone.
-void add_check_flags(CLI::App& command, ClientOptions& options, const char* help);
-/// {"address","ttl","meta","check"}, as far as the flags have it.
+enum class CheckOf : std::uint8_t { client, service };
+/// --meta, --check, and a flag --check-NAME for each further field that such a check has.
+void add_check_flags(CLI::App& command, ClientOptions& options, CheckOf checked, const char* help);
+/// The address, ttl, meta and check that the flags give.
 ///
 /// Errors: usage.
-Outcome<Json> details_of(const ClientOptions& options, const std::string& what);
+Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what);
 
 /// The place that the flags ask for; `what` is the command.
 ///

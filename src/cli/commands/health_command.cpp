@@ -10,7 +10,6 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
@@ -31,9 +30,11 @@ struct HealthOptions {
   std::string wait = "0s";
 };
 
-std::string target_of(const std::string& level) {
-  if (level == "alive") return "/healthz";
-  return level == "member" ? "/readyz?for=membership" : "/readyz";
+Outcome<client::Answer<api::Ready>> ask_for_health(const HealthOptions& options) {
+  client::Request<> request{.timeout = answer_time_max};
+  if (options.level == "member") request.query.emplace_back("for", "membership");
+  return ask(options.agent, "health",
+             options.level == "alive" ? api::get_health : api::get_readiness, request);
 }
 
 /// Another try may end otherwise: nothing answers yet, or it is not ready yet.
@@ -45,13 +46,8 @@ Outcome<ExitCode> run_health(const HealthOptions& options) {
   const auto wait = parse_duration(options.wait).value_or(Duration::zero());
   const auto deadline = Clock::now() + std::chrono::duration_cast<Clock::duration>(wait);
   for (;;) {
-    const auto answer =
-        ask(options.agent,
-            {.what = "health", .target = target_of(options.level), .timeout = answer_time_max});
-    if (answer) {
-      options.agent.json ? print_json(*answer) : void(std::cout << options.level << '\n');
-      return ExitCode::done;
-    }
+    const auto answer = ask_for_health(options);
+    if (answer) return present_line(options.agent, answer, options.level);
     const auto now = Clock::now();
     if (now >= deadline || !may_change(answer.error())) return std::unexpected(answer.error());
     std::this_thread::sleep_for(std::min<Clock::duration>(pause_between_tries, deadline - now));

@@ -6,13 +6,11 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
-#include "http/client.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -32,32 +30,22 @@ struct JoinOptions {
   bool cancel = false;
 };
 
-void print_attempts(const Json& answer) {
-  if (!answer.contains("attempts") || !answer["attempts"].is_array()) {
+void print_attempts(const api::Joined& answer) {
+  if (answer.attempts.empty()) {
     std::cout << "joined\n";
     return;
   }
   Table table({{"SEED"}, {"OUTCOME"}});
-  for (const Json& attempt : answer["attempts"]) {
-    const bool joined = attempt.value("joined", false);
-    table.add({field_text(attempt, "seed"),
-               Cell(field_text(attempt, "outcome"), joined ? Paint::green : Paint::yellow)});
+  for (const JoinAttempt& attempt : answer.attempts) {
+    table.add({attempt.seed, Cell(attempt.outcome, attempt.joined ? Paint::green : Paint::yellow)});
   }
   std::cout << table.text(stdout_colours());
 }
 
 Outcome<ExitCode> cancel_join(const AgentOptions& options) {
-  const auto answer =
-      ask(options,
-          {.what = "join", .method = "DELETE", .target = "/v1/join", .timeout = leave_timeout});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.json) {
-    print_json(*answer);
-  } else {
-    std::cout << "the agent has stopped looking for other members; 'rollcall join ADDRESS' starts "
-                 "again\n";
-  }
-  return ExitCode::done;
+  return present_line(
+      options, ask(options, "join", api::cancel_join, {.timeout = leave_timeout}),
+      "the agent has stopped looking for other members; 'rollcall join ADDRESS' starts again");
 }
 
 Outcome<ExitCode> run_join(const JoinOptions& options) {
@@ -68,34 +56,23 @@ Outcome<ExitCode> run_join(const JoinOptions& options) {
                                    .why = "no address is given",
                                    .todo = "give the HOST:PORT of a member, or --cancel"});
   }
-  const Json body{{"addresses", options.seeds}};
-  const auto answer = ask(options.agent, {.what = "join",
-                                          .method = "POST",
-                                          .target = "/v1/join",
-                                          .body = body.dump(),
-                                          .timeout = join_timeout});
-  if (!answer) return std::unexpected(answer.error());
-  options.agent.json ? print_json(*answer) : print_attempts(*answer);
-  return ExitCode::done;
+  const auto answer = ask(options.agent, "join", api::join_cluster,
+                          {.body = {options.seeds}, .timeout = join_timeout});
+  return present(options.agent, answer, print_attempts);
+}
+
+void print_left(const api::Left& answer) {
+  std::cout << "the agent has left the cluster but keeps running; 'rollcall join HOST:PORT' "
+               "brings it back\n";
+  if (!answer.keeps_vote.value_or(false)) return;
+  std::cout
+      << "it is still a voter, because no other member can replace it yet. Until one does, the "
+         "cluster tolerates one failure less; 'rollcall voters' reduces the number of voters\n";
 }
 
 Outcome<ExitCode> run_leave(const AgentOptions& options) {
-  const auto answer =
-      ask(options,
-          {.what = "leave", .method = "POST", .target = "/v1/leave", .timeout = leave_timeout});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.json) {
-    print_json(*answer);
-  } else {
-    std::cout << "the agent has left the cluster but keeps running; 'rollcall join HOST:PORT' "
-                 "brings it back\n";
-    if (answer->value("keeps_vote", false)) {
-      std::cout
-          << "it is still a voter, because no other member can replace it yet. Until one does, the "
-             "cluster tolerates one failure less; 'rollcall voters' reduces the number of voters\n";
-    }
-  }
-  return ExitCode::done;
+  const auto answer = ask(options, "leave", api::leave_cluster, {.timeout = leave_timeout});
+  return present(options, answer, print_left);
 }
 
 /// The agent knows nothing of commands; its user wants to know which one helps.
@@ -118,17 +95,9 @@ Outcome<ExitCode> run_force_leave(const AgentOptions& options, const std::string
                                    .todo = "a name is " + std::string(name_rule)});
   }
   const auto answer =
-      ask(options, {.what = "force-leave",
-                    .method = "POST",
-                    .target = "/v1/members/" + http::percent_encoded(name) + "/force-leave",
-                    .timeout = leave_timeout});
+      ask(options, "force-leave", api::force_leave, {.path = {name}, .timeout = leave_timeout});
   if (!answer) return std::unexpected(explained(answer.error(), name));
-  if (options.json) {
-    print_json(*answer);
-  } else {
-    std::cout << name << " is now marked as left on all members\n";
-  }
-  return ExitCode::done;
+  return present_line(options, answer, name + " is now marked as left on all members");
 }
 
 std::string check_seed(const std::string& seed) {

@@ -14,7 +14,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
@@ -43,45 +43,30 @@ struct KeysOptions {
   std::vector<std::string> expel;
 };
 
-std::vector<std::string> ids_in(const Json& object) {
-  std::vector<std::string> ids;
-  for (const Json& id : object.value("keys", Json::array())) {
-    if (id.is_string()) ids.push_back(id.get<std::string>());
-  }
-  return ids;
-}
+using KeysAnswer = Outcome<client::Answer<api::Keys>>;
 
-std::vector<Json> member_rows(const Json& report) {
-  const Json members = report.value("members", Json::array());
-  return {members.begin(), members.end()};
-}
-
-Outcome<Json> ask_for_keys(const KeysOptions& options) {
-  return ask(options.agent, {.what = "keys", .target = "/v1/keys"});
+KeysAnswer ask_for_keys(const KeysOptions& options) {
+  return ask(options.agent, "keys", api::list_keys);
 }
 
 // --- list ----------------------------------------------------------------------------------------
 
 /// A row for each member: what it seals with, and what it understands.
-void print_keys(const Json& report) {
+void print_keys(const api::Keys& report) {
   Table table({{"MEMBER"}, {"SEALS WITH"}, {"ALSO OPENS"}, {""}});
-  const std::vector<std::string> own = ids_in(report);
-  for (const Json& member : member_rows(report)) {
-    const std::vector<std::string> ids = ids_in(member);
-    const bool is_expelled = member.value("expelled", false);
-    const std::string name = printable(field_text(member, "name"));
+  for (const MemberKeys& member : report.members) {
+    const std::vector<std::string>& ids = member.keys;
+    const std::string name = printable(member.member);
     if (ids.empty()) {
-      const bool is_running = member.value("running", true);
       table.add(
-          {name, "", "",
-           is_running ? Cell("not known yet", Paint::yellow) : Cell("not running", Paint::yellow)});
+          {name, "", "", Cell(member.running ? "not known yet" : "not running", Paint::yellow)});
       continue;
     }
     std::string others;
     for (std::size_t i = 1; i < ids.size(); ++i) others += (i > 1 ? " " : "") + ids[i];
-    std::string note = ids == own ? "" : "differs from this agent's keys";
-    if (is_expelled) note = "expelled";
-    if (!member.value("saved", true)) {
+    std::string note = ids == report.keys ? "" : "differs from this agent's keys";
+    if (member.expelled) note = "expelled";
+    if (!member.saved) {
       note += note.empty() ? "" : "; ";
       note += "not in its key file";
     }
@@ -92,37 +77,29 @@ void print_keys(const Json& report) {
 }
 
 Outcome<ExitCode> run_list(const KeysOptions& options) {
-  const auto report = ask_for_keys(options);
-  if (!report) return std::unexpected(report.error());
-  if (options.agent.json) {
-    print_json(*report);
-  } else {
-    print_keys(*report);
-  }
-  return ExitCode::done;
+  return present(options.agent, ask_for_keys(options), print_keys);
 }
 
 // --- Changing them -------------------------------------------------------------------------------
 
-bool are_saved(const Json& report) {
-  return std::ranges::all_of(member_rows(report),
-                             [](const Json& member) { return member.value("saved", true); });
+bool are_saved(const api::Keys& report) {
+  return std::ranges::all_of(report.members, &MemberKeys::saved);
 }
 
 /// Whether it is to get the keys that the others have.
-bool is_to_follow(const Json& member) {
-  return member.value("running", true) && !member.value("expelled", false);
+bool is_to_follow(const MemberKeys& member) {
+  return member.running && !member.expelled;
 }
 
 /// Waits until all members that run have the keys of the agent asked, and a little longer until
 /// they are in their files.
-Outcome<Json> wait_for_members(const KeysOptions& options) {
+KeysAnswer wait_for_members(const KeysOptions& options) {
   const Clock::time_point deadline = Clock::now() + follow_time_max;
   const Clock::time_point saved_by = Clock::now() + save_time_max;
   for (;;) {
     auto report = ask_for_keys(options);
     if (!report) return report;
-    if (report->value("agreed", false) && (are_saved(*report) || Clock::now() > saved_by)) {
+    if (report->agreed && (are_saved(*report) || Clock::now() > saved_by)) {
       return report;
     }
     if (Clock::now() < deadline) {
@@ -130,10 +107,9 @@ Outcome<Json> wait_for_members(const KeysOptions& options) {
       continue;
     }
     std::string behind;
-    for (const Json& member : member_rows(*report)) {
-      const auto ids = ids_in(member);
-      if (!is_to_follow(member) || ids == ids_in(*report)) continue;
-      behind += (behind.empty() ? "" : ", ") + printable(field_text(member, "name"));
+    for (const MemberKeys& member : report->members) {
+      if (!is_to_follow(member) || member.keys == report->keys) continue;
+      behind += (behind.empty() ? "" : ", ") + printable(member.member);
     }
     return std::unexpected(Failure{
         .what = "keys",
@@ -146,23 +122,27 @@ Outcome<Json> wait_for_members(const KeysOptions& options) {
 /// refuses the change itself.
 void wait_for_news(const KeysOptions& options) {
   const Clock::time_point deadline = Clock::now() + news_time_max;
-  const auto is_known = [](const Json& member) {
-    return !member.value("running", true) || !ids_in(member).empty();
+  const auto is_known = [](const MemberKeys& member) {
+    return !member.running || !member.keys.empty();
   };
   while (Clock::now() < deadline) {
     const auto report = ask_for_keys(options);
-    if (!report || std::ranges::all_of(member_rows(*report), is_known)) return;
+    if (!report || std::ranges::all_of(report->members, is_known)) return;
     std::this_thread::sleep_for(keys_poll_interval);
   }
 }
 
-Outcome<Json> change(const KeysOptions& options, Question question) {
+template <class Body>
+KeysAnswer change(const KeysOptions& options, const api::Operation<api::Keys, Body>& operation,
+                  const client::Request<Body>& request) {
   wait_for_news(options);
-  question.what = "keys";
-  const auto changed = ask(options.agent, question);
+  auto changed = ask(options.agent, "keys", operation, request);
   if (!changed) return changed;
+  if (changed->keys.empty()) {
+    return std::unexpected(Failure{.what = "keys", .why = "the agent's answer names no key"});
+  }
   auto report = wait_for_members(options);
-  if (report && ids_in(*report) != ids_in(*changed)) {
+  if (report && report->keys != changed->keys) {
     return std::unexpected(Failure{
         .what = "keys",
         .why = "the keys were changed through another member at the same time, and that change won",
@@ -171,39 +151,32 @@ Outcome<Json> change(const KeysOptions& options, Question question) {
   return report;
 }
 
-Outcome<Json> post_step(const KeysOptions& options, const char* step, const std::string& key) {
-  Json body{{"step", step}, {"cut_off", options.cut_off}};
-  if (!key.empty()) body["key"] = key;
+KeysAnswer post_step(const KeysOptions& options, KeyStep step, const std::string& key) {
+  KeyChange body{.step = step, .key = key, .cut_off = options.cut_off};
   // The members remember it for the steps that follow.
-  if (!options.expel.empty() && body["step"] == "add") body["expel"] = options.expel;
-  return change(options, {.method = "POST", .target = "/v1/keys", .body = body.dump()});
+  if (step == KeyStep::add) body.expel = options.expel;
+  return change(options, api::change_keys, {.body = std::move(body)});
 }
 
-/// Names are letters, digits and a few signs that need no encoding.
-Outcome<Json> remove_key(const KeysOptions& options, const std::string& id) {
-  std::string target = "/v1/keys?id=" + id;
-  for (std::size_t i = 0; i < options.cut_off.size(); ++i) {
-    target += (i == 0 ? "&cut-off=" : ",") + options.cut_off[i];
+KeysAnswer remove_key(const KeysOptions& options, const std::string& id) {
+  client::Parameters query = {{"id", id}};
+  if (!options.cut_off.empty()) {
+    query.emplace_back("cut-off", fmt::to_string(fmt::join(options.cut_off, ",")));
   }
-  return change(options, {.method = "DELETE", .target = target});
+  return change(options, api::remove_key, {.query = std::move(query)});
 }
 
-std::string members_text(const Json& report) {
-  const auto members = member_rows(report);
-  const auto running = std::ranges::count_if(members, is_to_follow);
+std::string members_text(const api::Keys& report) {
+  const auto running = std::ranges::count_if(report.members, is_to_follow);
   if (running == 1) return "the only member";
   return running == 2 ? "both members" : "all " + std::to_string(running) + " members";
 }
 
-Outcome<ExitCode> tell(const KeysOptions& options, const Outcome<Json>& report,
+Outcome<ExitCode> tell(const KeysOptions& options, const KeysAnswer& report,
                        const std::string& what) {
-  if (!report) return std::unexpected(report.error());
-  if (options.agent.json) {
-    print_json(*report);
-  } else {
-    std::cout << what << members_text(*report) << '\n';
-  }
-  return ExitCode::done;
+  return present(options.agent, report, [&what](const api::Keys& keys) {
+    std::cout << what << members_text(keys) << '\n';
+  });
 }
 
 /// Whether nobody can read what is sent to the agent.
@@ -259,18 +232,18 @@ Outcome<ExitCode> run_add(const KeysOptions& options) {
         .why = "the key would travel unencrypted to " + options.agent.http,
         .todo = "omit KEY so that the agent creates one, or run this on the agent's machine"});
   }
-  const auto report = post_step(options, "add", *key);
+  const auto report = post_step(options, KeyStep::add, *key);
   if (!report) return std::unexpected(report.error());
   KeysOptions added = options;
-  added.key = key->empty() ? ids_in(*report).back() : *key;
+  added.key = key->empty() ? report->keys.back() : *key;
   added.file.clear();
-  return tell(options, report, *id_given(added) + " is now known to ");
+  return tell(options, report, id_given(added).value_or("the key") + " is now known to ");
 }
 
 Outcome<ExitCode> run_use(const KeysOptions& options) {
   const auto id = id_given(options);
   if (!id) return std::unexpected(id.error());
-  return tell(options, post_step(options, "use", *id), *id + " is now used by ");
+  return tell(options, post_step(options, KeyStep::use, *id), *id + " is now used by ");
 }
 
 Outcome<ExitCode> run_remove(const KeysOptions& options) {
@@ -280,14 +253,14 @@ Outcome<ExitCode> run_remove(const KeysOptions& options) {
 }
 
 /// Members that do not run and may not be cut off: they would hold up the last step.
-std::string missing_members(const KeysOptions& options, const Json& report) {
+std::string missing_members(const KeysOptions& options, const api::Keys& report) {
   std::string names;
-  for (const Json& member : member_rows(report)) {
-    const std::string name = field_text(member, "name");
+  for (const MemberKeys& member : report.members) {
+    const std::string& name = member.member;
     const bool is_given_up = std::ranges::find(options.cut_off, name) != options.cut_off.end() ||
                              std::ranges::find(options.expel, name) != options.expel.end() ||
-                             member.value("expelled", false);
-    if (!member.value("running", true) && !is_given_up) names += (names.empty() ? "" : ", ") + name;
+                             member.expelled;
+    if (!member.running && !is_given_up) names += (names.empty() ? "" : ", ") + name;
   }
   return printable(names);
 }
@@ -304,11 +277,11 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
         .todo = "start them first; or, for members that are gone or will get a new key file, add "
                 "--cut-off NAME"});
   }
-  const auto added = post_step(options, "add", "");
+  const auto added = post_step(options, KeyStep::add, "");
   if (!added) return std::unexpected(added.error());
-  const std::string id = ids_in(*added).back();
-  auto report = post_step(options, "use", id);
-  for (const std::string& old : ids_in(*before)) {
+  const std::string id = added->keys.back();
+  auto report = post_step(options, KeyStep::use, id);
+  for (const std::string& old : before->keys) {
     if (!report) break;
     report = remove_key(options, old);
   }
@@ -317,7 +290,7 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
     failure.why += " (key " + id + " was added; 'rollcall keys list' shows the current state)";
     return std::unexpected(failure);
   }
-  if (const auto left = ids_in(*report); left != std::vector<std::string>{id}) {
+  if (report->keys != std::vector<std::string>{id}) {
     return std::unexpected(Failure{
         .what = "keys rotate",
         .why = "somebody else changed the keys meanwhile: key " + id + " is not the only one",

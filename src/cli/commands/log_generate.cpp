@@ -13,7 +13,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "agent/logs/log_order.hpp"
 #include "base/text.hpp"
@@ -28,7 +28,7 @@
 namespace rollcall::cli {
 namespace {
 
-struct GenerateOptions : LogMembers {
+struct GenerateOptions : AskedMembers {
   std::string size = "100MB";
   std::string rate;
   std::vector<std::string> texts;
@@ -104,17 +104,16 @@ agent::LogOrder order_of(const GenerateOptions& options) {
 void print_results(const LogTally& tally) {
   std::vector<Column> columns = {
       {"MEMBER"}, {"FILE"}, {"BYTES", Align::right}, {"LINES", Align::right}};
-  const Json& first = tally.results.begin()->second;
-  for (const Json& text : first.value("texts", Json::array())) {
-    columns.push_back({printable(field_text(text, "text")), Align::right});
+  const auto first = api::answer_or_default<api::GeneratedLog>(tally.results.begin()->second);
+  for (const api::CountedText& text : first.texts) {
+    columns.push_back({printable(text.text), Align::right});
   }
   Table table(columns);
   for (const auto& [member, result] : tally.results) {
-    std::vector<Cell> row = {member, field_text(result, "file"), field_text(result, "bytes"),
-                             field_text(result, "lines")};
-    for (const Json& text : result.value("texts", Json::array())) {
-      row.emplace_back(field_text(text, "count"));
-    }
+    const auto log = api::answer_or_default<api::GeneratedLog>(result);
+    std::vector<Cell> row = {member, log.file, fmt::to_string(log.bytes),
+                             fmt::to_string(log.lines)};
+    for (const api::CountedText& text : log.texts) row.emplace_back(fmt::to_string(text.count));
     row.resize(columns.size(), Cell(""));
     table.add(std::move(row));
   }
@@ -122,11 +121,7 @@ void print_results(const LogTally& tally) {
 }
 
 Outcome<ExitCode> run_generate(const GenerateOptions& options) {
-  const auto tally = follow_logs(options,
-                                 {.method = "POST",
-                                  .target = "/v1/logs/generate",
-                                  .body = agent::to_payload(order_of(options))},
-                                 [](const Json&) {});
+  const auto tally = generate_logs(options, agent::to_api(order_of(options)));
   if (!tally) return std::unexpected(tally.error());
   if (!options.agent.json && !tally->results.empty()) print_results(*tally);
   return tally->is_complete() ? ExitCode::done : ExitCode::refused;
@@ -161,7 +156,7 @@ void add_log_generate(CLI::App& family, Invocation& invocation) {
                   "The time of the first line; default: 2026-01-01T00:00:00Z")
       ->check(check_begin)
       ->type_name("TIME");
-  add_log_members(generate, *options);
+  add_asked_members(generate, *options, "10m");
   generate.callback(
       [options, &invocation] { invocation.action = [options] { return run_generate(*options); }; });
 }

@@ -10,7 +10,6 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 #include <unistd.h>
 
 #include "agent/logs/line_matcher.hpp"
@@ -24,7 +23,7 @@
 namespace rollcall::cli {
 namespace {
 
-struct GrepOptions : LogMembers {
+struct GrepOptions : AskedMembers {
   std::string pattern;
   std::vector<std::string> files;
   bool is_literal = false;
@@ -36,33 +35,31 @@ struct GrepOptions : LogMembers {
   std::string until;
 };
 
-std::string target_of(const GrepOptions& options) {
-  std::string target = "/v1/logs/search?pattern=" + http::percent_encoded(options.pattern);
-  const auto add = [&target](std::string_view name, const std::string& value) {
-    target.append("&").append(name).append("=").append(http::percent_encoded(value));
-  };
-  if (options.is_literal) add("literal", "true");
-  if (options.ignores_case) add("ignore_case", "true");
-  if (options.counts) add("count", "true");
-  if (options.has_numbers) add("numbers", "true");
-  if (options.lines_max > 0) add("max", std::to_string(options.lines_max));
-  if (!options.since.empty()) add("since", options.since);
-  if (!options.until.empty()) add("until", options.until);
-  for (const std::string& file : options.files) add("file", file);
-  return target;
+client::Parameters search_of(const GrepOptions& options) {
+  client::Parameters search = {{"pattern", options.pattern}};
+  if (options.is_literal) search.emplace_back("literal", "true");
+  if (options.ignores_case) search.emplace_back("ignore_case", "true");
+  if (options.counts) search.emplace_back("count", "true");
+  if (options.has_numbers) search.emplace_back("numbers", "true");
+  if (options.lines_max > 0) search.emplace_back("max", std::to_string(options.lines_max));
+  if (!options.since.empty()) search.emplace_back("since", options.since);
+  if (!options.until.empty()) search.emplace_back("until", options.until);
+  for (const std::string& file : options.files) search.emplace_back("file", file);
+  return search;
 }
 
 /// Prints lines as grep does, behind the member that has them.
 class LinePrinter {
  public:
-  void print(const Json& found) const {
-    const std::string member = printable(field_text(found, "member"));
-    for (const Json& line : found.value("lines", Json::array())) {
-      const std::string number = field_text(line, "line");
+  void print(const api::Found& found) const {
+    const std::string member = printable(found.member);
+    for (const api::FoundLine& line : found.lines) {
       std::cout << painted(member, Paint::green, colours_) << colon_
-                << painted(printable(field_text(line, "file")), Paint::dim, colours_) << colon_;
-      if (!number.empty()) std::cout << painted(number, Paint::yellow, colours_) << colon_;
-      std::cout << text_of(field_text(line, "text")) << (line.contains("cut") ? "…\n" : "\n");
+                << painted(printable(line.file), Paint::dim, colours_) << colon_;
+      if (line.line > 0) {
+        std::cout << painted(std::to_string(line.line), Paint::yellow, colours_) << colon_;
+      }
+      std::cout << text_of(line.text) << (line.cut ? "…\n" : "\n");
     }
   }
 
@@ -85,8 +82,8 @@ class LinePrinter {
   std::string colon_ = painted(":", Paint::dim, colours_);
 };
 
-std::uint64_t found_by(const Json& result) {
-  return result.value("found", std::uint64_t{0});
+std::uint64_t found_by(const std::string& result) {
+  return api::answer_or_default<api::SearchResult>(result).found;
 }
 
 void print_counts(const LogTally& tally, std::uint64_t total) {
@@ -117,7 +114,7 @@ Outcome<ExitCode> run_grep(const GrepOptions& options) {
                 .todo = options.is_literal ? "" : "search for the text itself with -F"});
   }
   const LinePrinter printer;
-  const auto tally = follow_logs(options, {.target = target_of(options)}, [&](const Json& found) {
+  const auto tally = search_logs(options, search_of(options), [&](const api::Found& found) {
     if (!options.counts) printer.print(found);
   });
   if (!tally) return std::unexpected(tally.error());
@@ -155,7 +152,7 @@ void add_log_grep(CLI::App& family, Invocation& invocation) {
                   "Only lines logged since then: how long ago, or a time")
       ->type_name("TIME");
   grep.add_option("--until", options->until, "Only lines logged before then")->type_name("TIME");
-  add_log_members(grep, *options);
+  add_asked_members(grep, *options, "10m");
   grep.footer(
       "A pattern that begins with '-' stands behind '--': rollcall logs grep -F -- '-x' FILE");
   grep.callback([options, &grep, &invocation] {

@@ -3,21 +3,18 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <cstdio>
 #include <iostream>
-#include <map>
 #include <memory>
 
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
 #include "cli/output/shown_pairs.hpp"
-#include "http/client.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -31,50 +28,31 @@ struct MembersOptions {
   ShownPairs shown_tags;
 };
 
-std::string target_of(const MembersOptions& options) {
-  std::string query;
-  const auto add = [&query](std::string_view name, const std::string& value) {
-    query += query.empty() ? '?' : '&';
-    query += std::string(name) + "=" + http::percent_encoded(value);
-  };
-  if (!options.state.empty()) add("state", options.state);
-  for (const std::string& tag : options.tags) add("tag", tag);
-  return "/v1/members" + query;
+std::string since_text(const Member& member) {
+  return age_text(std::chrono::system_clock::now() - member.since);
 }
 
-std::string since_text(const Json& member) {
-  const std::string since = field_text(member, "since");
-  const std::optional<WallTime> time = parse_time(since);
-  return time ? age_text(std::chrono::system_clock::now() - *time) : since;
+std::string rtt_text(std::optional<Duration> rtt) {
+  if (!rtt) return "-";
+  return fmt::format("{:.2f} ms", std::chrono::duration<double, std::milli>(*rtt).count());
 }
 
-std::string rtt_text(const Json& member) {
-  const auto rtt = member.find("rtt_ms");
-  if (rtt == member.end() || !rtt->is_number()) return "-";
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.2f ms", rtt->get<double>());
-  return text.data();
+Cell state_cell(const Member& member) {
+  return {std::string(to_text(member.state)), paint_of_state(to_text(member.state))};
 }
 
-/// The members in an answer, whether it is a list with a head or the list alone.
-const Json& members_in(const Json& answer) {
-  return answer.is_object() && answer.contains("members") ? answer["members"] : answer;
-}
-
-std::string summary_of(const Json& members) {
-  std::map<std::string, std::size_t> counts;
-  for (const Json& member : members) ++counts[field_text(member, "state")];
-  std::string text =
-      std::to_string(members.size()) + (members.size() == 1 ? " member" : " members");
-  for (const char* state : {"alive", "suspect", "failed", "left"}) {
-    if (counts[state] > 0) text += ", " + std::to_string(counts[state]) + " " + state;
+std::string summary_of(const std::vector<api::Ref<Member>>& members) {
+  std::string text = fmt::format("{} member{}", members.size(), members.size() == 1 ? "" : "s");
+  for (const MemberState state :
+       {MemberState::alive, MemberState::suspect, MemberState::failed, MemberState::left}) {
+    const auto count =
+        std::ranges::count_if(members, [state](const auto& one) { return one->state == state; });
+    if (count > 0) text += fmt::format(", {} {}", count, to_text(state));
   }
   return text;
 }
 
-void print_members(const Json& answer, const ShownPairs& tags) {
-  const Json& members = members_in(answer);
-  const std::string self = field_text(answer, "self");
+void print_members(const api::MemberList& list, const ShownPairs& tags) {
   const Colours colours = stdout_colours();
   Table table({{"NAME"},
                {"ADDRESS"},
@@ -83,41 +61,30 @@ void print_members(const Json& answer, const ShownPairs& tags) {
                {"INCARNATION", Align::right},
                {"RTT", Align::right},
                {"TAGS"}});
-  for (const Json& member : members) {
-    const std::string state = field_text(member, "state");
-    const std::string name = field_text(member, "name");
-    table.add({Cell(name, name == self ? Paint::bold : Paint::none), field_text(member, "address"),
-               Cell(state, paint_of_state(state)), since_text(member),
-               field_text(member, "incarnation"), rtt_text(member), tags.text(member, "tags")});
+  for (const auto& member : list.members) {
+    table.add({Cell(member->name, member->name == list.self ? Paint::bold : Paint::none),
+               member->address, state_cell(*member), since_text(*member),
+               fmt::to_string(member->incarnation), rtt_text(member->rtt),
+               tags.text(member->tags)});
   }
   std::cout << table.text(colours);
   // People like a total; programs that read the table do not.
   if (colours == Colours::on) {
-    std::cout << painted(summary_of(members), Paint::dim, colours) << '\n';
+    std::cout << painted(summary_of(list.members), Paint::dim, colours) << '\n';
   }
 }
 
-/// "3.5 s"; "-" for nothing and for none.
-std::string seconds_text(const Json& member, const char* field) {
-  const auto time = member.find(field);
-  if (time == member.end() || !time->is_number() || time->get<double>() <= 0) return "-";
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.1f s", time->get<double>() / 1000);
-  return text.data();
-}
-
-std::string penalty_text(const Json& member) {
-  const auto penalty = member.find("penalty");
-  if (penalty == member.end() || !penalty->is_number()) return "-";
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.1f", penalty->get<double>());
-  return text.data();
+/// "3.5 s"; "-" for none.
+std::string seconds_text(Duration time) {
+  return time <= Duration::zero()
+             ? "-"
+             : fmt::format("{:.1f} s", std::chrono::duration<double>(time).count());
 }
 
 /// The suspects, and below them those that have flapped lately.
-void print_suspects(const Json& answer) {
-  const bool has_flapped = answer.contains("damped") && !answer["damped"].empty();
-  if (members_in(answer).empty()) {
+void print_suspects(const api::Suspects& answer) {
+  const bool has_flapped = !answer.damped.empty();
+  if (answer.members.empty()) {
     std::cout << "no member is suspected"
               << (has_flapped ? "; these have been flapping lately:\n" : "\n");
   }
@@ -129,26 +96,23 @@ void print_suspects(const Json& answer) {
                {"PENALTY", Align::right},
                {"HELD DOWN", Align::right},
                {"MAY BE SILENT", Align::right}});
-  std::size_t rows = 0;
-  for (const char* list : {"members", "damped"}) {
-    if (!answer.contains(list)) continue;
-    for (const Json& member : answer[list]) {
-      const std::string state = field_text(member, "state");
-      table.add({field_text(member, "name"), field_text(member, "address"),
-                 Cell(state, paint_of_state(state)), since_text(member),
-                 field_text(member, "flaps"), penalty_text(member),
-                 seconds_text(member, "hold_down_ms"), seconds_text(member, "time_allowed_ms")});
-      ++rows;
+  for (const auto* const list : {&answer.members, &answer.damped}) {
+    for (const Steadiness& one : *list) {
+      table.add({one.member.name, one.member.address, state_cell(one.member),
+                 since_text(one.member), fmt::to_string(one.flaps),
+                 fmt::format("{:.1f}", one.penalty), seconds_text(one.hold_down),
+                 seconds_text(one.time_allowed)});
     }
   }
-  if (rows > 0) std::cout << table.text(stdout_colours());
+  if (has_flapped || !answer.members.empty()) std::cout << table.text(stdout_colours());
 }
 
 Outcome<ExitCode> run_members(const MembersOptions& options) {
-  const auto answer = ask(options.agent, {.what = "members", .target = target_of(options)});
-  if (!answer) return std::unexpected(answer.error());
-  options.agent.json ? print_json(*answer) : print_members(*answer, options.shown_tags);
-  return ExitCode::done;
+  client::Request<> request;
+  if (!options.state.empty()) request.query.emplace_back("state", options.state);
+  for (const std::string& tag : options.tags) request.query.emplace_back("tag", tag);
+  return present(options.agent, ask(options.agent, "members", api::list_members, request),
+                 [&options](const auto& list) { print_members(list, options.shown_tags); });
 }
 
 struct RttOptions {
@@ -157,33 +121,24 @@ struct RttOptions {
   std::string to;
 };
 
+void print_round_trip(const api::RoundTrip& trip) {
+  std::cout << fmt::format("{} between {} and {}, {}\n", rtt_text(trip.rtt_ms), trip.from, trip.to,
+                           trip.measured ? "as last measured" : "estimated");
+}
+
 Outcome<ExitCode> run_rtt(const RttOptions& options) {
-  std::string target = "/v1/members/" + http::percent_encoded(options.from) + "/rtt";
-  if (!options.to.empty()) target += "?to=" + http::percent_encoded(options.to);
-  const auto answer = ask(options.agent, {.what = "rtt", .target = std::move(target)});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-    return ExitCode::done;
-  }
-  std::cout << rtt_text(*answer) << " between " << field_text(*answer, "from") << " and "
-            << field_text(*answer, "to")
-            << (answer->value("measured", false) ? ", as last measured\n" : ", estimated\n");
-  return ExitCode::done;
+  client::Request<> request{.path = {options.from}};
+  if (!options.to.empty()) request.query.emplace_back("to", options.to);
+  return present(options.agent, ask(options.agent, "rtt", api::get_round_trip, request),
+                 print_round_trip);
 }
 
 Outcome<ExitCode> run_self(const AgentOptions& options) {
-  const auto answer = ask(options, {.what = "self", .target = "/v1/self"});
-  if (!answer) return std::unexpected(answer.error());
-  options.json ? print_json(*answer) : print_properties(*answer);
-  return ExitCode::done;
+  return present_properties(options, ask(options, "self", api::get_self));
 }
 
 Outcome<ExitCode> run_suspects(const AgentOptions& options) {
-  const auto answer = ask(options, {.what = "suspects", .target = "/v1/suspects"});
-  if (!answer) return std::unexpected(answer.error());
-  options.json ? print_json(*answer) : print_suspects(*answer);
-  return ExitCode::done;
+  return present(options, ask(options, "suspects", api::list_suspects), print_suspects);
 }
 
 std::string check_state(const std::string& state) {

@@ -9,6 +9,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 #include <poll.h>
 #include <sys/ioctl.h>
@@ -56,19 +57,17 @@ struct BackupOptions {
 Outcome<ExitCode> show_backup(const BackupOptions& options) {
   const auto text = agent::backup_json(options.file);
   if (!text) return std::unexpected(failure("backup", text.error()));
-  const Json backup = Json::parse(*text);
   if (options.agent.json) {
-    print_json(backup);
+    print_body(*text);
     return ExitCode::done;
   }
   Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS"}});
-  for (const Json& group : backup.at("groups")) {
+  for (const api::Group& group : api::answer_or_default<api::BackupContents>(*text).groups) {
     std::string members;
-    for (const Json& member : group.at("members")) {
-      members += (members.empty() ? "" : ", ") + field_text(member, "id");
+    for (const api::GroupMember& member : group.members) {
+      members += (members.empty() ? "" : ", ") + member.id;
     }
-    table.add({field_text(group, "group"), field_text(group, "view"), field_text(group, "leader"),
-               printable(members)});
+    table.add({group.group, fmt::to_string(group.view), group.leader, printable(members)});
   }
   std::cout << table.text(stdout_colours());
   return ExitCode::done;
@@ -76,15 +75,9 @@ Outcome<ExitCode> show_backup(const BackupOptions& options) {
 
 Outcome<ExitCode> run_backup(const BackupOptions& options) {
   if (options.show) return show_backup(options);
-  const auto server = server_of(options.agent);
-  if (!server) return std::unexpected(failure_of(server.error(), options.agent, "backup"));
   constexpr std::chrono::minutes timeout{2};
-  const auto answer =
-      http::fetch(*server, {.target = "/v1/backup", .token = options.agent.token}, timeout);
-  if (!answer) return std::unexpected(failure_of(answer.error(), options.agent, "backup"));
-  if (answer->status != 200) {
-    return std::unexpected(failure_of_status(answer->status, answer->body, "backup"));
-  }
+  const auto answer = ask(options.agent, "backup", api::get_backup, {.timeout = timeout});
+  if (!answer) return std::unexpected(answer.error());
   const auto facts = agent::save_backup(options.file, answer->body);
   if (!facts) return std::unexpected(failure("backup", facts.error()));
   if (options.agent.json) {

@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <cstdint>
 #include <iostream>
 #include <memory>
@@ -9,13 +10,12 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
 #include "cli/commands/service_watch.hpp"
-#include "http/client.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
@@ -38,46 +38,39 @@ struct ServiceOptions : ClientOptions {
   std::string note;
 };
 
-std::string words_in(const Json& object, const std::string& key) {
-  std::string text;
-  for (const Json& word : object.value(key, Json::array())) {
-    if (word.is_string()) text += (text.empty() ? "" : " ") + printable(word.get<std::string>());
-  }
-  return text;
+std::string words_text(const std::vector<std::string>& words) {
+  return printable(fmt::to_string(fmt::join(words, " ")));
 }
 
-Paint paint_of(const std::string& health) {
-  if (health == "passing") return Paint::none;
-  return health == "warning" ? Paint::yellow : Paint::red;
+Paint paint_of(Health health) {
+  if (health == Health::passing) return Paint::none;
+  return health == Health::warning ? Paint::yellow : Paint::red;
+}
+
+void print_services(const api::ServiceList& list) {
+  Table table({{"SERVICE"}, {"INSTANCES", Align::right}, {"PASSING", Align::right}, {"TAGS"}});
+  for (const api::ServiceSummary& one : list.services) {
+    table.add({printable(one.service), fmt::to_string(one.count), fmt::to_string(one.passing),
+               words_text(one.tags)});
+  }
+  std::cout << table.text(stdout_colours());
 }
 
 Outcome<ExitCode> run_services(const ServiceOptions& options) {
-  const auto answer = ask(options.agent, {.what = "services", .target = "/v1/services"});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-    return ExitCode::done;
-  }
-  Table table({{"SERVICE"}, {"INSTANCES", Align::right}, {"PASSING", Align::right}, {"TAGS"}});
-  for (const Json& service : answer->value("services", Json::array())) {
-    table.add({printable(field_text(service, "service")), field_text(service, "count"),
-               field_text(service, "passing"), words_in(service, "tags")});
-  }
-  std::cout << table.text(stdout_colours());
-  return ExitCode::done;
+  return present(options.agent, ask(options.agent, "services", api::list_services), print_services);
 }
 
-/// What narrows a look-up, behind the name.
-std::string query_of(const ServiceOptions& options) {
-  std::string query = options.wants_passing ? "?passing=true" : "?passing=false";
-  if (options.is_near) query += "&near=self";
-  if (!options.near.empty()) query += "&near=" + http::percent_encoded(options.near);
-  for (const std::string& tag : options.tags) query += "&tag=" + http::percent_encoded(tag);
+/// What narrows a look-up.
+client::Parameters query_of(const ServiceOptions& options) {
+  client::Parameters query = {{"passing", options.wants_passing ? "true" : "false"}};
+  if (options.is_near) query.emplace_back("near", "self");
+  if (!options.near.empty()) query.emplace_back("near", options.near);
+  for (const std::string& tag : options.tags) query.emplace_back("tag", tag);
   return query;
 }
 
 /// Critical ones are no answer, but whoever looks wants to know of them where there are no others.
-Failure nobody(const ServiceOptions& options, const Json& critical) {
+Failure nobody(const ServiceOptions& options, const std::vector<api::Instance>& critical) {
   const std::string& name = options.name;
   if (critical.empty()) {
     std::string why = "no member offers '" + printable(name) + "'";
@@ -85,104 +78,77 @@ Failure nobody(const ServiceOptions& options, const Json& critical) {
     if (options.wants_passing) why += " (counting only instances that pass their checks)";
     return {.what = "service lookup", .why = why, .todo = "'rollcall services' lists all services"};
   }
-  const Json& first = critical.front();
+  const api::Instance& first = critical.front();
   std::string why = "all instances of '" + printable(name) +
-                    "' are critical: " + endpoint_text(first) + " on " +
-                    printable(field_text(first, "member"));
-  const std::string note = printable(field_text(first, "note"));
+                    "' are critical: " + endpoint_text(first) + " on " + printable(first.member);
+  const std::string note = printable(first.note);
   if (!note.empty()) why.append(" (").append(note).append(")");
   if (critical.size() > 1) why += ", and " + std::to_string(critical.size() - 1) + " more";
   return {.what = "service lookup", .why = why, .todo = "repair them, or their checks"};
 }
 
 Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
-  const std::string target =
-      "/v1/services/" + http::percent_encoded(options.name) + query_of(options);
-  const std::string all = options.agent.json || options.wants_passing ? "" : "&critical=true";
-  const auto answer = ask(options.agent, {.what = "service lookup", .target = target + all});
+  client::Request<> request{.path = {options.name}, .query = query_of(options)};
+  if (!options.agent.json && !options.wants_passing) request.query.emplace_back("critical", "true");
+  const auto answer = ask(options.agent, "service lookup", api::look_up_service, request);
   if (!answer) return std::unexpected(answer.error());
   if (options.agent.json) {
-    print_json(*answer);
-    const bool is_empty = answer->value("instances", Json::array()).empty();
-    return is_empty ? ExitCode::refused : ExitCode::done;
+    print_body(answer->body);
+    return answer->instances.empty() ? ExitCode::refused : ExitCode::done;
   }
-  Json critical = Json::array();
+  const auto is_critical = [](const api::Instance& one) { return one.health == Health::critical; };
+  if (std::ranges::all_of(answer->instances, is_critical)) {
+    return std::unexpected(nobody(options, answer->instances));
+  }
   Table table({{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}});
-  bool is_found = false;
-  for (const Json& instance : answer->value("instances", Json::array())) {
-    const std::string health = field_text(instance, "health");
-    if (health == "critical") {
-      critical.push_back(instance);
-      continue;
-    }
-    is_found = true;
-    const bool is_suspected = field_text(instance, "state") == "suspect";
-    const std::string member = printable(field_text(instance, "member"));
-    table.add({endpoint_text(instance), member + (is_suspected ? " (suspected)" : ""),
-               Cell(printable(health), paint_of(health)), words_in(instance, "tags"),
-               printable(field_text(instance, "note"))});
+  for (const api::Instance& one : answer->instances) {
+    if (is_critical(one)) continue;
+    const bool is_suspected = one.state == MemberState::suspect;
+    table.add({endpoint_text(one), printable(one.member) + (is_suspected ? " (suspected)" : ""),
+               Cell(std::string(to_text(one.health)), paint_of(one.health)), words_text(one.tags),
+               printable(one.note)});
   }
-  if (!is_found) return std::unexpected(nobody(options, critical));
   std::cout << table.text(stdout_colours());
   return ExitCode::done;
 }
 
 Outcome<ExitCode> run_watch(const ServiceOptions& options) {
-  return watch_service(options.agent, "/v1/services/" + http::percent_encoded(options.name) +
-                                          "/watch" + query_of(options));
+  return watch_service(options.agent, client::target_of(api::watch_service.pattern,
+                                                        {&options.name, 1}, query_of(options)));
 }
 
 Outcome<ExitCode> run_register(const ServiceOptions& options) {
   const std::string id = options.id.empty() ? options.name : options.id;
-  auto body = details_of(options, "service register");
-  if (!body) return std::unexpected(body.error());
-  (*body)["name"] = options.name;
-  (*body)["port"] = options.port;
-  (*body)["tags"] = options.tags;
-  if (!options.remove_after.empty()) (*body)["remove_after"] = options.remove_after;
-  const auto answer =
-      ask(options.agent, {.what = "service register",
-                          .method = "PUT",
-                          .target = "/v1/self/services/" + http::percent_encoded(id),
-                          .body = body->dump(-1, ' ', false, Json::error_handler_t::replace)});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    std::cout << "offers " << printable(options.name) << " as '" << printable(id) << "'\n";
-  }
-  return ExitCode::done;
+  const auto details = details_of(options, "service register");
+  if (!details) return std::unexpected(details.error());
+  const Service service{.name = options.name,
+                        .address = details->address,
+                        .port = static_cast<std::uint16_t>(options.port),
+                        .tags = options.tags,
+                        .meta = details->meta,
+                        .check = details->check,
+                        .ttl = details->ttl,
+                        .remove_after = parse_duration(options.remove_after).value_or(Duration{0})};
+  const auto answer = ask(options.agent, "service register", api::register_service,
+                          {.path = {id}, .body = service});
+  return present_line(options.agent, answer,
+                      printable(fmt::format("offers {} as '{}'", options.name, id)));
 }
 
 Outcome<ExitCode> run_report(const ServiceOptions& options) {
-  const Json body = {{"health", options.health}, {"note", options.note}};
-  const auto answer =
-      ask(options.agent,
-          {.what = "service report",
-           .method = "PUT",
-           .target = "/v1/self/services/" + http::percent_encoded(options.id) + "/health",
-           .body = body.dump(-1, ' ', false, Json::error_handler_t::replace)});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    std::cout << "'" << printable(options.id) << "' is " << options.health << '\n';
-  }
-  return ExitCode::done;
+  const api::Report report{.health = api::Codec<Health>::parse(options.health),
+                           .note = options.note};
+  const auto answer = ask(options.agent, "service report", api::report_service,
+                          {.path = {options.id}, .body = report});
+  return present_line(options.agent, answer,
+                      fmt::format("'{}' is {}", printable(options.id), options.health));
 }
 
 Outcome<ExitCode> run_deregister(const ServiceOptions& options) {
   const auto answer =
-      ask(options.agent, {.what = "service deregister",
-                          .method = "DELETE",
-                          .target = "/v1/self/services/" + http::percent_encoded(options.id)});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    std::cout << "no longer offers '" << printable(options.id) << "'\n";
-  }
-  return ExitCode::done;
+      ask(options.agent, "service deregister", api::deregister_service, {.path = {options.id}});
+  return present_line(options.agent, answer,
+                      fmt::format("no longer offers '{}'", printable(options.id)));
 }
 
 using RunService = Outcome<ExitCode> (*)(const ServiceOptions&);
@@ -232,21 +198,8 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
       ->check(check_duration)
       ->type_name("DURATION");
   add_check_flags(
-      offer, offered,
+      offer, offered, CheckOf::service,
       "Have the agent check that the service answers; lookups leave it out if it does not");
-  constexpr std::uint64_t successes_max = 100;
-  constexpr std::uint64_t status_min = 200;
-  constexpr std::uint64_t status_max = 599;
-  offer
-      .add_option("--check-successes", offered.check_successes,
-                  "How many checks in a row must succeed before it is passing again; default: 1")
-      ->check(whole_number(1, successes_max))
-      ->type_name("NUMBER");
-  offer
-      .add_option("--check-status", offered.check_status,
-                  "The status that a check by HTTP expects; default: any from 200 to 399")
-      ->check(whole_number(status_min, status_max))
-      ->type_name("STATUS");
   offer
       .add_option("--remove-after", offered.remove_after,
                   "The service is deregistered when it has been critical for this long")

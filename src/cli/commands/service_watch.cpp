@@ -7,8 +7,6 @@
 #include <map>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/client/view_follower.hpp"
 #include "terminal/text.hpp"
 
@@ -18,16 +16,13 @@ namespace {
 /// Instances by where they are: "10.0.0.1:80  db1", and how they are.
 using Instances = std::map<std::string, std::string>;
 
-Instances instances_in(const Json& answer) {
+Instances instances_in(const api::Instances& answer) {
   Instances found;
-  for (const Json& one : answer.value("instances", Json::array())) {
-    std::string state = field_text(one, "health");
-    if (field_text(one, "state") == "suspect") state += ", its member is suspected";
-    const std::string note = field_text(one, "note");
-    std::string where = endpoint_text(one);
-    where.append("  ").append(field_text(one, "member"));
-    if (!note.empty()) state.append(": ").append(note);
-    found[printable(where)] = printable(state);
+  for (const api::Instance& one : answer.instances) {
+    std::string state(to_text(one.health));
+    if (one.state == MemberState::suspect) state += ", its member is suspected";
+    if (!one.note.empty()) state.append(": ").append(one.note);
+    found[printable(endpoint_text(one) + "  " + one.member)] = printable(state);
   }
   return found;
 }
@@ -52,22 +47,21 @@ void print_differences(const Instances& before, const Instances& now) {
 
 }  // namespace
 
-std::string endpoint_text(const Json& instance) {
-  std::string host = printable(field_text(instance, "address"));
-  const std::string port = field_text(instance, "port");
-  if (port == "0") return host;
-  return (host.contains(':') ? "[" + host + "]" : host) + ":" + port;
+std::string endpoint_text(const api::Instance& instance) {
+  std::string host = printable(instance.address);
+  if (instance.port == 0) return host;
+  return (host.contains(':') ? "[" + host + "]" : host) + ":" + std::to_string(instance.port);
 }
 
 Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& target) {
   Instances before;
   bool is_first = true;
   const auto show = [&before, &is_first, as_json = agent.json](const std::string& data,
-                                                               const Json& answer) {
+                                                               const Json&) {
     if (as_json) {
       std::cout << data << '\n';
     } else {
-      Instances now = instances_in(answer);
+      Instances now = instances_in(api::answer_or_default<api::Instances>(data));
       if (std::exchange(is_first, false) && now.empty()) {
         std::cout << clock_text(std::chrono::system_clock::now()) << "  no member offers it yet\n";
       }

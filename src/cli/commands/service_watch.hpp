@@ -10,7 +10,7 @@
 namespace rollcall::cli {
 
 /// "10.0.0.1:80", with IPv6 in brackets, and no port where there is none.
-std::string endpoint_text(const Json& instance);
+std::string endpoint_text(const api::Instance& instance);
 
 /// Prints what has come, gone or changed among the instances of a service, until the reader of
 /// stdout has gone; with --json each list as the agent sends it. `target` is the path of the

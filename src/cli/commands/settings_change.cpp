@@ -9,7 +9,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "terminal/checks.hpp"
 
@@ -52,16 +52,9 @@ void add_change_flags(CLI::App& command, ChangeOptions& options) {
   add_agent_flags(command, options.agent);
 }
 
-Outcome<Json> ask_for_change(const ChangeOptions& options, Question question) {
-  if (options.scope == "local") question.target += "?scope=local";
-  if (!options.if_version.empty()) question.if_match = "\"" + options.if_version + "\"";
-  return ask(options.agent, question);
-}
-
-std::string version_text(const Json& answer) {
-  return "version " + field_text(answer, "version") +
-         (answer.value("local", false) ? ", changed for this agent only"
-                                       : ", for the whole cluster");
+std::string version_text(const api::SettingsStamp& stamp) {
+  return fmt::format("version {}, {}", stamp.version,
+                     stamp.local ? "changed for this agent only" : "for the whole cluster");
 }
 
 }  // namespace rollcall::cli

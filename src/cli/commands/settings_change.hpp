@@ -2,8 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <optional>
 #include <string>
+#include <utility>
 
 #include "cli/client/agent_client.hpp"
 
@@ -20,10 +20,16 @@ struct ChangeOptions {
 /// --scope, --if-version and the flags of every command that asks an agent.
 void add_change_flags(CLI::App& command, ChangeOptions& options);
 
-/// Asks for the change with its terms; the answer is the agent's.
-Outcome<Json> ask_for_change(const ChangeOptions& options, Question question);
+/// The request for a change, with its terms.
+template <class Body>
+client::Request<Body> change_request(const ChangeOptions& options, Body body) {
+  client::Request<Body> request{.body = std::move(body)};
+  if (options.scope == "local") request.query.emplace_back("scope", "local");
+  if (!options.if_version.empty()) request.if_match = "\"" + options.if_version + "\"";
+  return request;
+}
 
 /// "version 4, for the whole cluster" or "version 4, changed for this agent alone".
-std::string version_text(const Json& answer);
+std::string version_text(const api::SettingsStamp& stamp);
 
 }  // namespace rollcall::cli

@@ -6,7 +6,6 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
 #include "cli/commands.hpp"
@@ -18,9 +17,7 @@ namespace {
 
 struct SwitchOptions {
   ChangeOptions terms;
-  std::string detector;
-  std::string suspicion;
-  std::string suspicion_time;
+  api::ProtocolChange change;
 };
 
 std::string check_time(const std::string& text) {
@@ -30,23 +27,17 @@ std::string check_time(const std::string& text) {
   return "'" + text + "' is not a duration above 0s; write it as 500ms or 2s, or auto";
 }
 
+void print_protocol(const api::Protocol& protocol) {
+  const bool is_enabled = protocol.suspicion == api::Suspicion::enabled;
+  std::cout << to_text(protocol.detector) << ", suspicion "
+            << (is_enabled ? "enabled (" + protocol.suspicion_time + ")" : "disabled") << ": "
+            << version_text(protocol.stamp) << '\n';
+}
+
 Outcome<ExitCode> run_switch(const SwitchOptions& options) {
-  Json body{{"detector", options.detector}};
-  if (!options.suspicion.empty()) body["suspicion"] = options.suspicion;
-  if (!options.suspicion_time.empty()) body["suspicion_time"] = options.suspicion_time;
-  const auto answer = ask_for_change(
-      options.terms,
-      {.what = "switch", .method = "PUT", .target = "/v1/protocol", .body = body.dump()});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.terms.agent.json) {
-    print_json(*answer);
-    return ExitCode::done;
-  }
-  const std::string suspicion = field_text(*answer, "suspicion");
-  std::cout << field_text(*answer, "detector") << ", suspicion " << suspicion;
-  if (suspicion == "enabled") std::cout << " (" << field_text(*answer, "suspicion_time") << ")";
-  std::cout << ": " << version_text(*answer) << '\n';
-  return ExitCode::done;
+  const AgentOptions& agent = options.terms.agent;
+  const auto request = change_request(options.terms, options.change);
+  return present(agent, ask(agent, "switch", api::change_protocol, request), print_protocol);
 }
 
 }  // namespace
@@ -55,17 +46,17 @@ void add_switch_command(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "switch",
                               "Change the failure detector or suspicion of the running cluster");
   auto options = std::make_shared<SwitchOptions>();
-  command.add_option("detector", options->detector, "How failures are detected from now on")
+  command.add_option("detector", options->change.detector, "How failures are detected from now on")
       ->required()
       ->check(one_of({"pingack", "gossip", "ping", "swim", "heartbeat"}))
       ->type_name("pingack|gossip");
   command
-      .add_option("--suspicion", options->suspicion,
+      .add_option("--suspicion", options->change.suspicion,
                   "Whether a silent member is suspected first; default: unchanged")
       ->check(one_of({"enabled", "disabled"}))
       ->type_name("enabled|disabled");
   command
-      .add_option("--suspicion-time", options->suspicion_time,
+      .add_option("--suspicion-time", options->change.suspicion_time,
                   "How long a member may pause; default: unchanged")
       ->check(check_time)
       ->type_name("DURATION|auto");

@@ -8,7 +8,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/client/view_follower.hpp"
@@ -27,51 +27,33 @@ struct ViewsOptions {
   bool follow = false;
 };
 
-std::string names_text(const Json& names) {
-  std::string text;
-  for (const Json& name : names) {
-    if (!text.empty()) text += ", ";
-    text += name.is_string() ? name.get<std::string>() : name.dump();
-  }
-  return text;
-}
-
-void print_views(const Json& answer) {
+void print_views(const api::Views& answer) {
   Table table({{"VIEW", Align::right},
                {"CAUSE"},
                {"LEADER"},
                {"TERM", Align::right},
                {"INDEX", Align::right},
                {"MEMBERS"}});
-  for (const Json& view : answer.value("views", Json::array())) {
-    table.add({field_text(view, "view"), field_text(view, "cause"), field_text(view, "leader"),
-               field_text(view, "term"), field_text(view, "index"),
-               names_text(view.value("members", Json::array()))});
+  for (const auto& view : answer.views) {
+    table.add({fmt::to_string(view->number), view->cause, view->leader, fmt::to_string(view->term),
+               fmt::to_string(view->index), fmt::to_string(fmt::join(view->members, ", "))});
   }
   std::cout << table.text(stdout_colours());
+  tell_staleness(answer.freshness, "views");
 }
 
 Outcome<ExitCode> run_views(const ViewsOptions& options) {
   if (options.follow) {
-    return follow_views(options.agent, "views", "/v1/views?follow=true", options.since);
+    const auto target = client::target_of(api::list_views.pattern, {}, {{"follow", "true"}});
+    return follow_views(options.agent, "views", target, options.since);
   }
-  const std::string query = options.since ? "?since=" + std::to_string(*options.since) : "";
-  const auto answer = ask(options.agent, {.what = "views", .target = "/v1/views" + query});
-  if (!answer) return std::unexpected(answer.error());
-  if (options.agent.json) {
-    print_json(*answer);
-  } else {
-    print_views(*answer);
-    tell_staleness(*answer, "views");
-  }
-  return ExitCode::done;
+  client::Request<> request;
+  if (options.since) request.query.emplace_back("since", fmt::to_string(*options.since));
+  return present(options.agent, ask(options.agent, "views", api::list_views, request), print_views);
 }
 
 Outcome<ExitCode> run_leader(const AgentOptions& options) {
-  const auto answer = ask(options, {.what = "leader", .target = "/v1/leader"});
-  if (!answer) return std::unexpected(answer.error());
-  options.json ? print_json(*answer) : print_properties(*answer);
-  return ExitCode::done;
+  return present_properties(options, ask(options, "leader", api::get_leader));
 }
 
 }  // namespace
@@ -80,9 +62,9 @@ Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& wha
                                const std::string& target, std::optional<std::uint64_t> since) {
   ViewFollower follower(agent, {.what = what, .target = target, .since = since},
                         {.view =
-                             [as_json = agent.json](const std::string& data, const Json& view) {
+                             [as_json = agent.json](const std::string& data, const Json&) {
                                // Each line at once: whoever waits for it may be a program.
-                               std::cout << (as_json ? data : view_line(view)) << '\n'
+                               std::cout << (as_json ? data : view_line(data)) << '\n'
                                          << std::flush;
                                return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
                              },

@@ -10,7 +10,7 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
+#include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
@@ -25,43 +25,29 @@ struct VotersOptions {
   unsigned wanted = 0;  // 0: only show
 };
 
-std::vector<std::string> names_in(const Json& agreement, const char* key) {
-  std::vector<std::string> names;
-  for (const Json& name : agreement.value(key, Json::array())) {
-    if (name.is_string()) names.push_back(name.get<std::string>());
-  }
-  return names;
-}
-
-/// By name, as the agent asked sees them.
-std::map<std::string, std::string> states_in(const Json& list) {
-  std::map<std::string, std::string> states;
-  for (const Json& member : list.value("members", Json::array())) {
-    states.emplace(field_text(member, "name"), field_text(member, "state"));
-  }
-  return states;
-}
-
-void print_voters(const Json& agreement, const std::map<std::string, std::string>& states) {
-  const std::string leader = field_text(agreement, "leader");
-  const auto voters = names_in(agreement, "voters");
-  if (field_text(agreement, "engine") == "etcd") {
+void print_voters(const api::Agreement& agreement, const api::MemberList& list) {
+  if (agreement.engine == "etcd") {
     std::cout << "an etcd cluster keeps the log, so etcd's members vote\n";
     return;
   }
-  const auto in_memory = names_in(agreement, "voters_in_memory");
+  const AgreementStatus log = agreement.state.value_or(AgreementStatus());
+  const auto& voters = log.voters;
+  const auto& in_memory = log.voters_in_memory;
   Table table({{"MEMBER"}, {"STATE"}, {"PART"}, {"KEEPS THE LOG"}});
-  const auto state_of = [&states](const std::string& name) {
-    const auto state = states.find(name);
-    if (state == states.end()) return Cell("unknown", Paint::yellow);
-    return Cell(state->second, state->second == "alive" ? Paint::green : Paint::yellow);
+  const auto state_of = [&list](const std::string& name) {
+    const auto member =
+        std::ranges::find_if(list.members, [&name](const auto& one) { return one->name == name; });
+    if (member == list.members.end()) return Cell("unknown", Paint::yellow);
+    const MemberState state = (*member)->state;
+    return Cell(std::string(to_text(state)),
+                state == MemberState::alive ? Paint::green : Paint::yellow);
   };
   for (const std::string& name : voters) {
     const bool on_disk = std::ranges::find(in_memory, name) == in_memory.end();
-    table.add({printable(name), state_of(name), name == leader ? "leads the log" : "votes",
+    table.add({printable(name), state_of(name), name == log.leader ? "leads the log" : "votes",
                on_disk ? "on its disk" : "in memory"});
   }
-  for (const std::string& name : names_in(agreement, "learners")) {
+  for (const std::string& name : log.learners) {
     table.add({printable(name), state_of(name), "learner", ""});
   }
   std::cout << table.text(stdout_colours());
@@ -70,13 +56,12 @@ void print_voters(const Json& agreement, const std::map<std::string, std::string
               << (voters.size() == 1 ? "this voter stops" : "most voters stop at the same time")
               << ": start members with a --data-dir\n";
   }
-  const auto wanted = agreement.value("voters_wanted", std::size_t{0});
+  const auto wanted = log.voters_wanted;
   if (wanted > voters.size()) {
     std::cout << wanted
               << " voters are wanted; more members become voters as soon as they are available\n";
   }
-  for (const char* const what : {"trouble", "unready", "voters_lack"}) {
-    const std::string why = field_text(agreement, what);
+  for (const std::string& why : {log.trouble, log.unready, log.voters_lack}) {
     if (why.empty()) continue;
     std::cout << printable(why) << '\n';
     break;
@@ -85,29 +70,21 @@ void print_voters(const Json& agreement, const std::map<std::string, std::string
 
 Outcome<ExitCode> run_voters(const VotersOptions& options) {
   if (options.wanted > 0) {
-    const Json body{{"voters", options.wanted}};
-    const auto answer =
-        ask(options.agent,
-            {.what = "voters", .method = "PUT", .target = "/v1/voters", .body = body.dump()});
-    if (!answer) return std::unexpected(answer.error());
-    if (options.agent.json) {
-      print_json(*answer);
-    } else {
-      std::cout << "the cluster now aims for " << options.wanted
-                << (options.wanted == 1 ? " voter" : " voters") << "\n";
-    }
-    return ExitCode::done;
+    const auto answer = ask(options.agent, "voters", api::set_voters, {.body = {options.wanted}});
+    return present_line(options.agent, answer,
+                        fmt::format("the cluster now aims for {} voter{}", options.wanted,
+                                    options.wanted == 1 ? "" : "s"));
   }
-  const auto status = ask(options.agent, {.what = "voters", .target = "/v1/status"});
+  const auto status = ask(options.agent, "voters", api::get_status);
   if (!status) return std::unexpected(status.error());
-  const Json agreement = status->value("agreement", Json::object());
   if (options.agent.json) {
-    print_json(agreement);
+    auto fields = api::answer_or_default<std::map<std::string, api::RawJson>>(status->body);
+    print_body(fields["agreement"].text);
     return ExitCode::done;
   }
-  const auto members = ask(options.agent, {.what = "voters", .target = "/v1/members"});
+  const auto members = ask(options.agent, "voters", api::list_members);
   if (!members) return std::unexpected(members.error());
-  print_voters(agreement, states_in(*members));
+  print_voters(status->agreement, *members);
   return ExitCode::done;
 }
 

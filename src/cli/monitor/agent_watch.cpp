@@ -3,7 +3,6 @@
 #include "cli/monitor/agent_watch.hpp"
 
 #include <algorithm>
-#include <exception>
 #include <utility>
 
 #include <sys/eventfd.h>
@@ -26,11 +25,6 @@ constexpr auto members_interval_each = 25ms;
 constexpr std::uint64_t past_events_max = 200;
 /// Of more services than that, the others are not asked for.
 constexpr std::size_t services_max = 100;
-
-std::uint64_t number_in(const Json& object, const char* key) {
-  const Json& value = field_in(object, key);
-  return value.is_number_unsigned() ? value.get<std::uint64_t>() : 0;
-}
 
 bool is_refusal(const Failure& failure) {
   return failure.code == ExitCode::usage || failure.agent_code.starts_with("token-") ||
@@ -83,16 +77,8 @@ void AgentWatch::wish(bool Wishes::* what) {
 void AgentWatch::run(const std::stop_token& stop) {
   stop_ = stop;
   while (!stop.stop_requested()) {
-    Outcome<void> looked;
-    try {
-      looked = look();
-    } catch (const std::exception& error) {  // an answer like none that an agent gives
-      looked = std::unexpected(Failure{.what = "monitor", .why = error.what()});
-    }
-    if (!looked && !stop.stop_requested()) {
-      const About about = is_refusal(looked.error()) ? About::refused : About::lost;
-      tell({.about = about, .failure = looked.error()});
-    }
+    Outcome<void> looked = look();
+    if (!looked && !stop.stop_requested()) tell(Lost{looked.error(), is_refusal(looked.error())});
     std::unique_lock lock(mutex_);
     wished_.wait_for(lock, stop, look_interval_min, [] { return false; });
     // Where nobody answers, wishes must not make it ask in a tight circle.
@@ -111,13 +97,13 @@ Outcome<void> AgentWatch::look() {
     wishes = std::exchange(wishes_, {.services = wishes_.services});
     known = index_;
   }
-  const Outcome<Json> status = get("/v1/status");
+  const auto status = get(api::get_status);
   if (!status) return std::unexpected(status.error());
   auto learned = is_restarted(*status, known) ? begin(*status) : ask_for_more(*status, wishes);
   if (!learned) return learned;
-  life_ = field_text(*status, "id");
+  life_ = status->id;
   answered_at_ = Clock::now();
-  tell({.about = About::status, .answer = *status});
+  tell(*status);
 
   const std::scoped_lock lock(mutex_);
   if (!is_following_) {
@@ -127,44 +113,42 @@ Outcome<void> AgentWatch::look() {
   return {};
 }
 
-bool AgentWatch::is_restarted(const Json& status, std::uint64_t known) const {
-  if (life_.empty() || number_in(status, "event_index") < known) return true;
-  const std::chrono::duration<double> uptime(status.value("uptime_s", 0.0));
-  return field_text(status, "id") != life_ && uptime < Clock::now() - answered_at_;
+bool AgentWatch::is_restarted(const api::Status& status, std::uint64_t known) const {
+  if (life_.empty() || status.event_index < known) return true;
+  const std::chrono::duration<double> uptime(status.uptime_s);
+  return status.id != life_ && uptime < Clock::now() - answered_at_;
 }
 
 /// Of an agent that was not known, or was restarted.
-Outcome<void> AgentWatch::begin(const Json& status) {
+Outcome<void> AgentWatch::begin(const api::Status& status) {
   listener_ = {};  // it may still hear the life before
-  const std::uint64_t newest = number_in(status, "event_index");
+  const std::uint64_t newest = status.event_index;
   const std::uint64_t since = newest - std::min(newest, past_events_max);
-  auto past = get("/v1/events?follow=false&since=" + std::to_string(since));
+  auto past =
+      get(api::follow_events, {.query = {{"follow", "false"}, {"since", std::to_string(since)}}});
   if (!past) return std::unexpected(past.error());
-  if (!std::exchange(life_, "").empty()) tell({.about = About::restarted, .answer = status});
+  if (!std::exchange(life_, "").empty()) {
+    tell(Restarted{std::chrono::duration<double>(status.uptime_s)});
+  }
   {
     const std::scoped_lock lock(mutex_);
     is_following_ = false;
     index_ = newest;
   }
-  for (const auto& [about, target] :
-       {std::pair(About::protocol, "/v1/protocol"), {About::suspects, "/v1/suspects"}}) {
-    if (auto passed = pass_on(about, target); !passed) return passed;
-  }
+  if (auto passed = pass_on(api::get_protocol); !passed) return passed;
+  if (auto passed = pass_on(api::list_suspects); !passed) return passed;
   if (auto asked = ask_leader(); !asked) return asked;
   if (auto asked = ask_members(); !asked) return asked;
-  Json events = Json::array();
-  for (const Json& event : field_in(*past, "events")) {
-    if (number_in(event, "index") <= newest) events.push_back(event);
-  }
-  tell({.about = About::past_events, .answer = std::move(events)});
+  std::erase_if(past->events, [newest](const api::Event& event) { return event.index > newest; });
+  tell(*std::move(past));
   return {};
 }
 
-Outcome<void> AgentWatch::ask_for_more(const Json& status, const Wishes& wishes) {
+Outcome<void> AgentWatch::ask_for_more(const api::Status& status, const Wishes& wishes) {
   const Clock::duration interval = members_interval + size_ * members_interval_each;
   const bool is_due = wishes.members || Clock::now() - members_at_ > interval;
   const bool had_suspects = has_suspects_;
-  has_suspects_ = number_in(field_in(status, "members"), "suspect") > 0;
+  has_suspects_ = status.members.suspect > 0;
   if (is_due) {
     if (auto asked = ask_members(); !asked) return asked;
   }
@@ -172,10 +156,10 @@ Outcome<void> AgentWatch::ask_for_more(const Json& status, const Wishes& wishes)
     if (auto asked = ask_leader(); !asked) return asked;
   }
   if (has_suspects_ || had_suspects) {
-    if (auto passed = pass_on(About::suspects, "/v1/suspects"); !passed) return passed;
+    if (auto passed = pass_on(api::list_suspects); !passed) return passed;
   }
   if (wishes.protocol) {
-    if (auto passed = pass_on(About::protocol, "/v1/protocol"); !passed) return passed;
+    if (auto passed = pass_on(api::get_protocol); !passed) return passed;
   }
   return wishes.services == Services::wanted ? ask_services() : Outcome<void>();
 }
@@ -186,46 +170,51 @@ Outcome<void> AgentWatch::ask_members() {
     const std::scoped_lock lock(mutex_);
     index = index_;
   }
-  Outcome<Json> list = get("/v1/members");
+  auto list = get(api::list_members);
   if (!list) return std::unexpected(list.error());
   members_at_ = Clock::now();
-  size_ = field_in(*list, "members").size();
-  tell({.about = About::members, .answer = *std::move(list), .index = index});
+  size_ = list->members.size();
+  tell(Members{*std::move(list), index});
   return {};
 }
 
 Outcome<void> AgentWatch::ask_leader() {
-  const Outcome<Json> leader = get("/v1/leader");
+  const auto leader = get(api::get_leader);
   // Refused: nobody leads, or the agent takes no part in agreeing.
   if (!leader && leader.error().code != ExitCode::refused) return std::unexpected(leader.error());
   has_leader_ = leader.has_value();
-  tell({.about = About::leader, .answer = leader.value_or(Json())});
+  tell(leader.value_or(ClusterLeader()));
   return {};
 }
 
 Outcome<void> AgentWatch::ask_services() {
-  const Outcome<Json> names = get("/v1/services");
+  const auto names = get(api::list_services);
   if (!names) return std::unexpected(names.error());
-  Json answers = Json::array();
-  for (const Json& service : field_in(*names, "services")) {
+  std::vector<api::Instances> answers;
+  for (const api::ServiceSummary& one : names->services) {
     if (answers.size() == services_max) break;
-    const std::string name = http::percent_encoded(field_text(service, "service"));
-    Outcome<Json> answer = get("/v1/services/" + name + "?critical=true");
+    auto answer =
+        get(api::look_up_service, {.path = {one.service}, .query = {{"critical", "true"}}});
     if (answer) answers.push_back(*std::move(answer));  // else it has just gone
   }
-  tell({.about = About::services, .answer = std::move(answers)});
+  tell(std::move(answers));
   return {};
 }
 
-Outcome<void> AgentWatch::pass_on(About about, const std::string& target) {
-  Outcome<Json> answer = get(target);
+template <class T>
+Outcome<void> AgentWatch::pass_on(const api::Operation<T>& operation) {
+  auto answer = get(operation);
   if (!answer) return std::unexpected(answer.error());
-  tell({.about = about, .answer = *std::move(answer)});
+  tell(*std::move(answer));
   return {};
 }
 
-Outcome<Json> AgentWatch::get(const std::string& target) {
-  return ask(agent_, {.what = "monitor", .target = target, .timeout = patience, .stop = stop_});
+template <class T>
+Outcome<typename client::WholeOf<T>::type> AgentWatch::get(const api::Operation<T>& operation,
+                                                           client::Request<> request) {
+  request.timeout = patience;
+  request.stop = stop_;
+  return ask(agent_, "monitor", operation, request);
 }
 
 // --- The thread that listens ------------------------------------------------------------------
@@ -238,14 +227,13 @@ void AgentWatch::follow(const std::stop_token& stop) {
     since = index_;
   }
   // The address was read before, or nobody would listen.
-  const http::ServerAddress server = server_of(agent_).value();
-  const auto end = http::follow(
-      server,
-      {.target = "/v1/events?since=" + std::to_string(since), .token = agent_.token, .stop = stop},
-      {}, {.opened = {}, .event = [this](const http::StreamEvent& event) {
-             on_event(event.data);
-             return http::Flow::go_on;
-           }});
+  const client::Client agent = client_of(agent_, "monitor").value();
+  const auto end =
+      agent.follow(api::follow_events, {.query = {{"since", std::to_string(since)}}, .stop = stop},
+                   {}, [this](const http::StreamEvent& event) {
+                     on_event(event.data);
+                     return http::Flow::go_on;
+                   });
   const std::scoped_lock lock(mutex_);
   is_following_ = false;
   // One that refuses to be listened to is asked again at the usual pace.
@@ -254,20 +242,20 @@ void AgentWatch::follow(const std::stop_token& stop) {
 }
 
 void AgentWatch::on_event(const std::string& data) {
-  Json event = Json::parse(data, nullptr, /*allow_exceptions=*/false);
-  const std::uint64_t index = number_in(event, "index");
+  auto event = api::answer_or_default<api::Event>(data);
+  const std::uint64_t index = event.index;
   // No event of the cluster: some were missed, and the list of members has what came of them.
   if (index == 0) {
     wish(&Wishes::members);
     return wish(&Wishes::protocol);
   }
-  const std::string type = field_text(event, "type");
+  const std::string type = event.type;
   {
     const std::scoped_lock lock(mutex_);
     if (index <= index_) return;
     index_ = index;
   }
-  tell({.about = About::event, .answer = std::move(event)});
+  tell(std::move(event));
   if (type == "protocol-changed") wish(&Wishes::protocol);
   if (type == "member-suspect") wish(&Wishes::look);
 }

@@ -59,15 +59,17 @@ class AgentWatch {
   Outcome<void> look();
   /// Whether this is another process than the one that answered last. A new id alone does not say
   /// so: a member that was declared failed by mistake comes back with one, and its events go on.
-  [[nodiscard]] bool is_restarted(const Json& status, std::uint64_t known) const;
-  Outcome<void> begin(const Json& status);
-  Outcome<void> ask_for_more(const Json& status, const Wishes& wishes);
+  [[nodiscard]] bool is_restarted(const api::Status& status, std::uint64_t known) const;
+  Outcome<void> begin(const api::Status& status);
+  Outcome<void> ask_for_more(const api::Status& status, const Wishes& wishes);
   Outcome<void> ask_members();
   Outcome<void> ask_leader();
   Outcome<void> ask_services();
-  Outcome<void> pass_on(About about, const std::string& target);
-  Outcome<Json> get(const std::string& target);
-
+  template <class T>
+  Outcome<void> pass_on(const api::Operation<T>& operation);
+  template <class T>
+  Outcome<typename client::WholeOf<T>::type> get(const api::Operation<T>& operation,
+                                                 client::Request<> request = {});
   void follow(const std::stop_token& stop);
   void on_event(const std::string& data);
 

@@ -60,12 +60,12 @@ TEST_F(MonitorChoicesTest, KeepsTheSelectedMemberWhateverHappensToOthers) {
   EXPECT_EQ(rows(), "node2 node10 [node1] node3 node4");
 
   const Json failed = event_json(8, "member-failed", member_json("node4", "failed"));
-  take(picture_, {.about = About::event, .answer = failed}, noon);
+  take(picture_, as<api::Event>(failed), noon);
   EXPECT_EQ(rows(), "node2 node4 node10 [node1] node3");
 
   press(KeyKind::home);
   const Json again = event_json(9, "member-alive", member_json("node2", "alive"));
-  take(picture_, {.about = About::event, .answer = again}, noon);
+  take(picture_, as<api::Event>(again), noon);
   EXPECT_EQ(rows(), "[node4] node10 node1 node2 node3") << "on top it stays on top";
 }
 

@@ -18,7 +18,8 @@ class MonitorDrawingTest : public testing::Test {
     setenv("TZ", "UTC", 1);
     tzset();
     const Json failed = event_json(7, "member-failed", member_json("node2", "failed"));
-    take(picture_, {.about = About::past_events, .answer = Json::array({failed})}, noon);
+    take(picture_, api::EventList{.events = as<std::vector<api::Event>>(Json::array({failed}))},
+         noon);
   }
   [[nodiscard]] std::string screen(ScreenSize size) const {
     std::string text;
@@ -53,7 +54,7 @@ TEST_F(MonitorDrawingTest, ShowsMembersAndEvents) {
 
 TEST_F(MonitorDrawingTest, ShowsAllAboutOneMember) {
   const Json suspects = {{"members", {{{"name", "node10"}, {"time_allowed_ms", 5000}}}}};
-  take(picture_, {.about = About::suspects, .answer = suspects}, noon);
+  take(picture_, as<api::Suspects>(suspects), noon);
   const Json web = {{"service", "web"},
                     {"instances",
                      {{{"member", "node10"},
@@ -61,7 +62,7 @@ TEST_F(MonitorDrawingTest, ShowsAllAboutOneMember) {
                        {"port", 80},
                        {"health", "critical"},
                        {"note", "\x1B[31m"}}}}};
-  take(picture_, {.about = About::services, .answer = Json::array({web})}, noon);
+  take(picture_, as<std::vector<api::Instances>>(Json::array({web})), noon);
   choices_ = {.page = Page::details, .selected = "node10"};
 
   EXPECT_EQ(screen({.columns = 70, .lines = 13}),
@@ -94,7 +95,7 @@ TEST_F(MonitorDrawingTest, FillsEveryScreenExactly) {
 }
 
 TEST_F(MonitorDrawingTest, SaysThatItIsOld) {
-  take(picture_, {.about = About::lost, .failure = {.why = "no agent answers"}}, noon);
+  take(picture_, Lost{.failure = {.why = "no agent answers"}}, noon);
 
   EXPECT_TRUE(
       screen({}).contains("\n ! lost the agent at 12:00:00, trying again: no agent answers\n"));

@@ -7,9 +7,7 @@
 #include <string_view>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
-#include "cli/client/agent_client.hpp"
+#include <fmt/format.h>
 
 namespace rollcall::cli::monitor {
 namespace {
@@ -31,32 +29,28 @@ constexpr std::array member_events{
     MemberEvent{"member-update", "changed its tags or services"},
     MemberEvent{"member-reap", "was removed from the list"}};
 
-std::string settings_sentence(const Json& event) {
+std::string settings_sentence(const api::SettingsEvent& settings) {
   std::string text = "settings changed";
   std::string separator = ": ";
-  for (const Json& change : field_in(field_in(event, "settings"), "changes")) {
-    text += std::exchange(separator, ", ") + field_text(change, "name") + " from " +
-            field_text(change, "from") + " to " + field_text(change, "to");
+  for (const auto& [name, from, to] : settings.changes) {
+    text += fmt::format("{}{} from {} to {}", std::exchange(separator, ", "), name, from, to);
   }
   return text;
 }
 
-std::string view_sentence(const Json& event) {
-  const Json& view = field_in(event, "view");
-  const std::string leader = field_text(event, "leader");
-  if (!view.is_object() || leader.empty()) return "the cluster has no leader";
-  return "view " + field_text(view, "view") + " (" + field_text(view, "cause") + "), led by " +
-         leader;
+std::string view_sentence(const api::LeaderEvent& event) {
+  if (!event.view || event.leader.empty()) return "the cluster has no leader";
+  const View& view = **event.view;
+  return fmt::format("view {} ({}), led by {}", view.number, view.cause, event.leader);
 }
 
 }  // namespace
 
-Sentence sentence_of(const Json& event) {
-  const std::string type = field_text(event, "type");
-  const std::string name = field_text(field_in(event, "member"), "name");
-  const std::string by = field_text(event, "by");
-  const std::string message = field_text(event, "message");
-
+Sentence sentence_of(const api::Event& event) {
+  const std::string& type = event.type;
+  const std::string& name = event.member->name;
+  const std::string& by = event.by;
+  const std::string& message = event.message;
   const auto* const known = std::ranges::find(member_events, type, &MemberEvent::type);
   if (known != member_events.end()) {
     std::string text = name + " " + std::string(known->text);
@@ -64,17 +58,15 @@ Sentence sentence_of(const Json& event) {
     if (!message.empty()) text += " (" + message + ")";
     return {.text = std::move(text), .paint = known->paint};
   }
-  if (type == "user-event") {
-    const Json& user = field_in(event, "user");
-    return {.text = name + " sent the event " + field_text(user, "name") + " " +
-                    field_text(user, "payload")};
+  if (const auto& user = event.user) {
+    return {.text = fmt::format("{} sent the event {} {}", name, user->name, user->payload)};
   }
-  if (type == "protocol-changed") return {.text = settings_sentence(event)};
+  if (event.settings) return {.text = settings_sentence(*event.settings)};
   if (!message.empty()) {
     const bool is_warning = type == "protocol-warning" || type == "name-conflict";
     return {.text = message, .paint = is_warning ? Paint::yellow : Paint::none};
   }
-  if (type == "view" || type == "leader-changed") return {.text = view_sentence(event)};
+  if (event.leadership) return {.text = view_sentence(*event.leadership)};
   return {.text = type + " " + name};
 }
 

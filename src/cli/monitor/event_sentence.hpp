@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "terminal/json.hpp"
+#include "api/types/events.hpp"
 #include "terminal/table.hpp"
 
 namespace rollcall::cli::monitor {
@@ -15,6 +15,6 @@ struct Sentence {
 };
 
 /// An event of the agent's stream, said for people: "node3 failed, reported by node2".
-Sentence sentence_of(const Json& event);
+Sentence sentence_of(const api::Event& event);
 
 }  // namespace rollcall::cli::monitor

@@ -32,11 +32,8 @@ void print_summary(const Picture& picture, WallTime now) {
   }
 }
 
-void print_events(const Json& events) {
-  for (const Json& event : events) {
-    const auto time = parse_time(field_text(event, "time"));
-    print_line((time ? clock_text(*time) + "  " : "") + sentence_of(event).text);
-  }
+void print_event(const api::Event& event) {
+  print_line(clock_text(event.time) + "  " + sentence_of(event).text);
 }
 
 /// Prints what is new since the summary.
@@ -53,9 +50,11 @@ class LineMonitor {
       if (picture_.has_begun) print_summary(picture_, now);
       return;
     }
-    if (news.about == About::event) print_events(Json::array({news.answer}));
-    if (news.about == About::past_events) print_events(news.answer);
-    if (news.about == About::restarted) print_line("the agent was restarted");
+    if (const auto* const event = std::get_if<api::Event>(&news)) print_event(*event);
+    if (const auto* const past = std::get_if<api::EventList>(&news)) {
+      for (const api::Event& event : past->events) print_event(event);
+    }
+    if (std::holds_alternative<Restarted>(news)) print_line("the agent was restarted");
     const bool is_lost = picture_.why_lost.has_value();
     if (is_lost && !was_lost) print_line(alerts_of(picture_).front().text);
     if (was_lost && !is_lost) print_line("the agent answers again; " + summary_of(picture_));
@@ -75,8 +74,10 @@ Outcome<ExitCode> run_in_lines(const AgentOptions& agent, Until until) {
     pollfd source{.fd = watch.descriptor(), .events = POLLIN, .revents = 0};
     poll(&source, 1, /*timeout=*/-1);
     for (const News& news : watch.take()) {
-      const bool is_lost = news.about == About::lost && !monitor.has_begun();
-      if (is_lost || news.about == About::refused) return std::unexpected(news.failure);
+      const auto* const lost = std::get_if<Lost>(&news);
+      if (lost != nullptr && (lost->is_refusal || !monitor.has_begun())) {
+        return std::unexpected(lost->failure);
+      }
       monitor.on_news(news);
       if (monitor.has_begun() && until == Until::summary) return ExitCode::done;
     }

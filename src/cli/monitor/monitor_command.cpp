@@ -5,7 +5,6 @@
 #include <CLI/App.hpp>
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
-#include <nlohmann/json.hpp>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
@@ -31,7 +30,7 @@ Outcome<ExitCode> run_monitor(const MonitorOptions& options) {
                 .todo = "use 'rollcall members --json' or 'rollcall events --json'"});
   }
   // A wrong address or token is told like by every other command, not on a screen that waits.
-  const auto status = ask(options.agent, {.what = "monitor", .target = "/v1/status"});
+  const auto status = ask(options.agent, "monitor", api::get_status);
   if (!status) return std::unexpected(status.error());
   if (options.is_once) return monitor::run_in_lines(options.agent, monitor::Until::summary);
   const bool has_screen = !options.is_plain && FullScreen::is_possible();

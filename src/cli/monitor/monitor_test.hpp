@@ -8,11 +8,18 @@
 #include <nlohmann/json.hpp>
 
 #include "cli/monitor/picture.hpp"
+#include "terminal/json.hpp"
 
 /// A cluster as an agent tells of it, for the tests of what the monitor makes of that.
 namespace rollcall::cli::monitor {
 
 inline const WallTime noon = parse_time("2025-01-31T12:00:00Z").value();
+
+/// As the client reads it.
+template <class T>
+T as(const Json& json) {
+  return api::answer_or_default<T>(json.dump());
+}
 
 inline Json member_json(const std::string& name, const std::string& state,
                         const std::string& since = "2025-01-31T11:59:00Z") {
@@ -50,12 +57,10 @@ inline Picture picture_of_five() {
                         member_json("node1", "alive"), member_json("node2", "failed"),
                         member_json("node3", "alive", "2025-01-31T11:59:30Z"),
                         member_json("node4", "alive")};
-  take(picture, {.about = About::members, .answer = {{"members", members}}}, noon);
-  take(picture, {.about = About::leader, .answer = {{"name", "node3"}, {"view", 7}}}, noon);
-  take(picture,
-       {.about = About::protocol, .answer = {{"detector", "pingack"}, {"suspicion", "enabled"}}},
-       noon);
-  take(picture, {.about = About::status, .answer = status_json()}, noon);
+  take(picture, Members{as<api::MemberList>({{"members", members}})}, noon);
+  take(picture, as<ClusterLeader>({{"name", "node3"}, {"view", 7}}), noon);
+  take(picture, as<api::Protocol>({{"detector", "pingack"}, {"suspicion", "enabled"}}), noon);
+  take(picture, as<api::Status>(status_json()), noon);
   return picture;
 }
 

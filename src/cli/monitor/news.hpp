@@ -2,38 +2,37 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <variant>
+#include <vector>
 
-#include <nlohmann/json.hpp>
-
+#include "api/operations.hpp"
 #include "terminal/failure.hpp"
-#include "terminal/json.hpp"
 
 namespace rollcall::cli::monitor {
 
-/// What an answer of the agent is about.
-enum class About : std::uint8_t {
-  status,       // /v1/status; the agent answers
-  protocol,     // /v1/protocol
-  leader,       // /v1/leader; null while nobody leads
-  members,      // /v1/members
-  suspects,     // /v1/suspects
-  services,     // /v1/services/NAME, a list with one for each name
-  past_events,  // what happened before, oldest first
-  event,        // one event, as it happens
-  restarted,    // the status of the agent's new life, which counts its events anew
-  lost,         // the agent does not answer; `failure` says why
-  refused       // the agent answers, and will not tell; `failure` says why
+struct Members {
+  api::MemberList list = {};
+  /// The newest event that was known when they were asked for. Later ones may be newer than the
+  /// list.
+  std::uint64_t index = 0;
 };
 
-/// One thing that was learned from the agent.
-struct News {
-  About about{};
-  Json answer = {};
-  /// Of members: the newest event that was known when they were asked for. Later ones may be newer
-  /// than the list.
-  std::uint64_t index = 0;
-  Failure failure = {};
+/// The agent has a new life, which counts its events anew.
+struct Restarted {
+  std::chrono::duration<double> uptime = {};
 };
+
+struct Lost {
+  Failure failure = {};
+  /// The agent answers, but will not tell.
+  bool is_refusal = false;
+};
+
+/// One thing that was learned from the agent. A Status means that it answers; a leader without a
+/// name that nobody leads; an EventList is what happened before, and an Event what happens now.
+using News = std::variant<api::Status, api::Protocol, ClusterLeader, Members, api::Suspects,
+                          std::vector<api::Instances>, api::EventList, api::Event, Restarted, Lost>;
 
 }  // namespace rollcall::cli::monitor

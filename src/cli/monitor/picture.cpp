@@ -4,30 +4,24 @@
 
 #include <algorithm>
 #include <utility>
+#include <variant>
 
-#include "cli/client/agent_client.hpp"
+#include <fmt/format.h>
 
 namespace rollcall::cli::monitor {
 namespace {
 
-std::optional<double> number_of(const Json& object, const char* key) {
-  const Json& value = field_in(object, key);
-  return value.is_number() ? std::optional(value.get<double>()) : std::nullopt;
-}
-
-SeenMember member_of(const Json& json) {
-  SeenMember member{.name = field_text(json, "name"),
-                    .id = field_text(json, "id"),
-                    .address = field_text(json, "address"),
-                    .state = field_text(json, "state"),
-                    .incarnation = field_text(json, "incarnation"),
-                    .version = field_text(json, "version"),
-                    .since = parse_time(field_text(json, "since")),
-                    .rtt_ms = number_of(json, "rtt_ms")};
-  const Json& tags = field_in(json, "tags");
-  if (!tags.is_object()) return member;
-  for (const auto& [key, value] : tags.items()) {
-    member.tags.push_back(key + "=" + field_text(tags, key));
+SeenMember member_of(const Member& told) {
+  SeenMember member{.name = told.name,
+                    .id = told.id,
+                    .address = told.address,
+                    .state = std::string(to_text(told.state)),
+                    .incarnation = std::to_string(told.incarnation),
+                    .version = told.version};
+  if (told.since != WallTime{}) member.since = told.since;
+  if (told.rtt) member.rtt_ms = std::chrono::duration<double, std::milli>(*told.rtt).count();
+  for (const auto& [key, value] : told.tags) {
+    member.tags.push_back(fmt::format("{}={}", key, value));
   }
   return member;
 }
@@ -45,101 +39,106 @@ void apply(Picture& picture, const Picture::Change& change) {
   picture.members.insert_or_assign(member.name, std::move(member));
 }
 
-void take_status(Picture& picture, const Json& status, WallTime now) {
-  const Json& agreement = field_in(status, "agreement");
-  const std::string engine = field_text(agreement, "engine");
-  picture.has_begun = true;
-  picture.why_lost.reset();
-  picture.answered_at = now;
-  picture.cluster = field_text(status, "cluster");
-  picture.self = field_text(status, "name");
-  picture.phase = field_text(status, "phase");
-  picture.shut_out = field_in(status, "shut_out") == Json(true);
-  picture.health = static_cast<unsigned>(std::max(number_of(status, "health").value_or(0), 0.0));
-  picture.has_agreement = !engine.empty() && engine != "off";
-  picture.trouble = field_text(agreement, "trouble");
-}
-
-void take_protocol(Picture& picture, const Json& protocol) {
-  picture.detector = field_text(protocol, "detector");
-  picture.suspicion = field_text(protocol, "suspicion");
-}
-
-void take_leader(Picture& picture, const Json& leader) {
-  picture.leader = field_text(leader, "name");
-  picture.view = field_text(leader, "view");
-}
-
-void take_members(Picture& picture, const Json& list, std::uint64_t index) {
-  picture.members.clear();
-  for (const Json& json : field_in(list, "members")) {
-    SeenMember member = member_of(json);
-    picture.members.insert_or_assign(member.name, std::move(member));
-  }
-  std::erase_if(picture.changes, [index](const auto& change) { return change.index <= index; });
-  for (const Picture::Change& change : picture.changes) apply(picture, change);
-}
-
-void take_suspects(Picture& picture, const Json& suspects) {
-  picture.time_allowed.clear();
-  for (const Json& member : field_in(suspects, "members")) {
-    const auto allowed = static_cast<long>(number_of(member, "time_allowed_ms").value_or(0));
-    picture.time_allowed[field_text(member, "name")] = std::chrono::milliseconds(allowed);
-  }
-}
-
-void take_services(Picture& picture, const Json& answers) {
-  picture.services.clear();
-  for (const Json& answer : answers) {
-    for (const Json& one : field_in(answer, "instances")) {
-      const std::string port = field_text(one, "port");
-      picture.services.push_back(
-          {.member = field_text(one, "member"),
-           .name = field_text(answer, "service"),
-           .health = field_text(one, "health"),
-           .address = field_text(one, "address") + (port == "0" ? "" : ":" + port),
-           .note = field_text(one, "note")});
-    }
-  }
-}
-
 void add_event(Picture& picture, SeenEvent event) {
   picture.events.push_back(std::move(event));
   if (picture.events.size() > Picture::events_max) picture.events.pop_front();
 }
 
 /// Adds it to what has happened. The members are as they are after it already, if it is old.
-void tell_event(Picture& picture, const Json& event) {
-  const std::string name = field_text(field_in(event, "member"), "name");
-  const bool is_of_member = field_text(event, "type").starts_with("member-");
-  add_event(picture, {.time = parse_time(field_text(event, "time")),
-                      .member = is_of_member ? name : "",
+void tell_event(Picture& picture, const api::Event& event) {
+  add_event(picture, {.time = event.time,
+                      .member = event.type.starts_with("member-") ? event.member->name : "",
                       .sentence = sentence_of(event)});
 }
 
-void take_event(Picture& picture, const Json& event) {
-  tell_event(picture, event);
-  const std::string type = field_text(event, "type");
-  if (type.starts_with("member-")) {
-    picture.changes.push_back(
-        {.index = static_cast<std::uint64_t>(number_of(event, "index").value_or(0)),
-         .is_removal = type == "member-reap",
-         .member = member_of(field_in(event, "member"))});
-    apply(picture, picture.changes.back());
-  }
-  if (type == "view" || type == "leader-changed") {
-    picture.leader = field_text(event, "leader");
-    picture.view = field_text(field_in(event, "view"), "view");
-  }
-}
+/// Puts each kind of news into the picture.
+struct NewsTaker {
+  Picture& picture;
+  WallTime now;
 
-void take_restart(Picture& picture, const Json& status, WallTime now) {
-  const std::chrono::duration<double> uptime(number_of(status, "uptime_s").value_or(0));
-  picture.changes.clear();  // their numbers are of the life before
-  add_event(picture, {.time = now - std::chrono::duration_cast<WallTime::duration>(uptime),
-                      .member = "",
-                      .sentence = {"the agent was restarted", Paint::yellow}});
-}
+  void operator()(const api::Status& status) const {
+    picture.has_begun = true;
+    picture.why_lost.reset();
+    picture.answered_at = now;
+    picture.cluster = status.cluster;
+    picture.self = status.name;
+    picture.phase = to_text(status.phase);
+    picture.shut_out = status.shut_out;
+    picture.health = status.health;
+    picture.has_agreement = status.agreement.engine != "off";
+    picture.trouble = status.agreement.state ? status.agreement.state->trouble : "";
+  }
+
+  void operator()(const api::Protocol& protocol) const {
+    picture.detector = to_text(protocol.detector);
+    picture.suspicion = api::Codec<api::Suspicion>::word(protocol.suspicion);
+  }
+
+  void operator()(const ClusterLeader& leader) const {
+    picture.leader = leader.name;
+    picture.view = leader.view == 0 ? "" : std::to_string(leader.view);
+  }
+
+  void operator()(const Members& members) const {
+    picture.members.clear();
+    for (const auto& member : members.list.members) {
+      picture.members.insert_or_assign(member->name, member_of(*member));
+    }
+    std::erase_if(picture.changes,
+                  [&members](const auto& change) { return change.index <= members.index; });
+    for (const Picture::Change& change : picture.changes) apply(picture, change);
+  }
+
+  void operator()(const api::Suspects& suspects) const {
+    picture.time_allowed.clear();
+    for (const auto& one : suspects.members) {
+      picture.time_allowed[one.member.name] =
+          std::chrono::floor<std::chrono::milliseconds>(one.time_allowed);
+    }
+  }
+
+  void operator()(const std::vector<api::Instances>& services) const {
+    picture.services.clear();
+    for (const api::Instances& service : services) {
+      for (const api::Instance& one : service.instances) {
+        picture.services.push_back(
+            {.member = one.member,
+             .name = service.service,
+             .health = std::string(to_text(one.health)),
+             .address = one.port == 0 ? one.address : fmt::format("{}:{}", one.address, one.port),
+             .note = one.note});
+      }
+    }
+  }
+
+  void operator()(const api::EventList& past) const {
+    for (const api::Event& event : past.events) tell_event(picture, event);
+  }
+
+  void operator()(const api::Event& event) const {
+    tell_event(picture, event);
+    if (event.type.starts_with("member-")) {
+      picture.changes.push_back({.index = event.index,
+                                 .is_removal = event.type == "member-reap",
+                                 .member = member_of(*event.member)});
+      apply(picture, picture.changes.back());
+    }
+    if (const auto& change = event.leadership) {
+      (*this)(ClusterLeader{.name = change->leader,
+                            .view = change->view ? (*change->view)->number : 0});
+    }
+  }
+
+  void operator()(const Restarted& restart) const {
+    picture.changes.clear();  // their numbers are of the life before
+    add_event(picture,
+              {.time = now - std::chrono::duration_cast<WallTime::duration>(restart.uptime),
+               .member = "",
+               .sentence = {"the agent was restarted", Paint::yellow}});
+  }
+
+  void operator()(const Lost& lost) const { picture.why_lost = lost.failure.why; }
+};
 
 }  // namespace
 
@@ -181,31 +180,7 @@ const SeenMember* Picture::find(std::string_view name) const {
 }
 
 void take(Picture& picture, const News& news, WallTime now) {
-  switch (news.about) {
-    case About::status:
-      return take_status(picture, news.answer, now);
-    case About::protocol:
-      return take_protocol(picture, news.answer);
-    case About::leader:
-      return take_leader(picture, news.answer);
-    case About::members:
-      return take_members(picture, news.answer, news.index);
-    case About::suspects:
-      return take_suspects(picture, news.answer);
-    case About::services:
-      return take_services(picture, news.answer);
-    case About::past_events:
-      for (const Json& event : news.answer) tell_event(picture, event);
-      return;
-    case About::event:
-      return take_event(picture, news.answer);
-    case About::restarted:
-      return take_restart(picture, news.answer, now);
-    case About::lost:
-    case About::refused:
-      picture.why_lost = news.failure.why;
-      return;
-  }
+  std::visit(NewsTaker{picture, now}, news);
 }
 
 }  // namespace rollcall::cli::monitor

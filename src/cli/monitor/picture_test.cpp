@@ -21,7 +21,7 @@ TEST(MonitorPicture, FollowsEvents) {
   Json failed = member_json("node10", "failed");
   failed["rtt_ms"] = nullptr;
 
-  take(picture, {.about = About::event, .answer = event_json(8, "member-failed", failed)}, noon);
+  take(picture, as<api::Event>(event_json(8, "member-failed", failed)), noon);
 
   ASSERT_NE(picture.find("node10"), nullptr);
   EXPECT_EQ(picture.find("node10")->state, "failed");
@@ -34,9 +34,9 @@ TEST(MonitorPicture, ForgetsAMemberButNotItsNextLife) {
   Json earlier = member_json("node3", "failed");
   earlier["id"] = "another";
 
-  take(picture, {.about = About::event, .answer = event_json(8, "member-reap", earlier)}, noon);
+  take(picture, as<api::Event>(event_json(8, "member-reap", earlier)), noon);
   const Json gone = event_json(9, "member-reap", member_json("node2", "failed"));
-  take(picture, {.about = About::event, .answer = gone}, noon);
+  take(picture, as<api::Event>(gone), noon);
 
   EXPECT_NE(picture.find("node3"), nullptr);
   EXPECT_EQ(picture.find("node2"), nullptr);
@@ -47,11 +47,11 @@ TEST(MonitorPicture, BelievesAnEventThatOvertookAListOfMembers) {
   const Json failed = event_json(8, "member-failed", member_json("node4", "failed"));
   const Json old_list = {{"members", {member_json("node4", "alive")}}};
 
-  take(picture, {.about = About::event, .answer = failed}, noon);
-  take(picture, {.about = About::members, .answer = old_list, .index = 7}, noon);
+  take(picture, as<api::Event>(failed), noon);
+  take(picture, Members{as<api::MemberList>(old_list), 7}, noon);
   EXPECT_EQ(picture.find("node4")->state, "failed");
 
-  take(picture, {.about = About::members, .answer = old_list, .index = 8}, noon);
+  take(picture, Members{as<api::MemberList>(old_list), 8}, noon);
   EXPECT_EQ(picture.find("node4")->state, "alive");
 }
 
@@ -62,16 +62,16 @@ TEST(MonitorPicture, SaysWhatIsWrongWithTheAgent) {
   Json status = status_json();
   status["phase"] = "aside";
   status["agreement"]["trouble"] = "no majority of voters can be reached";
-  take(picture, {.about = About::status, .answer = status}, noon);
+  take(picture, as<api::Status>(status), noon);
   ASSERT_EQ(alerts_of(picture).size(), 2U);
   EXPECT_EQ(alerts_of(picture)[0].text, "agent node1 has stepped aside: its own network is faulty");
   EXPECT_EQ(facts_of(picture)[0].text, "no leader");
 
-  take(picture, {.about = About::lost, .failure = {.why = "refused"}}, noon);
+  take(picture, Lost{.failure = {.why = "refused"}}, noon);
   ASSERT_EQ(alerts_of(picture).size(), 1U);
   EXPECT_TRUE(alerts_of(picture)[0].text.ends_with("trying again: refused"));
 
-  take(picture, {.about = About::status, .answer = status_json()}, noon);
+  take(picture, as<api::Status>(status_json()), noon);
   EXPECT_TRUE(alerts_of(picture).empty());
 }
 
@@ -81,8 +81,13 @@ TEST(MonitorPicture, BearsAnswersThatNoAgentGives) {
         "{\"type\":\"view\",\"view\":1,\"settings\":2}",
         "{\"type\":\"protocol-changed\",\"settings\":{\"changes\":{\"a\":1}}}"}) {
     Picture picture = picture_of_five();
-    for (int about = 0; about <= static_cast<int>(About::restarted); ++about) {
-      take(picture, {.about = static_cast<About>(about), .answer = Json::parse(text)}, noon);
+    const Json json = Json::parse(text);
+    for (const News& news :
+         std::vector<News>{as<api::Status>(json), as<api::Protocol>(json), as<ClusterLeader>(json),
+                           Members{as<api::MemberList>(json)}, as<api::Suspects>(json),
+                           as<std::vector<api::Instances>>(json), as<api::EventList>(json),
+                           as<api::Event>(json)}) {
+      take(picture, news, noon);
     }
     EXPECT_FALSE(summary_of(picture).empty());
   }

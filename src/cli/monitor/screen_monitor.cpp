@@ -105,7 +105,8 @@ class ScreenMonitor {
   void take_news() {
     for (const News& news : watch_.take()) {
       take(picture_, news, std::chrono::system_clock::now());
-      if (news.about == About::refused) refusal_ = news.failure;
+      const auto* const lost = std::get_if<Lost>(&news);
+      if (lost != nullptr && lost->is_refusal) refusal_ = lost->failure;
       draw_soon();
     }
   }

@@ -26,10 +26,11 @@ class MonitorShortNamesTest : public testing::Test {
     for (std::size_t i = 0; i < 120; ++i) {
       members.push_back(member_json(sample::host_name(i), i == 16 ? "failed" : "alive"));
     }
-    take(picture_, {.about = About::members, .answer = {{"members", members}}}, noon);
+    take(picture_, Members{as<api::MemberList>({{"members", members}})}, noon);
     Json failed = event_json(7, "member-failed", member_json(sample::host_name(16), "failed"));
     failed["by"] = sample::host_name(26);
-    take(picture_, {.about = About::past_events, .answer = Json::array({failed})}, noon);
+    take(picture_, api::EventList{.events = as<std::vector<api::Event>>(Json::array({failed}))},
+         noon);
     picture_.self = sample::host_name(36);
     picture_.leader = sample::host_name(46);
   }
@@ -67,7 +68,8 @@ TEST_F(MonitorShortNamesTest, ASmallScreenTellsWhoFailedAndHowTheAgentIs) {
 
 TEST_F(MonitorShortNamesTest, ShortensTheNameOfAMemberThatIsNoLongerListed) {
   const Json removed = event_json(8, "member-reap", member_json(sample::host_name(206), "failed"));
-  take(picture_, {.about = About::past_events, .answer = Json::array({removed})}, noon);
+  take(picture_, api::EventList{.events = as<std::vector<api::Event>>(Json::array({removed}))},
+       noon);
   ASSERT_EQ(picture_.find(sample::host_name(206)), nullptr);
 
   EXPECT_THAT(screen({}), ContainsRegex("-206[^ ]* was removed from the list\n"));

@@ -91,7 +91,9 @@ TEST(CliFailures, NameTheFieldThatIsWrong) {
 }
 
 TEST(CliStaleness, IsToldWhereItMatters) {
-  const auto text = [](const char* answer) { return staleness_text(Json::parse(answer)); };
+  const auto text = [](const char* answer) {
+    return staleness_text(api::answer_or_default<api::Groups>(answer).freshness);
+  };
 
   EXPECT_EQ(text(R"({"stale_ms":0.25})"), "");
   EXPECT_EQ(text(R"({"count":1})"), "");

@@ -55,8 +55,8 @@ std::string properties_text(const Json& object) {
   return text;
 }
 
-void print_properties(const Json& object) {
-  std::cout << properties_text(object);
+void print_properties(const std::string& json) {
+  std::cout << properties_text(Json::parse(json));
 }
 
 }  // namespace rollcall::cli

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include <CLI/App.hpp>
-#include <nlohmann/json.hpp>
 
 #include "terminal/screen_line.hpp"
 
@@ -21,15 +20,15 @@ void ShownPairs::add_flags(CLI::App& command, const std::string& what) {
   command.add_flag("--no-" + what, is_hidden, "Show no " + what + " in the table")->excludes(show);
 }
 
-std::string ShownPairs::text(const Json& member, const char* field) const {
+std::string ShownPairs::text(const Tags& pairs) const {
   // --json has longer values whole.
   constexpr std::size_t value_columns_max = 1025;
   std::string text;
-  if (is_hidden || !member.contains(field) || !member[field].is_object()) return text;
-  for (const auto& [key, value] : member[field].items()) {
+  if (is_hidden) return text;
+  for (const auto& [key, value] : pairs) {
     if (!keys.empty() && std::ranges::find(keys, key) == keys.end()) continue;
     text.append(text.empty() ? "" : " ").append(key).append("=");
-    text += cut_to(field_text(member[field], key), value_columns_max);
+    text += cut_to(value, value_columns_max);
   }
   return text;
 }

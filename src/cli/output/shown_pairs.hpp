@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/client/agent_client.hpp"
+#include "rollcall/service.hpp"
 
 namespace CLI {
 class App;
@@ -21,8 +21,8 @@ struct ShownPairs {
 
   /// Adds --show-WHAT and --no-WHAT. This object must outlive the command.
   void add_flags(CLI::App& command, const std::string& what);
-  /// "rack=r1 role=db", of one field of a member.
-  [[nodiscard]] std::string text(const Json& member, const char* field) const;
+  /// "rack=r1 role=db".
+  [[nodiscard]] std::string text(const Tags& pairs) const;
 };
 
 }  // namespace rollcall::cli

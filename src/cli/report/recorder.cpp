@@ -7,7 +7,35 @@
 #include <thread>
 #include <utility>
 
-#include <nlohmann/json.hpp>
+namespace rollcall::cli::report {
+
+// A member's answer to the query rollcall-report (PROTOCOL.md, "Queries").
+struct ReportedEvent {
+  std::uint64_t index = 0;
+  std::int64_t time_us = 0;
+  std::string type = {};
+  std::string member = {};
+  std::string id = {};
+};
+BOOST_DESCRIBE_STRUCT(ReportedEvent, (), (index, time_us, type, member, id));
+
+struct ReportAnswer {
+  std::string id = {};
+  std::int64_t time_us = 0;
+  std::int64_t uptime_us = 0;
+  std::int64_t cpu_us = 0;
+  api::Counters counters = {};
+  bool has_all_events = true;
+  std::vector<ReportedEvent> events = {};
+};
+BOOST_DESCRIBE_STRUCT(ReportAnswer, (),
+                      (id, time_us, uptime_us, cpu_us, counters, has_all_events, events));
+
+}  // namespace rollcall::cli::report
+
+template <>
+inline constexpr rollcall::api::Field
+    rollcall::api::annotation<&rollcall::cli::report::ReportAnswer::counters>{.is_flat = true};
 
 namespace rollcall::cli::report {
 namespace {
@@ -31,51 +59,25 @@ constexpr milliseconds interval_min = 1s;
 constexpr milliseconds interval_max = 60s;
 constexpr int calm_share = 3;  // the part of the time before the crash
 
-template <class Number>
-Number number(const Json& object, const char* key) {
-  const Json& value = field_in(object, key);
-  return value.is_number() ? value.get<Number>() : Number{};
-}
-
-WallTime wall_time(const Json& object) {
-  return WallTime(Microseconds(number<std::int64_t>(object, "time_us")));
-}
-
-std::vector<SeenEvent> events_in(const Json& told) {
-  std::vector<SeenEvent> events;
-  for (const Json& event : field_in(told, "events")) {
-    events.push_back({.index = number<std::uint64_t>(event, "index"),
-                      .time = wall_time(event),
-                      .type = field_text(event, "type"),
-                      .member = field_text(event, "member"),
-                      .id = field_text(event, "id")});
+Account account_in(const ReportAnswer& told) {
+  Account account{.id = told.id,
+                  .time = WallTime(Microseconds(told.time_us)),
+                  .asked = {},
+                  .answered = {},
+                  .uptime = Microseconds(told.uptime_us),
+                  .cpu = Microseconds(told.cpu_us),
+                  .datagrams_sent = told.counters.datagrams_sent,
+                  .datagrams_received = told.counters.datagrams_received,
+                  .bytes_sent = told.counters.bytes_sent,
+                  .bytes_received = told.counters.bytes_received,
+                  .pauses = told.counters.pauses,
+                  .has_all_events = told.has_all_events,
+                  .events = {}};
+  for (const auto& [index, time_us, type, member, id] : told.events) {
+    account.events.push_back({index, WallTime(Microseconds(time_us)), type, member, id});
   }
-  return events;
+  return account;
 }
-
-Account account_in(const Json& told) {
-  return {.id = field_text(told, "id"),
-          .time = wall_time(told),
-          .asked = {},
-          .answered = {},
-          .uptime = Microseconds(number<std::int64_t>(told, "uptime_us")),
-          .cpu = Microseconds(number<std::int64_t>(told, "cpu_us")),
-          .datagrams_sent = number<std::uint64_t>(told, "datagrams_sent"),
-          .datagrams_received = number<std::uint64_t>(told, "datagrams_received"),
-          .bytes_sent = number<std::uint64_t>(told, "bytes_sent"),
-          .bytes_received = number<std::uint64_t>(told, "bytes_received"),
-          .pauses = number<std::uint64_t>(told, "pauses"),
-          .has_all_events = field_in(told, "has_all_events") != Json(false),
-          .events = events_in(told)};
-}
-
-/// What one member said to one query.
-struct Answer {
-  std::string member;
-  std::string state;
-  std::string text;
-  WallTime time;
-};
 
 struct Query {
   std::string name;
@@ -86,42 +88,32 @@ struct Query {
 
 /// Hands on each answer as it comes.
 Outcome<void> ask_members(const AgentOptions& agent, const Query& query,
-                          const std::function<void(const Answer&)>& on_answer,
+                          const std::function<void(const QueryAnswer&)>& on_answer,
                           const std::stop_token& stop = {}) {
-  const auto server = server_of(agent);
-  if (!server) return std::unexpected(failure_of(server.error(), agent, "report"));
-  std::string target = "/v1/queries/" + query.name +
-                       "?follow=true&timeout=" + std::to_string(query.time.count()) + "ms";
-  if (!query.member.empty()) target += "&member=" + http::percent_encoded(query.member);
-  std::string trouble;
-  const auto on_event = [&](const http::StreamEvent& event) {
-    const Json told = Json::parse(event.data, nullptr, /*allow_exceptions=*/false);
-    if (event.type == "end") trouble = field_text(told, "error");
-    if (event.type != "answer") return http::Flow::go_on;
-    on_answer({.member = field_text(told, "member"),
-               .state = field_text(told, "state"),
-               .text = field_text(told, "text"),
-               .time = parse_time(field_text(told, "time")).value_or(WallTime{})});
+  const auto client = client_of(agent, "report");
+  if (!client) return std::unexpected(client.error());
+  client::Request<api::Text> request{.path = {query.name},
+                                     .query = {{"timeout", duration_text(query.time)}},
+                                     .body = {query.payload},
+                                     .stop = stop};
+  if (!query.member.empty()) request.query.emplace_back("member", query.member);
+  const auto pass_on = [&on_answer](const QueryAnswer& answer) {
+    on_answer(answer);
     return http::Flow::go_on;
   };
-  const auto end = http::follow(*server,
-                                {.method = "POST",
-                                 .target = std::move(target),
-                                 .body = query.payload,
-                                 .token = agent.token,
-                                 .stop = stop},
-                                {.open = query.time + 2s, .silence = query.time + 2s},
-                                {.opened = {}, .event = on_event});
+  const auto end = client->follow_query(
+      std::move(request), {.open = query.time + 2s, .silence = query.time + 2s}, pass_on);
   if (!end) return std::unexpected(failure_of(end.error(), agent, "report"));
+  const std::string trouble = end->value_or(api::QueryEnd()).error;
   if (trouble.empty()) return {};
   return std::unexpected(Failure{.what = "report", .why = trouble, .todo = "try again"});
 }
 
 /// Whose clock all times are by.
 Outcome<std::string> name_of(const AgentOptions& agent) {
-  const auto self = ask(agent, {.what = "report", .target = "/v1/self"});
+  const auto self = ask(agent, "report", api::get_self);
   if (!self) return std::unexpected(self.error());
-  return field_text(*self, "name");
+  return self->name;
 }
 
 /// Asks each member for its account of itself, with the events of that time. The time of the round
@@ -134,16 +126,16 @@ Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
   const auto asked = ask_members(
       agent,
       {.name = "rollcall-report", .payload = std::to_string(back.count()), .time = answer_time},
-      [&](const Answer& answer) {
-        if (answer.state == "heard") {
+      [&](const QueryAnswer& answer) {
+        if (answer.state == AnswerState::heard) {
           heard.emplace(answer.member, answer.time);
           return;
         }
-        const Json told = Json::parse(answer.text, nullptr, /*allow_exceptions=*/false);
-        if (answer.state == "answered" && told.is_object()) {
-          round.emplace(answer.member, account_in(told));
+        const auto told = api::from_answer<ReportAnswer>(answer.text);
+        if (answer.state == AnswerState::answered && told) {
+          round.emplace(answer.member, account_in(*told));
         } else {
-          const bool is_old = answer.state == "unknown";
+          const bool is_old = answer.state == AnswerState::unknown;
           recording.silent[answer.member] = is_old ? "its version cannot tell" : answer.text;
         }
       });
@@ -193,9 +185,13 @@ class LifeWatch {
     bool has_ended = false;
     const Query query{
         .name = "rollcall-life", .member = member, .time = kill_time + death_time + answer_time};
-    const auto on_answer = [&](const Answer& answer) {
-      if (answer.state == "heard" && !std::exchange(is_heard, true)) heard_.set_value(true);
-      if (answer.state != "silent" || !is_heard || std::exchange(has_ended, true)) return;
+    const auto on_answer = [&](const QueryAnswer& answer) {
+      if (answer.state == AnswerState::heard && !std::exchange(is_heard, true)) {
+        heard_.set_value(true);
+      }
+      if (answer.state != AnswerState::silent || !is_heard || std::exchange(has_ended, true)) {
+        return;
+      }
       ended_.set_value({.time = answer.time,
                         .seen = Clock::now(),
                         .is_verdict = answer.text == "it has failed or left"});

@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <string_view>
 
-#include <nlohmann/json.hpp>
-
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 
@@ -72,19 +70,17 @@ bool take_line(std::string_view key, const std::string& value, HostFacts& facts)
   return true;
 }
 
-void take_status(const Json& status, HostFacts& facts) {
-  facts.version = field_text(status, "version");
-  facts.phase = field_text(status, "phase");
-  const Json& agreement = field_in(status, "agreement");
-  facts.trouble = field_text(agreement, "trouble");
-  if (facts.trouble.empty()) facts.trouble = field_text(agreement, "unready");
-  facts.leads_log = field_text(agreement, "role") == "leader";
+void take_status(const std::optional<api::Status>& status, HostFacts& facts) {
+  if (!status) return;
+  facts.version = status->version;
+  facts.phase = to_text(status->phase);
+  const AgreementStatus log = status->agreement.state.value_or(AgreementStatus());
+  facts.trouble = log.trouble.empty() ? log.unready : log.trouble;
+  facts.leads_log = log.role == "leader";
 }
 
-void take_members(const Json& list, HostFacts& facts) {
-  const Json& members = field_in(list, "members");
-  if (!members.is_array()) return;
-  for (const Json& member : members) facts.alive.push_back(field_text(member, "name"));
+void take_members(const api::MemberList& list, HostFacts& facts) {
+  for (const auto& member : list.members) facts.alive.push_back(member->name);
   std::ranges::sort(facts.alive);
 }
 
@@ -115,9 +111,8 @@ std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
     const std::string key = line.substr(0, equals);
     const std::string value = line.substr(equals + 1);
     if (take_line(key, value, facts)) continue;
-    const Json json = Json::parse(value, nullptr, false);
-    if (key == "status") take_status(json, facts);
-    if (key == "members") take_members(json, facts);
+    if (key == "status") take_status(api::from_answer<api::Status>(value), facts);
+    if (key == "members") take_members(api::answer_or_default<api::MemberList>(value), facts);
   }
   if (facts.machine.empty()) {
     return std::unexpected("there is no usable shell: " + shown(text.substr(0, text.find('\n'))));
