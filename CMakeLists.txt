@@ -59,8 +59,6 @@ if(ROLLCALL_PROGRAMS)
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})
   rollcall_embed(rollcall_agent agent/files/dashboard_files "${PROJECT_SOURCE_DIR}/web/dist"
                  index.html app.js app.css)
-  rollcall_embed(rollcall_agent agent/files/openapi_files "${PROJECT_SOURCE_DIR}/src/agent/openapi"
-                 openapi.json)
   rollcall_embed(rollcall_agent agent/files/unit_files "${PROJECT_SOURCE_DIR}/deploy/systemd"
                  rollcall.service)
   rollcall_room(terminal DEPENDS base documents LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)

@@ -1,7 +1,9 @@
 #!/usr/bin/python3
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""openapi_test.py HOST:PORT PATH…: holds what an agent answers there against /openapi.json."""
+"""openapi_test.py HOST:PORT 'STATUS METHOD PATH [BODY]'…: holds the bodies, and what an agent
+answers to them, against /openapi.json. A field that is not described counts as wrong.
+The status 0 stands for any."""
 import json
 import sys
 import urllib.error
@@ -10,9 +12,11 @@ import urllib.request
 import jsonschema
 
 
-def fetch(address: str, path: str) -> tuple[int, str]:
+def fetch(address: str, path: str, method: str = "GET", body: str = "") -> tuple[int, str]:
+    request = urllib.request.Request(f"http://{address}{path}", body.encode() or None,
+                                     {"Content-Type": "application/json"}, method=method)
     try:
-        with urllib.request.urlopen(f"http://{address}{path}", timeout=10) as answer:
+        with urllib.request.urlopen(request, timeout=10) as answer:
             return answer.status, answer.read().decode()
     except urllib.error.HTTPError as error:
         return error.code, error.read().decode()
@@ -39,6 +43,9 @@ def plain(schema: object) -> object:
     changed = {key: plain(value) for key, value in schema.items() if key != "nullable"}
     if schema.get("nullable"):
         changed["type"] = [schema["type"], "null"]
+    if schema.get("type") == "object":
+        assert "properties" in schema or "additionalProperties" in schema, "a bare object"
+        changed.setdefault("additionalProperties", False)
     return changed
 
 
@@ -46,13 +53,20 @@ def main() -> None:
     address, *wanted = sys.argv[1:]
     document = plain(json.loads(fetch(address, "/openapi.json")[1]))
     assert isinstance(document, dict)
-    for path in wanted:
-        operation = document["paths"][pattern_for(list(document["paths"]), path)]["get"]
-        status, body = fetch(address, path)
+    components = {"components": document["components"]}
+    for line in wanted:
+        expected, method, path, *rest = line.split(" ", 3)
+        operation = document["paths"][pattern_for(list(document["paths"]), path)][method.lower()]
+        sent = "".join(rest)
+        if sent:
+            schema = operation["requestBody"]["content"]["application/json"]["schema"]
+            jsonschema.validate(json.loads(sent), schema | components)
+        status, body = fetch(address, path, method, sent)
+        assert status == int(expected) or expected == "0", f"{line}: {status} {body}"
         answer = operation["responses"]["200" if status == 200 else "default"]
         schema = answer["content"]["application/json"]["schema"]
-        jsonschema.validate(json.loads(body), {**schema, "components": document["components"]})
-        print(status, path)
+        jsonschema.validate(json.loads(body), schema | components)
+        print(status, method, path)
 
 
 if __name__ == "__main__":

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "agent/api/agent_port.hpp"
+#include "agent/api/api_json.hpp"
 #include "agent/config/config.hpp"
 #include "http/router.hpp"
 
@@ -85,6 +86,14 @@ std::string reason_not_ready(const AgentPort& agent, const Config& config);
 
 /// How an error of the embedding API is answered.
 http::Response failure_response(const Error& error);
+
+/// A callback that answers with `answer` if the call succeeded, and with its error otherwise.
+template <class T>
+Agent::DoneCallback answer_with(const http::Responder& responder, T answer) {
+  return [responder, answer = std::move(answer)](const std::expected<void, Error>& done) {
+    responder.respond(done ? json_answer(answer) : failure_response(done.error()));
+  };
+}
 
 /// The value of a parameter that is true or false; `otherwise` where it is not given.
 std::expected<bool, http::Problem> switch_parameter(const http::Request& request,

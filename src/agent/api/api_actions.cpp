@@ -10,6 +10,7 @@
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
 #include "agent/api/group_request.hpp"
+#include "api/types/members.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 
@@ -20,69 +21,25 @@ using http::PathValues;
 using http::Problem;
 using http::Request;
 using http::Responder;
-using Json = nlohmann::ordered_json;
 
 constexpr std::size_t seeds_max = 64;
 
-/// The body as a JSON object with no other fields than the one allowed.
-std::expected<Json, Problem> parse_body(const Request& request, std::string_view only_field) {
-  const std::string field(only_field);
-  if (request.body.empty()) {
-    return std::unexpected(
-        invalid_value("the body is missing; send a JSON object with " + field, field));
-  }
-  auto body = json_in(request.body, "send a JSON object with " + field);
-  if (!body) return body;
-  if (!body->is_object()) {
-    return std::unexpected(invalid_value("the body must be a JSON object with " + field));
-  }
-  for (const auto& [name, value] : body->items()) {
-    if (name == only_field) continue;
-    std::string message = "unknown field '";
-    message.append(shown(name)).append("'; allowed: ").append(field);
-    return std::unexpected(invalid_value(std::move(message), shown(name)));
-  }
-  if (!body->contains(only_field)) {
-    return std::unexpected(invalid_value("the field " + field + " is missing", field));
-  }
-  return body;
+/// A body that is an object with one field, which is blamed if the body is missing.
+template <class T>
+std::expected<T, Problem> parse_body(const Request& request) {
+  const std::string field(api::Codec<T>::fields().front().name);
+  auto json = parse_object(request, field);
+  if (json) return read_body<T>(*json);
+  if (request.body.empty()) json.error().field = field;
+  return std::unexpected(json.error());
 }
 
 /// The seeds of {"addresses":["HOST:PORT",…]} or of ?address=HOST:PORT.
-std::expected<std::vector<std::string>, Problem> parse_addresses(const Request& request) {
+std::expected<api::JoinRequest, Problem> parse_addresses(const Request& request) {
   if (const auto address = request.parameter("address")) {
-    return std::vector<std::string>{std::string(*address)};
+    return api::JoinRequest{.addresses = {std::string(*address)}};
   }
-  const auto body = parse_body(request, "addresses");
-  if (!body) return std::unexpected(body.error());
-  std::vector<std::string> seeds;
-  const Json& addresses = body->at("addresses");
-  if (!addresses.is_array()) {
-    return std::unexpected(invalid_value("must be a list of HOST:PORT", "addresses"));
-  }
-  for (const Json& address : addresses) {
-    if (!address.is_string()) {
-      return std::unexpected(invalid_value("must be a list of HOST:PORT, as text", "addresses"));
-    }
-    seeds.push_back(address.get<std::string>());
-  }
-  return seeds;
-}
-
-std::expected<TagChanges, Problem> parse_tags(const Request& request) {
-  const auto body = parse_body(request, "tags");
-  if (!body) return std::unexpected(body.error());
-  const Json& tags = body->at("tags");
-  if (!tags.is_object()) return std::unexpected(invalid_value("must be an object", "tags"));
-  TagChanges changes;
-  for (const auto& [name, value] : tags.items()) {
-    if (!value.is_string() && !value.is_null()) {
-      return std::unexpected(
-          invalid_value("a tag must be text, or null to remove it", "tags." + name));
-    }
-    changes[name] = value.is_null() ? std::nullopt : std::optional(value.get<std::string>());
-  }
-  return changes;
+  return parse_body<api::JoinRequest>(request);
 }
 
 /// The body calls "tags" what a file and a flag call "tag".
@@ -107,16 +64,9 @@ std::optional<Problem> check_seeds(const std::vector<std::string>& seeds,
   return std::nullopt;
 }
 
-std::string report_json(const JoinReport& report) {
-  Json attempts = Json::array();
-  std::size_t joined = 0;
-  for (const JoinAttempt& attempt : report.attempts) {
-    if (attempt.joined) ++joined;
-    attempts.push_back(
-        {{"seed", attempt.seed}, {"joined", attempt.joined}, {"outcome", attempt.outcome}});
-  }
-  const Json json = {{"joined", joined}, {"attempts", std::move(attempts)}};
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+api::Joined shown_report(const JoinReport& report) {
+  const auto joined = std::ranges::count(report.attempts, true, &JoinAttempt::joined);
+  return {.joined = static_cast<std::uint64_t>(joined), .attempts = report.attempts};
 }
 
 /// Whether nobody could vote in this member's place.
@@ -127,31 +77,15 @@ bool keeps_vote(AgentPort& agent) {
   return std::ranges::find(voters, agent.members().self().name) != voters.end();
 }
 
-void force_leave(const ApiContext& context, const std::string& name, const Responder& responder) {
-  context.agent.force_leave(name, [responder](const std::expected<void, Error>& done) {
-    responder.respond(done ? http::json_response(200, "{\"left\":true}\n")
-                           : failure_response(done.error()));
-  });
-}
-
 /// {"voters":3}: how many members shall vote.
 void set_voters(const ApiContext& context, const Request& request, const Responder& responder) {
   Groups* const groups = context.agent.groups();
   if (groups == nullptr) return responder.respond(agreement_is_off());
   const auto timeout = timeout_of(request);
   if (!timeout) return responder.respond(http::error_response(timeout.error()));
-  const auto body = parse_body(request, "voters");
-  if (!body) return responder.respond(http::error_response(body.error()));
-  const Json& voters = body->at("voters");
-  if (!voters.is_number_unsigned()) {
-    return responder.respond(
-        http::error_response(invalid_value("voters must be 1, 3 or 5", "voters")));
-  }
-  const auto wanted = voters.get<std::size_t>();
-  groups->set_voters(wanted, *timeout, [responder, wanted](const std::expected<void, Error>& done) {
-    responder.respond(done ? json_answer(200, {{"voters", wanted}})
-                           : failure_response(done.error()));
-  });
+  const auto wanted = parse_body<api::Voters>(request);
+  if (!wanted) return responder.respond(http::error_response(wanted.error()));
+  groups->set_voters(wanted->voters, *timeout, answer_with(responder, *wanted));
 }
 
 /// The bytes of a file for 'rollcall restore'.
@@ -177,7 +111,7 @@ void join_and_answer(const ApiContext& context, const std::vector<std::string>& 
     return responder.respond(http::error_response(*problem));
   }
   context.agent.join(seeds, [responder](const std::expected<JoinReport, Error>& report) {
-    responder.respond(report ? http::json_response(200, report_json(*report))
+    responder.respond(report ? json_answer(shown_report(*report))
                              : failure_response(report.error()));
   });
 }
@@ -185,7 +119,7 @@ void join_and_answer(const ApiContext& context, const std::vector<std::string>& 
 void leave_and_answer(const ApiContext& context, const Responder& responder) {
   context.agent.leave([responder, &agent = context.agent](const std::expected<void, Error>& done) {
     if (!done) return responder.respond(failure_response(done.error()));
-    responder.respond(json_answer(200, {{"left", true}, {"keeps_vote", keeps_vote(agent)}}));
+    responder.respond(json_answer(api::Left{.keeps_vote = keeps_vote(agent)}));
   });
 }
 
@@ -196,7 +130,7 @@ void add_action_routes(http::Router& router, const ApiContext& context) {
                   [context](const Request& request, const PathValues&, const Responder& responder) {
                     const auto seeds = parse_addresses(request);
                     if (!seeds) return responder.respond(http::error_response(seeds.error()));
-                    join_and_answer(context, *seeds,
+                    join_and_answer(context, seeds->addresses,
                                     request.parameter("address") ? "address" : "addresses",
                                     responder);
                   },
@@ -206,7 +140,7 @@ void add_action_routes(http::Router& router, const ApiContext& context) {
               .pattern = "/v1/join",
               .handler = [context](const Request&, const PathValues&, const Responder& responder) {
                 context.agent.cancel_join();
-                responder.respond(http::json_response(200, "{\"cancelled\":true}\n"));
+                responder.respond(json_answer(api::Cancelled()));
               }});
 
   router.add({.method = "PUT",
@@ -237,25 +171,24 @@ void add_action_routes(http::Router& router, const ApiContext& context) {
               .pattern = "/v1/members/{name}/force-leave",
               .handler = without_body(
                   [context](const Request&, const PathValues& values, const Responder& responder) {
-                    force_leave(context, values.front(), responder);
+                    context.agent.force_leave(values.front(), answer_with(responder, api::Left()));
                   })});
 
-  router.add(
-      {.method = "PATCH",
-       .pattern = "/v1/self",
-       .handler =
-           [context](const Request& request, const PathValues&, const Responder& responder) {
-             const auto changes = parse_tags(request);
-             if (!changes) return responder.respond(http::error_response(changes.error()));
-             context.agent.change_tags(
-                 *changes, [responder](const std::expected<Tags, Error>& tags) {
-                   if (!tags) return responder.respond(failure_response(as_in_body(tags.error())));
-                   const Json json = {{"tags", *tags}};
-                   responder.respond(http::json_response(
-                       200, json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n"));
-                 });
-           },
-       .right = http::Right::write});
+  router.add({.method = "PATCH",
+              .pattern = "/v1/self",
+              .handler =
+                  [context](const Request& request, const PathValues&, const Responder& responder) {
+                    const auto changes = parse_body<api::TagPatch>(request);
+                    if (!changes) return responder.respond(http::error_response(changes.error()));
+                    context.agent.change_tags(
+                        changes->tags, [responder](const std::expected<Tags, Error>& tags) {
+                          if (!tags) {
+                            return responder.respond(failure_response(as_in_body(tags.error())));
+                          }
+                          responder.respond(json_answer(api::MemberTags{*tags}));
+                        });
+                  },
+              .right = http::Right::write});
 }
 
 }  // namespace rollcall::agent

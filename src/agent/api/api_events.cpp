@@ -10,6 +10,7 @@
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "api/types/events.hpp"
 #include "http/event_stream.hpp"
 
 namespace rollcall::agent {
@@ -36,10 +37,7 @@ class EventTexts {
   /// Valid until the next call.
   const std::string& of(const std::shared_ptr<const Event>& event) {
     Written& place = written_.at(event->index % texts_max);
-    if (place.event != event) {
-      place = {.event = event, .text = {}};
-      append_event(place.text, *event);
-    }
+    if (place.event != event) place = {.event = event, .text = api::to_json(to_api(*event))};
     return place.text;
   }
 
@@ -80,22 +78,17 @@ class EventSource final : public http::StreamSource {
         out, "events after " + std::to_string(at_) + "; the newest is " + std::to_string(newest));
     if (at_ <= newest) return;
     // An index from the future is one from before a restart.
-    append_gap(out, at_, 0, "the agent was restarted, and its event numbers start at 1 again");
+    append_gap(out, {at_, 0, "the agent was restarted, and its event numbers start at 1 again"});
     at_ = 0;
   }
 
   void tell_gap(std::string& out, const EventBatch& batch) const {
     const std::uint64_t next = batch.events.empty() ? at_ + 1 : batch.events.front()->index;
-    append_gap(out, at_, next - 1, "some events are no longer kept");
+    append_gap(out, {at_, next - 1, "some events are no longer kept"});
   }
 
-  static void append_gap(std::string& out, std::uint64_t after, std::uint64_t until,
-                         std::string_view message) {
-    std::string data = "{\"after\":" + std::to_string(after);
-    data.append(",\"until\":").append(std::to_string(until)).append(",\"message\":");
-    append_string(data, message);
-    data += '}';
-    http::append_frame(out, {.event = "gap", .id = {}, .data = data});
+  static void append_gap(std::string& out, const api::Gap& gap) {
+    http::append_frame(out, {.event = "gap", .id = {}, .data = api::to_json(gap)});
   }
 
   StreamState append(std::string& out, std::size_t bytes, const EventBatch& batch) {
@@ -136,19 +129,13 @@ Since parse_since(const Request& request) {
   return std::nullopt;
 }
 
-/// {"events":[…],"gap":false}
 http::Response kept_events(const AgentPort& agent, std::uint64_t since) {
   // An index from the future is one from before a restart: all that is kept comes after it.
   const bool is_from_before = since > agent.status().event_index;
   const EventBatch batch = agent.events_since(is_from_before ? 0 : since, answer_events_max);
-  std::string json = "{\"events\":[";
-  bool is_first = true;
-  for (const auto& event : batch.events) {
-    if (!std::exchange(is_first, false)) json += ',';
-    append_event(json, *event);
-  }
-  json.append("],\"gap\":").append(batch.gap || is_from_before ? "true" : "false").append("}\n");
-  return http::json_response(200, std::move(json));
+  api::EventList list{.gap = batch.gap || is_from_before};
+  for (const auto& event : batch.events) list.events.push_back(to_api(*event));
+  return json_answer(list);
 }
 
 /// Answers with the events after an index, and follows them unless told not to.
@@ -192,12 +179,8 @@ void add_event_routes(http::Router& router, const ApiContext& context) {
               .handler =
                   [&agent = context.agent](const Request& request, const PathValues& values,
                                            const Responder& responder) {
-                    agent.send_event(
-                        values.front(), request.body,
-                        [responder](const std::expected<void, Error>& done) {
-                          responder.respond(done ? http::json_response(200, "{\"sent\":true}\n")
-                                                 : failure_response(done.error()));
-                        });
+                    agent.send_event(values.front(), request.body,
+                                     answer_with(responder, api::Sent()));
                   },
               .right = http::Right::write});
 }

@@ -1,10 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <chrono>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "agent/api/api.hpp"
-#include "agent/api/fault_json.hpp"
 #include "agent/api/group_request.hpp"
+#include "api/types/faults.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -24,12 +27,29 @@ http::Response not_allowed() {
                                           "with --allow-faults (not in production)"});
 }
 
+http::Response faults_answer(FaultsInForce faults, bool is_allowed) {
+  const auto round_up = [](std::optional<Duration>& left) {
+    if (left) left = std::chrono::ceil<std::chrono::milliseconds>(*left);
+  };
+  for (FaultInForce& fault : faults.faults) round_up(fault.left);
+  if (faults.freeze) round_up(faults.freeze->left);
+  return json_answer(api::Faults{.allowed = is_allowed, .in_force = std::move(faults)});
+}
+
+std::expected<FaultPlan, http::Problem> parse_fault_plan(const std::string& body) {
+  const std::string example = R"(send {"faults":[{"peer":"*","drop":0.1}]})";
+  const auto json = json_in(body, example);
+  if (!json) return std::unexpected(json.error());
+  if (json->is_object() && !json->empty()) return read_body<FaultPlan>(*json);
+  return std::unexpected(
+      invalid_value("the body must be an object with faults, freeze or both; " + example));
+}
+
 void set_and_answer(const ApiContext& context, const FaultPlan& plan, const Responder& responder) {
-  context.agent.set_faults(
-      plan, [&agent = context.agent, responder](const std::expected<void, Error>& done) {
-        responder.respond(done ? http::json_response(200, faults_json(agent.faults(), true))
-                               : failure_response(done.error()));
-      });
+  context.agent.set_faults(plan, [&agent = context.agent,
+                                  responder](const std::expected<void, Error>& done) {
+    responder.respond(done ? faults_answer(agent.faults(), true) : failure_response(done.error()));
+  });
 }
 
 }  // namespace
@@ -38,8 +58,7 @@ void add_fault_routes(http::Router& router, const ApiContext& context) {
   router.add({.method = "GET",
               .pattern = "/v1/faults",
               .handler = [context](const Request&, const PathValues&, const Responder& responder) {
-                responder.respond(http::json_response(
-                    200, faults_json(context.agent.faults(), is_allowed(context))));
+                responder.respond(faults_answer(context.agent.faults(), is_allowed(context)));
               }});
 
   router.add(

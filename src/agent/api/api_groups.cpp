@@ -66,16 +66,13 @@ std::optional<http::Response> objection_to_cluster(const std::string& group) {
                   "cluster NAME', which is DELETE with ?cause=removed"});
 }
 
-/// {"group","id","view","changed"}, and "leads" of a member that has joined.
-std::string outcome_json(const GroupOutcome& outcome, const Asked& asked, bool has_joined) {
-  std::string json = "{\"group\":";
-  append_string(json, outcome.group.empty() ? asked.group : outcome.group);
-  json += ",\"id\":";
-  append_string(json, asked.id);
-  json.append(",\"view\":").append(std::to_string(outcome.view));
-  json.append(",\"changed\":").append(outcome.changed ? "true" : "false");
-  if (has_joined) json.append(",\"leads\":").append(outcome.leads ? "true" : "false");
-  return json + "}\n";
+http::Response outcome_answer(const GroupOutcome& outcome, const Asked& asked,
+                              std::optional<bool> leads = {}) {
+  return json_answer(api::GroupChange{.group = outcome.group.empty() ? asked.group : outcome.group,
+                                      .id = asked.id,
+                                      .view = outcome.view,
+                                      .changed = outcome.changed,
+                                      .leads = leads});
 }
 
 /// A group that nobody ever joined has no member either; both are the member's matter here.
@@ -98,7 +95,7 @@ void put_member(Groups& groups, const Request& request, const PathValues& values
   if (!spec) return responder.respond(http::error_response(spec.error()));
   groups.join(asked->group, *spec, asked->timeout,
               [responder, asked = *asked](const Outcome& done) {
-                responder.respond(done ? http::json_response(200, outcome_json(*done, asked, true))
+                responder.respond(done ? outcome_answer(*done, asked, done->leads)
                                        : failure_response(done.error()));
               });
 }
@@ -124,8 +121,7 @@ void delete_member(const ApiContext& context, Groups& groups, const Request& req
     return responder.respond(http::error_response(good.error()));
   }
   const auto answer = [responder, asked = *asked](const Outcome& done) {
-    responder.respond(done ? http::json_response(200, outcome_json(*done, asked, false))
-                           : member_failure(done.error(), asked));
+    responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));
   };
   if (*removal && asked->group == cluster_group) {
     // It can depose the cluster's leader.
@@ -150,11 +146,7 @@ void post_heartbeat(Groups& groups, const Request& request, const PathValues& va
         if (!done) {
           return responder.respond(member_failure(done.error(), asked, "; it must join again"));
         }
-        std::string json = "{\"group\":";
-        append_string(json, asked.group);
-        json += ",\"id\":";
-        append_string(json, asked.id);
-        responder.respond(http::json_response(200, json + ",\"renewed\":true}\n"));
+        responder.respond(json_answer(api::Renewed{.group = asked.group, .id = asked.id}));
       });
 }
 
@@ -173,13 +165,10 @@ std::expected<Reading, Problem> reading_in(const Request& request) {
   return Reading{*consistency, *timeout};
 }
 
-std::string group_json(const Group& group, Consistency consistency,
-                       std::optional<std::chrono::nanoseconds> stale_for) {
-  std::string json;
-  append_group(json, group);
-  json.pop_back();  // the group goes on
-  append_freshness(json, consistency, stale_for);
-  return json + "}\n";
+http::Response group_answer(const Group& group, const api::Freshness& freshness) {
+  api::Group shown = to_api(group);
+  shown.freshness = freshness;
+  return json_answer(shown);
 }
 
 void get_group(const ApiContext& context, Groups& groups, const Request& request,
@@ -191,57 +180,43 @@ void get_group(const ApiContext& context, Groups& groups, const Request& request
   const auto reading = reading_in(request);
   if (!reading) return responder.respond(http::error_response(reading.error()));
   // Before the read: what is read then can only be newer.
-  const auto stale_for = groups.status().stale_for;
-  groups.get(
-      name, reading->consistency, reading->timeout,
-      [responder, name, consistency = reading->consistency, stale_for,
-       run_later = context.run_later](std::expected<Group, Error> group) {
-        if (!group) return responder.respond(group_failure(group.error(), name));
-        if (group->members.size() <= small_group_members_max) {
-          return responder.respond(
-              http::json_response(200, group_json(*group, consistency, stale_for)));
-        }
-        auto large = std::make_shared<const Group>(std::move(*group));
-        run_later([responder, large, consistency, stale_for] {
-          responder.respond(http::json_response(200, group_json(*large, consistency, stale_for)));
-        });
-      });
+  const auto freshness = freshness_of(reading->consistency, groups.status().stale_for);
+  groups.get(name, reading->consistency, reading->timeout,
+             [responder, name, freshness,
+              run_later = context.run_later](std::expected<Group, Error> group) {
+               if (!group) return responder.respond(group_failure(group.error(), name));
+               if (group->members.size() <= small_group_members_max) {
+                 return responder.respond(group_answer(*group, freshness));
+               }
+               auto large = std::make_shared<const Group>(std::move(*group));
+               run_later([responder, large, freshness] {
+                 responder.respond(group_answer(*large, freshness));
+               });
+             });
 }
 
-/// {"count","groups":[{"group","view","leader","members"}],"consistency","stale_ms"}, where
-/// "members" is how many.
-std::string groups_json(const std::vector<View>& views, Consistency consistency,
-                        std::optional<std::chrono::nanoseconds> stale_for) {
-  std::string json = "{\"count\":" + std::to_string(views.size()) + ",\"groups\":[";
-  bool is_first = true;
+http::Response groups_answer(const std::vector<View>& views, const api::Freshness& freshness) {
+  api::Groups list{.count = views.size(), .freshness = freshness};
   for (const View& view : views) {
-    if (!std::exchange(is_first, false)) json += ',';
-    json += "{\"group\":";
-    append_string(json, view.group);
-    json.append(",\"view\":").append(std::to_string(view.number)).append(",\"leader\":");
-    append_string(json, view.leader);
-    json.append(",\"members\":").append(std::to_string(view.members.size())).append("}");
+    list.groups.push_back({view.group, view.number, view.leader, view.members.size()});
   }
-  json += ']';
-  append_freshness(json, consistency, stale_for);
-  return json + "}\n";
+  return json_answer(list);
 }
 
 void list_groups(const ApiContext& context, Groups& groups, const Request& request,
                  const Responder& responder) {
   const auto reading = reading_in(request);
   if (!reading) return responder.respond(http::error_response(reading.error()));
-  const auto stale_for = groups.status().stale_for;
-  groups.list(
-      reading->consistency, reading->timeout,
-      [responder, consistency = reading->consistency, stale_for,
-       run_later = context.run_later](std::expected<std::vector<View>, Error> views) {
-        if (!views) return responder.respond(failure_response(views.error()));
-        auto list = std::make_shared<const std::vector<View>>(std::move(*views));
-        run_later([responder, list, consistency, stale_for] {
-          responder.respond(http::json_response(200, groups_json(*list, consistency, stale_for)));
-        });
-      });
+  const auto freshness = freshness_of(reading->consistency, groups.status().stale_for);
+  groups.list(reading->consistency, reading->timeout,
+              [responder, freshness,
+               run_later = context.run_later](std::expected<std::vector<View>, Error> views) {
+                if (!views) return responder.respond(failure_response(views.error()));
+                auto list = std::make_shared<const std::vector<View>>(std::move(*views));
+                run_later([responder, list, freshness] {
+                  responder.respond(groups_answer(*list, freshness));
+                });
+              });
 }
 
 void add_changes(http::Router& router, const ApiContext& context, Groups& groups) {

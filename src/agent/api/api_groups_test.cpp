@@ -89,7 +89,7 @@ TEST_F(ApiGroupsTest, RefusesABodyThatIsNotAsItMustBeAndNamesTheField) {
   };
   const std::vector<Case> cases = {
       {"{", "", "is not JSON"},
-      {"[]", "", "must be a JSON object"},
+      {"[]", "", "not a JSON object"},
       {R"({"adress":"x"})", "adress", "allowed: address, ttl, meta, check"},
       {R"({"address":1})", "address", "found 1; allowed: text"},
       {R"({"ttl":10})", "ttl", "allowed: a duration as text"},
@@ -448,15 +448,13 @@ TEST(ApiEvents, ViewsAndLeadersAreTold) {
                                                  .cause = "joined",
                                                  .term = 1,
                                                  .index = 12});
-  std::string text;
-  append_event(text, event);
+  std::string text = api::to_json(to_api(event));
   EXPECT_EQ(json::parse(text)["leader"], "a"_host);
   EXPECT_EQ(json::parse(text)["view"]["members"], json::parse(R"(["<a>","<b>"])"_named));
 
   event.type = EventType::leader_changed;
   event.view.reset();
-  text.clear();
-  append_event(text, event);
+  text = api::to_json(to_api(event));
   EXPECT_EQ(json::parse(text)["leader"], "");
   EXPECT_TRUE(json::parse(text)["view"].is_null());
 }

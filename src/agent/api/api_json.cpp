@@ -2,10 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/api/api_json.hpp"
 
-#include <algorithm>
 #include <array>
-#include <cstdio>
-#include <ctime>
 #include <functional>
 #include <optional>
 #include <set>
@@ -13,7 +10,6 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api/agreement_json.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
@@ -52,99 +48,16 @@ class JsonWatch {
   bool is_too_deep_ = false;
 };
 
-bool is_plain(char c) {
-  return c >= ' ' && c <= '~' && c != '"' && c != '\\';
-}
-
-std::string calendar_text(const char* format, WallTime time) {
-  const std::time_t seconds =
-      std::chrono::system_clock::to_time_t(std::chrono::floor<std::chrono::seconds>(time));
-  std::tm utc{};
-  gmtime_r(&seconds, &utc);
-  std::array<char, 64> text{};
-  // The year of a clock that was never set fits as well.
-  const std::size_t size = std::strftime(text.data(), text.size(), format, &utc);
-  return {text.data(), size};
-}
-
-void append_tags(std::string& out, const Tags& tags) {
-  out += '{';
-  bool is_first = true;
-  for (const auto& [name, value] : tags) {
-    if (!std::exchange(is_first, false)) out += ',';
-    append_string(out, name);
-    out += ':';
-    append_string(out, value);
-  }
-  out += '}';
-}
-
-/// ,"settings":{"from":{"version"},"to":{"version","origin"},"scope","changes":[…]}
-void append_settings(std::string& out, const SettingsNews& news) {
-  const auto append_version = [&out](std::string_view name, const SettingsVersion& version) {
-    out.append("\"").append(name).append("\":{\"version\":");
-    out.append(std::to_string(version.number));
-    if (version.number != 0) out.append(",\"origin\":\"").append(version.origin).append("\"");
-    out += "},";
-  };
-  out += ",\"settings\":{";
-  append_version("from", news.from);
-  append_version("to", news.to);
-  out.append("\"scope\":\"").append(news.is_local ? "local" : "cluster");
-  out += "\",\"changes\":[";
-  bool is_first = true;
-  for (const SettingDifference& one : news.differences) {
-    if (!std::exchange(is_first, false)) out += ',';
-    out += "{\"name\":";
-    append_string(out, one.name);
-    out += ",\"from\":";
-    append_string(out, one.from);
-    out += ",\"to\":";
-    append_string(out, one.to);
-    out += '}';
-  }
-  out += "]}";
-}
-
 }  // namespace
 
-std::string exact_time_text(WallTime time) {
-  const auto second = std::chrono::floor<std::chrono::seconds>(time);
-  const auto micros = std::chrono::floor<std::chrono::microseconds>(time - second).count();
-  std::array<char, 12> fraction{};
-  std::snprintf(fraction.data(), fraction.size(), ".%06dZ", static_cast<int>(micros));
-  return calendar_text("%Y-%m-%dT%H:%M:%S", time) + fraction.data();
-}
-
-std::string time_text(WallTime time) {
-  std::string text = exact_time_text(time);
-  text.replace(text.size() - 4, 4, "Z");
-  return text;
-}
-
-void append_milliseconds(std::string& out, std::chrono::nanoseconds time) {
-  const auto micros = std::chrono::round<std::chrono::microseconds>(time).count();
-  std::array<char, 8> fraction{};
-  std::snprintf(fraction.data(), fraction.size(), ".%03d", static_cast<int>(micros % 1000));
-  out.append(std::to_string(micros / 1000)).append(fraction.data());
-}
-
 std::string reference_time_text(WallTime time) {
-  return calendar_text("%Y-%m-%d %H:%M:%S", time);
-}
-
-http::Response json_answer(unsigned status, const nlohmann::ordered_json& json) {
-  return http::json_response(status,
-                             json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n");
+  std::string text = time_text(time);
+  text[text.find('T')] = ' ';
+  return text.substr(0, text.find('.'));
 }
 
 http::Problem invalid_value(std::string message, std::string field) {
   return {.code = "invalid-value", .message = std::move(message), .field = std::move(field)};
-}
-
-http::Problem wrong_json(std::string field, const Json& found, std::string_view allowed) {
-  return invalid_value("found " + shown_json(found) + "; allowed: " + std::string(allowed),
-                       std::move(field));
 }
 
 std::expected<Json, http::Problem> json_in(const std::string& body, std::string_view wanted) {
@@ -175,95 +88,36 @@ std::string shown_json(const Json& value) {
   return shown(value.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
-void append_string(std::string& out, std::string_view text) {
-  if (std::ranges::all_of(text, is_plain)) {
-    out.append("\"").append(text).append("\"");
-    return;
+std::expected<Json, http::Problem> parse_object(const http::Request& request,
+                                                std::string_view meant) {
+  const std::string wanted = "send a JSON object with " + std::string(meant);
+  if (request.body.empty()) return std::unexpected(invalid_value("there is no body; " + wanted));
+  auto body = json_in(request.body, wanted);
+  if (body && !body->is_object()) {
+    return std::unexpected(invalid_value("the body is not a JSON object; " + wanted));
   }
-  const nlohmann::json json = text;
-  out += json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return body;
 }
 
-void append_member(std::string& out, const Member& member) {
-  out += "{\"name\":";
-  append_string(out, member.name);
-  out += ",\"id\":";
-  append_string(out, member.id);
-  out += ",\"address\":";
-  append_string(out, member.address);
-  out.append(",\"state\":\"").append(to_text(member.state));
-  out.append("\",\"incarnation\":").append(std::to_string(member.incarnation));
-  out.append(",\"since\":\"").append(time_text(member.since)).append("\",\"tags\":");
-  append_tags(out, member.tags);
-  out += ",\"rtt_ms\":";
-  if (member.rtt) {
-    append_milliseconds(out, *member.rtt);
-  } else {
-    out += "null";
+api::Event to_api(const Event& event) {
+  api::Event shown{.index = event.index,
+                   .time = event.time,
+                   .type = std::string(to_text(event.type)),
+                   .member = api::borrow(event.member),
+                   .by = event.by,
+                   .message = event.message};
+  if (const auto& news = event.settings) {
+    shown.settings = {.from = news->from,
+                      .to = news->to,
+                      .scope = news->is_local ? SettingsScope::local : SettingsScope::cluster,
+                      .changes = news->differences};
   }
-  out += ",\"version\":";
-  append_string(out, member.version);
-  out += '}';
-}
-
-void append_steadiness(std::string& out, const Steadiness& steadiness) {
-  append_member(out, steadiness.member);
-  out.pop_back();  // the members go on
-  std::array<char, 32> penalty{};
-  std::snprintf(penalty.data(), penalty.size(), "%.3f", steadiness.penalty);
-  out.append(",\"penalty\":").append(penalty.data());
-  out.append(",\"flaps\":").append(std::to_string(steadiness.flaps));
-  out += ",\"hold_down_ms\":";
-  append_milliseconds(out, steadiness.hold_down);
-  out += ",\"time_allowed_ms\":";
-  append_milliseconds(out, steadiness.time_allowed);
-  out += '}';
-}
-
-void append_event(std::string& out, const Event& event) {
-  out.append("{\"index\":").append(std::to_string(event.index));
-  out.append(",\"time\":\"").append(time_text(event.time));
-  out.append("\",\"type\":\"").append(to_text(event.type)).append("\",\"member\":");
-  append_member(out, event.member);
-  if (!event.by.empty()) {
-    out += ",\"by\":";
-    append_string(out, event.by);
-  }
-  if (!event.message.empty()) {
-    out += ",\"message\":";
-    append_string(out, event.message);
-  }
-  if (event.settings) append_settings(out, *event.settings);
-  if (event.user) {
-    out += ",\"user\":{\"name\":";
-    append_string(out, event.user->name);
-    out += ",\"payload\":";
-    append_string(out, event.user->payload);
-    out.append(",\"replayed\":").append(event.user->is_replayed ? "true}" : "false}");
-  }
+  if (event.user) shown.user = *event.user;
   if (event.type == EventType::view || event.type == EventType::leader_changed) {
-    out += ",\"leader\":";
-    append_string(out, event.view ? event.view->leader : std::string());
-    out += ",\"view\":";
-    if (event.view) {
-      append_view(out, *event.view);
-    } else {
-      out += "null";
-    }
+    shown.leadership = api::LeaderEvent();
+    if (event.view) shown.leadership = {event.view->leader, api::Ref(event.view)};
   }
-  out += '}';
-}
-
-std::string reference_id(const Member& member) {
-  return member.address + "@" + member.id;
-}
-
-void append_reference_member(std::string& out, const Member& member) {
-  out += "{\"id\":";
-  append_string(out, reference_id(member));
-  out.append(",\"incarnation\":").append(std::to_string(member.incarnation));
-  out.append(",\"state\":\"").append(to_text(member.state));
-  out.append("\",\"last_update\":\"").append(reference_time_text(member.since)).append("\"}");
+  return shown;
 }
 
 }  // namespace rollcall::agent

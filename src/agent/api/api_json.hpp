@@ -2,27 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <chrono>
 #include <expected>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "api/types/events.hpp"
+#include "base/wall_time.hpp"
 #include "http/message.hpp"
 #include "rollcall/event.hpp"
-#include "rollcall/member.hpp"
-#include "rollcall/steadiness.hpp"
 
-/// The JSON of the API, appended to a text: lists of ten thousand members are written often.
+/// Between HTTP messages and the described types of src/api.
 namespace rollcall::agent {
 
-using WallTime = std::chrono::system_clock::time_point;
+using rollcall::time_text;
 
-/// "2026-05-04T03:02:01.123Z"
-std::string time_text(WallTime time);
-/// "2026-05-04T03:02:01.123456Z"
-std::string exact_time_text(WallTime time);
 /// "2026-05-04 03:02:01", in UTC, as the reference systems write it.
 std::string reference_time_text(WallTime time);
 
@@ -36,34 +32,29 @@ std::expected<nlohmann::ordered_json, http::Problem> json_in(const std::string& 
 /// What was found, for a message: cut where it is long.
 std::string shown_json(const nlohmann::ordered_json& value);
 
-/// Ended by a line break, as all bodies are.
-http::Response json_answer(unsigned status, const nlohmann::ordered_json& json);
-
 /// The answer to a value that cannot be taken.
 http::Problem invalid_value(std::string message, std::string field = {});
-/// The same, where what was found and what is allowed say it all.
-http::Problem wrong_json(std::string field, const nlohmann::ordered_json& found,
-                         std::string_view allowed);
 
-/// "1.234" for 1234 microseconds.
-void append_milliseconds(std::string& out, std::chrono::nanoseconds time);
+/// Ended by a line break, as all bodies are.
+template <class T>
+http::Response json_answer(const T& value, unsigned status = 200) {
+  return http::json_response(status, api::to_json(value) + "\n");
+}
 
-/// With quotes. Bytes that are no UTF-8 become U+FFFD.
-void append_string(std::string& out, std::string_view text);
+/// A parsed body as a described type; `defaults` has the values of absent fields.
+template <class T>
+std::expected<T, http::Problem> read_body(const nlohmann::ordered_json& json, T defaults = {},
+                                          api::Source source = api::Source::request) {
+  auto value = api::from_json(json, source, std::move(defaults));
+  if (!value) return std::unexpected(invalid_value(value.error().message, value.error().field));
+  return *std::move(value);
+}
 
-/// {"name","id","address","state","incarnation","since","tags","rtt_ms"}
-void append_member(std::string& out, const Member& member);
+/// A body that must be a JSON object. `meant` says what should be in it.
+std::expected<nlohmann::ordered_json, http::Problem> parse_object(const http::Request& request,
+                                                                  std::string_view meant);
 
-/// A member with {…,"penalty","flaps","hold_down_ms","time_allowed_ms"} besides.
-void append_steadiness(std::string& out, const Steadiness& steadiness);
-
-/// {"index","time","type","member",…}, with "by", "message" and "settings" where there are any, and
-/// of agreed views and leaders "leader" and "view".
-void append_event(std::string& out, const Event& event);
-
-/// "10.0.0.1:7420@" and the life's id.
-std::string reference_id(const Member& member);
-/// {"id","incarnation","state","last_update"}
-void append_reference_member(std::string& out, const Member& member);
+/// The result borrows from the event.
+api::Event to_api(const Event& event);
 
 }  // namespace rollcall::agent

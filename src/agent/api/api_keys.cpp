@@ -1,7 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -9,6 +8,7 @@
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
 #include "agent/api/group_request.hpp"
+#include "api/types/keys.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -17,53 +17,24 @@ using http::PathValues;
 using http::Problem;
 using http::Request;
 using http::Responder;
-using Json = nlohmann::ordered_json;
 
 constexpr std::string_view change_rule =
     R"({"step":"add","key":"..."} or {"step":"use","key":"ID"}, with "cut_off":["NAME"] or "expel":["NAME"] if need be)";
 
-/// {"keys","change","agreed","members":[{"name","running","keys","saved","expelled"}]}; ids, never
-/// keys.
-Json keys_json(const KeyReport& report) {
-  Json members = Json::array();
-  bool are_agreed = true;
-  for (const MemberKeys& one : report.members) {
-    are_agreed = are_agreed && (!one.running || one.expelled || one.keys == report.keys);
-    members.push_back({{"name", one.member},
-                       {"running", one.running},
-                       {"keys", one.keys},
-                       {"saved", one.saved},
-                       {"expelled", one.expelled}});
-  }
-  return {{"keys", report.keys},
-          {"change", report.change},
-          {"agreed", are_agreed},
-          {"members", std::move(members)}};
+http::Response keys_answer(const KeyReport& report) {
+  const bool is_agreed = std::ranges::all_of(report.members, [&report](const MemberKeys& one) {
+    return !one.running || one.expelled || one.keys == report.keys;
+  });
+  return json_answer(api::Keys{.keys = report.keys,
+                               .change = report.change,
+                               .agreed = is_agreed,
+                               .members = report.members});
 }
 
 Agent::KeysCallback answer_to(const Responder& responder) {
   return [responder](const std::expected<KeyReport, Error>& report) {
-    responder.respond(report ? json_answer(200, keys_json(*report))
-                             : failure_response(report.error()));
+    responder.respond(report ? keys_answer(*report) : failure_response(report.error()));
   };
-}
-
-std::expected<std::vector<std::string>, Problem> read_names(const Json& names,
-                                                            const std::string& field) {
-  std::vector<std::string> read;
-  const auto refusal = std::unexpected(invalid_value("allowed: a list of members' names", field));
-  if (!names.is_array()) return refusal;
-  for (const Json& name : names) {
-    if (!name.is_string()) return refusal;
-    read.push_back(name.get<std::string>());
-  }
-  return read;
-}
-
-std::expected<KeyStep, Problem> read_step(const Json& step) {
-  if (step == "add") return KeyStep::add;
-  if (step == "use") return KeyStep::use;
-  return std::unexpected(invalid_value("allowed: add or use; DELETE removes a key", "step"));
 }
 
 /// Errors show nothing of what was sent: wherever a value stands, it may be a key.
@@ -73,24 +44,7 @@ std::expected<KeyChange, Problem> read_change(const std::string& body) {
   if (!json->is_object()) {
     return std::unexpected(invalid_value("allowed: " + std::string(change_rule)));
   }
-  KeyChange change;
-  for (const auto& [name, value] : json->items()) {
-    if (name == "step") {
-      const auto step = read_step(value);
-      if (!step) return std::unexpected(step.error());
-      change.step = *step;
-    } else if (name == "key") {
-      if (!value.is_string()) return std::unexpected(invalid_value("a key must be text", "key"));
-      change.key = value.get<std::string>();
-    } else if (name == "cut_off" || name == "expel") {
-      auto names = read_names(value, name);
-      if (!names) return std::unexpected(names.error());
-      (name == "expel" ? change.expel : change.cut_off) = std::move(*names);
-    } else {
-      return std::unexpected(invalid_value("unknown field; allowed: step, key, cut_off, expel"));
-    }
-  }
-  return change;
+  return read_body<KeyChange>(*json, {}, api::Source::secret);
 }
 
 std::vector<std::string> names_in(std::string_view text) {

@@ -76,7 +76,7 @@ TEST_F(KeysApiTest, NoRefusalShowsAKey) {
     return json::parse(answer->body)["error"]["message"].get<std::string>();
   };
 
-  EXPECT_THAT(refusal_of(R"({"key":["c2VjcmV0"]})"), HasSubstr("a key must be text"));
+  EXPECT_THAT(refusal_of(R"({"key":["c2VjcmV0"]})"), HasSubstr("allowed: text"));
   EXPECT_THAT(refusal_of(R"({"step":"remove"})"), HasSubstr("allowed: add or use"));
   EXPECT_THAT(refusal_of(R"({"keys":"c2VjcmV0"})"), HasSubstr("allowed: step, key, cut_off"));
   EXPECT_THAT(refusal_of(R"("c2VjcmV0")"), HasSubstr("allowed: {"));

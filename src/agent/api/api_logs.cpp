@@ -9,8 +9,6 @@
 #include <string>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
 #include "agent/logs/line_matcher.hpp"

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <array>
+#include <cmath>
 #include <expected>
 #include <optional>
 #include <utility>
@@ -9,6 +10,7 @@
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "api/types/members.hpp"
 #include "discovery/distance.hpp"
 
 namespace rollcall::agent {
@@ -68,48 +70,27 @@ std::expected<Filter, http::Problem> parse_filter(const Request& request) {
   return filter;
 }
 
-/// {"cluster","self","count","members":[…]}
-std::string members_json(const MemberList& members, const std::string& cluster,
-                         const Filter& filter) {
-  std::string list;
-  std::size_t count = 0;
+http::Response members_answer(const MemberList& members, const std::string& cluster,
+                              const Filter& filter) {
+  api::MemberList list{.cluster = cluster, .self = members.self().name};
   for (const Member& member : members) {
-    if (!filter.matches(member)) continue;
-    if (count++ > 0) list += ',';
-    append_member(list, member);
+    if (filter.matches(member)) list.members.push_back(api::borrow(member));
   }
-  std::string json = "{\"cluster\":";
-  append_string(json, cluster);
-  json += ",\"self\":";
-  append_string(json, members.self().name);
-  json.append(",\"count\":").append(std::to_string(count));
-  return json.append(",\"members\":[").append(list).append("]}\n");
+  list.count = list.members.size();
+  return json_answer(list);
 }
 
-std::string steadiness_json(const std::vector<Steadiness>& list, MemberState state) {
-  std::string json;
-  for (const Steadiness& one : list) {
-    if (one.member.state != state) continue;
-    if (!json.empty()) json += ',';
-    append_steadiness(json, one);
+http::Response suspects_answer(const std::vector<Steadiness>& unsteady, api::Suspects list) {
+  for (Steadiness one : unsteady) {
+    one.penalty = std::round(one.penalty * 1000) / 1000;
+    if (one.member.state == MemberState::suspect) {
+      list.members.push_back(std::move(one));
+    } else if (one.member.state == MemberState::alive) {
+      list.damped.push_back(std::move(one));
+    }
   }
-  return json;
-}
-
-/// {"cluster","self","count","members":[…],"damped":[…]}: the suspects, and who else has flapped.
-std::string suspects_json(const std::vector<Steadiness>& list, const std::string& cluster,
-                          const std::string& self) {
-  const auto count = std::ranges::count(list, MemberState::suspect,
-                                        [](const Steadiness& one) { return one.member.state; });
-  std::string json = "{\"cluster\":";
-  append_string(json, cluster);
-  json += ",\"self\":";
-  append_string(json, self);
-  json.append(",\"count\":").append(std::to_string(count));
-  json.append(",\"members\":[").append(steadiness_json(list, MemberState::suspect));
-  return json.append("],\"damped\":[")
-      .append(steadiness_json(list, MemberState::alive))
-      .append("]}\n");
+  list.count = list.members.size();
+  return json_answer(list);
 }
 
 /// The text of the whole list, written anew only when the list is another.
@@ -122,7 +103,7 @@ class ListCache {
     const bool is_same =
         text_ && members.size() == members_.size() && members.begin() == members_.begin();
     if (!is_same) {
-      text_ = std::make_shared<const std::string>(members_json(members, cluster, {}));
+      text_ = members_answer(members, cluster, {}).body;
       members_ = members;
     }
     return text_;
@@ -140,13 +121,7 @@ http::Response unknown_member(const std::string& name) {
                                .field = "name"});
 }
 
-http::Response member_response(const Member& member) {
-  std::string json;
-  append_member(json, member);
-  return http::json_response(200, json + "\n");
-}
-
-/// {"from","to","rtt_ms","measured"}: between that member and ?to=, or this agent's.
+/// Between that member and ?to=, or this agent's.
 http::Response rtt_response(const MemberList& members, const std::string& from,
                             const Request& request) {
   const std::string to(request.parameter("to").value_or(members.self().name));
@@ -164,14 +139,8 @@ http::Response rtt_response(const MemberList& members, const std::string& from,
                     "seconds after its start, and not at all before rollcall 0.2",
          .field = {}});
   }
-  std::string json = "{\"from\":";
-  append_string(json, from);
-  json += ",\"to\":";
-  append_string(json, to);
-  json += ",\"rtt_ms\":";
-  append_milliseconds(json, distance->rtt);
-  json.append(",\"measured\":").append(distance->is_measured ? "true}\n" : "false}\n");
-  return http::json_response(200, std::move(json));
+  return json_answer(api::RoundTrip{
+      .from = from, .to = to, .rtt_ms = distance->rtt, .measured = distance->is_measured});
 }
 
 }  // namespace
@@ -190,8 +159,7 @@ void add_member_routes(http::Router& router, const ApiContext& context) {
                     if (!filter) return responder.respond(http::error_response(filter.error()));
                     const MemberList members = agent.members();
                     if (!filter->is_empty()) {
-                      return responder.respond(
-                          http::json_response(200, members_json(members, cluster, *filter)));
+                      return responder.respond(members_answer(members, cluster, *filter));
                     }
                     http::Response response;
                     response.body = cache->text(members, cluster);
@@ -205,7 +173,7 @@ void add_member_routes(http::Router& router, const ApiContext& context) {
        .handler = [&agent, cluster](const Request&, const PathValues&, const Responder& responder) {
          agent.unsteady([self = agent.status().name, cluster, responder](const auto& list) {
            if (!list) return responder.respond(failure_response(list.error()));
-           responder.respond(http::json_response(200, suspects_json(*list, cluster, self)));
+           responder.respond(suspects_answer(*list, {.cluster = cluster, .self = self}));
          });
        }});
 
@@ -215,7 +183,7 @@ void add_member_routes(http::Router& router, const ApiContext& context) {
        .handler = [&agent](const Request&, const PathValues& values, const Responder& responder) {
          const MemberList members = agent.members();
          const Member* const member = members.find(values.front());
-         responder.respond(member != nullptr ? member_response(*member)
+         responder.respond(member != nullptr ? json_answer(*member)
                                              : unknown_member(values.front()));
        }});
 
@@ -232,7 +200,7 @@ void add_member_routes(http::Router& router, const ApiContext& context) {
               .pattern = "/v1/self",
               .handler = [&agent](const Request&, const PathValues&, const Responder& responder) {
                 const MemberList members = agent.members();
-                responder.respond(member_response(members.self()));
+                responder.respond(json_answer(members.self()));
               }});
 }
 

@@ -12,30 +12,87 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/auth/token_gate.hpp"
-#include "agent/files/openapi_files.hpp"
+#include "api/operations.hpp"
 #include "base/version.hpp"
+#include "schema/key.hpp"
 
 /// The API, described for programs. Paths and parameters are those that the router has; what they
-/// do and answer stands in openapi/openapi.json.
+/// do and answer is derived from api/operations.hpp.
 namespace rollcall::agent {
 namespace {
 
 using Json = nlohmann::ordered_json;
 using Routes = std::vector<http::Router::RouteInfo>;
 
-Json schema_of(const Json& operation, const char* key) {
-  if (!operation.contains(key)) return {{"type", "object"}};
-  return {{"$ref", "#/components/schemas/" + operation[key].get<std::string>()}};
-}
+/// Writes schemas, and collects those that have a name.
+class Schemas {
+ public:
+  /// A request needs only some fields, while an answer has all that are not omitted.
+  enum class Use : std::uint8_t { request, answer };
 
-Json content_of(const Json& operation) {
-  if (operation.contains("stream")) {
-    return {{"text/event-stream", {{"schema", {{"type", "string"}}}}}};
+  Json of(const api::Schema& schema, Use use) {
+    // OpenAPI 3.0 cannot make a reference nullable.
+    if (schema.name.empty() || schema.is_nullable) return definition(schema, use);
+    if (!named_.contains(schema.name)) {
+      Json defined = definition(schema, use);
+      named_[schema.name] = std::move(defined);
+    }
+    return {{"$ref", "#/components/schemas/" + schema.name}};
   }
-  if (operation.contains("text")) {
-    return {{operation["text"].get<std::string>(), {{"schema", {{"type", "string"}}}}}};
+
+  Json of(const std::vector<api::Content>& contents, Use use) {
+    Json json = Json::object();
+    for (const auto& [media_type, schema] : contents) {
+      if (media_type == "text/event-stream") {
+        json[media_type] = {{"schema", {{"type", "string"}}}, {"x-data", of(schema, use)}};
+      } else {
+        json[media_type] = {{"schema", of(schema, use)}};
+      }
+    }
+    return json;
   }
-  return {{"application/json", {{"schema", schema_of(operation, "answer")}}}};
+
+  Json take() { return std::move(named_); }
+
+ private:
+  Json definition(const api::Schema& schema, Use use) {
+    Json json = Json::object();
+    if (!schema.type.empty()) json["type"] = schema.type;
+    if (!schema.format.empty()) json["format"] = schema.format;
+    if (!schema.words.empty()) json["enum"] = schema.words;
+    if (schema.is_nullable) json["nullable"] = true;
+    for (const api::Schema& one : schema.one_of) json["oneOf"].push_back(of(one, use));
+    for (const api::Schema& one : schema.element) {
+      json[schema.type == "array" ? "items" : "additionalProperties"] = of(one, use);
+    }
+    for (const api::Schema& one : schema.properties) {
+      json["properties"][one.field.name] = property(one, use);
+      const bool is_required = use == Use::request ? one.field.is_required : one.is_always_written;
+      if (is_required) json["required"].push_back(one.field.name);
+    }
+    return json;
+  }
+
+  Json property(const api::Schema& schema, Use use) {
+    const api::Field& field = schema.field;
+    Json json = of(schema, use);
+    if (json.contains("$ref")) return json;
+    if (field.max != 0) json.update({{"minimum", field.min}, {"maximum", field.max}});
+    if (!field.help.empty()) json["description"] = field.help;
+    return json;
+  }
+
+  Json named_ = Json::object();
+};
+
+/// Every key of the table of settings. The values have no fixed types: a number may be "auto", and
+/// ?details=true makes an object of each.
+Json config_schema() {
+  Json json = {{"type", "object"}};
+  for (const schema::Key& key : schema::all_keys()) {
+    json["properties"][key.name] = {{"description", key.help}};
+  }
+  return json;
 }
 
 /// Those in the path, then those behind it.
@@ -57,18 +114,17 @@ Json parameters_of(const http::Router::RouteInfo& route) {
   return list;
 }
 
-Json describe(const http::Router::RouteInfo& route, const Json& operation) {
-  Json json = {{"summary", operation["summary"]}, {"parameters", parameters_of(route)}};
-  if (operation.contains("body")) {
-    json["requestBody"] = {
-        {"content", {{"application/json", {{"schema", schema_of(operation, "body")}}}}}};
-  }
+Json describe(const http::Router::RouteInfo& route, const api::OperationSchema& known,
+              Schemas& schemas) {
+  using Use = Schemas::Use;
+  Json json = {{"operationId", known.operation.id},
+               {"summary", known.operation.summary},
+               {"parameters", parameters_of(route)}};
+  if (!known.body.empty()) json["requestBody"]["content"] = schemas.of(known.body, Use::request);
+  const std::vector<api::Content> error = {{http::json_type, api::error_schema()}};
   json["responses"] = {
-      {"200", {{"description", "Done"}, {"content", content_of(operation)}}},
-      {"default",
-       {{"description", "An error"},
-        {"content",
-         {{"application/json", {{"schema", {{"$ref", "#/components/schemas/Error"}}}}}}}}}};
+      {"200", {{"description", "Done"}, {"content", schemas.of(known.answer, Use::answer)}}},
+      {"default", {{"description", "An error"}, {"content", schemas.of(error, Use::answer)}}}};
   if (route.right == http::Right::open) {
     json["security"] = Json::array();
   } else {
@@ -83,21 +139,26 @@ std::string lower(std::string text) {
 }
 
 std::string document_of(const Routes& routes) {
-  const Json known = Json::parse(openapi_files().front().plain);
+  const std::vector<api::OperationSchema> operations = api::operation_schemas();
+  Schemas schemas;
   Json paths = Json::object();
   for (const auto& route : routes) {
-    const auto operation = known["operations"].find(route.method + " " + route.pattern);
+    const auto known = std::ranges::find_if(operations, [&route](const auto& one) {
+      return one.operation.method == route.method && one.operation.pattern == route.pattern;
+    });
     // The older paths, and the dashboard's files, are for those who know them.
-    if (operation == known["operations"].end()) continue;
-    paths[route.pattern][lower(route.method)] = describe(route, *operation);
+    if (known == operations.end()) continue;
+    paths[route.pattern][lower(route.method)] = describe(route, *known, schemas);
   }
+  Json named = schemas.take();
+  named["Config"] = config_schema();
   const Json document = {
       {"openapi", "3.0.3"},
       {"info", {{"title", "rollcall"}, {"version", version()}}},
       {"security", {{{"token", Json::array()}}, Json::object()}},
       {"paths", std::move(paths)},
       {"components",
-       {{"schemas", known["schemas"]},
+       {{"schemas", std::move(named)},
         {"securitySchemes", {{"token", {{"type", "http"}, {"scheme", "bearer"}}}}}}}};
   return document.dump() + "\n";
 }

@@ -11,10 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include <nlohmann/json.hpp>
-
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "api/types/queries.hpp"
 #include "base/text.hpp"
 #include "http/event_stream.hpp"
 
@@ -27,20 +26,8 @@ using http::Problem;
 using http::Request;
 using http::Responder;
 using http::StreamState;
-using Json = nlohmann::ordered_json;
+
 using AskedCount = std::expected<std::size_t, Error>;
-
-std::string text_of(const Json& json) {
-  using Handler = Json::error_handler_t;
-  return json.dump(-1, ' ', false, Handler::replace);  // an answer may be any bytes
-}
-
-Json answer_json(const QueryAnswer& answer) {
-  return {{"member", answer.member},
-          {"state", to_text(answer.state)},
-          {"text", answer.text},
-          {"time", exact_time_text(answer.time)}};
-}
 
 }  // namespace
 
@@ -132,21 +119,16 @@ class WholeAnswer final : public http::LateAnswer {
   std::shared_ptr<News> news_;
 };
 
-/// {"query","asked","answered","answers":[{"member","state","text","time"}]}
 http::Response whole_answer(const std::string& name, News& news) {
   auto [answers, asked] = news.take();
   if (!*asked) return failure_response(asked->error());
   std::erase_if(answers, [](const auto& one) { return one.state == AnswerState::heard; });
   std::ranges::sort(answers, {}, &QueryAnswer::member);
-  Json list = Json::array();
-  for (const QueryAnswer& one : answers) list.push_back(answer_json(one));
-  return http::json_response(
-      200, text_of({{"query", name},
-                    {"asked", **asked},
-                    {"answered",
-                     std::ranges::count(answers, AnswerState::answered, &QueryAnswer::state)},
-                    {"answers", std::move(list)}}) +
-               "\n");
+  const auto answered = std::ranges::count(answers, AnswerState::answered, &QueryAnswer::state);
+  return json_answer(api::QueryResult{.query = name,
+                                      .asked = **asked,
+                                      .answered = static_cast<std::uint64_t>(answered),
+                                      .answers = std::move(answers)});
 }
 
 /// An event for each word of each member, and one at the end.
@@ -158,13 +140,12 @@ class AnswerEvents final : public http::StreamSource {
   StreamState fill(std::string& out, std::size_t /*bytes*/) override {
     const auto [answers, asked] = news_->take();
     for (const QueryAnswer& one : answers) {
-      http::append_frame(out, {.event = "answer", .id = {}, .data = text_of(answer_json(one))});
+      http::append_frame(out, {.event = "answer", .id = {}, .data = api::to_json(one)});
       if (one.state == AnswerState::answered) ++answered_;
     }
     if (!asked) return StreamState::waiting;
-    Json end = {{"asked", asked->value_or(0)}, {"answered", answered_}};
-    if (!*asked) end["error"] = asked->error().message;
-    http::append_frame(out, {.event = "end", .id = {}, .data = text_of(end)});
+    const api::QueryEnd end{asked->value_or(0), answered_, *asked ? "" : asked->error().message};
+    http::append_frame(out, {.event = "end", .id = {}, .data = api::to_json(end)});
     return StreamState::ended;
   }
 

@@ -12,7 +12,7 @@
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
-#include "agent/api/service_json.hpp"
+#include "agent/api/group_request.hpp"
 #include "agent/api/service_lookup.hpp"
 #include "agent/api/service_watch.hpp"
 #include "base/text.hpp"
@@ -25,14 +25,13 @@ using http::PathValues;
 using http::Problem;
 using http::Request;
 using http::Responder;
-using Json = nlohmann::ordered_json;
 
 // --- Looking up ------------------------------------------------------------------------------
 
 http::Response list_answer(const discovery::Catalog& catalog, const Request& request) {
   const auto format = request.parameter("format");
-  if (!format) return json_answer(200, list_services(catalog));
-  if (*format == "prometheus") return json_answer(200, prometheus_targets(catalog));
+  if (!format) return json_answer(list_services(catalog));
+  if (*format == "prometheus") return json_answer(prometheus_targets(catalog));
   return http::error_response(
       invalid_value("found '" + shown(*format) + "'; allowed: prometheus", "format"));
 }
@@ -67,8 +66,9 @@ std::expected<Service, Problem> read_service(const AgentPort& agent, const Reque
   if (request.body.empty()) return usual;
   const auto json = json_in(request.body, R"({"name":"web","port":80}, and optional fields)");
   if (!json) return std::unexpected(json.error());
-  auto service = service_in(*json, std::move(usual), CommandChecks::refused);
+  auto service = read_body(*json, std::move(usual));
   if (!service) return service;
+  if (auto good = no_command(service->check); !good) return std::unexpected(good.error());
   if (service->id != id) {
     return std::unexpected(
         invalid_value("it differs from the id in the path, '" + shown(id) + "'", "id"));
@@ -83,36 +83,17 @@ void register_service(const ApiContext& context, const Request& request, const s
                       const Responder& responder) {
   const auto service = read_service(context.agent, request, id);
   if (!service) return responder.respond(http::error_response(service.error()));
-  context.agent.register_service(*service, [responder, id](const std::expected<void, Error>& done) {
-    responder.respond(done ? json_answer(200, {{"id", id}}) : failure_response(done.error()));
-  });
+  context.agent.register_service(*service, answer_with(responder, api::Registered{id}));
 }
 
 void report_service(const ApiContext& context, const Request& request, const std::string& id,
                     const Responder& responder) {
   const auto json = json_in(request.body, R"({"health":"passing"}, and optionally "note")");
   if (!json) return responder.respond(http::error_response(json.error()));
-  // A whole service would be more than a report changes.
-  const bool is_report = json->is_object() && json->contains("health") &&
-                         json->size() == (json->contains("note") ? 2U : 1U);
-  const auto service = is_report ? service_in(*json, {}, CommandChecks::refused)
-                                 : std::unexpected(invalid_value(
-                                       R"(allowed: {"health":"passing"}, and optionally "note")"));
-  if (!service) return responder.respond(http::error_response(service.error()));
-  context.agent.report_service(
-      id, service->health, service->note,
-      [responder, id, health = service->health](const std::expected<void, Error>& done) {
-        responder.respond(done ? json_answer(200, {{"id", id}, {"health", to_text(health)}})
-                               : failure_response(done.error()));
-      });
-}
-
-void deregister_service(const ApiContext& context, const std::string& id,
-                        const Responder& responder) {
-  context.agent.deregister_service(id, [responder](const std::expected<void, Error>& done) {
-    responder.respond(done ? json_answer(200, {{"removed", true}})
-                           : failure_response(done.error()));
-  });
+  const auto report = read_body<api::Report>(*json);
+  if (!report) return responder.respond(http::error_response(report.error()));
+  context.agent.report_service(id, report->health, report->note,
+                               answer_with(responder, api::Reported{id, report->health}));
 }
 
 void add_own_service_routes(http::Router& router, const ApiContext& context) {
@@ -136,7 +117,8 @@ void add_own_service_routes(http::Router& router, const ApiContext& context) {
               .pattern = "/v1/self/services/{id}",
               .handler =
                   [context](const Request&, const PathValues& values, const Responder& responder) {
-                    deregister_service(context, values.front(), responder);
+                    context.agent.deregister_service(values.front(),
+                                                     answer_with(responder, api::Removed()));
                   },
               .right = http::Right::write});
 }
@@ -165,7 +147,7 @@ void add_service_routes(http::Router& router, const ApiContext& context) {
              if (!filter) return responder.respond(http::error_response(filter.error()));
              directory->answer(responder, [name = values.front(),
                                            filter = *filter](const discovery::Catalog& catalog) {
-               return json_answer(200, look_up(catalog, name, filter));
+               return json_answer(look_up(catalog, name, filter));
              });
            },
        .parameters = {"tag", "passing", "critical", "near"},

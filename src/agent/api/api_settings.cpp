@@ -13,6 +13,8 @@
 #include "agent/api/api_json.hpp"
 #include "agent/api/value_json.hpp"
 #include "agent/auth/redaction.hpp"
+#include "agent/logs/whole_json.hpp"
+#include "api/types/status.hpp"
 #include "base/ids.hpp"
 #include "base/text.hpp"
 
@@ -25,10 +27,6 @@ using http::Request;
 using http::Responder;
 using Json = nlohmann::ordered_json;
 
-std::string dumped(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
-}
-
 constexpr std::size_t mark_digits = 8;
 
 /// "3-68eee7e9": the version, and the beginning of its origin. What this agent alone has is told
@@ -36,7 +34,7 @@ constexpr std::size_t mark_digits = 8;
 std::string etag_of(const SettingsInForce& now) {
   const bool is_own = now.version.number == 0 || now.is_local;
   std::string mark = now.version.origin;
-  if (is_own) mark = hex_text(hash_bytes(settings_json(now.settings).dump()));
+  if (is_own) mark = hex_text(hash_bytes(api::to_json(settings_json(now.settings))));
   return std::to_string(now.version.number) + "-" + mark.substr(0, mark_digits) +
          (now.is_local ? "-local" : "");
 }
@@ -72,21 +70,21 @@ std::string named(std::string field, FieldNames names) {
 }
 
 /// Whose settings these are: number, and, for those that were changed, where.
-void append_version(Json& json, const SettingsInForce& now) {
-  json["version"] = now.version.number;
+api::SettingsStamp stamp_of(const SettingsInForce& now) {
+  api::SettingsStamp stamp{
+      .version = now.version.number, .local = now.is_local, .etag = etag_of(now)};
   if (now.version.number != 0) {
-    json["origin"] = now.version.origin;
-    json["by"] = now.by;
+    stamp.origin = now.version.origin;
+    stamp.by = now.by;
   }
-  if (now.is_local) json["local"] = true;
-  json["etag"] = etag_of(now);
+  return stamp;
 }
 
 http::Response mismatch_response(const std::string& message, const std::string& field,
                                  const SettingsInForce& now) {
-  Json json = {{"error", {{"code", "version-mismatch"}, {"message", message}, {"field", field}}}};
-  append_version(json, now);
-  http::Response response = http::json_response(412, dumped(json));
+  const api::Error error{.error = {.code = "version-mismatch", .message = message, .field = field},
+                         .in_force = stamp_of(now)};
+  http::Response response = json_answer(error, 412);
   response.headers.emplace_back("ETag", quoted(etag_of(now)));
   return response;
 }
@@ -108,20 +106,16 @@ std::string profile_of(const Config& config) {
   return schema::value_text(config.settings, *schema::find_key("profile"));
 }
 
-Json protocol_json(const SettingsInForce& now, const std::string& profile) {
-  Json json = {{"detector", to_text(now.settings.detector)},
-               {"suspicion", now.settings.suspicion ? "enabled" : "disabled"},
-               {"suspicion_time", suspicion_time_text(now.settings)}};
-  append_version(json, now);
-  json["profile"] = profile;
-  return json;
+std::string protocol_json(const SettingsInForce& now, const std::string& profile) {
+  return api::to_json(api::Protocol{.detector = now.settings.detector,
+                                    .suspicion = suspicion_of(now.settings),
+                                    .suspicion_time = suspicion_time_text(now.settings),
+                                    .stamp = stamp_of(now),
+                                    .profile = profile});
 }
 
-Json change_json(const SettingsInForce& now) {
-  Json json = Json::object();
-  append_version(json, now);
-  json["settings"] = settings_json(now.settings);
-  return json;
+std::string change_json(const SettingsInForce& now) {
+  return api::to_json(api::ChangedSettings{stamp_of(now), settings_json(now.settings)});
 }
 
 /// Where the settings of the cluster's keys came from, for /v1/config?details=true.
@@ -271,38 +265,23 @@ void change_and_answer(const ApiContext& context, const ChangeRequest& request,
       });
 }
 
-std::expected<Json, Problem> parse_object(const Request& request, std::string_view meant) {
-  const std::string wanted = "send a JSON object with " + std::string(meant);
-  if (request.body.empty()) {
-    return std::unexpected(invalid_value("there is no body; " + wanted, {}));
-  }
-  auto body = json_in(request.body, wanted);
-  if (body && !body->is_object()) {
-    return std::unexpected(invalid_value("the body is not a JSON object; " + wanted, {}));
-  }
-  return body;
-}
-
 http::Response problems_response(const std::vector<FieldProblem>& problems) {
-  Json list = Json::array();
   std::string message;
   for (const FieldProblem& problem : problems) {
-    list.push_back({{"field", problem.field}, {"message", problem.message}});
     if (!message.empty()) message += "; ";
     // Where there is one, its field is beside it.
     if (problems.size() > 1 && !problem.field.empty()) message += problem.field + ": ";
     message += problem.message;
   }
-  const Json json = {{"error",
-                      {{"code", "invalid-value"},
-                       {"message", std::move(message)},
-                       {"field", problems.front().field},
-                       {"problems", std::move(list)}}}};
-  return http::json_response(400, dumped(json));
+  const api::Error error{.error = {.code = "invalid-value",
+                                   .message = std::move(message),
+                                   .field = problems.front().field,
+                                   .problems = problems}};
+  return json_answer(error, 400);
 }
 
-http::Response settings_response(const Json& json, const SettingsInForce& now) {
-  http::Response response = http::json_response(200, dumped(json));
+http::Response settings_response(const std::string& json, const SettingsInForce& now) {
+  http::Response response = http::json_response(200, json + "\n");
   response.headers.emplace_back("ETag", quoted(etag_of(now)));
   return response;
 }
@@ -324,13 +303,21 @@ Config config_in_force(const ApiContext& context, const SettingsInForce& now) {
   return config;
 }
 
-Json settings_json(const ClusterSettings& in_force) {
+api::Entries<api::RawJson> settings_json(const ClusterSettings& in_force) {
   const Settings settings = schema::settings_with(in_force);
-  Json json = Json::object();
+  api::Entries<api::RawJson> values;
   for (const Key* const key : schema::cluster_keys()) {
-    json[std::string(key->name)] = value_json(settings, *key);
+    values.emplace_back(key->name, api::RawJson{whole_json(value_json(settings, *key))});
   }
-  return json;
+  return values;
+}
+
+std::string config_text(const Config& config) {
+  return whole_json(config_json(config));
+}
+
+api::Suspicion suspicion_of(const ClusterSettings& settings) {
+  return settings.suspicion ? api::Suspicion::enabled : api::Suspicion::disabled;
 }
 
 std::string suspicion_time_text(const ClusterSettings& settings) {
@@ -361,8 +348,8 @@ void add_settings_routes(http::Router& router, const ApiContext& context) {
         if (!details) return responder.respond(http::error_response(details.error()));
         const auto now = context.agent.settings();
         const Config config = config_shown_to(request, context, *now);
-        responder.respond(
-            settings_response(*details ? config_details_json(config) : config_json(config), *now));
+        responder.respond(settings_response(
+            *details ? whole_json(config_details_json(config)) : config_text(config), *now));
       },
       {"details"});
   add("PUT", "/v1/protocol", [context](const Request& request, const Responder& responder) {

@@ -14,6 +14,7 @@
 
 #include "agent/api/api.hpp"
 #include "agent/api/change_reader.hpp"
+#include "api/types/settings.hpp"
 #include "rollcall/settings.hpp"
 
 /// What all paths that show or change the cluster's settings have in common.
@@ -53,19 +54,15 @@ std::optional<http::Response> objection(const std::optional<ExpectedSettings>& e
 
 /// Makes the change and answers with what is in force then; with 400 and all that is wrong with
 /// it; or with 412 and the version in force.
-using InForceAnswer = std::function<nlohmann::ordered_json(const SettingsInForce&)>;
+using InForceAnswer = std::function<std::string(const SettingsInForce&)>;
 void change_and_answer(const ApiContext& context, const ChangeRequest& request,
                        const InForceAnswer& answer, const http::Responder& responder);
-
-/// The body as a JSON object. `meant` says what should be in it.
-std::expected<nlohmann::ordered_json, http::Problem> parse_object(const http::Request& request,
-                                                                  std::string_view meant);
 
 /// 400 with the first problem as the error, and all of them in its "problems".
 http::Response problems_response(const std::vector<FieldProblem>& problems);
 
 /// The answer with the version as its ETag.
-http::Response settings_response(const nlohmann::ordered_json& json, const SettingsInForce& now);
+http::Response settings_response(const std::string& json, const SettingsInForce& now);
 
 /// The configuration with the cluster's settings that are in force.
 Config config_in_force(const ApiContext& context, const SettingsInForce& now);
@@ -74,7 +71,10 @@ Config config_shown_to(const http::Request& request, const ApiContext& context,
                        const SettingsInForce& now);
 
 /// Every one of the cluster's keys with its value.
-nlohmann::ordered_json settings_json(const ClusterSettings& in_force);
+api::Entries<api::RawJson> settings_json(const ClusterSettings& in_force);
+/// The whole configuration, in one line.
+std::string config_text(const Config& config);
+api::Suspicion suspicion_of(const ClusterSettings& settings);
 std::string suspicion_time_text(const ClusterSettings& settings);
 
 }  // namespace rollcall::agent

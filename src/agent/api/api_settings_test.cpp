@@ -541,8 +541,7 @@ TEST(ApiJsonTest, WritesWhichSettingsChanged) {
                    .to = {1, std::string(32, '0')},
                    .is_local = false,
                    .differences = {{"detector", "pingack", "gossip"}, {"drop-rate", "0", "0.5"}}});
-  std::string text;
-  append_event(text, event);
+  const std::string text = api::to_json(to_api(event));
 
   const json shown = json::parse(text);
   EXPECT_EQ(shown["type"], "protocol-changed");

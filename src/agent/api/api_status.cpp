@@ -3,11 +3,11 @@
 #include <chrono>
 #include <utility>
 
-#include <nlohmann/json.hpp>
 #include <sys/resource.h>
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "api/types/status.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
 
@@ -17,76 +17,27 @@ namespace {
 using http::PathValues;
 using http::Request;
 using http::Responder;
-using Json = nlohmann::ordered_json;
 
-double milliseconds(std::chrono::nanoseconds time) {
-  return std::chrono::duration<double, std::milli>(
-             std::chrono::round<std::chrono::microseconds>(time))
-      .count();
-}
-
-Json member_counts(const MemberList& members) {
-  Json counts = Json::object();
-  for (const MemberState state :
-       {MemberState::alive, MemberState::suspect, MemberState::failed, MemberState::left}) {
-    counts[std::string(to_text(state))] = members.count(state);
-  }
-  return counts;
-}
-
-/// {"saved-peers":1,"seeds":3,…}: how often each stage of looking for the cluster has begun.
-Json join_tries(const Status& status) {
-  Json tries = Json::object();
+/// How often each stage of looking for the cluster has begun.
+api::Entries<std::uint64_t> join_tries(const Status& status) {
+  api::Entries<std::uint64_t> tries;
   for (const JoinStage stage :
        {JoinStage::saved_peers, JoinStage::seeds, JoinStage::hosts_file, JoinStage::lan}) {
-    tries[std::string(to_text(stage))] = status.join_stages.at(static_cast<std::size_t>(stage));
+    tries.emplace_back(to_text(stage), status.join_stages.at(static_cast<std::size_t>(stage)));
   }
   return tries;
 }
 
-Json counters_json(const Status& status) {
-  return {{"datagrams_sent", status.datagrams_sent},
-          {"datagrams_received", status.datagrams_received},
-          {"datagrams_refused", status.datagrams_refused},
-          {"datagrams_dropped", status.datagrams_dropped},
-          {"datagrams_foreign", status.datagrams_foreign},
-          {"datagrams_not_allowed", status.datagrams_not_allowed},
-          {"streams_not_allowed", status.streams_not_allowed},
-          {"wrong_cluster", status.wrong_cluster},
-          {"wrong_version", status.wrong_version},
-          {"streams_refused", status.streams_refused},
-          {"bytes_sent", status.bytes_sent},
-          {"bytes_received", status.bytes_received},
-          {"probes", status.probes},
-          {"probes_unanswered", status.probes_unanswered},
-          {"probes_failed", status.probes_failed},
-          {"suspicions", status.suspicions},
-          {"refutations", status.refutations},
-          {"failures", status.failures},
-          {"pauses", status.pauses},
-          {"messages_passed_over", status.messages_passed_over},
-          {"unproven", status.unproven}};
+api::Counters counters_of(const Status& status) {
+#define ROLLCALL_SHOW_COUNTER(name, metric, help) .name = status.name,
+  return {ROLLCALL_COUNTERS(ROLLCALL_SHOW_COUNTER)};
+#undef ROLLCALL_SHOW_COUNTER
 }
 
-/// How the agreed side is doing: {"engine","role","term",…,"stale_ms","trouble"}.
-Json agreement_json(const Groups* groups) {
-  if (groups == nullptr) return {{"engine", "off"}};
+api::Agreement agreement_of(const Groups* groups) {
+  if (groups == nullptr) return {};
   const AgreementStatus now = groups->status();
-  Json json = {{"engine", now.engine},   {"role", now.role},      {"term", now.term},
-               {"leader", now.leader},   {"log", now.log},        {"commit", now.commit},
-               {"applied", now.applied}, {"voters", now.voters},  {"learners", now.learners},
-               {"stale_ms", nullptr},    {"trouble", now.trouble}};
-  if (now.stale_for) json["stale_ms"] = milliseconds(*now.stale_for);
-  json["voters_wanted"] = now.voters_wanted;
-  json["voters_in_memory"] = now.voters_in_memory;
-  json["unready"] = now.unready;
-  json["voters_lack"] = now.voters_lack;
-  json["given_up"] = Json::array();
-  for (const AgreementStatus::GivenUp& one : now.given_up) {
-    json["given_up"].push_back(
-        {{"log", one.log}, {"successor", one.successor}, {"file", one.file}});
-  }
-  return json;
+  return {.engine = now.engine, .state = now};
 }
 
 /// How many files and connections this process may have open; 0: it is not known.
@@ -96,45 +47,49 @@ std::uint64_t descriptors_max() {
 }
 
 /// Who is in, as others see it, and who proves that.
-Json security_json(const Status& status, const MemberList& members, const Settings& settings) {
-  Json json = {{"sealed", status.sealed},
-               {"accepts_open", status.accepts_open},
-               {"identities", "none"},
-               {"http", settings.http_cert_file.empty() ? "plain" : "tls"},
-               {"tokens", !settings.token_file.empty()}};
-  if (!status.has_identity) return json;
-  json["identities"] = settings.accept_unsigned ? "accepted" : "required";
-  json["without_identity"] = Json::array();
+api::Security security_of(const Status& status, const MemberList& members,
+                          const Settings& settings) {
+  api::Security security{.sealed = status.sealed,
+                         .accepts_open = status.accepts_open,
+                         .identities = "none",
+                         .http = settings.http_cert_file.empty() ? "plain" : "tls",
+                         .tokens = !settings.token_file.empty()};
+  if (!status.has_identity) return security;
+  security.identities = settings.accept_unsigned ? "accepted" : "required";
+  security.without_identity.emplace();
   for (const Member& member : members) {
-    if (!member.has_identity) json["without_identity"].push_back(member.name);
+    if (!member.has_identity) security.without_identity->push_back(member.name);
   }
-  return json;
+  return security;
 }
 
-Json status_json(const Status& status, const MemberList& members, const Groups* groups,
-                 const Settings& settings) {
+api::Status status_of(const AgentPort& agent, const Settings& settings) {
+  const Status status = agent.status();
+  const MemberList members = agent.members();
   const auto uptime = std::chrono::round<std::chrono::milliseconds>(status.uptime);
-  Json json = {{"cluster", status.cluster},
-               {"name", status.name},
-               {"id", members.self().id},
-               {"address", members.self().address},
-               {"version", version()},
-               {"protocol", {{"speaks", status.protocol}, {"cluster", status.cluster_protocol}}},
-               {"security", security_json(status, members, settings)},
-               {"phase", to_text(status.phase)},
-               {"join_stage", to_text(status.join_stage)},
-               {"shut_out", status.shut_out},
-               {"uptime_s", static_cast<double>(uptime.count()) / 1000},
-               {"health", status.health},
-               {"loop_lag_ms", milliseconds(status.loop_lag)},
-               {"event_index", status.event_index},
-               {"faults", status.faults},
-               {"descriptors_max", descriptors_max()},
-               {"members", member_counts(members)},
-               {"join_tries", join_tries(status)},
-               {"agreement", agreement_json(groups)}};
-  json.update(counters_json(status));
-  return json;
+  return {.cluster = status.cluster,
+          .name = status.name,
+          .id = members.self().id,
+          .address = members.self().address,
+          .version = std::string(version()),
+          .protocol = {.speaks = status.protocol, .cluster = status.cluster_protocol},
+          .security = security_of(status, members, settings),
+          .phase = status.phase,
+          .join_stage = status.join_stage,
+          .shut_out = status.shut_out,
+          .uptime_s = static_cast<double>(uptime.count()) / 1000,
+          .health = status.health,
+          .loop_lag_ms = status.loop_lag,
+          .event_index = status.event_index,
+          .faults = status.faults,
+          .descriptors_max = descriptors_max(),
+          .members = {.alive = members.count(MemberState::alive),
+                      .suspect = members.count(MemberState::suspect),
+                      .failed = members.count(MemberState::failed),
+                      .left = members.count(MemberState::left)},
+          .join_tries = join_tries(status),
+          .agreement = agreement_of(agent.groups()),
+          .counters = counters_of(status)};
 }
 
 /// Joined, or alone on purpose: a cluster whose members are started one after the other, each when
@@ -171,9 +126,9 @@ http::Response readiness(const Request& request, AgentPort& agent, const Config&
   }
   const Phase phase = agent.status().phase;
   const std::string missing = reason(agent, config, what ? nullptr : agent.groups());
-  if (missing.empty()) return json_answer(200, {{"status", "ready"}, {"phase", to_text(phase)}});
-  return json_answer(
-      503, {{"error", {{"code", "not-ready"}, {"message", missing}}}, {"phase", to_text(phase)}});
+  if (missing.empty()) return json_answer(api::Ready{.status = "ready", .phase = phase});
+  return json_answer(api::Error{.error = {.code = "not-ready", .message = missing}, .phase = phase},
+                     503);
 }
 
 }  // namespace
@@ -199,10 +154,9 @@ void add_status_routes(http::Router& router, const ApiContext& context) {
   };
 
   add("/v1/status", [&agent, config](const Request&) {
-    return json_answer(
-        200, status_json(agent.status(), agent.members(), agent.groups(), config()->settings));
+    return json_answer(status_of(agent, config()->settings));
   });
-  add("/healthz", [](const Request&) { return json_answer(200, {{"status", "ok"}}); });
+  add("/healthz", [](const Request&) { return json_answer(api::Ready{.status = "ok"}); });
   add("/readyz",
       [&agent, config](const Request& request) { return readiness(request, agent, *config()); },
       {"for"});

@@ -2,11 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/api/api.hpp"
 
+#include <set>
+
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <nlohmann/json.hpp>
 
 #include "agent/api/api_json.hpp"
+#include "api/operations.hpp"
 #include "base/sample_names_test.hpp"
 #include "http/raw_socket_test.hpp"
 #include "http/recording_responder_test.hpp"
@@ -497,7 +500,7 @@ TEST_F(ApiTest, NamesTheFaultAndTheFieldThatAreWrong) {
 
   EXPECT_THAT(refusal(""), HasSubstr("the body is not JSON"));
   EXPECT_THAT(refusal("{}"), HasSubstr("must be an object with faults, freeze or both"));
-  EXPECT_THAT(refusal(R"({"fault":[]})"), HasSubstr("fault: unknown field"));
+  EXPECT_THAT(refusal(R"({"fault":[]})"), HasSubstr("fault: unknown field 'fault'"));
   EXPECT_THAT(refusal(R"({"faults":{}})"), HasSubstr("faults: found {}; allowed: a list"));
   EXPECT_THAT(refusal(R"({"faults":[7]})"), HasSubstr("faults[0]: found 7; allowed: an object"));
   EXPECT_THAT(refusal(R"({"freeze":5})"), HasSubstr("freeze: found 5; allowed: a duration"));
@@ -516,7 +519,7 @@ TEST_F(ApiTest, NamesTheFaultAndTheFieldThatAreWrong) {
   EXPECT_THAT(of_fault(R"("peer":"*","cut":true,"cut":false)"), HasSubstr("cut: given twice"));
   EXPECT_EQ(ask("DELETE", "/v1/faults", {{"peer", "x"}})->status, 400U) << "all would end";
   EXPECT_THAT(of_fault(R"("peer":"*","loss":1)"),
-              HasSubstr("faults[1].loss: unknown field; allowed: peer, direction"));
+              HasSubstr("faults[1].loss: unknown field 'loss'; allowed: peer, direction"));
   EXPECT_FALSE(agent_.fault_plan);
 
   agent_.fault_result = std::unexpected(
@@ -683,6 +686,20 @@ TEST_F(ApiTest, DescribesEveryPath) {
   EXPECT_EQ(rtt["parameters"][1]["name"], "to");
   EXPECT_EQ(ask("GET", "/switches")->status, 404U);
   EXPECT_EQ(ask("GET", "/v1/nothing")->status, 404U);
+}
+
+TEST_F(ApiTest, ServesEveryOperationUnderAnIdOfItsOwn) {
+  const json document = json::parse(ask("GET", "/openapi.json")->body);
+
+  std::set<std::string> ids;
+  for (const json& path : document["paths"]) {
+    for (const json& operation : path) ids.insert(operation.at("operationId").get<std::string>());
+  }
+
+  for (const api::OperationSchema& known : api::operation_schemas()) {
+    if (known.operation.id == api::get_metrics.id) continue;  // this agent counts nothing
+    EXPECT_EQ(ids.erase(std::string(known.operation.id)), 1U) << known.operation.id;
+  }
 }
 
 TEST_F(ApiTest, NamesTheFieldOfTheBodyThatHoldsBadTags) {

@@ -17,18 +17,10 @@ using http::PathValues;
 using http::Request;
 using http::Responder;
 
-/// {"count","views":[…],"consistency","stale_ms"}
-std::string views_json(const std::vector<View>& views,
-                       std::optional<std::chrono::nanoseconds> stale_for) {
-  std::string json = "{\"count\":" + std::to_string(views.size()) + ",\"views\":[";
-  bool is_first = true;
-  for (const View& view : views) {
-    if (!std::exchange(is_first, false)) json += ',';
-    append_view(json, view);
-  }
-  json += ']';
-  append_freshness(json, Consistency::local, stale_for);
-  return json + "}\n";
+http::Response views_answer(const std::vector<View>& views, std::optional<Duration> stale_for) {
+  api::Views list{.count = views.size(), .freshness = freshness_of(Consistency::local, stale_for)};
+  for (const View& view : views) list.views.push_back(api::borrow(view));
+  return json_answer(list);
 }
 
 void list_views(const ApiContext& context, Groups& groups, std::uint64_t since,
@@ -37,9 +29,8 @@ void list_views(const ApiContext& context, Groups& groups, std::uint64_t since,
                        run_later = context.run_later](std::expected<std::vector<View>, Error> all) {
     if (!all) return responder.respond(failure_response(all.error()));
     auto views = std::make_shared<const std::vector<View>>(std::move(*all));
-    run_later([responder, views, stale_for] {
-      responder.respond(http::json_response(200, views_json(*views, stale_for)));
-    });
+    run_later(
+        [responder, views, stale_for] { responder.respond(views_answer(*views, stale_for)); });
   });
 }
 
@@ -66,13 +57,11 @@ void get_current_view(Groups& groups, const Responder& responder) {
               is_none ? Error{ErrorCode::no_quorum, "the cluster has not agreed on a view yet", {}}
                       : group.error()));
         }
-        std::string json;
-        append_view(json, group->view);
-        http::Response response = http::json_response(200, json + "\n");
+        http::Response response = json_answer(group->view);
         // The same view is the same body everywhere; how fresh it is, is each agent's own.
         if (stale_for) {
           std::string stale;
-          append_milliseconds(stale, *stale_for);
+          api::append_milliseconds(stale, *stale_for);
           response.headers.emplace_back("X-Rollcall-Stale-Ms", std::move(stale));
         }
         responder.respond(std::move(response));
@@ -90,13 +79,7 @@ http::Response leader_response(const Groups& groups) {
                                  ", of view " + std::to_string(leader->view),
                              {}});
   }
-  std::string json = "{\"name\":";
-  append_string(json, leader->name);
-  json += ",\"address\":";
-  append_string(json, leader->address);
-  json.append(",\"view\":").append(std::to_string(leader->view));
-  json.append(",\"term\":").append(std::to_string(leader->term)).append("}\n");
-  return http::json_response(200, std::move(json));
+  return json_answer(*leader);
 }
 
 }  // namespace

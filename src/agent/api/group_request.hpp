@@ -2,11 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
 #include <expected>
 #include <string>
-
-#include <nlohmann/json_fwd.hpp>
 
 #include "http/message.hpp"
 #include "http/router.hpp"
@@ -19,13 +16,8 @@ namespace rollcall::agent {
 std::expected<GroupMemberSpec, http::Problem> member_in(const http::Request& request,
                                                         const std::string& id);
 
-/// Whether a command may be what is checked: only its own configuration tells an agent to run one.
-enum class CommandChecks : std::uint8_t { refused, allowed };
-/// The field "check" of an object, if it has one: {"type","target",…}, or "tcp", "tcp://HOST:PORT",
-/// "http", "http://…".
-std::expected<void, http::Problem> read_check(const nlohmann::ordered_json& object,
-                                              GroupCheck& into,
-                                              CommandChecks commands = CommandChecks::refused);
+/// Refuses a check that runs a command: only its own configuration tells an agent to run one.
+std::expected<void, http::Problem> no_command(const GroupCheck& check);
 
 /// Nothing, or an empty object, where a path takes no body.
 std::expected<void, http::Problem> no_body(const http::Request& request);

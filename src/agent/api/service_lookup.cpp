@@ -4,11 +4,8 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iterator>
 #include <set>
 #include <string_view>
-
-#include <nlohmann/json.hpp>
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
@@ -20,7 +17,6 @@ namespace rollcall::agent {
 namespace {
 
 using discovery::Instance;
-using Json = nlohmann::ordered_json;
 
 /// What a name of a label cannot have becomes '_'.
 std::string label_of(std::string text) {
@@ -32,26 +28,43 @@ std::string label_of(std::string text) {
   return text;
 }
 
-/// {"id","service","address","port","tags","meta","health","note","member","state","rtt_ms"}
-Json instance_json(const MemberList& members, const Instance& instance) {
+api::Instance shown_instance(const MemberList& members, const Instance& instance) {
   const auto& [member, service] = instance;
-  Json json = {{"id", service->id},
-               {"service", service->name},
-               {"address", host_of(instance)},
-               {"port", service->port},
-               {"tags", service->tags},
-               {"meta", service->meta},
-               {"health", to_text(service->health)},
-               {"note", service->note},
-               {"member", member->name},
-               {"state", to_text(member->state)},
-               {"rtt_ms", nullptr}};
+  api::Instance shown{.id = service->id,
+                      .service = service->name,
+                      .address = host_of(instance),
+                      .port = service->port,
+                      .tags = service->tags,
+                      .meta = service->meta,
+                      .health = service->health,
+                      .note = service->note,
+                      .member = member->name,
+                      .state = member->state};
   using Milliseconds = std::chrono::duration<double, std::milli>;
   const auto distance = discovery::distance_between(members, members.self(), *member);
   if (distance && member->name != members.self().name) {
-    json["rtt_ms"] = Milliseconds(distance->rtt).count();
+    shown.rtt_ms = Milliseconds(distance->rtt).count();
   }
-  return json;
+  return shown;
+}
+
+api::Entries<std::string> labels_of(const Instance& instance) {
+  const auto& [member, service] = instance;
+  // With a comma on both sides of each, so that ",eu," finds one.
+  std::string tags = ",";
+  for (const std::string& tag : service->tags) tags += tag + ",";
+  api::Entries<std::string> labels = {
+      {"__meta_rollcall_service", service->name},
+      {"__meta_rollcall_id", service->id},
+      {"__meta_rollcall_member", member->name},
+      {"__meta_rollcall_health", std::string(to_text(service->health))},
+      {"__meta_rollcall_tags", tags}};
+  Tags meta;  // two keys can make the same label
+  for (const auto& [key, value] : service->meta) {
+    meta["__meta_rollcall_meta_" + label_of(key)] = value;
+  }
+  labels.insert(labels.end(), meta.begin(), meta.end());
+  return labels;
 }
 
 }  // namespace
@@ -85,21 +98,20 @@ std::expected<ServiceFilter, http::Problem> filter_of(const http::Request& reque
   return filter;
 }
 
-Json look_up(const discovery::Catalog& catalog, const std::string& name,
-             const ServiceFilter& filter) {
+api::Instances look_up(const discovery::Catalog& catalog, const std::string& name,
+                       const ServiceFilter& filter) {
   std::vector<Instance> found = catalog.instances_of(name);
   std::erase_if(found, [&filter](const Instance& one) { return !filter.matches(*one.service); });
   if (!filter.near.empty()) discovery::sort_by_distance(found, catalog.members(), filter.near);
-  Json instances = Json::array();
-  for (const Instance& one : found) instances.push_back(instance_json(catalog.members(), one));
-  return {{"service", name},
-          {"count", instances.size()},
-          {"index", catalog.index_of(name)},
-          {"instances", std::move(instances)}};
+  api::Instances answer{.service = name, .count = found.size(), .index = catalog.index_of(name)};
+  for (const Instance& one : found) {
+    answer.instances.push_back(shown_instance(catalog.members(), one));
+  }
+  return answer;
 }
 
-Json list_services(const discovery::Catalog& catalog) {
-  Json services = Json::array();
+api::ServiceList list_services(const discovery::Catalog& catalog) {
+  api::ServiceList list{.count = catalog.offers().size()};
   for (const auto& [name, offer] : catalog.offers()) {
     std::size_t passing = 0;
     std::set<std::string> tags;
@@ -107,34 +119,18 @@ Json list_services(const discovery::Catalog& catalog) {
       if (one.service->health == Health::passing) ++passing;
       tags.insert(one.service->tags.begin(), one.service->tags.end());
     }
-    services.push_back({{"service", name},
-                        {"count", offer.instances.size()},
-                        {"passing", passing},
-                        {"tags", tags}});
+    list.services.push_back({name, offer.instances.size(), passing, {tags.begin(), tags.end()}});
   }
-  return {{"count", services.size()}, {"services", std::move(services)}};
+  return list;
 }
 
-Json prometheus_targets(const discovery::Catalog& catalog) {
-  Json list = Json::array();
+std::vector<api::PrometheusTarget> prometheus_targets(const discovery::Catalog& catalog) {
+  std::vector<api::PrometheusTarget> list;
   for (const auto& [name, offer] : catalog.offers()) {
     for (const Instance& one : offer.instances) {
-      const auto& [member, service] = one;
-      if (service->port == 0 || service->health == Health::critical) continue;
-      Json labels = {{"__meta_rollcall_service", name},
-                     {"__meta_rollcall_id", service->id},
-                     {"__meta_rollcall_member", member->name},
-                     {"__meta_rollcall_health", to_text(service->health)},
-                     {"__meta_rollcall_tags", ","}};
-      // With a comma on both sides of each, so that ",eu," finds one.
-      for (const std::string& tag : service->tags) {
-        labels["__meta_rollcall_tags"].get_ref<std::string&>() += tag + ",";
-      }
-      for (const auto& [key, value] : service->meta) {
-        labels["__meta_rollcall_meta_" + label_of(key)] = value;
-      }
-      list.push_back({{"targets", {to_text(HostPort{host_of(one), service->port})}},
-                      {"labels", std::move(labels)}});
+      if (one.service->port == 0 || one.service->health == Health::critical) continue;
+      list.push_back({.targets = {to_text(HostPort{host_of(one), one.service->port})},
+                      .labels = labels_of(one)});
     }
   }
   return list;

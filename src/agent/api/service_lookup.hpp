@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include <nlohmann/json_fwd.hpp>
-
+#include "api/types/services.hpp"
 #include "discovery/catalog.hpp"
 #include "http/message.hpp"
 
@@ -26,14 +25,9 @@ struct ServiceFilter {
 std::expected<ServiceFilter, http::Problem> filter_of(const http::Request& request,
                                                       const MemberList& members);
 
-/// {"service","count","index","instances":[…]}
-nlohmann::ordered_json look_up(const discovery::Catalog& catalog, const std::string& name,
-                               const ServiceFilter& filter);
-/// {"count","services":[{"service","count","passing","tags"}]}
-nlohmann::ordered_json list_services(const discovery::Catalog& catalog);
-/// All instances as targets for Prometheus.
-///
-/// Source: prometheus.io, "HTTP SD".
-nlohmann::ordered_json prometheus_targets(const discovery::Catalog& catalog);
+api::Instances look_up(const discovery::Catalog& catalog, const std::string& name,
+                       const ServiceFilter& filter);
+api::ServiceList list_services(const discovery::Catalog& catalog);
+std::vector<api::PrometheusTarget> prometheus_targets(const discovery::Catalog& catalog);
 
 }  // namespace rollcall::agent

@@ -4,8 +4,6 @@
 
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "agent/api/arrival.hpp"
 
 namespace rollcall::agent {
@@ -34,16 +32,15 @@ class ServiceDirectory::Answer {
     const discovery::Catalog& catalog = directory_.now();
     const std::uint64_t index = catalog.index_of(name_);
     if (std::exchange(seen_, index) == index) return true;
-    const nlohmann::ordered_json found = look_up(catalog, name_, filter_);
-    using Handler = nlohmann::ordered_json::error_handler_t;
+    const api::Instances found = look_up(catalog, name_, filter_);
     // What the filter keeps out is no change, nor is a round trip that took longer.
-    nlohmann::ordered_json shown = found["instances"];
-    for (auto& instance : shown) instance.erase("rtt_ms");
-    std::string instances = shown.dump(-1, ' ', false, Handler::replace);
+    std::vector<api::Instance> shown = found.instances;
+    for (api::Instance& instance : shown) instance.rtt_ms.reset();
+    std::string instances = api::to_json(shown);
     if (index_ != 0 && instances == instances_) return true;
     instances_ = std::move(instances);
     index_ = index;
-    text_ = found.dump(-1, ' ', false, Handler::replace);
+    text_ = api::to_json(found);
     return true;
   }
 

@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api/service_json.hpp"
+#include "api/types/services.hpp"
 #include "schema/values.hpp"
 
 namespace rollcall::agent {
@@ -22,11 +22,13 @@ struct JsonForm {
   Json operator()(const schema::PathListField& field) const { return field.at.get(settings); }
   Json operator()(const schema::ServiceListField& field) const {
     Json services = Json::array();
-    for (const Service& service : field.at.get(settings)) {
+    for (Service service : field.at.get(settings)) {
       const Service plain{.name = service.name, .port = service.port};
       const std::string word =
           service.name + (service.port == 0 ? "" : ":" + std::to_string(service.port));
-      services.push_back(service == plain ? Json(word) : service_json(service));
+      const bool is_plain = service == plain;
+      if (service.id == service.name) service.id.clear();
+      services.push_back(is_plain ? Json(word) : Json::parse(api::to_json(service)));
     }
     return services;
   }

@@ -20,21 +20,15 @@ std::string frame_of(std::string_view event, std::uint64_t number, const std::st
 }  // namespace
 
 std::string view_frame(const ViewChange& change) {
-  std::string data;
-  append_view_change(data, change);
-  return frame_of("view", change.view.number, data);
+  return frame_of("view", change.view.number, api::to_json(to_api(change)));
 }
 
 std::string first_frame(const Group& group) {
-  std::string data;
-  append_first_view(data, group);
-  return frame_of("view", group.view.number, data);
+  return frame_of("view", group.view.number, api::to_json(first_view(group)));
 }
 
 std::string reset_frame(const Group& group) {
-  std::string data;
-  append_group(data, group);
-  return frame_of("reset", group.view.number, data);
+  return frame_of("reset", group.view.number, api::to_json(to_api(group)));
 }
 
 void WatchFeed::put(Item item) {

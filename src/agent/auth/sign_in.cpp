@@ -8,6 +8,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/api/api_json.hpp"
+#include "api/types/status.hpp"
 #include "base/address.hpp"
 #include "seal/token.hpp"
 
@@ -223,10 +225,9 @@ std::string SignIn::cookie(std::string_view id, std::chrono::seconds age,
 }
 
 http::Response session_response(bool asks_for_tokens, std::optional<Right> right) {
-  const std::string role =
-      right ? "\"" + std::string(TokenGate::role_text(*right)) + "\"" : std::string("null");
-  return http::json_response(200, "{\"tokens\":" + std::string(asks_for_tokens ? "true" : "false") +
-                                      ",\"role\":" + role + "}\n");
+  api::Session session{.tokens = asks_for_tokens};
+  if (right) session.role = TokenGate::role_text(*right);
+  return json_answer(session);
 }
 
 }  // namespace rollcall::agent

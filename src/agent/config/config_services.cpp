@@ -2,13 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/config/config_services.hpp"
 
-#include <charconv>
-#include <cstdint>
-
 #include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>
 
-#include "agent/api/service_json.hpp"
+#include "api/types/services.hpp"
 #include "base/text.hpp"
 #include "runtime/node/service_facts.hpp"
 
@@ -20,16 +17,6 @@ using Converted = std::expected<Json, std::string>;
 
 /// A service, its check or meta, and their values.
 constexpr int levels_max = 3;
-
-/// Words are text, however they look: a tag 5 is "5". Only these fields are numbers.
-Json scalar_json(const std::string& name, const std::string& text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  const bool is_number = error == std::errc() && end == text.data() + text.size();
-  const bool is_numeric =
-      name == "port" || name == "misses" || name == "successes" || name == "status";
-  return is_number && is_numeric ? Json(number) : Json(text);
-}
 
 Converted to_json(const std::string& name, const YAML::Node& node, int levels);
 
@@ -51,7 +38,7 @@ Converted to_json(const std::string& name, const YAML::Node& node, int levels) {
     return std::unexpected(shown(name) + ": found a value that is nested too deeply");
   }
   if (node.IsNull()) return Json();
-  if (node.IsScalar() && is_utf8(node.Scalar())) return scalar_json(name, node.Scalar());
+  if (node.IsScalar() && is_utf8(node.Scalar())) return Json(node.Scalar());
   if (node.IsMap()) return map_json(node, levels);
   if (!node.IsSequence()) return std::unexpected(shown(name) + ": found bytes that are not UTF-8");
   Json list = Json::array();
@@ -68,9 +55,9 @@ Converted to_json(const std::string& name, const YAML::Node& node, int levels) {
 std::expected<Service, std::string> service_of(const YAML::Node& map) {
   const Converted json = to_json("", map, levels_max);
   if (!json) return std::unexpected(json.error());
-  const auto service = service_in(*json, {}, CommandChecks::allowed);
+  const auto service = api::from_json<Service>(*json, api::Source::configuration);
   if (!service) {
-    const http::Problem& problem = service.error();
+    const FieldProblem& problem = service.error();
     return std::unexpected((problem.field.empty() ? "" : problem.field + ": ") + problem.message);
   }
   // What the agent would object to at its start is said here, where its place is known.

@@ -11,7 +11,7 @@
 
 namespace rollcall::agent {
 
-/// One service of a configuration file, written as a map with the fields of service_in().
+/// One service of a configuration file, written as a map with the fields of Service.
 ///
 /// Errors: half a sentence with what was found and what is allowed.
 std::expected<Service, std::string> service_of(const YAML::Node& map);

@@ -61,6 +61,13 @@ services:
   EXPECT_EQ(again->settings.services, wanted) << dump_yaml(*config);
 }
 
+TEST(ConfigServicesTest, TakesMetaThatIsNamedLikeANumericField) {
+  const auto config = from_text("service: [{name: web, meta: {port: 80}}]\n");
+
+  ASSERT_TRUE(config.has_value()) << to_text(config.error().front());
+  EXPECT_EQ(config->settings.services.front().meta.at("port"), "80");
+}
+
 TEST(ConfigServicesTest, SaysWhichServiceIsWrongAndWhat) {
   EXPECT_THAT(first_problem("service:\n- web:80\n- {name: db, port: x}\n"),
               HasSubstr("agent.yaml:3:3: service: service 2: port: found \"x\"; allowed: a whole"));

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
-#include "agent/api/api_json.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/agreement/stopped_log.hpp"
 #include "runtime/storage/backup.hpp"
@@ -52,19 +51,18 @@ std::expected<AgreedFacts, Error> save_backup(const std::filesystem::path& file,
 std::expected<std::string, Error> backup_json(const std::filesystem::path& file) {
   const auto backup = runtime::read_backup(file);
   if (!backup) return std::unexpected(backup.error());
-  std::string json = "{\"cluster\":";
-  append_string(json, backup->head.cluster);
-  json += ",\"log\":\"" + to_text(backup->head.log) +
-          "\",\"taken\":" + std::to_string(backup->head.taken.count()) + ",\"groups\":[";
+  std::vector<Group> groups;
   for (const auto& [name, group] : backup->registry.groups()) {
-    Group shown{.view = runtime::to_public(group.view()), .members = {}};
+    groups.push_back({.view = runtime::to_public(group.view()), .members = {}});
     for (const auto& [standing, member] : group.members()) {
-      shown.members.push_back(runtime::to_public(member, name, backup->registry));
+      groups.back().members.push_back(runtime::to_public(member, name, backup->registry));
     }
-    if (json.back() != '[') json += ',';
-    append_group(json, shown);
   }
-  return json + "]}";
+  api::BackupContents contents{.cluster = backup->head.cluster,
+                               .log = to_text(backup->head.log),
+                               .taken = backup->head.taken.count()};
+  for (const Group& group : groups) contents.groups.push_back(to_api(group));
+  return api::to_json(contents);
 }
 
 std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& file,

@@ -12,7 +12,6 @@
 #include <string_view>
 #include <utility>
 
-#include <nlohmann/json.hpp>
 #include <sys/eventfd.h>
 
 #include "agent/api/api_json.hpp"
@@ -123,8 +122,7 @@ class EventHandlers::Handler {
     for (const auto& event : batch.events) {
       since_ = event->index;
       if (!trigger_.wants(*event)) continue;
-      append_event(lines, *event);
-      lines += '\n';
+      lines += api::to_json(to_api(*event)) + '\n';
     }
     if (batch.events.size() == events_at_once) wake();
     return lines;
@@ -137,14 +135,13 @@ class EventHandlers::Handler {
     index_ = catalog_.index_of(trigger_.service);
     if (index_ == told_ || !catalog_.is_inside()) return {};
     const auto found = look_up(catalog_, trigger_.service, {});
-    using Dump = nlohmann::ordered_json::error_handler_t;
     // Why one is as it is, and how far away, is nothing to act upon.
-    auto servers = found["instances"];
+    auto servers = found.instances;
     for (auto& one : servers) {
-      one.erase("note");
-      one.erase("rtt_ms");
+      one.note.clear();
+      one.rtt_ms.reset();
     }
-    servers_ = servers.dump(-1, ' ', false, Dump::replace);
+    servers_ = api::to_json(servers);
     // What has failed with these servers is not to be tried again yet.
     const bool is_pausing = retry_at_ != HandlerClock::time_point::max();
     if (is_pausing && servers_ == failed_servers_) return {};
@@ -152,7 +149,7 @@ class EventHandlers::Handler {
       told_ = index_;
       return {};
     }
-    return found.dump(-1, ' ', false, Dump::replace) + "\n";
+    return api::to_json(found) + "\n";
   }
 
   /// Several events are a list.

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "agent/api/api_json.hpp"
+#include "api/types/queries.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -14,14 +14,11 @@ constexpr std::size_t entry_bytes_max = FoundLines::part_bytes - 64;
 /// Of a text or a path: even if each byte becomes six, both fit into an entry.
 constexpr std::size_t always_fits = 1000;
 
-/// {"file","line","text","cut"}; there may be a million of them.
 std::string line_entry(const std::string& file, const LogScan::Line& line, std::size_t bytes_max) {
-  std::string entry = "{\"file\":";
-  append_string(entry, file);
-  if (line.number > 0) entry += ",\"line\":" + std::to_string(line.number);
-  entry += ",\"text\":";
-  append_string(entry, line.text.substr(0, bytes_max));
-  return entry + (line.text.size() > bytes_max ? ",\"cut\":true}" : "}");
+  return api::to_json(api::FoundLine{.file = file,
+                                     .line = line.number,
+                                     .text = std::string(line.text.substr(0, bytes_max)),
+                                     .cut = line.text.size() > bytes_max});
 }
 
 }  // namespace
@@ -35,9 +32,7 @@ bool FoundLines::add_line(const std::string& file, const LogScan::Line& line) {
 }
 
 bool FoundLines::add_count(const std::string& file, std::uint64_t count) {
-  std::string entry = "{\"file\":";
-  append_string(entry, file);
-  return add("counts", entry + ",\"count\":" + std::to_string(count) + "}");
+  return add("counts", api::to_json(api::FoundCount{file, count}));
 }
 
 bool FoundLines::add(std::string_view kind, const std::string& entry) {

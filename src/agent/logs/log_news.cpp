@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/logs/whole_json.hpp"
+#include "api/types/queries.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -24,12 +25,13 @@ std::string with_member(const std::string& member, const std::string& part) {
 }
 
 std::string answer_text(const QueryAnswer& answer) {
-  const std::string head = "{\"member\":" + whole_json(answer.member) + ",\"state\":\"" +
-                           std::string(to_text(answer.state)) + "\"";
+  api::LogAnswer shown{.member = answer.member, .state = answer.state};
   if (answer.state == AnswerState::answered) {
-    return head + ",\"result\":" + (is_object(answer.text) ? answer.text : "{}") + "}";
+    shown.result = api::RawJson{is_object(answer.text) ? answer.text : "{}"};
+  } else {
+    shown.reason = answer.text;
   }
-  return head + ",\"reason\":" + whole_json(answer.text) + "}";
+  return api::to_json(shown);
 }
 
 }  // namespace
@@ -97,9 +99,8 @@ http::StreamState LogSource::fill(std::string& out, std::size_t bytes) {
   }
   const auto asked = news_->final_word();
   if (!asked) return out.size() < bytes ? http::StreamState::waiting : http::StreamState::more;
-  Json end = {{"asked", asked->value_or(0)}, {"answered", answered_}};
-  if (!*asked) end["error"] = asked->error().message;
-  http::append_frame(out, {.event = "end", .id = {}, .data = whole_json(end)});
+  const api::QueryEnd end{asked->value_or(0), answered_, *asked ? "" : asked->error().message};
+  http::append_frame(out, {.event = "end", .id = {}, .data = api::to_json(end)});
   return http::StreamState::ended;
 }
 

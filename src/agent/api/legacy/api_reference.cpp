@@ -4,6 +4,7 @@
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "api/types/legacy.hpp"
 
 /// The paths of older systems, so that their users' scripts go on working.
 namespace rollcall::agent {
@@ -15,37 +16,35 @@ using http::Responder;
 
 enum class Only : std::uint8_t { all, suspects };
 
-/// A JSON array of members in the older form.
-std::string reference_list(const MemberList& members, Only only, std::size_t& count) {
-  std::string json = "[";
-  count = 0;
+/// "10.0.0.1:7420@" and the life's id.
+std::string reference_id(const Member& member) {
+  return member.address + "@" + member.id;
+}
+
+std::vector<api::LegacyMember> reference_list(const MemberList& members, Only only) {
+  std::vector<api::LegacyMember> list;
   for (const Member& member : members) {
     if (only == Only::suspects && member.state != MemberState::suspect) continue;
-    if (count++ > 0) json += ',';
-    append_reference_member(json, member);
+    list.push_back({.id = reference_id(member),
+                    .incarnation = member.incarnation,
+                    .state = member.state,
+                    .last_update = reference_time_text(member.since)});
   }
-  return json + "]";
+  return list;
 }
 
-std::string list_mem(const AgentPort& agent) {
-  std::size_t count = 0;
-  const std::string list = reference_list(agent.members(), Only::all, count);
-  return "{\"members\":" + list + ",\"count\":" + std::to_string(count) + "}\n";
-}
-
-/// The older field, then all of the member as /v1/self has it.
-std::string list_self(const AgentPort& agent) {
+http::Response list_mem(const AgentPort& agent) {
   const MemberList members = agent.members();
-  std::string member;
-  append_member(member, members.self());
-  std::string json = "{\"self_id\":";
-  append_string(json, reference_id(members.self()));
-  return json + "," + member.substr(1) + "\n";
+  return json_answer(api::LegacyMemberList{reference_list(members, Only::all), members.size()});
 }
 
-std::string display_suspects(const AgentPort& agent) {
-  std::size_t count = 0;
-  return reference_list(agent.members(), Only::suspects, count) + "\n";
+http::Response list_self(const AgentPort& agent) {
+  const MemberList members = agent.members();
+  return json_answer(api::LegacySelf{reference_id(members.self()), api::borrow(members.self())});
+}
+
+http::Response display_suspects(const AgentPort& agent) {
+  return json_answer(reference_list(agent.members(), Only::suspects));
 }
 
 void join_introducer(const ApiContext& context, const Request& request,
@@ -76,12 +75,12 @@ void add_older_change(http::Router& router, const ApiContext& context, std::stri
 
 void add_reference_routes(http::Router& router, const ApiContext& context) {
   AgentPort& agent = context.agent;
-  const auto read = [&router](std::string_view pattern, auto text) {
+  const auto read = [&router](std::string_view pattern, auto answer) {
     router.add({.method = "GET",
                 .pattern = pattern,
-                .handler = [text = std::move(text)](const Request&, const PathValues&,
-                                                    const Responder& responder) {
-                  responder.respond(http::json_response(200, text()));
+                .handler = [answer = std::move(answer)](const Request&, const PathValues&,
+                                                        const Responder& responder) {
+                  responder.respond(answer());
                 }});
   };
   read("/list_mem", [&agent] { return list_mem(agent); });

@@ -7,6 +7,7 @@
 #include "agent/api/api_json.hpp"
 #include "agent/api/api_settings.hpp"
 #include "agent/config/config_file.hpp"
+#include "api/types/legacy.hpp"
 #include "base/text.hpp"
 
 /// Settings as older systems ask for them: /switch, /set, /get and /display_protocol.
@@ -100,13 +101,16 @@ WantedChange read_switch(const Request& request) {
   return read_switch_body(*body);
 }
 
-Json switch_json(const SettingsInForce& now) {
-  const bool suspicion = now.settings.suspicion;
-  return {{"protocol", to_text(now.settings.detector)},
-          {"suspicion", suspicion ? "enabled" : "disabled"},
-          {"suspicion_time", suspicion ? suspicion_time_text(now.settings) : "0s"},
-          {"new_version", now.version.number},
-          {"effective", settings_json(now.settings)}};
+api::LegacyProtocol legacy_protocol(const ClusterSettings& settings) {
+  return {.protocol = settings.detector, .suspicion = suspicion_of(settings)};
+}
+
+std::string switch_json(const SettingsInForce& now) {
+  return api::to_json(api::LegacySwitch{
+      .protocol = legacy_protocol(now.settings),
+      .suspicion_time = now.settings.suspicion ? suspicion_time_text(now.settings) : "0s",
+      .new_version = now.version.number,
+      .effective = settings_json(now.settings)});
 }
 
 void switch_and_answer(const ApiContext& context, const Request& request,
@@ -154,7 +158,7 @@ SettingsChange change_in(const Config& config, const ClusterSettings& now) {
 
 http::Response whole_config(const ApiContext& context) {
   const auto now = context.agent.settings();
-  return settings_response(config_json(config_in_force(context, *now)), *now);
+  return settings_response(config_text(config_in_force(context, *now)), *now);
 }
 
 void reload_and_answer(const ApiContext& context, const Request& request,
@@ -180,15 +184,10 @@ void reload_and_answer(const ApiContext& context, const Request& request,
       return responder.respond(refused ? *refused : whole_config(context));
     }
     const auto answer = [context](const SettingsInForce& now) {
-      return config_json(config_in_force(context, now));
+      return config_text(config_in_force(context, now));
     };
     change_and_answer(context, change, answer, responder);
   });
-}
-
-std::string display_protocol(const ClusterSettings& settings) {
-  return "{\"protocol\":\"" + std::string(to_text(settings.detector)) + "\",\"suspicion\":\"" +
-         (settings.suspicion ? "enabled" : "disabled") + "\"}\n";
 }
 
 }  // namespace
@@ -197,8 +196,7 @@ void add_switch_routes(http::Router& router, const ApiContext& context) {
   router.add({.method = "GET",
               .pattern = "/display_protocol",
               .handler = [context](const Request&, const PathValues&, const Responder& responder) {
-                responder.respond(
-                    http::json_response(200, display_protocol(context.agent.settings()->settings)));
+                responder.respond(json_answer(legacy_protocol(context.agent.settings()->settings)));
               }});
   router.add(
       {.method = "GET",
@@ -206,7 +204,7 @@ void add_switch_routes(http::Router& router, const ApiContext& context) {
        .handler = [context](const Request& request, const PathValues&, const Responder& responder) {
          const auto now = context.agent.settings();
          responder.respond(
-             settings_response(config_json(config_shown_to(request, context, *now)), *now));
+             settings_response(config_text(config_shown_to(request, context, *now)), *now));
        }});
   add_older_change(
       router, context, "/switch", {"mechanism", "suspicion", "scope"},
