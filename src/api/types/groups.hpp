@@ -34,6 +34,8 @@ inline constexpr auto omit_if<&View::members> =
 
 template <>
 inline constexpr bool is_sparse<GroupMemberSpec> = true;
+ROLLCALL_API_FIELD(GroupMemberSpec::meta,
+                   .allowed = R"(an object whose values are text, as {"role":"db"})");
 
 /// The age of an agent's copy. That of a linearizable read is written as a plain 0.
 struct Staleness {
@@ -144,7 +146,7 @@ struct Voters {
   std::uint64_t voters = 0;
 };
 BOOST_DESCRIBE_STRUCT(Voters, (), (voters));
-ROLLCALL_API_FIELD(Voters::voters, .help = "1, 3 or 5.", .allowed = "1, 3 or 5",
+ROLLCALL_API_FIELD(Voters::voters, .help = "1, 3 or 5.", .allowed = "1, 3 or 5 voters",
                    .is_required = true);
 
 /// What `rollcall backup --show` prints.

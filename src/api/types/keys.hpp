@@ -23,8 +23,10 @@ namespace rollcall::api {
 ROLLCALL_API_FIELD(MemberKeys::member, .name = "name");
 ROLLCALL_API_FIELD(KeyChange::step, .allowed = "add or use; DELETE removes a key");
 ROLLCALL_API_FIELD(KeyChange::key, .if_default = Default::omitted);
-ROLLCALL_API_FIELD(KeyChange::cut_off, .if_default = Default::omitted);
-ROLLCALL_API_FIELD(KeyChange::expel, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(KeyChange::cut_off, .allowed = "a list of members' names",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(KeyChange::expel, .allowed = "a list of members' names",
+                   .if_default = Default::omitted);
 
 struct Keys {
   std::vector<std::string> keys = {};
