@@ -7,7 +7,7 @@
 
 #include "api/types/services.hpp"
 #include "base/text.hpp"
-#include "runtime/node/service_facts.hpp"
+#include "runtime/node/service_rules.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -11,10 +11,10 @@ namespace rollcall::core {
 
 enum class Topic : std::uint8_t {
   tags = 1,        // those of a member's tags that its record has no room for (facts/tags.hpp)
-  keys = 2,        // which keys a member has, and changes of them (runtime/node/key_keeper.hpp)
-  services = 3,    // what a member offers to others (runtime/node/service_facts.hpp)
-  events = 4,      // what its programs have told all others lately (runtime/node/user_events.hpp)
-  coordinates = 5  // where in the network a member is (runtime/node/surveyor.hpp)
+  keys = 2,        // which keys a member has, and changes of them (member/keys)
+  services = 3,    // what a member offers to others (member/services)
+  events = 4,      // what its programs have told all others lately (member/events)
+  coordinates = 5  // where in the network a member is (member/coordinates)
 };
 
 struct TopicRules {

@@ -8,7 +8,7 @@
 #include "registry/limits.hpp"
 #include "registry/rules.hpp"
 #include "runtime/network/client_target.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

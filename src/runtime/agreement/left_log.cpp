@@ -9,7 +9,7 @@
 #include "runtime/storage/backup.hpp"
 #include "runtime/storage/durable_file.hpp"
 #include "runtime/storage/whole_log.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -9,8 +9,8 @@
 #include "consensus/replica/log_rank.hpp"
 #include "registry/commands.hpp"
 #include "runtime/agreement/vote_probe.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/random_seed.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -9,8 +9,8 @@
 
 #include "member/log/system_tags.hpp"
 #include "runtime/network/exchanges.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/random_seed.hpp"
+#include "schema/errors.hpp"
 #include "wire/datagram.hpp"
 #include "wire/stream.hpp"
 #include "wire/tags.hpp"

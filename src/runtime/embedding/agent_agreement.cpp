@@ -12,8 +12,8 @@
 #include "runtime/etcd/etcd_log.hpp"
 #include "runtime/storage/backup.hpp"
 #include "runtime/system/clock.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/random_seed.hpp"
+#include "schema/errors.hpp"
 #include "wire/datagram.hpp"
 
 namespace rollcall::runtime {

@@ -17,8 +17,8 @@
 #include "runtime/node/settings_conversion.hpp"
 #include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/store.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/random_seed.hpp"
+#include "schema/errors.hpp"
 #include "wire/messages.hpp"
 
 namespace rollcall {

@@ -16,9 +16,9 @@
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/network/resolver.hpp"
 #include "runtime/node/hosts_file.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/key_file.hpp"
 #include "schema/cluster.hpp"
+#include "schema/errors.hpp"
 #include "schema/values.hpp"
 
 namespace rollcall::runtime {

@@ -13,7 +13,7 @@
 #include "core/config.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/options.hpp"
-#include "runtime/node/service_facts.hpp"
+#include "runtime/node/service_rules.hpp"
 #include "seal/identity.hpp"
 #include "seal/key_ring.hpp"
 

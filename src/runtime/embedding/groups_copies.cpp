@@ -7,7 +7,7 @@
 
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_impl.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -9,7 +9,7 @@
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_copies.hpp"
 #include "runtime/system/clock.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

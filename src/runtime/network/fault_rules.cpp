@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "base/text.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall {
 

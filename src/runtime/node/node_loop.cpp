@@ -8,7 +8,7 @@
 #include <sys/resource.h>
 
 #include "runtime/node/member_report.hpp"
-#include "runtime/node/service_facts.hpp"
+#include "runtime/node/service_rules.hpp"
 #include "runtime/node/settings_conversion.hpp"
 #include "schema/errors.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "runtime/system/errors.hpp"
 #include "runtime/system/os_error.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -11,9 +11,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "runtime/system/errors.hpp"
 #include "runtime/system/os_error.hpp"
 #include "runtime/system/unique_fd.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -13,8 +13,8 @@
 #include "base/check.hpp"
 #include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/raft_store_parts.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/os_error.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -13,8 +13,8 @@
 #include <sys/file.h>
 
 #include "runtime/storage/kept_settings.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/os_error.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "runtime/storage/backup.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -12,9 +12,9 @@
 #include <unistd.h>
 
 #include "base/written_text.hpp"
-#include "runtime/system/errors.hpp"
 #include "runtime/system/os_error.hpp"
 #include "runtime/system/unique_fd.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "runtime/node/service_facts.hpp"
+#include "runtime/node/service_rules.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/network/client_target.hpp"
-#include "runtime/system/errors.hpp"
+#include "schema/errors.hpp"
 #include "wire/versions.hpp"
 
 namespace rollcall::runtime {

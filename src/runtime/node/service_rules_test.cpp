@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "runtime/node/service_facts.hpp"
+#include "runtime/node/service_rules.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,5 +1,0 @@
-// SPDX-FileCopyrightText: The rollcall authors
-// SPDX-License-Identifier: Apache-2.0
-#pragma once
-
-#include "schema/errors.hpp"
