@@ -229,6 +229,7 @@ class Agent {
   /// then apply. If `expected` is given and another version applies, nothing changes
   /// (version_mismatch); without an origin, only the version number is compared. Waits only for
   /// this member; the others follow within moments.
+  /// Errors: storage or timeout, if a change for the cluster is in effect but not stored.
   std::expected<SettingsInForce, Error> change_settings(
       const SettingsChange& change, SettingsScope scope = SettingsScope::cluster,
       const std::optional<SettingsVersion>& expected = std::nullopt);
@@ -242,7 +243,8 @@ class Agent {
   [[nodiscard]] std::expected<KeyReport, Error> keys() const;
   /// Performs one step of a key change on all members: on this one immediately, on the others
   /// within moments. keys() shows the progress.
-  /// Errors: not_allowed, if the step would cut members off; the message names them.
+  /// Errors: not_allowed, if the step would cut members off; the message names them. storage or
+  /// timeout, if it is in effect but not in this member's key file or data directory.
   std::expected<KeyReport, Error> change_keys(const KeyChange& change);
   using KeysCallback = std::function<void(std::expected<KeyReport, Error>)>;
   void keys(KeysCallback done) const;

@@ -10,6 +10,7 @@
 #include "api/types/status.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
+#include "member/readiness.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -92,23 +93,12 @@ api::Status status_of(const AgentPort& agent, const Settings& settings) {
           .counters = counters_of(status)};
 }
 
-/// Joined, or alone on purpose: a cluster whose members are started one after the other, each when
-/// the one before is ready, would never get beyond the first.
-bool is_member(Phase phase, const Settings& settings) {
-  const bool begins = settings.agreement.is_introducer || settings.agreement.bootstrap_expect > 0;
-  return phase == Phase::joined || (phase == Phase::alone && begins);
-}
-
 /// Why this member is not ready; empty: it is.
 std::string what_is_missing(const Status& status, const Config& config, const Groups* groups) {
-  if (status.shut_out) {
-    return "this member is not in the cluster: the members to join have another key, or require "
-           "another identity; its log says which";
-  }
-  if (!is_member(status.phase, config.settings)) {
-    return "this member is not in the cluster: its phase is " + std::string(to_text(status.phase));
-  }
-  return groups == nullptr ? std::string() : groups->status().unready;
+  const AgreementOptions& agreement = config.settings.agreement;
+  const std::string why = member::why_not_in_cluster(
+      status.phase, status.shut_out, agreement.is_introducer || agreement.bootstrap_expect > 0);
+  return !why.empty() || groups == nullptr ? why : groups->status().unready;
 }
 
 std::string reason(const AgentPort& agent, const Config& config, const Groups* groups) {

@@ -7,6 +7,7 @@
 #include <cstdint>
 
 #include "agent/api/agent_port.hpp"
+#include "member/readiness.hpp"
 
 namespace rollcall::agent {
 
@@ -18,10 +19,6 @@ namespace rollcall::agent {
 class Arrival {
  public:
   using Clock = std::chrono::steady_clock;
-  /// After it was in the cluster.
-  static constexpr std::chrono::seconds listen_time{1};
-  /// After its start, whatever has come of that: it may be the first, or alone.
-  static constexpr std::chrono::seconds longest{3};
 
   explicit Arrival(const AgentPort& agent) : agent_(agent), begun_(Clock::now()) {}
 
@@ -33,9 +30,8 @@ class Arrival {
     std::int64_t since = 0;
     // The first caller records it.
     if (has_joined && placed_.compare_exchange_strong(since, ticks)) since = ticks;
-    const bool has_listened =
-        has_joined && Clock::duration(ticks - since) >= Clock::duration(listen_time);
-    if (has_listened || now - begun_ >= longest) is_over_ = true;
+    const auto since_joined = has_joined ? std::optional(Duration(ticks - since)) : std::nullopt;
+    if (member::may_answer_lookups(now - begun_, since_joined)) is_over_ = true;
     return is_over_;
   }
 

@@ -106,7 +106,7 @@ void ServiceDirectory::answer(const http::Responder& responder, MakeResponse mak
   };
   if (is_complete()) return responder.respond(make(now()));
   responder.wait({.answer = std::make_unique<Complete>(*this, std::move(make)),
-                  .until = Arrival::Clock::now() + Arrival::longest});
+                  .until = Arrival::Clock::now() + member::lookup_delay_max});
 }
 
 std::unique_ptr<http::StreamSource> ServiceDirectory::watch(const std::string& name,
