@@ -182,6 +182,23 @@ Error error_of_status(registry::Status status, const std::string& group, const s
   return unknown_client(group, id);
 }
 
+std::optional<Error> problem_with_answers(const GroupCheck& check) {
+  constexpr std::uint16_t successes_max = 100;
+  constexpr std::uint16_t status_min = 200;
+  constexpr std::uint16_t status_max = 599;
+  if (check.successes < 1 || check.successes > successes_max) {
+    return invalid_option("check.successes",
+                          "found " + std::to_string(check.successes) + "; allowed: 1 to 100");
+  }
+  if (check.status == 0) return std::nullopt;
+  if (check.type != CheckType::http) {
+    return invalid_option("check.status", "only a check by HTTP has a status");
+  }
+  if (check.status >= status_min && check.status <= status_max) return std::nullopt;
+  return invalid_option("check.status",
+                        "found " + std::to_string(check.status) + "; allowed: 200 to 599");
+}
+
 }  // namespace
 
 std::expected<registry::Join, Error> checked_join(const std::string& group,
@@ -206,6 +223,18 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
     return std::unexpected(std::move(*error));
   }
   return join;
+}
+
+std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
+                                                            const std::string& address,
+                                                            Duration ttl) {
+  if (auto problem = problem_with_answers(check)) return std::unexpected(std::move(*problem));
+  check.successes = 1;
+  check.status = 0;
+  const auto join =
+      checked_join("services", {.id = "service", .address = address, .ttl = ttl, .check = check});
+  if (!join) return std::unexpected(join.error());
+  return join->member.check;
 }
 
 std::expected<void, Error> check_client(const std::string& group, const std::string& id) {

@@ -18,6 +18,11 @@ namespace rollcall::runtime {
 ///         is given back keeps every rule of the registry.
 std::expected<registry::Join, Error> checked_join(const std::string& group,
                                                   const GroupMemberSpec& member);
+/// The same rules for the check of a service at `address`. It may also have the fields that only
+/// services have, which the result lacks.
+std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
+                                                            const std::string& address,
+                                                            Duration ttl);
 /// Whether these may name a group of clients and one of them.
 std::expected<void, Error> check_client(const std::string& group, const std::string& id);
 /// As check_client(), and the group `cluster` too.

@@ -47,30 +47,10 @@ bool is_host(const std::string& text) {
   });
 }
 
-std::optional<Error> problem_with_answers(const GroupCheck& check) {
-  constexpr std::uint16_t successes_max = 100;
-  constexpr std::uint16_t status_min = 200;
-  constexpr std::uint16_t status_max = 599;
-  if (check.successes < 1 || check.successes > successes_max) {
-    return invalid_option("check.successes",
-                          "found " + std::to_string(check.successes) + "; allowed: 1 to 100");
-  }
-  if (check.status == 0) return std::nullopt;
-  if (check.type != CheckType::http) {
-    return invalid_option("check.status", "only a check by HTTP has a status");
-  }
-  if (check.status >= status_min && check.status <= status_max) return std::nullopt;
-  return invalid_option("check.status",
-                        "found " + std::to_string(check.status) + "; allowed: 200 to 599");
-}
-
 /// As those of clients of groups are, and commands besides.
 std::optional<Error> problem_with_check(const Service& service) {
   const bool is_command = service.check.type == CheckType::command;
   GroupCheck check = service.check;
-  if (auto problem = problem_with_answers(check)) return problem;
-  check.successes = 1;
-  check.status = 0;
   if (is_command) {
     if (check.target.empty() || check.target.size() > command_bytes_max) {
       return invalid_option("check.target",
@@ -79,9 +59,8 @@ std::optional<Error> problem_with_check(const Service& service) {
     check.type = CheckType::tcp;
     check.target = "command:1";
   }
-  const auto join = checked_join(
-      "services", {.id = "service", .address = "service:1", .ttl = service.ttl, .check = check});
-  if (!join) return join.error();
+  const auto checked = checked_service_check(check, "service:1", service.ttl);
+  if (!checked) return checked.error();
   if (service.check.type == CheckType::none) return std::nullopt;
   if (service.ttl > Duration::zero()) {
     return invalid_option("ttl", "it cannot be combined with a check; give only one of them");
@@ -145,13 +124,9 @@ std::expected<Service, Error> checked_service(Service service) {
 std::optional<ClientTarget> target_of(const Service& service, const Address& member) {
   if (service.check.type == CheckType::command) return ClientTarget();
   const std::string host = service.address.empty() ? ip_text(member) : service.address;
-  GroupCheck check = service.check;
-  check.successes = 1;
-  check.status = 0;
-  const auto join = checked_join(
-      "services",
-      {.id = "service", .address = to_text(HostPort{host, service.port}), .check = check});
-  auto target = join ? parse_target(join->member.check) : std::nullopt;
+  const auto check =
+      checked_service_check(service.check, to_text(HostPort{host, service.port}), {});
+  auto target = check ? parse_target(*check) : std::nullopt;
   if (target) target->status = service.check.status;
   return target;
 }
