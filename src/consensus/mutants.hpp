@@ -20,7 +20,7 @@ enum class Mutant : std::uint8_t {
 };
 
 /// Mistakes about who begins a log, who votes, and when an update may go on: a cluster that runs
-/// undisturbed shows none of them, ordinary life does (replica_life_test.hpp).
+/// undisturbed shows none of them, ordinary life does (tests/simulation/voter_lives_test.hpp).
 enum class LifeMutant : std::uint8_t {
   none,
   begins_unheard,    // a founder does not look for a log before it begins one

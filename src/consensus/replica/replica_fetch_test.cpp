@@ -48,6 +48,8 @@ class Driven {
   std::vector<std::uint64_t> given;     // indexes of commands
   std::vector<std::uint64_t> restored;  // indexes of snapshots
 
+  std::vector<LogRefusal> refused;  // of proposals and reads
+
   Replica& replica() { return *replica_; }
   void hear(const std::string& from, Frame frame) {
     replica_->on_frame(from, std::move(frame), now, effects_);
@@ -62,8 +64,12 @@ class Driven {
     }
     now = end;
   }
-  void propose() {
-    replica_->propose(ProposalToken{1}, ByteVector(1), now, effects_);
+  void propose(std::size_t bytes = 1) {
+    replica_->propose(ProposalToken{1}, ByteVector(bytes), now, effects_);
+    settle();
+  }
+  void read() {
+    replica_->read(ReadToken{1}, now, effects_);
     settle();
   }
   /// The only frame since the last one of these.
@@ -93,6 +99,8 @@ class Driven {
   void note(const LogEvent& event) {
     if (const auto* one = std::get_if<Committed>(&event)) given.push_back(one->index);
     if (const auto* one = std::get_if<Restored>(&event)) restored.push_back(one->index);
+    if (const auto* one = std::get_if<ProposalRefused>(&event)) refused.push_back(one->why);
+    if (const auto* one = std::get_if<ReadFailed>(&event)) refused.push_back(one->why);
   }
 
   std::optional<Replica> replica_;
@@ -207,6 +215,49 @@ TEST(ReplicaFollowTest, TakesNothingOfAnotherLog) {
   follower.hear(voter, other);
   EXPECT_EQ(follower.given, (std::vector<std::uint64_t>{1}));
   EXPECT_EQ(follower.replica().counters().frames_of_another_log, 1U);
+}
+
+TEST(ReplicaFollowTest, RefusesAtOnceWithoutALeader) {
+  Driven follower(0);
+
+  follower.propose();
+  follower.read();
+
+  EXPECT_EQ(follower.refused, (std::vector{LogRefusal::no_leader, LogRefusal::no_leader}));
+}
+
+TEST(ReplicaFollowTest, RefusesWhatIsTooLargeOrTheLeaderRefusesOrNobodyAnswers) {
+  Driven follower(0);
+  std::string voter;
+  const auto fetch = follower.only<Fetch>(&voter);
+  follower.hear(voter, reply_to(fetch, 1, {}));
+
+  follower.propose(raft::Config::payload_bytes_max + 1);
+  follower.hear("b"_host, ProposeRefused{ProposalToken{7}, LogRefusal::overloaded});
+  follower.read();
+  EXPECT_EQ(follower.refused, (std::vector{LogRefusal::too_large, LogRefusal::overloaded}));
+
+  follower.wait(ReplicaConfig().forward_timeout);
+  EXPECT_EQ(follower.refused.size(), 3U);
+}
+
+TEST(ReplicaFollowTest, ForgetsALeaderThatOnlyOtherFollowersSpeakOf) {
+  Driven follower(0);
+  std::string source;
+  auto fetch = follower.only<Fetch>(&source);
+  follower.hear(source, reply_to(fetch, 1, {command(1)}));
+  ASSERT_EQ(follower.replica().status(follower.now).leader, "b"_host);
+
+  for (int i = 0; i < 1000; ++i) {
+    follower.wait(10ms);
+    if (follower.sent.empty()) continue;
+    fetch = follower.only<Fetch>(&source);
+    FetchReply hearsay = reply_to(fetch, 1, {});
+    hearsay.what = FetchElsewhere{};
+    follower.hear(source, hearsay);
+  }
+
+  EXPECT_EQ(follower.replica().status(follower.now).leader, "");
 }
 
 // --- the voter -----------------------------------------------------------------------------------

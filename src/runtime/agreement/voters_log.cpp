@@ -15,9 +15,6 @@ namespace {
 
 /// A timer later than this means that more may have arrived than it knows of.
 constexpr Duration late_timer = std::chrono::milliseconds(50);
-/// How long a member that leaves waits for another to lead, and for another to vote in its place.
-constexpr Duration hand_over_max = std::chrono::seconds(1);
-constexpr Duration replacement_max = std::chrono::seconds(3);
 /// After its own snapshot could not be read.
 constexpr Duration read_again_after = std::chrono::seconds(1);
 /// After another took its place: until the replica knows.
@@ -131,8 +128,7 @@ void VotersLogImpl::read(consensus::ReadToken token) {
 
 void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::function<void()> done) {
   when_left_ = std::move(done);
-  const bool is_for_good = departure == consensus::Departure::leave;
-  leaves_at_ = current_instant() + (is_for_good ? replacement_max : hand_over_max);
+  leaves_at_ = current_instant() + member::hand_over_time(departure);
   drive([&](Instant now) { replica_.prepare_to_leave(now, effects_, departure); });
 }
 

@@ -79,6 +79,8 @@ void LogProcess::give_events() {
       around_.observer.on_restored(around_.run, *restored);
     } else if (const auto* const leadership = std::get_if<consensus::Leadership>(&event)) {
       around_.observer.on_leadership(around_.run, *leadership);
+    } else if (const auto* const met = std::get_if<consensus::MetLog>(&event)) {
+      met_logs_.insert(met->log);
     } else if (const auto* const ended = std::get_if<consensus::Ended>(&event)) {
       around_.on_ended(*ended);
       continue;
@@ -151,9 +153,16 @@ void LogProcess::on_unreachable(const std::string& peer) {
   });
 }
 
-void LogProcess::prepare_to_leave() {
-  give([this] {
-    to_replica([this](auto now, auto& effects) { replica_.prepare_to_leave(now, effects); });
+void LogProcess::prepare_to_leave(consensus::Departure departure) {
+  give([this, departure] {
+    to_replica(
+        [&](auto now, auto& effects) { replica_.prepare_to_leave(now, effects, departure); });
+  });
+}
+
+void LogProcess::want_voters(std::uint8_t wanted) {
+  give([this, wanted] {
+    to_replica([&](auto now, auto& effects) { replica_.want_voters(wanted, now, effects); });
   });
 }
 

@@ -60,7 +60,8 @@ class LogProcess : public std::enable_shared_from_this<LogProcess> {
   void on_peers(const consensus::Peers& peers);
   void on_frame(const std::string& from, consensus::Frame frame);
   void on_unreachable(const std::string& peer);
-  void prepare_to_leave();
+  void prepare_to_leave(consensus::Departure departure);
+  void want_voters(std::uint8_t wanted);
   void pause();
   void resume();
 
@@ -76,6 +77,9 @@ class LogProcess : public std::enable_shared_from_this<LogProcess> {
   [[nodiscard]] const consensus::Leadership& leadership() const { return agreement_.leadership(); }
   [[nodiscard]] consensus::LogStatus status() const { return replica_.status(local()); }
   [[nodiscard]] const std::set<registry::LeaseName>& checks() const { return checks_; }
+
+  /// The other logs whose members it was told of as the leader.
+  [[nodiscard]] const std::set<consensus::LogId>& met_logs() const { return met_logs_; }
 
  private:
   enum class From : std::uint8_t { world, client };
@@ -145,6 +149,7 @@ class LogProcess : public std::enable_shared_from_this<LogProcess> {
   consensus::Peers peers_;
   std::optional<member::Advertisement> advertised_;
   std::set<registry::LeaseName> checks_;
+  std::set<consensus::LogId> met_logs_;
 
   std::uint64_t requests_ = 0;
   Waiting<registry::Result> writes_;

@@ -52,15 +52,28 @@ struct WholeProcess {
   bool is_leaving = false;
 };
 
+/// The command line of a machine's agent.
+struct MachineOptions {
+  /// Without one, each process begins with an empty directory, whose disk has no faults.
+  bool has_directory = true;
+  /// False: its raft.db cannot be used, so it follows the log without ever voting.
+  bool can_vote = true;
+  /// consensus::ReplicaConfig's.
+  bool begins_alone = false;
+  Duration begin_silence{};
+  std::uint16_t bootstrap_expect = 0;
+  std::string zone = {};
+  /// All other machines; false: none.
+  bool has_seeds = true;
+};
+
 /// A whole member's machine, with what outlives its processes.
 struct Machine {
-  /// Without one, each process begins with an empty `directory`, whose disk has no faults.
-  bool has_directory = true;
+  MachineOptions options;
   DataDirectory directory;
   /// Counts the directories that it has had.
   std::uint64_t directories = 1;
   seal::SharedKeys key_file = nullptr;
-  bool begins_alone = false;
   std::uint64_t log_starts = 0;
   std::optional<WholeProcess> process = {};
 };

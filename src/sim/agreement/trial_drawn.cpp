@@ -21,6 +21,7 @@ WholeOptions draw_world(std::uint64_t seed, Prng& prng) {
   options.without_directory = prng.below(options.members - 2);
   options.beginning = prng.chance(0.5) ? Beginning::alone : Beginning::together;
   options.voters_wanted = voters[prng.below(voters.size())];
+  options.zones = prng.below(4);
   options.snapshot_entries = 15 + prng.below(60);
   options.trailing_entries = prng.below(20);
   options.drift_ppm_max = drifts[prng.below(drifts.size())];
@@ -84,7 +85,7 @@ class Faults {
     if (!prng_.chance(0.3) || !world_.may_lose_log(member)) return Directory::kept;
     const Machine& machine = world_.machine(member);
     if (prng_.chance(0.5) && !machine.directory.log.is_nobody()) return Directory::log_lost;
-    return machine.begins_alone ? Directory::kept : Directory::lost;
+    return machine.options.begins_alone ? Directory::kept : Directory::lost;
   }
 
   void befall_net(std::size_t member) {

@@ -39,26 +39,42 @@ WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
                       sender->on_unreachable(world_.name(to));
                   }}),
       disk_delay_max_(options.disk_delay_max) {
-  ROLLCALL_CHECK(options.without_directory < options.members);
-  const auto keys = std::make_shared<const seal::KeyRing>(
+  ROLLCALL_CHECK(options.without_directory <= options.members);
+  first_keys_ = std::make_shared<const seal::KeyRing>(
       seal::KeyRing::parse(draw_key(prng_), core::Config().cluster).value());
-  for (std::size_t member = 0; member < options.members; ++member) add_machine(member, keys);
+  for (std::size_t member = 0; member < options.members; ++member) add(options_of(member));
 }
 
-void WholeCluster::add_machine(std::size_t member, const seal::SharedKeys& keys) {
+MachineOptions WholeCluster::options_of(std::size_t member) {
+  const std::size_t with_directory = options_.members - options_.without_directory;
+  MachineOptions options{.has_directory = member < with_directory};
+  if (options_.zones > 0)
+    options.zone = "eu-west-" + std::to_string(1 + prng_.below(options_.zones));
+  if (options_.beginning == Beginning::each) options.begin_silence = 3s;
+  if (options_.beginning != Beginning::together) {
+    options.begins_alone = member == 0 || options_.beginning == Beginning::each;
+  } else if (options.has_directory) {
+    options.bootstrap_expect = static_cast<std::uint16_t>(with_directory);
+  }
+  return options;
+}
+
+std::size_t WholeCluster::add(const MachineOptions& options) {
+  const std::size_t member = size();
   core::Config config;
   config.name = sample::host_name(member);
   config.tags = {{"app.kubernetes.io/name", "rollcall"}};
+  if (!options.zone.empty()) config.tags.emplace("zone", options.zone);
   member::add_version_tag(config.tags);
   world_.add_host(std::move(config));
   const std::int64_t range = options_.drift_ppm_max;
   const std::size_t drawn = prng_.below(static_cast<std::size_t>(2 * range + 1));
   world_.set_drift(host(member), static_cast<std::int64_t>(drawn) - range);
-  machines_.push_back({.has_directory = member + options_.without_directory < options_.members,
-                       .directory = DataDirectory(new_voter()),
-                       .key_file = keys,
-                       .begins_alone = options_.beginning == Beginning::each ||
-                                       (member == 0 && options_.beginning == Beginning::alone)});
+  machines_.push_back(
+      {.options = options,
+       .directory = DataDirectory(options.can_vote ? new_voter() : raft::VoterId::nobody),
+       .key_file = first_keys_});
+  return member;
 }
 
 void WholeCluster::in_process(std::size_t member, Duration delay,
@@ -79,7 +95,7 @@ void WholeCluster::complete(HostId host, member::Setup& setup) {
   const std::string id(common_service);
   setup.services = {{id, {.id = id, .name = id, .port = 9100}}};
   setup.has_log = true;
-  setup.has_directory = machine.has_directory;
+  setup.has_directory = machine.options.has_directory;
   setup.saved_peers = directory.peers;
   setup.saved_settings = directory.settings;
   setup.saved_services = directory.services;
@@ -186,11 +202,9 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.raft.append_window = 4;
   config.raft.promote_gap_max = 20;
   config.fetch_bytes_max = 2000;
-  config.begins_alone = own.begins_alone;
-  if (options_.beginning == Beginning::each) config.begin_silence = 3s;
-  if (options_.beginning == Beginning::together && own.has_directory) {
-    config.bootstrap_expect = static_cast<std::uint16_t>(size() - options_.without_directory);
-  }
+  config.begins_alone = own.options.begins_alone;
+  config.begin_silence = own.options.begin_silence;
+  config.bootstrap_expect = own.options.bootstrap_expect;
   config.unix_seconds =
       static_cast<std::uint64_t>(world_.wall_clock(host(member)).time_since_epoch() / 1s);
   config.seed = prng_.next();
@@ -205,7 +219,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   setup.agreement.self = name(member);
   setup.agreement.cluster = cluster_;
   setup.agreement.session = prng_.life_id();
-  setup.votes_from_memory = !own.has_directory;
+  setup.votes_from_memory = !own.options.has_directory;
   return setup;
 }
 
@@ -251,6 +265,7 @@ void WholeCluster::leave_log(std::size_t member, const consensus::Ended& ended) 
 
 void WholeCluster::replace_raft_db(std::size_t member) {
   VirtualDisk& raft_db = machines_[member].directory.raft_db;
+  if (raft_db.voter() == raft::VoterId::nobody) return;
   lost_voters_.insert(raft_db.voter());
   raft_db = VirtualDisk(new_voter());
 }
@@ -319,9 +334,8 @@ std::optional<std::size_t> WholeCluster::leader() const {
 std::string WholeCluster::why_not_ready(std::size_t member) const {
   if (log(member) == nullptr) return "it does not run";
   const core::Node& node = local(member).node();
-  const bool may_bootstrap =
-      machine(member).begins_alone ||
-      (options_.beginning == Beginning::together && machine(member).has_directory);
+  const MachineOptions& options = machine(member).options;
+  const bool may_bootstrap = options.begins_alone || options.bootstrap_expect > 0;
   const std::string why =
       member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
   return why.empty() ? log(member)->status().unready : why;

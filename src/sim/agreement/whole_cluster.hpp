@@ -39,6 +39,8 @@ struct WholeOptions {
   std::size_t without_directory = 0;
   Beginning beginning = Beginning::alone;
   std::size_t voters_wanted = 3;
+  /// Members are spread over so many at random; 0: they have none.
+  std::size_t zones = 0;
   Duration voter_replace_after = std::chrono::seconds(2);
   /// Small, so that snapshots and pieces of them happen all the time.
   std::uint64_t snapshot_entries = 40;
@@ -75,6 +77,9 @@ class WholeCluster final : private Machines {
   [[nodiscard]] const LifeId& cluster() const { return cluster_; }
 
   // --- Members ---------------------------------------------------------------------------------
+
+  /// One more machine, which is not started.
+  std::size_t add(const MachineOptions& options);
 
   static HostId host(std::size_t member) { return HostId{static_cast<std::uint32_t>(member)}; }
   [[nodiscard]] std::size_t size() const { return machines_.size(); }
@@ -121,8 +126,8 @@ class WholeCluster final : private Machines {
   void restart(std::size_t member, Directory directory = Directory::kept);
   /// With a copy of the directory as it was earlier.
   void restart(std::size_t member, const DataDirectory& copy);
-  /// As with SIGTERM: hands over what it leads, leaves, and ends.
-  void leave(std::size_t member);
+  /// As with SIGTERM: hands over what it leads, leaves, and ends. Or as with `rollcall leave`.
+  void leave(std::size_t member, consensus::Departure departure = consensus::Departure::stop);
   void pause(std::size_t member);
   void resume(std::size_t member);
 
@@ -141,7 +146,7 @@ class WholeCluster final : private Machines {
 
   /// Null: it has no data directory.
   [[nodiscard]] VirtualDisk* disk(std::size_t member) {
-    return machine(member).has_directory ? &machines_[member].directory.raft_db : nullptr;
+    return machine(member).options.has_directory ? &machines_[member].directory.raft_db : nullptr;
   }
   void set_disk_delay(Duration max) { disk_delay_max_ = max; }
   /// Everything is as it should be: all run, on disks that work and a network that carries.
@@ -164,7 +169,7 @@ class WholeCluster final : private Machines {
   void perform(HostId host, member::Effect& effect) override;
   [[nodiscard]] bool share_key(HostId one, HostId other) const override;
 
-  void add_machine(std::size_t member, const seal::SharedKeys& keys);
+  [[nodiscard]] MachineOptions options_of(std::size_t member);
   [[nodiscard]] raft::VoterId new_voter() { return raft::VoterId{prng_.next() | 1U}; }
   /// If the same process still runs then.
   void in_process(std::size_t member, Duration delay, std::function<void(WholeProcess&)> call);
@@ -191,6 +196,7 @@ class WholeCluster final : private Machines {
   Links links_;
   Verdicts verdicts_;
   LifeId cluster_{0xC0FFEE, 1};
+  seal::SharedKeys first_keys_;
   std::deque<Machine> machines_;
   std::uint64_t commands_ = 0;
 

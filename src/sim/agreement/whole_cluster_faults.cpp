@@ -13,7 +13,8 @@ void WholeCluster::start(std::size_t member) {
   if (!world_.is_powered(host(member))) world_.power_on(host(member));
   std::vector<HostPort> seeds;
   for (const HostId other : world_.hosts()) {
-    if (other != host(member)) seeds.push_back(world_.seed_of(other));
+    if (other != host(member) && machine(member).options.has_seeds)
+      seeds.push_back(world_.seed_of(other));
   }
   world_.start(host(member), std::move(seeds));
   start_log(member);
@@ -30,7 +31,7 @@ void WholeCluster::crash(std::size_t member, Death death) {
   death == Death::host ? world_.power_off(host(member)) : world_.crash(host(member));
   links_.on_end(host(member));
   verdicts_.on_end(member, now());
-  if (own.has_directory) return;
+  if (own.options.has_directory) return;
   replace_raft_db(member);
   own.directory = DataDirectory(own.directory.raft_db.voter());
   ++own.directories;
@@ -55,10 +56,10 @@ void WholeCluster::restart(std::size_t member, const DataDirectory& copy) {
   start(member);
 }
 
-void WholeCluster::leave(std::size_t member) {
+void WholeCluster::leave(std::size_t member, consensus::Departure departure) {
   if (log(member) == nullptr || std::exchange(machines_[member].process->is_leaving, true)) return;
-  log(member)->prepare_to_leave();
-  finish_leaving(member, now() + 1s);
+  log(member)->prepare_to_leave(departure);
+  finish_leaving(member, now() + member::hand_over_time(departure));
 }
 
 void WholeCluster::finish_leaving(std::size_t member, Instant until) {
@@ -165,7 +166,7 @@ std::size_t WholeCluster::lost_voters_in(const raft::Membership& membership) con
 
 bool WholeCluster::may_lose_log(std::size_t member) const {
   const auto leading = leader();
-  if (!machine(member).has_directory || !leading) return false;
+  if (!machine(member).options.has_directory || !leading) return false;
   const raft::Raft& raft = *log(*leading)->replica().raft();
   const raft::Membership& membership = raft.membership();
   if (raft.applied() != raft.last().index) return false;

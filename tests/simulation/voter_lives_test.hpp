@@ -1,0 +1,79 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string>
+
+#include "log_script_test.hpp"
+
+/// Courses of events in which it matters who begins a log, who votes, and who says that it is
+/// ready. Each returns what went wrong; nothing if all went well.
+namespace rollcall::sim::agreement {
+
+inline std::string one_log_or_why_not(LogScript& script) {
+  if (!script.soon([&] { return script.has_converged() && script.voters().size() == 3; }, 60s)) {
+    return "no three voters agree";
+  }
+  for (std::size_t member = 0; member < script.world.size(); ++member) {
+    if (!script.world.machine(member).directory.ended.empty()) return "a second log was begun";
+  }
+  return script.checkers.text();
+}
+
+/// All have the same line, and start at the same moment.
+inline std::string found_together(std::uint64_t seed) {
+  LogScript script({.seed = seed, .drift_ppm_max = 200, .delay_max = 10ms});
+  for (int i = 0; i < 4; ++i) script.world.add({.begins_alone = true, .begin_silence = 3s});
+  script.world.heal();
+  return one_log_or_why_not(script);
+}
+
+/// The founder knows nobody then, so the voters must find it in time.
+inline std::string give_the_founder_a_new_disk(std::uint64_t seed) {
+  LogScript script({.seed = seed, .voter_replace_after = 30s});
+  script.start({.begins_alone = true, .begin_silence = 3s, .has_seeds = false});
+  script.start();
+  script.start();
+  if (!script.gets_voters({0, 1, 2}) || !script.write(0, 5)) return "no log was begun";
+  script.world.crash(0);
+  script.world.run_for(Prng(seed).between(1s, 20s));
+  script.world.restart(0, Directory::lost);
+  script.world.run_for(5s);
+  return one_log_or_why_not(script);
+}
+
+/// Of the two that run the leader fails, and the one that had stopped is back.
+inline std::string stop_each_of_three(std::uint64_t seed) {
+  LogScript script({.seed = seed, .voter_replace_after = 5s});
+  for (int i = 0; i < 3; ++i) script.start({.bootstrap_expect = 3});
+  if (!script.gets_voters({0, 1, 2})) return "no log was begun";
+  for (std::size_t first = 0; first < 3; ++first) {
+    script.leave(first);
+    script.world.run_for(40s);
+    if (script.voters().size() != 3) return "a voter has lost its vote";
+    const std::size_t second = script.world.leader().value();
+    script.world.crash(second);
+    script.world.start(first);
+    if (!script.write(first)) return "two of three do not decide";
+    script.world.start(second);
+    if (!script.converges()) return "they do not converge";
+  }
+  return script.checkers.text();
+}
+
+/// An update goes on to the next voter when the member before says that it is ready. Another voter
+/// has failed, so that must wait until it is replaced.
+inline std::string update_beside_a_failed_voter(std::uint64_t seed) {
+  LogScript script({.seed = seed, .voter_replace_after = 20s});
+  for (int i = 0; i < 3; ++i) script.start({.bootstrap_expect = 3});
+  if (!script.gets_voters({0, 1, 2})) return "no log was begun";
+  const std::size_t spare = script.start();
+  script.world.crash(seed % 3);
+  script.world.run_for(5s);
+  script.world.restart(spare);
+  if (!script.soon([&] { return script.is_ready(spare); }, 120s)) return "it is never ready";
+  script.world.crash((seed + 1) % 3);
+  return script.write(spare) ? script.checkers.text() : "the update ended the majority";
+}
+
+}  // namespace rollcall::sim::agreement
