@@ -26,7 +26,7 @@ TEST_F(ProcessTest, AKilledAgentHasFailedEverywhere) {
 
 /// The bound itself is tested in virtual time (tests/simulation/pause_test.cpp).
 TEST_F(ProcessTest, APauseWithinTheBudgetIsNeverAFailure) {
-  const auto cluster = start_cluster(3, {"--suspicion-time", "5m"});
+  const auto cluster = start_cluster(3, {"--suspicion-time", "48s"});
   const std::string& paused = cluster[2]->name();
 
   cluster[2]->signal(SIGSTOP);

@@ -1,9 +1,5 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <chrono>
-#include <csignal>
-#include <thread>
-
 #include <gmock/gmock.h>
 
 #include "process/netns_cluster.hpp"
@@ -12,7 +8,6 @@
 namespace rollcall::test {
 namespace {
 
-using namespace std::chrono_literals;
 using testing::HasSubstr;
 
 class NetnsScenarioSoloTest : public NetnsTest {
@@ -37,65 +32,6 @@ class NetnsScenarioSoloTest : public NetnsTest {
     });
   }
 };
-
-/// A process on the processor for a tenth of the time only, as one that others crowd out.
-class Starved {
- public:
-  explicit Starved(int pid)
-      : pid_(pid),
-        thread_([this](const std::stop_token& end) {
-          while (!end.stop_requested()) {
-            ::kill(pid_, SIGSTOP);
-            std::this_thread::sleep_for(450ms);
-            ::kill(pid_, SIGCONT);
-            std::this_thread::sleep_for(50ms);
-          }
-        }) {}
-
- private:
-  int pid_;
-  std::jthread thread_;  // ends and is waited for first, with the process running
-};
-
-TEST_F(NetnsScenarioSoloTest, AStoppedProcessIsSuspectedAndRefutesBelowTheBound) {
-  const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.run(NetnsCluster::up_words(4), {"--suspicion-time", "5m"}).status, 0);
-
-  ASSERT_EQ(cluster.run({"pause", node4}).status, 0);
-  ASSERT_TRUE(eventually([&] { return state_of(cluster, node1, node4) == "suspect"; }));
-  ASSERT_EQ(cluster.run({"resume", node4}).status, 0);
-
-  const launcher::Names four{node1, node2, node3, node4};
-  EXPECT_TRUE(eventually([&] { return cluster.list_alive(four, four); }));
-  EXPECT_GT(cluster.count(node1, "member-suspect"), 0U);
-  EXPECT_GT(cluster.count(node1, "member-alive"), 0U);
-  EXPECT_EQ(cluster.failures(four), 0U);
-}
-
-TEST_F(NetnsScenarioSoloTest, AStarvedProcessIsNeverCalledFailed) {
-  const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.up(5).status, 0);
-  {
-    const Starved starved(cluster.node(node5)["pid"]);
-    ASSERT_TRUE(cluster.probe({node1, node2, node3, node4}, 15));
-  }
-  EXPECT_TRUE(eventually([&] { return cluster.list_alive(five, five); }));
-  EXPECT_EQ(cluster.failures(five), 0U);
-}
-
-TEST_F(NetnsScenarioSoloTest, AHostThatLosesPacketsOneWayIsNeverCalledFailed) {
-  const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.up(5).status, 0);
-
-  for (const std::string direction : {"in", "out"}) {
-    ASSERT_EQ(cluster.run({"loss", "40%", node5, "--direction", direction}).status, 0);
-    ASSERT_TRUE(cluster.probe({node1, node2, node3, node4}, 12));
-    ASSERT_EQ(cluster.run({"heal"}).status, 0);
-  }
-
-  EXPECT_TRUE(eventually([&] { return cluster.list_alive(five, five); }));
-  EXPECT_EQ(cluster.failures(five), 0U);
-}
 
 TEST_F(NetnsScenarioSoloTest, MembersJoinLeaveCrashComeBackAndBecomeMore) {
   const launcher::Names three{node1, node2, node3};

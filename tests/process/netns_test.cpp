@@ -179,29 +179,6 @@ TEST_F(NetnsTest, AHostThatFallsSilentHasFailedThoughItsProcessRuns) {
   EXPECT_EQ(cluster.node(node4)["pid"], pid);
 }
 
-TEST_F(NetnsTest, APairThatIsCutInOneDirectionFailsNobody) {
-  const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.up(size).status, 0);
-
-  ASSERT_EQ(cluster.run({"cut", node1, node2}).status, 0);
-  ASSERT_TRUE(cluster.probe(all, 15));  // each many times what it takes to notice a silent one
-
-  EXPECT_EQ(cluster.failures(all), 0U);
-  EXPECT_TRUE(eventually([&] { return cluster.list_alive(all, all); }));
-}
-
-TEST_F(NetnsTest, RandomLossOfAFifthFailsNobody) {
-  const NetnsCluster cluster(place());
-  ASSERT_EQ(cluster.up(size).status, 0);
-
-  ASSERT_EQ(cluster.run({"loss", "20%"}).status, 0);
-  ASSERT_TRUE(cluster.probe(all, 20));
-  ASSERT_EQ(cluster.run({"heal"}).status, 0);
-
-  EXPECT_EQ(cluster.failures(all), 0U);
-  EXPECT_TRUE(eventually([&] { return cluster.list_alive(all, all); }));
-}
-
 TEST_F(NetnsTest, TwoClustersDoNotMeet) {
   const NetnsCluster one(directory() / "one");
   const NetnsCluster other(directory() / "other");

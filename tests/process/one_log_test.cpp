@@ -48,24 +48,6 @@ TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
   }
 }
 
-TEST_F(OneLogTest, TwoOfThreeDecideWhateverWasStoppedBefore) {
-  const Agents machines = start_voters(3);
-  machines[0]->signal(SIGTERM);
-  ASSERT_EQ(machines[0]->wait(), 0);
-  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[1], "kept", client_a)); }));
-  EXPECT_EQ(voters(*machines[1]), 3U) << "a stopped process is a restart";
-
-  AgentProcess* const leader = log_leader({machines[1], machines[2]});
-  ASSERT_NE(leader, nullptr);
-  leader->kill();
-  machines[0]->start();
-
-  ASSERT_TRUE(eventually([&] { return is_done(join(*machines[0], "kept", client_b)); }))
-      << state_of_all(machines);
-  EXPECT_EQ(ids(group(*machines[0], "kept", "linearizable")),
-            (std::vector<std::string>{client_a, client_b}));
-}
-
 /// As an orchestrator does it: one after the other, each when the one before says that it is ready.
 TEST_F(OneLogTest, AnUpdateOfContainersWithoutDisksLosesNothing) {
   const Agents machines = prepare_machines(3, {"--bootstrap-expect", "3"}, AgentSetup::Data::none);

@@ -40,6 +40,40 @@ TEST_P(Pause, BelowTheBudgetFailsNobodyAgainAndAgain) {
   EXPECT_EQ(cluster_->converge(1s), "");
 }
 
+TEST_P(Pause, ForNineTenthsOfTheTimeFailsNobody) {
+  make_joined(5);
+  const HostId host = draw_host();
+
+  for (int round = 0; round < 60; ++round) {
+    world().freeze(host);
+    world().run_for(450ms);
+    world().thaw(host);
+    world().run_for(50ms);
+  }
+
+  EXPECT_EQ(failures(), 0U);
+  EXPECT_EQ(cluster_->converge(1s), "");
+}
+
+TEST_P(Pause, ThatEndsWithTheSuspicionIsRefuted) {
+  make_joined(4);
+  world().run_for(5s);
+  const HostId host = draw_host();
+
+  world().freeze(host);
+  for (int step = 0; step < 1000 && verdicts().count(core::EventKind::member_suspect) == 0;
+       ++step) {
+    world().run_for(10ms);
+  }
+  world().thaw(host);
+  world().run_for(20s);
+
+  EXPECT_GT(verdicts().count(core::EventKind::member_suspect), 0U);
+  EXPECT_GT(verdicts().count(core::EventKind::member_alive), 0U);
+  EXPECT_EQ(failures(), 0U);
+  EXPECT_EQ(cluster_->converge(1s), "");
+}
+
 TEST_P(Pause, BeyondTheBudgetFailsAndThenANewLifeIsAliveEverywhereAtOnce) {
   make_joined(10);
   world().run_for(5s);
