@@ -10,7 +10,7 @@
 /// Times of the wall clock as RFC 3339 text, in UTC.
 namespace rollcall {
 
-using WallTime = std::chrono::system_clock::time_point;
+using WallTime = std::chrono::sys_time<std::chrono::nanoseconds>;
 
 /// "2026-05-04T03:02:01.123Z"
 std::string time_text(WallTime time);
