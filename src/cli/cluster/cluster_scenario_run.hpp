@@ -30,7 +30,7 @@ class ScenarioRun {
               Tell tell)
       : cluster_(cluster),
         scenario_(scenario),
-        place_(place),
+        place_(std::move(place)),
         tell_(std::move(tell)) {}
 
   Outcome<ExitCode> run();
