@@ -20,6 +20,8 @@ std::string joined(const std::vector<std::string>& names) {
   return text;
 }
 
+constexpr Duration election_grace = std::chrono::seconds(3);
+
 constexpr std::string_view disk_text =
     "the data directory cannot be written to: check whether its disk is full or read-only";
 
@@ -112,7 +114,6 @@ std::string StatusReporter::voter_text(raft::VoterId id) const {
 
 /// Elections come and go; a cluster that cannot decide stays so.
 std::string StatusReporter::unready(Instant now) const {
-  constexpr Duration election_grace = std::chrono::seconds(3);
   constexpr Duration arrival = std::chrono::seconds(1);
   if (log_.is_ending()) return trouble();
   // Its voice is missing as if it were stopped: to stop another one could be one too many.
@@ -219,7 +220,16 @@ std::string StatusReporter::no_leader_text() const {
   const Voters voters = known_voters();
   if (voters.all.empty()) return "no leader: this member does not know any voter yet";
   const std::string of = "of the voters " + joined(voters.all);
-  if (voters.missing.empty()) return "no leader: " + of + " one is about to be elected";
+  if (voters.missing.empty()) {
+    // A member that is cut off blames its own network, and goes on listing the others.
+    const auto since = leader_.leaderless_since();
+    if (!since || context_.now - *since < election_grace) {
+      return "no leader: " + of + " one is about to be elected";
+    }
+    return "no leader: " + of +
+           " none is known to lead, although all are listed; this member or they may be cut off: "
+           "run 'rollcall doctor'";
+  }
   return "no leader: " + of + ", these are missing: " + joined(voters.missing) +
          (voters.have_quorum() ? "; the others are about to elect one"
                                : "; more than half of them are needed") +
