@@ -156,7 +156,8 @@ TEST_F(LogTest, AFollowerThatLostTheVotersSaysForHowLong) {
 
   EXPECT_THAT(status(3).stale_for, testing::AllOf(testing::Ge(19s), testing::Le(21s)));
   EXPECT_EQ(status(3).leader, "");
-  EXPECT_THAT(status(3).trouble, HasSubstr("missing: " + names({0, 1, 2})));
+  EXPECT_THAT(status(3).trouble, HasSubstr(names({0, 1, 2}) + " none is known to lead"));
+  EXPECT_THAT(status(3).trouble, HasSubstr("may be cut off"));
 }
 
 // --- Who votes ---------------------------------------------------------------------------------
@@ -364,6 +365,14 @@ TEST_P(VoterLife, FoundersThatStartTogetherBeginOneLog) {
 TEST_P(VoterLife, AFounderOnANewDiskIsFoundBeforeItBeginsAnotherLog) {
   EXPECT_EQ(give_the_founder_a_new_disk(GetParam()), "");
 }
+TEST_P(VoterLife, AFollowerKeepsAFounderOnANewDiskFromBeginningAnotherLog) {
+  EXPECT_EQ(lose_the_founder_while_all_voters_are_away(GetParam()), "");
+}
+
+TEST_P(VoterLife, ADeposedLeaderRenewsNoLeaseAndAnswersNoRead) {
+  EXPECT_EQ(ask_a_deposed_leader(GetParam()), "");
+}
+
 TEST_P(VoterLife, ThreeVotersStayThreeWhoeverStops) {
   EXPECT_EQ(stop_each_of_three(GetParam()), "");
 }

@@ -10,11 +10,11 @@
 
 #include <gtest/gtest.h>
 
+#include "../../voter_lives_test.hpp"
 #include "consensus/mutants.hpp"
 #include "consensus/raft/mutants.hpp"
 #include "member/mutants.hpp"
 #include "registry/mutants.hpp"
-#include "sim/agreement/life.hpp"
 #include "sim/agreement/trial.hpp"
 
 namespace rollcall::sim::agreement {
@@ -31,8 +31,8 @@ struct KnownBad {
   Below below = Below::none;
   Whole whole = Whole::none;
   std::string_view checker;
-  /// It shows in ordinary life, and not within the seconds of a drawn trial.
-  bool needs_life = false;
+  /// For a mistake that drawn trials show too rarely.
+  std::string (*script)(std::uint64_t seed) = nullptr;
 
   [[nodiscard]] std::string name() const {
     if (state != State::none) return std::string(name_of_mutant(state));
@@ -59,11 +59,15 @@ constexpr KnownBad known_bad[] = {
     {.above = Above::reads_what_is_here, .checker = "linearizability"},
     {.above = Above::fetch_skips_entries, .checker = "log"},
     {.above = Above::proposal_is_answer, .checker = "log"},
-    {.above = Above::heartbeat_unconfirmed, .checker = "linearizability"},
+    {.above = Above::heartbeat_unconfirmed, .checker = "leases", .script = ask_a_deposed_leader},
     {.above = Above::reset_not_told, .checker = "views"},
-    {.below = Below::reads_unconfirmed, .checker = "linearizability"},
+    {.below = Below::reads_unconfirmed,
+     .checker = "linearizability",
+     .script = ask_a_deposed_leader},
     {.below = Below::acknowledges_unstored, .checker = "log"},
-    {.whole = Whole::followers_hide_the_log, .checker = "log", .needs_life = true},
+    {.whole = Whole::followers_hide_the_log,
+     .checker = "log",
+     .script = lose_the_founder_while_all_voters_are_away},
     {.whole = Whole::key_changes_forgotten, .checker = "liveness"},
     {.whole = Whole::answers_before_writing, .checker = "durability"},
 };
@@ -104,8 +108,8 @@ TEST_P(AgreementMutants, AreObjectedTo) {
   const MutantGuard guard(GetParam());
   std::string last;
   for (std::uint64_t seed = 1; seed <= seeds_max; ++seed) {
-    last = GetParam().needs_life ? run_ordinary_life(seed, 5min).trial.violations
-                                 : run_drawn_trial(seed).violations;
+    last =
+        GetParam().script != nullptr ? GetParam().script(seed) : run_drawn_trial(seed).violations;
     if (!has_objection_of(GetParam().checker, last)) continue;
     RecordProperty("seed", static_cast<int>(seed));
     return;
