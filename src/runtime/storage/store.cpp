@@ -33,7 +33,7 @@ constexpr const char* store_schema =
 
 constexpr FileAdvice store_advice = {
     .if_damaged = "move it away to start with an empty one",
-    .otherwise = "if this persists, move it away to start with an empty one"};
+    .otherwise = "check the disk, and whether this process may write files of that size"};
 
 Error store_file_error(const std::filesystem::path& directory, const DatabaseError& error) {
   return file_error(directory / database_name, error, store_advice);
