@@ -149,9 +149,13 @@ void LocalMember::on_stored(const WriteResult& result, Instant now, Effects& eff
     const Persist& value = context_.persister.writing();
     for (Extension* const extension : extensions_) extension->on_stored(value, result);
     // KeyRotation has its own words for the key file.
-    if (!result && now >= next_disk_warning_ && !std::holds_alternative<PersistKeyFile>(value)) {
+    const bool is_key_file = std::holds_alternative<PersistKeyFile>(value);
+    if (!is_key_file && !result && now >= next_disk_warning_) {
       next_disk_warning_ = now + disk_warning_interval;
       context_.warn(result.error().message);
+    } else if (!is_key_file && result && next_disk_warning_ != Instant()) {
+      next_disk_warning_ = Instant();
+      context_.warn("the data directory accepts writes again");
     }
     context_.persister.on_stored(result, now);
   });

@@ -139,6 +139,24 @@ TEST_F(LocalMemberTest, AFailedWriteIsRepeatedAfterASecond) {
   EXPECT_EQ(std::get<PersistServices>(writing_.value()).rows.size(), 1U);
 }
 
+TEST_F(LocalMemberTest, WarnsOnceOfADiskThatFailsAndOnceOfItsRecovery) {
+  effects_.clear();
+  offer();
+  for (int i = 0; i < 3; ++i) {
+    fail_write();
+    run_for(Persister::retry_interval);
+  }
+  while (writing_) end_write();
+
+  std::vector<std::string> warnings;
+  for (const core::Effect& effect : effects_.list()) {
+    const auto* const event = std::get_if<core::Publish>(&effect);
+    if (event != nullptr && !event->message.empty()) warnings.push_back(event->message);
+  }
+  EXPECT_EQ(warnings,
+            (std::vector<std::string>{"no space left", "the data directory accepts writes again"}));
+}
+
 TEST_F(LocalMemberTest, ADiskThatHangsIsATimeout) {
   const CommandId id = offer();
 
