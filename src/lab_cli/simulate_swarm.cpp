@@ -77,8 +77,10 @@ void print_failure(const SwarmFailure& failure) {
             << "   (" << failure.members << " members, " << failure.faults << " faults)\n";
 }
 
-void print_swarm(const SwarmResult& result) {
-  std::cout << result.count << " clusters, " << to_text_short(result.simulated)
+void print_swarm(const SwarmResult& result, const std::string& only) {
+  const std::string kinds =
+      only.empty() ? "whole and " + std::to_string(result.count) + " light" : only;
+  std::cout << result.count << ' ' << kinds << " clusters, " << to_text_short(result.simulated)
             << " of virtual time, seeds " << result.first << " to "
             << result.first + result.count - 1 << ": "
             << (result.failures.empty() ? "all hold"
@@ -147,7 +149,7 @@ Outcome<ExitCode> simulate_swarm(const SimulateOptions& options) {
     run_seed(seed, options, result, progress);
   }
   progress.hide();
-  options.json ? print_json(swarm_json(result)) : print_swarm(result);
+  options.json ? print_json(swarm_json(result)) : print_swarm(result, options.only);
   return result.failures.empty() ? ExitCode::done : ExitCode::refused;
 }
 

@@ -154,7 +154,7 @@ TEST(SimulateSwarmTest, TellsHowManyHold) {
   const Result result = simulate({"--swarm", "3", "--seed", "1"});
 
   EXPECT_EQ(result.status, 0) << result.out;
-  EXPECT_THAT(result.out, StartsWith("3 clusters, "));
+  EXPECT_THAT(result.out, StartsWith("3 whole and 3 light clusters, "));
   EXPECT_THAT(result.out, HasSubstr(" of virtual time, seeds 1 to 3: all hold\n"));
 }
 
