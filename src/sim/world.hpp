@@ -303,7 +303,7 @@ class World {
   void judge_soundness(HostId host);
   [[nodiscard]] bool waits_at_line(std::uint32_t slot);
   void set_clock(HostId host, const HostClock& clock);
-  void note(std::string_view text);
+  void note(std::string_view text) const;
 
   WorldOptions options_;
   Fabric fabric_;

@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <array>
 #include <utility>
 
 #include "base/check.hpp"
@@ -72,7 +73,8 @@ void World::move(HostId host, const Address& address) {
 }
 
 void World::set_ability(HostId host, Ability ability) {
-  static constexpr std::string_view words[] = {" runs freely", " hears nothing", " freezes"};
+  static constexpr std::array<std::string_view, 3> words{" runs freely", " hears nothing",
+                                                         " freezes"};
   Process* process = process_at(host);
   ROLLCALL_CHECK(process != nullptr);
   note(name(host) + std::string(words[static_cast<std::size_t>(ability)]));
@@ -213,7 +215,7 @@ void World::judge_soundness(HostId host) {
   home.sound_since = is_sound ? std::optional(now()) : std::nullopt;
 }
 
-void World::note(std::string_view text) {
+void World::note(std::string_view text) const {
   if (options_.transcript == nullptr) return;
   *options_.transcript << moment_text(now()) << "  " << text << '\n';
 }

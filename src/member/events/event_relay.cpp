@@ -29,8 +29,9 @@ bool EventRelay::on_command(CommandId id, const Command& command) {
 void EventRelay::on_deadline() {
   if (context_.now < leave_at_) return;
   leave_at_ = never;
-  for (const CommandId id : std::exchange(leaves_, {}))
+  for (const CommandId id : std::exchange(leaves_, {})) {
     context_.give_node(core::LeaveCommand{}, id);
+  }
 }
 
 void EventRelay::send(CommandId id, UserEvent event) {

@@ -27,8 +27,9 @@ LocalServices::LocalServices(Context& context, Services configured, const Servic
       services_(std::move(configured)) {
   for (const auto& [id, encoded] : stored) {
     auto service = decode_service(id, encoded);
-    if (service && services_.try_emplace(id, std::move(*service)).second)
+    if (service && services_.try_emplace(id, std::move(*service)).second) {
       rows_.emplace(id, encoded);
+    }
   }
 }
 

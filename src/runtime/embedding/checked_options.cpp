@@ -160,8 +160,9 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
           invalid_option("service", "'" + id + "' is given twice; allowed: each id once"));
     }
   }
-  if (auto problem = member::problem_with(checked.services))
+  if (auto problem = member::problem_with(checked.services)) {
     return std::unexpected(std::move(*problem));
+  }
   const auto bind = parse_endpoint(options.bind, "bind");
   if (!bind) return std::unexpected(bind.error());
   checked.bind = *bind;

@@ -346,8 +346,9 @@ void NodeLoop::perform(const core::Resolve& effect) {
   loop_.resolver().resolve(
       effect.host_port, [weak = weak_from_this(), id = effect.id](const Resolved& result) {
         const auto self = weak.lock();
-        if (self)
+        if (self) {
           self->when_thawed([loop = self.get(), id, result] { loop->on_resolved(id, result); });
+        }
       });
 }
 
@@ -414,7 +415,7 @@ void NodeLoop::perform(const member::StartCheck& effect) {
                              .on_health = report});
 }
 
-void NodeLoop::perform(member::PublishPeers& effect) {
+void NodeLoop::perform(member::PublishPeers& effect) const {
   if (agreement_.on_peers) agreement_.on_peers(std::move(effect.peers));
 }
 

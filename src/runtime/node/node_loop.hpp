@@ -146,7 +146,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void perform(const member::UseKeys& effect) { datagrams_.use_keys(effect.keys); }
   void perform(const member::StartCheck& effect);
   void perform(const member::StopCheck& effect) { checks_.end(effect.id); }
-  void perform(member::PublishPeers& effect);
+  void perform(member::PublishPeers& effect) const;
   void on_resolved(core::ResolveId id, const Resolved& result);
 
   // StreamHost

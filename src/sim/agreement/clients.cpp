@@ -9,8 +9,6 @@
 
 namespace rollcall::sim::agreement {
 
-using consensus::RequestFailure;
-using registry::Status;
 using std::chrono::milliseconds;
 
 namespace {

@@ -163,8 +163,9 @@ void LogProcess::perform(consensus::Reset&) {
 }
 
 void LogProcess::perform(consensus::BeginCheck& begin) {
-  if (!checks_.insert(begin.lease).second)
+  if (!checks_.insert(begin.lease).second) {
     broken("begins the check of " + begin.lease.id + " twice");
+  }
 }
 
 void LogProcess::perform(consensus::EndCheck& end) {
@@ -174,8 +175,9 @@ void LogProcess::perform(consensus::EndCheck& end) {
 
 void LogProcess::perform(consensus::BeginNewLife& begin) {
   const auto self = std::ranges::find(peers_, setup_.agreement.self, &consensus::Peer::name);
-  if (self != peers_.end())
+  if (self != peers_.end()) {
     around_.command(core::BeginLifeCommand{self->life.id, begin.boot_above});
+  }
 }
 
 }  // namespace rollcall::sim::agreement

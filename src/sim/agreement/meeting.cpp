@@ -62,8 +62,9 @@ class Meeting {
     world_.mend_network();
     if (!has_one_log(60s)) return "both logs go on";
     if (world_.log(founder)->replica().log() != old) return "the older log has not gone on";
-    if (world_.machine(founder).directory.ended.size() != 1)
+    if (world_.machine(founder).directory.ended.size() != 1) {
       return "the founder has not put its log aside";
+    }
     const std::map<std::string, std::uint64_t> before = highest_.numbers();
     for (std::size_t group = 0; group < groups; ++group) {
       const auto number = write(other, group);

@@ -85,8 +85,9 @@ void Operator::rotate_key(std::size_t member) {
       return;
     }
     const auto& made = std::get<KeyReport>(*outcome);
-    if (acknowledged_[member].key_uses == uses)
+    if (acknowledged_[member].key_uses == uses) {
       acknowledged_[member].key_change = report.change + 1;
+    }
     if (is_last) key_step_ = {member, world_.machine(member).directories, made.keys};
     ++changes_;
     keys_removed_ += change.step == KeyStep::remove ? 1U : 0U;
@@ -95,8 +96,9 @@ void Operator::rotate_key(std::size_t member) {
 
 /// Only the member where a change was made passes it on, so it must not have forgotten it.
 std::string Operator::missing() const {
-  if (!key_step_ || world_.machine(key_step_->member).directories != key_step_->directory)
+  if (!key_step_ || world_.machine(key_step_->member).directories != key_step_->directory) {
     return {};
+  }
   const auto is_unknown = [this](const std::string& key) {
     return std::ranges::find(key_step_->keys, key) == key_step_->keys.end();
   };

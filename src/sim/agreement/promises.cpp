@@ -116,8 +116,9 @@ void Promises::look_at_lookups(std::size_t member) {
   const core::MemberTable& members = world_.local(member).node().members();
   for (std::size_t other = 0; other < world_.size(); ++other) {
     const auto& process = world_.machine(other).process;
-    if (!process || process->is_leaving || world_.now() - process->started < spread_time_max)
+    if (!process || process->is_leaving || world_.now() - process->started < spread_time_max) {
       continue;
+    }
     const auto slot = members.find(world_.name(other));
     const auto* const facts =
         slot ? members.facts().find(*slot, static_cast<std::uint8_t>(core::Topic::services))

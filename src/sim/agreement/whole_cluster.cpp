@@ -35,8 +35,9 @@ WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
                                 const ByteVector& bytes) { deliver(from, to, bytes); },
               .on_broken =
                   [this](HostId from, HostId to) {
-                    if (auto* const sender = log(index_of(from)))
+                    if (auto* const sender = log(index_of(from))) {
                       sender->on_unreachable(world_.name(to));
+                    }
                   }}),
       disk_delay_max_(options.disk_delay_max) {
   ROLLCALL_CHECK(options.without_directory <= options.members);
@@ -48,8 +49,9 @@ WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
 MachineOptions WholeCluster::options_of(std::size_t member) {
   const std::size_t with_directory = options_.members - options_.without_directory;
   MachineOptions options{.has_directory = member < with_directory};
-  if (options_.zones > 0)
+  if (options_.zones > 0) {
     options.zone = "eu-west-" + std::to_string(1 + prng_.below(options_.zones));
+  }
   if (options_.beginning == Beginning::each) options.begin_silence = 3s;
   if (options_.beginning != Beginning::together) {
     options.begins_alone = member == 0 || options_.beginning == Beginning::each;
@@ -286,8 +288,9 @@ void WholeCluster::give_peers(std::size_t member) {
 
 void WholeCluster::send(std::size_t member, const std::string& to, ByteVector frame) {
   const auto target = find(to);
-  if (target && *target != member)
+  if (target && *target != member) {
     return links_.send(host(member), host(*target), std::move(frame));
+  }
   observer_.on_broken(run(member), "sends to \"" + to + "\", who is no other member");
 }
 
@@ -305,8 +308,9 @@ void WholeCluster::deliver(HostId from, HostId to, const ByteVector& bytes) {
     return observer_.on_broken(
         run(index_of(from)), "its frame cannot be decoded: " + std::string(to_text(frame.error())));
   }
-  if (auto* const receiver = log(index_of(to)))
+  if (auto* const receiver = log(index_of(to))) {
     receiver->on_frame(world_.name(from), std::move(*frame));
+  }
 }
 
 // --- Queries -----------------------------------------------------------------------------------

@@ -13,8 +13,9 @@ void WholeCluster::start(std::size_t member) {
   if (!world_.is_powered(host(member))) world_.power_on(host(member));
   std::vector<HostPort> seeds;
   for (const HostId other : world_.hosts()) {
-    if (other != host(member) && machine(member).options.has_seeds)
+    if (other != host(member) && machine(member).options.has_seeds) {
       seeds.push_back(world_.seed_of(other));
+    }
   }
   world_.start(host(member), std::move(seeds));
   start_log(member);
