@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "base/wall_time.hpp"
 #include "core/node.hpp"
 #include "member/commands.hpp"
 #include "member/effects.hpp"
@@ -14,8 +15,6 @@
 #include "wire/messages.hpp"
 
 namespace rollcall::member {
-
-using WallTime = std::chrono::system_clock::time_point;
 
 /// All that an extension sees of its member, and can do to it, during one input.
 class Context {

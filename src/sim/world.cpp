@@ -409,9 +409,9 @@ std::optional<HostId> World::host_of(const LifeId& life) const {
   return found->second;
 }
 
-member::WallTime World::wall_clock(HostId host) const {
+WallTime World::wall_clock(HostId host) const {
   constexpr Duration since_1970 = std::chrono::hours(24 * 365 * 56);
-  return member::WallTime(since_1970 + wall_time(host));
+  return WallTime(since_1970 + wall_time(host));
 }
 
 std::optional<Instant> World::sound_since(HostId host) const {

@@ -211,7 +211,7 @@ class World {
   /// The time of day on the host, since the beginning of time.
   [[nodiscard]] Duration wall_time(HostId host) const;
   /// The same, as a date.
-  [[nodiscard]] member::WallTime wall_clock(HostId host) const;
+  [[nodiscard]] WallTime wall_clock(HostId host) const;
   /// Datagrams dropped because the host's line was full, in and out.
   [[nodiscard]] std::uint64_t dropped_at_line(HostId host) {
     return fabric_.network().line_in(host).dropped() + fabric_.network().line_out(host).dropped();

@@ -25,7 +25,7 @@ constexpr std::size_t event_bytes_max = UserEvents::payload_bytes_max + 256;
 
 using Microseconds = std::chrono::microseconds;
 
-std::int64_t microseconds_of(UserEvents::WallTime time) {
+std::int64_t microseconds_of(WallTime time) {
   return std::chrono::duration_cast<Microseconds>(time.time_since_epoch()).count();
 }
 
@@ -40,7 +40,7 @@ std::optional<UserEvent> decode_event(std::string_view encoded) {
     if (key != time_key) continue;
     std::int64_t time = 0;
     std::from_chars(value.data(), value.data() + value.size(), time);
-    event.time = UserEvents::WallTime(Microseconds(time));
+    event.time = WallTime(Microseconds(time));
   }
   return UserEvents::check(event) ? std::optional(event) : std::nullopt;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "base/wall_time.hpp"
 #include "core/facts/fact_list.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/user_event.hpp"
@@ -28,7 +29,6 @@ namespace rollcall::member {
 /// Threads: none.
 class UserEvents {
  public:
-  using WallTime = std::chrono::system_clock::time_point;
   static constexpr std::size_t payload_bytes_max = std::size_t{4} << 10U;
   static constexpr std::size_t events_max = 64;
   static constexpr std::size_t bytes_max = std::size_t{32} << 10U;

@@ -12,7 +12,7 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
-const UserEvents::WallTime start_time{std::chrono::days(20'000)};
+const WallTime start_time{std::chrono::days(20'000)};
 
 std::vector<std::string> names(const std::vector<UserEvent>& events) {
   std::vector<std::string> list;

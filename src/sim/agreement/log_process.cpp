@@ -9,11 +9,11 @@ namespace rollcall::sim::agreement {
 
 using consensus::RequestToken;
 
-std::shared_ptr<LogProcess> LogProcess::create(Surroundings around, const Setup& setup) {
+std::unique_ptr<LogProcess> LogProcess::create(Surroundings around, const Setup& setup) {
   const Instant local = around.world.clock(around.host).local(around.world.now());
   auto replica = consensus::Replica::create(member::replica_config(setup.replica, setup.directory),
                                             around.disk.stored(), local);
-  if (replica) return std::make_shared<LogProcess>(std::move(around), setup, std::move(*replica));
+  if (replica) return std::make_unique<LogProcess>(std::move(around), setup, std::move(*replica));
   around.observer.on_broken(around.run, "what the disk gave back was refused: " +
                                             std::string(raft::to_text(replica.error())));
   return nullptr;
@@ -44,9 +44,9 @@ void LogProcess::give(Input input, From from) {
   settle();
 }
 
-Fabric::Task LogProcess::later(Input input) {
-  return [weak = weak_from_this(), input = std::move(input)] {
-    if (const auto self = weak.lock()) input();
+Fabric::Task LogProcess::later(Input input) const {
+  return [exists = around_.exists, input = std::move(input)] {
+    if (exists()) input();
   };
 }
 

@@ -26,7 +26,7 @@ namespace rollcall::sim::agreement {
 ///
 /// It performs effects as replica.hpp and agreement.hpp ask: each once, in order, before the next
 /// input. What is decided between them is member/log/log_rules.hpp.
-class LogProcess : public std::enable_shared_from_this<LogProcess> {
+class LogProcess {
  public:
   template <class Value>
   using Answer = std::function<void(const std::expected<Value, consensus::RequestFailure>&)>;
@@ -44,6 +44,8 @@ class LogProcess : public std::enable_shared_from_this<LogProcess> {
     std::function<void(const std::string& to, ByteVector frame)> send;
     std::function<void(member::Command)> command;
     std::function<void(const consensus::Ended&)> on_ended;
+    /// False once this process has ended.
+    std::function<bool()> exists;
   };
   struct Setup {
     consensus::ReplicaConfig replica;
@@ -53,7 +55,7 @@ class LogProcess : public std::enable_shared_from_this<LogProcess> {
   };
 
   /// Null if the disk has what no replica could have written; the observer is told.
-  static std::shared_ptr<LogProcess> create(Surroundings around, const Setup& setup);
+  static std::unique_ptr<LogProcess> create(Surroundings around, const Setup& setup);
   LogProcess(Surroundings around, const Setup& setup, consensus::Replica replica);
   void start();
 
@@ -90,7 +92,7 @@ class LogProcess : public std::enable_shared_from_this<LogProcess> {
   [[nodiscard]] Instant local() const { return clock_.local(around_.world.now()); }
   void give(Input input, From from = From::world);
   /// If this process still runs then.
-  [[nodiscard]] Fabric::Task later(Input input);
+  [[nodiscard]] Fabric::Task later(Input input) const;
   template <class Call>
   void to_replica(Call call);
   template <class Call>

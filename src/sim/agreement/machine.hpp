@@ -38,7 +38,7 @@ struct WholeProcess {
   std::optional<Instant> joined = {};
   seal::SharedKeys keys = nullptr;
   /// Null between two logs.
-  std::shared_ptr<LogProcess> log = nullptr;
+  std::unique_ptr<LogProcess> log = nullptr;
   /// member::LogDirectory's.
   consensus::LogId kept_log = {};
   bool has_left_a_log = false;

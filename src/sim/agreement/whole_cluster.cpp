@@ -239,7 +239,11 @@ void WholeCluster::start_log(std::size_t member) {
        .send = [this, member](const std::string& to,
                               ByteVector frame) { send(member, to, std::move(frame)); },
        .command = [this, member](member::Command one) { command(member, std::move(one)); },
-       .on_ended = [this, member](const consensus::Ended& ended) { leave_log(member, ended); }},
+       .on_ended = [this, member](const consensus::Ended& ended) { leave_log(member, ended); },
+       .exists =
+           [this, member, start = own.log_starts] {
+             return log(member) != nullptr && machine(member).log_starts == start;
+           }},
       log_setup(member));
   if (!own.process->log) return;
   own.process->log->start();
