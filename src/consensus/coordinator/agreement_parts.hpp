@@ -30,6 +30,12 @@ enum class ReadOwner : std::uint8_t { reads, heartbeats };
 
 inline constexpr unsigned owner_bits = 2;
 
+/// Where the numbers begin that another member's reply repeats. Replies are sent to a name, so one
+/// that is meant for an earlier process may arrive here. The result leaves room to count.
+inline std::uint64_t first_number(const AgreementConfig& config) {
+  return config.session.low >> (owner_bits + 1);
+}
+
 constexpr ProposalToken proposal_token(std::uint64_t number, ProposalOwner owner) {
   return ProposalToken{(number << owner_bits) | static_cast<std::uint64_t>(owner)};
 }

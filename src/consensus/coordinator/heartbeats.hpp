@@ -36,7 +36,9 @@ class Heartbeats {
   explicit Heartbeats(const AgreementConfig& config)
       : self_(config.self),
         count_max_(config.heartbeats_open_max),
-        silence_(config.propose_again) {}
+        silence_(config.propose_again),
+        last_number_(first_number(config)),
+        last_attempt_(first_number(config)) {}
 
   void heartbeat(RequestToken token, registry::MemberName member, Instant until,
                  registry::LeaseKeeper& keeper, const Moment& moment);
@@ -86,8 +88,8 @@ class Heartbeats {
   std::string self_;
   std::size_t count_max_;
   Duration silence_;
-  Number last_number_ = 0;
-  std::uint64_t last_attempt_ = 0;
+  Number last_number_;
+  std::uint64_t last_attempt_;
   std::map<Number, Open> open_;
   Alarms<Number> ends_;
   Alarms<Number> retries_;

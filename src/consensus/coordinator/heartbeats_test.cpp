@@ -10,6 +10,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/prng.hpp"
+#include "consensus/coordinator/reads.hpp"
 #include "registry/commands.hpp"
 
 namespace rollcall::consensus {
@@ -91,6 +93,27 @@ class HeartbeatsTest : public testing::Test {
   AgreementEffects effects_;
   Heartbeats heartbeats_{config_of_a()};
 };
+
+TEST_F(HeartbeatsTest, TwoProcessesOfAMemberAskWithDifferentTokens) {
+  leadership_ = {.is_leading = false, .term = 1, .leader = "b"};
+  const Moment moment{.now = now_,
+                      .registry = registry_,
+                      .leadership = leadership_,
+                      .is_leading = false,
+                      .effects = effects_};
+  Prng prng(1);
+  for (int process = 0; process < 2; ++process) {
+    AgreementConfig config = config_of_a();
+    config.session = prng.life_id();
+    Heartbeats(config).heartbeat(RequestToken{1}, {"jobs", "x"}, now_ + 1s, keeper_, moment);
+    Reads(config).read(RequestToken{2}, now_ + 1s, moment);
+  }
+
+  ASSERT_EQ(effects_.size(), 4U);
+  EXPECT_NE(std::get<Renew>(std::get<SendToMember>(effects_[0]).frame).token,
+            std::get<Renew>(std::get<SendToMember>(effects_[2]).frame).token);
+  EXPECT_NE(std::get<ReadFromLog>(effects_[1]).token, std::get<ReadFromLog>(effects_[3]).token);
+}
 
 TEST_F(HeartbeatsTest, WhatIsStillThereWhenTheReadIsReadyIsRenewed) {
   join();

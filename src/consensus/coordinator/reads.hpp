@@ -21,7 +21,9 @@ namespace rollcall::consensus {
 /// Threads: none; the caller serialises calls.
 class Reads {
  public:
-  explicit Reads(const AgreementConfig& config) : count_max_(config.requests_waiting_max) {}
+  explicit Reads(const AgreementConfig& config)
+      : count_max_(config.requests_waiting_max),
+        last_attempt_(first_number(config)) {}
 
   void read(RequestToken token, Instant until, const Moment& moment);
   void on_ready(ReadToken token, const Moment& moment);
@@ -46,7 +48,7 @@ class Reads {
 
   std::size_t count_max_;
   Number last_number_ = 0;
-  std::uint64_t last_attempt_ = 0;
+  std::uint64_t last_attempt_;
   std::map<Number, Open> open_;
   std::map<std::uint64_t, Number> attempts_;
   Alarms<Number> ends_;

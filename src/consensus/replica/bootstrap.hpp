@@ -15,7 +15,10 @@ namespace rollcall::consensus {
 /// take to contact a failed member, and it needs a promise from all that could bootstrap too.
 class Bootstrap {
  public:
-  Bootstrap(ReplicaContext& context, LocalLog& log) : context_(context), log_(log) {}
+  Bootstrap(ReplicaContext& context, LocalLog& log)
+      : context_(context),
+        log_(log),
+        round_token_(context.first_token()) {}
 
   void on_ask(const std::string& from, const BeginAsk& ask);
   void on_reply(const std::string& from, const BeginReply& reply);
@@ -61,7 +64,7 @@ class Bootstrap {
   Duration listened_for_{};         // without the time in which the process was stopped
   std::optional<Promise> promise_;  // the only member, maybe this one, that may bootstrap
   std::optional<Round> round_;      // this member's request for promises
-  std::uint64_t round_token_ = 0;   // of the latest round; replies to others do not count
+  std::uint64_t round_token_;       // of the latest round; replies to others do not count
   Instant retry_at_{};              // no round begins before it
 };
 

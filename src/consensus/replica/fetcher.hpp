@@ -16,7 +16,8 @@ class Fetcher {
       : context_(context),
         log_(log),
         leader_(leader),
-        merge_(merge) {}
+        merge_(merge),
+        token_(context.first_token()) {}
 
   void on_reply(const std::string& from, FetchReply& reply);
   void on_peers();
@@ -43,7 +44,7 @@ class Fetcher {
   LeaderTracker& leader_;
   const LogMerge& merge_;
   std::string source_;          // the member asked; empty: to be chosen, and no fetch is under way
-  std::uint64_t token_ = 0;     // of the latest fetch; replies to others are late
+  std::uint64_t token_;         // of the latest fetch; replies to others are late
   Instant sent_at_{};           // of the latest fetch
   Instant timeout_at_ = never;  // never unless a fetch is under way
   Instant send_at_ = never;     // never while a fetch is under way, or none is needed

@@ -49,6 +49,10 @@ struct ReplicaContext {
       return one.name != config.self && (!one.log.is_nobody() || one.knows_a_log);
     });
   }
+  /// Replies are sent to a name, so one that is meant for an earlier process may arrive here.
+  [[nodiscard]] std::uint64_t first_token() const {
+    return hash_combine(config.seed, hash_bytes("tokens"));
+  }
 };
 
 }  // namespace rollcall::consensus

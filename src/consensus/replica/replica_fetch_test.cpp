@@ -25,8 +25,9 @@ raft::Entry command(std::uint64_t index) {
 
 class Driven {
  public:
-  explicit Driven(std::uint64_t voter, std::size_t held_max = 8) {
+  explicit Driven(std::uint64_t voter, std::size_t held_max = 8, std::uint64_t seed = 0) {
     ReplicaConfig config;
+    config.seed = seed;
     config.self = "a"_host;
     config.raft.self = raft::VoterId{voter};
     config.begins_alone = voter != 0;
@@ -133,6 +134,18 @@ TEST(ReplicaFollowTest, GivesUpEachCommandOnce) {
 
   follower.hear(voter, reply_to(fetch, 5, {command(2), command(3), command(5)}));
   EXPECT_EQ(follower.given, (std::vector<std::uint64_t>{2, 3, 5}));
+}
+
+/// That process had come farther, so the answer would leave out entries.
+TEST(ReplicaFollowTest, BelievesNoAnswerToAnEarlierProcess) {
+  Driven earlier(0, 8, 1);
+  Driven follower(0, 8, 2);
+  std::string voter;
+  follower.only<Fetch>(&voter);
+
+  follower.hear(voter, reply_to(earlier.only<Fetch>(), 99, {command(99)}));
+
+  EXPECT_EQ(follower.given, std::vector<std::uint64_t>());
 }
 
 TEST(ReplicaFollowTest, BelievesNoAnswerToWhatItDidNotAsk) {
