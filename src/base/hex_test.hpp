@@ -7,18 +7,18 @@
 #include <string_view>
 
 #include "base/bytes.hpp"
+#include "base/letters.hpp"
 
 namespace rollcall {
 
 /// Bytes as documents show them, two digits each.
 inline std::string hex(Bytes bytes, std::string_view between = "") {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   for (const std::byte byte : bytes) {
     const auto value = std::to_integer<unsigned>(byte);
     if (!text.empty()) text += between;
-    text += digits[value >> 4U];
-    text += digits[value & 0xFU];
+    text += hex_digits[value >> 4U];
+    text += hex_digits[value & 0xFU];
   }
   return text;
 }

@@ -5,12 +5,13 @@
 #include <charconv>
 #include <system_error>
 
+#include "base/letters.hpp"
+
 namespace rollcall {
 
 std::string hex_text(std::uint64_t word) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text(16, '0');
-  for (auto at = text.rbegin(); word != 0; ++at, word >>= 4U) *at = digits[word & 0xFU];
+  for (auto at = text.rbegin(); word != 0; ++at, word >>= 4U) *at = hex_digits[word & 0xFU];
   return text;
 }
 

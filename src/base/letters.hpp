@@ -23,4 +23,11 @@ inline bool equals_ignoring_case(std::string_view a, std::string_view b) {
   return std::ranges::equal(a, b, [](char x, char y) { return lower_case(x) == lower_case(y); });
 }
 
+inline constexpr std::string_view hex_digits = "0123456789abcdef";
+
+/// Whether it has only hex_digits. An empty text does.
+constexpr bool is_lower_hex(std::string_view text) {
+  return text.find_first_not_of(hex_digits) == std::string_view::npos;
+}
+
 }  // namespace rollcall
