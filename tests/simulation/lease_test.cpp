@@ -1,0 +1,180 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+//
+// Leases from end to end: the clients' LeaseKeeper, as `group lead` and Candidate use it, with
+// whole members whose clocks drift.
+#include <optional>
+#include <string>
+
+#include <gtest/gtest.h>
+
+#include "base/lease_keeper.hpp"
+#include "base/sample_names_test.hpp"
+#include "log_script_test.hpp"
+#include "simulation_test.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+constexpr Duration lease_time = 10s;
+constexpr std::string_view leased_group = "nightly-backup";
+
+/// A client that joins through one member, and wants to lead.
+class LeaseClient {
+ public:
+  LeaseClient(WholeCluster& world, std::size_t agent, std::string id)
+      : world_(world),
+        agent_(agent),
+        id_(std::move(id)) {
+    registry::MemberSpec spec{.id = id_, .address = "10.20.0.7:8443", .ttl = lease_time};
+    const auto on_joined = [this, sent = world.now()](const auto& result) {
+      ASSERT_TRUE(result.has_value());
+      const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
+      keeper_.on_granted(sent, world_.now());
+      EXPECT_TRUE(keeper_.claim(
+          {.view = result->number, .changed = true, .leads = group.leader()->spec.id == id_},
+          group.find(id_)->since));
+    };
+    world.log(agent)->join({.group = std::string(leased_group), .member = spec}, 5s, on_joined);
+  }
+
+  /// Looks at its member's view, and sends a heartbeat if one is due.
+  void step() {
+    if (!keeper_.is_held() || !world_.is_running(agent_)) return;
+    if (!world_.is_paused(agent_)) see_view();
+    if (is_asking_ || world_.now() < keeper_.next_heartbeat()) return;
+    is_asking_ = true;
+    world_.log(agent_)->heartbeat({std::string(leased_group), id_},
+                                  LeaseTerms{lease_time}.request_timeout(),
+                                  [this, sent = world_.now()](const auto& answer) {
+                                    is_asking_ = false;
+                                    keeper_.on_heartbeat(result_of(answer), sent, world_.now());
+                                  });
+  }
+  [[nodiscard]] std::uint64_t token() const { return keeper_.token(world_.now()); }
+  [[nodiscard]] bool is_held() const { return keeper_.is_held(); }
+  [[nodiscard]] std::size_t agent() const { return agent_; }
+  [[nodiscard]] const std::string& id() const { return id_; }
+
+ private:
+  static HeartbeatResult result_of(
+      const std::expected<registry::Heartbeat, consensus::RequestFailure>& answer) {
+    if (!answer || answer == registry::Heartbeat::not_leading) return HeartbeatResult::failed;
+    return answer == registry::Heartbeat::renewed ? HeartbeatResult::renewed
+                                                  : HeartbeatResult::unknown_member;
+  }
+  void see_view() {
+    const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
+    const registry::Member* const self = group.find(id_);
+    keeper_.on_view({.view = group.number(),
+                     .leads = self != nullptr && group.leader() == self,
+                     .has_left = self == nullptr,
+                     .joined = self == nullptr ? std::nullopt : std::optional(self->since)});
+  }
+
+  WholeCluster& world_;
+  std::size_t agent_;
+  std::string id_;
+  LeaseKeeper<Instant> keeper_{lease_time};
+  bool is_asking_ = false;
+};
+
+/// Three voters; a holder and a successor at two of them. With an odd seed, the holder's member
+/// leads the log.
+class Leases : public testing::TestWithParam<std::uint64_t> {
+ protected:
+  void SetUp() override {
+    for (int member = 0; member < 3; ++member) script_.start({.begins_alone = member == 0});
+    ASSERT_TRUE(script_.gets_voters({0, 1, 2}) && script_.converges());
+    const std::size_t first = (world_.leader().value() + 1 + GetParam() % 2 * 2) % 3;
+    holder_.emplace(world_, first, "a"_id);
+    ASSERT_TRUE(script_.soon([&] { return holder_->token() != 0; }));
+    successor_.emplace(world_, (first + 1) % 3, "b"_id);
+    ASSERT_TRUE(script_.soon([&] { return successor_->is_held(); }));
+    token_ = holder_->token();
+    // So that each seed meets another moment between two heartbeats.
+    run_for(1ms * Prng(GetParam()).below(5000));
+  }
+  void TearDown() override { EXPECT_EQ(script_.checkers.text(), ""); }
+
+  /// Both clients work meanwhile, and may never lead together.
+  bool run_until(const std::function<bool()>& condition, Duration limit) {
+    const auto step = [&] {
+      if (holder_runs_) holder_->step();
+      successor_->step();
+      EXPECT_FALSE(holder_->token() != 0 && successor_->token() != 0) << "both lead";
+      return HasFailure() || condition();
+    };
+    return script_.soon(step, limit);
+  }
+  void run_for(Duration time) {
+    run_until([] { return false; }, time);
+  }
+  /// A new leader of the log counts every lease anew, so that may take an election more.
+  void expect_succession() {
+    EXPECT_TRUE(run_until([&] { return successor_->token() != 0; }, lease_time + 3s));
+    EXPECT_GT(successor_->token(), token_);
+  }
+  [[nodiscard]] const registry::Group& group() const {
+    return *world_.log(successor_->agent())->registry().find(leased_group);
+  }
+
+  LogScript script_{{.seed = GetParam(), .voter_replace_after = 60s, .drift_ppm_max = 10'000}};
+  WholeCluster& world_ = script_.world;
+  std::optional<LeaseClient> holder_;
+  std::optional<LeaseClient> successor_;
+  bool holder_runs_ = true;
+  std::uint64_t token_ = 0;
+};
+
+TEST_P(Leases, LastWhileTheyAreRenewed) {
+  EXPECT_FALSE(run_until([&] { return holder_->token() != token_; }, 6 * lease_time));
+
+  EXPECT_EQ(group().size(), 2U);
+}
+
+TEST_P(Leases, RunOutSoonAfterTheHolderHasStoppedLeading) {
+  holder_runs_ = false;
+
+  ASSERT_TRUE(run_until([&] { return holder_->token() == 0; }, lease_time));
+  EXPECT_EQ(group().size(), 2U);
+  // The clock of the log's leader may be slow by a hundredth.
+  const Duration limit = LeaseTerms{lease_time}.margin() + lease_time / 100 + 50ms;
+  EXPECT_TRUE(run_until([&] { return successor_->token() > token_; }, limit));
+
+  EXPECT_EQ(group().cause(), registry::Cause::expired);
+  EXPECT_EQ(group().find(holder_->id()), nullptr);
+}
+
+TEST_P(Leases, OutliveACrashOfTheThirdVoter) {
+  world_.crash((successor_->agent() + 1) % 3);
+
+  EXPECT_FALSE(run_until([&] { return holder_->token() != token_; }, 3 * lease_time));
+}
+
+TEST_P(Leases, PassOnWhenTheHoldersMemberCrashes) {
+  world_.crash(holder_->agent());
+
+  expect_succession();
+}
+
+TEST_P(Leases, PassOnWhenTheHoldersMemberIsCutOff) {
+  world_.partition({holder_->agent()});
+
+  expect_succession();
+}
+
+TEST_P(Leases, AreNotRenewedByAMemberThatWakesFromAPause) {
+  world_.pause(holder_->agent());
+  expect_succession();
+
+  world_.resume(holder_->agent());
+
+  EXPECT_TRUE(run_until([&] { return !holder_->is_held(); }, lease_time));
+  EXPECT_GT(successor_->token(), token_);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, Leases, testing::ValuesIn(seeds(10)), seed_name);
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
