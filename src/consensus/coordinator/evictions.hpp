@@ -24,7 +24,7 @@ class Evictions {
   static constexpr std::size_t commands_max = 512;
 
   explicit Evictions(const AgreementConfig& config)
-      : proposals_(ProposalOwner::evictions, config.propose_again) {}
+      : proposals_(ProposalOwner::evictions, config) {}
 
   void on_leading(const Moment& moment);
   void on_following();

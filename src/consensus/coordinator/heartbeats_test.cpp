@@ -11,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "base/prng.hpp"
+#include "consensus/coordinator/proposals.hpp"
 #include "consensus/coordinator/reads.hpp"
 #include "registry/commands.hpp"
 
@@ -107,12 +108,14 @@ TEST_F(HeartbeatsTest, TwoProcessesOfAMemberAskWithDifferentTokens) {
     config.session = prng.life_id();
     Heartbeats(config).heartbeat(RequestToken{1}, {"jobs", "x"}, now_ + 1s, keeper_, moment);
     Reads(config).read(RequestToken{2}, now_ + 1s, moment);
+    Proposals(ProposalOwner::requests, config).add({}, moment);
   }
 
-  ASSERT_EQ(effects_.size(), 4U);
+  ASSERT_EQ(effects_.size(), 6U);
   EXPECT_NE(std::get<Renew>(std::get<SendToMember>(effects_[0]).frame).token,
-            std::get<Renew>(std::get<SendToMember>(effects_[2]).frame).token);
-  EXPECT_NE(std::get<ReadFromLog>(effects_[1]).token, std::get<ReadFromLog>(effects_[3]).token);
+            std::get<Renew>(std::get<SendToMember>(effects_[3]).frame).token);
+  EXPECT_NE(std::get<ReadFromLog>(effects_[1]).token, std::get<ReadFromLog>(effects_[4]).token);
+  EXPECT_NE(std::get<ProposeToLog>(effects_[2]).token, std::get<ProposeToLog>(effects_[5]).token);
 }
 
 TEST_F(HeartbeatsTest, WhatIsStillThereWhenTheReadIsReadyIsRenewed) {

@@ -25,9 +25,12 @@ class Proposals {
   /// In the order of add().
   enum class Id : std::uint64_t {};
 
-  /// Silence: how long without a word until a command is taken for lost; twice and four times
-  /// that for those that are lost again, so that a slow log is not buried in copies.
-  Proposals(ProposalOwner owner, Duration silence) : owner_(owner), silence_(silence) {}
+  /// A command is taken for lost after AgreementConfig::propose_again; after twice and four times
+  /// that if it is lost again, so that a slow log is not buried in copies.
+  Proposals(ProposalOwner owner, const AgreementConfig& config)
+      : owner_(owner),
+        silence_(config.propose_again),
+        last_attempt_(first_number(config)) {}
 
   Id add(ByteVector command, const Moment& moment);
   void remove(Id id);
@@ -63,7 +66,7 @@ class Proposals {
   ProposalOwner owner_;
   Duration silence_;
   std::uint64_t last_id_ = 0;
-  Attempt last_attempt_ = 0;
+  Attempt last_attempt_;
   std::map<Id, Item> items_;
   std::map<Attempt, Id> attempts_;
   Alarms<Id> alarms_;

@@ -16,7 +16,7 @@ namespace rollcall::consensus {
 class Renumbering {
  public:
   explicit Renumbering(const AgreementConfig& config)
-      : proposals_(ProposalOwner::numbers, config.propose_again) {}
+      : proposals_(ProposalOwner::numbers, config) {}
 
   void on_met(const MetLog& met, const Moment& moment);
   void on_following() { proposals_.clear(); }

@@ -50,7 +50,7 @@ Requests::Requests(const AgreementConfig& config)
       waiting_max_(config.requests_waiting_max),
       first_session_(config.session),
       session_(config.session),
-      proposals_(ProposalOwner::requests, config.propose_again) {
+      proposals_(ProposalOwner::requests, config) {
   ROLLCALL_CHECK(open_max_ >= 1 && !config.session.is_nobody());
 }
 
