@@ -129,6 +129,21 @@ TEST_F(LocalMemberTest, ARepeatedCommandIsNotAcknowledgedWhileItsWriteFails) {
   EXPECT_EQ(outcome(offer()), "done") << "it is stored, so that costs no write";
 }
 
+TEST_F(LocalMemberTest, ARepeatedRemovalWaitsForTheDiskThatStillHasTheService) {
+  offer();
+  end_write();
+  const CommandId first = give(DeregisterService{"checkout-api"});
+  fail_write();
+  EXPECT_THAT(outcome(first), HasSubstr("not stored"));
+
+  const CommandId again = give(DeregisterService{"checkout-api"});
+  EXPECT_EQ(outcome(again), "waits");
+  end_write();
+
+  EXPECT_EQ(outcome(again), "done");
+  EXPECT_THAT(outcome(give(DeregisterService{"checkout-api"})), HasSubstr("offers no service"));
+}
+
 TEST_F(LocalMemberTest, AFailedWriteIsRepeatedAfterASecond) {
   offer();
   fail_write();

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "member/services/local_services.hpp"
 
+#include <ranges>
+
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "schema/errors.hpp"
 
@@ -29,6 +32,7 @@ LocalServices::LocalServices(Context& context, Services configured, const Servic
     auto service = decode_service(id, encoded);
     if (service && services_.try_emplace(id, std::move(*service)).second) {
       rows_.emplace(id, encoded);
+      stored_ids_.insert(id);
     }
   }
 }
@@ -82,7 +86,11 @@ std::expected<void, Error> LocalServices::add(Service service) {
 }
 
 std::expected<void, Error> LocalServices::remove(const std::string& id) {
-  if (services_.erase(id) == 0) return std::unexpected(unknown_service(id));
+  if (services_.erase(id) == 0) {
+    // The command is repeated because its write has failed.
+    if (stored_ids_.contains(id)) return {};
+    return std::unexpected(unknown_service(id));
+  }
   context_.add(StopCheck{id});
   ttls_.remove(id);
   cancel_removal(id);
@@ -116,10 +124,9 @@ void LocalServices::on_check_result(const CheckResult& result) {
 }
 
 Error LocalServices::unknown_service(const std::string& id) const {
-  std::string ids;
-  for (const auto& [known, service] : services_) ids += (ids.empty() ? "allowed: " : ", ") + known;
+  const std::string ids = joined(std::views::keys(services_));
   return invalid_option("id", "this member offers no service with the id '" + id + "'; " +
-                                  (ids.empty() ? "there is none" : ids));
+                                  (ids.empty() ? "there is none" : "allowed: " + ids));
 }
 
 // --- Health ----------------------------------------------------------------------------------
@@ -198,6 +205,13 @@ void LocalServices::persist(const std::string& id, const std::string& encoded) {
     rows_.insert_or_assign(id, encoded);
   }
   context_.persister.put(PersistServices{rows_});
+}
+
+void LocalServices::on_stored(const Persist& value, const WriteResult& result) {
+  const auto* const stored = std::get_if<PersistServices>(&value);
+  if (stored == nullptr || !result) return;
+  const auto ids = std::views::keys(stored->rows);
+  stored_ids_ = {ids.begin(), ids.end()};
 }
 
 void LocalServices::publish() {

@@ -26,6 +26,7 @@ class LocalServices final : public Extension {
 
   void start() override;
   bool on_command(CommandId id, const Command& command) override;
+  void on_stored(const Persist& value, const WriteResult& result) override;
   void on_deadline() override;
   [[nodiscard]] Instant next_deadline() const override {
     return std::min(ttls_.next(), removals_.next());
@@ -53,6 +54,8 @@ class LocalServices final : public Extension {
   Services services_;
   /// Those that were registered at run time, as they are to be on disk.
   ServiceRows rows_;
+  /// Those that are on disk now.
+  std::set<std::string, std::less<>> stored_ids_;
   std::map<std::string, Instant, std::less<>> note_published_;
   consensus::Alarms<std::string> ttls_;
   consensus::Alarms<std::string> removals_;
