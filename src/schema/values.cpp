@@ -13,6 +13,7 @@
 #include "base/address.hpp"
 #include "base/address_range.hpp"
 #include "base/peer_address.hpp"
+#include "base/phrases.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
 
@@ -332,12 +333,6 @@ void clear(Settings& settings, const Key& key) {
 
 // --- Writing ------------------------------------------------------------------------------------
 
-std::string joined(const std::vector<std::string>& parts) {
-  std::string text;
-  for (const std::string& part : parts) text.append(text.empty() ? "" : ",").append(part);
-  return text;
-}
-
 std::vector<std::string> service_words(const std::vector<Service>& services) {
   std::vector<std::string> words;
   words.reserve(services.size());
@@ -360,16 +355,16 @@ class Writer {
     return is_off ? "off" : address;
   }
   std::string operator()(const AddressListField& field) const {
-    return joined(field.at.get(settings_));
+    return joined(field.at.get(settings_), ",");
   }
   std::string operator()(const RangeListField& field) const {
-    return joined(field.at.get(settings_));
+    return joined(field.at.get(settings_), ",");
   }
   std::string operator()(const PathListField& field) const {
-    return joined(field.at.get(settings_));
+    return joined(field.at.get(settings_), ",");
   }
   std::string operator()(const ServiceListField& field) const {
-    return joined(service_words(field.at.get(settings_)));
+    return joined(service_words(field.at.get(settings_)), ",");
   }
   std::string operator()(const SwitchField& field) const {
     return std::string(field.at.get(settings_) ? field.on : field.off);

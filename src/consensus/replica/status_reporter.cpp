@@ -2,23 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "consensus/replica/status_reporter.hpp"
 
+#include "base/ids.hpp"
+#include "base/phrases.hpp"
 #include "consensus/mutants.hpp"
 
 namespace rollcall::consensus {
 namespace {
-
-std::string hex(std::uint64_t number) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string text;
-  for (unsigned shift = 64; shift > 0; shift -= 4) text += digits[(number >> (shift - 4)) & 0xFU];
-  return text;
-}
-
-std::string joined(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text;
-}
 
 constexpr Duration election_grace = std::chrono::seconds(3);
 
@@ -109,7 +98,7 @@ std::string StatusReporter::role_text() const {
 
 std::string StatusReporter::voter_text(raft::VoterId id) const {
   const std::string_view name = log_.name_of(id);
-  return name.empty() ? "voter-" + hex(raft::number(id)) : std::string(name);
+  return name.empty() ? "voter-" + hex_text(raft::number(id)) : std::string(name);
 }
 
 /// Elections come and go; a cluster that cannot decide stays so.

@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <charconv>
+#include <span>
 #include <utility>
 #include <vector>
 
+#include "base/phrases.hpp"
 #include "core/facts/topics.hpp"
 #include "core/membership/own_word.hpp"
 #include "schema/errors.hpp"
@@ -43,15 +45,6 @@ std::vector<std::string> ids_of(const KeyRing& keys) {
   std::vector<std::string> ids;
   for (const Key& key : keys.keys()) ids.push_back(seal::key_id_text(key.id));
   return ids;
-}
-
-std::string joined(const std::vector<std::string>& words, std::string_view between) {
-  std::string text;
-  for (const std::string& word : words) {
-    if (!text.empty()) text += between;
-    text += word;
-  }
-  return text;
 }
 
 std::vector<std::string> ids_in(std::string_view text) {
@@ -115,8 +108,7 @@ bool is_running(const core::Record& record) {
 /// "n1, n2 and 3 more".
 std::string names_text(const std::vector<std::string>& names) {
   const std::size_t shown = std::min(names.size(), names_shown_max);
-  std::string text =
-      joined({names.begin(), names.begin() + static_cast<std::ptrdiff_t>(shown)}, ", ");
+  std::string text = joined(std::span(names).first(shown));
   if (names.size() > shown) text += " and " + std::to_string(names.size() - shown) + " more";
   return text;
 }
@@ -173,7 +165,7 @@ std::expected<std::uint32_t, Error> KeyKeeper::find(const std::string& id) const
   // What was sent is not shown: it may be the key itself.
   return std::unexpected(invalid_option(
       "key", (number ? "no key has the id " + id : "give the key's id, 8 hexadecimal digits") +
-                 "; allowed: " + joined(ids_of(*now), ", ")));
+                 "; allowed: " + joined(ids_of(*now))));
 }
 
 /// A member that tells of no keys has none, if this one can hear such members at all.
@@ -422,7 +414,7 @@ bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) 
 }
 
 std::string KeyKeeper::text() const {
-  return "the cluster's keys were changed at " + made_at_ + ": " + joined(ids_of(*keys_), ", ") +
+  return "the cluster's keys were changed at " + made_at_ + ": " + joined(ids_of(*keys_)) +
          "; members seal with the first";
 }
 
@@ -436,7 +428,7 @@ core::FactMap KeyKeeper::facts() const {
   if (!is_saved_) facts.emplace(unsaved_fact, "");
   if (!expelled_.empty()) facts.emplace(expelled_fact, text_of(expelled_));
   if (!removed_.empty()) {
-    facts.emplace(removed_fact, joined({removed_.begin(), removed_.end()}, ","));
+    facts.emplace(removed_fact, joined(removed_, ","));
   }
   return facts;
 }
