@@ -30,7 +30,6 @@ class LocalHealth {
   void on_success() {
     if (misses_ > 0) --misses_;
   }
-  void forget_misses() { misses_ = 0; }
 
   /// 0 healthy to score_max.
   [[nodiscard]] unsigned score() const { return std::min(score_max, misses_ + slowness()); }

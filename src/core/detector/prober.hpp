@@ -50,7 +50,6 @@ class Prober {
   std::optional<std::uint32_t> probe(Slot slot);
   void on_answer(Slot slot);
   void on_report(Slot slot, wire::Finding finding);
-  void on_stream_answer(Slot slot) { on_answer(slot); }
   void forget(Slot slot);
   /// Drops what is pending without a verdict: this node was not there to hear the answers.
   void on_pause();
