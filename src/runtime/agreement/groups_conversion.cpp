@@ -355,8 +355,9 @@ Error to_error(consensus::RequestFailure failure, const std::string& trouble) {
           {}};
     case consensus::RequestFailure::timeout:
       return {ErrorCode::timeout,
-              "this was not committed in time" + why +
-                  ", but may still be: retry, or read the current state",
+              "the outcome is unknown: this was not committed in time, but may still be; retry, or "
+              "read the current state" +
+                  (trouble.empty() ? "" : ". Cause: " + trouble),
               {}};
     case consensus::RequestFailure::overloaded:
       return {ErrorCode::overloaded,

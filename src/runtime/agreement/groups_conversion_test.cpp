@@ -139,5 +139,16 @@ TEST_F(GroupsConversionTest, WhereItCannotBeDoneTheReasonIsGiven) {
   EXPECT_EQ(to_error(RequestFailure::too_large, {}).code, ErrorCode::invalid_option);
 }
 
+TEST_F(GroupsConversionTest, ATimeoutSaysThatTheOutcomeIsUnknownAndThenWhy) {
+  const std::string disk = "no space left on the disk for /data/raft.db; free some space there";
+  const std::string unknown =
+      "the outcome is unknown: this was not committed in time, but may still be; retry, or read "
+      "the current state";
+
+  EXPECT_EQ(to_error(consensus::RequestFailure::timeout, {}).message, unknown);
+  EXPECT_EQ(to_error(consensus::RequestFailure::timeout, disk).message,
+            unknown + ". Cause: " + disk);
+}
+
 }  // namespace
 }  // namespace rollcall::runtime
