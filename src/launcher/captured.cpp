@@ -59,7 +59,7 @@ std::expected<Captured, std::string> capture(const CapturePlan& plan) {
   // Complaints go to a file, so that only one thing has to be read while the program runs.
   const Descriptor complaints(memory_file({}));
   std::array<int, 2> ends{};
-  if (!complaints.valid() || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
+  if (!complaints.is_open() || ::pipe2(ends.data(), O_CLOEXEC) != 0) {
     return std::unexpected("cannot create a pipe: " + error_text(errno));
   }
   const Descriptor read_end(ends[0]);
@@ -76,7 +76,7 @@ std::expected<Captured, std::string> capture(const CapturePlan& plan) {
   if (!child) {
     return std::unexpected("cannot run " + program->string() + ": " + error_text(child.error()));
   }
-  write_end.close();
+  write_end.reset();
   Captured captured;
   captured.out = read_all(read_end.get(), plan.out_max, &captured.is_cut);
   captured.status = os::wait_for_exit(*child);

@@ -79,7 +79,7 @@ std::expected<void, std::string> in_network(const std::filesystem::path& network
   int error = 0;
   std::thread([&] {
     const Descriptor file(::open(network.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!file.valid() || ::setns(file.get(), CLONE_NEWNET) != 0) error = errno;
+    if (!file.is_open() || ::setns(file.get(), CLONE_NEWNET) != 0) error = errno;
     if (error == 0) action();
   }).join();
   if (error == 0) return {};

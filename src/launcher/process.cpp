@@ -100,14 +100,14 @@ SignalResult send_signal(const ProcessIdentity& process, int signal) {
   const Descriptor pin(pidfd_open(process.pid, 0));
   if (state_of(process) == ProcessState::gone) return SignalResult::gone;
   const int result =
-      pin.valid() ? pidfd_send_signal(pin.get(), signal, nullptr, 0) : kill(process.pid, signal);
+      pin.is_open() ? pidfd_send_signal(pin.get(), signal, nullptr, 0) : kill(process.pid, signal);
   if (result == 0) return SignalResult::sent;
   return errno == EPERM ? SignalResult::not_permitted : SignalResult::gone;
 }
 
 bool kill_if(int pid, const std::function<bool()>& condition) {
   const Descriptor pin(pidfd_open(pid, 0));
-  return pin.valid() && condition() && pidfd_send_signal(pin.get(), SIGKILL, nullptr, 0) == 0;
+  return pin.is_open() && condition() && pidfd_send_signal(pin.get(), SIGKILL, nullptr, 0) == 0;
 }
 
 std::optional<std::string> reap(const ProcessIdentity& process) {
@@ -121,7 +121,7 @@ std::optional<std::string> reap(const ProcessIdentity& process) {
 std::expected<ProcessIdentity, std::string> spawn(const SpawnPlan& plan) {
   const Descriptor log(
       ::open(plan.log_file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644));
-  if (!log.valid()) {
+  if (!log.is_open()) {
     return std::unexpected("cannot write " + plan.log_file.string() + ": " + error_text(errno));
   }
   ProcessIdentity process;

@@ -5,7 +5,7 @@
 #include <string>
 #include <system_error>
 
-#include "os/descriptor.hpp"
+#include "os/unique_fd.hpp"
 
 /// Small things that every caller of the operating system needs.
 namespace rollcall::launcher {
@@ -14,6 +14,6 @@ inline std::string error_text(int error) {
   return std::error_code(error, std::generic_category()).message();
 }
 
-using os::Descriptor;
+using Descriptor = os::UniqueFd;
 
 }  // namespace rollcall::launcher

@@ -66,7 +66,7 @@ TEST(LauncherTools, KeepsTheLockForAProgramThatOutlivesItsLauncher) {
   ::waitpid(launcher, nullptr, 0);
 
   EXPECT_NE(::flock(ours.get(), LOCK_EX | LOCK_NB), 0) << "the program works without a lock";
-  word.close();
+  word.reset();
   EXPECT_EQ(::flock(ours.get(), LOCK_EX), 0);
   std::filesystem::remove_all(directory);
 }

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "os/descriptor.hpp"
+#include "os/unique_fd.hpp"
 
 namespace rollcall::os {
 namespace {
@@ -194,11 +194,11 @@ std::expected<pid_t, int> spawn(const SpawnOptions& options) {
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
     return std::unexpected(errno);
   }
-  const Descriptor parent_end(ends[0]);
-  Descriptor child_end(ends[1]);
+  const UniqueFd parent_end(ends[0]);
+  UniqueFd child_end(ends[1]);
   const auto child = start_child(options, parent_end.get(), child_end.get());
   if (!child) return child;
-  child_end.close();
+  child_end.reset();
   // The child does this too, but the caller may signal the group before the child has run.
   if (options.group == ProcessGroup::own || options.group == ProcessGroup::foreground) {
     ::setpgid(*child, *child);

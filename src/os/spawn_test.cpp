@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "os/descriptor.hpp"
+#include "os/unique_fd.hpp"
 
 namespace rollcall::os {
 namespace {
@@ -33,13 +33,13 @@ class SpawnTest : public testing::Test {
     const ssize_t size = ::pread(file_.get(), bytes.data(), bytes.size(), 0);
     return {bytes.data(), static_cast<std::size_t>(size)};
   }
-  static std::string has_open(const Descriptor& file) {
+  static std::string has_open(const UniqueFd& file) {
     return "test -e /proc/$$/fd/" + std::to_string(file.get());
   }
   static bool has_children() { return ::waitpid(-1, nullptr, WNOHANG) >= 0; }
 
  private:
-  Descriptor file_{::memfd_create("output", MFD_CLOEXEC)};
+  UniqueFd file_{::memfd_create("output", MFD_CLOEXEC)};
 };
 
 TEST_F(SpawnTest, PassesTheEnvironmentAndRedirectsTheStandardStreams) {
@@ -81,7 +81,7 @@ TEST_F(SpawnTest, LetsTheChildPrintTheErrorOfExecAsAShellDoes) {
 }
 
 TEST_F(SpawnTest, PassesOnADescriptorThatIsCloseOnExecOnlyIfAsked) {
-  const Descriptor file(::open("/dev/null", O_RDONLY | O_CLOEXEC));
+  const UniqueFd file(::open("/dev/null", O_RDONLY | O_CLOEXEC));
   SpawnOptions options = shell(has_open(file));
 
   EXPECT_EQ(run(options), 1);
@@ -90,7 +90,7 @@ TEST_F(SpawnTest, PassesOnADescriptorThatIsCloseOnExecOnlyIfAsked) {
 }
 
 TEST_F(SpawnTest, AnIsolatedChildInheritsNoDescriptor) {
-  const Descriptor file(::open("/dev/null", O_RDONLY));
+  const UniqueFd file(::open("/dev/null", O_RDONLY));
   SpawnOptions options = shell(has_open(file));
 
   EXPECT_EQ(run(options), 0);

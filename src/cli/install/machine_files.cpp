@@ -42,7 +42,7 @@ bool write_new(const NewFile& file) {
   const int mode = file.is_secret ? 0600 : 0644;
   const int flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC;
   const launcher::Descriptor opened(::open(file.path.c_str(), flags, mode));
-  if (!opened.valid()) return false;
+  if (!opened.is_open()) return false;
   const ssize_t written = ::write(opened.get(), file.text.data(), file.text.size());
   if (written >= 0 && written < static_cast<ssize_t>(file.text.size())) errno = ENOSPC;
   return written == static_cast<ssize_t>(file.text.size()) && ::fsync(opened.get()) == 0;

@@ -121,7 +121,7 @@ void terminate_descendants(pid_t outside_group) {
     // Pinned, then compared: the number may have become another's since the list was made.
     const launcher::Descriptor pin(pidfd_open(one.pid, 0));
     const auto now = process_entry(one.pid);
-    if (!pin.valid() || !now || now->start_ticks != one.start_ticks) continue;
+    if (!pin.is_open() || !now || now->start_ticks != one.start_ticks) continue;
     pidfd_send_signal(pin.get(), SIGTERM, nullptr, 0);
     pidfd_send_signal(pin.get(), SIGCONT, nullptr, 0);
   }

@@ -98,7 +98,7 @@ class Guard {
 
   void hear() {
     GuardOrder order;
-    while (line_.valid()) {
+    while (line_.is_open()) {
       const ssize_t size = recv(line_.get(), &order, sizeof order, MSG_DONTWAIT);
       if (size == sizeof order) {
         obey(order);
@@ -106,7 +106,7 @@ class Guard {
       }
       if (size < 0 && (errno == EAGAIN || errno == EINTR)) return;
       // Nobody renews the lease any more.
-      line_.close();
+      line_.reset();
       if (stage_ == Stage::waiting) _exit(0);
       end();
     }
@@ -203,7 +203,7 @@ class Guard {
   }
 
   void tell(GuardianReport report) const {
-    if (line_.valid()) {
+    if (line_.is_open()) {
       static_cast<void>(send(line_.get(), &report, sizeof report, MSG_NOSIGNAL | MSG_DONTWAIT));
     }
   }

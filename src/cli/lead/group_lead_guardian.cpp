@@ -36,7 +36,7 @@ std::array<int, 2> line_ends() {
 Guardian::Guardian(const GuardianPlan& plan) : Guardian(plan, line_ends()) {}
 
 Guardian::Guardian(const GuardianPlan& plan, std::array<int, 2> ends) : line_(ends[0]) {
-  if (!line_.valid()) {
+  if (!line_.is_open()) {
     error_ = errno;
     return;
   }
@@ -44,7 +44,7 @@ Guardian::Guardian(const GuardianPlan& plan, std::array<int, 2> ends) : line_(en
   pid_ = fork();
   if (pid_ < 0) error_ = errno;
   if (pid_ == 0) {
-    line_.close();
+    line_.reset();
     stand_guard(plan, ends[1], job);
   }
   // Here too: whoever is first, it is done before either goes on.
@@ -54,7 +54,7 @@ Guardian::Guardian(const GuardianPlan& plan, std::array<int, 2> ends) : line_(en
 }
 
 Guardian::~Guardian() {
-  line_.close();
+  line_.reset();
   while (pid_ > 0 && waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
 }

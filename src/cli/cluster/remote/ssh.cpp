@@ -57,7 +57,7 @@ std::expected<RemoteResult, std::string> Ssh::run(const std::string& script) con
       "main() {\necho '" + std::string(output_mark.substr(0, output_mark.size() - 1)) + "'\n" +
       script +
       "\n}\nmain </dev/null 2>&1\nstatus=$?\n[ $status != 255 ] || status=254\nexit $status\n"));
-  if (!input.valid()) {
+  if (!input.is_open()) {
     return std::unexpected("cannot keep a script in memory: " + launcher::error_text(errno));
   }
   return start({"sh", "-s"}, input.get());
@@ -66,7 +66,7 @@ std::expected<RemoteResult, std::string> Ssh::run(const std::string& script) con
 std::expected<void, std::string> Ssh::copy(const std::filesystem::path& file,
                                            const std::string& to) const {
   const launcher::Descriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!input.valid()) {
+  if (!input.is_open()) {
     return std::unexpected("cannot read " + file.string() + ": " + launcher::error_text(errno));
   }
   std::error_code ignored;
