@@ -20,6 +20,46 @@ constexpr const char* setup =
     "PRAGMA wal_autocheckpoint = 64;";
 static_assert(Database::cache_kilobytes == 64, "as in the setup above");
 
+Error database_error(const std::filesystem::path& path, int code, const std::string& message,
+                     const FileAdvice& advice) {
+  const std::string file = path.string();
+  switch (code & 0xFF) {  // the primary code; the rest is detail
+    case SQLITE_NOTADB:
+    case SQLITE_CORRUPT:
+      return storage_error(file + " is damaged (" + message + "); " +
+                           std::string(advice.if_damaged));
+    case SQLITE_BUSY:
+    case SQLITE_LOCKED:
+      return storage_error(file + " is in use by another program; close that first");
+    case SQLITE_READONLY:
+    case SQLITE_CANTOPEN:
+    case SQLITE_PERM:
+      return storage_error("cannot write " + file + " (" + message +
+                           "); make it writable or choose another --data-dir");
+    case SQLITE_FULL:
+      return storage_error("no space left on the disk for " + file + "; free some space there");
+    default:
+      return storage_error("cannot use " + file + " (" + message + "); " +
+                           std::string(advice.otherwise));
+  }
+}
+
+void bind_value(sqlite3_stmt* statement, int place, std::string_view text) {
+  sqlite3_bind_text64(statement, place, text.data(), text.size(), SQLITE_TRANSIENT, SQLITE_UTF8);
+}
+
+void bind_value(sqlite3_stmt* statement, int place, std::uint64_t number) {
+  sqlite3_bind_int64(statement, place, static_cast<std::int64_t>(number));
+}
+
+void bind_value(sqlite3_stmt* statement, int place, Bytes bytes) {
+  if (bytes.empty()) {  // without an address it would be no value at all
+    sqlite3_bind_zeroblob(statement, place, 0);
+  } else {
+    sqlite3_bind_blob64(statement, place, bytes.data(), bytes.size(), SQLITE_STATIC);
+  }
+}
+
 }  // namespace
 
 std::expected<void, Error> make_data_directory(const std::filesystem::path& directory) {
@@ -45,106 +85,99 @@ std::expected<void, Error> make_data_directory(const std::filesystem::path& dire
                                        "; choose another --data-dir"));
 }
 
-Error file_error(const std::filesystem::path& path, const DatabaseError& error,
-                 const FileAdvice& advice) {
-  const std::string file = path.string();
-  switch (error.code & 0xFF) {  // the primary code; the rest is detail
-    case SQLITE_NOTADB:
-    case SQLITE_CORRUPT:
-      return storage_error(file + " is damaged (" + error.message + "); " +
-                           std::string(advice.if_damaged));
-    case SQLITE_BUSY:
-    case SQLITE_LOCKED:
-      return storage_error(file + " is in use by another program; close that first");
-    case SQLITE_READONLY:
-    case SQLITE_CANTOPEN:
-    case SQLITE_PERM:
-      return storage_error("cannot write " + file + " (" + error.message +
-                           "); make it writable or choose another --data-dir");
-    case SQLITE_FULL:
-      return storage_error("no space left on the disk for " + file + "; free some space there");
-    default:
-      return storage_error("cannot use " + file + " (" + error.message + "); " +
-                           std::string(advice.otherwise));
-  }
+Error damage_error(const std::filesystem::path& path, std::string_view what,
+                   const FileAdvice& advice) {
+  return database_error(path, SQLITE_CORRUPT, std::string(what), advice);
 }
 
-Statement& Statement::bind(int place, std::string_view text) {
-  sqlite3_bind_text64(statement_.get(), place, text.data(), text.size(), SQLITE_TRANSIENT,
-                      SQLITE_UTF8);
-  return *this;
-}
-
-Statement& Statement::bind(int place, std::int64_t number) {
-  sqlite3_bind_int64(statement_.get(), place, number);
-  return *this;
-}
-
-Statement& Statement::bind(int place, Bytes bytes) {
-  if (bytes.empty()) {  // without an address it would be no value at all
-    sqlite3_bind_zeroblob(statement_.get(), place, 0);
-  } else {
-    sqlite3_bind_blob64(statement_.get(), place, bytes.data(), bytes.size(), SQLITE_STATIC);
-  }
-  return *this;
-}
-
-std::expected<bool, DatabaseError> Statement::step() {
-  const int code = sqlite3_step(statement_.get());
-  if (code == SQLITE_ROW) return true;
-  if (code == SQLITE_DONE) return false;
-  return std::unexpected(DatabaseError{code, sqlite3_errmsg(sqlite3_db_handle(statement_.get()))});
-}
-
-void Statement::reset() {
-  sqlite3_reset(statement_.get());
-}
-
-std::string Statement::text(int column) const {
-  const unsigned char* const bytes = sqlite3_column_text(statement_.get(), column);
-  const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_.get(), column));
+std::string DatabaseRow::text(int column) const {
+  const unsigned char* const bytes = sqlite3_column_text(statement_, column);
+  const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
   return bytes == nullptr ? std::string() : std::string(reinterpret_cast<const char*>(bytes), size);
 }
 
-std::int64_t Statement::number(int column) const {
-  return sqlite3_column_int64(statement_.get(), column);
+std::uint64_t DatabaseRow::number(int column) const {
+  return static_cast<std::uint64_t>(sqlite3_column_int64(statement_, column));
 }
 
-Bytes Statement::bytes(int column) const {
-  const void* const data = sqlite3_column_blob(statement_.get(), column);
-  const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_.get(), column));
+Bytes DatabaseRow::bytes(int column) const {
+  const void* const data = sqlite3_column_blob(statement_, column);
+  const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
   return {static_cast<const std::byte*>(data), size};
 }
 
-std::expected<Database, DatabaseError> Database::open(const std::filesystem::path& path) {
+std::expected<Database, Error> Database::open(const std::filesystem::path& path,
+                                              const FileAdvice& advice) {
+  Database database(path, advice);
   sqlite3* raw = nullptr;
   const int code =
       sqlite3_open_v2(path.c_str(), &raw,
                       SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_EXRESCODE, nullptr);
-  Database database(raw);
-  if (code != SQLITE_OK) return std::unexpected(database.last_error());
+  database.database_.reset(raw);
+  if (code != SQLITE_OK) return database.last_error();
   if (auto done = database.run(setup); !done) return std::unexpected(done.error());
   return database;
 }
 
-std::expected<void, DatabaseError> Database::run(const char* sql) {
+Database::Done Database::run(const char* sql) {
   if (sqlite3_exec(database_.get(), sql, nullptr, nullptr, nullptr) != SQLITE_OK) {
-    return std::unexpected(last_error());
+    return last_error();
   }
   return {};
 }
 
-std::expected<Statement, DatabaseError> Database::prepare(std::string_view sql) {
+std::expected<Database::Statement, Error> Database::prepare(std::string_view sql) {
   sqlite3_stmt* raw = nullptr;
   const int code =
       sqlite3_prepare_v2(database_.get(), sql.data(), static_cast<int>(sql.size()), &raw, nullptr);
-  if (code != SQLITE_OK) return std::unexpected(last_error());
+  if (code != SQLITE_OK) return last_error();
   return Statement(raw);
 }
 
-DatabaseError Database::last_error() const {
-  if (!database_) return {SQLITE_NOMEM, "out of memory"};
-  return {sqlite3_extended_errcode(database_.get()), sqlite3_errmsg(database_.get())};
+Database::Done Database::query(std::string_view sql, Values values, const OnRow& on_row) {
+  const auto statement = prepare(sql);
+  if (!statement) return std::unexpected(statement.error());
+  return query(*statement, values, on_row);
+}
+
+Database::Done Database::query(const Statement& statement, Values values, const OnRow& on_row) {
+  int place = 0;
+  for (const auto& value : values) {
+    std::visit([&](auto one) { bind_value(statement.get(), ++place, one); }, value);
+  }
+  Done done;
+  while (done) {
+    const int code = sqlite3_step(statement.get());
+    if (code == SQLITE_DONE) break;
+    if (code != SQLITE_ROW) {
+      done = last_error();
+    } else if (on_row) {
+      done = on_row(DatabaseRow(statement.get()));
+    }
+  }
+  sqlite3_reset(statement.get());
+  return done;
+}
+
+std::expected<std::optional<std::string>, Error> Database::fact(std::string_view key) {
+  std::optional<std::string> value;
+  const Done done =
+      query("SELECT value FROM fact WHERE key = ?", {key}, [&value](const DatabaseRow& row) {
+        value = row.text(0);
+        return Done();
+      });
+  if (!done) return std::unexpected(done.error());
+  return value;
+}
+
+Database::Done Database::set_fact(std::string_view key, std::string_view value) {
+  return query("INSERT OR REPLACE INTO fact (key, value) VALUES (?, ?)", {key, value});
+}
+
+std::unexpected<Error> Database::last_error() const {
+  // Without a connection, SQLite answers that it is out of memory.
+  return std::unexpected(database_error(path_, sqlite3_extended_errcode(database_.get()),
+                                        sqlite3_errmsg(database_.get()), advice_));
 }
 
 }  // namespace rollcall::runtime

@@ -5,10 +5,14 @@
 #include <cstdint>
 #include <expected>
 #include <filesystem>
+#include <functional>
+#include <initializer_list>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <variant>
 
 #include <sqlite3.h>
 
@@ -16,12 +20,6 @@
 #include "rollcall/error.hpp"
 
 namespace rollcall::runtime {
-
-/// What SQLite said: its code, and its own words.
-struct DatabaseError {
-  int code = SQLITE_OK;
-  std::string message;
-};
 
 /// What the operator can do about a file.
 struct FileAdvice {
@@ -32,47 +30,61 @@ struct FileAdvice {
 /// Errors: storage, also for a path that is too long for SQLite.
 std::expected<void, Error> make_data_directory(const std::filesystem::path& directory);
 
-/// Describes a database error for the operator.
-Error file_error(const std::filesystem::path& path, const DatabaseError& error,
-                 const FileAdvice& advice);
+/// Tells the operator that the content of a file makes no sense.
+Error damage_error(const std::filesystem::path& path, std::string_view what,
+                   const FileAdvice& advice);
 
-/// A prepared statement. Bind, then step(); reset() to use it again.
-class Statement {
+/// One row of a result, valid during the call that gets it.
+class DatabaseRow {
  public:
-  Statement& bind(int place, std::string_view text);
-  Statement& bind(int place, std::int64_t number);
-  /// Not copied: the bytes must stay until reset().
-  Statement& bind(int place, Bytes bytes);
-  /// True while there is a row.
-  std::expected<bool, DatabaseError> step();
-  void reset();
+  explicit DatabaseRow(sqlite3_stmt* statement) : statement_(statement) {}
+
   [[nodiscard]] std::string text(int column) const;
-  [[nodiscard]] std::int64_t number(int column) const;
-  /// Valid until the next step() or reset().
+  /// SQLite's integers are signed; ours are bits.
+  [[nodiscard]] std::uint64_t number(int column) const;
   [[nodiscard]] Bytes bytes(int column) const;
 
  private:
-  friend class Database;
-  struct Finalize {
-    void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
-  };
-  explicit Statement(sqlite3_stmt* statement) : statement_(statement) {}
-
-  std::unique_ptr<sqlite3_stmt, Finalize> statement_;
+  sqlite3_stmt* statement_;
 };
 
 /// One SQLite file: write-ahead log, every commit on the disk before it returns.
 ///
+/// Errors:  storage; the message names the file and says what to do.
 /// Limits:  a page cache of cache_kilobytes.
 /// Threads: one at a time.
 class Database {
  public:
   static constexpr int cache_kilobytes = 64;
 
-  static std::expected<Database, DatabaseError> open(const std::filesystem::path& path);
+  using Done = std::expected<void, Error>;
+  /// For the parameters of a statement, in their order.
+  using Values = std::initializer_list<std::variant<std::string_view, std::uint64_t, Bytes>>;
+  /// An error ends the query, and is its result.
+  using OnRow = std::function<Done(const DatabaseRow&)>;
 
-  std::expected<void, DatabaseError> run(const char* sql);
-  std::expected<Statement, DatabaseError> prepare(std::string_view sql);
+  struct Finalize {
+    void operator()(sqlite3_stmt* statement) const { sqlite3_finalize(statement); }
+  };
+  using Statement = std::unique_ptr<sqlite3_stmt, Finalize>;
+
+  /// The texts of the advice must outlive the database.
+  static std::expected<Database, Error> open(const std::filesystem::path& path,
+                                             const FileAdvice& advice = {});
+
+  /// Any number of statements without parameters.
+  Done run(const char* sql);
+  /// One statement.
+  Done query(std::string_view sql, Values values, const OnRow& on_row = {});
+  /// For a statement that is used often.
+  std::expected<Statement, Error> prepare(std::string_view sql);
+  Done query(const Statement& statement, Values values, const OnRow& on_row = {});
+
+  /// Each of our files has a table `fact` of keys and values. Nothing: the key is not there.
+  std::expected<std::optional<std::string>, Error> fact(std::string_view key);
+  Done set_fact(std::string_view key, std::string_view value);
+
+  [[nodiscard]] const std::filesystem::path& path() const { return path_; }
   /// How many rows the last INSERT, UPDATE or DELETE touched.
   [[nodiscard]] int changes() const { return sqlite3_changes(database_.get()); }
 
@@ -80,9 +92,13 @@ class Database {
   struct Close {
     void operator()(sqlite3* database) const { sqlite3_close_v2(database); }
   };
-  explicit Database(sqlite3* database) : database_(database) {}
-  [[nodiscard]] DatabaseError last_error() const;
+  Database(std::filesystem::path path, const FileAdvice& advice)
+      : path_(std::move(path)),
+        advice_(advice) {}
+  [[nodiscard]] std::unexpected<Error> last_error() const;
 
+  std::filesystem::path path_;
+  FileAdvice advice_;
   std::unique_ptr<sqlite3, Close> database_;
 };
 

@@ -11,14 +11,6 @@
 namespace rollcall::runtime {
 namespace {
 
-/// Runs a statement that gives no rows.
-std::expected<void, DatabaseError> execute(Statement& statement) {
-  const auto done = statement.step();
-  statement.reset();
-  if (!done) return std::unexpected(done.error());
-  return {};
-}
-
 /// Each entry is stored with the head that it has in a table.
 constexpr std::size_t stored_entry_bytes = 32;
 
@@ -43,24 +35,17 @@ std::size_t bytes_of(const RaftWrite& write) {
   return std::visit([](const auto& kind) { return bytes_in(kind); }, write);
 }
 
-RaftStore::RaftStore(std::filesystem::path file, Database database)
-    : file_(std::move(file)),
-      database_(std::move(database)) {}
-RaftStore::RaftStore(RaftStore&&) noexcept = default;
-RaftStore& RaftStore::operator=(RaftStore&&) noexcept = default;
-RaftStore::~RaftStore() = default;
-
 std::expected<void, Error> RaftStore::write(std::span<const RaftWrite> writes) {
   ROLLCALL_CHECK(is_loaded_);
   const Mirror before = now_;
-  Done done = execute(statements_->begin);
+  Done done = database_.query(statements_.begin, {});
   if (done) done = write_all(writes);
-  if (done) done = execute(statements_->commit);
+  if (done) done = database_.query(statements_.commit, {});
   if (done) return {};
   now_ = before;
   // Fails when SQLite has already rolled back by itself.
   static_cast<void>(database_.run("ROLLBACK"));
-  return std::unexpected(to_error(done.error()));
+  return done;
 }
 
 RaftStore::Done RaftStore::write_all(std::span<const RaftWrite> writes) {
@@ -111,19 +96,17 @@ RaftStore::Done RaftStore::install(const raft::SnapshotMeta& meta) {
 
 RaftStore::Done RaftStore::cut(raft::Index from) {
   now_.last = raft::previous(from);
-  statements_->cut_entries.bind(1, to_row(raft::number(from)));
-  return execute(statements_->cut_entries);
+  return database_.query(statements_.cut_entries, {raft::number(from)});
 }
 
 RaftStore::Done RaftStore::append(const std::vector<raft::Entry>& entries) {
   for (const raft::Entry& entry : entries) {
     ROLLCALL_CHECK(entry.index == raft::next(now_.last));
-    statements_->add_entry.bind(1, to_row(raft::number(entry.index)))
-        .bind(2, to_row(raft::number(entry.term)))
-        .bind(3, static_cast<std::int64_t>(entry.kind))
-        .bind(4, Bytes(entry.payload))
-        .bind(5, to_row(entry_hash(entry)));
-    if (Done done = execute(statements_->add_entry); !done) return done;
+    Done done =
+        database_.query(statements_.add_entry, {raft::number(entry.index), raft::number(entry.term),
+                                                static_cast<std::uint64_t>(entry.kind),
+                                                Bytes(entry.payload), entry_hash(entry)});
+    if (!done) return done;
     now_.last = entry.index;
   }
   return {};
@@ -146,9 +129,8 @@ RaftStore::Done RaftStore::perform(const SaveSnapshotPiece& piece) {
 }
 
 RaftStore::Done RaftStore::perform(const consensus::KeepLog& keep) {
-  statements_->keep_log.bind(1, to_text(keep.log));
   now_.log = keep.log;
-  return execute(statements_->keep_log);
+  return database_.set_fact("log", to_text(keep.log));
 }
 
 RaftStore::Done RaftStore::add_piece(Pieces& pieces, raft::Position last, std::uint64_t offset,
@@ -163,8 +145,7 @@ RaftStore::Done RaftStore::add_piece(Pieces& pieces, raft::Position last, std::u
   if (data.empty()) return {};
   const std::uint64_t key = piece_key(pieces.number, offset);
   pieces.size += data.size();
-  statements_->add_piece.bind(1, to_row(key)).bind(2, data).bind(3, to_row(piece_hash(key, data)));
-  return execute(statements_->add_piece);
+  return database_.query(statements_.add_piece, {key, data, piece_hash(key, data)});
 }
 
 RaftStore::Done RaftStore::make_current(Pieces& pieces, const raft::SnapshotMeta& meta) {
@@ -172,34 +153,29 @@ RaftStore::Done RaftStore::make_current(Pieces& pieces, const raft::SnapshotMeta
   now_.has_garbage |= now_.snapshot.number != 0;
   now_.snapshot = std::exchange(pieces, {});
   now_.is_row_changed = true;
-  statements_->add_snapshot.bind(1, to_row(now_.snapshot.number))
-      .bind(2, to_row(raft::number(meta.last.index)))
-      .bind(3, to_row(raft::number(meta.last.term)))
-      .bind(4, Bytes(membership))
-      .bind(5, to_row(meta.size))
-      .bind(6, to_row(meta_hash(meta.last, meta.size, membership)));
-  return execute(statements_->add_snapshot);
+  return database_.query(
+      statements_.add_snapshot,
+      {now_.snapshot.number, raft::number(meta.last.index), raft::number(meta.last.term),
+       Bytes(membership), meta.size, meta_hash(meta.last, meta.size, membership)});
 }
 
 RaftStore::Done RaftStore::write_row() {
-  statements_->write_row.bind(1, to_row(raft::number(now_.hard.term)))
-      .bind(2, to_row(static_cast<std::uint64_t>(now_.hard.voted_for)))
-      .bind(3, to_row(raft::number(now_.keep_from)))
-      .bind(4, to_row(now_.snapshot.number))
-      .bind(5, to_row(row_hash(now_.hard, now_.keep_from, now_.snapshot.number)));
-  return execute(statements_->write_row);
+  return database_.query(
+      statements_.write_row,
+      {raft::number(now_.hard.term), static_cast<std::uint64_t>(now_.hard.voted_for),
+       raft::number(now_.keep_from), now_.snapshot.number,
+       row_hash(now_.hard, now_.keep_from, now_.snapshot.number)});
 }
 
 RaftStore::Done RaftStore::sweep_some() {
-  statements_->sweep_entries.bind(1, to_row(raft::number(now_.keep_from)))
-      .bind(2, std::int64_t{sweep_rows_max});
-  if (Done done = execute(statements_->sweep_entries); !done) return done;
+  Done done = database_.query(statements_.sweep_entries,
+                              {raft::number(now_.keep_from), std::uint64_t{sweep_rows_max}});
+  if (!done) return done;
   const bool is_more = database_.changes() == sweep_rows_max;
-  statements_->sweep_pieces.bind(1, to_row(now_.snapshot.number))
-      .bind(2, to_row(now_.incoming.number))
-      .bind(3, to_row(now_.own.number))
-      .bind(4, std::int64_t{sweep_pieces_max});
-  if (Done done = execute(statements_->sweep_pieces); !done) return done;
+  done =
+      database_.query(statements_.sweep_pieces, {now_.snapshot.number, now_.incoming.number,
+                                                 now_.own.number, std::uint64_t{sweep_pieces_max}});
+  if (!done) return done;
   now_.has_garbage = is_more || database_.changes() == sweep_pieces_max;
   return {};
 }

@@ -5,11 +5,11 @@
 #include <cstdint>
 #include <expected>
 #include <filesystem>
-#include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "consensus/raft/raft.hpp"
@@ -63,9 +63,6 @@ class RaftStore {
   }
   /// What there is to say of a directory's file whose content makes no sense.
   static Error damage_of(const std::filesystem::path& directory, std::string_view what);
-  RaftStore(RaftStore&&) noexcept;
-  RaftStore& operator=(RaftStore&&) noexcept;
-  ~RaftStore();
 
   [[nodiscard]] raft::VoterId voter() const { return voter_; }
   /// Which log this is a replica of; nobody: of none yet.
@@ -93,8 +90,20 @@ class RaftStore {
   void postpone_sweep() { now_.has_garbage = false; }
 
  private:
-  struct Statements;
-  using Done = std::expected<void, DatabaseError>;
+  using Done = Database::Done;
+
+  /// Those that commits use.
+  struct Statements {
+    Database::Statement begin;
+    Database::Statement commit;
+    Database::Statement write_row;
+    Database::Statement add_entry;
+    Database::Statement cut_entries;
+    Database::Statement add_snapshot;
+    Database::Statement add_piece;
+    Database::Statement sweep_entries;
+    Database::Statement sweep_pieces;
+  };
 
   /// The pieces of a snapshot; the number is their name in the file, 0 for none.
   struct Pieces {
@@ -116,20 +125,20 @@ class RaftStore {
     bool has_garbage = false;
   };
 
-  RaftStore(std::filesystem::path file, Database database);
-  std::expected<void, Error> prepare(const Owner& owner);
+  explicit RaftStore(Database database) : database_(std::move(database)) {}
+  Done prepare(const Owner& owner);
   Done settle();
-  std::expected<void, Error> take_format();
-  std::expected<void, Error> check_owner(const Owner& owner);
-  std::expected<std::string, DatabaseError> fact(std::string_view key, const std::string& if_new);
+  Done take_format();
+  Done check_owner(const Owner& owner);
+  std::expected<std::string, Error> fact(std::string_view key, const std::string& if_new);
 
   static std::expected<RaftStore, Error> open_file(const std::filesystem::path& file,
                                                    const Owner& owner);
-  std::expected<void, Error> read_log();
-  std::expected<void, Error> read_row(raft::Stored& stored);
-  std::expected<void, Error> read_meta(raft::Stored& stored);
-  std::expected<void, Error> check_pieces();
-  std::expected<void, Error> read_entries(raft::Stored& stored);
+  Done read_log();
+  Done read_row(raft::Stored& stored);
+  Done read_meta(raft::Stored& stored);
+  Done check_pieces();
+  Done read_entries(raft::Stored& stored);
   Done look_for_garbage();
 
   Done write_all(std::span<const RaftWrite> writes);
@@ -146,12 +155,10 @@ class RaftStore {
   Done write_row();
   Done sweep_some();
 
-  [[nodiscard]] Error to_error(const DatabaseError& error) const;
-  [[nodiscard]] Error damaged(const std::string& what) const;
+  [[nodiscard]] std::unexpected<Error> damaged(const std::string& what) const;
 
-  std::filesystem::path file_;
   Database database_;
-  std::unique_ptr<Statements> statements_;  // goes before the database
+  Statements statements_;  // goes before the database
   raft::VoterId voter_{};
   bool is_loaded_ = false;
   Mirror now_;

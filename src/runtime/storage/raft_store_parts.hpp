@@ -8,27 +8,6 @@
 /// What the two halves of RaftStore, writing and loading, share.
 namespace rollcall::runtime {
 
-struct RaftStore::Statements {
-  Statement begin;
-  Statement commit;
-  Statement write_row;
-  Statement add_entry;
-  Statement cut_entries;
-  Statement add_snapshot;
-  Statement add_piece;
-  Statement sweep_entries;
-  Statement sweep_pieces;
-  Statement keep_log;
-};
-
-/// SQLite's integers are signed; ours are bits.
-inline std::int64_t to_row(std::uint64_t word) {
-  return static_cast<std::int64_t>(word);
-}
-inline std::uint64_t from_row(std::int64_t number) {
-  return static_cast<std::uint64_t>(number);
-}
-
 /// The key of a piece: its snapshot's number, then its offset.
 inline std::uint64_t piece_key(std::uint64_t snapshot, std::uint64_t offset) {
   return (snapshot << 32U) | offset;

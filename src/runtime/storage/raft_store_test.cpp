@@ -280,9 +280,9 @@ TEST_F(RaftStoreTest, TakesOverFormat1AndRefusesLaterOnes) {
   {
     auto database = Database::open(file());
     ASSERT_TRUE(database);
-    auto format = database->prepare("SELECT value FROM fact WHERE key = 'schema'");
-    ASSERT_TRUE(format && format->step());
-    EXPECT_EQ(format->text(0), "2");
+    const auto format = database->fact("schema");
+    ASSERT_TRUE(format);
+    EXPECT_EQ(*format, "2");
   }
   set_format("3");
   EXPECT_EQ(refusal(), file().string() +

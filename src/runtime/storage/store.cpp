@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/storage/store.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <charconv>
+#include <span>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -34,10 +36,6 @@ constexpr const char* store_schema =
 constexpr FileAdvice store_advice = {
     .if_damaged = "move it away to start with an empty one",
     .otherwise = "check the disk, and whether this process may write files of that size"};
-
-Error store_file_error(const std::filesystem::path& directory, const DatabaseError& error) {
-  return file_error(directory / database_name, error, store_advice);
-}
 
 /// Who holds the lock, as he wrote into it; a guess if he is just starting.
 std::string holder_text(int fd) {
@@ -88,13 +86,19 @@ std::expected<UniqueFd, Error> Store::lock(const std::filesystem::path& director
 
 std::expected<Store, Error> Store::open(const std::filesystem::path& directory,
                                         const Owner& owner) {
-  auto held = lock(directory);
-  if (!held) return std::unexpected(held.error());
-  auto database = Database::open(directory / database_name);
-  if (!database) return std::unexpected(store_file_error(directory, database.error()));
-  Store store(directory, std::move(*held), std::move(*database));
-  if (auto ready = store.prepare(owner); !ready) return std::unexpected(ready.error());
+  if (auto made = make_data_directory(directory); !made) return std::unexpected(made.error());
+  auto store = open_file(directory);
+  if (!store) return store;
+  if (auto ready = store->prepare(owner); !ready) return std::unexpected(ready.error());
   return store;
+}
+
+std::expected<Store, Error> Store::open_file(const std::filesystem::path& directory) {
+  auto held = lock_directory(directory);
+  if (!held) return std::unexpected(held.error());
+  auto database = Database::open(directory / database_name, store_advice);
+  if (!database) return std::unexpected(database.error());
+  return Store(directory, std::move(*held), std::move(*database));
 }
 
 bool Store::is_in(const std::filesystem::path& directory) {
@@ -107,17 +111,13 @@ std::expected<Store, Error> Store::open_stopped(const std::filesystem::path& dir
     return std::unexpected(storage_error("there is no agent data in " + directory.string() +
                                          "; give the --data-dir that it was started with"));
   }
-  auto held = lock_directory(directory);
-  if (!held) return std::unexpected(held.error());
-  auto database = Database::open(directory / database_name);
-  if (!database) return std::unexpected(store_file_error(directory, database.error()));
-  Store store(directory, std::move(*held), std::move(*database));
-  const auto cluster = store.read_fact("cluster");
-  const auto name = store.read_fact("name");
-  if (!cluster || !name) {
-    return std::unexpected(store.to_error(cluster ? name.error() : cluster.error()));
-  }
-  if (auto ready = store.prepare({.cluster = *cluster, .name = *name}); !ready) {
+  auto store = open_file(directory);
+  if (!store) return store;
+  const auto cluster = store->database_.fact("cluster");
+  const auto name = store->database_.fact("name");
+  if (!cluster || !name) return std::unexpected(cluster ? name.error() : cluster.error());
+  if (auto ready = store->prepare({.cluster = cluster->value_or(""), .name = name->value_or("")});
+      !ready) {
     return std::unexpected(ready.error());
   }
   return store;
@@ -128,20 +128,11 @@ Store::Store(std::filesystem::path directory, UniqueFd lock, Database database)
       lock_(std::move(lock)),
       database_(std::move(database)) {}
 
-Error Store::to_error(const DatabaseError& error) const {
-  return store_file_error(directory_, error);
-}
-
 std::expected<void, Error> Store::prepare(const Owner& owner) {
-  if (auto done = database_.run(store_schema); !done) {
-    return std::unexpected(to_error(done.error()));
-  }
+  if (auto done = database_.run(store_schema); !done) return done;
   if (auto done = check_owner(owner); !done) return done;
-  if (auto done = load(); !done) return std::unexpected(to_error(done.error()));
-  if (auto done = load_settings(); !done) return std::unexpected(to_error(done.error()));
-  if (auto done = load_services(); !done) return std::unexpected(to_error(done.error()));
   owner_ = owner;
-  return {};
+  return load();
 }
 
 /// The first to open the directory owns it from then on.
@@ -149,18 +140,17 @@ std::expected<void, Error> Store::check_owner(const Owner& owner) {
   const std::array<std::pair<std::string_view, std::string_view>, 3> expected = {
       {{"schema", store_schema_version}, {"cluster", owner.cluster}, {"name", owner.name}}};
   for (const auto& [key, value] : expected) {
-    const auto found = read_fact(key);
-    if (!found) return std::unexpected(to_error(found.error()));
-    if (found->empty()) {
-      if (auto done = write_fact(key, value); !done) {
-        return std::unexpected(to_error(done.error()));
-      }
-    } else if (*found != value) {
+    const auto stored = database_.fact(key);
+    if (!stored) return std::unexpected(stored.error());
+    const std::string found = stored->value_or("");
+    if (found.empty()) {
+      if (auto done = database_.set_fact(key, value); !done) return done;
+    } else if (found != value) {
       // Hosts are renamed, and a new container has a new host name unless it is given one.
       const std::string same =
-          key == "name" ? ", or, if this is the same member, --name " + *found : "";
+          key == "name" ? ", or, if this is the same member, --name " + found : "";
       return std::unexpected(storage_error("the data directory " + directory_.string() +
-                                           " belongs to " + std::string(key) + " '" + *found +
+                                           " belongs to " + std::string(key) + " '" + found +
                                            "', not '" + std::string(value) +
                                            "'; give each member a --data-dir of its own" + same));
     }
@@ -168,88 +158,38 @@ std::expected<void, Error> Store::check_owner(const Owner& owner) {
   return {};
 }
 
-std::expected<void, DatabaseError> Store::load() {
-  const auto boot = read_fact("boot");
-  if (!boot) return std::unexpected(boot.error());
-  boot_ = parse_boot(*boot);
-  const auto log = read_fact("log");
-  if (!log) return std::unexpected(log.error());
-  log_ = parse_life_id(*log).value_or(consensus::LogId{});
-  auto key_changes = read_fact("key-changes");
-  if (!key_changes) return std::unexpected(key_changes.error());
-  key_changes_ = *std::move(key_changes);
-  auto rows = database_.prepare("SELECT address FROM peer ORDER BY address");
-  if (!rows) return std::unexpected(rows.error());
-  for (;;) {
-    const auto has_row = rows->step();
-    if (!has_row) return std::unexpected(has_row.error());
-    if (!*has_row) return {};
-    if (const auto address = parse_address(rows->text(0))) peers_.push_back(*address);
-  }
-}
-
-std::expected<void, DatabaseError> Store::load_services() {
-  auto rows = database_.prepare("SELECT id, value FROM service");
-  if (!rows) return std::unexpected(rows.error());
-  for (;;) {
-    const auto has_row = rows->step();
-    if (!has_row) return std::unexpected(has_row.error());
-    if (!*has_row) return {};
-    services_.emplace(rows->text(0), as_text(rows->bytes(1)));
-  }
-}
-
-std::expected<void, Error> Store::save_services(const ServiceRows& services) {
-  return in_one_piece([&]() -> std::expected<void, DatabaseError> {
-    if (auto done = database_.run("DELETE FROM service"); !done) return done;
-    auto insert = database_.prepare("INSERT INTO service (id, value) VALUES (?, ?)");
-    if (!insert) return std::unexpected(insert.error());
-    for (const auto& [id, value] : services) {
-      insert->bind(1, id).bind(2, as_bytes(value));
-      if (auto done = insert->step(); !done) return std::unexpected(done.error());
-      insert->reset();
-    }
-    return {};
+Store::Done Store::load() {
+  Done done = database_.query("SELECT key, value FROM fact", {}, [this](const DatabaseRow& row) {
+    const std::string key = row.text(0);
+    if (key == "boot") boot_ = parse_boot(row.text(1));
+    if (key == "log") log_ = parse_life_id(row.text(1)).value_or(consensus::LogId{});
+    if (key == "key-changes") key_changes_ = row.text(1);
+    return Done();
+  });
+  if (!done) return done;
+  done = database_.query("SELECT address FROM peer ORDER BY address", {},
+                         [this](const DatabaseRow& row) {
+                           if (const auto address = parse_address(row.text(0)))
+                             peers_.push_back(*address);
+                           return Done();
+                         });
+  if (done) done = load_settings();
+  if (!done) return done;
+  return database_.query("SELECT id, value FROM service", {}, [this](const DatabaseRow& row) {
+    services_.emplace(row.text(0), as_text(row.bytes(1)));
+    return Done();
   });
 }
 
-std::expected<void, Error> Store::save_boot(std::uint64_t boot) {
-  if (auto done = write_fact("boot", std::to_string(boot)); !done) {
-    return std::unexpected(to_error(done.error()));
-  }
-  boot_ = boot;
-  return {};
-}
-
-std::expected<void, Error> Store::save_key_changes(const std::string& changes) {
-  if (auto done = write_fact("key-changes", changes); !done) {
-    return std::unexpected(to_error(done.error()));
-  }
-  key_changes_ = changes;
-  return {};
-}
-
-std::expected<void, Error> Store::save_log(const consensus::LogId& log) {
-  if (log == log_) return {};
-  if (auto done = write_fact("log", to_text(log)); !done) {
-    return std::unexpected(to_error(done.error()));
-  }
-  log_ = log;
-  return {};
-}
-
 /// Settings that cannot be understood stand in nobody's way: whoever has newer ones tells them.
-std::expected<void, DatabaseError> Store::load_settings() {
-  auto statement = database_.prepare("SELECT name, value FROM setting");
-  if (!statement) return std::unexpected(statement.error());
+Store::Done Store::load_settings() {
   SettingRows rows;
-  for (;;) {
-    const auto has_row = statement->step();
-    if (!has_row) return std::unexpected(has_row.error());
-    if (!*has_row) break;
-    rows.emplace(statement->text(0), statement->text(1));
-  }
-  if (rows.empty()) return {};
+  Done done =
+      database_.query("SELECT name, value FROM setting", {}, [&rows](const DatabaseRow& row) {
+        rows.emplace(row.text(0), row.text(1));
+        return Done();
+      });
+  if (!done || rows.empty()) return done;
   if (auto settings = from_rows(rows)) {
     settings_ = std::move(*settings);
   } else {
@@ -258,65 +198,66 @@ std::expected<void, DatabaseError> Store::load_settings() {
   return {};
 }
 
-template <class Write>
-std::expected<void, Error> Store::in_one_piece(Write write) {
-  auto done = database_.run("BEGIN IMMEDIATE");
-  if (done) done = write();
+std::expected<void, Error> Store::save_boot(std::uint64_t boot) {
+  Done done = database_.set_fact("boot", std::to_string(boot));
+  if (done) boot_ = boot;
+  return done;
+}
+
+std::expected<void, Error> Store::save_key_changes(const std::string& changes) {
+  Done done = database_.set_fact("key-changes", changes);
+  if (done) key_changes_ = changes;
+  return done;
+}
+
+std::expected<void, Error> Store::save_log(const consensus::LogId& log) {
+  if (log == log_) return {};
+  Done done = database_.set_fact("log", to_text(log));
+  if (done) log_ = log;
+  return done;
+}
+
+Store::Done Store::replace_rows(const std::string& table, const std::function<Done()>& fill) {
+  Done done = database_.run("BEGIN IMMEDIATE");
+  if (done) done = database_.query("DELETE FROM " + table, {});
+  if (done) done = fill();
   if (done) done = database_.run("COMMIT");
-  if (done) return {};
-  static_cast<void>(database_.run("ROLLBACK"));
-  return std::unexpected(to_error(done.error()));
+  if (!done) static_cast<void>(database_.run("ROLLBACK"));
+  return done;
+}
+
+std::expected<void, Error> Store::save_services(const ServiceRows& services) {
+  return replace_rows("service", [&] {
+    Done done;
+    for (const auto& [id, value] : services) {
+      if (done)
+        done =
+            database_.query("INSERT INTO service (id, value) VALUES (?, ?)", {id, as_bytes(value)});
+    }
+    return done;
+  });
 }
 
 std::expected<void, Error> Store::save_peers(const std::vector<Address>& peers) {
-  return in_one_piece([&] { return write_peers(peers); });
+  return replace_rows("peer", [&] {
+    Done done;
+    for (const Address& peer : std::span(peers).first(std::min(peers.size(), peers_max))) {
+      if (done)
+        done = database_.query("INSERT OR IGNORE INTO peer (address) VALUES (?)", {to_text(peer)});
+    }
+    return done;
+  });
 }
 
 std::expected<void, Error> Store::save_settings(const core::VersionedSettings& settings) {
-  return in_one_piece([&] { return write_settings(settings); });
-}
-
-std::expected<void, DatabaseError> Store::write_settings(const core::VersionedSettings& settings) {
-  if (auto done = database_.run("DELETE FROM setting"); !done) return done;
-  auto insert = database_.prepare("INSERT INTO setting (name, value) VALUES (?, ?)");
-  if (!insert) return std::unexpected(insert.error());
-  for (const auto& [name, value] : to_rows(settings)) {
-    insert->bind(1, name).bind(2, value);
-    if (auto done = insert->step(); !done) return std::unexpected(done.error());
-    insert->reset();
-  }
-  return {};
-}
-
-std::expected<void, DatabaseError> Store::write_peers(const std::vector<Address>& peers) {
-  if (auto done = database_.run("DELETE FROM peer"); !done) return done;
-  auto insert = database_.prepare("INSERT OR IGNORE INTO peer (address) VALUES (?)");
-  if (!insert) return std::unexpected(insert.error());
-  std::size_t count = 0;
-  for (const Address& peer : peers) {
-    if (++count > peers_max) break;
-    insert->bind(1, to_text(peer));
-    if (auto done = insert->step(); !done) return std::unexpected(done.error());
-    insert->reset();
-  }
-  return {};
-}
-
-/// Empty if there is none.
-std::expected<std::string, DatabaseError> Store::read_fact(std::string_view key) {
-  auto statement = database_.prepare("SELECT value FROM fact WHERE key = ?");
-  if (!statement) return std::unexpected(statement.error());
-  const auto has_row = statement->bind(1, key).step();
-  if (!has_row) return std::unexpected(has_row.error());
-  return *has_row ? statement->text(0) : std::string();
-}
-
-std::expected<void, DatabaseError> Store::write_fact(std::string_view key, std::string_view value) {
-  auto statement = database_.prepare("INSERT OR REPLACE INTO fact (key, value) VALUES (?, ?)");
-  if (!statement) return std::unexpected(statement.error());
-  const auto done = statement->bind(1, key).bind(2, value).step();
-  if (!done) return std::unexpected(done.error());
-  return {};
+  return replace_rows("setting", [&] {
+    Done done;
+    for (const auto& [name, value] : to_rows(settings)) {
+      if (done)
+        done = database_.query("INSERT INTO setting (name, value) VALUES (?, ?)", {name, value});
+    }
+    return done;
+  });
 }
 
 }  // namespace rollcall::runtime

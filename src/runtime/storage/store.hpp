@@ -82,19 +82,15 @@ class Store {
 
  private:
   Store(std::filesystem::path directory, UniqueFd lock, Database database);
-  std::expected<void, Error> prepare(const Owner& owner);
-  std::expected<void, Error> check_owner(const Owner& owner);
-  std::expected<void, DatabaseError> load();
-  std::expected<void, DatabaseError> load_settings();
-  std::expected<void, DatabaseError> load_services();
-  /// All that `write` does, or nothing of it.
-  template <class Write>
-  std::expected<void, Error> in_one_piece(Write write);
-  std::expected<void, DatabaseError> write_peers(const std::vector<Address>& peers);
-  std::expected<void, DatabaseError> write_settings(const core::VersionedSettings& settings);
-  std::expected<std::string, DatabaseError> read_fact(std::string_view key);
-  std::expected<void, DatabaseError> write_fact(std::string_view key, std::string_view value);
-  [[nodiscard]] Error to_error(const DatabaseError& error) const;
+  using Done = Database::Done;
+
+  static std::expected<Store, Error> open_file(const std::filesystem::path& directory);
+  Done prepare(const Owner& owner);
+  Done check_owner(const Owner& owner);
+  Done load();
+  Done load_settings();
+  /// Empties a table and fills it again: all of that, or nothing of it.
+  Done replace_rows(const std::string& table, const std::function<Done()>& fill);
 
   std::filesystem::path directory_;
   UniqueFd lock_;
