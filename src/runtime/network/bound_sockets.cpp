@@ -3,7 +3,6 @@
 #include "runtime/network/bound_sockets.hpp"
 
 #include <cerrno>
-#include <cstring>
 #include <optional>
 #include <string>
 
@@ -23,12 +22,8 @@ constexpr int free_port_tries = 32;
 constexpr int udp_buffer_bytes = 1 << 20;
 constexpr int listen_backlog = 4096;
 
-int domain_of(Family family) {
-  return family == Family::v6 ? AF_INET6 : AF_INET;
-}
-
-UniqueFd open_socket(Family family, int type) {
-  UniqueFd fd(::socket(domain_of(family), type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+UniqueFd open_dual_stack(Family family, int type) {
+  UniqueFd fd = open_socket(family, type);
   if (fd.is_open() && family == Family::v6) {
     set_socket_option(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, 0);
   }
@@ -41,17 +36,6 @@ void prepare_udp(int fd, Family family) {
   set_socket_option(fd, SOL_SOCKET, SO_SNDBUF, udp_buffer_bytes);
   set_socket_option(fd, IPPROTO_IP, IP_RECVERR, 1);
   if (family == Family::v6) set_socket_option(fd, IPPROTO_IPV6, IPV6_RECVERR, 1);
-}
-
-bool bind_to(int fd, const Address& address) {
-  const RawAddress raw = to_raw(address, family_of(address));
-  return ::bind(fd, raw.data(), raw.size) == 0;
-}
-
-Address bound_address(int fd) {
-  RawAddress raw;
-  ::getsockname(fd, raw.data(), &raw.size);
-  return from_raw(raw);
 }
 
 Error bind_error(const Address& address, const char* protocol, int error) {
@@ -69,7 +53,7 @@ Error bind_error(const Address& address, const char* protocol, int error) {
 }
 
 std::expected<UniqueFd, int> bind_udp(const Address& address) {
-  UniqueFd fd = open_socket(family_of(address), SOCK_DGRAM);
+  UniqueFd fd = open_dual_stack(family_of(address), SOCK_DGRAM);
   if (!fd.is_open()) return std::unexpected(errno);
   prepare_udp(fd.get(), family_of(address));
   if (!bind_to(fd.get(), address)) return std::unexpected(errno);
@@ -77,7 +61,7 @@ std::expected<UniqueFd, int> bind_udp(const Address& address) {
 }
 
 std::expected<UniqueFd, int> listen_tcp(const Address& address) {
-  UniqueFd fd = open_socket(family_of(address), SOCK_STREAM);
+  UniqueFd fd = open_dual_stack(family_of(address), SOCK_STREAM);
   if (!fd.is_open()) return std::unexpected(errno);
   // A restart must not wait until the old connections' ports are forgotten.
   set_socket_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
@@ -88,11 +72,11 @@ std::expected<UniqueFd, int> listen_tcp(const Address& address) {
 
 std::optional<Address> route_source(const Address& destination) {
   const Family family = family_of(destination);
-  const UniqueFd fd = open_socket(family, SOCK_DGRAM);
+  const UniqueFd fd = open_dual_stack(family, SOCK_DGRAM);
   const RawAddress raw = to_raw(destination, family);
   // Connecting a UDP socket only looks up the route.
   if (!fd.is_open() || ::connect(fd.get(), raw.data(), raw.size) != 0) return std::nullopt;
-  Address source = bound_address(fd.get());
+  Address source = local_address(fd.get());
   source.port = 0;
   if (source.is_unspecified()) return std::nullopt;
   return source;
@@ -103,17 +87,9 @@ std::optional<Address> route_source(const Address& destination) {
 std::optional<Address> usable_address(const ifaddrs& interface, Family family) {
   const unsigned wanted = IFF_UP | IFF_RUNNING;
   const bool is_up = (interface.ifa_flags & wanted) == wanted;
-  if (interface.ifa_addr == nullptr || !is_up) return std::nullopt;
-  const int kind = interface.ifa_addr->sa_family;
-  if (kind != AF_INET && kind != AF_INET6) return std::nullopt;
-  RawAddress raw;
-  raw.size = kind == AF_INET ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
-  std::memcpy(raw.data(), interface.ifa_addr, raw.size);
-  Address address = from_raw(raw);
-  address.port = 0;
-  const bool is_link_local = address.ip[0] == 0xFE && (address.ip[1] & 0xC0U) == 0x80;
-  if (address.is_loopback() || is_link_local || !can_reach(family, address)) return std::nullopt;
-  return address;
+  const auto address = is_up ? ip_of(interface.ifa_addr) : std::nullopt;
+  if (!address || address->is_loopback() || is_link_local(*address)) return std::nullopt;
+  return can_reach(family, *address) ? address : std::nullopt;
 }
 
 /// The first that is usable, an IPv4 address before all others: it is the kind that most reach.
@@ -135,7 +111,7 @@ std::expected<BoundSockets, Error> bind_sockets(const Address& wanted) {
   for (int attempt = 1;; ++attempt) {
     auto udp = bind_udp(wanted);
     if (!udp) return std::unexpected(bind_error(wanted, "udp", udp.error()));
-    const Address address = bound_address(udp->get());
+    const Address address = local_address(udp->get());
     auto tcp = listen_tcp(address);
     if (tcp) return BoundSockets{std::move(*udp), std::move(*tcp), address, family_of(wanted), {}};
     const bool may_try_another = wanted.port == 0 && attempt < free_port_tries;
@@ -169,7 +145,7 @@ std::optional<Address> source_for(const Address& bound, const Address& advertise
   if (!bound.is_unspecified()) return std::nullopt;
   Address source = advertise;
   source.port = 0;
-  const UniqueFd fd = open_socket(family_of(source), SOCK_DGRAM);
+  const UniqueFd fd = open_dual_stack(family_of(source), SOCK_DGRAM);
   if (!fd.is_open() || !bind_to(fd.get(), source)) return std::nullopt;
   return source;
 }

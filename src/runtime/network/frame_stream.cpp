@@ -36,10 +36,8 @@ constexpr std::size_t spare_bytes_max = std::size_t{16} << 10U;
 constexpr Duration finish_time_max = 1s;
 constexpr std::size_t finish_bytes_max = std::size_t{256} << 10U;
 
-constexpr int frame_keepalive_idle_seconds = 15;
-constexpr int frame_keepalive_interval_seconds = 5;
-constexpr int frame_keepalive_count = 3;
-constexpr unsigned frame_unacknowledged_ms_max = 30'000;
+constexpr KeepAlive frame_keep_alive{
+    .idle_seconds = 15, .interval_seconds = 5, .count = 3, .unacknowledged_ms_max = 30'000};
 
 StreamFailure failure_of(const error_code& error) {
   if (error == asio::error::eof) return StreamFailure::end_of_stream;
@@ -157,15 +155,13 @@ void FrameStream::on_connected(const error_code& error, Done done) {
 
 bool FrameStream::open_for(const LocalEnd& from, const Address& to) {
   const Family family = family_of(to);
-  UniqueFd fd(::socket(family == Family::v6 ? AF_INET6 : AF_INET,
-                       SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  UniqueFd fd = open_socket(family, SOCK_STREAM);
   if (!fd.is_open()) return false;
   set_socket_option(fd.get(), IPPROTO_TCP, TCP_NODELAY, 1);
   if (const auto source = from.source_for(to)) {
     // The port is chosen at connect time, so that sources to several hosts can share one.
     set_socket_option(fd.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, 1);
-    const RawAddress raw = to_raw(*source, family);
-    if (::bind(fd.get(), raw.data(), raw.size) != 0) return false;
+    if (!bind_to(fd.get(), *source)) return false;
   }
   return socket_.assign({.socket = std::move(fd)}, family == Family::v4);
 }
@@ -294,12 +290,7 @@ void FrameStream::on_timer() {
 }
 
 void FrameStream::detect_dead_host() {
-  const int fd = socket_.raw().native_handle();
-  set_socket_option(fd, SOL_SOCKET, SO_KEEPALIVE, 1);
-  set_socket_option(fd, IPPROTO_TCP, TCP_KEEPIDLE, frame_keepalive_idle_seconds);
-  set_socket_option(fd, IPPROTO_TCP, TCP_KEEPINTVL, frame_keepalive_interval_seconds);
-  set_socket_option(fd, IPPROTO_TCP, TCP_KEEPCNT, frame_keepalive_count);
-  set_socket_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, frame_unacknowledged_ms_max);
+  set_keep_alive(socket_.raw().native_handle(), frame_keep_alive);
 }
 
 void FrameStream::finish(std::function<void()> done) {

@@ -48,12 +48,6 @@ std::optional<Hello> hello_in(Bytes frame) {
                .common = wire::common_version(*hello)};
 }
 
-Address local_address(int fd) {
-  RawAddress raw;
-  ::getsockname(fd, raw.data(), &raw.size);
-  return from_raw(raw);
-}
-
 /// Who reaches this host by an address of its own is on it, as who comes from loopback is.
 Address loopback_like(const Address& from) {
   Address here = Address::v4(127, 0, 0, 1, from.port);

@@ -2,29 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/network/lan_routes.hpp"
 
-#include <cstring>
-
 #include <ifaddrs.h>
 #include <net/if.h>
 
 namespace rollcall::runtime {
 namespace {
-
-std::optional<Address> address_of(const sockaddr* from) {
-  if (from == nullptr) return std::nullopt;
-  const bool is_v4 = from->sa_family == AF_INET;
-  if (!is_v4 && from->sa_family != AF_INET6) return std::nullopt;
-  RawAddress raw;
-  raw.size = is_v4 ? sizeof(sockaddr_in) : sizeof(sockaddr_in6);
-  std::memcpy(raw.data(), from, raw.size);
-  Address address = from_raw(raw);
-  address.port = 0;
-  return address;
-}
-
-bool is_link_local(const Address& address) {
-  return !address.is_v4() && address.ip[0] == 0xFE && (address.ip[1] & 0xC0U) == 0x80;
-}
 
 /// Of loopback only IPv4 reaches several listeners at once.
 bool is_of_no_use(const Address& address) {
@@ -33,7 +15,7 @@ bool is_of_no_use(const Address& address) {
 
 /// A socket bound to one of the many loopback addresses sends from that.
 std::optional<Address> source_on(const ifaddrs& interface, const Address& bound) {
-  const auto own = address_of(interface.ifa_addr);
+  const auto own = ip_of(interface.ifa_addr);
   if (!own || is_of_no_use(*own)) return std::nullopt;
   if (bound.is_unspecified()) {
     return can_reach(family_of(bound), *own) ? own : std::nullopt;
@@ -49,8 +31,7 @@ std::optional<Address> source_on(const ifaddrs& interface, const Address& bound)
 std::optional<Address> broadcast_on(const ifaddrs& interface, const Address& source) {
   if (!source.is_v4()) return std::nullopt;
   if (source.is_loopback()) return Address::v4(127, 255, 255, 255, 0);
-  return (interface.ifa_flags & IFF_BROADCAST) != 0 ? address_of(interface.ifa_broadaddr)
-                                                    : std::nullopt;
+  return (interface.ifa_flags & IFF_BROADCAST) != 0 ? ip_of(interface.ifa_broadaddr) : std::nullopt;
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <cstddef>
 #include <cstring>
+#include <span>
 #include <string>
 
 #include <netinet/in.h>
@@ -17,9 +18,6 @@
 
 namespace rollcall::runtime {
 namespace {
-
-/// Room for the interface and address that a datagram came by or leaves by.
-constexpr std::size_t lan_control_bytes = CMSG_SPACE(sizeof(in6_pktinfo));
 
 Error listen_error(const Address& address, int error) {
   const std::string where =
@@ -38,8 +36,7 @@ Error listen_error(const Address& address, int error) {
 std::expected<UniqueFd, Error> listen(Family family, std::uint16_t port) {
   Address everywhere = Address::v4(0, 0, 0, 0, port);
   if (family == Family::v6) everywhere = {{}, port};
-  const int domain = family == Family::v6 ? AF_INET6 : AF_INET;
-  UniqueFd fd(::socket(domain, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  UniqueFd fd = open_socket(family, SOCK_DGRAM);
   if (!fd.is_open()) return std::unexpected(listen_error(everywhere, errno));
   set_socket_option(fd.get(), SOL_SOCKET, SO_REUSEADDR, 1);
   if (family == Family::v6) {
@@ -50,10 +47,7 @@ std::expected<UniqueFd, Error> listen(Family family, std::uint16_t port) {
     // Only what was asked for, not what others on this host have joined.
     set_socket_option(fd.get(), IPPROTO_IP, IP_MULTICAST_ALL, 0);
   }
-  const RawAddress raw = to_raw(everywhere, family);
-  if (::bind(fd.get(), raw.data(), raw.size) != 0) {
-    return std::unexpected(listen_error(everywhere, errno));
-  }
+  if (!bind_to(fd.get(), everywhere)) return std::unexpected(listen_error(everywhere, errno));
   return fd;
 }
 
@@ -74,38 +68,15 @@ unsigned interface_of(msghdr& head) {
   return 0;
 }
 
-/// Puts the interface and the source address beside a datagram that leaves. Returns their size.
-std::size_t write_source(const LanRoute& route, Family of_socket, std::byte* control) {
-  const RawAddress raw = to_raw(route.source, of_socket);
-  auto* const head = reinterpret_cast<cmsghdr*>(control);
-  if (of_socket == Family::v6) {
-    const in6_pktinfo info{.ipi6_addr = raw.storage.sin6_addr, .ipi6_ifindex = route.interface};
-    *head = {
-        .cmsg_len = CMSG_LEN(sizeof info), .cmsg_level = IPPROTO_IPV6, .cmsg_type = IPV6_PKTINFO};
-    std::memcpy(CMSG_DATA(head), &info, sizeof info);
-    return CMSG_SPACE(sizeof info);
-  }
-  sockaddr_in v4{};
-  std::memcpy(&v4, raw.data(), sizeof v4);
-  const in_pktinfo info{.ipi_ifindex = static_cast<int>(route.interface),
-                        .ipi_spec_dst = v4.sin_addr,
-                        .ipi_addr = {}};
-  *head = {.cmsg_len = CMSG_LEN(sizeof info), .cmsg_level = IPPROTO_IP, .cmsg_type = IP_PKTINFO};
-  std::memcpy(CMSG_DATA(head), &info, sizeof info);
-  return CMSG_SPACE(sizeof info);
-}
-
 bool join_group(int fd, Family family, unsigned interface) {
-  const RawAddress raw = to_raw(lan_group(family, 0), family);
+  const Address group = lan_group(family, 0);
   int result = -1;
   if (family == Family::v6) {
-    const ipv6_mreq wanted{.ipv6mr_multiaddr = raw.storage.sin6_addr,
+    const ipv6_mreq wanted{.ipv6mr_multiaddr = to_raw(group, family).storage.sin6_addr,
                            .ipv6mr_interface = interface};
     result = ::setsockopt(fd, IPPROTO_IPV6, IPV6_JOIN_GROUP, &wanted, sizeof wanted);
   } else {
-    sockaddr_in v4{};
-    std::memcpy(&v4, raw.data(), sizeof v4);
-    const ip_mreqn wanted{.imr_multiaddr = v4.sin_addr,
+    const ip_mreqn wanted{.imr_multiaddr = to_in_addr(group),
                           .imr_address = {},
                           .imr_ifindex = static_cast<int>(interface)};
     result = ::setsockopt(fd, IPPROTO_IP, IP_ADD_MEMBERSHIP, &wanted, sizeof wanted);
@@ -212,16 +183,10 @@ void LanSocket::receive_all(Descriptor& descriptor) {
 /// False when there is no more.
 bool LanSocket::receive_one(Descriptor& descriptor) {
   std::array<std::byte, DatagramBatch::datagram_bytes> buffer;  // NOLINT: the kernel fills it
-  alignas(cmsghdr) std::array<std::byte, lan_control_bytes> control{};
+  alignas(cmsghdr) std::array<std::byte, packet_info_bytes> control{};
   iovec part{buffer.data(), buffer.size()};
   RawAddress from;
-  msghdr head{};
-  head.msg_name = from.data();
-  head.msg_namelen = sizeof from.storage;
-  head.msg_iov = &part;
-  head.msg_iovlen = 1;
-  head.msg_control = control.data();
-  head.msg_controllen = control.size();
+  msghdr head = message_head(from, part, control);
   const ssize_t size = ::recvmsg(descriptor.native_handle(), &head, MSG_DONTWAIT);
   if (size < 0) return false;
   const bool is_cut = (head.msg_flags & MSG_TRUNC) != 0;
@@ -255,15 +220,10 @@ bool LanSocket::send(const LanRoute& route, const Address& to, Bytes datagram) c
   const Family family = family_of(bound_);
   RawAddress raw = to_raw(to, family);
   if (!to.is_v4()) raw.storage.sin6_scope_id = route.interface;
-  alignas(cmsghdr) std::array<std::byte, lan_control_bytes> control{};
+  alignas(cmsghdr) std::array<std::byte, packet_info_bytes> control{};
   iovec part{const_cast<std::byte*>(datagram.data()), datagram.size()};
-  msghdr head{};
-  head.msg_name = raw.data();
-  head.msg_namelen = raw.size;
-  head.msg_iov = &part;
-  head.msg_iovlen = 1;
-  head.msg_control = control.data();
-  head.msg_controllen = write_source(route, family, control.data());
+  const std::size_t size = write_packet_info(route.source, route.interface, family, control.data());
+  const msghdr head = message_head(raw, part, std::span(control).first(size));
   return ::sendmsg(member_fd_, &head, MSG_DONTWAIT | MSG_NOSIGNAL) >= 0;
 }
 

@@ -26,26 +26,11 @@ constexpr std::size_t kept_bytes_max = std::size_t{256} << 10U;
 /// A stream whose other end is gone must make way for a new one long before the system would think
 /// so: while a partition lasts, the system asks at ever longer intervals, and would stay silent for
 /// as long again after its end.
-constexpr unsigned unacknowledged_ms_max = 3'000;
-constexpr int keepalive_idle_seconds = 3;
-constexpr int keepalive_interval_seconds = 1;
-constexpr int keepalive_count = 3;
+constexpr KeepAlive link_keep_alive{
+    .idle_seconds = 3, .interval_seconds = 1, .count = 3, .unacknowledged_ms_max = 3'000};
 /// What the system takes ahead of the network: little, so that a piece of a snapshot in it does not
 /// hold up what matters more.
 constexpr int unsent_bytes_max = 128 << 10;
-
-void set_options(int fd) {
-  const auto set = [fd](int level, int name, int value) {
-    ::setsockopt(fd, level, name, &value, sizeof value);
-  };
-  set(IPPROTO_TCP, TCP_NODELAY, 1);
-  set(SOL_SOCKET, SO_KEEPALIVE, 1);
-  set(IPPROTO_TCP, TCP_KEEPIDLE, keepalive_idle_seconds);
-  set(IPPROTO_TCP, TCP_KEEPINTVL, keepalive_interval_seconds);
-  set(IPPROTO_TCP, TCP_KEEPCNT, keepalive_count);
-  set(IPPROTO_TCP, TCP_USER_TIMEOUT, unacknowledged_ms_max);
-  set(IPPROTO_TCP, TCP_NOTSENT_LOWAT, unsent_bytes_max);
-}
 
 std::size_t read_length(const std::byte* at) {
   std::size_t length = 0;
@@ -138,7 +123,10 @@ void PeerLinks::Link::begin(Connection connection, bool is_v4, std::uint8_t vers
 }
 
 bool PeerLinks::Link::take_over(Connection connection, bool is_v4) {
-  set_options(connection.socket.get());
+  const int fd = connection.socket.get();
+  set_socket_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
+  set_keep_alive(fd, link_keep_alive);
+  set_socket_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, unsent_bytes_max);
   return socket_.assign(std::move(connection), is_v4);
 }
 

@@ -3,7 +3,6 @@
 #include "runtime/network/resolver.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <string>
 #include <utility>
 
@@ -11,10 +10,10 @@
 #include <netdb.h>
 #include <netinet/in.h>
 #include <resolv.h>
-#include <sys/random.h>
 
 #include "base/peer_address.hpp"
 #include "runtime/network/service_records.hpp"
+#include "runtime/system/random_seed.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -32,12 +31,7 @@ void add(std::vector<Address>& addresses, const Address& address) {
 std::vector<Address> addresses_of(const addrinfo* list, std::uint16_t port) {
   std::vector<Address> addresses;
   for (const addrinfo* at = list; at != nullptr; at = at->ai_next) {
-    RawAddress raw;
-    if (at->ai_addrlen > sizeof raw.storage) continue;
-    std::memcpy(&raw.storage, at->ai_addr, at->ai_addrlen);
-    Address address = from_raw(raw);
-    address.port = port;
-    add(addresses, address);
+    if (const auto ip = ip_of(at->ai_addr)) add(addresses, {ip->ip, port});
   }
   return addresses;
 }
@@ -79,9 +73,7 @@ class WithoutSearchList {
 Resolved resolve_service(const std::string& name) {
   auto records = look_up_services(name);
   if (!records) return std::unexpected(records.error());
-  std::uint64_t seed = 0;
-  static_cast<void>(::getrandom(&seed, sizeof seed, 0));
-  Prng prng(seed);
+  Prng prng(random_seed());
   order_services(*records, prng);
   // The C library reads a changed resolv.conf by itself only where no option is set by hand.
   res_init();
@@ -137,10 +129,10 @@ void Resolver::resolve(const HostPort& host_port, Done done) {
   Waiting& waiting = waiting_[ticket];
   waiting.done = std::move(done);
   if (const auto address = numeric(host_port)) {
-    return answer_later(ticket, std::vector{*address});
+    return bring(door_, ticket, std::vector{*address});
   }
   if (!post(host_port, ticket)) {
-    return answer_later(ticket, std::unexpected(core::ResolveError::failed));
+    return bring(door_, ticket, std::unexpected(core::ResolveError::failed));
   }
   waiting.timer = std::make_unique<boost::asio::steady_timer>(io_, answer_time_max);
   waiting.timer->async_wait([door = door_, ticket](const boost::system::error_code& error) {
@@ -164,10 +156,6 @@ bool Resolver::post(const HostPort& host_port, Ticket ticket) {
       });
   if (!has_room) --*line->waiting;
   return has_room;
-}
-
-void Resolver::answer_later(Ticket ticket, Resolved result) {
-  bring(door_, ticket, std::move(result));
 }
 
 /// Posts the answer to the loop, if there still is one.

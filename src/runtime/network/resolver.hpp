@@ -85,7 +85,6 @@ class Resolver {
 
   bool post(const HostPort& host_port, Ticket ticket);
   void answer(Ticket ticket, Resolved result);
-  void answer_later(Ticket ticket, Resolved result);
   static void bring(const std::shared_ptr<Door>& door, Ticket ticket, Resolved result);
 
   boost::asio::io_context& io_;

@@ -3,7 +3,6 @@
 #include "runtime/network/udp_socket.hpp"
 
 #include <cerrno>
-#include <cstring>
 #include <utility>
 
 #include <linux/errqueue.h>
@@ -48,27 +47,11 @@ UdpSocket::UdpSocket(boost::asio::io_context& io, Setup setup, DatagramBatch& ba
       drop_rate_(setup.drop_rate),
       prng_(setup.prng) {}
 
-/// Source: ip(7), IP_PKTINFO; ipv6(7), IPV6_PKTINFO, which also carries a mapped IPv4 address.
 UdpSocket::Source UdpSocket::make_source(const Setup& setup) {
   Source source;
   if (!setup.source || !can_reach(setup.family, *setup.source)) return source;
-  const RawAddress raw = to_raw(*setup.source, setup.family);
   source.is_v4 = setup.source->is_v4();
-  auto* const head = reinterpret_cast<cmsghdr*>(source.bytes.data());
-  if (setup.family == Family::v6) {
-    const in6_pktinfo info{.ipi6_addr = raw.storage.sin6_addr, .ipi6_ifindex = 0};
-    *head = {
-        .cmsg_len = CMSG_LEN(sizeof info), .cmsg_level = IPPROTO_IPV6, .cmsg_type = IPV6_PKTINFO};
-    std::memcpy(CMSG_DATA(head), &info, sizeof info);
-    source.size = CMSG_SPACE(sizeof info);
-    return source;
-  }
-  sockaddr_in v4{};
-  std::memcpy(&v4, raw.data(), sizeof v4);
-  const in_pktinfo info{.ipi_ifindex = 0, .ipi_spec_dst = v4.sin_addr, .ipi_addr = {}};
-  *head = {.cmsg_len = CMSG_LEN(sizeof info), .cmsg_level = IPPROTO_IP, .cmsg_type = IP_PKTINFO};
-  std::memcpy(CMSG_DATA(head), &info, sizeof info);
-  source.size = CMSG_SPACE(sizeof info);
+  source.size = write_packet_info(*setup.source, 0, setup.family, source.bytes.data());
   return source;
 }
 
@@ -175,13 +158,7 @@ bool UdpSocket::read_one_error() {
   std::byte payload{};
   iovec part{&payload, 1};
   RawAddress to;
-  msghdr head{};
-  head.msg_name = to.data();
-  head.msg_namelen = sizeof(sockaddr_in6);
-  head.msg_iov = &part;
-  head.msg_iovlen = 1;
-  head.msg_control = control.data();
-  head.msg_controllen = control.size();
+  msghdr head = message_head(to, part, control);
   if (::recvmsg(descriptor_.native_handle(), &head, MSG_ERRQUEUE | MSG_DONTWAIT) < 0) return false;
   const sock_extended_err error = find_error(head);
   const bool is_from_network =

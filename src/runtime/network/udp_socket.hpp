@@ -122,7 +122,7 @@ class UdpSocket {
 
   /// A control message that names the local address to send from; empty if there is none.
   struct Source {
-    alignas(cmsghdr) std::array<std::byte, CMSG_SPACE(sizeof(in6_pktinfo))> bytes{};
+    alignas(cmsghdr) std::array<std::byte, packet_info_bytes> bytes{};
     std::size_t size = 0;
     bool is_v4 = false;
   };

@@ -2,14 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 
 #include <fcntl.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 
 #include "base/address.hpp"
+#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 
@@ -45,6 +48,11 @@ inline bool can_reach(Family family, const Address& to) {
   return family == Family::v6 || to.is_v4();
 }
 
+/// Such an IPv6 address means something only together with its interface.
+inline bool is_link_local(const Address& address) {
+  return address.ip[0] == 0xFE && (address.ip[1] & 0xC0U) == 0x80;
+}
+
 /// This host's end of the streams that a member opens.
 struct LocalEnd {
   /// What the member listens on. Its family says which peers can be reached.
@@ -68,5 +76,36 @@ struct LocalEnd {
 /// The address for a socket of that family; it must be reachable from it (can_reach).
 RawAddress to_raw(const Address& address, Family family);
 Address from_raw(const RawAddress& raw);
+/// Without its port; nothing if there is none, or it is neither IPv4 nor IPv6.
+std::optional<Address> ip_of(const sockaddr* address);
+/// Of an IPv4 address.
+in_addr to_in_addr(const Address& address);
+
+/// It does not block, and no child inherits it. On failure it is not open, and errno says why.
+UniqueFd open_socket(Family family, int type);
+/// The socket must be of the address's family. On failure, errno says why.
+bool bind_to(int fd, const Address& address);
+Address local_address(int fd);
+
+/// When the system gives up a TCP connection whose other end is silent.
+struct KeepAlive {
+  int idle_seconds = 0;
+  int interval_seconds = 0;
+  int count = 0;
+  int unacknowledged_ms_max = 0;
+};
+void set_keep_alive(int fd, const KeepAlive& times);
+
+/// For recvmsg(2) and sendmsg(2).
+msghdr message_head(RawAddress& peer, iovec& part, std::span<std::byte> control);
+
+/// Room for the interface and address that a datagram came by or leaves by.
+inline constexpr std::size_t packet_info_bytes = CMSG_SPACE(sizeof(in6_pktinfo));
+/// Writes the control message that names them for a datagram that leaves, and returns its size.
+/// Interface 0 is any.
+///
+/// Source: ip(7), IP_PKTINFO; ipv6(7), IPV6_PKTINFO, which also carries a mapped IPv4 address.
+std::size_t write_packet_info(const Address& source, unsigned interface, Family of_socket,
+                              std::byte* control);
 
 }  // namespace rollcall::runtime
