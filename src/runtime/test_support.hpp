@@ -220,7 +220,7 @@ class RecordingHost final : public StreamHost {
   void on_stream_closed(core::StreamId id, core::CloseReason reason) override {
     add("stream " + number(id) + " closed: " + reason_text(reason));
   }
-  void on_stream_refused(const Address&, wire::RefusalCode code) override {
+  void on_stream_refused(wire::RefusalCode code) override {
     add("refused a stream: " + std::string(wire::to_text(code)));
   }
   void on_no_descriptor() override { ++shortages; }

@@ -18,7 +18,7 @@
 namespace rollcall::runtime {
 namespace {
 
-class VoteProbe final : StreamHost {
+class VoteProbe final : ExchangeHost {
  public:
   VoteProbe(const VoteProbeSetup& setup, const std::vector<VoteQuestion>& questions)
       : setup_(setup),
@@ -97,13 +97,6 @@ class VoteProbe final : StreamHost {
     return text ? member::parse_advertisement(*text) : LogEngine::Standing();
   }
 
-  // Nobody opens a stream to a probe.
-  void on_watch_opened(core::WatchId, Bytes) override {}
-  void on_watch_closed(core::WatchId, core::CloseReason) override {}
-  void on_request(core::StreamId, const Address&, Bytes) override {}
-  void on_stream_closed(core::StreamId, core::CloseReason) override {}
-  void on_stream_refused(const Address&, wire::RefusalCode) override {}
-  [[nodiscard]] wire::Envelope envelope() const override { return envelope_; }
   [[nodiscard]] std::shared_ptr<KeysInForce> keys() const override { return keys_; }
 
   boost::asio::io_context io_;

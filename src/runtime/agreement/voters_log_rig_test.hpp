@@ -178,7 +178,7 @@ class LogParty final : private LogHost, private PeerLinksHost, private StreamHos
   void on_watch_closed(core::WatchId, core::CloseReason) override {}
   void on_request(core::StreamId, const Address&, Bytes) override {}
   void on_stream_closed(core::StreamId, core::CloseReason) override {}
-  void on_stream_refused(const Address&, wire::RefusalCode) override {}
+  void on_stream_refused(wire::RefusalCode) override {}
   [[nodiscard]] wire::Envelope envelope() const override {
     return {.cluster = wire::cluster_hash("test"), .sender = life_, .health = 0};
   }

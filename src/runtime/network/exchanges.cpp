@@ -45,14 +45,13 @@ void Exchanges::start(core::ExchangeId id, const Address& to, MakeFrame make, Du
 }
 
 void Exchanges::proceed(core::ExchangeId id, Bytes frame, Duration timeout) {
-  FrameStream* const stream = find(id);
-  if (stream == nullptr) return fail_later(id, core::ExchangeError::reset);
-  stream->expire_after(timeout, [this, id] { fail(id, core::ExchangeError::timeout); });
+  if (!streams_.contains(id)) return fail_later(id, core::ExchangeError::reset);
+  streams_.at(id)->expire_after(timeout, [this, id] { fail(id, core::ExchangeError::timeout); });
   ask(id, copy_of(frame));
 }
 
 void Exchanges::ask(core::ExchangeId id, ByteVector frame) {
-  find(id)->write(std::move(frame), [this, id](auto failure) {
+  streams_.at(id)->write(std::move(frame), [this, id](auto failure) {
     // A peer that refuses at once may have said why before it closed.
     const bool may_have_answered = failure == StreamFailure::reset;
     if (failure && !may_have_answered) return fail(id, exchange_error(*failure));
@@ -61,7 +60,7 @@ void Exchanges::ask(core::ExchangeId id, ByteVector frame) {
 }
 
 void Exchanges::await_reply(core::ExchangeId id) {
-  find(id)->read([this, id](std::expected<Bytes, StreamFailure> frame) {
+  streams_.at(id)->read([this, id](std::expected<Bytes, StreamFailure> frame) {
     if (!frame) return fail(id, exchange_error(frame.error()));
     on_reply(id, *frame);
   });
@@ -85,17 +84,8 @@ void Exchanges::fail_later(core::ExchangeId id, core::ExchangeError error) {
   });
 }
 
-FrameStream* Exchanges::find(core::ExchangeId id) {
-  const auto at = streams_.find(id);
-  return at == streams_.end() ? nullptr : at->second.get();
-}
-
 void Exchanges::end(core::ExchangeId id) {
-  const auto at = streams_.find(id);
-  if (at == streams_.end()) return;
-  const std::shared_ptr<FrameStream> stream = std::move(at->second);
-  streams_.erase(at);
-  stream->close();
+  if (const auto ended = streams_.extract(id)) ended.mapped()->close();
 }
 
 void Exchanges::close_all() {

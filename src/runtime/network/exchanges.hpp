@@ -50,7 +50,6 @@ class Exchanges {
   void on_reply(core::ExchangeId id, Bytes frame);
   void fail(core::ExchangeId id, core::ExchangeError error);
   void fail_later(core::ExchangeId id, core::ExchangeError error);
-  FrameStream* find(core::ExchangeId id);
 
   boost::asio::io_context& io_;
   LocalEnd from_;

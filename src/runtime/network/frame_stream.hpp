@@ -8,7 +8,6 @@
 #include <functional>
 #include <memory>
 #include <optional>
-#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -41,7 +40,6 @@ enum class StreamFailure : std::uint8_t {
   foreign_key,    // the other side has another key than this member, or none
   other
 };
-std::string_view to_text(StreamFailure failure);
 core::ExchangeError exchange_error(StreamFailure failure);
 core::CloseReason close_reason(StreamFailure failure);
 

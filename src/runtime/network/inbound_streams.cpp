@@ -179,7 +179,7 @@ void InboundStreams::rest() {
 }
 
 void InboundStreams::admit(UniqueFd fd, const Address& from) {
-  if (!make_room(from)) return turn_away(fd.get(), from);
+  if (!make_room(from)) return turn_away(fd.get());
   const auto id = core::StreamId{next_id_++};
   auto stream = std::make_shared<FrameStream>(io_, budget_, std::move(fd), from.is_v4());
   stream->obey(host_.faults(), std::nullopt);
@@ -191,12 +191,12 @@ void InboundStreams::admit(UniqueFd fd, const Address& from) {
 }
 
 /// Says why, as far as that is possible without giving the stream a place, and lets go of it.
-void InboundStreams::turn_away(int fd, const Address& from) {
+void InboundStreams::turn_away(int fd) {
   const ByteVector frame =
       refusal_frame(wire::RefusalCode::overloaded, "no room for another stream");
   // An empty send buffer takes it whole; the peer may still see no more than a reset.
   static_cast<void>(::send(fd, frame.data(), frame.size(), MSG_DONTWAIT | MSG_NOSIGNAL));
-  host_.on_stream_refused(from, wire::RefusalCode::overloaded);
+  host_.on_stream_refused(wire::RefusalCode::overloaded);
 }
 
 bool InboundStreams::make_room(const Address& from) {
@@ -212,7 +212,7 @@ bool InboundStreams::evict_unproven() {
   const auto oldest = std::ranges::find_if(
       streams_, [](const auto& stream) { return stream.second.standing == Standing::unproven; });
   if (oldest == streams_.end()) return false;
-  host_.on_stream_refused(oldest->second.from, wire::RefusalCode::overloaded);
+  host_.on_stream_refused(wire::RefusalCode::overloaded);
   forget(oldest->first);
   return true;
 }
@@ -302,9 +302,8 @@ void InboundStreams::on_failure(core::StreamId id, StreamFailure failure) {
 void InboundStreams::refuse(core::StreamId id, wire::RefusalCode code, std::string_view detail) {
   const Entry& entry = streams_.at(id);
   const bool is_known = entry.standing != Standing::unproven;
-  const Address from = entry.from;
   say_last(id, refusal_frame(code, detail));
-  host_.on_stream_refused(from, code);
+  host_.on_stream_refused(code);
   if (is_known) host_.on_stream_closed(id, core::CloseReason::other);
 }
 

@@ -91,7 +91,7 @@ class InboundStreams {
   void refill_spare();
   void rest();
   void admit(UniqueFd fd, const Address& from);
-  void turn_away(int fd, const Address& from);
+  void turn_away(int fd);
   bool make_room(const Address& from);
   bool evict_unproven();
   void read(core::StreamId id);

@@ -3,10 +3,12 @@
 #include "runtime/network/peer_link.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstring>
 
 #include <netinet/tcp.h>
 
+#include "base/byte_cursor.hpp"
 #include "base/check.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/system/socket_address.hpp"
@@ -17,7 +19,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr std::size_t length_bytes = 4;
 /// Nearly all frames are short, and a voter has a stream to every member that asks it.
 constexpr std::size_t read_bytes_min = std::size_t{4} << 10U;
 /// Buffers larger than this are given back after use.
@@ -31,14 +32,6 @@ constexpr KeepAlive link_keep_alive{
 /// What the system takes ahead of the network: little, so that a piece of a snapshot in it does not
 /// hold up what matters more.
 constexpr int unsent_bytes_max = 128 << 10;
-
-std::size_t read_length(const std::byte* at) {
-  std::size_t length = 0;
-  for (std::size_t i = 0; i < length_bytes; ++i) {
-    length |= std::to_integer<std::size_t>(at[i]) << (8 * i);
-  }
-  return length;
-}
 
 }  // namespace
 
@@ -185,16 +178,17 @@ void PeerLinks::Link::on_read(const Error& error, std::size_t bytes) {
 
 /// False when the link has ended.
 bool PeerLinks::Link::take_frames() {
-  while (end_ - begin_ >= length_bytes) {
-    const std::size_t length = read_length(buffer_.data() + begin_);
+  while (end_ - begin_ >= frame_length_bytes) {
+    const std::size_t length =
+        ByteReader<std::endian::little>(Bytes(buffer_).subspan(begin_)).word<std::uint32_t>();
     if (length > consensus::frame_bytes_max) {
       ++owner_->counters_.frames_malformed;
       fail();
       return false;
     }
-    if (end_ - begin_ < length_bytes + length) break;
-    const Bytes frame = Bytes(buffer_).subspan(begin_ + length_bytes, length);
-    begin_ += length_bytes + length;
+    if (end_ - begin_ < frame_length_bytes + length) break;
+    const Bytes frame = Bytes(buffer_).subspan(begin_ + frame_length_bytes, length);
+    begin_ += frame_length_bytes + length;
     owner_->on_frame_bytes(*this, frame);
     if (is_closed()) return false;
   }
@@ -226,13 +220,6 @@ void PeerLinks::Link::on_written(const Error& error) {
 }
 
 // --- Ending ----------------------------------------------------------------------------------
-
-void PeerLinks::Link::fail() {
-  PeerLinks& owner = *owner_;
-  const auto self = shared_from_this();
-  close();
-  owner.on_ended(*this);
-}
 
 void PeerLinks::Link::close() {
   if (is_closed()) return;

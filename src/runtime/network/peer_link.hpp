@@ -15,10 +15,13 @@
 /// What only PeerLinks itself knows of its links.
 namespace rollcall::runtime {
 
+/// Before each frame, little-endian.
+inline constexpr std::size_t frame_length_bytes = 4;
+
 /// One stream to a peer.
 ///
 /// Order:   opens (open(), then the welcome) or is taken over (begin()); tells its owner of
-///          on_established(), of frames, and of on_ended() at most once, unless closed before.
+///          on_established(), of frames, and calls end() at most once, unless closed before.
 /// Limits:  the read buffer grows as bytes arrive, to one frame of the longest kind.
 class PeerLinks::Link : public std::enable_shared_from_this<Link> {
  public:
@@ -59,7 +62,7 @@ class PeerLinks::Link : public std::enable_shared_from_this<Link> {
   [[nodiscard]] bool take_frames();
   void make_room();
   void on_written(const Error& error);
-  void fail();
+  void fail() { owner_->end(*this); }
 
   PeerLinks* owner_;
   std::string peer_;

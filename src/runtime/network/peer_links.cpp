@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include <boost/asio/post.hpp>
 
@@ -16,7 +15,6 @@ namespace {
 
 namespace asio = boost::asio;
 
-constexpr std::size_t frame_length_bytes = 4;
 /// Answers to agreement-hello are short.
 constexpr std::size_t opening_bytes_max = std::size_t{1} << 20U;
 /// A link that was used more lately than this does not give way to a new one.
@@ -94,8 +92,7 @@ void PeerLinks::on_known(const std::string& name) {
   peer.again.cancel();
   peer.is_resting = false;
   asio::post(io_, [this, name, alive = alive_] {
-    if (!*alive) return;
-    if (const auto at = peers_.find(name); at != peers_.end()) pump(at->second);
+    if (*alive) pump(name);
   });
 }
 
@@ -106,15 +103,6 @@ PeerLinks::Peer& PeerLinks::peer_of(const std::string& name) {
 std::optional<Address> PeerLinks::address_of(const Peer& peer) const {
   const auto known = known_.find(peer.name);
   return known != known_.end() && known->second.address ? known->second.address : peer.seen_at;
-}
-
-void PeerLinks::forget_if_idle(const std::string& name) {
-  const auto at = peers_.find(name);
-  if (at == peers_.end()) return;
-  const Peer& peer = at->second;
-  if (!peer.mine && !peer.theirs && !peer.has_waiting() && !peer.is_resting && peer.failures == 0) {
-    peers_.erase(at);
-  }
 }
 
 // --- Sending ---------------------------------------------------------------------------------
@@ -153,14 +141,17 @@ void PeerLinks::pump(Peer& peer) {
   }
   if (!link->can_write()) return;
   if (!peer.waiting.empty()) {
-    counters_.frames_sent += std::exchange(peer.waiting_frames, 0);
+    peer.waiting_frames = 0;
     return link->write(std::exchange(peer.waiting, {}));
   }
   ByteVector piece = std::move(peer.pieces.front());
   peer.pieces.pop_front();
   peer.piece_bytes -= piece.size();
-  ++counters_.frames_sent;
   link->write(std::move(piece));
+}
+
+void PeerLinks::pump(const std::string& name) {
+  if (const auto at = peers_.find(name); at != peers_.end()) pump(at->second);
 }
 
 PeerLinks::Link* PeerLinks::link_for_writing(const Peer& peer) const {
@@ -196,7 +187,6 @@ void PeerLinks::open(Peer& peer) {
 }
 
 void PeerLinks::on_open_failed(Peer& peer) {
-  ++counters_.opens_failed;
   ++peer.failures;
   lose_waiting(peer);
   tell_unreachable(peer.name);
@@ -224,10 +214,7 @@ void PeerLinks::open_later(Peer& peer) {
 
 void PeerLinks::adopt(AgreementStream stream) {
   if (!*alive_) return;
-  if (stream.name == setup_.self || !make_room()) {
-    ++counters_.streams_turned_away;
-    return;
-  }
+  if (stream.name == setup_.self || !make_room()) return;
   Peer& peer = peer_of(stream.name);
   peer.seen_at = stream.address;
   // A member opens another only when it has lost the first.
@@ -242,21 +229,16 @@ void PeerLinks::on_established(Link& link) {
   pump(peer_of(link.peer()));
 }
 
-/// Of a stream that is not wanted any more.
+/// Of a stream that has failed, or is not wanted any more.
 void PeerLinks::end(Link& link) {
   const std::shared_ptr<Link> kept = link.shared_from_this();
   link.close();
-  on_ended(link);
-}
-
-void PeerLinks::on_ended(Link& link) {
   Peer& peer = peer_of(link.peer());
   const bool was_mine = peer.mine.get() == &link;
   (was_mine ? peer.mine : peer.theirs) = nullptr;
   const bool has_other = link_for_writing(peer) != nullptr;
   if (was_mine && !link.is_established()) {
     if (!has_other) return on_open_failed(peer);
-    ++counters_.opens_failed;
     return pump(peer);
   }
   const bool is_loss = link.is_writing() || !has_other;
@@ -296,7 +278,6 @@ void PeerLinks::arm_sweep() {
 /// Closes what is idle, and forgets whom there is nothing to say to.
 void PeerLinks::sweep() {
   const Instant now = current_instant();
-  std::vector<std::string> names;
   for (auto& [name, peer] : peers_) {
     for (std::shared_ptr<Link>* const place : {&peer.mine, &peer.theirs}) {
       const bool is_idle = *place && (*place)->is_established() && !(*place)->is_writing() &&
@@ -305,12 +286,12 @@ void PeerLinks::sweep() {
       (*place)->close();
       *place = nullptr;
     }
-    if (!peer.mine && !peer.theirs && !peer.is_resting) {
-      peer.failures = 0;
-      names.push_back(name);
-    }
+    if (!peer.mine && !peer.theirs && !peer.is_resting) peer.failures = 0;
   }
-  for (const std::string& name : names) forget_if_idle(name);
+  std::erase_if(peers_, [](const auto& named) {
+    const Peer& peer = named.second;
+    return !peer.mine && !peer.theirs && !peer.is_resting && !peer.has_waiting();
+  });
 }
 
 // --- What links tell -------------------------------------------------------------------------
@@ -322,7 +303,6 @@ void PeerLinks::on_frame_bytes(const Link& link, Bytes bytes) {
     ++counters_.frames_malformed;
     return end(peer.mine.get() == &link ? *peer.mine : *peer.theirs);
   }
-  ++counters_.frames_received;
   peer.failures = 0;
   host_.on_peer_frame(link.peer(), std::move(*frame));
 }
@@ -341,8 +321,7 @@ void PeerLinks::set_faults(StreamFaults faults) {
     asio::post(io_, [this, name, mine = peer.mine, theirs = peer.theirs, alive = alive_] {
       if (*alive && mine) mine->resume();
       if (*alive && theirs) theirs->resume();
-      if (!*alive) return;
-      if (const auto at = peers_.find(name); at != peers_.end()) pump(at->second);
+      if (*alive) pump(name);
     });
   }
 }

@@ -87,13 +87,9 @@ class PeerLinks {
   };
 
   struct Counters {
-    std::uint64_t frames_sent = 0;
-    std::uint64_t frames_received = 0;
     std::uint64_t frames_dropped = 0;    // no room, or no link
     std::uint64_t frames_malformed = 0;  // each ended its stream
-    std::uint64_t opens_failed = 0;
-    std::uint64_t opens_refused = 0;  // by a peer, or because it is another member
-    std::uint64_t streams_turned_away = 0;
+    std::uint64_t opens_refused = 0;     // by a peer, or because it is another member
   };
 
   PeerLinks(boost::asio::io_context& io, const Setup& setup, PeerLinksHost& host);
@@ -136,6 +132,7 @@ class PeerLinks {
   void on_known(const std::string& name);
   [[nodiscard]] static bool enqueue(Peer& peer, const consensus::Frame& frame);
   void pump(Peer& peer);
+  void pump(const std::string& name);
   void open(Peer& peer);
   void open_later(Peer& peer);
   void on_open_failed(Peer& peer);
@@ -145,13 +142,11 @@ class PeerLinks {
   void tell_unreachable(const std::string& name);
   void arm_sweep();
   void sweep();
-  void forget_if_idle(const std::string& name);
   [[nodiscard]] StreamFaults::Line faults_of(const Link& link) const;
   void end(Link& link);
 
   // What links tell.
   void on_established(Link& link);
-  void on_ended(Link& link);
   void on_frame_bytes(const Link& link, Bytes bytes);
 
   boost::asio::io_context& io_;

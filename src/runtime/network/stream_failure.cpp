@@ -4,34 +4,6 @@
 
 namespace rollcall::runtime {
 
-std::string_view to_text(StreamFailure failure) {
-  switch (failure) {
-    case StreamFailure::refused:
-      return "refused";
-    case StreamFailure::reset:
-      return "reset";
-    case StreamFailure::end_of_stream:
-      return "end of stream";
-    case StreamFailure::timeout:
-      return "timeout";
-    case StreamFailure::unreachable:
-      return "unreachable";
-    case StreamFailure::malformed:
-      return "malformed frame";
-    case StreamFailure::wrong_version:
-      return "frame of another version";
-    case StreamFailure::too_long:
-      return "frame too long";
-    case StreamFailure::overloaded:
-      return "overloaded";
-    case StreamFailure::foreign_key:
-      return "another key, or none";
-    case StreamFailure::other:
-      return "other";
-  }
-  return "?";
-}
-
 core::ExchangeError exchange_error(StreamFailure failure) {
   switch (failure) {
     case StreamFailure::refused:

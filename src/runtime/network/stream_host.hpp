@@ -54,7 +54,7 @@ class StreamHost : public ExchangeHost {
   /// A stream on which on_request() was called has ended, not by our own wish.
   virtual void on_stream_closed(core::StreamId id, core::CloseReason reason) = 0;
   /// A stream was refused before the core saw a frame of it.
-  virtual void on_stream_refused(const Address& from, wire::RefusalCode code) = 0;
+  virtual void on_stream_refused(wire::RefusalCode code) = 0;
 
   /// Whether streams from there are heard at all; one that is not is closed unread.
   [[nodiscard]] virtual bool hears_stream(const Address&) { return true; }

@@ -142,7 +142,6 @@ std::size_t UdpSocket::on_send_error(std::size_t at, int error) {
     return 0;
   }
   retries_ = 0;
-  if (is_out_of_room(error)) ++counters_.send_overflow;
   const bool says_nothing = is_of_another || is_out_of_room(error) || error == EMSGSIZE;
   if (!says_nothing) report(from_raw(batch_.out.addresses[at]), unreachable_kind(error));
   return 1;

@@ -34,7 +34,7 @@ struct UnreachableReport {
 ///
 /// Order:   datagrams leave in the order of send().
 /// Errors:  none is fatal. A datagram that the system refuses becomes a report; one for which the
-///          send buffer has no room is dropped and counted, as any link on the way may drop it.
+///          send buffer has no room is dropped, as any link on the way may drop it.
 /// Limits:  allocates nothing for a datagram. At most DatagramBatch::size_max datagrams are
 ///          queued: then they are sent.
 /// Threads: none; the loop's thread only.
@@ -42,10 +42,9 @@ struct UnreachableReport {
 class UdpSocket {
  public:
   struct Counters {
-    std::uint64_t not_allowed = 0;    // from an address that is not heard
-    std::uint64_t cut = 0;            // longer than DatagramBatch::datagram_bytes, refused
-    std::uint64_t dropped = 0;        // by drop_rate
-    std::uint64_t send_overflow = 0;  // no room in the send buffer
+    std::uint64_t not_allowed = 0;  // from an address that is not heard
+    std::uint64_t cut = 0;          // longer than DatagramBatch::datagram_bytes, refused
+    std::uint64_t dropped = 0;      // by drop_rate
   };
 
   struct Setup {
@@ -108,7 +107,6 @@ class UdpSocket {
   [[nodiscard]] int native_handle() { return descriptor_.native_handle(); }
 
   void close();
-  [[nodiscard]] bool is_open() const { return descriptor_.is_open(); }
 
  private:
   std::size_t receive_batch();

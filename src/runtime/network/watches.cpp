@@ -71,11 +71,7 @@ void Watches::fail_later(core::WatchId id) {
 }
 
 void Watches::close(core::WatchId id) {
-  const auto at = streams_.find(id);
-  if (at == streams_.end()) return;
-  const std::shared_ptr<FrameStream> stream = std::move(at->second);
-  streams_.erase(at);
-  stream->close();
+  if (const auto ended = streams_.extract(id)) ended.mapped()->close();
 }
 
 void Watches::close_all() {

@@ -447,7 +447,7 @@ void NodeLoop::on_stream_closed(core::StreamId id, core::CloseReason reason) {
   drive([&](Instant now) { member_.on_stream_closed(id, reason, now, effects_); });
 }
 
-void NodeLoop::on_stream_refused(const Address&, wire::RefusalCode code) {
+void NodeLoop::on_stream_refused(wire::RefusalCode code) {
   ++streams_.refused;
   if (code == wire::RefusalCode::wrong_version) ++streams_.wrong_version;
   publish_numbers();

@@ -156,7 +156,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void on_watch_closed(core::WatchId id, core::CloseReason reason) override;
   void on_request(core::StreamId id, const Address& from, Bytes frame) override;
   void on_stream_closed(core::StreamId id, core::CloseReason reason) override;
-  void on_stream_refused(const Address& from, wire::RefusalCode code) override;
+  void on_stream_refused(wire::RefusalCode code) override;
   [[nodiscard]] bool hears_stream(const Address& from) override;
   void on_no_descriptor() override;
   [[nodiscard]] std::expected<Address, wire::RefusalCode> admit_agreement(
