@@ -37,12 +37,7 @@ AgreementLoop::AgreementLoop(const AgreementSetup& setup)
       timer_(room_->io) {}
 
 AgreementLoop::~AgreementLoop() {
-  if (!thread_.is_running()) return;
-  if (thread_.is_current()) {
-    thread_.detach();  // it holds what it still needs
-  } else {
-    thread_.join();
-  }
+  thread_.finish();  // on the thread itself: it holds what it still needs
 }
 
 std::expected<void, Error> AgreementLoop::open(OpenEngine open_engine) {

@@ -20,11 +20,7 @@ Loop::Impl::~Impl() {
     state->resolver.stop();
     state->work.reset();
   });
-  if (thread_.is_current()) {
-    thread_.detach();
-  } else {
-    thread_.join();
-  }
+  thread_.finish();
 }
 
 }  // namespace rollcall

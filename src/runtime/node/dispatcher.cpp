@@ -112,12 +112,7 @@ void Dispatcher::close() {
     waker_ = {};
     ending = std::move(thread_);
   }
-  if (!ending.is_running()) return;
-  if (ending.is_current()) {
-    ending.detach();  // it holds its state, and ends after this callback
-  } else {
-    ending.join();
-  }
+  ending.finish();  // from a callback: it holds its state, and ends after that
 }
 
 }  // namespace rollcall::runtime

@@ -10,7 +10,7 @@ namespace rollcall::runtime {
 void EventLog::append(std::vector<Event> events) {
   if (events.empty()) return;
   keep(std::move(events));
-  wake_all();
+  wakers_.call();
 }
 
 void EventLog::keep(std::vector<Event> events) {
@@ -24,16 +24,6 @@ void EventLog::keep(std::vector<Event> events) {
       events_.pop_front();
     }
   }
-}
-
-void EventLog::wake_all() {
-  std::vector<std::shared_ptr<Waker>> wakers;
-  {
-    const std::lock_guard lock(mutex_);
-    std::erase_if(wakers_, [](const auto& waker) { return waker->has_ended(); });
-    wakers = wakers_;
-  }
-  for (const auto& waker : wakers) waker->call();
 }
 
 std::uint64_t EventLog::newest() const {
@@ -52,16 +42,6 @@ EventBatch EventLog::since(std::uint64_t since, std::size_t max) const {
   const auto begin = events_.begin() + static_cast<std::ptrdiff_t>(first - oldest);
   batch.events.assign(begin, begin + static_cast<std::ptrdiff_t>(count));
   return batch;
-}
-
-Subscription EventLog::on_append(std::function<void()> wake) {
-  auto waker = std::make_shared<Waker>(std::move(wake));
-  {
-    const std::lock_guard lock(mutex_);
-    std::erase_if(wakers_, [](const auto& one) { return one->has_ended(); });
-    wakers_.push_back(waker);
-  }
-  return Subscription(end_on_release(std::move(waker)));
 }
 
 }  // namespace rollcall::runtime

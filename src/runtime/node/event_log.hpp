@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <utility>
 #include <vector>
 
 #include "rollcall/agent.hpp"
@@ -35,19 +36,18 @@ class EventLog {
   [[nodiscard]] EventBatch since(std::uint64_t since, std::size_t max) const;
 
   /// Calls back after each append() for as long as the subscription lives.
-  [[nodiscard]] Subscription on_append(std::function<void()> wake);
+  [[nodiscard]] Subscription on_append(std::function<void()> wake) {
+    return wakers_.subscribe(std::move(wake));
+  }
 
  private:
-  using Waker = CallbackSlot<>;
-
   void keep(std::vector<Event> events);
-  void wake_all();
 
   std::size_t kept_max_;
   mutable std::mutex mutex_;
   std::uint64_t newest_ = 0;
   std::deque<std::shared_ptr<const Event>> events_;
-  std::vector<std::shared_ptr<Waker>> wakers_;
+  Subscribers<> wakers_;
 };
 
 }  // namespace rollcall::runtime

@@ -3,10 +3,14 @@
 #pragma once
 
 #include <atomic>
+#include <cstddef>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <utility>
+#include <vector>
+
+#include "rollcall/subscription.hpp"
 
 namespace rollcall::runtime {
 
@@ -52,5 +56,45 @@ std::shared_ptr<void> end_on_release(std::shared_ptr<Slot> slot) {
   Slot* const raw = slot.get();
   return {raw, [slot = std::move(slot)](Slot*) { slot->end(); }};
 }
+
+/// Those who want to be called, each until he takes that back.
+///
+/// Threads: subscribe() and size() from any; call() from one at a time.
+template <class... Arguments>
+class Subscribers {
+ public:
+  using Function = std::function<void(Arguments...)>;
+
+  [[nodiscard]] Subscription subscribe(Function function) {
+    auto slot = std::make_shared<Slot>(std::move(function));
+    const std::lock_guard lock(mutex_);
+    forget_ended();
+    slots_.push_back(slot);
+    size_ = slots_.size();
+    return Subscription(end_on_release(std::move(slot)));
+  }
+  /// Those who have ended may still be counted.
+  [[nodiscard]] std::size_t size() const { return size_; }
+  void call(Arguments... arguments) {
+    for (const auto& slot : present()) slot->call(arguments...);
+  }
+
+ private:
+  using Slot = CallbackSlot<Arguments...>;
+
+  std::vector<std::shared_ptr<Slot>> present() {
+    const std::lock_guard lock(mutex_);
+    forget_ended();
+    return slots_;
+  }
+  void forget_ended() {
+    std::erase_if(slots_, [](const auto& slot) { return slot->has_ended(); });
+    size_ = slots_.size();
+  }
+
+  std::mutex mutex_;
+  std::vector<std::shared_ptr<Slot>> slots_;
+  std::atomic<std::size_t> size_ = 0;
+};
 
 }  // namespace rollcall::runtime

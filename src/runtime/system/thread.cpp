@@ -74,4 +74,9 @@ void Thread::detach() {
   running_ = false;
 }
 
+void Thread::finish() {
+  if (is_current()) detach();
+  if (running_) join();
+}
+
 }  // namespace rollcall::runtime

@@ -37,6 +37,9 @@ class Thread {
   void join();
   /// Lets it go on by itself; what it uses must belong to it.
   void detach();
+  /// Joins it, if it runs. Called on the thread itself, which cannot wait for its own end,
+  /// detaches.
+  void finish();
 
  private:
   pthread_t handle_{};

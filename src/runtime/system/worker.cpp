@@ -49,12 +49,8 @@ Worker::~Worker() {
     is_left_to_itself = at_end_ == AtEnd::abandon && state_->is_busy;
     state_->wake.notify_one();
   }
-  if (!thread_.is_running()) return;
-  if (is_left_to_itself || thread_.is_current()) {
-    thread_.detach();
-  } else {
-    thread_.join();
-  }
+  if (is_left_to_itself) thread_.detach();
+  thread_.finish();
 }
 
 }  // namespace rollcall::runtime
