@@ -58,14 +58,6 @@ AgreementSetup agreement_setup(const Options& options, const LocalEnd& from, Prn
 
 using OpenedEngine = std::expected<std::unique_ptr<LogEngine>, Error>;
 
-OpenedEngine open_voters(const Options& options, const consensus::LogId& kept_log,
-                         const std::vector<consensus::EndedLog>& ended, boost::asio::io_context& io,
-                         LogHost& host) {
-  auto log = VotersLog::open(io, voters_setup(options, kept_log, ended), host);
-  if (!log) return std::unexpected(std::move(log).error());
-  return std::unique_ptr<LogEngine>(std::move(*log));
-}
-
 OpenedEngine open_etcd(const Options& options, boost::asio::io_context& io, LogHost& host) {
   auto config = etcd::read_options(options.agreement);
   if (!config) return std::unexpected(std::move(config).error());
@@ -81,8 +73,8 @@ AgreementLoop::OpenEngine engine_of(const Options& options, const consensus::Log
   own.loop.reset();  // not kept alive by what runs on it
   return [options = std::move(own), kept_log](boost::asio::io_context& io, LogHost& host,
                                               const std::vector<consensus::EndedLog>& ended) {
-    const bool is_etcd = !options.agreement.registry.empty();
-    return is_etcd ? open_etcd(options, io, host) : open_voters(options, kept_log, ended, io, host);
+    if (!options.agreement.registry.empty()) return open_etcd(options, io, host);
+    return OpenedEngine(VotersLog::open(io, voters_setup(options, kept_log, ended), host));
   };
 }
 

@@ -6,9 +6,7 @@
 #include <expected>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
-#include <vector>
 
 #include "core/node.hpp"
 #include "rollcall/agent.hpp"
@@ -28,31 +26,22 @@ class Agent::Impl {
   static std::expected<std::shared_ptr<Impl>, Error> create(Options options);
   ~Impl();
 
-  void join(const std::vector<std::string>& seeds, JoinCallback done);
   /// Hands over first what this member leads.
   void leave(consensus::Departure departure, DoneCallback done);
   /// Any command whose only result is that it was done.
   void command(member::Command command, DoneCallback done);
-  void change_settings(const SettingsChange& change, SettingsScope scope,
-                       const std::optional<SettingsVersion>& expected, SettingsCallback done);
-  void unsteady(UnsteadyCallback done) const;
-  void keys(KeysCallback done) const;
-  void change_keys(const KeyChange& change, KeysCallback done);
-  void register_service(const Service& service, DoneCallback done);
-  void send_event(const std::string& name, const std::string& payload, DoneCallback done);
-  void query(const Query& query, QueryHooks hooks);
-  [[nodiscard]] runtime::QueryHandlers& query_handlers() { return node_loop_->query_handlers(); }
-  void set_faults(const FaultPlan& plan, DoneCallback done);
   void close();
 
   [[nodiscard]] bool may_wait() const {
     return !loop_->impl().is_current() && !(agreement_ && agreement_->is_current());
   }
   [[nodiscard]] Groups* groups() const { return groups_.get(); }
-  [[nodiscard]] Status status() const;
-  [[nodiscard]] FaultsInForce faults() const;
+  [[nodiscard]] bool is_closed() const { return is_closed_; }
+  /// Null where there are none.
+  [[nodiscard]] runtime::SharedKeys keys() const { return keys_ ? keys_->all() : nullptr; }
+  [[nodiscard]] runtime::NodeLoop& node_loop() const { return *node_loop_; }
   [[nodiscard]] const Options& options() const { return options_; }
-  [[nodiscard]] runtime::NoticeBoard& board() const { return *board_; }
+  [[nodiscard]] const std::shared_ptr<runtime::NoticeBoard>& board() const { return board_; }
   [[nodiscard]] runtime::Dispatcher& dispatcher() { return dispatcher_; }
 
  private:

@@ -11,6 +11,20 @@
 #include "runtime/system/clock.hpp"
 #include "schema/errors.hpp"
 
+namespace rollcall {
+
+void Groups::set_voters(std::size_t, Timeout, Callback<void> done) {
+  const auto answer = std::move(done);
+  answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody votes here", "voters"}));
+}
+
+void Groups::backup(Timeout, Callback<std::string> done) {
+  const auto answer = std::move(done);
+  answer(std::unexpected(Error{ErrorCode::not_allowed, "nothing is kept here", ""}));
+}
+
+}  // namespace rollcall
+
 namespace rollcall::runtime {
 namespace {
 
@@ -50,6 +64,16 @@ void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
   if (refusal) (*shared)(std::unexpected(refusal_error(*refusal)));
 }
 
+/// On the agreement's thread: runs work(loop, done) when what is here is up to date.
+template <class Done, class Work>
+void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
+  loop.read(timeout, [&loop, done = std::move(done),
+                      work = std::move(work)](std::expected<void, RequestFailure> result) {
+    if (!result) return done(std::unexpected(failure_error(loop, result.error())));
+    work(loop, done);
+  });
+}
+
 /// Runs work(loop, done) when what is here is as new as was asked for.
 template <class Done, class Work>
 void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistency, Duration timeout,
@@ -57,12 +81,7 @@ void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistenc
   if (consistency == Consistency::local) return run(loop, std::move(done), std::move(work));
   run(loop, std::move(done),
       [timeout, work = std::move(work)](AgreementLoop& here, Done answer) mutable {
-        here.read(timeout, [&here, answer = std::move(answer),
-                            work = std::move(work)](std::expected<void, RequestFailure> result) {
-          if (!result) return answer(std::unexpected(failure_error(here, result.error())));
-          Done last = answer;
-          work(here, std::move(last));
-        });
+        after_read(here, timeout, std::move(answer), std::move(work));
       });
 }
 
@@ -136,11 +155,7 @@ void GroupsImpl::remove(const std::string& group, const std::string& id, Timeout
   run(loop_, std::move(done), [group, id, timeout, submit](AgreementLoop& loop, auto answer) {
     const registry::Group* const found = loop.registry().find(group);
     if (found != nullptr && found->find(id) != nullptr) return submit(loop, std::move(answer));
-    loop.read(timeout, [&loop, submit,
-                        answer = std::move(answer)](std::expected<void, RequestFailure> result) {
-      if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
-      submit(loop, answer);
-    });
+    after_read(loop, timeout, std::move(answer), submit);
   });
 }
 
