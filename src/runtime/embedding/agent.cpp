@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/ids.hpp"
+#include "base/letters.hpp"
 #include "base/phrases.hpp"
 #include "runtime/embedding/agent_impl.hpp"
 #include "runtime/embedding/checked_options.hpp"
@@ -171,7 +173,7 @@ void Agent::change_settings(const SettingsChange& change, SettingsScope scope,
       .change = change, .scope = scope, .expected_number = std::nullopt};
   if (expected) command.expected_number = expected->number;
   if (expected && !expected->origin.empty()) {
-    command.expected_origin = runtime::to_origin(expected->origin);
+    command.expected_origin = parse_life_id(lower_case(expected->origin)).value_or(LifeId{});
   }
   impl_->node_loop().command(command, answer);
 }
@@ -306,14 +308,6 @@ Status Agent::status() const {
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER
-  // Counted at the sockets, before anything reaches the core.
-  status.datagrams_refused +=
-      numbers.datagrams_cut + numbers.datagrams_foreign + numbers.datagrams_not_allowed;
-  status.datagrams_dropped += numbers.datagrams_dropped;
-  status.datagrams_foreign += numbers.datagrams_foreign;
-  status.datagrams_not_allowed += numbers.datagrams_not_allowed;
-  status.streams_refused += numbers.streams_refused;
-  status.streams_not_allowed += numbers.streams_not_allowed;
   return status;
 }
 

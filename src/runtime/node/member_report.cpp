@@ -13,6 +13,8 @@
 
 #include <sys/resource.h>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::runtime {
 namespace {
 
@@ -82,12 +84,8 @@ std::string events_json(const EventLog& log, WallClock::time_point since) {
     if (!is_whole) break;
     texts.push_back(std::move(text));
   }
-  std::string json = is_whole && !is_forgetful ? "true" : "false";
-  json += ",\"events\":[";
-  for (const std::string& text : std::views::reverse(texts)) {
-    json += (json.back() == '[' ? "" : ",") + text;
-  }
-  return json + "]";
+  const std::string has_all = is_whole && !is_forgetful ? "true" : "false";
+  return has_all + ",\"events\":[" + joined(std::views::reverse(texts), ",") + "]";
 }
 
 /// {"id","time_us","uptime_us","cpu_us","datagrams_sent",…,"has_all_events","events":[{"index",

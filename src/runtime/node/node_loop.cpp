@@ -128,6 +128,14 @@ void NodeLoop::when_thawed(Call call) {
       [self = shared_from_this(), call = std::move(call)] { self->when_thawed(call); });
 }
 
+/// A callback for an answer that may come after the end of this loop, or while it is frozen.
+template <class Call>
+auto NodeLoop::unless_gone(Call call) {
+  return [weak = weak_from_this(), call](const auto&... answer) {
+    if (const auto self = weak.lock()) self->when_thawed([call, answer...] { call(answer...); });
+  };
+}
+
 template <class Input>
 void NodeLoop::drive(Input input) {
   if (is_stopped_) return;
@@ -187,6 +195,13 @@ void NodeLoop::publish_numbers() {
   const FaultCounts fault_counts = faults_ ? faults_->counts() : FaultCounts{};
   const auto& socket = datagrams_.socket().counters();
   core::Counters counters = node().counters();
+  // Counted at the sockets, before anything reaches the core.
+  counters.datagrams_refused += socket.cut + datagrams_.foreign() + socket.not_allowed;
+  counters.datagrams_dropped += socket.dropped + fault_counts.dropped;
+  counters.datagrams_foreign += datagrams_.foreign();
+  counters.datagrams_not_allowed += socket.not_allowed;
+  counters.streams_refused += streams_.refused;
+  counters.streams_not_allowed += streams_.not_allowed;
   counters.wrong_version += streams_.wrong_version;
   publisher_.board().set_numbers({.phase = node().phase(),
                                   .join_stage = node().join_stage(),
@@ -195,12 +210,6 @@ void NodeLoop::publish_numbers() {
                                   .lag = node().lag(),
                                   .counters = counters,
                                   .queues = node().queue_sizes(),
-                                  .datagrams_cut = socket.cut,
-                                  .datagrams_foreign = datagrams_.foreign(),
-                                  .datagrams_not_allowed = socket.not_allowed,
-                                  .streams_not_allowed = streams_.not_allowed,
-                                  .datagrams_dropped = socket.dropped + fault_counts.dropped,
-                                  .streams_refused = streams_.refused,
                                   .faults = faults_ ? faults_->size() : 0,
                                   .fault_counts = fault_counts,
                                   .messages = datagrams_.traffic(),
@@ -344,12 +353,8 @@ void NodeLoop::perform(const core::OpenWatch& effect) {
 
 void NodeLoop::perform(const core::Resolve& effect) {
   loop_.resolver().resolve(
-      effect.host_port, [weak = weak_from_this(), id = effect.id](const Resolved& result) {
-        const auto self = weak.lock();
-        if (self) {
-          self->when_thawed([loop = self.get(), id, result] { loop->on_resolved(id, result); });
-        }
-      });
+      effect.host_port,
+      unless_gone([this, id = effect.id](const Resolved& result) { on_resolved(id, result); }));
 }
 
 void NodeLoop::on_resolved(core::ResolveId id, const Resolved& result) {
@@ -364,25 +369,18 @@ void NodeLoop::on_resolved(core::ResolveId id, const Resolved& result) {
 
 void NodeLoop::perform(const core::ReadHosts&) {
   if (!hosts_file_) return;
-  const auto on_read = [weak = weak_from_this()](const auto& hosts, const std::string& warning) {
-    const auto self = weak.lock();
-    if (!self) return;
-    self->when_thawed([loop = self.get(), hosts, warning] {
-      if (!warning.empty()) loop->warn(warning);
-      loop->drive([&](Instant now) { loop->member_.on_hosts(hosts, now, loop->effects_); });
-    });
-  };
+  const auto on_read =
+      unless_gone([this](const std::vector<HostPort>& hosts, const std::string& warning) {
+        if (!warning.empty()) warn(warning);
+        drive([&](Instant now) { member_.on_hosts(hosts, now, effects_); });
+      });
   hosts_file_->read(loop_.disk(), loop_.io(), on_read);
 }
 
 void NodeLoop::perform(member::Persist& effect) {
-  const auto on_stored = [weak = weak_from_this()](const member::WriteResult& result) {
-    const auto self = weak.lock();
-    if (!self) return;
-    self->when_thawed([loop = self.get(), result] {
-      loop->drive([&](Instant now) { loop->member_.on_stored(result, now, loop->effects_); });
-    });
-  };
+  const auto on_stored = unless_gone([this](const member::WriteResult& result) {
+    drive([&](Instant now) { member_.on_stored(result, now, effects_); });
+  });
   store_.write(std::move(effect), [&io = loop_.io(), on_stored](const member::WriteResult& result) {
     boost::asio::post(io, [on_stored, result] { on_stored(result); });
   });

@@ -110,6 +110,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void post(Call call);
   template <class Call>
   void when_thawed(Call call);
+  template <class Call>
+  auto unless_gone(Call call);
   template <class Input>
   void drive(Input input);
   void execute(member::CommandId id, const member::Command& command, OnDone done);

@@ -24,16 +24,8 @@ struct StatusNumbers {
   bool is_shut_out = false;
   unsigned health = 0;
   Duration lag{};
-  core::Counters counters;
+  core::Counters counters;  // with what the sockets have counted
   core::QueueSizes queues;
-  /// Refused by the socket before the core saw them: too long.
-  std::uint64_t datagrams_cut = 0;
-  std::uint64_t datagrams_foreign = 0;      // with another key, with none, or seen before
-  std::uint64_t datagrams_not_allowed = 0;  // from an address outside the list
-  std::uint64_t streams_not_allowed = 0;
-  /// Thrown away on purpose (ClusterSettings::drop_rate).
-  std::uint64_t datagrams_dropped = 0;
-  std::uint64_t streams_refused = 0;
   /// Faults on purpose that are in force, and what they did.
   std::size_t faults = 0;
   FaultCounts fault_counts;

@@ -13,9 +13,6 @@
 /// Whose settings are in force: as the core has it, and as programs that embed rollcall do.
 namespace rollcall::runtime {
 
-/// The life that an origin names; nobody, where it is the id of none.
-LifeId to_origin(const std::string& origin);
-
 SettingsVersion to_public(const core::SettingsVersion& version);
 SettingsInForce to_public(const core::VersionedSettings& settings);
 std::shared_ptr<const SettingsNews> to_public(const core::Publish::SettingsNews& news);

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/ids.hpp"
 #include "base/text.hpp"
 #include "schema/cluster.hpp"
 #include "schema/values.hpp"
@@ -16,16 +17,10 @@ namespace rollcall::runtime {
 namespace {
 
 template <class Number>
-bool read_number(const std::string& text, Number& to, int base = 10) {
+bool read_number(const std::string& text, Number& to) {
   const char* const end = text.data() + text.size();
-  const auto read = std::from_chars(text.data(), end, to, base);
+  const auto read = std::from_chars(text.data(), end, to);
   return read.ec == std::errc{} && read.ptr == end;
-}
-
-bool read_origin(const std::string& text, LifeId& origin) {
-  constexpr std::size_t digits = 16;
-  return text.size() == 2 * digits && read_number(text.substr(0, digits), origin.high, 16) &&
-         read_number(text.substr(digits), origin.low, 16);
 }
 
 /// All numbers as members tell them to one another. Those of keys that this version does not know
@@ -70,7 +65,9 @@ constexpr auto rows_of_all = std::to_array<Row>({
      }},
     {"origin", [](const core::VersionedSettings& all) { return to_text(all.version.origin); },
      [](const std::string& text, core::VersionedSettings& all) {
-       return read_origin(text, all.version.origin);
+       const auto origin = parse_life_id(text);
+       all.version.origin = origin.value_or(LifeId{});
+       return origin.has_value();
      }},
     {"by", [](const core::VersionedSettings& all) { return all.by; },
      [](const std::string& text, core::VersionedSettings& all) {
