@@ -86,9 +86,7 @@ consensus::LogStatus AgreementLoop::status() const {
 }
 
 bool AgreementLoop::has_caught_up() const {
-  // Else it is as long ago as the clock allows.
-  constexpr Duration longer_than_any_process = std::chrono::hours(24 * 365 * 10);
-  return !is_between_logs_ && engine_->status().stale_for < longer_than_any_process;
+  return !is_between_logs_ && engine_->status().stale_for < stale_forever;
 }
 
 /// What is wrong can be right again in a moment; the longer it lasts, the less often it is looked

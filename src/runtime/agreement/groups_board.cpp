@@ -5,13 +5,11 @@
 #include <chrono>
 
 #include "base/ids.hpp"
+#include "runtime/agreement/log_engine.hpp"
 #include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {
-
-/// Longer ago than any process has run: it never was up to date.
-constexpr Duration stale_forever = std::chrono::hours(24 * 365 * 10);
 
 /// What was up to date when it was published is so; what was not has grown older since.
 std::optional<Duration> staleness(Duration published, Duration since) {

@@ -21,16 +21,12 @@ std::string found_text(const registry::MemberSpec& spec, const std::string& grou
   if (field == "group") found = group;
   if (field == "id") found = spec.id;
   if (field == "check.target") found = spec.check.target;
-  if (field == "ttl") return duration_text(spec.ttl) + " is not allowed; allowed: ";
-  if (field == "check.interval") {
-    return duration_text(spec.check.interval) + " is not allowed; allowed: ";
-  }
-  if (field == "check.timeout") {
-    return duration_text(spec.check.timeout) + " is not allowed; allowed: ";
-  }
-  if (field == "check.misses") {
-    return std::to_string(spec.check.misses) + " is not allowed; allowed: ";
-  }
+  std::string number;
+  if (field == "ttl") number = duration_text(spec.ttl);
+  if (field == "check.interval") number = duration_text(spec.check.interval);
+  if (field == "check.timeout") number = duration_text(spec.check.timeout);
+  if (field == "check.misses") number = std::to_string(spec.check.misses);
+  if (!number.empty()) return number + " is not allowed; allowed: ";
   if (found.empty() || found.size() > shown_max || !is_utf8(found)) return "allowed: ";
   return "'" + found + "' is not allowed; allowed: ";
 }

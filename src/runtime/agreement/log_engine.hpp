@@ -2,16 +2,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <string>
 
 #include "base/bytes.hpp"
+#include "base/time.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
 #include "member/log/system_tags.hpp"
 
 namespace rollcall::runtime {
+
+/// A LogStatus::stale_for of this or more is longer than any process has run: the member was never
+/// up to date.
+inline constexpr Duration stale_forever = std::chrono::hours(24 * 365 * 10);
 
 /// Receives the events of a log engine: the agreement loop.
 ///

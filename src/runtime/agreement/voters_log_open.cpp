@@ -18,9 +18,11 @@ RaftStore::Owner owner_of(const VotersLogSetup& setup) {
       .cluster = setup.cluster, .name = setup.config.self, .voter_if_new = raft::VoterId{drawn}};
 }
 
-/// Why the directory's file stays as it is, and the member without a vote.
-std::string without_a_vote(const Error& error) {
-  return "this member follows without a vote until it is restarted: " + error.message;
+/// The directory's file stays as it is.
+OpenedDirectory without_a_vote(const Error& error) {
+  OpenedDirectory opened;
+  opened.trouble = "this member follows without a vote until it is restarted: " + error.message;
+  return opened;
 }
 
 std::expected<std::vector<consensus::EndedLog>, Error> settle_ended(const VotersLogSetup& setup,
@@ -35,26 +37,17 @@ std::expected<std::vector<consensus::EndedLog>, Error> settle_ended(const Voters
 }
 
 std::expected<OpenedDirectory, Error> open_raft_store(const VotersLogSetup& setup) {
-  OpenedDirectory opened;
   auto store = setup.directory.empty() ? RaftStore::open_in_memory(owner_of(setup))
                                        : RaftStore::open(setup.directory, owner_of(setup));
   if (!store && RaftStore::is_foreign(store.error())) {
     return std::unexpected(Error{ErrorCode::storage, store.error().message, store.error().field});
   }
-  if (!store) {
-    opened.trouble = without_a_vote(store.error());
-    return opened;
-  }
+  if (!store) return without_a_vote(store.error());
   auto loaded = store->load();
-  if (!loaded) {
-    opened.trouble = without_a_vote(loaded.error());
-    return opened;
-  }
+  if (!loaded) return without_a_vote(loaded.error());
   auto ended = settle_ended(setup, *store);
-  if (!ended) {
-    opened.trouble = without_a_vote(ended.error());
-    return opened;
-  }
+  if (!ended) return without_a_vote(ended.error());
+  OpenedDirectory opened;
   opened.ended = std::move(*ended);
   opened.stored = {.log = store->log(), .raft = std::move(*loaded)};
   opened.store = std::move(*store);
@@ -82,7 +75,7 @@ std::expected<std::unique_ptr<VotersLog>, Error> VotersLog::open(boost::asio::io
   auto replica = make_replica(setup, *opened);
   if (!replica && opened->store && replica.error() != raft::RestoreError::config) {
     const Error damage = RaftStore::damage_of(setup.directory, to_text(replica.error()));
-    *opened = {.store = {}, .stored = {}, .trouble = without_a_vote(damage)};
+    *opened = without_a_vote(damage);
     replica = make_replica(setup, *opened);
   }
   if (!replica) {

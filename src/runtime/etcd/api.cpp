@@ -14,6 +14,9 @@ namespace {
 
 using Json = nlohmann::json;
 
+constexpr std::string_view base64_digits =
+    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+
 Json parse(std::string_view text) {
   return Json::parse(text, nullptr, /*allow_exceptions=*/false);
 }
@@ -59,8 +62,14 @@ std::optional<KeyValue> key_value(const Json& json) {
   if (!key || !value) return std::nullopt;
   return KeyValue{.key = *std::move(key),
                   .value = *std::move(value),
-                  .create_revision = number(json, "create_revision"),
-                  .mod_revision = number(json, "mod_revision")};
+                  .create_revision = number(json, "create_revision")};
+}
+
+std::optional<LeaseGrant> lease_grant(const Json& json) {
+  const LeaseGrant grant{.id = number(json, "ID"),
+                         .ttl = std::chrono::seconds(number(json, "TTL"))};
+  if (grant.id == 0) return std::nullopt;
+  return grant;
 }
 
 Json request_of(const RangeOp& range) {
@@ -110,8 +119,6 @@ std::optional<OpResult> op_result(const Json& json) {
 }  // namespace
 
 std::string base64(std::string_view bytes) {
-  constexpr std::string_view digits =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
   std::string result;
   result.reserve((bytes.size() + 2) / 3 * 4);
   for (std::size_t at = 0; at < bytes.size(); at += 3) {
@@ -122,7 +129,7 @@ std::string base64(std::string_view bytes) {
     }
     const std::size_t there = std::min<std::size_t>(3, bytes.size() - at);
     for (std::size_t i = 0; i < 4; ++i) {
-      result += i <= there ? digits[word >> (18U - 6U * i) & 63U] : '=';
+      result += i <= there ? base64_digits[word >> (18U - 6U * i) & 63U] : '=';
     }
   }
   return result;
@@ -132,10 +139,8 @@ std::optional<std::string> from_base64(std::string_view text) {
   static constexpr auto values = [] {
     std::array<int, 256> table{};
     table.fill(-1);
-    constexpr std::string_view digits =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    for (std::size_t i = 0; i < digits.size(); ++i) {
-      table[static_cast<unsigned char>(digits[i])] = static_cast<int>(i);
+    for (std::size_t i = 0; i < base64_digits.size(); ++i) {
+      table[static_cast<unsigned char>(base64_digits[i])] = static_cast<int>(i);
     }
     return table;
   }();
@@ -198,10 +203,7 @@ std::optional<WatchNews> read_watch(std::string_view line) {
   const Json message = parse(line);
   const Json& result = member(message, "result");
   if (!result.is_object()) return std::nullopt;
-  WatchNews news{.is_canceled = flag(result, "canceled"),
-                 .compact_revision = number(result, "compact_revision"),
-                 .reason = text(result, "cancel_reason"),
-                 .events = {}};
+  WatchNews news{.is_canceled = flag(result, "canceled"), .events = {}};
   for (const Json& item : member(result, "events")) {
     auto what = key_value(member(item, "kv"));
     if (!what) return std::nullopt;
@@ -220,21 +222,13 @@ std::string lease_json(LeaseId lease) {
 }
 
 std::optional<LeaseGrant> read_lease_grant(std::string_view json) {
-  const Json answer = parse(json);
-  const LeaseGrant grant{.id = number(answer, "ID"),
-                         .ttl = std::chrono::seconds(number(answer, "TTL"))};
-  if (grant.id == 0) return std::nullopt;
-  return grant;
+  return lease_grant(parse(json));
 }
 
 std::optional<LeaseGrant> read_keep_alive(std::string_view json) {
   // It is a stream, which may end with an error after what was asked for.
   const Json answer = parse(json.substr(0, json.find('\n')));
-  const Json& result = member(answer, "result");
-  const LeaseGrant grant{.id = number(result, "ID"),
-                         .ttl = std::chrono::seconds(number(result, "TTL"))};
-  if (grant.id == 0) return std::nullopt;
-  return grant;
+  return lease_grant(member(answer, "result"));
 }
 
 std::string authenticate_json(std::string_view user, std::string_view password) {

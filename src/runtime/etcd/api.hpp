@@ -25,7 +25,6 @@ struct KeyValue {
   std::string key;
   std::string value;
   Revision create_revision = 0;
-  Revision mod_revision = 0;
 };
 
 /// Without an end, one key. Keys from `key` to before `end`, ascending, else.
@@ -82,9 +81,7 @@ struct WatchEvent {
   KeyValue what;
 };
 struct WatchNews {
-  bool is_canceled = false;
-  Revision compact_revision = 0;  // above zero: what was asked for is forgotten
-  std::string reason;
+  bool is_canceled = false;  // also when what was asked for is forgotten
   std::vector<WatchEvent> events;
 };
 

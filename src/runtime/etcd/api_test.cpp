@@ -80,7 +80,6 @@ TEST(EtcdApiTest, ReadsWhatAWatchTells) {
   const auto end = read_watch(R"({"result":{"canceled":true,"compact_revision":"12"}})");
   ASSERT_TRUE(end);
   EXPECT_TRUE(end->is_canceled);
-  EXPECT_EQ(12, end->compact_revision);
 }
 
 TEST(EtcdApiTest, ReadsRefusals) {

@@ -7,6 +7,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::runtime::etcd {
 namespace {
 
@@ -188,7 +190,7 @@ void Client::on_authenticated(const CallPtr& call, std::expected<HttpResponse, H
   } else {
     on_user_refused(call, *answer);
   }
-  end_authentication();
+  for (const CallPtr& waiting : std::exchange(waiting_for_token_, {})) attempt(waiting);
 }
 
 void Client::on_no_token(const CallPtr& call, const HttpError& failure) {
@@ -213,10 +215,6 @@ void Client::on_user_refused(const CallPtr& call, const HttpResponse& answer) {
                    .message = "etcd refuses the user \"" + user_ + "\": " + refusal->message}));
 }
 
-void Client::end_authentication() {
-  for (const CallPtr& waiting : std::exchange(waiting_for_token_, {})) attempt(waiting);
-}
-
 void Client::send(const CallPtr& call) {
   call->token = token_;
   call->link->request(gateway_request(call->path, call->body, token_), call->attempt_timeout,
@@ -232,7 +230,7 @@ void Client::on_answer(const CallPtr& call, HttpResponse answer) {
     return on_refusal(call, answer);
   }
   keep_link(call);
-  note_success();
+  faults_.clear();
   finish(call, std::move(answer.body));
 }
 
@@ -242,7 +240,7 @@ void Client::on_refusal(const CallPtr& call, const HttpResponse& answer) {
   if (cure == Cure::new_token && drop_token(call)) return prepare(call);
   if (cure == Cure::other_server) return give_server_up(call, fault_in(answer));
   keep_link(call);
-  note_success();
+  faults_.clear();
   finish(call, std::unexpected(Failure{.is_refused = true,
                                        .is_too_long = says_answer_is_too_long(*refusal),
                                        .message = "etcd refuses: " + refusal->message}));
@@ -308,10 +306,6 @@ void Client::next_server(std::uint64_t round, std::size_t server, const ServerFa
   for (const LinkPtr& link : std::exchange(idle_, {})) link->close();
 }
 
-void Client::note_success() {
-  faults_.clear();
-}
-
 std::string Client::trouble() const {
   if (faults_.empty() || Clock::now() - failing_since_ < silence_tolerated) return {};
   return text_of(faults_);
@@ -325,11 +319,8 @@ std::string Client::text_of(const Faults& faults) const {
     names += (names.empty() ? "" : ", ") + to_text(servers_[server]);
     is_setup = is_setup || fault.is_setup;
   }
-  std::string tried;
-  for (const auto& [why, names] : servers_by_reason) {
-    if (!tried.empty()) tried += ", ";
-    tried.append(names).append(" (").append(why).append(")");
-  }
+  const std::string tried = joined(
+      servers_by_reason, ", ", [](const auto& one) { return one.second + " (" + one.first + ")"; });
   if (is_setup) return "etcd cannot be used in its present configuration: " + tried;
   return "etcd does not answer: tried " + tried +
          "; check that a majority of its servers run and are reachable from here";
@@ -349,7 +340,7 @@ void Client::stop() {
 // --- the stream of changes ----------------------------------------------------------------------
 
 void Client::watch(const std::string& key, const std::string& end, Revision since,
-                   std::function<void(WatchNews)> news, std::function<void(std::string)> ended) {
+                   std::function<void(WatchNews)> news, std::function<void()> ended) {
   unwatch();
   watch_ended_ = std::move(ended);
   watch_ = make_http_connection(io_, tls_);
@@ -359,7 +350,7 @@ void Client::watch(const std::string& key, const std::string& end, Revision sinc
                                   server = server_](const std::expected<void, HttpError>& opened) {
                  if (opened) return begin_watch(request, news);
                  next_server(round, server, {.why = error_text(opened.error())});
-                 end_watch(error_text(opened.error()));
+                 end_watch();
                }));
 }
 
@@ -368,16 +359,15 @@ void Client::begin_watch(const HttpRequest& request, std::function<void(WatchNew
              watch_scope_.wrap([this, news = std::move(news)](std::string_view line) {
                std::optional<WatchNews> read = read_watch(line);
                if (read) return news(*std::move(read));
-               const auto refusal = read_refusal(line);
-               end_watch(refusal ? refusal->message : "a line that etcd's API does not define");
+               end_watch();
              }),
-             watch_scope_.wrap([this](const std::string& why) { end_watch(why); }));
+             watch_scope_.wrap([this](const std::string&) { end_watch(); }));
 }
 
-void Client::end_watch(std::string why) {
+void Client::end_watch() {
   const auto ended = std::exchange(watch_ended_, nullptr);
   unwatch();
-  if (ended) ended(std::move(why));
+  if (ended) ended();
 }
 
 void Client::unwatch() {

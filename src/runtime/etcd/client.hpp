@@ -73,10 +73,10 @@ class Client {
   /// Not waited for: what is lost here ends by itself.
   void revoke(LeaseId lease);
 
-  /// The one stream of changes, from the server that answered last; ended says why it is over,
-  /// once, unless unwatch() came first.
+  /// The one stream of changes, from the server that answered last; ended is called when it is
+  /// over, once, unless unwatch() came first.
   void watch(const std::string& key, const std::string& end, Revision since,
-             std::function<void(WatchNews)> news, std::function<void(std::string)> ended);
+             std::function<void(WatchNews)> news, std::function<void()> ended);
   void unwatch();
 
   void stop();
@@ -98,7 +98,6 @@ class Client {
   void on_authenticated(const CallPtr& call, std::expected<HttpResponse, HttpError> answer);
   void on_no_token(const CallPtr& call, const HttpError& failure);
   void on_user_refused(const CallPtr& call, const HttpResponse& answer);
-  void end_authentication();
   void send(const CallPtr& call);
   void on_answer(const CallPtr& call, HttpResponse answer);
   void on_refusal(const CallPtr& call, const HttpResponse& answer);
@@ -109,9 +108,8 @@ class Client {
   void keep_link(const CallPtr& call);
   static void drop_link(const CallPtr& call);
   void next_server(std::uint64_t round, std::size_t server, const ServerFault& fault);
-  void note_success();
   void begin_watch(const HttpRequest& request, std::function<void(WatchNews)> news);
-  void end_watch(std::string why);
+  void end_watch();
   [[nodiscard]] std::string text_of(const Faults& faults) const;
   [[nodiscard]] bool needs_token() const { return !user_.empty() && token_.empty() && !is_open_; }
 
@@ -136,7 +134,7 @@ class Client {
 
   LinkPtr watch_;
   Scope watch_scope_;
-  std::function<void(std::string)> watch_ended_;
+  std::function<void()> watch_ended_;
 
   Faults faults_;  // since somebody answered last
   std::chrono::steady_clock::time_point failing_since_;

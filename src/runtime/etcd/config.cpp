@@ -5,16 +5,13 @@
 #include <optional>
 #include <utility>
 
+#include "schema/errors.hpp"
+
 namespace rollcall::runtime::etcd {
 namespace {
 
 constexpr std::string_view plain_scheme = "etcd://";
 constexpr std::string_view tls_scheme = "etcds://";
-
-Error bad_option(std::string field, std::string message) {
-  return {
-      .code = ErrorCode::invalid_option, .message = std::move(message), .field = std::move(field)};
-}
 
 std::expected<std::vector<HostPort>, Error> read_servers(std::string_view list) {
   std::vector<HostPort> servers;
@@ -23,7 +20,7 @@ std::expected<std::vector<HostPort>, Error> read_servers(std::string_view list) 
     const std::string_view one = list.substr(0, comma);
     std::optional<HostPort> server = parse_host_port(one, port_default);
     if (!server || server->port == 0) {
-      return std::unexpected(bad_option(
+      return std::unexpected(invalid_option(
           "registry", "\"" + std::string(one) + "\" is not an etcd server; allowed: HOST:PORT"));
     }
     servers.push_back(*std::move(server));
@@ -32,25 +29,26 @@ std::expected<std::vector<HostPort>, Error> read_servers(std::string_view list) 
   }
   if (servers.size() > servers_max) {
     return std::unexpected(
-        bad_option("registry", std::to_string(servers.size()) + " servers of etcd; at most " +
-                                   std::to_string(servers_max) + " are allowed"));
+        invalid_option("registry", std::to_string(servers.size()) + " servers of etcd; at most " +
+                                       std::to_string(servers_max) + " are allowed"));
   }
   return servers;
 }
 
 std::optional<Error> problem_beside(const EtcdConfig& config) {
   if (!config.password.empty() && config.user.empty()) {
-    return bad_option("registry-user",
-                      "there is a password for etcd, but no user; name the user too");
+    return invalid_option("registry-user",
+                          "there is a password for etcd, but no user; name the user too");
   }
   if (config.cert_file.empty() != config.key_file.empty()) {
-    return bad_option(config.cert_file.empty() ? "registry-cert-file" : "registry-key-file",
-                      "the certificate for etcd needs its key, and the key its certificate; give "
-                      "both or neither");
+    return invalid_option(
+        config.cert_file.empty() ? "registry-cert-file" : "registry-key-file",
+        "the certificate for etcd needs its key, and the key its certificate; give "
+        "both or neither");
   }
   const bool has_files = !config.ca_file.empty() || !config.cert_file.empty();
   if (has_files && !config.has_tls) {
-    return bad_option(
+    return invalid_option(
         "registry", "there are certificates for etcd, but no TLS; use etcds:// instead of etcd://");
   }
   return std::nullopt;
@@ -67,10 +65,10 @@ std::expected<EtcdConfig, Error> read_options(const AgreementOptions& options) {
     text.remove_prefix(tls_scheme.size());
     config.has_tls = true;
   } else {
-    return std::unexpected(
-        bad_option("registry", "\"" + options.registry +
-                                   "\" is not a registry; allowed: etcd://HOST:PORT[,HOST:PORT...] "
-                                   "and, with TLS, etcds://HOST:PORT[,HOST:PORT...]"));
+    return std::unexpected(invalid_option(
+        "registry", "\"" + options.registry +
+                        "\" is not a registry; allowed: etcd://HOST:PORT[,HOST:PORT...] "
+                        "and, with TLS, etcds://HOST:PORT[,HOST:PORT...]"));
   }
   if (text.ends_with('/')) text.remove_suffix(1);
   auto servers = read_servers(text);

@@ -202,10 +202,6 @@ void EtcdLog::end_leading() {
 }
 
 void EtcdLog::on_deposed() {
-  step_down();
-}
-
-void EtcdLog::step_down() {
   if (term_ == 0) return;
   end_leading();
   leader_.reset();  // the watch tells who is next
@@ -215,7 +211,7 @@ void EtcdLog::step_down() {
 
 void EtcdLog::on_term_seen(std::uint64_t term, std::uint64_t revision) {
   // What was read before this member came to lead does not count.
-  if (revision >= term_ && term != term_) step_down();
+  if (revision >= term_ && term != term_) on_deposed();
 }
 
 void EtcdLog::tell_leadership() {
@@ -247,7 +243,7 @@ void EtcdLog::on_read(consensus::LogEvent event) {
 }
 
 void EtcdLog::on_other_log() {
-  step_down();
+  on_deposed();
   if (follower_.is_watching()) follower_.sync();  // which says what it is
 }
 
@@ -304,9 +300,8 @@ std::string EtcdLog::trouble() const {
 
 /// That another member is about to lead is no reason to take all of them away from their clients.
 std::string EtcdLog::unready() const {
-  constexpr Duration longer_than_any_process = std::chrono::hours(24 * 365 * 10);
   if (const std::string silent = client_.trouble(); !silent.empty()) return silent;
-  if (reads_.stale_for() < longer_than_any_process) return {};
+  if (reads_.stale_for() < stale_forever) return {};
   return "this member has not caught up with the replicated log yet";
 }
 

@@ -76,7 +76,6 @@ class EtcdLog final : public LogEngine,
   void depose_failed_leader(const consensus::Peers& peers);
   void lead(std::uint64_t term);
   void end_leading();
-  void step_down();
   void tell_leadership();
   void look_around();
   /// The leader's name; empty: nobody that can be asked.

@@ -32,10 +32,7 @@ class FakeStore {
     ++revision_;
     KeyValue& kept = keys_[key];
     if (kept.create_revision == 0) kept.create_revision = revision_;
-    kept = {.key = key,
-            .value = value,
-            .create_revision = kept.create_revision,
-            .mod_revision = revision_};
+    kept = {.key = key, .value = value, .create_revision = kept.create_revision};
   }
   [[nodiscard]] bool has(const std::string& key) const { return keys_.contains(key); }
 

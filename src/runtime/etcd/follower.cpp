@@ -173,7 +173,7 @@ void Follower::watch(Revision since) {
   is_watching_ = true;
   client_.watch(
       keys_.leader(), keys_.log_end(), since, [this](const WatchNews& news) { on_news(news); },
-      [this](const std::string&) {
+      [this] {
         is_watching_ = false;
         again_.after(again_soon, [this] { sync(); });
       });

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/etcd/layout.hpp"
 
+#include <bit>
 #include <charconv>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
+#include "base/byte_cursor.hpp"
 #include "base/ids.hpp"
 #include "registry/limits.hpp"
 
@@ -33,16 +35,6 @@ std::optional<std::uint64_t> from_hex(std::string_view text) {
 
 void put(std::string& out, std::uint64_t value, std::size_t bytes) {
   for (std::size_t i = bytes; i > 0; --i) out += static_cast<char>(value >> (8U * (i - 1)) & 0xFFU);
-}
-
-/// Takes a number off the front; the bytes must be there.
-std::uint64_t take(std::string_view& from, std::size_t bytes) {
-  std::uint64_t value = 0;
-  for (std::size_t i = 0; i < bytes; ++i) {
-    value = value << 8U | static_cast<unsigned char>(from[i]);
-  }
-  from.remove_prefix(bytes);
-  return value;
 }
 
 /// The object that a value is; null if it is none.
@@ -101,23 +93,19 @@ std::string encode_entry(const Entry& entry) {
 }
 
 std::optional<Entry> decode_entry(std::string_view value) {
-  if (value.size() < proposal_head_bytes || take(value, 1) != entry_format) return std::nullopt;
-  Entry entry{.term = take(value, 8), .commands = {}};
-  while (!value.empty()) {
-    if (value.size() < proposal_length_bytes) return std::nullopt;
-    const std::uint64_t size = take(value, proposal_length_bytes);
-    if (size > value.size()) return std::nullopt;
-    const Bytes command = as_bytes(value.substr(0, size));
+  ByteReader<std::endian::big> in(as_bytes(value));
+  in.require(in.word<std::uint8_t>() == entry_format);
+  Entry entry{.term = in.word<std::uint64_t>(), .commands = {}};
+  while (in.left() > 0) {
+    const Bytes command = in.bytes(in.word<std::uint32_t>());
     entry.commands.emplace_back(command.begin(), command.end());
-    value.remove_prefix(size);
   }
-  if (entry.commands.empty()) return std::nullopt;
+  if (!in.is_good() || entry.commands.empty()) return std::nullopt;
   return entry;
 }
 
 std::string encode_meta(const Meta& meta) {
-  return Json{{"format", meta.format}, {"log", hex_text(meta.log.high) + hex_text(meta.log.low)}}
-      .dump();
+  return Json{{"format", meta.format}, {"log", to_text(meta.log)}}.dump();
 }
 
 std::optional<Meta> decode_meta(std::string_view value) {
@@ -125,12 +113,9 @@ std::optional<Meta> decode_meta(std::string_view value) {
   const auto format = count_of(json, "format");
   const auto log = json.find("log");
   if (!format || *format > 1'000'000 || log == json.end() || !log->is_string()) return std::nullopt;
-  const auto& text = log->get_ref<const std::string&>();
-  if (text.size() != 2 * index_digits) return std::nullopt;
-  const auto high = from_hex(std::string_view(text).substr(0, index_digits));
-  const auto low = from_hex(std::string_view(text).substr(index_digits));
-  if (!high || !low) return std::nullopt;
-  return Meta{.format = static_cast<int>(*format), .log = {.high = *high, .low = *low}};
+  const auto id = parse_life_id(log->get_ref<const std::string&>());
+  if (!id) return std::nullopt;
+  return Meta{.format = static_cast<int>(*format), .log = *id};
 }
 
 std::string encode_claim(const Claim& claim) {

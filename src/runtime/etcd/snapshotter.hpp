@@ -64,7 +64,6 @@ class Snapshotter {
  private:
   using MadeOrWhy = std::expected<Made, std::string>;
 
-  void read_manifest();
   void on_manifest(const TxnResult& answer);
   void read_entries();
   void on_entries(TxnResult answer);

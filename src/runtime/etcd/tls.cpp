@@ -3,16 +3,15 @@
 #include <utility>
 
 #include "runtime/etcd/transport.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall::runtime::etcd {
 namespace {
 
-Error unusable(std::string field, const std::string& file, const std::string& what,
+Error unusable(std::string_view field, const std::string& file, const std::string& what,
                const std::string& why) {
-  return {.code = ErrorCode::invalid_option,
-          .message = "\"" + file + "\" cannot be used as " + what + ": " + why +
-                     "; allowed: a file in PEM format",
-          .field = std::move(field)};
+  return invalid_option(field, "\"" + file + "\" cannot be used as " + what + ": " + why +
+                                   "; allowed: a file in PEM format");
 }
 
 Error error_of(const TlsProblem& problem, const EtcdConfig& config) {
