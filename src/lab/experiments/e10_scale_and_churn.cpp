@@ -228,140 +228,114 @@ struct Rate {
 constexpr std::array churn_rates = {Rate{"rollcall, 10 % a day come and go", 24h},
                                     Rate{"rollcall, 10 % an hour come and go", 1h}};
 
-class Run {
- public:
-  Run(const Experiment& self, const ExperimentOptions& options)
-      : options_(options),
-        sizes_(sizes_of(self, options)),
-        whole_(window * static_cast<int>(repetitions_of(self, options))),
-        progress_(options, sizes_.size() * 4) {}
+/// What is watched, and what has been drawn of it so far.
+struct Costs {
+  Study& study;
+  Duration whole;
+  Plot plot;
 
-  Findings all() {
-    for (const std::size_t members : sizes_) {
-      progress_.next("swim, steady, " + std::to_string(members) + " members");
-      published_rest(members);
-      progress_.next("rollcall, steady, " + std::to_string(members) + " members");
-      own_rest_and_churn(members);
-      progress_.next("rollcall, tags change, " + std::to_string(members) + " members");
-      updates(members);
-    }
-    growth();
-    notes();
-    findings_.plots.push_back(
-        {.id = "bytes",
-         .title = "What one member sends",
-         .caption = "Payload of datagrams and streams, without IP and UDP headers.",
-         .x = {"members", Scale::logarithmic},
-         .y = {"bytes a second"},
-         .series = std::move(lines_)});
-    const std::size_t largest = sizes_.back();
-    findings_.seen = "At " + std::to_string(largest) + " members each sends " +
-                     findings_.told(steady_name, "bytes sent", largest) + " at rest, and " +
-                     findings_.told(churn_rates[1].name, "bytes sent", largest) +
-                     " with a tenth of all lost and back in an hour; SWIM's bare pings cost " +
-                     findings_.told("swim, steady", "bytes sent", largest) + ".";
-    return std::move(findings_);
+  void add(const Rows& rows, double bytes, std::optional<Anchor> goal = {}) {
+    rows.add("bytes sent", "B/s a member", bytes, std::move(goal));
+    add_point(plot, rows.configuration, point_of(static_cast<double>(rows.members), bytes));
   }
-
- private:
-  void add(const std::string& configuration, std::size_t members, const char* metric,
-           const char* unit, double value, std::optional<Anchor> anchor = {}) {
-    findings_.add({configuration, members, metric, unit, value, std::move(anchor)});
-  }
-  void add_point(const std::string& name, std::size_t members, double value) {
-    auto line = std::ranges::find(lines_, name, &Series::name);
-    if (line == lines_.end()) line = lines_.insert(line, Series{.name = name});
-    line->points.push_back({static_cast<double>(members), value, value, value});
-  }
-
-  void published_rest(std::size_t members) {
-    Stage stage({.members = members, .config = swim_config(), .seed = options_.seed});
-    stage.world().run_for(settling);
-    const Rest rest = rest_of(stage, window_of(members, whole_));
-    const std::string name = "swim, steady";
-    add(name, members, "datagrams sent", "a member and period", rest.datagrams,
-        published(2.0, 0.03, "SWIM, figure 2"));  // one ping and one ack
-    add(name, members, "bytes sent", "B/s a member", rest.bytes);
-    add_point(name, members, rest.bytes);
-  }
-
-  void own_rest_and_churn(std::size_t members) {
-    Stage stage({.members = members, .seed = options_.seed});
-    stage.world().run_for(settling);
-    const Rest rest = rest_of(stage, window_of(members, whole_));
-    add(steady_name, members, "datagrams sent", "a member and period", rest.datagrams);
-    add(steady_name, members, "bytes sent", "B/s a member", rest.bytes, at_most(bytes_goal));
-    add_point(steady_name, members, rest.bytes);
-    progress_.next("rollcall, churn, " + std::to_string(members) + " members");
-    const EventCost cost = Churn(stage).measure(rest);
-    for (const Rate& rate : churn_rates) add_churn(members, rate, rest, cost);
-  }
-
-  /// The rate times what each loss and each return was measured to cost, above the rest.
-  void add_churn(std::size_t members, const Rate& rate, const Rest& rest, const EventCost& cost) {
-    const double per_second =
-        2 * churn_share * static_cast<double>(members) / to_seconds(rate.period);
-    const double bytes = rest.bytes + per_second * cost.bytes;
-    const bool is_judged = rate.period == 24h && members <= judged_churn_members_max;
-    add(rate.name, members, "bytes sent", "B/s a member", bytes,
-        is_judged ? std::optional(at_most(bytes_goal)) : std::nullopt);
-    add(rate.name, members, "bytes for a loss or a return, above rest", "B a member", cost.bytes);
-    add(rate.name, members, "copies of news of a loss or a return", "a member", cost.copies);
-    add_point(rate.name, members, bytes);
-  }
-
-  void updates(std::size_t members) {
-    Stage stage({.members = members, .seed = options_.seed});
-    stage.world().run_for(settling);
-    Updates load(stage);
-    const bool is_large = members > whole_window_members;
-    const Rest cost = load.measure(is_large ? std::min(whole_, update_window) : whole_);
-    add(update_name, members, "bytes sent", "B/s a member", cost.bytes);
-    add(update_name, members, "a silent loss known to everybody meanwhile", "s", load.lose_one(),
-        at_most(4));
-    add_point(update_name, members, cost.bytes);
-  }
-
-  /// Between the smallest and the largest size of a run, for each configuration.
-  void growth() {
-    for (const Series& line : lines_) {
-      if (line.points.size() < 2 || line.points.front().median == 0) continue;
-      add(line.name, static_cast<std::size_t>(line.points.back().x),
-          "bytes, against the smallest size", "×",
-          line.points.back().median / line.points.front().median,
-          line.name == steady_name ? std::optional(at_most(2)) : std::nullopt);
-    }
-  }
-
-  void notes() {
-    findings_.notes.emplace_back(
-        "The goal of 250 B/s is for the cluster at rest, at every size, and for a tenth that comes "
-        "and goes in a day at 1,000 and 10,000 members. Every member must be told of every loss "
-        "and every return at least once: what that costs grows with the rate of events, and so, "
-        "at a fixed share, with the number of members.");
-    findings_.notes.emplace_back(
-        "Churn: members lose power one after another, as far apart as a tenth of all in an hour "
-        "makes it and 4 s at the most, and come back after 5 s with a new life; all bytes above "
-        "the rest are divided by losses and returns. The rows are the rest, and that cost times "
-        "the rate. With the bytes goes the list that a returning member is sent.");
-    findings_.notes.emplace_back(
-        "Above 10,000 members the rest is watched for as many member-seconds in less time, 5 s at "
-        "the least, and changing tags for 10 s: 66,000 members take some minutes.");
-    findings_.notes.emplace_back(
-        "What memberlist's exchange of whole states costs (0.7 to 34 KB/s from 1,000 to 66,000 "
-        "members) is not reproduced: no profile exchanges whole states.");
-  }
-
-  const ExperimentOptions& options_;
-  std::vector<std::size_t> sizes_;
-  Duration whole_;
-  Progress progress_;
-  Findings findings_;
-  std::vector<Series> lines_;
 };
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  return Run(self, options).all();
+void published_rest(Costs& costs, std::size_t members) {
+  const Rows rows{costs.study.findings, "swim, steady", members};
+  costs.study.next(rows.configuration, members);
+  Stage stage({.members = members, .config = swim_config(), .seed = costs.study.seed});
+  stage.world().run_for(settling);
+  const Rest rest = rest_of(stage, window_of(members, costs.whole));
+  rows.add("datagrams sent", "a member and period", rest.datagrams,
+           published(2.0, 0.03, "SWIM, figure 2"));  // one ping and one ack
+  costs.add(rows, rest.bytes);
+}
+
+/// The rate times what each loss and each return was measured to cost, above the rest.
+void add_churn(Costs& costs, std::size_t members, const Rate& rate, const Rest& rest,
+               const EventCost& cost) {
+  const Rows rows{costs.study.findings, rate.name, members};
+  const double per_second =
+      2 * churn_share * static_cast<double>(members) / to_seconds(rate.period);
+  const bool is_judged = rate.period == 24h && members <= judged_churn_members_max;
+  costs.add(rows, rest.bytes + per_second * cost.bytes,
+            is_judged ? std::optional(at_most(bytes_goal)) : std::nullopt);
+  rows.add("bytes for a loss or a return, above rest", "B a member", cost.bytes);
+  rows.add("copies of news of a loss or a return", "a member", cost.copies);
+}
+
+void own_rest_and_churn(Costs& costs, std::size_t members) {
+  const Rows rows{costs.study.findings, steady_name, members};
+  costs.study.next(steady_name, members);
+  Stage stage({.members = members, .seed = costs.study.seed});
+  stage.world().run_for(settling);
+  const Rest rest = rest_of(stage, window_of(members, costs.whole));
+  rows.add("datagrams sent", "a member and period", rest.datagrams);
+  costs.add(rows, rest.bytes, at_most(bytes_goal));
+
+  costs.study.next("rollcall, churn", members);
+  const EventCost cost = Churn(stage).measure(rest);
+  for (const Rate& rate : churn_rates) add_churn(costs, members, rate, rest, cost);
+}
+
+void updates(Costs& costs, std::size_t members) {
+  const Rows rows{costs.study.findings, update_name, members};
+  costs.study.next("rollcall, tags change", members);
+  Stage stage({.members = members, .seed = costs.study.seed});
+  stage.world().run_for(settling);
+  Updates load(stage);
+  const bool is_large = members > whole_window_members;
+  costs.add(rows,
+            load.measure(is_large ? std::min(costs.whole, update_window) : costs.whole).bytes);
+  rows.add("a silent loss known to everybody meanwhile", "s", load.lose_one(), at_most(4));
+}
+
+/// Between the smallest and the largest size of a run.
+void add_growth(Findings& findings, const Series& line) {
+  if (line.points.size() < 2 || line.points.front().median == 0) return;
+  findings.add({line.name, static_cast<std::size_t>(line.points.back().x),
+                "bytes, against the smallest size", "×",
+                line.points.back().median / line.points.front().median,
+                line.name == steady_name ? std::optional(at_most(2)) : std::nullopt});
+}
+
+constexpr std::array notes = {
+    "The goal of 250 B/s is for the cluster at rest, at every size, and for a tenth that comes "
+    "and goes in a day at 1,000 and 10,000 members. Every member must be told of every loss "
+    "and every return at least once: what that costs grows with the rate of events, and so, "
+    "at a fixed share, with the number of members.",
+    "Churn: members lose power one after another, as far apart as a tenth of all in an hour "
+    "makes it and 4 s at the most, and come back after 5 s with a new life; all bytes above "
+    "the rest are divided by losses and returns. The rows are the rest, and that cost times "
+    "the rate. With the bytes goes the list that a returning member is sent.",
+    "Above 10,000 members the rest is watched for as many member-seconds in less time, 5 s at "
+    "the least, and changing tags for 10 s: 66,000 members take some minutes.",
+    "What memberlist's exchange of whole states costs (0.7 to 34 KB/s from 1,000 to 66,000 "
+    "members) is not reproduced: no profile exchanges whole states."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  study.steps = study.sizes.size() * 4;
+  Costs costs{study,
+              window * static_cast<int>(study.repetitions),
+              {.id = "bytes",
+               .title = "What one member sends",
+               .caption = "Payload of datagrams and streams, without IP and UDP headers.",
+               .x = {"members", Scale::logarithmic},
+               .y = {"bytes a second"}}};
+  for (const std::size_t members : study.sizes) {
+    published_rest(costs, members);
+    own_rest_and_churn(costs, members);
+    updates(costs, members);
+  }
+  for (const Series& line : costs.plot.series) add_growth(findings, line);
+  findings.plots.push_back(std::move(costs.plot));
+  const std::size_t largest = study.sizes.back();
+  findings.seen = "At " + std::to_string(largest) + " members each sends " +
+                  findings.told(steady_name, "bytes sent", largest) + " at rest, and " +
+                  findings.told(churn_rates[1].name, "bytes sent", largest) +
+                  " with a tenth of all lost and back in an hour; SWIM's bare pings cost " +
+                  findings.told("swim, steady", "bytes sent", largest) + ".";
 }
 
 }  // namespace
@@ -380,6 +354,7 @@ Experiment scale_and_churn() {
           .members_max = 100'000,
           .repetitions = 1,
           .repetition_word = "half-minutes watched at rest",
+          .notes = e10::notes,
           .run = e10::run};
 }
 

@@ -1,9 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <array>
 #include <string>
 #include <vector>
 
 #include "lab/experiments/all.hpp"
+#include "lab/experiments/profiles.hpp"
 #include "lab/experiments/silent_losses.hpp"
 #include "lab/experiments/van_renesse.hpp"
 
@@ -17,11 +19,6 @@ constexpr const char* all_median = "everybody knows, median";
 constexpr const char* all_p99 = "everybody knows, p99";
 
 constexpr double mistakes = 1e-6;
-
-struct Variant {
-  std::string name;
-  core::Config config;
-};
 
 std::vector<Variant> variants() {
   using core::DetectorKind;
@@ -41,10 +38,6 @@ std::vector<Variant> variants() {
           {"pingack, suspicion off", hasty}};
 }
 
-bool is_gossip(const Variant& variant) {
-  return variant.config.detector == core::DetectorKind::gossip;
-}
-
 /// The published service has no suspicion, and so tolerates no pause: where there is one, it is
 /// added.
 Anchor beats_van_renesse(const VanRenesse& service, const core::Config& config) {
@@ -56,28 +49,23 @@ Anchor beats_van_renesse(const VanRenesse& service, const core::Config& config) 
                     (waits ? ", and the pause of 2 s" : "")};
 }
 
-void add_rows(Findings& findings, const Variant& variant, std::size_t members,
-              const SilentLossFindings& found) {
-  const auto add = [&](const char* metric, const char* unit, double value,
-                       std::optional<Anchor> anchor = {}) {
-    findings.add({variant.name, members, metric, unit, value, std::move(anchor)});
-  };
+void add_rows(const Rows& rows, const Variant& variant, const SilentLossFindings& found) {
   const VanRenesse service{
-      .members = members, .bytes_per_second = found.bytes, .mistakes = mistakes};
+      .members = rows.members, .bytes_per_second = found.bytes, .mistakes = mistakes};
   const Summary first = summarize(found.first);
   const Summary all = summarize(found.all);
-  add(bytes_metric, "B/s", found.bytes);
-  add("datagrams of a member", "1/s", found.datagrams);
-  add(first_median, "s", first.p50);
-  add(all_median, "s", all.p50);
-  if (is_gossip(variant)) {
-    add("van Renesse's fail time, same bytes", "s", to_seconds(fail_time(service)));
-    add(all_p99, "s", all.p99, beats_van_renesse(service, variant.config));
+  rows.add(bytes_metric, "B/s", found.bytes);
+  rows.add("datagrams of a member", "1/s", found.datagrams);
+  rows.add(first_median, "s", first.p50);
+  rows.add(all_median, "s", all.p50);
+  if (variant.config.detector == core::DetectorKind::gossip) {
+    rows.add("van Renesse's fail time, same bytes", "s", to_seconds(fail_time(service)));
+    rows.add(all_p99, "s", all.p99, beats_van_renesse(service, variant.config));
   } else {
-    add(all_p99, "s", all.p99);
+    rows.add(all_p99, "s", all.p99);
   }
-  add("failed though they ran", "members", static_cast<double>(found.false_failures), at_most(0));
-  add("losses not known in 2 min", "losses", static_cast<double>(found.missed), at_most(0));
+  rows.count("failed though they ran", "members", found.false_failures, at_most(0));
+  rows.count("losses not known in 2 min", "losses", found.missed, at_most(0));
 }
 
 /// The recurrence itself, against the paper's figure.
@@ -98,21 +86,21 @@ void say_what_is_seen(Findings& findings, std::size_t largest) {
                   findings.told("pingack", bytes_metric, largest) + " and needs " +
                   findings.told("pingack", all_median, largest) +
                   ". 2 s of both is the pause that is tolerated.";
-  findings.notes.emplace_back(
-      "Van Renesse's service has no suspicion: its fail time is the verdict. rollcall's heartbeats "
-      "that stand still start a doubt, which a few pings settle, and the pause that is tolerated.");
-  findings.notes.emplace_back(
-      "The line of the paper is its recurrence with the bytes that the gossip detector was "
-      "measured "
-      "to send (8 bytes a member and list, no headers), and a chance of one in a million that any "
-      "live member fails.");
 }
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  Findings findings;
-  const auto sizes = sizes_of(self, options);
+constexpr std::array notes = {
+    "Van Renesse's service has no suspicion: its fail time is the verdict. rollcall's heartbeats "
+    "that stand still start a doubt, which a few pings settle, and the pause that is tolerated.",
+    "The line of the paper is its recurrence with the bytes that the gossip detector was "
+    "measured "
+    "to send (8 bytes a member and list, no headers), and a chance of one in a million that any "
+    "live member fails."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  const std::vector<std::size_t>& sizes = study.sizes;
   const auto all = variants();
-  Progress progress(options, sizes.size() * all.size());
+  study.steps = sizes.size() * all.size();
   Plot plot{.id = "everybody-knows",
             .title = "From a silent loss until every survivor knows",
             .caption =
@@ -122,29 +110,25 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
             .y = {"seconds", Scale::logarithmic}};
   Series paper{.name = "van Renesse 1998", .mark = Mark::reference};
   for (const Variant& variant : all) {
-    Series series{.name = variant.name};
     for (const std::size_t members : sizes) {
-      progress.next(variant.name + ", " + std::to_string(members) + " members");
-      const SilentLossFindings found =
-          measure_silent_losses({.members = members,
-                                 .config = variant.config,
-                                 .seed = options.seed,
-                                 .losses = repetitions_of(self, options)});
-      add_rows(findings, variant, members, found);
+      study.next(variant.name, members);
+      const SilentLossFindings found = measure_silent_losses({.members = members,
+                                                              .config = variant.config,
+                                                              .seed = study.seed,
+                                                              .losses = study.repetitions});
+      add_rows({findings, variant.name, members}, variant, found);
       const auto x = static_cast<double>(members);
-      series.points.push_back(point_of(x, summarize(found.all)));
+      add_point(plot, variant.name, point_of(x, summarize(found.all)));
       if (variant.name != "gossip") continue;
       const double seconds = to_seconds(
           fail_time({.members = members, .bytes_per_second = found.bytes, .mistakes = mistakes}));
-      paper.points.push_back({x, seconds, seconds, seconds});
+      paper.points.push_back(point_of(x, seconds));
     }
-    plot.series.push_back(std::move(series));
   }
   add_published_rows(findings);
   plot.series.push_back(std::move(paper));
   findings.plots.push_back(std::move(plot));
   say_what_is_seen(findings, sizes.back());
-  return findings;
 }
 
 }  // namespace
@@ -164,6 +148,7 @@ Experiment heartbeats() {
       .members_max = 5000,
       .repetitions = 20,
       .repetition_word = "silent losses for each configuration and size",
+      .notes = e11::notes,
       .run = e11::run};
 }
 

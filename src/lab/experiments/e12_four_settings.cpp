@@ -28,47 +28,42 @@ std::vector<Setting> four_settings() {
           {"gossip, suspicion off", DetectorKind::gossip, false}};
 }
 
-std::string name_of(const Setting& setting, int percent) {
-  return setting.name + ", " + std::to_string(percent) + " % dropped";
-}
-
-SilentLossFindings measure(const Setting& setting, int percent, std::size_t members,
-                           std::size_t losses, std::uint64_t seed) {
+SilentLossFindings measure(const Study& study, const Setting& setting, int percent,
+                           std::size_t members) {
   core::Config config;
   config.detector = setting.detector;
   config.suspicion = setting.suspicion;
   config.drop_rate = static_cast<double>(percent) / 100;
   return measure_silent_losses({.members = members,
                                 .config = config,
-                                .seed = seed,
+                                .seed = study.seed,
                                 .settling = 30s,
                                 .watch = watch,
-                                .losses = losses});
+                                .losses = study.repetitions});
 }
 
-void add_rows(Findings& findings, const Setting& setting, int percent, std::size_t members,
-              const SilentLossFindings& found) {
-  const auto add = [&](const char* metric, const char* unit, double value,
-                       std::optional<Anchor> anchor = {}) {
-    findings.add({name_of(setting, percent), members, metric, unit, value, std::move(anchor)});
-  };
+void add_rows(const Rows& rows, const Setting& setting, const SilentLossFindings& found) {
   const Summary all = summarize(found.all);
   // Without suspicion a member that loses so much is on its own: how often, is what is shown.
   const auto none = setting.suspicion ? std::optional(at_most(0)) : std::nullopt;
-  add("failed though they ran", "members", static_cast<double>(found.false_failures), none);
-  add("suspected, in a member's hour", "times",
-      static_cast<double>(found.suspicions) / found.member_hours);
-  add("everybody knows, median", "s", all.p50);
-  add("everybody knows, p99", "s", all.p99);
-  add("losses not known in 2 min", "losses", static_cast<double>(found.missed), at_most(0));
-  add("sent by a member", "B/s", found.bytes);
+  rows.count("failed though they ran", "members", found.false_failures, none);
+  rows.add("suspected, in a member's hour", "times",
+           static_cast<double>(found.suspicions) / found.member_hours);
+  rows.add("everybody knows, median", "s", all.p50);
+  rows.add("everybody knows, p99", "s", all.p99);
+  rows.count("losses not known in 2 min", "losses", found.missed, at_most(0));
+  rows.add("sent by a member", "B/s", found.bytes);
 }
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  Findings findings;
-  const auto sizes = sizes_of(self, options);
+constexpr std::array notes = {
+    "Dropped is what arrives at each member, as its setting drop-rate says: of a ping and its "
+    "answer at 30 % only 49 % get through. Streams are not touched."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  const std::vector<std::size_t>& sizes = study.sizes;
   const auto settings = four_settings();
-  Progress progress(options, sizes.size() * settings.size() * drop_percents.size());
+  study.steps = sizes.size() * settings.size() * drop_percents.size();
   Plot plot{.id = "loss",
             .title = "From a silent loss until every survivor knows, " +
                      std::to_string(sizes.front()) + " members",
@@ -76,18 +71,16 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
             .x = {"datagrams dropped by each member (%)"},
             .y = {"seconds"}};
   for (const Setting& setting : settings) {
-    Series series{.name = setting.name};
     for (const std::size_t members : sizes) {
       for (const int percent : drop_percents) {
-        progress.next(name_of(setting, percent) + ", " + std::to_string(members) + " members");
-        const SilentLossFindings found =
-            measure(setting, percent, members, repetitions_of(self, options), options.seed);
-        add_rows(findings, setting, percent, members, found);
+        const std::string name = setting.name + ", " + std::to_string(percent) + " % dropped";
+        study.next(name, members);
+        const SilentLossFindings found = measure(study, setting, percent, members);
+        add_rows({findings, name, members}, setting, found);
         if (members != sizes.front()) continue;
-        series.points.push_back(point_of(percent, summarize(found.all)));
+        add_point(plot, setting.name, point_of(percent, summarize(found.all)));
       }
     }
-    plot.series.push_back(std::move(series));
   }
   findings.plots.push_back(std::move(plot));
   const auto told = [&](const char* setting) {
@@ -100,10 +93,6 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
       told("pingack, suspicion on") + " with pingack and " + told("gossip, suspicion on") +
       " with gossip; with suspicion off, after " + told("pingack, suspicion off") + " and " +
       told("gossip, suspicion off") + ".";
-  findings.notes.emplace_back(
-      "Dropped is what arrives at each member, as its setting drop-rate says: of a ping and its "
-      "answer at 30 % only 49 % get through. Streams are not touched.");
-  return findings;
 }
 
 }  // namespace
@@ -122,6 +111,7 @@ Experiment four_settings_under_loss() {
       .members_max = 1000,
       .repetitions = 20,
       .repetition_word = "silent losses for each setting and drop rate",
+      .notes = e12::notes,
       .run = e12::run};
 }
 

@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <array>
 #include <cmath>
 #include <map>
 #include <utility>
@@ -23,11 +24,6 @@ constexpr int patience_periods = 25;
 constexpr std::size_t silent_share = 100;
 /// A fresh cluster is taken when one in this many has been silent.
 constexpr std::size_t spent_share = 16;
-
-struct Variant {
-  const char* name;
-  core::Config config;
-};
 
 std::vector<Variant> variants() {
   core::Config random = swim_config();
@@ -156,41 +152,34 @@ std::vector<double> in_rounds(const std::vector<double>& periods) {
   return rounds;
 }
 
-void add_swim_rows(Findings& findings, const Variant& variant, std::size_t members,
-                   const Times& times) {
+void add_swim_rows(const Rows& rows, const Variant& variant, const Times& times) {
   const Summary probed = summarize(times.probed);
-  const auto add = [&](const char* metric, double value, std::optional<Anchor> anchor) {
-    findings.add({variant.name, members, metric, "periods", value, std::move(anchor)});
-  };
   if (variant.config.swim.phases == core::SwimTuning::Phases::aligned) {
     // SWIM, section 3.1: e/(e-1), for many members in synchronous rounds.
-    add("rounds until the first probe, mean", summarize(in_rounds(times.probed)).mean,
-        published(1.58, 0.08, "SWIM, section 3.1: e/(e-1)"));
+    rows.add("rounds until the first probe, mean", "periods",
+             summarize(in_rounds(times.probed)).mean,
+             published(1.58, 0.08, "SWIM, section 3.1: e/(e-1)"));
     return;
   }
   // Tolerances leave room for the sampling error of some hundred losses.
   // Monte Carlo of the published rules with phases of the members' own: the time until one of
   // many independent probers meets the member is exponential with mean 1.
   const std::string model = "model: probes at random phases";
-  add("first probe, mean", probed.mean, published(1.00, 0.15, model));
-  add("first probe, median", probed.p50, published(0.69, 0.22, model));
-  add("first probe, p99", probed.p99, published(4.6, 0.30, model));
-  add("first suspicion, mean", summarize(times.suspected).mean,
-      published(2.0, 0.10, "model: the first probe, and the period's end"));
+  rows.add("first probe, mean", "periods", probed.mean, published(1.00, 0.15, model));
+  rows.add("first probe, median", "periods", probed.p50, published(0.69, 0.22, model));
+  rows.add("first probe, p99", "periods", probed.p99, published(4.6, 0.30, model));
+  rows.add("first suspicion, mean", "periods", summarize(times.suspected).mean,
+           published(2.0, 0.10, "model: the first probe, and the period's end"));
 }
 
-void add_rollcall_rows(Findings& findings, const Variant& variant, std::size_t members,
-                       const Times& times) {
+void add_rollcall_rows(const Rows& rows, const Times& times) {
   const Summary probed = summarize(times.probed);
   const Summary suspected = summarize(times.suspected);
-  const auto add = [&](const char* metric, double value, std::optional<Anchor> anchor) {
-    findings.add({variant.name, members, metric, "periods", value, std::move(anchor)});
-  };
-  add("first probe, mean", probed.mean, at_most(0.55));
-  add("first probe, p99", probed.p99, at_most(1.05));
-  add("first probe, longest", probed.max, {});
-  add("first suspicion, mean", suspected.mean, {});
-  add("first suspicion, p99", suspected.p99, {});
+  rows.add("first probe, mean", "periods", probed.mean, at_most(0.55));
+  rows.add("first probe, p99", "periods", probed.p99, at_most(1.05));
+  rows.add("first probe, longest", "periods", probed.max);
+  rows.add("first suspicion, mean", "periods", suspected.mean);
+  rows.add("first suspicion, p99", "periods", suspected.p99);
 }
 
 /// Large sizes cost more, and tell the same.
@@ -198,11 +187,16 @@ std::size_t samples_at(std::size_t members, std::size_t repetitions) {
   return members <= 200 ? repetitions : std::max<std::size_t>(1, repetitions / 2);
 }
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  Findings findings;
-  const auto sizes = sizes_of(self, options);
+constexpr std::array notes = {
+    "A member falls silent instead of dying: it goes on to hear, so that the arrival of the "
+    "first probe can be seen. Nothing that it says gets out.",
+    "Up to one member in a hundred is silent at one time; each is a sample of its own."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  const std::vector<std::size_t>& sizes = study.sizes;
   const auto all = variants();
-  Progress progress(options, sizes.size() * all.size() + 1);
+  study.steps = sizes.size() * all.size() + 1;
   Plot curves{.id = "first-probe",
               .title = "How long a silent member waits for its first probe",
               .caption = "Share of all losses that had been probed by then.",
@@ -210,11 +204,11 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
               .y = {"share probed (%)"}};
   for (const std::size_t members : sizes) {
     for (const Variant& variant : all) {
-      progress.next(std::string(variant.name) + ", " + std::to_string(members) + " members");
-      const Times times = measure(variant.config, members,
-                                  samples_at(members, repetitions_of(self, options)), options.seed);
-      const bool is_swim = variant.config.profile == core::Profile::swim;
-      (is_swim ? add_swim_rows : add_rollcall_rows)(findings, variant, members, times);
+      study.next(variant.name, members);
+      const Times times =
+          measure(variant.config, members, samples_at(members, study.repetitions), study.seed);
+      const Rows rows{findings, variant.name, members};
+      variant.is_own() ? add_rollcall_rows(rows, times) : add_swim_rows(rows, variant, times);
       if (members == sizes.back()) {
         curves.series.push_back({variant.name, distribution_of(times.probed), Mark::line});
       }
@@ -223,19 +217,14 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
   curves.title += ", " + std::to_string(sizes.back()) + " members";
   findings.plots.push_back(std::move(curves));
   const std::size_t robin = std::min<std::size_t>(sizes.front(), 128);
-  progress.next("waits of round robin");
-  const Summary gaps = measure_gaps(robin, options.seed);
+  study.next("waits of round robin");
+  const Summary gaps = measure_gaps(robin, study.seed);
   const auto n = static_cast<double>(robin);
-  findings.add({"swim, round robin", robin, "one member leaves another unprobed, mean", "periods",
-                gaps.mean, published(n - 1, 0.05, "SWIM, section 4.3")});
-  findings.add({"swim, round robin", robin, "one member leaves another unprobed, longest",
-                "periods", gaps.max,
-                Anchor{.value = 2 * n - 1, .rule = Rule::at_most, .source = "SWIM, section 4.3"}});
-  findings.notes.emplace_back(
-      "A member falls silent instead of dying: it goes on to hear, so that the arrival of the "
-      "first probe can be seen. Nothing that it says gets out.");
-  findings.notes.emplace_back(
-      "Up to one member in a hundred is silent at one time; each is a sample of its own.");
+  const Rows rows{findings, "swim, round robin", robin};
+  rows.add("one member leaves another unprobed, mean", "periods", gaps.mean,
+           published(n - 1, 0.05, "SWIM, section 4.3"));
+  rows.add("one member leaves another unprobed, longest", "periods", gaps.max,
+           Anchor{.value = 2 * n - 1, .rule = Rule::at_most, .source = "SWIM, section 4.3"});
   const std::size_t largest = sizes.back();
   findings.seen =
       "With random targets the first probe of a silent member comes after " +
@@ -246,7 +235,6 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
       findings.told("rollcall", "first probe, p99", largest) + "; it suspects after " +
       findings.told("rollcall", "first suspicion, mean", largest) + ", SWIM after " +
       findings.told("swim, random targets", "first suspicion, mean", largest) + ".";
-  return findings;
 }
 
 }  // namespace
@@ -266,6 +254,7 @@ Experiment first_detection() {
       .members_max = 20'000,
       .repetitions = 300,
       .repetition_word = "losses for each configuration and size, half as many above 200 members",
+      .notes = e1::notes,
       .run = e1::run};
 }
 

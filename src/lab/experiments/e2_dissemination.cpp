@@ -168,193 +168,153 @@ struct Residue {
 constexpr std::array residues = {Residue{3, 6.0e-2}, Residue{4, 2.0e-2}, Residue{5, 6.9e-3},
                                  Residue{6, 2.5e-3}, Residue{8, 3.3e-4}};
 
-class Run {
- public:
-  Run(const Experiment& self, const ExperimentOptions& options)
-      : options_(options),
-        sizes_(sizes_of(self, options)),
-        repetitions_(repetitions_of(self, options)),
-        progress_(options, sizes_.size() * 8 + residues.size()) {}
+/// Large and lossy clusters cost far more than they vary.
+std::size_t rumours_at(std::size_t members, double loss, std::size_t repetitions) {
+  if (members > 200 && loss > 0.2) return std::min<std::size_t>(2, repetitions);
+  return members <= 1000 ? repetitions : std::max<std::size_t>(2, repetitions / 4);
+}
 
-  Findings all() {
-    for (const std::size_t members : sizes_) {
-      push(members);
-      piggyback(members);
-      rollcall(members);
+/// A time is that of the rumours that reached everybody; how many did not is said besides.
+Spread spread(Study& study, const Rows& rows, const core::Config& config, double loss,
+              const Times& times = {}) {
+  study.next(rows.configuration, rows.members);
+  Spread result = measure(
+      {.members = rows.members, .config = config, .seed = study.seed, .link = link_with(loss)},
+      rumours_at(rows.members, loss, study.repetitions), times);
+  const std::size_t stuck = result.missing.size() - result.last.size();
+  if (stuck != 0) rows.count("rumours of which not everybody told in time", "rumours", stuck);
+  return result;
+}
+
+std::string with_loss(const char* name, int percent) {
+  return name + (", loss " + std::to_string(percent) + " %");
+}
+
+void push(Study& study, std::size_t members, Plot& plot) {
+  double lossless = 0;
+  for (const int loss : {0, 10, 30}) {
+    const Rows rows{study.findings, with_loss("swim, push every 200 ms", loss), members};
+    const Summary last = summarize(spread(study, rows, push_config(), loss / 100.0).last);
+    if (last.count == 0) continue;
+    std::optional<Anchor> anchor;
+    if (loss == 0) {
+      anchor = figure_of(push_figures, members, 0.12, "model of the published rules");
+      lossless = last.mean;
+      add_point(plot, "swim, push", point_of(static_cast<double>(members), last));
     }
-    residue();
-    plot();
-    const std::size_t largest = sizes_.back();
-    findings_.seen =
-        "Told every 200 ms, one change takes " +
-        findings_.told("swim, push every 200 ms, loss 0 %", "last member knows, mean", largest) +
-        " to the last of " + std::to_string(largest) + " members; riding on pings alone, " +
-        findings_.told("swim, piggyback only, loss 0 %", "last member knows, mean", largest) +
-        ". rollcall pushes it on at once: " +
-        findings_.told("rollcall, loss 0 %", "last member knows, median", largest) + ", and " +
-        findings_.told("rollcall, loss 0 %", "copies a member receives, mean", largest) +
-        " for each member.";
-    findings_.notes.emplace_back(
-        "Rounds of push-pull (9.2 at 1,000 members) and the rumours with feedback of Demers et "
-        "al., table 1, are not reproduced: no profile spreads news by them.");
-    findings_.notes.emplace_back(
-        "Piggyback only: periods of 10 s, so that TCP reaches a member in spite of loss and hardly "
-        "any suspicion competes with the rumour for the room in pings, of which the model has "
-        "none. With periods of 1 s and 10 % loss, 39 of 1,000 members are suspected in each, and "
-        "no rumour reaches everybody within 15 periods. A rumour is given up after 15 s, or 15 "
-        "such periods.");
-    findings_.notes.emplace_back(
-        "Published push runs without probes, as its model does; with them, updates also ride on "
-        "pings and arrive a little sooner.");
-    return std::move(findings_);
-  }
-
- private:
-  /// Large and lossy clusters cost far more than they vary.
-  [[nodiscard]] std::size_t rumours(std::size_t members, double loss) const {
-    if (members > 200 && loss > 0.2) return std::min<std::size_t>(2, repetitions_);
-    return members <= 1000 ? repetitions_ : std::max<std::size_t>(2, repetitions_ / 4);
-  }
-  Spread spread(const std::string& doing, std::size_t members, const core::Config& config,
-                double loss, const Times& times = {}) {
-    progress_.next(doing + ", " + std::to_string(members) + " members");
-    return measure(
-        {.members = members, .config = config, .seed = options_.seed, .link = link_with(loss)},
-        rumours(members, loss), times);
-  }
-  void add(const std::string& configuration, std::size_t members, const char* metric,
-           const char* unit, double value, std::optional<Anchor> anchor = {}) {
-    findings_.add({configuration, members, metric, unit, value, std::move(anchor)});
-  }
-  /// A time is that of the rumours that reached everybody; how many did not is said besides.
-  bool has_time(const std::string& name, std::size_t members, const Spread& result) {
-    const std::size_t stuck = result.missing.size() - result.last.size();
-    if (stuck != 0) {
-      add(name, members, "rumours of which not everybody told in time", "rumours",
-          static_cast<double>(stuck));
-    }
-    return !result.last.empty();
-  }
-  void note_point(const std::string& name, std::size_t members, const Summary& summary) {
-    auto series = std::ranges::find(series_, name, &Series::name);
-    if (series == series_.end()) series = series_.insert(series_.end(), Series{.name = name});
-    series->points.push_back(point_of(static_cast<double>(members), summary));
-  }
-
-  void push(std::size_t members) {
-    double lossless = 0;
-    for (const int loss : {0, 10, 30}) {
-      const std::string name = "swim, push every 200 ms, loss " + std::to_string(loss) + " %";
-      const Spread result = spread(name, members, push_config(), loss / 100.0);
-      if (!has_time(name, members, result)) continue;
-      const Summary last = summarize(result.last);
-      std::optional<Anchor> anchor;
-      if (loss == 0) {
-        anchor = figure_of(push_figures, members, 0.12, "model of the published rules");
-        lossless = last.mean;
-        note_point("swim, push", members, last);
-      }
-      add(name, members, "last member knows, mean", "s", last.mean, std::move(anchor));
-      if (loss == 10 && lossless > 0) {
-        add(name, members, "time against no loss", "×", last.mean / lossless,
-            published(push_slowdown_at_ten_percent, 0.10, "model of the published rules"));
-      }
+    rows.add("last member knows, mean", "s", last.mean, std::move(anchor));
+    if (loss == 10 && lossless > 0) {
+      rows.add("time against no loss", "×", last.mean / lossless,
+               published(push_slowdown_at_ten_percent, 0.10, "model of the published rules"));
     }
   }
+}
 
-  void piggyback(std::size_t members) {
-    for (const int loss : {0, 10}) {
-      const std::string name = "swim, piggyback only, loss " + std::to_string(loss) + " %";
-      const Spread result =
-          spread(name, members, piggyback_config(), loss / 100.0, piggyback_times);
-      if (!has_time(name, members, result)) continue;
-      const Summary last = summarize(result.last);
-      const auto& figures = loss == 0 ? piggyback_figures : piggyback_lossy_figures;
-      add(name, members, "last member knows, mean", "periods",
-          last.mean / to_seconds(piggyback_period),
-          figure_of(figures, members, 0.20, "model of the published rules"));
-      if (loss == 0) note_point("swim, piggyback only, 10 s periods", members, last);
-    }
+void piggyback(Study& study, std::size_t members, Plot& plot) {
+  for (const int loss : {0, 10}) {
+    const Rows rows{study.findings, with_loss("swim, piggyback only", loss), members};
+    const Summary last =
+        summarize(spread(study, rows, piggyback_config(), loss / 100.0, piggyback_times).last);
+    if (last.count == 0) continue;
+    const auto& figures = loss == 0 ? piggyback_figures : piggyback_lossy_figures;
+    rows.add("last member knows, mean", "periods", last.mean / to_seconds(piggyback_period),
+             figure_of(figures, members, 0.20, "model of the published rules"));
+    const Point point = point_of(static_cast<double>(members), last);
+    if (loss == 0) add_point(plot, "swim, piggyback only, 10 s periods", point);
   }
+}
 
-  void rollcall(std::size_t members) {
-    for (const int loss : {0, 10, 30}) {
-      const std::string name = "rollcall, loss " + std::to_string(loss) + " %";
-      const Spread result = spread(name, members, core::Config{}, loss / 100.0);
-      const Summary last = summarize(result.last);
-      std::optional<Anchor> goal;
-      if (loss == 0 && members <= 1000) goal = at_most(10);
-      if (has_time(name, members, result)) {
-        add(name, members, "last member knows, median", "ms", 1000 * last.p50, goal);
-        add(name, members, "last member knows, longest", "ms", 1000 * last.max);
-        note_point("rollcall" + (loss == 0 ? "" : ", loss " + std::to_string(loss) + " %"), members,
-                   last);
-      }
-      if (loss == 0) {
-        add(name, members, "copies a member receives, mean", "copies",
-            summarize(result.copies).mean, at_most(12));
-      }
-      add(name, members, "members without it in the end", "%", 100 * summarize(result.missing).mean,
-          at_most(0));
+void own(Study& study, std::size_t members, Plot& plot) {
+  for (const int loss : {0, 10, 30}) {
+    const Rows rows{study.findings, with_loss("rollcall", loss), members};
+    const Spread result = spread(study, rows, core::Config{}, loss / 100.0);
+    const Summary last = summarize(result.last);
+    std::optional<Anchor> goal;
+    if (loss == 0 && members <= 1000) goal = at_most(10);
+    if (last.count != 0) {
+      rows.add("last member knows, median", "ms", 1000 * last.p50, goal);
+      rows.add("last member knows, longest", "ms", 1000 * last.max);
+      add_point(plot, loss == 0 ? "rollcall" : rows.configuration,
+                point_of(static_cast<double>(members), last));
     }
-  }
-
-  void residue() {
-    const std::size_t members = std::min(sizes_.back(), residue_members_max);
-    Series measured{.name = "swim, push"};
-    Series expected{.name = "s = e^(-c(1-s))", .mark = Mark::reference};
-    for (const Residue& one : residues) {
-      core::Config config = push_config();
-      config.swim.update_sends = one.cap;
-      const std::string name = "swim, each member tells " + std::to_string(one.cap) + " others";
-      progress_.next(name);
-      const Summary missing = summarize(
-          measure(
-              {.members = members, .config = config, .seed = options_.seed, .link = link_with(0)},
-              2 * repetitions_, {.patience = 8s})
-              .missing);
-      add(name, members, "members never told", "%", 100 * missing.mean,
-          published(100 * one.share, one.share < 1e-3 ? 0.8 : 0.30, "epidemic theory"));
-      const auto cap = static_cast<double>(one.cap);
-      measured.points.push_back({cap, 100 * missing.mean, 100 * missing.p10, 100 * missing.p90});
-      expected.points.push_back({cap, 100 * one.share, 100 * one.share, 100 * one.share});
+    if (loss == 0) {
+      rows.add("copies a member receives, mean", "copies", summarize(result.copies).mean,
+               at_most(12));
     }
-    findings_.plots.push_back({.id = "residue",
-                               .title = "Who never hears of a rumour that is not repaired",
-                               .caption = "Mean; bands: 10th to 90th percentile of rumours. "
-                                          "Profile swim, comparisons off.",
-                               .x = {"times that each member tells it"},
-                               .y = {"members never told (%)"},
-                               .series = {measured, expected}});
+    rows.add("members without it in the end", "%", 100 * summarize(result.missing).mean,
+             at_most(0));
   }
+}
 
-  void plot() {
-    Series model{.name = "push, model", .mark = Mark::reference};
-    for (const Figure& figure : push_figures) {
-      const auto x = static_cast<double>(figure.members);
-      model.points.push_back({x, figure.value, figure.value, figure.value});
-    }
-    series_.push_back(std::move(model));
-    findings_.plots.insert(findings_.plots.begin(),
-                           {.id = "last-member",
-                            .title = "One change, until the last member knows",
-                            .caption = "Lines: median. Bands: 10th to 90th percentile. Links of "
-                                       "0.25 ms.",
-                            .x = {"members", Scale::logarithmic},
-                            .y = {"seconds", Scale::logarithmic},
-                            .series = std::move(series_)});
+void residue(Study& study) {
+  const std::size_t members = std::min(study.sizes.back(), residue_members_max);
+  Series measured{.name = "swim, push"};
+  Series expected{.name = "s = e^(-c(1-s))", .mark = Mark::reference};
+  for (const Residue& one : residues) {
+    core::Config config = push_config();
+    config.swim.update_sends = one.cap;
+    const std::string name = "swim, each member tells " + std::to_string(one.cap) + " others";
+    study.next(name);
+    const Summary missing = summarize(
+        measure({.members = members, .config = config, .seed = study.seed, .link = link_with(0)},
+                2 * study.repetitions, {.patience = 8s})
+            .missing);
+    study.findings.add(
+        {name, members, "members never told", "%", 100 * missing.mean,
+         published(100 * one.share, one.share < 1e-3 ? 0.8 : 0.30, "epidemic theory")});
+    const auto cap = static_cast<double>(one.cap);
+    measured.points.push_back({cap, 100 * missing.mean, 100 * missing.p10, 100 * missing.p90});
+    expected.points.push_back(point_of(cap, 100 * one.share));
   }
+  study.findings.plots.push_back(
+      {.id = "residue",
+       .title = "Who never hears of a rumour that is not repaired",
+       .caption = "Mean; bands: 10th to 90th percentile of rumours. Profile swim, comparisons off.",
+       .x = {"times that each member tells it"},
+       .y = {"members never told (%)"},
+       .series = {measured, expected}});
+}
 
-  const ExperimentOptions& options_;
-  std::vector<std::size_t> sizes_;
-  std::size_t repetitions_;
-  Progress progress_;
-  Findings findings_;
-  std::vector<Series> series_;
-};
+constexpr std::array notes = {
+    "Rounds of push-pull (9.2 at 1,000 members) and the rumours with feedback of Demers et "
+    "al., table 1, are not reproduced: no profile spreads news by them.",
+    "Piggyback only: periods of 10 s, so that TCP reaches a member in spite of loss and hardly "
+    "any suspicion competes with the rumour for the room in pings, of which the model has "
+    "none. With periods of 1 s and 10 % loss, 39 of 1,000 members are suspected in each, and "
+    "no rumour reaches everybody within 15 periods. A rumour is given up after 15 s, or 15 "
+    "such periods.",
+    "Published push runs without probes, as its model does; with them, updates also ride on "
+    "pings and arrive a little sooner."};
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  return Run(self, options).all();
+void run(Study& study) {
+  Findings& findings = study.findings;
+  study.steps = study.sizes.size() * 8 + residues.size();
+  Plot plot{.id = "last-member",
+            .title = "One change, until the last member knows",
+            .caption = "Lines: median. Bands: 10th to 90th percentile. Links of 0.25 ms.",
+            .x = {"members", Scale::logarithmic},
+            .y = {"seconds", Scale::logarithmic}};
+  for (const std::size_t members : study.sizes) {
+    push(study, members, plot);
+    piggyback(study, members, plot);
+    own(study, members, plot);
+  }
+  plot.series.push_back({.name = "push, model", .mark = Mark::reference});
+  for (const Figure& figure : push_figures) {
+    add_point(plot, "push, model", point_of(static_cast<double>(figure.members), figure.value));
+  }
+  findings.plots.push_back(std::move(plot));
+  residue(study);
+  const std::size_t largest = study.sizes.back();
+  findings.seen =
+      "Told every 200 ms, one change takes " +
+      findings.told("swim, push every 200 ms, loss 0 %", "last member knows, mean", largest) +
+      " to the last of " + std::to_string(largest) + " members; riding on pings alone, " +
+      findings.told("swim, piggyback only, loss 0 %", "last member knows, mean", largest) +
+      ". rollcall pushes it on at once: " +
+      findings.told("rollcall, loss 0 %", "last member knows, median", largest) + ", and " +
+      findings.told("rollcall, loss 0 %", "copies a member receives, mean", largest) +
+      " for each member.";
 }
 
 }  // namespace
@@ -373,6 +333,7 @@ Experiment dissemination() {
           .members_max = 20'000,
           .repetitions = 10,
           .repetition_word = "rumours for each configuration, a quarter above 1,000 members",
+          .notes = e2::notes,
           .run = e2::run};
 }
 

@@ -159,141 +159,106 @@ struct JoinVariant {
   std::optional<Anchor> anchor;
 };
 
-class Run {
- public:
-  Run(const Experiment& self, const ExperimentOptions& options)
-      : options_(options),
-        sizes_(sizes_of(self, options)),
-        periods_(repetitions_of(self, options)),
-        progress_(options, sizes_.size() * (settings.size() + rollcall_losses.size()) + 3) {}
+void published_loss(Study& study, std::size_t members, const Setting& setting, Plot& plot) {
+  const std::string helpers = "k " + std::to_string(setting.helpers);
+  const std::string name = "swim, " + helpers + ", loss " + percent(setting.loss);
+  study.next(name);
+  core::Config config = swim_config();
+  config.indirect_probes = setting.helpers;
+  config.swim.buddy = true;  // so that a suspect is cleared and the cluster stays whole
+  const Rates rates = measure(config, members, setting.loss,
+                              std::min(study.repetitions, published_periods_max), study.seed);
+  study.findings.add({name, members, "live members found dead", "a probe", rates.failed_probes,
+                      published(setting.figure, setting.tolerance, "SWIM, section 3.1, a period")});
+  add_point(plot, helpers, point_of(100 * setting.loss, rates.failed_probes));
+  add_point(plot, helpers + ", formula", point_of(100 * setting.loss, setting.figure));
+}
 
-  Findings all() {
-    for (const std::size_t members : sizes_) {
-      for (const Setting& setting : settings) published_loss(members, setting);
-      for (const double loss : rollcall_losses) own_loss(members, loss);
-    }
-    if (sizes_.size() == 1) plot_rates();
-    joins();
-    notes();
-    findings_.seen =
-        "The share of live members that a single round of SWIM finds dead follows the formula. "
-        "rollcall at 20 % loss declared " +
-        findings_.told("rollcall, loss 20 %", mistakes_of(sizes_.back())) + " over in " +
-        std::to_string(sizes_.back() * periods_) + " member-periods.";
-    return std::move(findings_);
+std::string mistakes_in(std::size_t member_periods) {
+  return "lives declared over by mistake in " + std::to_string(member_periods) + " member-periods";
+}
+
+void own_loss(Study& study, std::size_t members, double loss) {
+  const Rows rows{study.findings, "rollcall, loss " + percent(loss), members};
+  study.next(rows.configuration);
+  const Rates rates = measure({}, members, loss, study.repetitions, study.seed);
+  rows.add(mistakes_in(members * study.repetitions), "lives", rates.false_ends, at_most(0));
+  rows.add("live members suspected", "a member and period", rates.suspicions);
+  rows.add("bytes sent", "B/s a member", rates.bytes);
+}
+
+Series join_series(Study& study, const JoinVariant& variant) {
+  constexpr std::uint64_t runs = 20;
+  std::vector<std::vector<double>> by_period(join_periods);
+  std::vector<double> never_failed;
+  for (std::uint64_t i = 0; i < runs; ++i) {
+    JoinRun run(variant.config, hash_combine(study.seed, i));
+    const std::vector<double> sizes = run.sizes(variant.is_final);
+    for (std::size_t p = 0; p < sizes.size(); ++p) by_period[p].push_back(sizes[p]);
+    never_failed.push_back(static_cast<double>(joiners - run.failed()));
   }
-
- private:
-  void published_loss(std::size_t members, const Setting& setting) {
-    const std::string name =
-        "swim, k " + std::to_string(setting.helpers) + ", loss " + percent(setting.loss);
-    progress_.next(name);
-    core::Config config = swim_config();
-    config.indirect_probes = setting.helpers;
-    config.swim.buddy = true;  // so that a suspect is cleared and the cluster stays whole
-    const Rates rates = measure(config, members, setting.loss,
-                                std::min(periods_, published_periods_max), options_.seed);
-    findings_.add({name, members, "live members found dead", "a probe", rates.failed_probes,
-                   published(setting.figure, setting.tolerance, "SWIM, section 3.1, a period")});
-    auto& line = setting.helpers == 1 ? one_helper_ : three_helpers_;
-    const double x = 100 * setting.loss;
-    line.points.push_back({x, rates.failed_probes, rates.failed_probes, rates.failed_probes});
-    formula_[setting.helpers == 1 ? 0 : 1].points.push_back(
-        {x, setting.figure, setting.figure, setting.figure});
+  Series series{.name = variant.name};
+  for (std::size_t p = 0; p < by_period.size(); ++p) {
+    series.points.push_back(point_of(static_cast<double>(p + 1), summarize(by_period[p])));
   }
+  study.findings.add({variant.name, joiners, "members never declared failed, 100 periods, median",
+                      "members", summarize(never_failed).p50, variant.anchor});
+  return series;
+}
 
-  [[nodiscard]] std::string mistakes_of(std::size_t members) const {
-    return "lives declared over by mistake in " + std::to_string(members * periods_) +
-           " member-periods";
+void joins(Study& study) {
+  // SWIM, figure 4, stops at 12 of 17 with suspicion and at 4 without. How long its prototype
+  // ran on is not said, and without suspicion the group only ever shrinks.
+  const std::string source = "SWIM, figure 4";
+  const std::vector<JoinVariant> all = {
+      {"swim, suspicion", join_config(true), true, beside(12, source)},
+      {"swim, no suspicion", join_config(false), true, beside(4, source)},
+      {"rollcall", core::Config{}, false, at_least(joiners)}};
+  Plot plot{.id = "joins",
+            .title = "17 members join one after another, 10 % loss",
+            .caption = "Median of the runs, with the 10th to 90th percentile.",
+            .x = {"periods of 2 s"},
+            .y = {.label = "members never declared failed", .step_min = 1}};
+  for (const JoinVariant& variant : all) {
+    study.next(std::string("17 joins, ") + variant.name);
+    plot.series.push_back(join_series(study, variant));
   }
+  study.findings.plots.push_back(std::move(plot));
+}
 
-  void own_loss(std::size_t members, double loss) {
-    const std::string name = "rollcall, loss " + percent(loss);
-    progress_.next(name);
-    const Rates rates = measure({}, members, loss, periods_, options_.seed);
-    findings_.add({name, members, mistakes_of(members), "lives", rates.false_ends, at_most(0)});
-    findings_.add(
-        {name, members, "live members suspected", "a member and period", rates.suspicions, {}});
-    findings_.add({name, members, "bytes sent", "B/s a member", rates.bytes, {}});
+constexpr std::array notes = {
+    "Failed probes are counted with suspicion on: without it every mistake would take a member "
+    "out and change the cluster that is measured. TCP probes and local health are off.",
+    "A million member-periods of rollcall: --repetitions 7813, with 128 members.",
+    "1 % loss with three helpers (1.2e-6) is not measured: it takes ten million probes.",
+    "The run of 17 joins: the paper does not say how long its groups were left to run, and a "
+    "group without suspicion shrinks for as long as it runs; so its sizes stand beside ours "
+    "and are not judged. Its third variant (2 members) multicasts failures, which no profile "
+    "does."};
+
+void run(Study& study) {
+  study.steps = study.sizes.size() * (settings.size() + rollcall_losses.size()) + 3;
+  Plot plot{.id = "failed-probes",
+            .title = "Live members found dead by one round of SWIM",
+            .caption = "Measured with real nodes; dashed: (1-q²)(1-q⁴)^k.",
+            .x = {"packets lost, each way (%)"},
+            .y = {"failed probes, share of all", Scale::logarithmic},
+            .series = {{.name = "k 1"},
+                       {.name = "k 3"},
+                       {.name = "k 1, formula", .mark = Mark::reference},
+                       {.name = "k 3, formula", .mark = Mark::reference}}};
+  for (const std::size_t members : study.sizes) {
+    for (const Setting& setting : settings) published_loss(study, members, setting, plot);
+    for (const double loss : rollcall_losses) own_loss(study, members, loss);
   }
-
-  void plot_rates() {
-    formula_[0].name = "k 1, formula";
-    formula_[1].name = "k 3, formula";
-    findings_.plots.push_back({.id = "failed-probes",
-                               .title = "Live members found dead by one round of SWIM",
-                               .caption = "Measured with real nodes; dashed: (1-q²)(1-q⁴)^k.",
-                               .x = {"packets lost, each way (%)"},
-                               .y = {"failed probes, share of all", Scale::logarithmic},
-                               .series = {one_helper_, three_helpers_, formula_[0], formula_[1]}});
-  }
-
-  void joins() {
-    // SWIM, figure 4, stops at 12 of 17 with suspicion and at 4 without. How long its prototype
-    // ran on is not said, and without suspicion the group only ever shrinks.
-    const std::string source = "SWIM, figure 4";
-    const std::vector<JoinVariant> all = {
-        {"swim, suspicion", join_config(true), true, beside(12, source)},
-        {"swim, no suspicion", join_config(false), true, beside(4, source)},
-        {"rollcall", core::Config{}, false, at_least(joiners)}};
-    Plot plot{.id = "joins",
-              .title = "17 members join one after another, 10 % loss",
-              .caption = "Median of the runs, with the 10th to 90th percentile.",
-              .x = {"periods of 2 s"},
-              .y = {.label = "members never declared failed", .step_min = 1}};
-    for (const JoinVariant& variant : all) {
-      progress_.next(std::string("17 joins, ") + variant.name);
-      plot.series.push_back(join_series(variant));
-    }
-    findings_.plots.push_back(std::move(plot));
-  }
-
-  Series join_series(const JoinVariant& variant) {
-    constexpr std::uint64_t runs = 20;
-    std::vector<std::vector<double>> by_period(join_periods);
-    std::vector<double> never_failed;
-    for (std::uint64_t i = 0; i < runs; ++i) {
-      JoinRun run(variant.config, hash_combine(options_.seed, i));
-      const std::vector<double> sizes = run.sizes(variant.is_final);
-      for (std::size_t p = 0; p < sizes.size(); ++p) by_period[p].push_back(sizes[p]);
-      never_failed.push_back(static_cast<double>(joiners - run.failed()));
-    }
-    Series series{.name = variant.name};
-    for (std::size_t p = 0; p < by_period.size(); ++p) {
-      series.points.push_back(point_of(static_cast<double>(p + 1), summarize(by_period[p])));
-    }
-    findings_.add({variant.name, joiners, "members never declared failed, 100 periods, median",
-                   "members", summarize(never_failed).p50, variant.anchor});
-    return series;
-  }
-
-  void notes() {
-    findings_.notes.emplace_back(
-        "Failed probes are counted with suspicion on: without it every mistake would take a member "
-        "out and change the cluster that is measured. TCP probes and local health are off.");
-    findings_.notes.emplace_back(
-        "A million member-periods of rollcall: --repetitions 7813, with 128 members.");
-    findings_.notes.emplace_back(
-        "1 % loss with three helpers (1.2e-6) is not measured: it takes ten million probes.");
-    findings_.notes.emplace_back(
-        "The run of 17 joins: the paper does not say how long its groups were left to run, and a "
-        "group without suspicion shrinks for as long as it runs; so its sizes stand beside ours "
-        "and are not judged. Its third variant (2 members) multicasts failures, which no profile "
-        "does.");
-  }
-
-  const ExperimentOptions& options_;
-  std::vector<std::size_t> sizes_;
-  std::size_t periods_;
-  Progress progress_;
-  Findings findings_;
-  Series one_helper_{.name = "k 1"};
-  Series three_helpers_{.name = "k 3"};
-  std::array<Series, 2> formula_{Series{.mark = Mark::reference}, Series{.mark = Mark::reference}};
-};
-
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  return Run(self, options).all();
+  if (study.sizes.size() == 1) study.findings.plots.push_back(std::move(plot));
+  joins(study);
+  const std::size_t member_periods = study.sizes.back() * study.repetitions;
+  study.findings.seen =
+      "The share of live members that a single round of SWIM finds dead follows the formula. "
+      "rollcall at 20 % loss declared " +
+      study.findings.told("rollcall, loss 20 %", mistakes_in(member_periods)) + " over in " +
+      std::to_string(member_periods) + " member-periods.";
 }
 
 }  // namespace
@@ -312,6 +277,7 @@ Experiment uniform_loss() {
           .members_max = 5000,
           .repetitions = 800,
           .repetition_word = "periods of every setting, 800 of the published ones at the most",
+          .notes = e3::notes,
           .run = e3::run};
 }
 

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <string>
 
@@ -165,149 +166,102 @@ double share(std::uint64_t part, std::uint64_t whole) {
   return whole == 0 ? 0 : 100 * static_cast<double>(part) / static_cast<double>(whole);
 }
 
-class Run {
- public:
-  Run(const Experiment& self, const ExperimentOptions& options)
-      : options_(options),
-        members_(sizes_of(self, options).front()),
-        repetitions_(repetitions_of(self, options)),
-        variants_(variants()),
-        progress_(options, variants_.size() * slow_counts.size()) {}
-
-  Findings all() {
-    for (const Variant& variant : variants_) sums_.push_back(run_variant(variant));
-    for (std::size_t i = 0; i < variants_.size(); ++i) add_rows(variants_[i], sums_[i]);
-    findings_.plots.push_back(
-        {.id = "false-failures",
-         .title = "Failures of healthy members, declared while others are slow",
-         .caption = "Sum of all patterns of blocking. A configuration with no "
-                    "false failure has no mark on a logarithmic axis.",
-         .x = {"slow members, of " + std::to_string(members_)},
-         .y = {"false failures declared", Scale::logarithmic},
-         .series = std::move(series_)});
-    notes();
-    findings_.seen =
-        "The noise is made by slow accusers: suspicion that waits for confirmations leaves " +
-        findings_.told("LHA-Suspicion", "anywhere, share of swim's") +
-        " of SWIM's false failures, all of Lifeguard " +
-        findings_.told("Lifeguard", "anywhere, share of swim's") + ". rollcall: " +
-        findings_.told("rollcall, input held", "healthy members declared failed, anywhere") +
-        ", of them " +
-        findings_.told("rollcall, input held", "healthy members declared failed, at healthy ones") +
-        " at healthy members.";
-    return std::move(findings_);
-  }
-
- private:
-  Counts run_variant(const Variant& variant) {
-    Counts sum;
-    Series series{.name = variant.name};
-    for (const std::size_t slow : slow_counts) {
-      progress_.next(std::string(variant.name) + ", " + std::to_string(slow) + " slow");
-      if (slow * 2 > members_) continue;
-      Counts at_count;
-      for (std::size_t i = 0; i < repetitions_ * anomaly_count; ++i) {
-        at_count.add(
-            measure(variant, members_, slow, anomaly_of(i), hash_combine(options_.seed, i)));
-      }
-      const auto value = static_cast<double>(at_count.false_all);
-      series.points.push_back({static_cast<double>(slow), value, value, value});
-      sum.add(at_count);
+Counts run_variant(Study& study, const Variant& variant, Plot& plot) {
+  const std::size_t members = study.sizes.front();
+  Counts sum;
+  for (const std::size_t slow : slow_counts) {
+    study.next(std::string(variant.name) + ", " + std::to_string(slow) + " slow");
+    if (slow * 2 > members) continue;
+    const std::uint64_t before = sum.false_all;
+    for (std::size_t i = 0; i < study.repetitions * anomaly_count; ++i) {
+      sum.add(measure(variant, members, slow, anomaly_of(i), hash_combine(study.seed, i)));
     }
-    series_.push_back(std::move(series));
-    return sum;
+    add_point(plot, variant.name,
+              point_of(static_cast<double>(slow), static_cast<double>(sum.false_all - before)));
   }
+  return sum;
+}
 
-  [[nodiscard]] const Counts& base_of(const Variant& variant) const {
-    const auto found = std::ranges::find(variants_, std::string_view(variant.base),
-                                         [](const Variant& one) { return one.name; });
-    return sums_[static_cast<std::size_t>(found - variants_.begin())];
+/// The finding that carries the paper is judged, with room for another grid of patterns: what
+/// LHA-Suspicion removes, and that the Buddy System alone removes little.
+void judge(const Variant& variant, Anchor& anchor) {
+  if (variant.config.swim.confirmations != 0) {
+    anchor = {.value = 10, .rule = Rule::at_most, .source = anchor.source + ": 3.0 and 1.53 %"};
+  } else if (variant.config.swim.buddy) {
+    anchor.rule = Rule::about;
+    anchor.tolerance = 0.35;
   }
+}
 
-  void add_rows(const Variant& variant, const Counts& sum) {
-    const auto add = [&](const char* metric, const char* unit, double value,
-                         std::optional<Anchor> anchor) {
-      findings_.add({variant.name, members_, metric, unit, value, std::move(anchor)});
-    };
-    const bool is_own = variant.config.profile == core::Profile::rollcall;
-    const Counts& base = base_of(variant);
-    add("healthy members declared failed, anywhere", "events", static_cast<double>(sum.false_all),
-        {});
-    add("healthy members declared failed, at healthy ones", "events",
-        static_cast<double>(sum.false_at_healthy),
-        is_own ? std::optional(at_most(0)) : std::nullopt);
-    if (&base == &sums_[index_of(variant)]) return;
-    std::optional<Anchor> all_anchor;
-    std::optional<Anchor> healthy_anchor;
-    std::optional<Anchor> message_anchor;
-    std::optional<Anchor> byte_anchor;
-    if (variant.figures) {
-      const std::string table = "Lifeguard, table IV";
-      all_anchor = beside(variant.figures->all, table);
-      healthy_anchor = beside(variant.figures->at_healthy, table);
-      message_anchor = beside(variant.figures->messages, "Lifeguard, table VI");
-      byte_anchor = beside(variant.figures->bytes, "Lifeguard, table VI");
-      judge(variant, *all_anchor);
-    }
-    if (is_own) all_anchor = at_most(0.1);
-    add("anywhere, share of swim's", "%", share(sum.false_all, base.false_all), all_anchor);
-    add("at healthy ones, share of swim's", "%", share(sum.false_at_healthy, base.false_at_healthy),
-        healthy_anchor);
-    add("messages, share of swim's", "%", share(sum.totals.datagrams, base.totals.datagrams),
-        message_anchor);
-    add("bytes, share of swim's", "%", share(sum.totals.bytes, base.totals.bytes), byte_anchor);
+void add_rows(const Rows& rows, const Variant& variant, const Counts& sum, const Counts& base) {
+  const bool is_own = variant.config.profile == core::Profile::rollcall;
+  rows.count("healthy members declared failed, anywhere", "events", sum.false_all);
+  rows.count("healthy members declared failed, at healthy ones", "events", sum.false_at_healthy,
+             is_own ? std::optional(at_most(0)) : std::nullopt);
+  if (&base == &sum) return;
+
+  const auto figure = [&](double Figures::* part, const char* table) -> std::optional<Anchor> {
+    if (!variant.figures) return std::nullopt;
+    return beside(*variant.figures.*part, std::string("Lifeguard, table ") + table);
+  };
+  std::optional<Anchor> anchor = figure(&Figures::all, "IV");
+  if (anchor) judge(variant, *anchor);
+  if (is_own) anchor = at_most(0.1);
+  rows.add("anywhere, share of swim's", "%", share(sum.false_all, base.false_all), anchor);
+  rows.add("at healthy ones, share of swim's", "%",
+           share(sum.false_at_healthy, base.false_at_healthy), figure(&Figures::at_healthy, "IV"));
+  rows.add("messages, share of swim's", "%", share(sum.totals.datagrams, base.totals.datagrams),
+           figure(&Figures::messages, "VI"));
+  rows.add("bytes, share of swim's", "%", share(sum.totals.bytes, base.totals.bytes),
+           figure(&Figures::bytes, "VI"));
+}
+
+constexpr std::array notes = {
+    "The paper's text, its grid of blocked and free times and its repetitions were not at "
+    "hand: shares of SWIM's counts are compared, never counts, and with wide tolerance.",
+    "Blocked: a member can neither send nor receive, and its time-outs run on. A probe that is "
+    "due meanwhile is stuck in sending and has failed when the block ends, if it lasted longer "
+    "than the probe may wait; suspicions run out before what waited is read. Input held: "
+    "timers and sending go on, and what comes in waits (512 datagrams at the most).",
+    "LHA-Probe is not judged. It makes a member wait longer for its probes, 8 s at the most "
+    "(9 s in the paper). Blocked, each block makes one suspicion, and only blocks of 16 and "
+    "33 s make it a false failure: no such wait outlasts them, and nearly all of SWIM's "
+    "failures remain. With input held a member goes on probing in vain once a second, or once "
+    "in 8 s with LHA-Probe, and a fifth remain. The published two thirds lie between; they "
+    "need false failures from blocks shorter than 9 s, such as a processor makes that does not "
+    "get through all that waited in a gap of a few milliseconds. The simulator's does.",
+    "Counted in profile swim are failures that a member found by its own timer. A verdict "
+    "overrides every incarnation here, and whoever hears it repeats it; in the paper's "
+    "implementation the refutation, which most have heard of by then, overrides it."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  const std::size_t members = study.sizes.front();
+  const std::vector<Variant> all = variants();
+  study.steps = all.size() * slow_counts.size();
+  Plot plot{.id = "false-failures",
+            .title = "Failures of healthy members, declared while others are slow",
+            .caption =
+                "Sum of all patterns of blocking. A configuration with no "
+                "false failure has no mark on a logarithmic axis.",
+            .x = {"slow members, of " + std::to_string(members)},
+            .y = {"false failures declared", Scale::logarithmic}};
+  std::map<std::string, Counts> sums;
+  for (const Variant& variant : all) sums[variant.name] = run_variant(study, variant, plot);
+  for (const Variant& variant : all) {
+    add_rows({findings, variant.name, members}, variant, sums.at(variant.name),
+             sums.at(variant.base));
   }
-
-  [[nodiscard]] std::size_t index_of(const Variant& variant) const {
-    return static_cast<std::size_t>(&variant - variants_.data());
-  }
-
-  /// The finding that carries the paper is judged, with room for another grid of patterns: what
-  /// LHA-Suspicion removes, and that the Buddy System alone removes little.
-  static void judge(const Variant& variant, Anchor& anchor) {
-    if (variant.config.swim.confirmations != 0) {
-      anchor = {.value = 10, .rule = Rule::at_most, .source = anchor.source + ": 3.0 and 1.53 %"};
-    } else if (variant.config.swim.buddy) {
-      anchor.rule = Rule::about;
-      anchor.tolerance = 0.35;
-    }
-  }
-
-  void notes() {
-    findings_.notes.emplace_back(
-        "The paper's text, its grid of blocked and free times and its repetitions were not at "
-        "hand: shares of SWIM's counts are compared, never counts, and with wide tolerance.");
-    findings_.notes.emplace_back(
-        "Blocked: a member can neither send nor receive, and its time-outs run on. A probe that is "
-        "due meanwhile is stuck in sending and has failed when the block ends, if it lasted longer "
-        "than the probe may wait; suspicions run out before what waited is read. Input held: "
-        "timers and sending go on, and what comes in waits (512 datagrams at the most).");
-    findings_.notes.emplace_back(
-        "LHA-Probe is not judged. It makes a member wait longer for its probes, 8 s at the most "
-        "(9 s in the paper). Blocked, each block makes one suspicion, and only blocks of 16 and "
-        "33 s make it a false failure: no such wait outlasts them, and nearly all of SWIM's "
-        "failures remain. With input held a member goes on probing in vain once a second, or once "
-        "in 8 s with LHA-Probe, and a fifth remain. The published two thirds lie between; they "
-        "need false failures from blocks shorter than 9 s, such as a processor makes that does not "
-        "get through all that waited in a gap of a few milliseconds. The simulator's does.");
-    findings_.notes.emplace_back(
-        "Counted in profile swim are failures that a member found by its own timer. A verdict "
-        "overrides every incarnation here, and whoever hears it repeats it; in the paper's "
-        "implementation the refutation, which most have heard of by then, overrides it.");
-  }
-
-  const ExperimentOptions& options_;
-  std::size_t members_;
-  std::size_t repetitions_;
-  std::vector<Variant> variants_;
-  Progress progress_;
-  Findings findings_;
-  std::vector<Counts> sums_;
-  std::vector<Series> series_;
-};
-
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  return Run(self, options).all();
+  findings.plots.push_back(std::move(plot));
+  findings.seen =
+      "The noise is made by slow accusers: suspicion that waits for confirmations leaves " +
+      findings.told("LHA-Suspicion", "anywhere, share of swim's") +
+      " of SWIM's false failures, all of Lifeguard " +
+      findings.told("Lifeguard", "anywhere, share of swim's") + ". rollcall: " +
+      findings.told("rollcall, input held", "healthy members declared failed, anywhere") +
+      ", of them " +
+      findings.told("rollcall, input held", "healthy members declared failed, at healthy ones") +
+      " at healthy members.";
 }
 
 }  // namespace
@@ -327,6 +281,7 @@ Experiment slow_members() {
           .members_max = 1000,
           .repetitions = 1,
           .repetition_word = "passes over all patterns",
+          .notes = e4::notes,
           .run = e4::run};
 }
 

@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <array>
 #include <memory>
 
 #include "lab/experiments/all.hpp"
@@ -127,40 +128,31 @@ Times measure(const Variant& variant, std::size_t members, std::size_t crashes,
   return times;
 }
 
-const Variant::Figure* figure_at(const Variant& variant, std::size_t members) {
-  const auto found = std::ranges::find(variant.figures, members, &Variant::Figure::members);
-  return found == variant.figures.end() ? nullptr : &*found;
-}
-
 std::optional<Anchor> model(double value, double tolerance) {
   if (value == 0) return std::nullopt;
   return published(value, tolerance, "model of the published rules");
 }
 
-void add_rows(Findings& findings, const Variant& variant, std::size_t members, const Times& times) {
+void add_rows(const Rows& rows, const Variant& variant, const Times& times) {
   const Summary first = summarize(times.first);
   const Summary all = summarize(times.all);
-  const auto add = [&](const char* metric, double value, std::optional<Anchor> anchor) {
-    findings.add({variant.name, members, metric, "s", value, std::move(anchor)});
-  };
   if (times.missed != 0) {
-    findings.add({variant.name, members, "not known to everybody within 3 min", "losses",
-                  static_cast<double>(times.missed), at_most(0)});
+    rows.count("not known to everybody within 3 min", "losses", times.missed, at_most(0));
   }
   if (times.all.empty()) return;  // no time can be told
-  const Variant::Figure* figure = figure_at(variant, members);
-  const Variant::Figure known = figure != nullptr ? *figure : Variant::Figure{};
+  const auto figure = std::ranges::find(variant.figures, rows.members, &Variant::Figure::members);
+  const Variant::Figure known = figure != variant.figures.end() ? *figure : Variant::Figure{};
   if (variant.config.profile == core::Profile::swim) {
-    add("first verdict, median", first.p50, model(known.first_p50, 0.10));
-    add("first verdict, p99", first.p99, model(known.first_p99, 0.15));
-    add("everybody knows, median", all.p50, model(known.all_p50, 0.10));
-    add("everybody knows, p99", all.p99, model(known.all_p99, 0.15));
+    rows.add("first verdict, median", "s", first.p50, model(known.first_p50, 0.10));
+    rows.add("first verdict, p99", "s", first.p99, model(known.first_p99, 0.15));
+    rows.add("everybody knows, median", "s", all.p50, model(known.all_p50, 0.10));
+    rows.add("everybody knows, p99", "s", all.p99, model(known.all_p99, 0.15));
   } else {
     const bool is_silent = variant.fault == Fault::power;
-    add("first verdict, median", first.p50, {});
-    add("everybody knows, median", all.p50, at_most(is_silent ? 3 : 0.1));
-    add("everybody knows, p99", all.p99, at_most(is_silent ? 4 : 0.2));
-    add("everybody knows, longest", all.max, {});
+    rows.add("first verdict, median", "s", first.p50);
+    rows.add("everybody knows, median", "s", all.p50, at_most(is_silent ? 3 : 0.1));
+    rows.add("everybody knows, p99", "s", all.p99, at_most(is_silent ? 4 : 0.2));
+    rows.add("everybody knows, longest", "s", all.max);
   }
 }
 
@@ -187,11 +179,18 @@ std::size_t crashes_at(std::size_t members, std::size_t repetitions) {
   return std::max<std::size_t>(std::min<std::size_t>(repetitions, 10), repetitions / 4);
 }
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  Findings findings;
-  const auto sizes = sizes_of(self, options);
+constexpr std::array notes = {
+    "Losses are silent (power off) unless the row says otherwise: nothing answers any more. A "
+    "process crash leaves a host that refuses, which rollcall takes as proof and profile swim "
+    "ignores.",
+    "The published latency tables of Lifeguard were not at hand; the anchors are those of an "
+    "independent model, which has no piggyback on probes and one millisecond on every link."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  const std::vector<std::size_t>& sizes = study.sizes;
   const auto all = variants();
-  Progress progress(options, sizes.size() * all.size());
+  study.steps = sizes.size() * all.size();
   Plot plot{.id = "everybody-knows",
             .title = "From the loss of a member until every survivor knows",
             .caption = "Lines: median. Bands: 10th to 90th percentile.",
@@ -204,24 +203,23 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
       .x = {"seconds since the loss"},
       .y = {"share known to everybody (%)"}};
   for (const Variant& variant : all) {
-    Series series{.name = variant.name};
     for (const std::size_t members : sizes) {
-      progress.next(variant.name + ", " + std::to_string(members) + " members");
+      study.next(variant.name, members);
       if (variant.only_at != 0 && variant.only_at != members) continue;
-      const Times times = measure(variant, members,
-                                  crashes_at(members, repetitions_of(self, options)), options.seed);
-      add_rows(findings, variant, members, times);
-      series.points.push_back(point_of(static_cast<double>(members), summarize(times.all)));
+      const Times times =
+          measure(variant, members, crashes_at(members, study.repetitions), study.seed);
+      add_rows({findings, variant.name, members}, variant, times);
+      const Point point = point_of(static_cast<double>(members), summarize(times.all));
+      if (variant.only_at == 0) add_point(plot, variant.name, point);
       if (members == sizes.front()) {
         curves.series.push_back({variant.name, distribution_of(times.all), Mark::line});
       }
     }
-    if (variant.only_at == 0) plot.series.push_back(std::move(series));
   }
   add_tuning_rows(findings);
   Series published_line{.name = "memberlist, model", .mark = Mark::reference};
   for (const auto& [members, value] : {std::pair{128.0, 10.6}, {1000.0, 14.4}, {10'000.0, 18.7}}) {
-    published_line.points.push_back({members, value, value, value});
+    published_line.points.push_back(point_of(members, value));
   }
   plot.series.push_back(std::move(published_line));
   findings.plots.push_back(std::move(plot));
@@ -236,14 +234,6 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
                   "told to tolerate, and " +
                   findings.told("rollcall, process crash", known, largest) +
                   " where the host can say that the process is gone.";
-  findings.notes.emplace_back(
-      "Losses are silent (power off) unless the row says otherwise: nothing answers any more. A "
-      "process crash leaves a host that refuses, which rollcall takes as proof and profile swim "
-      "ignores.");
-  findings.notes.emplace_back(
-      "The published latency tables of Lifeguard were not at hand; the anchors are those of an "
-      "independent model, which has no piggyback on probes and one millisecond on every link.");
-  return findings;
 }
 
 }  // namespace
@@ -262,6 +252,7 @@ Experiment crash_latency() {
           .members_max = 20'000,
           .repetitions = 200,
           .repetition_word = "losses for each configuration at 128 members, a quarter above",
+          .notes = e5::notes,
           .run = e5::run};
 }
 

@@ -96,26 +96,21 @@ void add_summary(Findings& findings, std::size_t largest) {
                   " by memberlist's rules; sizes that members report in between: " +
                   findings.told("rollcall", "sizes reported, median", largest) + " and " +
                   findings.told("memberlist", "sizes reported, median", largest) + ".";
-  findings.notes.emplace_back(
-      "The published figures are of real machines with five processes a core and are shaped by "
-      "their processors and bandwidth; in the simulator both are free, so they stand beside "
-      "and are not judged.");
-  findings.notes.emplace_back(
-      "Sizes are sampled once a second at every member that is in. Rapid reports 4 to 8 different "
-      "sizes because it decides on views; rollcall's weak membership has none.");
 }
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  Findings findings;
-  const auto sizes = sizes_of(self, options);
-  const std::size_t repetitions = repetitions_of(self, options);
-  struct Variant {
-    const char* name;
-    core::Config config;
-  };
+constexpr std::array notes = {
+    "The published figures are of real machines with five processes a core and are shaped by "
+    "their processors and bandwidth; in the simulator both are free, so they stand beside "
+    "and are not judged.",
+    "Sizes are sampled once a second at every member that is in. Rapid reports 4 to 8 different "
+    "sizes because it decides on views; rollcall's weak membership has none."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  const std::vector<std::size_t>& sizes = study.sizes;
   const std::vector<Variant> variants = {{"memberlist", memberlist_config()},
                                          {"rollcall", core::Config{}}};
-  Progress progress(options, sizes.size() * variants.size() * repetitions);
+  study.steps = sizes.size() * variants.size() * study.repetitions;
   Plot plot{.id = "sizes",
             .title = "What members believe the size to be, " + std::to_string(sizes.back()) +
                      " joining at once",
@@ -129,45 +124,37 @@ Findings run(const Experiment& self, const ExperimentOptions& options) {
       std::vector<double> bytes;
       std::size_t unformed = 0;
       Storm last;
-      for (std::size_t i = 0; i < repetitions; ++i) {
-        progress.next(std::string(variant.name) + ", " + std::to_string(members) + " members");
-        last = measure(variant.config, members, hash_combine(options.seed, i));
+      for (std::size_t i = 0; i < study.repetitions; ++i) {
+        study.next(variant.name, members);
+        last = measure(variant.config, members, hash_combine(study.seed, i));
         seconds.push_back(last.seconds);
         unique.push_back(static_cast<double>(last.sizes.size()));
         bytes.push_back(last.bytes_each);
         if (!last.is_formed) ++unformed;
       }
-      const bool is_own = variant.config.profile == core::Profile::rollcall;
+      const Rows rows{findings, variant.name, members};
       const auto figure = std::ranges::find(figures, members, &Figure::members);
-      const bool has_figure = !is_own && figure != figures.end();
-      const auto add = [&](const char* metric, const char* unit, double value,
-                           std::optional<Anchor> anchor) {
-        findings.add({variant.name, members, metric, unit, value, std::move(anchor)});
-      };
       std::optional<Anchor> time;
       std::optional<Anchor> distinct;
       std::optional<Anchor> volume;
-      if (has_figure) {
+      if (!variant.is_own() && figure != figures.end()) {
         time = beside(figure->memberlist_seconds, "Rapid, figure 5 (real machines)");
         distinct = beside(figure->memberlist_sizes, "Rapid, table 1 (real machines)");
       }
-      if (is_own) {
+      if (variant.is_own()) {
         time = at_most(10);
         distinct = at_most(4);
         volume = at_most(3 * static_cast<double>(members) * record_bytes / 1000);
       }
-      add("until everybody lists everybody, median", "s", summarize(seconds).p50, time);
-      add("sizes reported, median", "different", summarize(unique).p50, distinct);
-      add("bytes sent, median", "KB a member", summarize(bytes).p50 / 1000, volume);
-      if (unformed != 0) {
-        add("not formed within 3 min", "runs", static_cast<double>(unformed), at_most(0));
-      }
+      rows.add("until everybody lists everybody, median", "s", summarize(seconds).p50, time);
+      rows.add("sizes reported, median", "different", summarize(unique).p50, distinct);
+      rows.add("bytes sent, median", "KB a member", summarize(bytes).p50 / 1000, volume);
+      if (unformed != 0) rows.count("not formed within 3 min", "runs", unformed, at_most(0));
       if (members == sizes.back()) plot.series.push_back({variant.name, last.spread, Mark::line});
     }
   }
   findings.plots.push_back(std::move(plot));
   add_summary(findings, sizes.back());
-  return findings;
 }
 
 }  // namespace
@@ -185,6 +172,7 @@ Experiment bootstrap_storm() {
           .members_max = 5000,
           .repetitions = 3,
           .repetition_word = "storms for each configuration and size",
+          .notes = e6::notes,
           .run = e6::run};
 }
 

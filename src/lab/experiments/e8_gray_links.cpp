@@ -20,8 +20,7 @@ constexpr Duration calm = 10s;             // before the fault
 constexpr Duration deaf_time = 20s;        // then as long without the fault
 constexpr Duration lossy_time = 180s;
 constexpr Duration uniform_time = 60s;
-constexpr Duration bridge_time = 60s;
-constexpr Duration pair_time = 60s;
+constexpr Duration cut_time = 60s;
 constexpr std::size_t bridge_members = 5;
 
 /// What the healthy members said, and how many they listed, second by second.
@@ -37,15 +36,11 @@ class Audience {
     for (const Instant end = world.now() + duration; world.now() < end;) {
       world.run_for(std::min<Duration>(1s, end - world.now()));
       const Summary sizes = summarize(sizes_now());
-      size_ = sizes.p50;
-      lowest_ = std::min(lowest_, sizes.min);
       curve_.push_back(
           {to_seconds(world.now().time_since_epoch()), sizes.p50, sizes.min, sizes.max});
     }
   }
 
-  [[nodiscard]] double size() const { return size_; }
-  [[nodiscard]] double lowest() const { return lowest_; }
   [[nodiscard]] const std::vector<Point>& curve() const { return curve_; }
   [[nodiscard]] std::size_t healthy_removed() const { return healthy_removed_.size(); }
   /// Faulty members that at least one healthy member declared failed.
@@ -77,7 +72,6 @@ class Audience {
     return sizes;
   }
   [[nodiscard]] double per_pair(std::size_t count) const {
-    if (faulty_.empty()) return static_cast<double>(count);
     return static_cast<double>(count) /
            static_cast<double>(faulty_.size() * (stage_.size() - faulty_.size()));
   }
@@ -88,242 +82,191 @@ class Audience {
   std::set<HostId> healthy_removed_;
   std::size_t removals_ = 0;
   std::size_t returns_ = 0;
-  double size_ = 0;
-  double lowest_ = 1e18;
   std::vector<Point> curve_;
 };
 
-struct Variant {
-  const char* name = "";
-  core::Config config;
-  [[nodiscard]] bool is_own() const { return config.profile == core::Profile::rollcall; }
-};
+std::size_t faulty_of(std::size_t members) {
+  return std::max<std::size_t>(1, members / faulty_share);
+}
 
-class Run {
- public:
-  Run(const Experiment& self, const ExperimentOptions& options)
-      : options_(options),
-        sizes_(sizes_of(self, options)),
-        cycles_(repetitions_of(self, options)),
-        progress_(options, 2 * (sizes_.size() * 5 + 1)) {}
+std::set<HostId> draw(Stage& stage) {
+  const auto drawn = stage.draw_hosts(faulty_of(stage.size()));
+  return {drawn.begin(), drawn.end()};
+}
 
-  Findings all() {
-    const std::array variants = {Variant{"memberlist", memberlist_config()},
-                                 Variant{"rollcall", core::Config{}}};
-    for (const Variant& variant : variants) {
-      for (const std::size_t members : sizes_) {
-        flip_flop(variant, members);
-        lossy(variant, members, {.out = 0.8}, "80 % of output lost");
-        lossy(variant, members, {.in = 0.8}, "80 % of input lost");
-        uniform(variant, members);
-        bad_pair(variant, members);
-      }
-      bridges(variant);
+/// How many members are removed while two sides cannot reach one another.
+std::size_t removed_by_cut(Stage& stage, const std::vector<HostId>& side,
+                           const std::vector<HostId>& other_side) {
+  Audience audience(stage, {});
+  audience.watch(calm);
+  for (const HostId one : side) {
+    for (const HostId other : other_side) {
+      stage.world().cut(one, other);
+      stage.world().cut(other, one);
     }
-    for (Plot* plot : {&flip_flop_, &lossy_out_, &lossy_in_}) add_goal(*plot);
-    findings_.plots = {std::move(flip_flop_), std::move(lossy_out_), std::move(lossy_in_)};
-    notes();
-    const std::string fault = "rollcall, input lost 20 s of 40";
-    findings_.seen =
-        "While one member in a hundred hears nothing for 20 s of every 40, rollcall removes each "
-        "of them " +
-        findings_.told(fault, "removals of each, at each healthy member") +
-        " and sees each return " +
-        findings_.told(fault, "returns of each, at each healthy member") +
-        "; healthy members removed: " + findings_.told(fault, "healthy members removed") +
-        " (memberlist's rules: " +
-        findings_.told("memberlist, input lost 20 s of 40", "healthy members removed") + ").";
-    return std::move(findings_);
+  }
+  audience.watch(cut_time);
+  return audience.healthy_removed();
+}
+
+/// One fault, in one configuration and at one size.
+class Trial {
+ public:
+  Trial(Study& study, const Variant& variant, std::size_t members, const char* fault)
+      : study_(study),
+        variant_(variant),
+        rows_{study.findings, variant.name + ", " + fault, members} {
+    study.next(rows_.configuration);
   }
 
- private:
-  struct Trial {
-    Variant variant;
-    std::size_t members = 0;
-    std::string fault;
-  };
-
-  void add(const Trial& trial, const char* metric, const char* unit, double value,
-           std::optional<Anchor> goal) {
-    if (!trial.variant.is_own()) goal.reset();
-    findings_.add({trial.variant.name + (", " + trial.fault), trial.members, metric, unit, value,
-                   std::move(goal)});
-  }
-
-  /// All that are faulty out, and nobody else.
-  void add_goal(Plot& plot) const {
-    const std::size_t members = sizes_.back();
-    const auto goal = static_cast<double>(members - faulty_of(members));
-    const double end = plot.series.front().points.back().x;
-    plot.series.push_back(
-        {"all faulty ones out", {{0, goal, goal, goal}, {end, goal, goal, goal}}, Mark::reference});
-  }
-  static std::size_t faulty_of(std::size_t members) {
-    return std::max<std::size_t>(1, members / faulty_share);
-  }
-
-  /// What must come of a few members that are hardly there: all out, once, and nobody else.
-  void add_removals(const Variant& variant, std::size_t members, const std::string& fault,
-                    const Audience& audience, std::size_t faulty) {
-    const auto whole = static_cast<double>(faulty);
-    add({variant, members, fault}, "faulty members removed", "members",
-        static_cast<double>(audience.faulty_removed()), at_least(whole));
-    add({variant, members, fault}, "removals of each, at each healthy member", "times",
-        audience.removals(), Anchor{.value = 1, .tolerance = 0.01, .source = "rollcall's goal"});
-    add({variant, members, fault}, "returns of each, at each healthy member", "times",
-        audience.returns(), at_most(0));
-    add({variant, members, fault}, "healthy members removed", "members",
-        static_cast<double>(audience.healthy_removed()), at_most(0));
-    add({variant, members, fault}, "members listed in the end, median", "members", audience.size(),
-        Anchor{.value = static_cast<double>(members) - whole,
-               .tolerance = 0.0005,
-               .source = "rollcall's goal"});
-  }
-
-  static std::set<HostId> draw(Stage& stage) {
-    const auto drawn = stage.draw_hosts(faulty_of(stage.size()));
-    return {drawn.begin(), drawn.end()};
-  }
-
-  [[nodiscard]] StageOptions stage_of(const Variant& variant, std::size_t members,
-                                      double loss = 0) const {
-    return {.members = members,
-            .config = variant.config,
-            .seed = options_.seed,
-            .link = {.loss = loss}};
-  }
-
-  void flip_flop(const Variant& variant, std::size_t members) {
-    const std::string fault = "input lost 20 s of 40";
-    progress_.next(variant.name + (", " + fault));
-    Stage stage(stage_of(variant, members));
+  void flip_flop(Plot& plot) const {
+    Stage stage(stage_options());
     const std::set<HostId> faulty = draw(stage);
     Audience audience(stage, faulty);
     audience.watch(calm);
-    for (std::size_t cycle = 0; cycle < cycles_; ++cycle) {
+    for (std::size_t cycle = 0; cycle < study_.repetitions; ++cycle) {
       for (const HostId host : faulty) stage.world().set_loss(host, {.in = 1});
       audience.watch(deaf_time);
-      if (cycle + 1 == cycles_) break;  // it ends as it is while the fault is on
+      if (cycle + 1 == study_.repetitions) break;  // it ends as it is while the fault is on
       for (const HostId host : faulty) stage.world().set_loss(host, {});
       audience.watch(deaf_time);
     }
-    add_removals(variant, members, fault, audience, faulty.size());
-    if (members == sizes_.back()) {
-      flip_flop_.series.push_back({variant.name, audience.curve(), Mark::line});
-    }
+    add_removals(audience, plot);
   }
 
-  void lossy(const Variant& variant, std::size_t members, const sim::HostLoss& loss,
-             const std::string& fault) {
-    progress_.next(variant.name + (", " + fault));
-    Stage stage(stage_of(variant, members));
+  void lossy(const sim::HostLoss& loss, Plot& plot) const {
+    Stage stage(stage_options());
     const std::set<HostId> faulty = draw(stage);
     Audience audience(stage, faulty);
     audience.watch(calm);
     for (const HostId host : faulty) stage.world().set_loss(host, loss);
     audience.watch(lossy_time);
-    add_removals(variant, members, fault, audience, faulty.size());
-    if (members == sizes_.back()) {
-      (loss.out > 0 ? lossy_out_ : lossy_in_)
-          .series.push_back({variant.name, audience.curve(), Mark::line});
-    }
+    add_removals(audience, plot);
   }
 
-  void uniform(const Variant& variant, std::size_t members) {
-    const std::string fault = "5 % loss on every link";
-    progress_.next(variant.name + (", " + fault));
-    Stage stage(stage_of(variant, members, 0.05));
+  void uniform(double loss) const {
+    Stage stage(stage_options(loss));
     Audience audience(stage, {});
     audience.watch(uniform_time);
-    add({variant, members, fault}, "members removed", "members",
-        static_cast<double>(audience.healthy_removed()), at_most(0));
+    rows_.count("members removed", "members", audience.healthy_removed(), goal(at_most(0)));
   }
 
-  void bad_pair(const Variant& variant, std::size_t members) {
-    const std::string fault = "one pair cut";
-    progress_.next(variant.name + (", " + fault));
-    Stage stage(stage_of(variant, members));
-    Audience audience(stage, {});
+  void bad_pair() const {
+    Stage stage(stage_options());
     const std::vector<HostId> pair = stage.draw_hosts(2);
-    audience.watch(calm);
-    stage.world().cut(pair[0], pair[1]);
-    stage.world().cut(pair[1], pair[0]);
-    audience.watch(pair_time);
-    add({variant, members, fault}, "members removed", "members",
-        static_cast<double>(audience.healthy_removed()), at_most(0));
+    rows_.count("members removed", "members", removed_by_cut(stage, {pair[0]}, {pair[1]}),
+                goal(at_most(0)));
   }
 
   /// Five members; one of them reaches all, and the other four only each other's half. Every
   /// choice of the bridge and of the halves.
-  void bridges(const Variant& variant) {
-    const std::string fault = "bridge between two halves";
-    progress_.next(variant.name + (", " + fault));
+  void bridges() const {
     std::size_t evicted = 0;
     for (std::uint32_t bridge = 0; bridge < bridge_members; ++bridge) {
       for (std::size_t partner = 1; partner < bridge_members - 1; ++partner) {
-        if (evicts(variant, bridge, partner)) ++evicted;
+        Stage stage(stage_options());
+        std::vector<HostId> rest = stage.world().hosts();
+        std::erase(rest, HostId{bridge});
+        std::swap(rest[1], rest[partner]);
+        if (removed_by_cut(stage, {rest[0], rest[1]}, {rest[2], rest[3]}) > 0) ++evicted;
       }
     }
-    add({variant, bridge_members, fault}, "placements of 15 with a member removed", "placements",
-        static_cast<double>(evicted), at_most(0));
+    rows_.count("placements of 15 with a member removed", "placements", evicted, goal(at_most(0)));
   }
 
-  bool evicts(const Variant& variant, std::uint32_t bridge, std::size_t partner) {
-    Stage stage(stage_of(variant, bridge_members));
-    Audience audience(stage, {});
-    std::vector<HostId> rest;
-    for (std::uint32_t i = 0; i < bridge_members; ++i) {
-      if (i != bridge) rest.push_back(HostId{i});
-    }
-    std::swap(rest[1], rest[partner]);
-    audience.watch(calm);
-    for (const HostId one : {rest[0], rest[1]}) {
-      for (const HostId other : {rest[2], rest[3]}) {
-        stage.world().cut(one, other);
-        stage.world().cut(other, one);
-      }
-    }
-    audience.watch(bridge_time);
-    return audience.healthy_removed() > 0;
+ private:
+  [[nodiscard]] StageOptions stage_options(double loss = 0) const {
+    return {.members = rows_.members,
+            .config = variant_.config,
+            .seed = study_.seed,
+            .link = {.loss = loss}};
   }
 
-  void notes() {
-    findings_.notes.emplace_back(
-        "Published (Rapid, figures 9 and 10, real machines): under the flip-flop memberlist never "
-        "holds 990 of 1,000 and oscillates; under 80 % loss it hovers between about 992 and 998. "
-        "Rapid goes from 1,000 to 990 once.");
-    findings_.notes.emplace_back(
-        "Rapid's own collapse under uniform loss is not reproduced: no profile has alerts that "
-        "never "
-        "expire.");
-    findings_.notes.emplace_back(
-        "A bad link is not reported as such by any profile: only the absence of removals is "
-        "checked.");
+  /// Only rollcall is held to it.
+  [[nodiscard]] std::optional<Anchor> goal(const Anchor& anchor) const {
+    return variant_.is_own() ? std::optional(anchor) : std::nullopt;
   }
 
-  const ExperimentOptions& options_;
-  std::vector<std::size_t> sizes_;
-  std::size_t cycles_;
-  Progress progress_;
-  Findings findings_;
-  Plot flip_flop_ = plot_of("flip-flop", "One in a hundred hears nothing for 20 s of every 40");
-  Plot lossy_out_ = plot_of("output-lost", "One in a hundred loses 80 % of its output");
-  Plot lossy_in_ = plot_of("input-lost", "One in a hundred loses 80 % of its input");
-
-  static Plot plot_of(std::string id, std::string title) {
-    return {.id = std::move(id),
-            .title = std::move(title),
-            .caption =
-                "Median of the healthy members; bands: the least and the most that any of "
-                "them lists. The fault begins at 10 s.",
-            .x = {"seconds"},
-            .y = {.label = "members listed", .step_min = 1},
-            .series = {}};
+  /// What must come of a few members that are hardly there: all out, once, and nobody else.
+  void add_removals(const Audience& audience, Plot& plot) const {
+    const auto faulty = static_cast<double>(faulty_of(rows_.members));
+    rows_.count("faulty members removed", "members", audience.faulty_removed(),
+                goal(at_least(faulty)));
+    rows_.add("removals of each, at each healthy member", "times", audience.removals(),
+              goal({.value = 1, .tolerance = 0.01, .source = "rollcall's goal"}));
+    rows_.add("returns of each, at each healthy member", "times", audience.returns(),
+              goal(at_most(0)));
+    rows_.count("healthy members removed", "members", audience.healthy_removed(), goal(at_most(0)));
+    rows_.add("members listed in the end, median", "members", audience.curve().back().median,
+              goal({.value = static_cast<double>(rows_.members) - faulty,
+                    .tolerance = 0.0005,
+                    .source = "rollcall's goal"}));
+    if (rows_.members != study_.sizes.back()) return;
+    plot.series.push_back({variant_.name, audience.curve()});
   }
+
+  const Study& study_;
+  const Variant& variant_;
+  Rows rows_;
 };
 
-Findings run(const Experiment& self, const ExperimentOptions& options) {
-  return Run(self, options).all();
+Plot plot_of(std::string id, std::string title) {
+  return {.id = std::move(id),
+          .title = std::move(title),
+          .caption =
+              "Median of the healthy members; bands: the least and the most that any of "
+              "them lists. The fault begins at 10 s.",
+          .x = {"seconds"},
+          .y = {.label = "members listed", .step_min = 1},
+          .series = {}};
+}
+
+/// All that are faulty out, and nobody else.
+void add_goal(Plot& plot, std::size_t members) {
+  const auto goal = static_cast<double>(members - faulty_of(members));
+  const double end = plot.series.front().points.back().x;
+  plot.series.push_back(
+      {"all faulty ones out", {point_of(0, goal), point_of(end, goal)}, Mark::reference});
+}
+
+constexpr std::array notes = {
+    "Published (Rapid, figures 9 and 10, real machines): under the flip-flop memberlist never "
+    "holds 990 of 1,000 and oscillates; under 80 % loss it hovers between about 992 and 998. "
+    "Rapid goes from 1,000 to 990 once.",
+    "Rapid's own collapse under uniform loss is not reproduced: no profile has alerts that "
+    "never "
+    "expire.",
+    "A bad link is not reported as such by any profile: only the absence of removals is "
+    "checked."};
+
+void run(Study& study) {
+  Findings& findings = study.findings;
+  study.steps = 2 * (study.sizes.size() * 5 + 1);
+  Plot flip_flop = plot_of("flip-flop", "One in a hundred hears nothing for 20 s of every 40");
+  Plot lossy_out = plot_of("output-lost", "One in a hundred loses 80 % of its output");
+  Plot lossy_in = plot_of("input-lost", "One in a hundred loses 80 % of its input");
+  for (const Variant& variant :
+       {Variant{"memberlist", memberlist_config()}, Variant{"rollcall", core::Config{}}}) {
+    for (const std::size_t members : study.sizes) {
+      Trial(study, variant, members, "input lost 20 s of 40").flip_flop(flip_flop);
+      Trial(study, variant, members, "80 % of output lost").lossy({.out = 0.8}, lossy_out);
+      Trial(study, variant, members, "80 % of input lost").lossy({.in = 0.8}, lossy_in);
+      Trial(study, variant, members, "5 % loss on every link").uniform(0.05);
+      Trial(study, variant, members, "one pair cut").bad_pair();
+    }
+    Trial(study, variant, bridge_members, "bridge between two halves").bridges();
+  }
+  findings.plots = {std::move(flip_flop), std::move(lossy_out), std::move(lossy_in)};
+  for (Plot& plot : findings.plots) add_goal(plot, study.sizes.back());
+  const std::string fault = "rollcall, input lost 20 s of 40";
+  findings.seen =
+      "While one member in a hundred hears nothing for 20 s of every 40, rollcall removes each "
+      "of them " +
+      findings.told(fault, "removals of each, at each healthy member") + " and sees each return " +
+      findings.told(fault, "returns of each, at each healthy member") +
+      "; healthy members removed: " + findings.told(fault, "healthy members removed") +
+      " (memberlist's rules: " +
+      findings.told("memberlist, input lost 20 s of 40", "healthy members removed") + ").";
 }
 
 }  // namespace
@@ -342,6 +285,7 @@ Experiment gray_links() {
           .members_max = 5000,
           .repetitions = 3,
           .repetition_word = "cycles of 40 s (the published run has 22)",
+          .notes = e8::notes,
           .run = e8::run};
 }
 

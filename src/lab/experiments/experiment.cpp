@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "lab/experiments/all.hpp"
 
@@ -31,16 +32,23 @@ std::size_t repetitions_of(const Experiment& experiment, const ExperimentOptions
 }
 
 Findings run_experiment(const Experiment& experiment, const ExperimentOptions& options) {
-  Findings findings = experiment.run(experiment, options);
-  findings.group();
-  return findings;
+  Study study{.seed = options.seed,
+              .sizes = sizes_of(experiment, options),
+              .repetitions = repetitions_of(experiment, options),
+              .progress = options.progress};
+  experiment.run(study);
+  study.findings.notes.assign(experiment.notes.begin(), experiment.notes.end());
+  study.findings.group();
+  return std::move(study.findings);
 }
 
-void Progress::next(std::string_view doing) {
-  if (options_.progress) {
-    options_.progress(static_cast<double>(done_) / static_cast<double>(steps_), doing);
-  }
-  ++done_;
+void Study::next(std::string_view doing) {
+  if (progress) progress(static_cast<double>(steps_done) / static_cast<double>(steps), doing);
+  ++steps_done;
+}
+
+void Study::next(const std::string& doing, std::size_t members) {
+  next(doing + ", " + std::to_string(members) + " members");
 }
 
 }  // namespace rollcall::lab

@@ -24,6 +24,22 @@ struct ExperimentOptions {
   std::function<void(double share, std::string_view doing)> progress = {};
 };
 
+/// An experiment under way: what applies to it, how far it has come, and what it has found.
+struct Study {
+  std::uint64_t seed = 1;
+  std::vector<std::size_t> sizes;
+  std::size_t repetitions = 1;
+  std::function<void(double share, std::string_view doing)> progress;
+  /// The experiment sets it before its first step.
+  std::size_t steps = 1;
+  std::size_t steps_done = 0;
+  Findings findings;
+
+  /// One more step is about to be done.
+  void next(std::string_view doing);
+  void next(const std::string& doing, std::size_t members);
+};
+
 /// One of the published experiments, run with real nodes in virtual time: first with the paper's
 /// own parameters against the paper's figures, then with rollcall's defaults against its goals.
 struct Experiment {
@@ -34,9 +50,10 @@ struct Experiment {
   std::vector<std::size_t> members;  // default sizes
   std::size_t members_min = 3;
   std::size_t members_max = 100'000;
-  std::size_t repetitions = 1;       // default
-  std::string_view repetition_word;  // what one repetition is: "crashes a size"
-  Findings (*run)(const Experiment& self, const ExperimentOptions& options) = nullptr;
+  std::size_t repetitions = 1;         // default
+  std::string_view repetition_word;    // what one repetition is: "crashes a size"
+  std::span<const char* const> notes;  // for Findings::notes
+  void (*run)(Study& study) = nullptr;
 };
 
 /// All of them, in the order of their numbers.
@@ -51,20 +68,5 @@ Findings run_experiment(const Experiment& experiment, const ExperimentOptions& o
 /// The sizes and repetitions that apply: those asked for, else the experiment's own.
 std::vector<std::size_t> sizes_of(const Experiment& experiment, const ExperimentOptions& options);
 std::size_t repetitions_of(const Experiment& experiment, const ExperimentOptions& options);
-
-/// Counts the steps of a run and reports them.
-class Progress {
- public:
-  Progress(const ExperimentOptions& options, std::size_t steps)
-      : options_(options),
-        steps_(steps) {}
-  /// One more step is about to be done.
-  void next(std::string_view doing);
-
- private:
-  const ExperimentOptions& options_;
-  std::size_t steps_;
-  std::size_t done_ = 0;
-};
 
 }  // namespace rollcall::lab

@@ -71,6 +71,16 @@ std::string Findings::told(const std::string& configuration, const std::string& 
   return text;
 }
 
+void add_point(Plot& plot, const std::string& series, const Point& point) {
+  auto found = std::ranges::find(plot.series, series, &Series::name);
+  if (found == plot.series.end()) found = plot.series.insert(found, Series{.name = series});
+  found->points.push_back(point);
+}
+
+Point point_of(double x, double value) {
+  return {.x = x, .median = value, .low = value, .high = value};
+}
+
 Point point_of(double x, const Summary& summary) {
   return {.x = x, .median = summary.p50, .low = summary.p10, .high = summary.p90};
 }
@@ -82,10 +92,9 @@ std::vector<Point> distribution_of(std::vector<double> values) {
   std::ranges::sort(values);
   for (int i = 0; i < steps; ++i) {
     const double share = static_cast<double>(i) / steps;
-    const double percent = 100 * share;
-    points.push_back({percentile_of(values, share), percent, percent, percent});
+    points.push_back(point_of(percentile_of(values, share), 100 * share));
   }
-  points.push_back({values.back(), 100, 100, 100});
+  points.push_back(point_of(values.back(), 100));
   return points;
 }
 

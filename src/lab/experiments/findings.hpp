@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "charts/plot.hpp"
@@ -80,6 +81,28 @@ struct Findings {
                                  std::size_t members = 0) const;
 };
 
+/// Adds the rows of one configuration at one size.
+struct Rows {
+  Findings& findings;
+  std::string configuration;
+  std::size_t members = 0;
+
+  void add(std::string metric, std::string unit, double value,
+           std::optional<Anchor> anchor = {}) const {
+    findings.add(
+        {configuration, members, std::move(metric), std::move(unit), value, std::move(anchor)});
+  }
+  void count(std::string metric, std::string unit, std::size_t value,
+             std::optional<Anchor> anchor = {}) const {
+    add(std::move(metric), std::move(unit), static_cast<double>(value), std::move(anchor));
+  }
+};
+
+/// Adds to the series of that name, which is begun if the plot has none.
+void add_point(Plot& plot, const std::string& series, const Point& point);
+
+/// One value, without a band.
+Point point_of(double x, double value);
 /// Median, with the band from the tenth to the ninetieth percentile.
 Point point_of(double x, const Summary& summary);
 

@@ -2,12 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstddef>
+#include <string>
 
 #include "core/config.hpp"
 
 /// The parameters of the papers, as configurations of profile swim.
 namespace rollcall::lab {
+
+/// A configuration, with the name that its rows have.
+struct Variant {
+  std::string name;
+  core::Config config;
+
+  [[nodiscard]] bool is_own() const { return config.profile == core::Profile::rollcall; }
+};
 
 /// SWIM as in the paper of 2002: random targets, a verdict at the period's end, no local health,
 /// no buddies, no TCP. Repairs by comparison are off, for the paper has none.
