@@ -383,6 +383,12 @@ std::vector<HostId> World::hosts() const {
   return all;
 }
 
+std::vector<HostId> World::running_hosts() const {
+  std::vector<HostId> running = hosts();
+  std::erase_if(running, [this](HostId host) { return !is_running(host); });
+  return running;
+}
+
 const core::Node& World::node(HostId host) const {
   ROLLCALL_CHECK(is_running(host));
   return process_at(host)->node();

@@ -163,6 +163,7 @@ class World {
   // --- Queries -------------------------------------------------------------------------------
   [[nodiscard]] std::size_t host_count() const { return hosts_.size(); }
   [[nodiscard]] std::vector<HostId> hosts() const;
+  [[nodiscard]] std::vector<HostId> running_hosts() const;
   [[nodiscard]] bool is_running(HostId host) const { return process_at(host) != nullptr; }
   /// Without power nobody answers for a process that has ended.
   [[nodiscard]] bool is_powered(HostId host) const { return fabric_.is_powered(host); }

@@ -48,25 +48,25 @@ Duration window_of(std::size_t members, Duration whole) {
                                                 static_cast<double>(members)));
 }
 
-/// What was sent between two moments, by all.
+/// At rest, of a member.
+struct Rest {
+  double datagrams = 0;  // a second
+  double bytes = 0;      // a second
+};
+
+/// What was sent since it was made, by all.
 class Meter {
  public:
-  explicit Meter(Stage& stage) : stage_(stage) { restart(); }
-
-  void restart() {
-    lost_ = {};
-    before_ = stage_.totals();
-    streams_before_ = stage_.world().stream_bytes();
-    since_ = stage_.world().now();
-  }
+  explicit Meter(Stage& stage) : stage_(stage) {}
   /// A member that ends takes its counts with it: they are kept here.
   void keep(HostId host) {
     const core::Counters& counters = stage_.world().node(host).counters();
     lost_.datagrams += counters.datagrams_sent;
     lost_.bytes += counters.bytes_sent;
   }
-  [[nodiscard]] double datagrams() const {
-    return static_cast<double>(stage_.totals().datagrams + lost_.datagrams - before_.datagrams);
+  [[nodiscard]] Rest rates() const {
+    const std::uint64_t datagrams = stage_.totals().datagrams + lost_.datagrams - before_.datagrams;
+    return {static_cast<double>(datagrams) / member_seconds(), bytes() / member_seconds()};
   }
   /// Of datagrams and of streams.
   [[nodiscard]] double bytes() const {
@@ -79,23 +79,16 @@ class Meter {
 
  private:
   Stage& stage_;
-  Totals before_{};
+  Totals before_ = stage_.totals();
   Totals lost_{};
-  std::uint64_t streams_before_ = 0;
-  Instant since_{};
-};
-
-/// At rest, of a member.
-struct Rest {
-  double datagrams = 0;  // a second
-  double bytes = 0;      // a second
+  std::uint64_t streams_before_ = stage_.world().stream_bytes();
+  Instant since_ = stage_.world().now();
 };
 
 Rest rest_of(Stage& stage, Duration duration) {
-  Meter meter(stage);
+  const Meter meter(stage);
   stage.world().run_for(duration);
-  return {.datagrams = meter.datagrams() / meter.member_seconds(),
-          .bytes = meter.bytes() / meter.member_seconds()};
+  return meter.rates();
 }
 
 /// What one loss or one return costs each member, beyond what it sends at rest.
@@ -119,7 +112,6 @@ class Churn {
   EventCost measure(const Rest& rest) {
     const Duration gap = std::min(loss_gap_max, scaled(1h, 1 / per_hour()));
     const auto losses = std::max(losses_min, static_cast<std::size_t>(loss_time / gap));
-    meter_.restart();
     Instant next = stage_.world().now();
     for (std::size_t i = 0; i < losses; ++i, next += gap) {
       run_until(next);
@@ -175,15 +167,14 @@ class Updates {
   explicit Updates(Stage& stage) : stage_(stage), ends_(stage.world()) {}
 
   Rest measure(Duration duration) {
-    Meter meter(stage_);
+    const Meter meter(stage_);
     const Instant end = stage_.world().now() + duration;
     for (Instant next = stage_.world().now(); next < end; next += 1s) {
       stage_.world().run_until(next);
       update_one();
     }
     stage_.world().run_until(end);
-    return {.datagrams = meter.datagrams() / meter.member_seconds(),
-            .bytes = meter.bytes() / meter.member_seconds()};
+    return meter.rates();
   }
   /// Seconds until all know of a loss, while updates flow on.
   double lose_one() {

@@ -52,8 +52,8 @@ Anchor beats_van_renesse(const VanRenesse& service, const core::Config& config) 
 void add_rows(const Rows& rows, const Variant& variant, const SilentLossFindings& found) {
   const VanRenesse service{
       .members = rows.members, .bytes_per_second = found.bytes, .mistakes = mistakes};
-  const Summary first = summarize(found.first);
-  const Summary all = summarize(found.all);
+  const Summary first = summarize(found.times.first);
+  const Summary all = summarize(found.times.all);
   rows.add(bytes_metric, "B/s", found.bytes);
   rows.add("datagrams of a member", "1/s", found.datagrams);
   rows.add(first_median, "s", first.p50);
@@ -65,7 +65,7 @@ void add_rows(const Rows& rows, const Variant& variant, const SilentLossFindings
     rows.add(all_p99, "s", all.p99);
   }
   rows.count("failed though they ran", "members", found.false_failures, at_most(0));
-  rows.count("losses not known in 2 min", "losses", found.missed, at_most(0));
+  rows.count("losses not known in 2 min", "losses", found.times.missed, at_most(0));
 }
 
 /// The recurrence itself, against the paper's figure.
@@ -118,7 +118,7 @@ void run(Study& study) {
                                                               .losses = study.repetitions});
       add_rows({findings, variant.name, members}, variant, found);
       const auto x = static_cast<double>(members);
-      add_point(plot, variant.name, point_of(x, summarize(found.all)));
+      add_point(plot, variant.name, point_of(x, summarize(found.times.all)));
       if (variant.name != "gossip") continue;
       const double seconds = to_seconds(
           fail_time({.members = members, .bytes_per_second = found.bytes, .mistakes = mistakes}));

@@ -43,7 +43,7 @@ SilentLossFindings measure(const Study& study, const Setting& setting, int perce
 }
 
 void add_rows(const Rows& rows, const Setting& setting, const SilentLossFindings& found) {
-  const Summary all = summarize(found.all);
+  const Summary all = summarize(found.times.all);
   // Without suspicion a member that loses so much is on its own: how often, is what is shown.
   const auto none = setting.suspicion ? std::optional(at_most(0)) : std::nullopt;
   rows.count("failed though they ran", "members", found.false_failures, none);
@@ -51,7 +51,7 @@ void add_rows(const Rows& rows, const Setting& setting, const SilentLossFindings
            static_cast<double>(found.suspicions) / found.member_hours);
   rows.add("everybody knows, median", "s", all.p50);
   rows.add("everybody knows, p99", "s", all.p99);
-  rows.count("losses not known in 2 min", "losses", found.missed, at_most(0));
+  rows.count("losses not known in 2 min", "losses", found.times.missed, at_most(0));
   rows.add("sent by a member", "B/s", found.bytes);
 }
 
@@ -78,7 +78,7 @@ void run(Study& study) {
         const SilentLossFindings found = measure(study, setting, percent, members);
         add_rows({findings, name, members}, setting, found);
         if (members != sizes.front()) continue;
-        add_point(plot, setting.name, point_of(percent, summarize(found.all)));
+        add_point(plot, setting.name, point_of(percent, summarize(found.times.all)));
       }
     }
   }

@@ -5,7 +5,6 @@
 #include <set>
 #include <string>
 
-#include "base/samples.hpp"
 #include "lab/experiments/all.hpp"
 #include "lab/experiments/profiles.hpp"
 #include "lab/experiments/stage.hpp"
@@ -45,27 +44,6 @@ std::string percent(double share) {
   return figure_text(100 * share) + " %";
 }
 
-/// Says of nobody's death but that of living ones, for nobody dies here.
-class FalseEnds {
- public:
-  explicit FalseEnds(sim::World& world) {
-    world.observe([this](const sim::Observation& observation) {
-      const core::EventKind kind = observation.event.kind;
-      if (kind == core::EventKind::member_failed) lives_.insert(observation.event.life.id);
-      if (kind == core::EventKind::member_suspect) {
-        suspected_.insert({observation.event.life.id, observation.event.incarnation});
-      }
-    });
-  }
-  /// Lives that somebody declared over.
-  [[nodiscard]] std::size_t failures() const { return lives_.size(); }
-  [[nodiscard]] std::size_t suspicions() const { return suspected_.size(); }
-
- private:
-  std::set<LifeId> lives_;
-  std::set<std::pair<LifeId, std::uint32_t>> suspected_;
-};
-
 struct Rates {
   double failed_probes = 0;  // a probe
   double false_ends = 0;     // lives
@@ -76,7 +54,8 @@ struct Rates {
 Rates measure(const core::Config& config, std::size_t members, double loss, std::size_t periods,
               std::uint64_t seed) {
   Stage stage({.members = members, .config = config, .seed = seed, .link = {.loss = loss}});
-  FalseEnds ends(stage.world());  // NOLINT(misc-const-correctness): it notes what it is told
+  // NOLINTNEXTLINE(misc-const-correctness): it notes what it is told
+  MistakeWatch ends(stage.world(), MistakeWatch::Lives::all);
   const Totals before = stage.totals();
   stage.world().run_for(config.probe_interval * static_cast<int>(periods));
   const Totals after = stage.totals();
@@ -118,13 +97,9 @@ class JoinRun {
 
  private:
   void join_one() {
-    core::Config config = config_;
-    config.name = sample::host_name(world_.host_count());
-    const HostId host = world_.add_host(config);
+    const HostId host = add_member(world_, config_);
     std::vector<HostPort> seeds;
-    for (const HostId other : world_.hosts()) {
-      if (other != host && world_.is_running(other)) seeds.push_back(world_.seed_of(other));
-    }
+    for (const HostId other : world_.running_hosts()) seeds.push_back(world_.seed_of(other));
     world_.start(host, seeds);
   }
   void remove_failed() {

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <array>
-#include <memory>
 
 #include "lab/experiments/all.hpp"
 #include "lab/experiments/profiles.hpp"
@@ -19,12 +18,6 @@ constexpr Duration limit = std::chrono::minutes(3);
 constexpr std::size_t crash_share = 1000;
 /// A fresh cluster is taken when one in this many has crashed.
 constexpr std::size_t spent_share = 16;
-
-struct Times {
-  std::vector<double> first;  // seconds from the loss to the first verdict
-  std::vector<double> all;    // to the last survivor's
-  std::size_t missed = 0;
-};
 
 enum class Fault : std::uint8_t { power, process };
 
@@ -75,12 +68,8 @@ std::vector<Variant> variants() {
   };
 }
 
-void befall(sim::World& world, HostId host, Fault fault) {
-  fault == Fault::power ? world.power_off(host) : world.crash(host);
-}
-
 /// Loses some members within one second, and waits until every survivor knows of each.
-void measure_batch(Stage& stage, EndWatch& ends, std::size_t count, Fault fault, Times& times) {
+void measure_batch(Stage& stage, EndWatch& ends, std::size_t count, Fault fault, LossTimes& times) {
   sim::World& world = stage.world();
   std::vector<LifeId> lives;
   for (const HostId host : stage.draw_hosts(count)) {
@@ -88,29 +77,15 @@ void measure_batch(Stage& stage, EndWatch& ends, std::size_t count, Fault fault,
                   static_cast<int>(count));
     lives.push_back(stage.life(host));
     ends.expect(lives.back(), world.now());
-    befall(world, host, fault);
+    fault == Fault::power ? world.power_off(host) : world.crash(host);
   }
-  const auto hosts = world.hosts();
-  const auto survivors = static_cast<std::size_t>(
-      std::ranges::count_if(hosts, [&](HostId host) { return world.is_running(host); }));
-  const auto is_known = [&](const LifeId& life) { return ends.end(life).told >= survivors; };
-  static_cast<void>(
-      world.run_until([&] { return std::ranges::all_of(lives, is_known); }, limit, 50ms));
-  for (const LifeId& life : lives) {
-    const EndWatch::End& end = ends.end(life);
-    if (!is_known(life)) {
-      ++times.missed;
-      continue;
-    }
-    times.first.push_back(to_seconds(*end.first - end.since));
-    times.all.push_back(to_seconds(end.last - end.since));
-  }
+  ends.await(world, lives, limit, times);
   ends.clear();
 }
 
-Times measure(const Variant& variant, std::size_t members, std::size_t crashes,
-              std::uint64_t seed) {
-  Times times;
+LossTimes measure(const Variant& variant, std::size_t members, std::size_t crashes,
+                  std::uint64_t seed) {
+  LossTimes times;
   const std::size_t at_once = std::max<std::size_t>(1, members / crash_share);
   const std::size_t in_one_world = std::max<std::size_t>(1, members / spent_share);
   std::size_t done = 0;
@@ -133,7 +108,7 @@ std::optional<Anchor> model(double value, double tolerance) {
   return published(value, tolerance, "model of the published rules");
 }
 
-void add_rows(const Rows& rows, const Variant& variant, const Times& times) {
+void add_rows(const Rows& rows, const Variant& variant, const LossTimes& times) {
   const Summary first = summarize(times.first);
   const Summary all = summarize(times.all);
   if (times.missed != 0) {
@@ -206,7 +181,7 @@ void run(Study& study) {
     for (const std::size_t members : sizes) {
       study.next(variant.name, members);
       if (variant.only_at != 0 && variant.only_at != members) continue;
-      const Times times =
+      const LossTimes times =
           measure(variant, members, crashes_at(members, study.repetitions), study.seed);
       add_rows({findings, variant.name, members}, variant, times);
       const Point point = point_of(static_cast<double>(members), summarize(times.all));

@@ -5,7 +5,6 @@
 #include <set>
 #include <string>
 
-#include "base/samples.hpp"
 #include "lab/experiments/all.hpp"
 #include "lab/experiments/profiles.hpp"
 #include "lab/experiments/stage.hpp"
@@ -48,11 +47,7 @@ bool all_list(const sim::World& world, std::size_t members) {
 
 Storm measure(const core::Config& config, std::size_t members, std::uint64_t seed) {
   sim::World world({.seed = seed});
-  for (std::size_t i = 0; i < members; ++i) {
-    core::Config one = config;
-    one.name = sample::host_name(i);
-    world.add_host(std::move(one));
-  }
+  for (std::size_t i = 0; i < members; ++i) add_member(world, config);
   world.start(HostId{0});
   world.run_for(head_start);
   const Instant begins = world.now();

@@ -4,7 +4,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <vector>
 
 #include "core/config.hpp"
 #include "lab/experiments/stage.hpp"
@@ -20,18 +19,13 @@ struct SilentLossPlan {
   Duration settling = 15s;
   Duration watch = 30s;
   std::size_t losses = 10;
-  /// The longest that a loss is waited for.
-  Duration limit = 2min;
 };
 
 struct SilentLossFindings {
   /// At rest, per member and second: UDP payloads.
   double datagrams = 0;
   double bytes = 0;
-  /// Of each loss, in seconds: until the first verdict, and until every survivor knew.
-  std::vector<double> first;
-  std::vector<double> all;
-  std::size_t missed = 0;
+  LossTimes times;
   /// Lives that were declared failed though they ran, in all the time; suspicions while all ran.
   std::size_t false_failures = 0;
   std::size_t suspicions = 0;

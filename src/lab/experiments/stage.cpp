@@ -12,14 +12,16 @@ namespace rollcall::lab {
 
 using sim::HostId;
 
+HostId add_member(sim::World& world, core::Config config) {
+  config.name = sample::host_name(world.host_count());
+  return world.add_host(std::move(config));
+}
+
 Stage::Stage(const StageOptions& options)
-    : options_(options),
-      world_({.seed = options.seed, .link = options.link}),
+    : world_({.seed = options.seed, .link = options.link}),
       prng_(hash_combine(options.seed, options.members)) {
-  for (std::size_t i = 0; i < options_.members; ++i) {
-    core::Config config = options_.config;
-    config.name = sample::host_name(i);
-    const HostId host = world_.add_host(std::move(config));
+  for (std::size_t i = 0; i < options.members; ++i) {
+    const HostId host = add_member(world_, options.config);
     hosts_.emplace(world_.name(host), host);
   }
   world_.start_formed();
@@ -30,10 +32,7 @@ void Stage::rest(Duration around) {
 }
 
 std::vector<HostId> Stage::draw_hosts(std::size_t count) {
-  std::vector<HostId> running;
-  for (const HostId host : world_.hosts()) {
-    if (world_.is_running(host)) running.push_back(host);
-  }
+  std::vector<HostId> running = world_.running_hosts();
   ROLLCALL_CHECK(count <= running.size());
   prng_.shuffle(std::span(running));
   running.resize(count);
@@ -71,6 +70,33 @@ void EndWatch::on_event(const sim::Observation& observation) {
   if (!end.first) end.first = observation.time;
   end.last = observation.time;
   ++end.told;
+}
+
+void EndWatch::await(sim::World& world, const std::vector<LifeId>& lives, Duration limit,
+                     LossTimes& times) const {
+  const std::size_t survivors = world.running_hosts().size();
+  const auto is_known = [&](const LifeId& life) { return end(life).told >= survivors; };
+  static_cast<void>(
+      world.run_until([&] { return std::ranges::all_of(lives, is_known); }, limit, 50ms));
+  for (const LifeId& life : lives) {
+    if (!is_known(life)) {
+      ++times.missed;
+      continue;
+    }
+    times.first.push_back(to_seconds(*end(life).first - end(life).since));
+    times.all.push_back(to_seconds(end(life).last - end(life).since));
+  }
+}
+
+MistakeWatch::MistakeWatch(sim::World& world, Lives lives) {
+  world.observe([this, &world, lives](const sim::Observation& observation) {
+    const core::Publish& event = observation.event;
+    if (lives == Lives::running && !world.host_of(event.life.id)) return;
+    if (event.kind == core::EventKind::member_failed) failed_.insert(event.life.id);
+    if (event.kind == core::EventKind::member_suspect) {
+      suspected_.emplace(event.life.id, event.incarnation);
+    }
+  });
 }
 
 }  // namespace rollcall::lab
