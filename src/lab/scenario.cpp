@@ -14,65 +14,7 @@ constexpr Duration grace_min = 6s;
 }  // namespace
 
 std::string_view to_text(FaultKind kind) {
-  switch (kind) {
-    case FaultKind::crash:
-      return "crash";
-    case FaultKind::power_off:
-      return "power-off";
-    case FaultKind::restart:
-      return "restart";
-    case FaultKind::freeze:
-      return "freeze";
-    case FaultKind::thaw:
-      return "thaw";
-    case FaultKind::hold_input:
-      return "hold-input";
-    case FaultKind::release_input:
-      return "release-input";
-    case FaultKind::leave:
-      return "leave";
-    case FaultKind::join:
-      return "join";
-    case FaultKind::partition:
-      return "partition";
-    case FaultKind::heal:
-      return "heal";
-    case FaultKind::cut:
-      return "cut";
-    case FaultKind::mend:
-      return "mend";
-    case FaultKind::link:
-      return "link";
-    case FaultKind::host_loss:
-      return "host-loss";
-    case FaultKind::bandwidth:
-      return "bandwidth";
-    case FaultKind::drift:
-      return "drift";
-    case FaultKind::jump_clock:
-      return "jump-clock";
-    case FaultKind::step_clock:
-      return "step-clock";
-    case FaultKind::change:
-      return "switch";
-    case FaultKind::peace:
-      return "peace";
-  }
-  return {};
-}
-
-std::string_view to_text(Measure measure) {
-  switch (measure) {
-    case Measure::detection:
-      return "detection";
-    case Measure::accuracy:
-      return "accuracy";
-    case Measure::convergence:
-      return "convergence";
-    case Measure::traffic:
-      return "traffic";
-  }
-  return {};
+  return fault_words.at(static_cast<std::size_t>(kind));
 }
 
 sim::LinkOptions changed(sim::LinkOptions link, const LinkChange& change) {

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -96,6 +97,14 @@ enum class FaultKind : std::uint8_t {
   change,  // members change the cluster's settings
   peace    // every trouble ends, and everybody who is down or out comes back
 };
+/// In the order of FaultKind.
+inline constexpr auto fault_words = std::to_array<std::string_view>(
+    {"crash",         "power-off", "restart",   "freeze",    "thaw",  "hold-input",
+     "release-input", "leave",     "join",      "partition", "heal",  "cut",
+     "mend",          "link",      "host-loss", "bandwidth", "drift", "jump-clock",
+     "step-clock",    "switch",    "peace"});
+static_assert(fault_words.size() == static_cast<std::size_t>(FaultKind::peace) + 1);
+
 /// As in a scenario: "power-off".
 std::string_view to_text(FaultKind kind);
 
@@ -161,7 +170,6 @@ inline constexpr Duration peace_settle = 3s;
 // --- What to measure, and what must hold -------------------------------------------------------
 
 enum class Measure : std::uint8_t { detection, accuracy, convergence, traffic };
-std::string_view to_text(Measure measure);
 
 /// Bounds that a run must keep; what is not given is not asked for.
 struct Expectations {

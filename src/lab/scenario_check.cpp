@@ -30,8 +30,9 @@ bool brings_up(FaultKind kind) {
   return kind == FaultKind::restart || kind == FaultKind::join || kind == FaultKind::peace;
 }
 
-std::string members_text(std::size_t members) {
-  return members == 1 ? "n0" : "n0 to n" + std::to_string(members - 1);
+std::string no_such_member(std::size_t index, std::size_t members) {
+  return "found n" + std::to_string(index) + ", which does not exist; allowed: n0" +
+         (members == 1 ? "" : " to n" + std::to_string(members - 1));
 }
 
 // --- Whom --------------------------------------------------------------------------------------
@@ -50,10 +51,7 @@ class TargetCheck {
         problems_.push_back({scenario_.network_place, "network.zones", std::move(message)});
       };
       for (const IndexRange& range : zone.ranges) {
-        if (range.last >= members_) {
-          return object("found n" + std::to_string(range.last) +
-                        ", which does not exist; allowed: " + members_text(members_));
-        }
+        if (range.last >= members_) return object(no_such_member(range.last, members_));
         for (std::size_t i = range.first; i <= range.last; ++i) {
           if (!placed.insert(i).second) {
             return object("n" + std::to_string(i) + " is in two zones; allowed: one");
@@ -76,9 +74,7 @@ class TargetCheck {
  private:
   void check(const Fault& fault, const Targets& targets) {
     for (const IndexRange& range : targets.ranges) {
-      if (range.last < members_) continue;
-      object(fault, "found n" + std::to_string(range.last) +
-                        ", which does not exist; allowed: " + members_text(members_));
+      if (range.last >= members_) object(fault, no_such_member(range.last, members_));
     }
     if (targets.kind == Kind::random_count && targets.count > scenario_.cluster.members) {
       object(fault, "found " + std::to_string(targets.count) + " of " +

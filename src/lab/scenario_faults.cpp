@@ -19,15 +19,12 @@ using documents::MapReader;
 using documents::place_of;
 using documents::Problems;
 using documents::Read;
-using documents::read_choice;
-using documents::read_count;
 using documents::read_delay;
 using documents::read_duration;
 using documents::read_integer;
 using documents::read_share;
 using documents::texts_of;
 
-constexpr std::size_t kind_count = static_cast<std::size_t>(FaultKind::peace) + 1;
 constexpr Duration every_min = 1ms;
 
 constexpr std::array<std::string_view, 14> detail_keys = {
@@ -38,23 +35,6 @@ constexpr std::array<std::string_view, 11> network_key_list = {
     "delay",      "delay-shape",    "delay-mean", "loss",  "duplicate",    "reorder",
     "reorder-by", "timer-lateness", "lan",        "zones", "between-zones"};
 constexpr std::size_t link_key_count = 7;
-
-/// Every key that an entry of `faults` may have: the kinds, then the details.
-std::vector<std::string_view> fault_keys() {
-  std::vector<std::string_view> keys;
-  keys.reserve(kind_count + detail_keys.size());
-  for (std::size_t i = 0; i < kind_count; ++i) {
-    keys.push_back(to_text(FaultKind{static_cast<std::uint8_t>(i)}));
-  }
-  keys.insert(keys.end(), detail_keys.begin(), detail_keys.end());
-  return keys;
-}
-
-std::vector<std::string_view> kind_words() {
-  std::vector<std::string_view> words = fault_keys();
-  words.resize(kind_count);
-  return words;
-}
 
 bool is_one_of(FaultKind kind, std::initializer_list<FaultKind> kinds) {
   return std::ranges::find(kinds, kind) != kinds.end();
@@ -88,9 +68,8 @@ bool belongs(std::string_view key, FaultKind kind) {
 
 std::string kinds_with(std::string_view key) {
   std::vector<std::string_view> words;
-  for (std::size_t i = 0; i < kind_count; ++i) {
-    const FaultKind kind{static_cast<std::uint8_t>(i)};
-    if (belongs(key, kind)) words.push_back(to_text(kind));
+  for (std::size_t i = 0; i < fault_words.size(); ++i) {
+    if (belongs(key, static_cast<FaultKind>(i))) words.push_back(fault_words.at(i));
   }
   return list_text(words);
 }
@@ -116,17 +95,13 @@ class FaultReader {
  private:
   std::optional<FaultKind> read_kind() {
     std::vector<std::string_view> given;
-    for (const std::string_view word : kind_words()) {
+    for (const std::string_view word : fault_words) {
       if (map_.has(word)) given.push_back(word);
     }
-    if (given.size() == 1) {
-      const std::vector<std::string_view> words = kind_words();
-      const auto index = std::ranges::find(words, given.front()) - words.begin();
-      return FaultKind{static_cast<std::uint8_t>(index)};
-    }
+    if (given.size() == 1) return *choice_of<FaultKind>(fault_words)(given.front());
     map_.problem(given.empty() ? "" : given[1],
                  given.empty()
-                     ? "does not say what happens; allowed: one of " + list_text(kind_words())
+                     ? "does not say what happens; allowed: one of " + list_text(fault_words)
                      : "found " + list_text(given) + " in one entry; allowed: only one of them");
     return std::nullopt;
   }
@@ -141,12 +116,8 @@ class FaultReader {
   }
 
   void read_times() {
-    const auto moment = [](std::string_view text) {
-      return read_duration(text, 0s, scenario_time_max);
-    };
-    const auto span = [](std::string_view text) {
-      return read_duration(text, every_min, scenario_time_max);
-    };
+    const auto moment = duration_between(0s, scenario_time_max);
+    const auto span = duration_between(every_min, scenario_time_max);
     map_.read("at", fault_.at, moment);
     map_.read("for", fault_.lasts, span);
     map_.read("every", fault_.every, span);
@@ -173,15 +144,8 @@ class FaultReader {
   void read_details() {
     static constexpr std::array<std::string_view, 2> disks = {"kept", "lost"};
     static constexpr std::array<std::string_view, 2> addresses = {"same", "new"};
-    const auto one_of = [](const auto& words) {
-      return [&words](std::string_view text) { return read_choice(text, words); };
-    };
-    std::size_t disk = 0;
-    std::size_t address = 0;
-    map_.read("disk", disk, one_of(disks));
-    map_.read("address", address, one_of(addresses));
-    fault_.disk = disk == 0 ? sim::Disk::kept : sim::Disk::lost;
-    fault_.move = address == 0 ? Move::stay : Move::new_address;
+    map_.read("disk", fault_.disk, choice_of<sim::Disk>(disks));
+    map_.read("address", fault_.move, choice_of<Move>(addresses));
     if (fault_.kind == FaultKind::host_loss) read_loss();
     if (fault_.kind == FaultKind::bandwidth) read_bandwidth();
     if (fault_.kind == FaultKind::change) read_settings();
@@ -200,11 +164,9 @@ class FaultReader {
 
   void read_loss() {
     static constexpr std::array<std::string_view, 2> scopes = {"datagrams", "all"};
-    std::size_t scope = 1;
-    map_.read("scope", scope, [](std::string_view text) { return read_choice(text, scopes); });
+    map_.read("scope", fault_.loss.scope, choice_of<sim::LossScope>(scopes));
     map_.read("in", fault_.loss.in, read_share);
     map_.read("out", fault_.loss.out, read_share);
-    fault_.loss.scope = scope == 0 ? sim::LossScope::datagrams : sim::LossScope::all;
     if (!map_.has("in") && !map_.has("out")) {
       map_.problem(key_, "does not say what is lost; allowed: in, out or both, each a share");
     }
@@ -212,14 +174,10 @@ class FaultReader {
 
   void read_bandwidth() {
     constexpr std::size_t bytes_max = 1'000'000'000'000;
-    const auto bytes = [](std::string_view text) { return read_count(text, 1, bytes_max); };
-    std::size_t in = 0;
-    std::size_t out = 0;
-    map_.read("in", in, bytes);
-    map_.read("out", out, bytes);
+    const auto bytes = count_between(1, bytes_max);
+    map_.read("in", fault_.bandwidth.in_bytes_per_second, bytes);
+    map_.read("out", fault_.bandwidth.out_bytes_per_second, bytes);
     map_.read("queue", fault_.bandwidth.queue_bytes, bytes);
-    fault_.bandwidth.in_bytes_per_second = in;
-    fault_.bandwidth.out_bytes_per_second = out;
     if (!map_.has("in") && !map_.has("out")) {
       map_.problem(key_, "does not say how much; allowed: in, out or both, bytes per second");
     }
@@ -333,17 +291,12 @@ LinkChange read_link(const MapReader& map) {
     link.delay_min = delay->first;
     link.delay_max = delay->second;
   }
-  std::optional<std::size_t> shape;
-  map.read("delay-shape", shape,
-           [](std::string_view text) { return read_choice(text, shape_words); });
-  if (shape) link.shape = sim::DelayShape{static_cast<std::uint8_t>(*shape)};
-  map.read("delay-mean", link.delay_mean,
-           [](std::string_view text) { return read_duration(text, 0s, 1min); });
+  map.read("delay-shape", link.shape, choice_of<sim::DelayShape>(shape_words));
+  map.read("delay-mean", link.delay_mean, duration_between(0s, 1min));
   map.read("loss", link.loss, read_share);
   map.read("duplicate", link.duplicate, read_share);
   map.read("reorder", link.reorder, read_share);
-  map.read("reorder-by", link.reorder_by,
-           [](std::string_view text) { return read_duration(text, 0s, reorder_max); });
+  map.read("reorder-by", link.reorder_by, duration_between(0s, reorder_max));
   return link;
 }
 
@@ -354,7 +307,8 @@ std::vector<Fault> read_faults(const YAML::Node& list, Problems& problems) {
         {place_of(list.Mark()), "faults", "allowed: a list, each entry as in '- crash: n3'"});
     return faults;
   }
-  const std::vector<std::string_view> keys = fault_keys();
+  std::vector<std::string_view> keys(fault_words.begin(), fault_words.end());
+  keys.insert(keys.end(), detail_keys.begin(), detail_keys.end());
   for (std::size_t i = 0; i < list.size(); ++i) {
     const MapReader map(list[i], "faults[" + std::to_string(i) + "]", keys, problems);
     if (!list[i].IsMap()) continue;

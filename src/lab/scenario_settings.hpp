@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <span>
+#include <string>
 #include <string_view>
 #include <variant>
 #include <vector>
@@ -43,6 +44,31 @@ struct Bound {
       at;
 };
 std::span<const Bound> bounds();
+
+// --- Readers of values, for MapReader::read() ---------------------------------------------------
+
+inline auto duration_between(Duration low, Duration high) {
+  return [low, high](std::string_view text) { return documents::read_duration(text, low, high); };
+}
+
+inline auto count_between(std::size_t low, std::size_t high) {
+  return [low, high](std::string_view text) { return documents::read_count(text, low, high); };
+}
+
+/// The words are in the order of the enumeration, and outlive the reader.
+template <class Enum>
+auto choice_of(std::span<const std::string_view> words) {
+  return [words](std::string_view text) -> documents::Read<Enum> {
+    const auto index = documents::read_choice(text, words);
+    if (!index) return std::unexpected(index.error());
+    return static_cast<Enum>(*index);
+  };
+}
+
+template <class Enum>
+std::string word_of(std::span<const std::string_view> words, Enum value) {
+  return std::string(words[static_cast<std::size_t>(value)]);
+}
 
 inline constexpr std::array<std::string_view, 2> hosts_words = {"real", "numbered"};
 inline constexpr std::array<std::string_view, 3> start_words = {"joined", "cold", "formed"};

@@ -5,6 +5,8 @@
 #include <cmath>
 #include <optional>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::lab {
 namespace {
 
@@ -104,11 +106,7 @@ std::string to_text(const Targets& targets) {
       break;
   }
   if (targets.ranges.size() == 1) return index_range_text(targets.ranges.front());
-  std::string text;
-  for (const IndexRange& range : targets.ranges) {
-    text += (text.empty() ? "" : ", ") + index_range_text(range);
-  }
-  return "[" + text + "]";
+  return "[" + joined(targets.ranges, ", ", index_range_text) + "]";
 }
 
 Read<Path> read_path(std::string_view text) {

@@ -1,7 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <string>
+#include <vector>
 
+#include "base/letters.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "lab/scenario_settings.hpp"
 #include "lab/scenario_switch.hpp"
@@ -16,15 +19,14 @@ using documents::number_text;
 
 /// A text of one line in double quotes, as YAML and JSON both read it.
 std::string in_quotes(std::string_view text) {
-  static constexpr std::string_view digits = "0123456789abcdef";
   std::string out = "\"";
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
     if (c == '"' || c == '\\') out += '\\';
     if (byte < 0x20) {
       out += "\\x";
-      out += digits[byte >> 4U];
-      out += digits[byte & 0xFU];
+      out += hex_digits[byte >> 4U];
+      out += hex_digits[byte & 0xFU];
     } else {
       out += c;
     }
@@ -101,12 +103,8 @@ std::string cluster_text(const ClusterPlan& cluster) {
   Section section("cluster:\n");
   section.add("members", value_text(cluster.members));
   if (cluster.config.profile == core::Profile::swim) section.add("profile", "swim");
-  if (cluster.hosts != usual.hosts) {
-    section.add("hosts", std::string(hosts_words.at(static_cast<std::size_t>(cluster.hosts))));
-  }
-  if (cluster.start != usual.start) {
-    section.add("start", std::string(start_words.at(static_cast<std::size_t>(cluster.start))));
-  }
+  if (cluster.hosts != usual.hosts) section.add("hosts", word_of(hosts_words, cluster.hosts));
+  if (cluster.start != usual.start) section.add("start", word_of(start_words, cluster.start));
   section.add_unless(usual.start_gap, "start-gap", cluster.start_gap);
   section.add_unless(usual.seeds, "seeds", cluster.seeds);
   section.add_section(detector_section(cluster.config));
@@ -115,26 +113,22 @@ std::string cluster_text(const ClusterPlan& cluster) {
 
 /// A link as a map on one line, of what it changes.
 std::string link_text(const LinkChange& link) {
-  std::string text;
-  const auto add = [&](std::string_view key, const std::string& value) {
-    text += (text.empty() ? "" : ", ") + std::string(key) + ": " + value;
+  std::vector<std::string> parts;
+  const auto add = [&](const char* key, const std::string& value) {
+    parts.push_back(key + (": " + value));
   };
   if (link.delay_min && link.delay_max) add("delay", delay_text(*link.delay_min, *link.delay_max));
-  if (link.shape) {
-    add("delay-shape", std::string(shape_words.at(static_cast<std::size_t>(*link.shape))));
-  }
+  if (link.shape) add("delay-shape", word_of(shape_words, *link.shape));
   if (link.delay_mean) add("delay-mean", duration_text(*link.delay_mean));
   if (link.loss) add("loss", number_text(*link.loss));
   if (link.duplicate) add("duplicate", number_text(*link.duplicate));
   if (link.reorder) add("reorder", number_text(*link.reorder));
   if (link.reorder_by) add("reorder-by", duration_text(*link.reorder_by));
-  return "{" + text + "}";
+  return "{" + joined(parts) + "}";
 }
 
 std::string groups_text(const std::vector<Targets>& groups) {
-  std::string text;
-  for (const Targets& group : groups) text += (text.empty() ? "" : ", ") + to_text(group);
-  return "[" + text + "]";
+  return "[" + joined(groups, ", ", [](const Targets& group) { return to_text(group); }) + "]";
 }
 
 std::string network_text(const Scenario& scenario) {
@@ -144,9 +138,7 @@ std::string network_text(const Scenario& scenario) {
   if (link.delay_min != usual.delay_min || link.delay_max != usual.delay_max) {
     section.add("delay", delay_text(link.delay_min, link.delay_max));
   }
-  if (link.shape != usual.shape) {
-    section.add("delay-shape", std::string(shape_words.at(static_cast<std::size_t>(link.shape))));
-  }
+  if (link.shape != usual.shape) section.add("delay-shape", word_of(shape_words, link.shape));
   const Duration middle = link.delay_min + (link.delay_max - link.delay_min) / 2;
   section.add_unless(middle, "delay-mean", link.delay_mean);
   section.add_unless(usual.loss, "loss", link.loss);
@@ -228,11 +220,8 @@ std::string to_yaml(const Scenario& scenario) {
   if (!scenario.faults.empty()) text += "faults:\n";
   for (const Fault& fault : scenario.faults) text += fault_text(fault);
   if (scenario.measure != usual_scenario().measure) {
-    std::string words;
-    for (const Measure measure : scenario.measure) {
-      words += (words.empty() ? "" : ", ") + std::string(to_text(measure));
-    }
-    text += "measure: [" + words + "]\n";
+    const auto word = [](Measure measure) { return word_of(measure_words, measure); };
+    text += "measure: [" + joined(scenario.measure, ", ", word) + "]\n";
   }
   if (scenario.checks == Checks::off) text += "checks: off\n";
   return text + expectations_text(scenario.expect);

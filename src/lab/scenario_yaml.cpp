@@ -24,9 +24,6 @@ using documents::Problem;
 using documents::Problems;
 using documents::Read;
 using documents::read_amount;
-using documents::read_choice;
-using documents::read_count;
-using documents::read_duration;
 using documents::texts_of;
 
 constexpr std::array<std::string_view, 9> scenario_keys = {
@@ -34,15 +31,6 @@ constexpr std::array<std::string_view, 9> scenario_keys = {
 constexpr std::array<std::string_view, 7> cluster_keys = {"members",   "hosts", "profile", "start",
                                                           "start-gap", "seeds", "detector"};
 
-auto duration_up_to(Duration high) {
-  return [high](std::string_view text) { return read_duration(text, 0s, high); };
-}
-auto count_between(std::size_t low, std::size_t high) {
-  return [low, high](std::string_view text) { return read_count(text, low, high); };
-}
-auto one_of(std::span<const std::string_view> words) {
-  return [words](std::string_view text) { return read_choice(text, words); };
-}
 Read<bool> read_on(std::string_view text) {
   if (const auto is_on = parse_switch(std::string(text), "on", "off")) return *is_on;
   return std::unexpected("found '" + shown(text) + "'; allowed: on or off");
@@ -62,7 +50,7 @@ void read_detector(const MapReader& map, core::Config& config) {
   // Wider than any range: core::validate() knows each one's own.
   constexpr Duration duration_max = 24h * 365;
   for (const OwnSetting& setting : own_settings()) {
-    map.read(setting.key, config.*setting.at, duration_up_to(duration_max));
+    map.read(setting.key, config.*setting.at, duration_between(0s, duration_max));
   }
   // As an agent does: half of a short interval, where nothing is said of the time-out.
   if (!map.has("probe-timeout")) {
@@ -80,21 +68,15 @@ void read_cluster(const YAML::Node& node, Scenario& scenario, Problems& problems
   const MapReader map(node, "cluster", cluster_keys, problems);
   ClusterPlan& cluster = scenario.cluster;
   map.read("members", cluster.members, count_between(1, members_max));
-  map.read("start-gap", cluster.start_gap, duration_up_to(1h));
+  map.read("start-gap", cluster.start_gap, duration_between(0s, 1h));
   map.read("seeds", cluster.seeds, count_between(0, members_max));
-  auto hosts = static_cast<std::size_t>(cluster.hosts);
-  map.read("hosts", hosts, one_of(hosts_words));
-  cluster.hosts = sim::Hosts{static_cast<std::uint8_t>(hosts)};
-  std::size_t start = 0;
-  std::size_t profile = 0;
-  map.read("start", start, one_of(start_words));
-  map.read("profile", profile, one_of(profile_words));
-  cluster.start = Start{static_cast<std::uint8_t>(start)};
+  map.read("hosts", cluster.hosts, choice_of<sim::Hosts>(hosts_words));
+  map.read("start", cluster.start, choice_of<Start>(start_words));
+  map.read("profile", cluster.config.profile, choice_of<core::Profile>(profile_words));
   if (cluster.start == Start::formed && map.has("start-gap")) {
     map.problem("start-gap",
                 "all members are present from the start; allowed only with start: joined or cold");
   }
-  cluster.config.profile = profile == 0 ? core::Profile::rollcall : core::Profile::swim;
   const std::vector<std::string_view> keys = detector_keys();
   if (const YAML::Node* const detector = map.find("detector")) {
     read_detector(MapReader(*detector, "cluster.detector", keys, problems), cluster.config);
@@ -121,7 +103,7 @@ void read_zones(const MapReader& map, const YAML::Node& node, Scenario& scenario
 void read_network(const YAML::Node& node, Scenario& scenario, Problems& problems) {
   const MapReader map(node, "network", network_keys(), problems);
   scenario.network = changed(scenario.network, read_link(map));
-  map.read("timer-lateness", scenario.timer_lateness, duration_up_to(1s));
+  map.read("timer-lateness", scenario.timer_lateness, duration_between(0s, 1s));
   map.read("lan", scenario.cluster.config.broadcast, read_on);
   if (const auto* const zones = map.find("zones")) read_zones(map, *zones, scenario);
   if (const auto* const between = map.find("between-zones")) {
@@ -136,18 +118,17 @@ void read_network(const YAML::Node& node, Scenario& scenario, Problems& problems
 void read_measure(const MapReader& top, const YAML::Node& node, Scenario& scenario) {
   scenario.measure.clear();
   for (const std::string& text : texts_of(node, top, "measure")) {
-    const auto index = read_choice(text, measure_words);
-    if (index) {
-      scenario.measure.push_back(Measure{static_cast<std::uint8_t>(*index)});
+    if (const auto measure = choice_of<Measure>(measure_words)(text)) {
+      scenario.measure.push_back(*measure);
     } else {
-      top.problem_at(node, "measure", index.error());
+      top.problem_at(node, "measure", measure.error());
     }
   }
 }
 
 void read_bound(const MapReader& map, const Bound& bound, Expectations& expect) {
   if (const auto* const time = std::get_if<std::optional<Duration> Expectations::*>(&bound.at)) {
-    map.read(bound.key, expect.**time, duration_up_to(scenario_time_max));
+    map.read(bound.key, expect.**time, duration_between(0s, scenario_time_max));
   } else if (const auto* const count =
                  std::get_if<std::optional<std::size_t> Expectations::*>(&bound.at)) {
     map.read(bound.key, expect.**count, count_between(0, 1'000'000'000));
@@ -170,8 +151,7 @@ void read_top(const YAML::Node& root, Scenario& scenario, Problems& problems) {
   const MapReader top(root, "", scenario_keys, problems);
   top.read("name", scenario.name, read_text);
   top.read("summary", scenario.summary, read_text);
-  top.read("duration", scenario.duration,
-           [](std::string_view text) { return read_duration(text, 1ms, scenario_time_max); });
+  top.read("duration", scenario.duration, duration_between(1ms, scenario_time_max));
   scenario.network_place = top.place_of_key("network");
   scenario.duration_place = top.place_of_key("duration");
   scenario.expect_place = top.place_of_key("expect");
