@@ -9,6 +9,7 @@
 namespace rollcall::lab {
 namespace {
 
+using sim::Ability;
 using sim::HostId;
 
 constexpr std::uint16_t member_port = 7420;
@@ -48,7 +49,7 @@ FaultDriver::FaultDriver(const Scenario& scenario, std::uint64_t seed, sim::Clus
       prng_(hash_combine(seed, 0xfa17)) {}
 
 bool FaultDriver::is_able(HostId host) const {
-  return world_.is_running(host) && !frozen_.contains(host) && !deaf_.contains(host);
+  return world_.has_ability(host, Ability::running);
 }
 
 void FaultDriver::perform(const Step& step) {
@@ -91,7 +92,8 @@ void FaultDriver::end(const Fault& fault, const Hosts& hosts) {
     case FaultKind::link:
       return world_.set_link(scenario_.network);
     case FaultKind::peace:
-      return rejoin_all();
+      for (const HostId host : world_.hosts()) join(host);
+      return;
     default:
       for (const HostId host : hosts) end_at(fault, host);
   }
@@ -170,7 +172,7 @@ FaultDriver::Hosts FaultDriver::resolve(const Fault& fault, const Targets& targe
   const std::size_t members = scenario_.cluster.members;
   switch (targets.kind) {
     case Targets::Kind::named:
-      return named(targets);
+      return hosts_named(targets, world_);
     case Targets::Kind::all:
       return world_.hosts();
     case Targets::Kind::in_turn:
@@ -185,10 +187,10 @@ FaultDriver::Hosts FaultDriver::resolve(const Fault& fault, const Targets& targe
   return {};
 }
 
-FaultDriver::Hosts FaultDriver::named(const Targets& targets) const {
-  Hosts hosts;
+std::vector<HostId> hosts_named(const Targets& targets, const sim::World& world) {
+  std::vector<HostId> hosts;
   for (const IndexRange& range : targets.ranges) {
-    for (std::size_t i = range.first; i <= range.last && i < world_.host_count(); ++i) {
+    for (std::size_t i = range.first; i <= range.last && i < world.host_count(); ++i) {
       hosts.push_back(HostId{static_cast<std::uint32_t>(i)});
     }
   }
@@ -208,9 +210,9 @@ bool FaultDriver::suits(FaultKind kind, HostId host) const {
   const bool is_running = world_.is_running(host);
   switch (kind) {
     case FaultKind::thaw:
-      return frozen_.contains(host);
+      return world_.has_ability(host, Ability::frozen);
     case FaultKind::release_input:
-      return deaf_.contains(host);
+      return world_.has_ability(host, Ability::deaf);
     case FaultKind::join:
       return !is_running || world_.node(host).phase() == core::Phase::left;
     case FaultKind::partition:
@@ -247,32 +249,24 @@ void FaultDriver::start(HostId host, std::vector<HostPort> seeds) {
   traffic_.on_start(host);
 }
 
-void FaultDriver::forget_trouble(HostId host) {
-  frozen_.erase(host);
-  deaf_.erase(host);
-}
-
 void FaultDriver::crash(HostId host) {
   if (!world_.is_running(host)) return;
   deaths_.on_death(host, DeathKind::crash);
   traffic_.on_end(host);
-  forget_trouble(host);
   world_.crash(host);
 }
 
 void FaultDriver::power_off(HostId host) {
-  if (is_off(host)) return;
+  if (!world_.is_powered(host)) return;
   if (world_.is_running(host)) {
     deaths_.on_death(host, DeathKind::silence);
     traffic_.on_end(host);
   }
-  forget_trouble(host);
   world_.power_off(host);
-  off_.insert(host);
 }
 
 void FaultDriver::bring_back(const Fault& fault, HostId host) {
-  if (off_.erase(host) > 0) world_.power_on(host);
+  if (!world_.is_powered(host)) world_.power_on(host);
   if (world_.is_running(host)) return;
   const bool moves = fault.move == Move::new_address;
   world_.restart(host, fault.disk, seeds(), moves ? std::optional(new_address()) : std::nullopt);
@@ -283,23 +277,20 @@ void FaultDriver::freeze(HostId host) {
   if (!world_.is_running(host)) return;
   deaths_.on_excused(host);
   world_.freeze(host);
-  deaf_.erase(host);
-  frozen_.insert(host);
 }
 
 void FaultDriver::thaw(HostId host) {
-  if (frozen_.erase(host) > 0) world_.thaw(host);
+  if (world_.has_ability(host, Ability::frozen)) world_.thaw(host);
 }
 
 void FaultDriver::hold_input(HostId host) {
   if (!is_able(host)) return;
   deaths_.on_excused(host);
   world_.hold_input(host);
-  deaf_.insert(host);
 }
 
 void FaultDriver::release_input(HostId host) {
-  if (deaf_.erase(host) > 0) world_.release_input(host);
+  if (world_.has_ability(host, Ability::deaf)) world_.release_input(host);
 }
 
 void FaultDriver::leave(HostId host) {
@@ -313,7 +304,7 @@ void FaultDriver::excuse_if_unsound(HostId host) {
 }
 
 void FaultDriver::join(HostId host) {
-  if (is_off(host)) return;
+  if (!world_.is_powered(host)) return;
   if (!world_.is_running(host)) return start(host, seeds());
   world_.command(host, core::JoinCommand{.seeds = seeds(), .keep_trying = true});
 }
@@ -328,19 +319,11 @@ void FaultDriver::divide(const Fault& fault) {
 }
 
 void FaultDriver::for_each_path(const Fault& fault, void (sim::World::*act)(HostId, HostId)) {
-  const auto side = [&](const Targets& targets) {
-    return targets.kind == Targets::Kind::all ? world_.hosts() : named(targets);
-  };
-  const bool cuts = act == &sim::World::cut;
-  const auto once = [&](HostId from, HostId to) {
-    if (from == to) return;
-    cuts ? static_cast<void>(cuts_.emplace(from, to)) : static_cast<void>(cuts_.erase({from, to}));
-    (world_.*act)(from, to);
-  };
-  for (const HostId from : side(fault.targets)) {
-    for (const HostId to : side(fault.to)) {
-      once(from, to);
-      if (fault.ways == Ways::both) once(to, from);
+  for (const HostId from : resolve(fault, fault.targets, 0)) {
+    for (const HostId to : resolve(fault, fault.to, 0)) {
+      if (from == to) continue;
+      (world_.*act)(from, to);
+      if (fault.ways == Ways::both) (world_.*act)(to, from);
     }
   }
 }
@@ -350,8 +333,7 @@ void FaultDriver::for_each_path(const Fault& fault, void (sim::World::*act)(Host
 void FaultDriver::make_peace() {
   world_.heal();
   world_.set_link(scenario_.network);
-  for (const auto& [from, to] : cuts_) world_.mend(from, to);
-  cuts_.clear();
+  world_.mend_all();
   for (const HostId host : world_.hosts()) {
     world_.set_loss(host, {});
     world_.set_bandwidth(host, {});
@@ -360,10 +342,6 @@ void FaultDriver::make_peace() {
     thaw(host);
     release_input(host);
   }
-}
-
-void FaultDriver::rejoin_all() {
-  for (const HostId host : world_.hosts()) join(host);
 }
 
 }  // namespace rollcall::lab

@@ -27,6 +27,9 @@ struct Step {
 /// Everything the scenario's faults mean, in the order of time.
 std::vector<Step> timeline(const Scenario& scenario);
 
+/// Those of the ranges that exist by now.
+std::vector<sim::HostId> hosts_named(const Targets& targets, const sim::World& world);
+
 /// Brings the faults over a cluster, and ends them.
 ///
 /// A fault that makes no sense when its time comes (thawing who is not frozen, crashing who is
@@ -51,7 +54,6 @@ class FaultDriver {
   void end_at(const Fault& fault, sim::HostId host);
 
   [[nodiscard]] Hosts resolve(const Fault& fault, const Targets& targets, std::size_t occurrence);
-  [[nodiscard]] Hosts named(const Targets& targets) const;
   [[nodiscard]] Hosts drawn(const Fault& fault, std::size_t count);
   [[nodiscard]] Hosts fresh(std::size_t count);
   [[nodiscard]] bool suits(FaultKind kind, sim::HostId host) const;
@@ -65,17 +67,14 @@ class FaultDriver {
   void release_input(sim::HostId host);
   void leave(sim::HostId host);
   void join(sim::HostId host);
-  void forget_trouble(sim::HostId host);
   void excuse_if_unsound(sim::HostId host);
 
   void divide(const Fault& fault);
   void for_each_path(const Fault& fault, void (sim::World::*act)(sim::HostId, sim::HostId));
   void make_peace();
-  void rejoin_all();
 
   [[nodiscard]] std::vector<HostPort> seeds() const;
   [[nodiscard]] Address new_address();
-  [[nodiscard]] bool is_off(sim::HostId host) const { return off_.contains(host); }
 
   const Scenario& scenario_;
   sim::Cluster& cluster_;
@@ -84,10 +83,6 @@ class FaultDriver {
   TrafficMeter& traffic_;
   Prng prng_;
   std::map<std::pair<std::size_t, std::size_t>, Hosts> chosen_;
-  std::set<sim::HostId> off_;
-  std::set<sim::HostId> frozen_;
-  std::set<sim::HostId> deaf_;
-  std::set<std::pair<sim::HostId, sim::HostId>> cuts_;
   std::uint32_t moves_ = 0;
 };
 

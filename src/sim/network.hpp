@@ -112,6 +112,7 @@ class Network {
   /// Nothing gets from one to the other; the way back is not touched.
   void cut(HostId from, HostId to) { cuts_.emplace(from, to); }
   void mend(HostId from, HostId to) { cuts_.erase({from, to}); }
+  [[nodiscard]] const std::set<std::pair<HostId, HostId>>& cuts() const { return cuts_; }
 
   // --- One packet ----------------------------------------------------------------------------
   [[nodiscard]] bool is_open(HostId from, HostId to) const {

@@ -139,6 +139,7 @@ class World {
   void heal();
   void cut(HostId from, HostId to);
   void mend(HostId from, HostId to);
+  void mend_all();
   void set_link(const LinkOptions& link);
   void set_loss(HostId host, const HostLoss& loss);
   /// A firewall answers the datagrams for the host with "port unreachable".
@@ -165,6 +166,11 @@ class World {
   [[nodiscard]] std::vector<HostId> hosts() const;
   [[nodiscard]] std::vector<HostId> running_hosts() const;
   [[nodiscard]] bool is_running(HostId host) const { return process_at(host) != nullptr; }
+  /// False if no process runs.
+  [[nodiscard]] bool has_ability(HostId host, Ability ability) const {
+    return is_running(host) && process_at(host)->ability == ability;
+  }
+  [[nodiscard]] const auto& cuts() const { return fabric_.network().cuts(); }
   /// Without power nobody answers for a process that has ended.
   [[nodiscard]] bool is_powered(HostId host) const { return fabric_.is_powered(host); }
   /// The number of the host's running process, or of its last one; 0 before the first.

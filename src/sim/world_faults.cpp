@@ -116,6 +116,10 @@ void World::mend(HostId from, HostId to) {
   healed_at_ = now();
 }
 
+void World::mend_all() {
+  while (!cuts().empty()) mend(cuts().begin()->first, cuts().begin()->second);
+}
+
 void World::set_link(const LinkOptions& link) {
   note("every link changes: loss " + std::to_string(link.loss));
   fabric_.network().set_link(link);

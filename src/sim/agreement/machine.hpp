@@ -48,7 +48,6 @@ struct WholeProcess {
   std::map<std::string, Instant> accused = {};
   std::optional<member::Persist> writing = {};
   std::map<member::CommandId, std::function<void(const member::Outcome&)>> commands = {};
-  bool is_paused = false;
   bool is_leaving = false;
 };
 

@@ -247,7 +247,7 @@ void WholeCluster::start_log(std::size_t member) {
       log_setup(member));
   if (!own.process->log) return;
   own.process->log->start();
-  if (own.process->is_paused) own.process->log->pause();
+  if (is_paused(member)) own.process->log->pause();
 }
 
 void WholeCluster::end_log(std::size_t member) {

@@ -92,7 +92,7 @@ class WholeCluster final : private Machines {
     return machine(member).process.has_value();
   }
   [[nodiscard]] bool is_paused(std::size_t member) const {
-    return is_running(member) && machine(member).process->is_paused;
+    return world_.has_ability(host(member), Ability::frozen);
   }
   [[nodiscard]] Run run(std::size_t member) const { return {member, machine(member).log_starts}; }
   /// Of a member that runs.
@@ -201,7 +201,6 @@ class WholeCluster final : private Machines {
   std::uint64_t commands_ = 0;
 
   Duration disk_delay_max_;
-  std::set<std::pair<std::size_t, std::size_t>> cuts_;
   std::set<std::size_t> blocked_;
   std::set<std::size_t> rejecting_;
   bool is_degraded_ = false;

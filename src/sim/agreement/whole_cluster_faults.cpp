@@ -74,14 +74,13 @@ void WholeCluster::finish_leaving(std::size_t member, Instant until) {
 }
 
 void WholeCluster::pause(std::size_t member) {
-  if (!is_running(member) || std::exchange(machines_[member].process->is_paused, true)) return;
+  if (!is_running(member) || is_paused(member)) return;
   world_.freeze(host(member));
   if (log(member) != nullptr) log(member)->pause();
 }
 
 void WholeCluster::resume(std::size_t member) {
   if (!is_paused(member)) return;
-  machines_[member].process->is_paused = false;
   world_.thaw(host(member));
   if (log(member) != nullptr) log(member)->resume();
 }
@@ -96,7 +95,8 @@ void WholeCluster::accuse(std::size_t observer, std::size_t subject, Instant unt
 // --- The network -------------------------------------------------------------------------------
 
 void WholeCluster::cut(std::size_t from, std::size_t to) {
-  if (from != to && cuts_.emplace(from, to).second) world_.cut(host(from), host(to));
+  if (from == to || world_.cuts().contains({host(from), host(to)})) return;
+  world_.cut(host(from), host(to));
 }
 
 void WholeCluster::partition(const std::set<std::size_t>& side) {
@@ -118,7 +118,7 @@ void WholeCluster::reject_udp(std::size_t member) {
 }
 
 void WholeCluster::mend_network() {
-  for (const auto& [from, to] : std::exchange(cuts_, {})) world_.mend(host(from), host(to));
+  world_.mend_all();
   for (const std::size_t member : std::exchange(blocked_, {})) world_.set_loss(host(member), {});
   for (const std::size_t member : std::exchange(rejecting_, {})) {
     world_.set_rejecting(host(member), false);
@@ -148,11 +148,11 @@ void WholeCluster::heal() {
 // --- What the world knows ----------------------------------------------------------------------
 
 bool WholeCluster::are_all_reachable() const {
-  const auto is_troubled = [](const Machine& one) {
-    return one.process && (one.process->is_paused || !one.process->accused.empty());
-  };
-  return cuts_.empty() && blocked_.empty() && !is_degraded_ &&
-         std::ranges::none_of(machines_, is_troubled);
+  for (std::size_t member = 0; member < size(); ++member) {
+    if (is_paused(member)) return false;
+    if (is_running(member) && !machine(member).process->accused.empty()) return false;
+  }
+  return world_.cuts().empty() && blocked_.empty() && !is_degraded_;
 }
 
 bool WholeCluster::is_sound() const {
