@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
-#include <cstdio>
 #include <optional>
 #include <ranges>
 #include <vector>
@@ -35,9 +34,7 @@ struct Box {
 };
 
 std::string svg_number(double value) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.1f", value);
-  return text.data();
+  return printed("%.1f", value);
 }
 
 struct Range {
@@ -119,9 +116,9 @@ class PlotDrawing {
     return x_.has_place(point.x) && y_.has_place(point.median);
   }
 
-  void line(double x0, double y0, double x1, double y1, const char* style) {
-    out_ += "<line class=\"" + std::string(style) + "\" x1=\"" + svg_number(x0) + "\" y1=\"" +
-            svg_number(y0) + "\" x2=\"" + svg_number(x1) + "\" y2=\"" + svg_number(y1) + "\"/>\n";
+  void line(double x0, double y0, double x1, double y1, const std::string& style) {
+    out_ += "<line class=\"" + style + "\" x1=\"" + svg_number(x0) + "\" y1=\"" + svg_number(y0) +
+            "\" x2=\"" + svg_number(x1) + "\" y2=\"" + svg_number(y1) + "\"/>\n";
   }
   void text(double x, double y, const std::string& style, const std::string& words) {
     out_ += "<text class=\"" + style + "\" x=\"" + svg_number(x) + "\" y=\"" + svg_number(y) +
@@ -214,11 +211,8 @@ class PlotDrawing {
     return box_.y0;
   }
   void draw_name(const Name& name) {
-    const std::string& colour = classes_[name.series];
     const double x = box_.x1 + 12;
-    out_ += "<line class=\"line " + colour + "\" x1=\"" + svg_number(x) + "\" y1=\"" +
-            svg_number(name.y) + "\" x2=\"" + svg_number(x + 18) + "\" y2=\"" + svg_number(name.y) +
-            "\"/>\n";
+    line(x, name.y, x + 18, name.y, "line " + classes_[name.series]);
     const Series& series = plot_.series[name.series];
     const bool is_nowhere = std::ranges::none_of(
         series.points, [this](const Point& point) { return has_place(point); });

@@ -8,15 +8,19 @@
 
 namespace rollcall::charts {
 
+std::string printed(const char* format, double value) {
+  std::array<char, 32> text{};
+  std::snprintf(text.data(), text.size(), format, value);
+  return text.data();
+}
+
 std::string figure_text(double value) {
   if (value == 0) return "0";
-  std::array<char, 32> text{};
   const double size = std::abs(value);
   const bool is_whole = std::round(value) == value && size < 1e7;
   const char* format = is_whole ? "%.0f" : "%.3g";
   if (!is_whole && size >= 999.5 && size < 1e7) format = "%.0f";
-  std::snprintf(text.data(), text.size(), format, value);
-  return text.data();
+  return printed(format, value);
 }
 
 std::string tick_text(double value) {

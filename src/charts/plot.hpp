@@ -19,7 +19,6 @@ struct Point {
 enum class Scale : std::uint8_t { linear, logarithmic };
 enum class Mark : std::uint8_t {
   line,      // points joined, with their bands
-  steps,     // each value holds until the next
   reference  // a published figure: dashed, no band
 };
 
@@ -44,6 +43,9 @@ struct Plot {
   Axis y;
   std::vector<Series> series;
 };
+
+/// As printf writes the one number; the format is the program's own.
+std::string printed(const char* format, double value);
 
 /// About three significant digits: "0.00124", "12.7", "1830".
 std::string figure_text(double value);

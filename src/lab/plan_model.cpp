@@ -38,14 +38,6 @@ double decades(std::size_t members) {
   return std::ceil(std::log10(number(members) + 1));
 }
 
-Times scaled_times(Duration interval, double median, double p99) {
-  return {scaled(interval, median), scaled(interval, p99)};
-}
-
-Times operator+(const Times& times, Duration more) {
-  return {times.median + more, times.p99 + more};
-}
-
 }  // namespace
 
 std::size_t helpers_of(const PlanQuestion& question) {
@@ -243,12 +235,14 @@ Duration SwimModel::spread(double share) const {
 }
 
 Times SwimModel::silent_loss() const {
+  const core::Config& config = question_.config;
   const auto at = [&](double share) {
-    return formulas::swim_detection(question_.members, question_.config.swim.suspicion_multiplier,
-                                    question_.config.swim.confirmations, share);
+    const double intervals = formulas::swim_detection(
+        question_.members, config.swim.suspicion_multiplier, config.swim.confirmations, share);
+    return scaled(config.probe_interval, intervals) +
+           formulas::timed_spread(question_.members, gossip());
   };
-  return scaled_times(question_.config.probe_interval, at(0.5), at(0.99)) +
-         formulas::timed_spread(question_.members, gossip());
+  return {at(0.5), at(0.99)};
 }
 
 /// A tick sends all that waits at once: what counts is how much of the time anything does.

@@ -3,9 +3,10 @@
 #include "lab/report.hpp"
 
 #include <cerrno>
-#include <cstdio>
 #include <fstream>
 #include <system_error>
+
+#include "charts/plot.hpp"
 
 namespace rollcall::lab {
 namespace {
@@ -21,10 +22,7 @@ std::string field(const std::string& text) {
 }
 
 std::string exact(double value) {
-  std::string text(32, '\0');
-  const int length = std::snprintf(text.data(), text.size(), "%.9g", value);
-  text.resize(static_cast<std::size_t>(length));
-  return text;
+  return charts::printed("%.9g", value);
 }
 
 std::string anchor_fields(const Row& row) {

@@ -3,6 +3,7 @@
 /// The page of a report: one HTML file with its style and pictures inside.
 #include <string>
 
+#include "base/phrases.hpp"
 #include "charts/drawing.hpp"
 #include "charts/page.hpp"
 #include "lab/report.hpp"
@@ -18,11 +19,8 @@ using charts::tile;
 namespace {
 
 std::string sizes_text(const std::vector<std::size_t>& members) {
-  std::string text;
-  for (const std::size_t count : members) {
-    text += (text.empty() ? "" : " · ") + tick_text(static_cast<double>(count));
-  }
-  return text;
+  return joined(members, " · ",
+                [](std::size_t count) { return tick_text(static_cast<double>(count)); });
 }
 
 std::string tiles(const Findings& findings, const RunRecord& run) {

@@ -56,7 +56,9 @@ class Run {
   RunResult go() {
     if (!begin()) return finish();
     follow_timeline();
-    if (scenario_.expect.converged_within || measures(Measure::convergence)) await_agreement();
+    if (scenario_.expect.converged_within || scenario_.measures(Measure::convergence)) {
+      await_agreement();
+    }
     run_until(zero_ + length(scenario_));
     result_.measured.gap_at_end = gap();
     return finish();
@@ -65,9 +67,6 @@ class Run {
  private:
   [[nodiscard]] sim::World& world() { return cluster_.world(); }
   [[nodiscard]] const sim::World& world() const { return cluster_.world(); }
-  [[nodiscard]] bool measures(Measure measure) const {
-    return std::ranges::find(scenario_.measure, measure) != scenario_.measure.end();
-  }
 
   void watch() {
     world().observe([this](const sim::Observation& observation) {
@@ -85,11 +84,8 @@ class Run {
   void place_in_zones() {
     const auto count = static_cast<std::uint32_t>(scenario_.zones.size());
     for (std::uint32_t zone = 0; zone < count; ++zone) {
-      for (const IndexRange& range : scenario_.zones[zone].ranges) {
-        for (std::size_t i = range.first; i <= std::min(range.last, world().host_count() - 1);
-             ++i) {
-          world().set_zone(HostId{static_cast<std::uint32_t>(i)}, sim::ZoneId{zone + 1});
-        }
+      for (const HostId host : hosts_named(scenario_.zones[zone], world())) {
+        world().set_zone(host, sim::ZoneId{zone + 1});
       }
     }
     if (!scenario_.between_zones) return;
@@ -103,17 +99,9 @@ class Run {
 
   /// Makes the cluster stand and starts the clock; false if it does not come to stand.
   bool begin() {
-    if (scenario_.cluster.start == Start::cold) {
-      start_clock();
-      start_cold();
-      return true;
-    }
-    if (scenario_.cluster.start == Start::formed) {
-      world().start_formed();
-      start_clock();
-      return true;
-    }
-    const std::string missing = cluster_.form(forming_limit);
+    const Start start = scenario_.cluster.start;
+    if (start == Start::formed) world().start_formed();
+    const std::string missing = start == Start::joined ? cluster_.form(forming_limit) : "";
     start_clock();
     if (missing.empty()) return true;
     result_.broken.push_back("the cluster did not form within " + duration_text(forming_limit) +
@@ -129,22 +117,15 @@ class Run {
     traffic_.begin();
   }
 
-  void start_cold() {
-    const HostId first{0};
-    const std::vector<HostPort> seeds = {cluster_.seed()};
-    const Duration gap = scenario_.cluster.start_gap;
-    for (const HostId host : world().hosts()) {
-      starts_.push_back({static_cast<Duration::rep>(index_of(host)) * gap, host,
-                         host == first ? std::vector<HostPort>{} : seeds});
-    }
-  }
-
   void follow_timeline() {
-    std::size_t started = 0;
+    const ClusterPlan& plan = scenario_.cluster;
+    const std::size_t cold_starts = plan.start == Start::cold ? plan.members : 0;
+    const std::vector<HostPort> seeds = {cluster_.seed()};
+    std::uint32_t started = 0;
     const auto start_until = [&](Duration time) {
-      for (; started < starts_.size() && starts_[started].time <= time; ++started) {
-        run_until(zero_ + starts_[started].time);
-        faults_.start(starts_[started].host, starts_[started].seeds);
+      for (; started < cold_starts && started * plan.start_gap <= time; ++started) {
+        run_until(zero_ + started * plan.start_gap);
+        faults_.start(HostId{started}, started == 0 ? std::vector<HostPort>{} : seeds);
       }
     };
     for (const Step& step : timeline(scenario_)) {
@@ -243,12 +224,6 @@ class Run {
     return std::move(result_);
   }
 
-  struct PlannedStart {
-    Duration time{};
-    HostId host;
-    std::vector<HostPort> seeds;
-  };
-
   const Scenario& scenario_;
   const RunOptions& options_;
   sim::Cluster cluster_;
@@ -258,7 +233,6 @@ class Run {
   SettingsMeter settings_;
   FaultDriver faults_;
   RunHash hash_;
-  std::vector<PlannedStart> starts_;
   Instant zero_{};
   bool counts_ = false;
   std::size_t false_failures_before_ = 0;  // while the cluster formed

@@ -89,6 +89,10 @@ struct Spread {
 /// By the nearest rank; nothing of no times.
 std::optional<Spread> spread_of(const std::vector<Duration>& times);
 
+/// One kind of times, of all runs together.
+std::vector<Duration> pooled(const std::vector<RunResult>& runs,
+                             std::vector<Duration> Measurements::* part);
+
 /// The bounds on medians and percentiles, over the deaths of all runs together: what is broken.
 std::vector<std::string> judge_together(const Scenario& scenario,
                                         const std::vector<RunResult>& runs);

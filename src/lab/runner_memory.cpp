@@ -1,10 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <array>
-#include <cstdio>
 #include <fstream>
 #include <string>
 
+#include "charts/plot.hpp"
 #include "lab/runner.hpp"
 
 /// What a run needs, before it takes it.
@@ -20,9 +19,7 @@ constexpr std::uint64_t bytes_per_record = 640;
 constexpr std::uint64_t bytes_per_checked_record = 320;
 
 std::string gibibytes(std::uint64_t bytes) {
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), "%.1f GiB", static_cast<double>(bytes) / (1U << 30U));
-  return text.data();
+  return charts::printed("%.1f GiB", static_cast<double>(bytes) / (1U << 30U));
 }
 
 }  // namespace

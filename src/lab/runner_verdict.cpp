@@ -98,15 +98,19 @@ std::optional<Spread> spread_of(const std::vector<Duration>& times) {
                 .max = std::ranges::max(times)};
 }
 
-std::vector<std::string> judge_together(const Scenario& scenario,
-                                        const std::vector<RunResult>& runs) {
-  std::vector<Duration> first;
+std::vector<Duration> pooled(const std::vector<RunResult>& runs,
+                             std::vector<Duration> Measurements::* part) {
   std::vector<Duration> all;
   for (const RunResult& run : runs) {
-    first.insert(first.end(), run.measured.first_detection.begin(),
-                 run.measured.first_detection.end());
-    all.insert(all.end(), run.measured.detection.begin(), run.measured.detection.end());
+    all.insert(all.end(), (run.measured.*part).begin(), (run.measured.*part).end());
   }
+  return all;
+}
+
+std::vector<std::string> judge_together(const Scenario& scenario,
+                                        const std::vector<RunResult>& runs) {
+  const std::vector<Duration> first = pooled(runs, &Measurements::first_detection);
+  const std::vector<Duration> all = pooled(runs, &Measurements::detection);
   const Expectations& expect = scenario.expect;
   Judge judge;
   judge.percentile("first-detection-median", first, 0.5, expect.first_detection_median);

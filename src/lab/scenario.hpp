@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
@@ -214,6 +215,8 @@ struct Scenario {
   Place network_place{};
   Place duration_place{};
   Place expect_place{};
+
+  [[nodiscard]] bool measures(Measure one) const { return std::ranges::count(measure, one) > 0; }
 };
 
 /// How many members a share means: rounded, and never nobody.

@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -121,7 +122,11 @@ class Shrinker {
     reset(&Scenario::network, &sim::LinkOptions::loss);
     reset(&Scenario::network, &sim::LinkOptions::duplicate);
     reset(&Scenario::network, &sim::LinkOptions::reorder);
-    is_smaller |= plain_delay();
+    // What makes a delay goes together, as do the interval and the time-out.
+    is_smaller |= reset_one([](Scenario& s) {
+      return std::tie(s.network.delay_min, s.network.delay_max, s.network.delay_mean,
+                      s.network.shape);
+    });
     reset(&Scenario::timer_lateness);
     reset(&Scenario::cluster, &ClusterPlan::hosts);
     reset(&Scenario::cluster, &ClusterPlan::start_gap);
@@ -130,7 +135,9 @@ class Shrinker {
     reset(&Scenario::cluster, &ClusterPlan::config, &Config::suspicion_time);
     reset(&Scenario::cluster, &ClusterPlan::config, &Config::indirect_probes);
     reset(&Scenario::cluster, &ClusterPlan::config, &Config::anti_entropy_interval);
-    is_smaller |= plain_probing();
+    is_smaller |= reset_one([](Scenario& s) {
+      return std::tie(s.cluster.config.probe_interval, s.cluster.config.probe_timeout);
+    });
     for (std::size_t i = 0; i < best_.faults.size(); ++i) {
       is_smaller |= plain_fault(i);
     }
@@ -142,36 +149,6 @@ class Shrinker {
     static Scenario usual;
     if (part(best_) == part(usual)) return false;
     return change([&](Scenario& scenario) { part(scenario) = part(usual); });
-  }
-
-  /// What makes a delay goes together.
-  bool plain_delay() {
-    const sim::LinkOptions usual;
-    const sim::LinkOptions& link = best_.network;
-    if (link.delay_min == usual.delay_min && link.delay_max == usual.delay_max &&
-        link.shape == usual.shape) {
-      return false;
-    }
-    return change([&](Scenario& scenario) {
-      scenario.network.delay_min = usual.delay_min;
-      scenario.network.delay_max = usual.delay_max;
-      scenario.network.delay_mean = usual.delay_mean;
-      scenario.network.shape = usual.shape;
-    });
-  }
-
-  /// The interval and the time-out go together.
-  bool plain_probing() {
-    const core::Config usual;
-    const core::Config& config = best_.cluster.config;
-    if (config.probe_interval == usual.probe_interval &&
-        config.probe_timeout == usual.probe_timeout) {
-      return false;
-    }
-    return change([&](Scenario& scenario) {
-      scenario.cluster.config.probe_interval = usual.probe_interval;
-      scenario.cluster.config.probe_timeout = usual.probe_timeout;
-    });
   }
 
   bool plain_fault(std::size_t i) {

@@ -19,6 +19,7 @@ namespace rollcall::cli {
 namespace {
 
 using lab::Measure;
+using lab::Measurements;
 using lab::RunResult;
 using lab::Scenario;
 
@@ -35,23 +36,11 @@ struct Report {
   [[nodiscard]] bool holds() const {
     return broken.empty() && std::ranges::all_of(runs, &RunResult::holds);
   }
-  [[nodiscard]] bool measures(Measure measure) const {
-    return std::ranges::find(scenario.measure, measure) != scenario.measure.end();
-  }
   template <class T>
   [[nodiscard]] T sum(T lab::Measurements::* part) const {
     T total{};
     for (const RunResult& run : runs) total += run.measured.*part;
     return total;
-  }
-  [[nodiscard]] std::vector<Duration> pooled(
-      std::vector<Duration> lab::Measurements::* part) const {
-    std::vector<Duration> all;
-    for (const RunResult& run : runs) {
-      const auto& times = run.measured.*part;
-      all.insert(all.end(), times.begin(), times.end());
-    }
-    return all;
   }
   [[nodiscard]] std::vector<Duration> convergence() const {
     std::vector<Duration> all;
@@ -69,17 +58,17 @@ std::string mean_text(double total, std::size_t runs) {
 }
 
 void add_detection(Table& table, const Report& report) {
-  const auto detection = report.pooled(&lab::Measurements::detection);
-  const std::size_t unknown = report.sum(&lab::Measurements::unknown_crashes) +
-                              report.sum(&lab::Measurements::unknown_silences);
+  const auto detection = lab::pooled(report.runs, &Measurements::detection);
+  const std::size_t unknown =
+      report.sum(&Measurements::unknown_crashes) + report.sum(&Measurements::unknown_silences);
   if (detection.empty() && unknown == 0) return;
   table.add({"deaths known to all survivors", std::to_string(detection.size()) + " of " +
                                                   std::to_string(detection.size() + unknown)});
   table.add({"  first survivor knew after",
-             spread_text(report.pooled(&lab::Measurements::first_detection))});
+             spread_text(lab::pooled(report.runs, &Measurements::first_detection))});
   table.add({"  all survivors knew after", spread_text(detection)});
-  const auto crashes = report.pooled(&lab::Measurements::crash_detection);
-  const auto silences = report.pooled(&lab::Measurements::silence_detection);
+  const auto crashes = lab::pooled(report.runs, &Measurements::crash_detection);
+  const auto silences = lab::pooled(report.runs, &Measurements::silence_detection);
   if (crashes.empty() || silences.empty()) return;
   table.add({"    of a crashed process", spread_text(crashes)});
   table.add({"    of a silent machine", spread_text(silences)});
@@ -89,17 +78,17 @@ void add_accuracy(Table& table, const Report& report) {
   const auto count = [&](std::size_t lab::Measurements::* part) {
     return std::to_string(report.sum(part));
   };
-  const bool is_wrong = report.sum(&lab::Measurements::false_failures) > 0;
+  const bool is_wrong = report.sum(&Measurements::false_failures) > 0;
   table.add({"false failures",
-             {count(&lab::Measurements::false_failures), is_wrong ? Paint::red : Paint::none}});
-  table.add({"failures of members that ran", count(&lab::Measurements::failures_of_living)});
-  table.add({"suspicions", count(&lab::Measurements::suspicions) + ", " +
-                               count(&lab::Measurements::refutations) + " refuted"});
+             {count(&Measurements::false_failures), is_wrong ? Paint::red : Paint::none}});
+  table.add({"failures of members that ran", count(&Measurements::failures_of_living)});
+  table.add({"suspicions", count(&Measurements::suspicions) + ", " +
+                               count(&Measurements::refutations) + " refuted"});
 }
 
 void add_settings(Table& table, const Report& report) {
-  const auto times = report.pooled(&lab::Measurements::settings_agreement);
-  const std::size_t unsettled = report.sum(&lab::Measurements::unsettled_changes);
+  const auto times = lab::pooled(report.runs, &Measurements::settings_agreement);
+  const std::size_t unsettled = report.sum(&Measurements::unsettled_changes);
   if (times.empty() && unsettled == 0) return;
   table.add({"changed settings, everywhere after", spread_text(times)});
   if (unsettled > 0) {
@@ -121,9 +110,9 @@ void add_convergence(Table& table, const Report& report) {
 void add_traffic(Table& table, const Report& report) {
   const std::size_t runs = report.runs.size();
   table.add({"datagrams per member and second",
-             mean_text(report.sum(&lab::Measurements::datagrams_per_second), runs)});
+             mean_text(report.sum(&Measurements::datagrams_per_second), runs)});
   table.add({"bytes per member and second",
-             mean_text(report.sum(&lab::Measurements::bytes_per_second), runs)});
+             mean_text(report.sum(&Measurements::bytes_per_second), runs)});
 }
 
 std::string seeds_text(const Report& report) {
@@ -161,11 +150,11 @@ void print_report(const Report& report, const SimulateOptions& options) {
   if (!scenario.summary.empty()) std::cout << scenario.summary << '\n';
   std::cout << '\n';
   Table table({{"measured"}, {""}});
-  if (report.measures(Measure::detection)) add_detection(table, report);
-  if (report.measures(Measure::accuracy)) add_accuracy(table, report);
-  if (report.measures(Measure::convergence)) add_convergence(table, report);
-  if (report.measures(Measure::convergence)) add_settings(table, report);
-  if (report.measures(Measure::traffic)) add_traffic(table, report);
+  if (report.scenario.measures(Measure::detection)) add_detection(table, report);
+  if (report.scenario.measures(Measure::accuracy)) add_accuracy(table, report);
+  if (report.scenario.measures(Measure::convergence)) add_convergence(table, report);
+  if (report.scenario.measures(Measure::convergence)) add_settings(table, report);
+  if (report.scenario.measures(Measure::traffic)) add_traffic(table, report);
   if (report.runs.size() == 1) table.add({"hash of the run", hash_text(report.runs.front().hash)});
   std::cout << table.text(colours);
   print_verdict(report, options, colours);
@@ -185,26 +174,26 @@ Json spread_json(const std::vector<Duration>& times) {
 
 Json measured_json(const Report& report, const lab::Measurements& measured) {
   Json json = Json::object();
-  if (report.measures(Measure::detection)) {
+  if (report.scenario.measures(Measure::detection)) {
     json["first_detection"] = spread_json(measured.first_detection);
     json["detection"] = spread_json(measured.detection);
     json["crash_detection"] = spread_json(measured.crash_detection);
     json["silence_detection"] = spread_json(measured.silence_detection);
     json["unknown_deaths"] = measured.unknown_crashes + measured.unknown_silences;
   }
-  if (report.measures(Measure::accuracy)) {
+  if (report.scenario.measures(Measure::accuracy)) {
     json["false_failures"] = measured.false_failures;
     json["failures_of_living"] = measured.failures_of_living;
     json["suspicions"] = measured.suspicions;
     json["refutations"] = measured.refutations;
   }
-  if (report.measures(Measure::convergence)) {
+  if (report.scenario.measures(Measure::convergence)) {
     json["settings_agreement"] = spread_json(measured.settings_agreement);
     json["unsettled_changes"] = measured.unsettled_changes;
     json["convergence_s"] = measured.convergence ? Json(to_seconds(*measured.convergence)) : Json();
     json["members_at_end"] = measured.members_at_end;
   }
-  if (report.measures(Measure::traffic)) {
+  if (report.scenario.measures(Measure::traffic)) {
     json["datagrams_per_second"] = measured.datagrams_per_second;
     json["bytes_per_second"] = measured.bytes_per_second;
   }
@@ -226,8 +215,8 @@ Json report_json(const Report& report) {
             {"seconds", to_seconds(lab::length(report.scenario))},
             {"holds", report.holds()},
             {"broken", report.broken}};
-  json["detection"] = spread_json(report.pooled(&lab::Measurements::detection));
-  json["first_detection"] = spread_json(report.pooled(&lab::Measurements::first_detection));
+  json["detection"] = spread_json(lab::pooled(report.runs, &Measurements::detection));
+  json["first_detection"] = spread_json(lab::pooled(report.runs, &Measurements::first_detection));
   Json runs = Json::array();
   for (const RunResult& run : report.runs) runs.push_back(run_json(report, run));
   json["runs"] = std::move(runs);
