@@ -1,21 +1,17 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "lab_cli/experiment_command.hpp"
-
 #include <algorithm>
 #include <chrono>
 #include <iostream>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
+#include "base/phrases.hpp"
 #include "base/version.hpp"
 #include "lab/experiments/experiment.hpp"
 #include "lab/report.hpp"
 #include "lab_cli/progress.hpp"
-#include "terminal/checks.hpp"
+#include "lab_cli/simulate_options.hpp"
 #include "terminal/json.hpp"
 #include "terminal/table.hpp"
 
@@ -26,21 +22,10 @@ using lab::Experiment;
 using lab::Findings;
 using lab::Row;
 
-constexpr std::uint64_t members_max = 1'000'000;
+constexpr const char* experiment_words = "simulate --experiment";
 
-Failure experiment_misuse(std::string why, std::string todo) {
-  return {.code = ExitCode::usage,
-          .what = "simulate --experiment",
-          .why = std::move(why),
-          .todo = std::move(todo)};
-}
-
-std::string names_of_all() {
-  std::string names;
-  for (const Experiment& experiment : lab::experiments()) {
-    names += (names.empty() ? "" : ", ") + std::string(experiment.id);
-  }
-  return names;
+std::string members_flag_text(const std::vector<std::size_t>& members) {
+  return joined(members, ",", [](std::size_t count) { return std::to_string(count); });
 }
 
 Outcome<std::vector<const Experiment*>> chosen(const std::string& name) {
@@ -49,34 +34,30 @@ Outcome<std::vector<const Experiment*>> chosen(const std::string& name) {
     if (name == "all" || name == experiment.id) list.push_back(&experiment);
   }
   if (list.empty()) {
-    return std::unexpected(experiment_misuse("unknown experiment '" + name + "'",
-                                             "it is one of " + names_of_all() + ", or 'all'"));
+    const std::string names = joined(lab::experiments(), ", ", &Experiment::id);
+    return simulate_misuse("unknown experiment '" + name + "'",
+                           "it is one of " + names + ", or 'all'", experiment_words);
   }
   return list;
 }
 
-std::optional<Failure> refuse_sizes(const Experiment& experiment,
-                                    const std::vector<std::size_t>& members) {
+Outcome<void> check_sizes(const Experiment& experiment, const std::vector<std::size_t>& members) {
   for (const std::size_t count : members) {
     if (count >= experiment.members_min && count <= experiment.members_max) continue;
-    return experiment_misuse(
+    return simulate_misuse(
         std::string(experiment.id) + " cannot have " + std::to_string(count) + " members",
         "allowed: " + std::to_string(experiment.members_min) + " to " +
-            std::to_string(experiment.members_max));
+            std::to_string(experiment.members_max),
+        experiment_words);
   }
-  return std::nullopt;
+  return {};
 }
 
-std::string command_of(const Experiment& experiment, const ExperimentFlags& flags,
-                       const ExperimentRun& run) {
+std::string command_of(const Experiment& experiment, const SimulateOptions& options) {
   std::string command = "rollcall simulate --experiment " + std::string(experiment.id);
-  std::string members;
-  for (const std::size_t count : flags.members) {
-    members += (members.empty() ? " --members " : ",") + std::to_string(count);
-  }
-  command += members;
-  if (run.repetitions) command += " --repetitions " + std::to_string(*run.repetitions);
-  return command + " --seed " + std::to_string(run.seed.value_or(1));
+  if (!options.members.empty()) command += " --members " + members_flag_text(options.members);
+  if (options.repetitions) command += " --repetitions " + std::to_string(*options.repetitions);
+  return command + " --seed " + std::to_string(options.seed.value_or(1));
 }
 
 struct Done {
@@ -84,22 +65,22 @@ struct Done {
   lab::RunRecord record;
 };
 
-Done run_one(const Experiment& experiment, const ExperimentFlags& flags, const ExperimentRun& run) {
+Done run_one(const Experiment& experiment, const SimulateOptions& options) {
   ProgressLine progress;
-  const lab::ExperimentOptions options{
-      .seed = run.seed.value_or(1),
-      .repetitions = run.repetitions,
-      .members = flags.members,
+  const lab::ExperimentOptions asked{
+      .seed = options.seed.value_or(1),
+      .repetitions = options.repetitions,
+      .members = options.members,
       .progress = [&](double share, std::string_view doing) {
         progress.show(share, std::string(experiment.id) + ": " + std::string(doing));
       }};
   const auto began = std::chrono::steady_clock::now();
-  Done done{.findings = lab::run_experiment(experiment, options), .record = {}};
+  Done done{.findings = lab::run_experiment(experiment, asked), .record = {}};
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-  done.record = {.seed = options.seed,
-                 .repetitions = lab::repetitions_of(experiment, options),
-                 .members = lab::sizes_of(experiment, options),
-                 .command = command_of(experiment, flags, run),
+  done.record = {.seed = asked.seed,
+                 .repetitions = lab::repetitions_of(experiment, asked),
+                 .members = lab::sizes_of(experiment, asked),
+                 .command = command_of(experiment, options),
                  .program = "rollcall " + std::string(version()),
                  .seconds = took.count()};
   return done;
@@ -199,13 +180,9 @@ Outcome<ExitCode> print_list(bool as_json) {
   }
   Table table({{"ID"}, {"TITLE"}, {"QUESTION"}, {"MEMBERS"}, {"REPETITIONS"}});
   for (const Experiment& experiment : lab::experiments()) {
-    std::string members;
-    for (const std::size_t count : experiment.members) {
-      members += (members.empty() ? "" : ",") + std::to_string(count);
-    }
     table.add(
         {std::string(experiment.id), std::string(experiment.title),
-         std::string(experiment.question), members,
+         std::string(experiment.question), members_flag_text(experiment.members),
          std::to_string(experiment.repetitions) + " " + std::string(experiment.repetition_word)});
   }
   std::cout << table.text(stdout_colours());
@@ -213,60 +190,42 @@ Outcome<ExitCode> print_list(bool as_json) {
 }
 
 Outcome<ExitCode> report(const Experiment& experiment, const Done& done,
-                         const ExperimentFlags& flags, bool is_quiet) {
-  const auto written = lab::write_report(flags.report, experiment, done.findings, done.record);
+                         const SimulateOptions& options) {
+  const auto written = lab::write_report(options.report, experiment, done.findings, done.record);
   if (!written) {
     return std::unexpected(Failure{.code = ExitCode::refused,
                                    .what = "report",
                                    .why = written.error(),
                                    .todo = "choose a writable directory with --report"});
   }
-  if (!is_quiet) std::cout << "Report: " << written->back().string() << '\n';
+  if (!options.json) std::cout << "Report: " << written->back().string() << '\n';
   return ExitCode::done;
 }
 
 }  // namespace
 
-void add_experiment_flags(CLI::App& simulate, ExperimentFlags& flags) {
-  simulate
-      .add_option("--experiment", flags.experiment,
-                  "Run a published experiment instead of a scenario, and compare with the paper's "
-                  "figures; see --list-experiments")
-      ->type_name("ID");
-  simulate.add_flag("--list-experiments", flags.list, "List the experiments");
-  simulate
-      .add_option("--report", flags.report,
-                  "Directory for the experiment's report (HTML with plots) and tables (CSV)")
-      ->type_name("DIR");
-  simulate
-      .add_option("--members", flags.members,
-                  "Cluster sizes for the experiment, separated by commas")
-      ->delimiter(',')
-      ->check(whole_number(1, members_max))
-      ->type_name("N,...");
-}
-
-Outcome<ExitCode> simulate_experiment(const ExperimentFlags& flags, const ExperimentRun& run) {
-  if (flags.list) return print_list(run.json);
-  const auto list = chosen(flags.experiment);
+Outcome<ExitCode> simulate_experiment(const SimulateOptions& options) {
+  if (options.list_experiments) return print_list(options.json);
+  const auto list = chosen(options.experiment);
   if (!list) return std::unexpected(list.error());
   for (const Experiment* experiment : *list) {
-    if (auto failure = refuse_sizes(*experiment, flags.members)) return std::unexpected(*failure);
+    const auto checked = check_sizes(*experiment, options.members);
+    if (!checked) return std::unexpected(checked.error());
   }
   Json all = Json::array();
   Outcome<ExitCode> reported = ExitCode::done;
   for (const Experiment* experiment : *list) {
-    const Done done = run_one(*experiment, flags, run);
-    if (run.json) {
+    const Done done = run_one(*experiment, options);
+    if (options.json) {
       all.push_back(experiment_json(*experiment, done));
     } else {
       print_text(*experiment, done);
     }
-    if (flags.report.empty()) continue;
-    reported = report(*experiment, done, flags, run.json);
+    if (options.report.empty()) continue;
+    reported = report(*experiment, done, options);
     if (!reported) break;
   }
-  if (run.json) print_json(all.size() == 1 ? all.front() : all);
+  if (options.json) print_json(all.size() == 1 ? all.front() : all);
   return reported;
 }
 

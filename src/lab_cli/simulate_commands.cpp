@@ -16,42 +16,53 @@ namespace {
 
 constexpr std::uint64_t seed_max = std::numeric_limits<std::uint64_t>::max() / 2;
 constexpr std::uint64_t runs_max = 10'000'000;
-
-Failure simulate_misuse(std::string why, std::string todo) {
-  return {
-      .code = ExitCode::usage, .what = "simulate", .why = std::move(why), .todo = std::move(todo)};
-}
+constexpr std::uint64_t members_max = 1'000'000;
 
 Outcome<ExitCode> run_experiment(const SimulateOptions& options) {
   if (!options.scenario.empty() || options.swarm || !options.transcript.empty()) {
-    return std::unexpected(
-        simulate_misuse("an experiment does not take a scenario, --swarm or --transcript",
-                        "give either one of them or --experiment"));
+    return simulate_misuse("an experiment does not take a scenario, --swarm or --transcript",
+                           "give either one of them or --experiment");
   }
-  return simulate_experiment(
-      options.experiment,
-      {.seed = options.seed, .repetitions = options.repetitions, .json = options.json});
+  return simulate_experiment(options);
 }
 
 Outcome<ExitCode> run_simulate(const SimulateOptions& options) {
-  if (options.experiment.is_asked()) return run_experiment(options);
-  if (options.experiment.has_details()) {
-    return std::unexpected(simulate_misuse("--report and --members need an experiment",
-                                           "choose one with --experiment"));
+  if (options.list_experiments || !options.experiment.empty()) return run_experiment(options);
+  if (!options.report.empty() || !options.members.empty()) {
+    return simulate_misuse("--report and --members need an experiment",
+                           "choose one with --experiment");
   }
   const bool has_scenario = !options.scenario.empty();
   if (has_scenario && options.swarm) {
-    return std::unexpected(
-        simulate_misuse("both a scenario and --swarm are given", "give only one of the two"));
+    return simulate_misuse("both a scenario and --swarm are given", "give only one of the two");
   }
   if (options.swarm && (options.repetitions || !options.transcript.empty())) {
-    return std::unexpected(simulate_misuse("--swarm takes neither --repetitions nor --transcript",
-                                           "to run a single seed, use --swarm 1 --seed N"));
+    return simulate_misuse("--swarm takes neither --repetitions nor --transcript",
+                           "to run a single seed, use --swarm 1 --seed N");
   }
   if (options.swarm) return simulate_swarm(options);
   if (has_scenario) return simulate_scenario(options);
-  return std::unexpected(simulate_misuse("a scenario is missing",
-                                         "give its file, or draw random ones with --swarm N"));
+  return simulate_misuse("a scenario is missing",
+                         "give its file, or draw random ones with --swarm N");
+}
+
+void add_experiment_flags(CLI::App& simulate, SimulateOptions& options) {
+  simulate
+      .add_option("--experiment", options.experiment,
+                  "Run a published experiment instead of a scenario, and compare with the paper's "
+                  "figures; see --list-experiments")
+      ->type_name("ID");
+  simulate.add_flag("--list-experiments", options.list_experiments, "List the experiments");
+  simulate
+      .add_option("--report", options.report,
+                  "Directory for the experiment's report (HTML with plots) and tables (CSV)")
+      ->type_name("DIR");
+  simulate
+      .add_option("--members", options.members,
+                  "Cluster sizes for the experiment, separated by commas")
+      ->delimiter(',')
+      ->check(whole_number(1, members_max))
+      ->type_name("N,...");
 }
 
 }  // namespace
@@ -91,7 +102,7 @@ void add_simulate_commands(CLI::App& program, Invocation& invocation) {
       .add_option("--out", options->out,
                   "Directory for the shrunk scenarios of failing seeds; default: the current one")
       ->type_name("DIR");
-  add_experiment_flags(simulate, options->experiment);
+  add_experiment_flags(simulate, *options);
   simulate.footer(
       "  rollcall simulate examples/scenarios/rolling-restart.yaml --seed 7\n"
       "  rollcall simulate --swarm 1000\n"

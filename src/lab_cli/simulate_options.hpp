@@ -6,8 +6,9 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
-#include "lab_cli/experiment_command.hpp"
 #include "terminal/failure.hpp"
 
 namespace rollcall::cli {
@@ -27,8 +28,26 @@ struct SimulateOptions {
   /// Where the swarm writes the scenarios that fail.
   std::string out = ".";
 
-  ExperimentFlags experiment = {};
+  std::string experiment = {};
+  bool list_experiments = false;
+  /// Where an experiment's report goes; nowhere if empty.
+  std::string report = {};
+  std::vector<std::size_t> members = {};
 };
+
+inline std::unexpected<Failure> simulate_misuse(std::string why, std::string todo,
+                                                std::string what = "simulate") {
+  return std::unexpected(Failure{.code = ExitCode::usage,
+                                 .what = std::move(what),
+                                 .why = std::move(why),
+                                 .todo = std::move(todo)});
+}
+
+/// Runs the experiment (or all of them), shows what it found, and writes the report.
+///
+/// Errors: usage for an unknown experiment or sizes that it cannot have; refused when the report
+///         cannot be written. A figure that is missed is a finding, and no failure.
+Outcome<ExitCode> simulate_experiment(const SimulateOptions& options);
 
 /// Runs one scenario, once or with several seeds in a row.
 Outcome<ExitCode> simulate_scenario(const SimulateOptions& options);

@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/ids.hpp"
 #include "lab/runner.hpp"
 #include "lab/scenario_yaml.hpp"
 #include "lab_cli/progress.hpp"
@@ -131,8 +132,7 @@ void print_verdict(const Report& report, const SimulateOptions& options, Colours
   const std::string command = "rollcall simulate " + shell_word(options.scenario) + " --seed ";
   for (const RunResult& run : report.runs) {
     if (run.holds()) continue;
-    for (const std::string& line : run.broken) std::cout << "  " << line << '\n';
-    for (const std::string& line : lines_of(run.violations)) std::cout << "  " << line << '\n';
+    print_objections(run);
     std::cout << "replay: " << command << run.seed << '\n';
     return;
   }
@@ -155,7 +155,7 @@ void print_report(const Report& report, const SimulateOptions& options) {
   if (report.scenario.measures(Measure::convergence)) add_convergence(table, report);
   if (report.scenario.measures(Measure::convergence)) add_settings(table, report);
   if (report.scenario.measures(Measure::traffic)) add_traffic(table, report);
-  if (report.runs.size() == 1) table.add({"hash of the run", hash_text(report.runs.front().hash)});
+  if (report.runs.size() == 1) table.add({"hash of the run", hex_text(report.runs.front().hash)});
   std::cout << table.text(colours);
   print_verdict(report, options, colours);
 }
@@ -201,12 +201,9 @@ Json measured_json(const Report& report, const lab::Measurements& measured) {
 }
 
 Json run_json(const Report& report, const RunResult& run) {
-  return {{"seed", run.seed},
-          {"holds", run.holds()},
-          {"broken", run.broken},
-          {"violations", lines_of(run.violations)},
-          {"hash", hash_text(run.hash)},
-          {"measured", measured_json(report, run.measured)}};
+  return {{"seed", run.seed},           {"holds", run.holds()},
+          {"broken", run.broken},       {"violations", lines_of(run.violations)},
+          {"hash", hex_text(run.hash)}, {"measured", measured_json(report, run.measured)}};
 }
 
 Json report_json(const Report& report) {
@@ -228,10 +225,8 @@ Json report_json(const Report& report) {
 Outcome<void> open_transcript(const SimulateOptions& options, std::ofstream& stream) {
   if (options.transcript.empty()) return {};
   if (options.repetitions.value_or(1) > 1) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "simulate",
-                                   .why = "a transcript covers a single run",
-                                   .todo = "leave out --repetitions, or --transcript"});
+    return simulate_misuse("a transcript covers a single run",
+                           "leave out --repetitions, or --transcript");
   }
   stream.open(options.transcript);
   if (stream) return {};
@@ -264,11 +259,8 @@ Outcome<ExitCode> simulate_scenario(const SimulateOptions& options) {
   if (!scenario) return std::unexpected(failure_of(scenario.error(), options.scenario, "simulate"));
   const std::string too_large = lab::memory_problem(*scenario, lab::available_memory());
   if (!too_large.empty()) {
-    return std::unexpected(
-        Failure{.code = ExitCode::usage,
-                .what = "simulate",
-                .why = options.scenario + ": " + too_large,
-                .todo = "lower cluster.members, or set cluster.start to formed"});
+    return simulate_misuse(options.scenario + ": " + too_large,
+                           "lower cluster.members, or set cluster.start to formed");
   }
   std::ofstream transcript;
   if (const auto opened = open_transcript(options, transcript); !opened) {

@@ -5,8 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
-
-#include "lab/runner.hpp"
+#include <iostream>
 
 namespace rollcall::cli {
 
@@ -43,8 +42,9 @@ std::string spread_text(const std::vector<Duration>& times) {
          ", max " + to_text_short(spread->max) + " (" + std::to_string(spread->count) + ")";
 }
 
-std::string hash_text(std::uint64_t hash) {
-  return hex_text(hash);
+void print_objections(const lab::RunResult& run) {
+  for (const std::string& line : run.broken) std::cout << "  " << line << '\n';
+  for (const std::string& line : lines_of(run.violations)) std::cout << "  " << line << '\n';
 }
 
 std::vector<std::string> lines_of(std::string_view text) {

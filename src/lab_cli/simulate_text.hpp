@@ -2,13 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/text.hpp"
 #include "base/time.hpp"
+#include "lab/runner.hpp"
 
 namespace rollcall::cli {
 
@@ -18,8 +18,9 @@ std::string decimals(double number, int digits);
 std::string to_text_short(Duration duration);
 /// "median 1.2ms, p99 3.4ms, max 5.6ms (20)"; one value stands alone, and none is "none".
 std::string spread_text(const std::vector<Duration>& times);
-/// 16 hexadecimal digits.
-std::string hash_text(std::uint64_t hash);
 std::vector<std::string> lines_of(std::string_view text);
+
+/// The bounds that the run broke, and what the checkers object to, indented.
+void print_objections(const lab::RunResult& run);
 
 }  // namespace rollcall::cli
