@@ -6,6 +6,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/phrases.hpp"
 #include "lab/runner.hpp"
 #include "lab/scenario_yaml.hpp"
 #include "lab/swarm.hpp"
@@ -75,11 +76,10 @@ void print_failure(const SwarmFailure& failure) {
 }
 
 void print_swarm(const SwarmResult& result, const std::string& only) {
-  const std::string kinds =
-      only.empty() ? "whole and " + std::to_string(result.count) + " light" : only;
-  std::cout << result.count << ' ' << kinds << " clusters, " << to_text_short(result.simulated)
-            << " of virtual time, seeds " << result.first << " to "
-            << result.first + result.count - 1 << ": "
+  if (only.empty()) std::cout << result.count << " whole and ";
+  std::cout << counted(result.count, (only.empty() ? "light" : only) + " cluster") << ", "
+            << to_text_short(result.simulated) << " of virtual time, seeds " << result.first
+            << " to " << result.first + result.count - 1 << ": "
             << (result.failures.empty() ? "all hold"
                                         : std::to_string(result.failures.size()) + " do not hold")
             << '\n';

@@ -158,6 +158,12 @@ TEST(SimulateSwarmTest, TellsHowManyHold) {
   EXPECT_THAT(result.out, HasSubstr(" of virtual time, seeds 1 to 3: all hold\n"));
 }
 
+TEST(SimulateSwarmTest, CountsOneClusterInTheSingular) {
+  const Result result = simulate({"--swarm", "1", "--seed", "1", "--only", "whole"});
+
+  EXPECT_THAT(result.out, StartsWith("1 whole cluster, "));
+}
+
 TEST(SimulateSwarmTest, BeginsWithAFreshSeedEachTime) {
   const auto run = [] {
     return nlohmann::json::parse(simulate({"--swarm", "2", "--only", "whole", "--json"}).out);
