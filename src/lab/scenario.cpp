@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <cmath>
 
+#include "sim/checkers_base.hpp"
+
 namespace rollcall::lab {
 namespace {
 
@@ -79,13 +81,8 @@ Duration length(const Scenario& scenario) {
   return last_change(scenario) + needed;
 }
 
-Duration pause_budget(const core::Config& config) {
-  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto
-                                                   : config.suspicion_time;
-}
-
 Duration grace(const core::Config& config) {
-  return std::max(grace_min, 2 * (pause_budget(config) + config.probe_interval));
+  return std::max(grace_min, 2 * (sim::pause_budget(config) + config.probe_interval));
 }
 
 }  // namespace rollcall::lab

@@ -227,8 +227,6 @@ struct Scenario {
 [[nodiscard]] Duration last_change(const Scenario& scenario);
 /// How long the scenario's clock runs.
 [[nodiscard]] Duration length(const Scenario& scenario);
-/// The pause that members tolerate.
-[[nodiscard]] Duration pause_budget(const core::Config& config);
 /// How long after its trouble a member may still be blamed for it.
 [[nodiscard]] Duration grace(const core::Config& config);
 

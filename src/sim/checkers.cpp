@@ -6,8 +6,6 @@
 #include <array>
 #include <utility>
 
-#include "sim/checkers_words.hpp"
-
 namespace rollcall::sim {
 namespace {
 
@@ -334,8 +332,7 @@ std::string convergence_gap(const World& world) {
 }
 
 bool may_have_converged(const World& world) {
-  std::vector<HostId> running = world.hosts();
-  std::erase_if(running, [&](HostId host) { return !world.is_running(host); });
+  const std::vector<HostId> running = world.running_hosts();
   return running.empty() || gap_at_a_glance(world, running).empty();
 }
 

@@ -15,8 +15,8 @@
 #include "base/time.hpp"
 #include "core/effects.hpp"
 #include "sim/checkers_accuracy.hpp"
+#include "sim/checkers_base.hpp"
 #include "sim/checkers_records.hpp"
-#include "sim/checkers_violations.hpp"
 #include "sim/host_id.hpp"
 #include "sim/world.hpp"
 
@@ -34,9 +34,9 @@ namespace rollcall::sim {
 /// A member of a cluster that began formed was told of itself, and never of the others.
 ///
 /// Limits: O(names) memory for each observer, or O(names it was told of) in a formed cluster.
-class EventOrderChecker {
+class EventOrderChecker : public Checker {
  public:
-  explicit EventOrderChecker(const World& world) : world_(world) {}
+  explicit EventOrderChecker(const World& world) : Checker("events", world) {}
 
   void on_event(const Observation& observation);
   /// Compares what the host's member has told with the records that have changed: every change is
@@ -46,7 +46,6 @@ class EventOrderChecker {
   void compare_with_table(HostId host);
   /// Whether the observer has told of the life that an event is about, and of no later one.
   [[nodiscard]] bool has_met(const ProcessId& observer, const core::Publish& event) const;
-  [[nodiscard]] const Violations& violations() const { return violations_; }
 
  private:
   enum class Stage : std::uint8_t { unknown, alive, suspect, failed, left };
@@ -84,9 +83,7 @@ class EventOrderChecker {
   void object(const Observation& observation, const std::string& why);
   [[nodiscard]] static std::optional<Stage> next_stage(Stage stage, core::EventKind kind);
 
-  const World& world_;
   std::map<ProcessId, Observer> observers_;
-  Violations violations_{"events"};
 };
 
 /// Counts events by kind, and remembers when each observer first said that a life had ended.

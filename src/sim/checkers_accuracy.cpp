@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "sim/checkers.hpp"
-#include "sim/checkers_words.hpp"
 
 namespace rollcall::sim {
 
@@ -48,8 +47,7 @@ bool AccuracyChecker::is_excused_by_trouble(HostId target, const Observation& ob
   if (!has_budget || troubles_ == nullptr) return true;
   const auto spell = troubles_->last_trouble(target);
   if (!spell) return false;  // its process is new, and was never in trouble
-  const Duration budget =
-      config.suspicion_time == Duration::zero() ? core::suspicion_time_auto : config.suspicion_time;
+  const Duration budget = pause_budget(config);
   return spell->ended.value_or(observation.time) - spell->began >= budget - budget_slack;
 }
 
@@ -87,13 +85,6 @@ bool AccuracyChecker::is_reachable(HostId target, HostId observer) const {
 bool AccuracyChecker::is_trusted(const std::string& accuser, HostId target) const {
   const auto host = running(accuser);
   return !host || (world_.are_connected(*host, target) && is_reachable(*host, target));
-}
-
-std::optional<HostId> AccuracyChecker::running(const std::string& name) const {
-  for (const HostId host : world_.hosts()) {
-    if (world_.is_running(host) && world_.name(host) == name) return host;
-  }
-  return std::nullopt;
 }
 
 }  // namespace rollcall::sim

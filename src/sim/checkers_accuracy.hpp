@@ -4,14 +4,13 @@
 
 #include <cstddef>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
 
 #include "base/time.hpp"
+#include "sim/checkers_base.hpp"
 #include "sim/checkers_trouble.hpp"
-#include "sim/checkers_violations.hpp"
 #include "sim/world.hpp"
 
 namespace rollcall::sim {
@@ -33,7 +32,7 @@ class EventOrderChecker;
 /// Order:  what the order checker knows of the observer must be from before the event.
 /// Limits: without a log of troubles it excuses as in profile swim, and everybody until grace
 ///         after any healing.
-class AccuracyChecker {
+class AccuracyChecker : public Checker {
  public:
   /// A pause begins a little before it is seen, and a verdict takes a moment to arrive.
   static constexpr Duration budget_slack = std::chrono::milliseconds(150);
@@ -42,13 +41,12 @@ class AccuracyChecker {
 
   AccuracyChecker(const World& world, Duration grace, const TroubleLog* troubles = nullptr,
                   const EventOrderChecker* order = nullptr)
-      : world_(world),
+      : Checker("accuracy", world),
         grace_(grace),
         troubles_(troubles),
         order_(order) {}
 
   void on_event(const Observation& observation);
-  [[nodiscard]] const Violations& violations() const { return violations_; }
   /// Lives that somebody declared failed while they ran: at all, and without an excuse.
   [[nodiscard]] std::size_t failures_of_living() const { return failed_living_.size(); }
   [[nodiscard]] std::size_t false_failures() const { return falsely_failed_.size(); }
@@ -59,9 +57,7 @@ class AccuracyChecker {
   [[nodiscard]] bool is_excused_by_a_cut(HostId target, const Observation& observation) const;
   [[nodiscard]] bool is_reachable(HostId target, HostId observer) const;
   [[nodiscard]] bool is_trusted(const std::string& accuser, HostId target) const;
-  [[nodiscard]] std::optional<HostId> running(const std::string& name) const;
 
-  const World& world_;
   Duration grace_;
   const TroubleLog* troubles_;
   const EventOrderChecker* order_;
@@ -69,7 +65,6 @@ class AccuracyChecker {
   std::map<std::pair<LifeId, std::string>, Instant> first_said_;
   std::set<LifeId> failed_living_;
   std::set<LifeId> falsely_failed_;
-  Violations violations_{"accuracy"};
 };
 
 }  // namespace rollcall::sim

@@ -6,10 +6,20 @@
 #include <string>
 
 #include "sim/checkers.hpp"
-#include "sim/checkers_words.hpp"
 #include "sim/message_text.hpp"
 
 namespace rollcall::sim {
+
+void GapChecker::judge(const std::string& gap) {
+  const Instant since = std::max(since_, troubles_.still_since());
+  const bool is_overdue = world_.now() - since > *bound_;
+  if (!gap.empty() && is_overdue) {
+    violations_.add(moment_text(world_.now()) + " no agreement since " + moment_text(since) + ": " +
+                    gap);
+  }
+  // What was objected to is objected to again only after as long again.
+  if (gap.empty() || is_overdue) wait_anew();
+}
 
 std::vector<HostId> AgreementChecker::members() const {
   std::vector<HostId> result;
@@ -23,17 +33,7 @@ std::vector<HostId> AgreementChecker::members() const {
 }
 
 void AgreementChecker::look() {
-  if (!bound_) return;
-  const Instant since = std::max(agreed_at_, troubles_.still_since());
-  const bool is_overdue = world_.now() - since > *bound_;
-  const std::vector<HostId> all = members();
-  const std::string gap = convergence_gap(world_, all);
-  if (!gap.empty() && is_overdue) {
-    violations_.add(moment_text(world_.now()) + " no agreement since " + moment_text(since) + ": " +
-                    gap);
-  }
-  // What was objected to is objected to again only after as long again.
-  if (gap.empty() || is_overdue) agreed_at_ = world_.now();
+  if (bound_) judge(convergence_gap(world_, members()));
 }
 
 }  // namespace rollcall::sim

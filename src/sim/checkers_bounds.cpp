@@ -8,7 +8,6 @@
 
 #include "core/detector/helper_desk.hpp"
 #include "core/exchanges.hpp"
-#include "sim/checkers_words.hpp"
 
 namespace rollcall::sim {
 namespace {

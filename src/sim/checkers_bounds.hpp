@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "sim/checkers_base.hpp"
 #include "sim/checkers_trouble.hpp"
-#include "sim/checkers_violations.hpp"
 #include "sim/host_id.hpp"
 #include "sim/world.hpp"
 
@@ -19,7 +19,7 @@ namespace rollcall::sim {
 ///
 /// Quiet: nothing at all has changed for settle_time. What a member sends then is measured over
 /// windows of window_time.
-class BoundsChecker {
+class BoundsChecker : public Checker {
  public:
   static constexpr Duration settle_time = std::chrono::seconds(20);
   static constexpr Duration window_time = std::chrono::seconds(10);
@@ -35,11 +35,10 @@ class BoundsChecker {
   static constexpr std::size_t walks_max = 64;
 
   BoundsChecker(const World& world, const TroubleLog& troubles)
-      : world_(world),
+      : Checker("bounds", world),
         troubles_(troubles) {}
 
   void look();
-  [[nodiscard]] const Violations& violations() const { return violations_; }
 
  private:
   void check_queues(HostId host);
@@ -51,13 +50,11 @@ class BoundsChecker {
     return (index_of(host) + look_count_) % turns == 0;
   }
 
-  const World& world_;
   const TroubleLog& troubles_;
   std::size_t look_count_ = 0;
   std::vector<Instant> drained_at_;
   Instant window_began_{};
   std::vector<std::uint64_t> bytes_before_;
-  Violations violations_{"bounds"};
 };
 
 }  // namespace rollcall::sim

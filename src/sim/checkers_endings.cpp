@@ -8,7 +8,6 @@
 #include "core/detector/fail_time.hpp"
 #include "core/detector/path_health.hpp"
 #include "sim/checkers.hpp"
-#include "sim/checkers_words.hpp"
 #include "sim/message_text.hpp"
 
 namespace rollcall::sim {
@@ -16,11 +15,6 @@ namespace {
 
 constexpr Duration slack = std::chrono::seconds(1);
 constexpr double share_to_judge = 0.5;
-
-Duration pause_budget(const core::Config& config) {
-  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto
-                                                   : config.suspicion_time;
-}
 
 /// The published time-outs: a whole round of probes, the longest suspicion, as much again for one
 /// that must be probed twice.
@@ -148,14 +142,8 @@ Duration CompletenessChecker::bound(const Ending& ending, HostId observer) const
 // --- DepartureChecker ------------------------------------------------------------------------
 
 void DepartureChecker::on_event(const Observation& observation) {
-  switch (observation.event.kind) {
-    case core::EventKind::member_leave:
-      return note_departure(observation);
-    case core::EventKind::member_failed:
-      return on_verdict(observation);
-    default:
-      return;
-  }
+  if (observation.event.kind == core::EventKind::member_leave) note_departure(observation);
+  if (observation.event.kind == core::EventKind::member_failed) on_verdict(observation);
 }
 
 void DepartureChecker::on_verdict(const Observation& observation) {
@@ -165,7 +153,7 @@ void DepartureChecker::on_verdict(const Observation& observation) {
     failed_without_blame_.insert(life);
     return;
   }
-  const auto by = accuser(observation);
+  const auto by = running(observation.event.by);
   const bool could_know = could_hear(observation.observer.host, departure->second) &&
                           (!by || could_hear(*by, departure->second));
   if (!could_know) {
@@ -174,13 +162,6 @@ void DepartureChecker::on_verdict(const Observation& observation) {
   }
   if (!by && failed_without_blame_.contains(life)) return;
   violations_.add(observer_text(observation) + ": it has left, and did not fail");
-}
-
-std::optional<HostId> DepartureChecker::accuser(const Observation& observation) const {
-  for (const HostId host : world_.hosts()) {
-    if (world_.is_running(host) && world_.name(host) == observation.event.by) return host;
-  }
-  return std::nullopt;
 }
 
 void DepartureChecker::note_departure(const Observation& observation) {

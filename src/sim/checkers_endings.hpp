@@ -3,7 +3,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -12,8 +11,8 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "core/config.hpp"
+#include "sim/checkers_base.hpp"
 #include "sim/checkers_trouble.hpp"
-#include "sim/checkers_violations.hpp"
 #include "sim/host_id.hpp"
 #include "sim/world.hpp"
 
@@ -40,15 +39,14 @@ struct EndingBounds {
 /// member on hearsay").
 ///
 /// Limits: an end is followed until all know it, or as long again as its bound.
-class CompletenessChecker {
+class CompletenessChecker : public Checker {
  public:
   CompletenessChecker(const World& world, const TroubleLog& troubles, const EndingBounds& bounds)
-      : world_(world),
+      : Checker("completeness", world),
         troubles_(troubles),
         bounds_(bounds) {}
 
   void look();
-  [[nodiscard]] const Violations& violations() const { return violations_; }
 
  private:
   struct Track {
@@ -77,12 +75,10 @@ class CompletenessChecker {
   [[nodiscard]] bool hears(HostId observer, HostId peer) const;
   [[nodiscard]] Duration bound(const Ending& ending, HostId observer) const;
 
-  const World& world_;
   const TroubleLog& troubles_;
   EndingBounds bounds_;
   std::vector<Track> tracks_;
   std::vector<Ending> endings_;
-  Violations violations_{"completeness"};
 };
 
 /// Nobody says "failed" of a member that has left, if the leaver and the accuser could reach one
@@ -91,15 +87,14 @@ class CompletenessChecker {
 /// A verdict of before the departure, or of one that could not hear of it, goes on to those who
 /// come later (PROTOCOL.md, "Tombstones"), and to them its accuser may have no name any more: they
 /// are not blamed for repeating it.
-class DepartureChecker {
+class DepartureChecker : public Checker {
  public:
   DepartureChecker(const World& world, const TroubleLog& troubles, Duration grace)
-      : world_(world),
+      : Checker("departures", world),
         troubles_(troubles),
         grace_(grace) {}
 
   void on_event(const Observation& observation);
-  [[nodiscard]] const Violations& violations() const { return violations_; }
 
  private:
   struct Departure {
@@ -109,17 +104,13 @@ class DepartureChecker {
 
   void note_departure(const Observation& observation);
   void on_verdict(const Observation& observation);
-  /// The host of the member that passed the verdict; nothing if it is unknown, or does not run.
-  [[nodiscard]] std::optional<HostId> accuser(const Observation& observation) const;
   [[nodiscard]] bool could_hear(HostId member, const Departure& departure) const;
 
-  const World& world_;
   const TroubleLog& troubles_;
   Duration grace_;
   std::map<LifeId, Departure> departures_;
   /// Lives of which "failed" was said by somebody whom the departure does not bind.
   std::set<LifeId> failed_without_blame_;
-  Violations violations_{"departures"};
 };
 
 }  // namespace rollcall::sim

@@ -2,10 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_facts.hpp"
 
-#include <algorithm>
-
 #include "sim/checkers_settings.hpp"
-#include "sim/checkers_words.hpp"
 #include "sim/message_text.hpp"
 
 namespace rollcall::sim {
@@ -51,28 +48,18 @@ void FactsChecker::look() {
     if (!world_.is_running(host)) continue;
     for (const core::FactList& said : own_facts(world_.node(host))) changes += said.upto();
   }
-  if (changes != changes_) changed_at_ = world_.now();
+  if (changes != changes_) wait_anew();
   changes_ = changes;
   std::vector<HostId> members = members_together(world_);
   std::erase_if(members, [this](HostId host) {
     return world_.node(host).config().protocol < wire::protocol_with_facts;
   });
-  if (changes == 0 || members.empty()) {
-    agreed_at_ = world_.now();
-    return;
-  }
+  if (changes == 0 || members.empty()) return wait_anew();
   for (const HostId host : members) {
     const std::string wrong = other_word_than(host, members.front());
     if (!wrong.empty()) violations_.add(moment_text(world_.now()) + " " + wrong);
   }
-  const std::string gap = first_gap(members);
-  const Instant since = std::max({agreed_at_, changed_at_, troubles_.still_since()});
-  const bool is_overdue = world_.now() - since > bound_;
-  if (!gap.empty() && is_overdue) {
-    violations_.add(moment_text(world_.now()) + " no agreement since " + moment_text(since) + ": " +
-                    gap);
-  }
-  if (gap.empty() || is_overdue) agreed_at_ = world_.now();
+  judge(first_gap(members));
 }
 
 }  // namespace rollcall::sim

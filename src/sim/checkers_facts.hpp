@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "sim/checkers_agreement.hpp"
 #include "sim/checkers_trouble.hpp"
-#include "sim/checkers_violations.hpp"
 #include "sim/world.hpp"
 
 namespace rollcall::sim {
@@ -16,27 +16,18 @@ namespace rollcall::sim {
 /// A member's copy of another's facts is what the owner said at that version. And members that can
 /// reach one another have the same facts, at the latest one bound after the last change, the last
 /// trouble, or the moment they met. Members that speak version 1 know no facts, and are skipped.
-class FactsChecker {
+class FactsChecker : public GapChecker {
  public:
   FactsChecker(const World& world, const TroubleLog& troubles, Duration bound)
-      : world_(world),
-        troubles_(troubles),
-        bound_(bound) {}
+      : GapChecker("facts", world, troubles, bound) {}
 
   void look();
-  [[nodiscard]] const Violations& violations() const { return violations_; }
 
  private:
   [[nodiscard]] std::string first_gap(const std::vector<HostId>& members) const;
   [[nodiscard]] std::string other_word_than(HostId owner, HostId observer) const;
 
-  const World& world_;
-  const TroubleLog& troubles_;
-  Duration bound_;
   std::uint64_t changes_ = 0;
-  Instant changed_at_{};
-  Instant agreed_at_{};
-  Violations violations_{"facts"};
 };
 
 }  // namespace rollcall::sim

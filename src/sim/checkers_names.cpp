@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_names.hpp"
 
-#include "sim/checkers_words.hpp"
-
 namespace rollcall::sim {
 
 void NameChecker::look() {

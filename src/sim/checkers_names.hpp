@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "sim/checkers_base.hpp"
 #include "sim/checkers_trouble.hpp"
-#include "sim/checkers_violations.hpp"
 #include "sim/host_id.hpp"
 #include "sim/world.hpp"
 
@@ -18,15 +18,14 @@ namespace rollcall::sim {
 
 /// A member that runs, is sound and could be asked keeps its name: nobody who started later is
 /// let in under it.
-class NameChecker {
+class NameChecker : public Checker {
  public:
   NameChecker(const World& world, const TroubleLog& troubles)
-      : world_(world),
+      : Checker("names", world),
         troubles_(troubles) {}
 
   void on_event(const Observation& observation);
   void look();
-  [[nodiscard]] const Violations& violations() const { return violations_; }
 
  private:
   struct Track {
@@ -38,12 +37,10 @@ class NameChecker {
   void know_hosts();
   [[nodiscard]] bool is_robbed(HostId holder, HostId newcomer) const;
 
-  const World& world_;
   const TroubleLog& troubles_;
   std::vector<Track> tracks_;
   std::unordered_map<std::string, std::vector<HostId>> by_name_;  // looked up only
   std::size_t known_hosts_ = 0;
-  Violations violations_{"names"};
 };
 
 }  // namespace rollcall::sim

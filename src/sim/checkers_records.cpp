@@ -4,8 +4,6 @@
 
 #include <utility>
 
-#include "sim/checkers_words.hpp"
-
 namespace rollcall::sim {
 
 RecordChecker::Observer& RecordChecker::observer_of(HostId host) {
@@ -33,7 +31,7 @@ std::optional<TableChanges> RecordChecker::look_at(HostId host) {
   }
   own.version = table.version();
   TableChanges changes;
-  changes.slots = world_.take_changed_members(host);
+  changes.slots = tables_.take_changed_members(host);
   changes.is_first = is_new && own.roster == nullptr;
   if (changes.is_first) changes.slots = table.slots();
   for (const core::Slot slot : changes.slots) look_at(host, own, slot, changes);

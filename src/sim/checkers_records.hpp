@@ -11,7 +11,7 @@
 #include "base/ids.hpp"
 #include "base/time.hpp"
 #include "core/membership/record.hpp"
-#include "sim/checkers_violations.hpp"
+#include "sim/checkers_base.hpp"
 #include "sim/host_id.hpp"
 #include "sim/world.hpp"
 
@@ -35,9 +35,9 @@ struct TableChanges {
 /// Order:  the one reader of World::take_changed_members().
 /// Limits: O(changes) time for a look, O(members that changed) memory for each member, all of
 ///         them for one that was not started as one of a formed cluster.
-class RecordChecker {
+class RecordChecker : public Checker {
  public:
-  explicit RecordChecker(World& world) : world_(world) {}
+  explicit RecordChecker(World& world) : Checker("records", world), tables_(world) {}
 
   /// Looks at what has changed in the table of the host's member. Call between two of its inputs;
   /// nothing if it is out, or nothing has changed since the last look.
@@ -46,7 +46,6 @@ class RecordChecker {
   void look_at_all_of(HostId host);
   /// The member goes out: it forgets the living, and may meet others in another cluster.
   void forget(HostId host);
-  [[nodiscard]] const Violations& violations() const { return violations_; }
   /// Why one record of a name may not follow another; null if it may.
   [[nodiscard]] static const char* objection(const core::Standing& before,
                                              const core::Standing& now);
@@ -72,9 +71,8 @@ class RecordChecker {
   void compare(HostId host, const core::Standing& before, const core::Record& now);
   void check_incarnation(HostId host, const core::Record& record);
 
-  World& world_;
+  World& tables_;  // the world, to take their changes from
   std::vector<Observer> observers_;
-  Violations violations_{"records"};
 };
 
 }  // namespace rollcall::sim

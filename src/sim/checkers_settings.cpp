@@ -2,18 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_settings.hpp"
 
-#include <algorithm>
-
-#include "sim/checkers_words.hpp"
-#include "sim/message_text.hpp"
+#include "sim/checkers.hpp"
+#include "sim/checkers_base.hpp"
 
 namespace rollcall::sim {
 namespace {
-
-bool lists(const core::Node& observer, const LifeId& life) {
-  const auto slot = observer.members().find(life);
-  return slot && core::is_live(observer.members().at(*slot).state);
-}
 
 std::string version_text(const World& world, HostId host) {
   const core::SettingsVersion& version = world.node(host).settings().version;
@@ -32,7 +25,8 @@ std::vector<HostId> members_together(const World& world) {
       const core::Node& own = world.node(host);
       const core::Node& first = world.node(result.front());
       const bool are_together = world.share_group(host, result.front()) &&
-                                lists(own, first.life().id) && lists(first, own.life().id);
+                                !knows_end_of(own, first.life().id) &&
+                                !knows_end_of(first, own.life().id);
       if (!are_together) return {};
     }
     result.push_back(host);
@@ -45,7 +39,7 @@ void SettingsChecker::on_event(const Observation& observation) {
   const core::SettingsVersion& version = observation.event.settings.front().to.version;
   if (version <= newest_) return;
   newest_ = version;
-  changed_at_ = observation.time;
+  wait_anew();
 }
 
 std::string SettingsChecker::gap(HostId one, HostId other) const {
@@ -67,15 +61,7 @@ std::string SettingsChecker::first_gap() const {
 }
 
 void SettingsChecker::look() {
-  const std::string found = first_gap();
-  const Instant since = std::max({agreed_at_, changed_at_, troubles_.still_since()});
-  const bool is_overdue = world_.now() - since > bound_;
-  if (!found.empty() && is_overdue) {
-    violations_.add(moment_text(world_.now()) + " no agreement since " + moment_text(since) + ": " +
-                    found);
-  }
-  // What was objected to is objected to again only after as long again.
-  if (found.empty() || is_overdue) agreed_at_ = world_.now();
+  judge(first_gap());
 }
 
 }  // namespace rollcall::sim

@@ -1,13 +1,23 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "sim/checkers_words.hpp"
+#include "sim/checkers_base.hpp"
 
 #include <utility>
 
-#include "sim/checkers_violations.hpp"
 #include "sim/message_text.hpp"
 
 namespace rollcall::sim {
+
+std::optional<HostId> Checker::running(const std::string& name) const {
+  for (const HostId host : world_.hosts()) {
+    if (world_.is_running(host) && world_.name(host) == name) return host;
+  }
+  return std::nullopt;
+}
+
+Duration pause_budget(const core::Config& config) {
+  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto : config.suspicion_time;
+}
 
 std::string observer_text(const Observation& observation) {
   return moment_text(observation.time) + " host " +
@@ -21,9 +31,8 @@ std::string look_text(const World& world, HostId host) {
 }
 
 std::string record_text(const core::Record& record) {
-  static constexpr std::string_view states[] = {"alive", "suspect", "failed", "left"};
   return record.name + "/" + std::to_string(record.life.boot) + " " +
-         std::string(states[static_cast<std::size_t>(record.state)]) + " i" +
+         std::string(wire::to_text(record.state)) + " i" +
          std::to_string(record.incarnation);
 }
 

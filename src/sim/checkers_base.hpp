@@ -2,15 +2,37 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <optional>
 #include <string>
+#include <string_view>
 
+#include "base/time.hpp"
 #include "core/membership/record.hpp"
 #include "core/node.hpp"
+#include "sim/checkers_violations.hpp"
 #include "sim/host_id.hpp"
 #include "sim/world.hpp"
 
-/// How checkers say what they object to.
+/// What checkers have in common.
 namespace rollcall::sim {
+
+/// Watches a world, and keeps what it objects to.
+class Checker {
+ public:
+  [[nodiscard]] const Violations& violations() const { return violations_; }
+
+ protected:
+  Checker(std::string_view name, const World& world) : world_(world), violations_(name) {}
+
+  /// The host whose running process has the name.
+  [[nodiscard]] std::optional<HostId> running(const std::string& name) const;
+
+  const World& world_;
+  Violations violations_;
+};
+
+/// The pause that members tolerate.
+[[nodiscard]] Duration pause_budget(const core::Config& config);
 
 /// "12.000345 host 3 run 1: failed n4 …"
 std::string observer_text(const Observation& observation);
