@@ -35,10 +35,6 @@ std::string Checkers::text() const {
   return text;
 }
 
-void Checkers::on_start(Run run) {
-  given_.try_emplace(run);
-}
-
 void Checkers::on_broken(Run run, const std::string& what) {
   object("broken", name(run) + " " + what);
 }

@@ -22,6 +22,23 @@
 
 namespace rollcall::sim::agreement {
 
+/// What a run came to, to see that runs reach what they are for.
+struct TrialCounts {
+  std::size_t committed = 0;
+  std::size_t terms = 0;
+  std::size_t restored = 0;
+  std::size_t expired = 0;
+  std::size_t cuts = 0;
+  std::size_t acknowledged = 0;
+  std::size_t renewed = 0;
+  std::size_t reads = 0;
+  std::uint64_t inputs = 0;
+  /// Of the operator.
+  std::size_t changes = 0;
+  std::size_t keys_removed = 0;
+  std::size_t promises_checked = 0;  // without an excuse
+  Duration simulated{};
+};
 /// What must hold after every input, whatever happens to members:
 ///
 /// log:     what is committed at an index is the same for every process that ever ran; each is
@@ -41,8 +58,6 @@ namespace rollcall::sim::agreement {
 /// broken:  what no code may do, whatever happens to it (Observer::on_broken()).
 class Checkers final : public Observer {
  public:
-  Checkers() = default;
-
   /// Before anything starts.
   void watch(WholeCluster& world, const WholeOptions& options);
   /// The next moment of the world's history.
@@ -65,18 +80,12 @@ class Checkers final : public Observer {
   void check_no_gaps();
   /// A line for each objection.
   [[nodiscard]] std::string text() const;
-  [[nodiscard]] bool is_clean() const { return text().empty(); }
   void object(std::string_view checker, const std::string& text);
 
-  [[nodiscard]] std::size_t committed() const { return ledger_.size(); }
-  [[nodiscard]] std::size_t terms() const { return leaders_.size(); }
-  [[nodiscard]] std::size_t restored() const { return restored_; }
-  [[nodiscard]] std::size_t expired() const { return expired_; }
-  [[nodiscard]] std::size_t cuts() const { return cuts_; }
+  /// Clients, the operator and the promises add theirs.
+  [[nodiscard]] TrialCounts& counts() { return counts_; }
+  [[nodiscard]] std::size_t restored() const { return counts_.restored; }
 
-  [[nodiscard]] std::uint64_t inputs() const { return inputs_; }
-
-  void on_start(Run run) override;
   void on_committed(Run run, const consensus::Committed& committed) override;
   void on_restored(Run run, const consensus::Restored& restored) override;
   void on_leadership(Run run, const consensus::Leadership& leadership) override;
@@ -133,10 +142,7 @@ class Checkers final : public Observer {
   std::map<GroupMember, Instant> renewed_;     // the call of the latest heartbeat
   std::set<registry::LeaseName> failed_checks_;
   std::set<GroupMember> removals_;
-  std::size_t restored_ = 0;
-  std::size_t expired_ = 0;
-  std::size_t cuts_ = 0;
-  std::uint64_t inputs_ = 0;
+  TrialCounts counts_;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -28,7 +28,7 @@ void Checkers::check_lease(const registry::LeaseName& lease, const registry::Mem
   const std::string who = lease.id + " in " + lease.group;
   switch (cause) {
     case registry::Cause::expired:
-      ++expired_;
+      ++counts_.expired;
       return check_expiry(lease, member);
     case registry::Cause::check_failed:
       if (!failed_checks_.contains(lease)) object("checks", who + " missed no check");
@@ -63,7 +63,7 @@ void Checkers::on_change(const registry::ChangeCluster& change, std::uint64_t te
   for (const registry::ClusterRemoval& removal : change.removed) {
     const registry::Member* const member = reference_->cluster().find(removal.id);
     if (member == nullptr || member->spec.life != removal.life) continue;
-    ++cuts_;
+    ++counts_.cuts;
     if (removal.cause != registry::Cause::failed || leader == leaders_.end()) continue;
     check_removal(removal, leader->second.member);
   }

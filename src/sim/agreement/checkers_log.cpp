@@ -40,6 +40,7 @@ void Checkers::on_new_entry(const consensus::Committed& committed) {
   }
   ledger_[committed.index] = {
       .term = committed.term, .command = committed.command, .seen = world_->now()};
+  counts_.committed = ledger_.size();
   if (const auto command = registry::decode_command(committed.command)) {
     if (const auto* const evict = std::get_if<registry::Evict>(&command->action)) on_evict(*evict);
     if (const auto* const change = std::get_if<registry::ChangeCluster>(&command->action)) {
@@ -63,7 +64,7 @@ void Checkers::on_new_entry(const consensus::Committed& committed) {
 
 void Checkers::on_restored(Run run, const consensus::Restored& restored) {
   Given& given = given_[run];
-  ++restored_;
+  ++counts_.restored;
   if (restored.index < given.last) {
     object("log", name(run) + " was given a snapshot of index " + std::to_string(restored.index) +
                       " after index " + std::to_string(given.last));
@@ -84,6 +85,7 @@ void Checkers::check_no_gaps() {
 
 void Checkers::on_leadership(Run run, const consensus::Leadership& leadership) {
   if (leadership.is_leading) note_leader(run, leadership.term, leaders_);
+  counts_.terms = leaders_.size();
 }
 
 void Checkers::note_leader(Run run, std::uint64_t term, std::map<std::uint64_t, Run>& leaders) {
@@ -95,7 +97,7 @@ void Checkers::note_leader(Run run, std::uint64_t term, std::map<std::uint64_t, 
 }
 
 void Checkers::on_settled(Run run) {
-  ++inputs_;
+  ++counts_.inputs;
   const raft::Raft* const raft = world_->log(run.member)->replica().raft();
   if (raft != nullptr && raft->role() == raft::Role::leader) {
     note_leader(run, raft::number(raft->term()), raft_leaders_);

@@ -42,11 +42,9 @@ class Clients {
   void calm_down() { are_calm_ = true; }
   /// Empty, or who is where it should not be, or is not where it should be.
   [[nodiscard]] std::string missing() const;
-  [[nodiscard]] std::size_t acknowledged() const { return acknowledged_; }
-  [[nodiscard]] std::size_t renewed() const { return renewed_; }
-  [[nodiscard]] std::size_t reads() const { return reads_; }
 
  private:
+  using WriteResult = std::expected<registry::Result, consensus::RequestFailure>;
   enum class Wish : std::uint8_t { out, in, dead };
   struct Client {
     std::string group;
@@ -75,14 +73,10 @@ class Clients {
   void remove(std::size_t number);
   void read(std::size_t number);
   void renew(std::size_t number);
-  void on_joined(std::size_t number, std::uint64_t operation,
-                 const std::expected<registry::Result, consensus::RequestFailure>& result);
-  void on_left(std::size_t number, std::uint64_t operation,
-               const std::expected<registry::Result, consensus::RequestFailure>& result);
+  void on_joined(std::size_t number, std::uint64_t operation, const WriteResult& result);
+  void on_left(std::size_t number, std::uint64_t operation, const WriteResult& result);
   /// True if the client was told what became of it.
-  bool note(History::Id id,
-            const std::expected<registry::Result, consensus::RequestFailure>& result);
-  void note_failure(History::Id id, consensus::RequestFailure failure);
+  bool note(History::Id id, const WriteResult& result);
   void fail_checks();
 
   WholeCluster& world_;
@@ -91,9 +85,6 @@ class Clients {
   ClientOptions options_;
   std::vector<Client> clients_;
   bool are_calm_ = false;
-  std::size_t acknowledged_ = 0;
-  std::size_t renewed_ = 0;
-  std::size_t reads_ = 0;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -19,8 +19,6 @@ constexpr int beats_per_ttl = 3;
 /// Who has no lease looks after itself so often.
 constexpr Duration without_lease = std::chrono::milliseconds(700);
 
-using WriteResult = std::expected<registry::Result, RequestFailure>;
-
 }  // namespace
 
 void Clients::join(std::size_t number) {
@@ -47,7 +45,7 @@ void Clients::on_joined(std::size_t number, std::uint64_t operation, const Write
   Client& client = clients_[number];
   if (result->status == Status::done || result->status == Status::unchanged) {
     checkers_.on_joined(client.group, client.spec.id, *result);
-    ++acknowledged_;
+    ++checkers_.counts().acknowledged;
   }
   // A late answer is about what the client was, not about what it is.
   if (client.operation != operation) return;
@@ -76,7 +74,7 @@ void Clients::on_left(std::size_t number, std::uint64_t operation, const WriteRe
   Client& client = clients_[number];
   if (result->status == Status::done) {
     checkers_.on_left(client.group, client.spec.id, *result);
-    ++acknowledged_;
+    ++checkers_.counts().acknowledged;
   }
   if (client.operation != operation || client.wish != Wish::out) return;
   // That another life is not there does not make it absent.
@@ -100,7 +98,7 @@ void Clients::remove(std::size_t number) {
                       checkers_.object(
                           "log", "a removal from " + group + " was acknowledged without a view");
                     }
-                    ++acknowledged_;
+                    ++checkers_.counts().acknowledged;
                   }
                   end_operation(number, operation);
                 });
@@ -122,7 +120,7 @@ void Clients::read(std::size_t number) {
         outcome.members = group->view().members;
       }
       checkers_.history().complete(id, std::move(outcome), checkers_.next_moment());
-      ++reads_;
+      ++checkers_.counts().reads;
     }
     end_operation(number, operation);
   });
@@ -148,7 +146,7 @@ void Clients::renew(std::size_t number) {
         if (is_renewed) {
           checkers_.on_renewed(renewing.group, renewing.spec.id, invoked);
           renewing.renew_at = invoked + renewing.spec.ttl / beats_per_ttl;
-          ++renewed_;
+          ++checkers_.counts().renewed;
         }
         const bool is_lost =
             beat && (*beat == Heartbeat::no_such_lease || *beat == Heartbeat::expiring);
@@ -159,7 +157,8 @@ void Clients::renew(std::size_t number) {
 
 bool Clients::note(History::Id id, const WriteResult& result) {
   if (!result) {
-    note_failure(id, result.error());
+    // All others promise that nothing was done, and never will be.
+    if (result.error() != RequestFailure::timeout) checkers_.history().drop(id);
     return false;
   }
   switch (result->status) {
@@ -182,11 +181,6 @@ bool Clients::note(History::Id id, const WriteResult& result) {
                                       std::string(registry::to_text(result->status)) + "\"");
       return false;
   }
-}
-
-void Clients::note_failure(History::Id id, RequestFailure failure) {
-  // All others promise that nothing was done, and never will be.
-  if (failure != RequestFailure::timeout) checkers_.history().drop(id);
 }
 
 }  // namespace rollcall::sim::agreement

@@ -53,13 +53,7 @@ class OrdinaryLife {
       world_.run_for(prng_.between(0s, 30s));
     }
     trial_.end(2min);
-    result_.trial = {
-        .violations = trial_.violations(), .undecided = trial_.undecided(), .counts = {}};
-    result_.trial.counts.committed = trial_.checkers().committed();
-    result_.trial.counts.keys_removed = trial_.operations().keys_removed();
-    result_.trial.counts.promises_checked = trial_.promises().checks();
-    result_.trial.counts.acknowledged = trial_.clients().acknowledged();
-    result_.trial.counts.inputs = trial_.checkers().inputs();
+    result_.trial = trial_.result();
     return std::move(result_);
   }
 

@@ -14,8 +14,9 @@ std::unique_ptr<LogProcess> LogProcess::create(Surroundings around, const Setup&
   auto replica = consensus::Replica::create(member::replica_config(setup.replica, setup.directory),
                                             around.disk.stored(), local);
   if (replica) return std::make_unique<LogProcess>(std::move(around), setup, std::move(*replica));
-  around.observer.on_broken(around.run, "what the disk gave back was refused: " +
-                                            std::string(raft::to_text(replica.error())));
+  around.observers.tell(
+      &Observer::on_broken, around.run,
+      "what the disk gave back was refused: " + std::string(raft::to_text(replica.error())));
   return nullptr;
 }
 
@@ -28,7 +29,6 @@ LogProcess::LogProcess(Surroundings around, const Setup& setup, consensus::Repli
       copy_(setup.agreement.cluster) {}
 
 void LogProcess::start() {
-  around_.observer.on_start(around_.run);
   settle();
   search_voters();
 }
@@ -64,7 +64,7 @@ void LogProcess::settle() {
   const member::Advertisement now = member::advertisement_of(
       replica_, member::members_expected(setup_.replica), setup_.votes_from_memory);
   if (std::exchange(advertised_, now) != now) around_.command(now);
-  around_.observer.on_settled(around_.run);
+  around_.observers.tell(&Observer::on_settled, around_.run);
   arm_timer();
 }
 
@@ -74,11 +74,11 @@ void LogProcess::give_events() {
     consensus::LogEvent event = std::move(events_.front());
     events_.pop_front();
     if (const auto* const one = std::get_if<consensus::Committed>(&event)) {
-      around_.observer.on_committed(around_.run, *one);
+      around_.observers.tell(&Observer::on_committed, around_.run, *one);
     } else if (const auto* const restored = std::get_if<consensus::Restored>(&event)) {
-      around_.observer.on_restored(around_.run, *restored);
+      around_.observers.tell(&Observer::on_restored, around_.run, *restored);
     } else if (const auto* const leadership = std::get_if<consensus::Leadership>(&event)) {
-      around_.observer.on_leadership(around_.run, *leadership);
+      around_.observers.tell(&Observer::on_leadership, around_.run, *leadership);
     } else if (const auto* const met = std::get_if<consensus::MetLog>(&event)) {
       met_logs_.insert(met->log);
     } else if (const auto* const ended = std::get_if<consensus::Ended>(&event)) {

@@ -36,7 +36,7 @@ class LogProcess {
     World& world;
     HostId host;
     Run run;
-    Observer& observer;
+    const Observers& observers;
     Prng& prng;
     VirtualDisk& disk;
     /// Calls back when the disk has had its time for one write.
@@ -106,7 +106,9 @@ class LogProcess {
   void arm_timer();
   void on_timer();
   void search_voters();
-  void broken(const std::string& what) const { around_.observer.on_broken(around_.run, what); }
+  void broken(const std::string& what) const {
+    around_.observers.tell(&Observer::on_broken, around_.run, what);
+  }
 
   // log_process_effects.cpp
   void perform_all(consensus::ReplicaEffects& effects);

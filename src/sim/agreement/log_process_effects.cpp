@@ -154,12 +154,12 @@ void LogProcess::perform(consensus::HeartbeatAnswered& answered) {
 }
 
 void LogProcess::perform(consensus::Changed& changed) const {
-  around_.observer.on_changed(around_.run, changed.changes);
+  around_.observers.tell(&Observer::on_changed, around_.run, changed.changes);
 }
 
 void LogProcess::perform(consensus::Reset&) {
   checks_.clear();
-  around_.observer.on_reset(around_.run);
+  around_.observers.tell(&Observer::on_reset, around_.run);
 }
 
 void LogProcess::perform(consensus::BeginCheck& begin) {

@@ -29,7 +29,6 @@ class Observer {
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
 
-  virtual void on_start(Run) {}
   virtual void on_end(Run) {}
   /// Before the agreement of that member is given it.
   virtual void on_committed(Run, const consensus::Committed&) {}
@@ -47,50 +46,17 @@ class Observer {
 };
 
 /// Tells several, in this order.
-class Observers final : public Observer {
+class Observers {
  public:
   void add(Observer& observer) { all_.push_back(&observer); }
 
-  void on_start(Run run) override {
-    tell([&](Observer& one) { one.on_start(run); });
-  }
-  void on_end(Run run) override {
-    tell([&](Observer& one) { one.on_end(run); });
-  }
-  void on_committed(Run run, const consensus::Committed& committed) override {
-    tell([&](Observer& one) { one.on_committed(run, committed); });
-  }
-  void on_restored(Run run, const consensus::Restored& restored) override {
-    tell([&](Observer& one) { one.on_restored(run, restored); });
-  }
-  void on_leadership(Run run, const consensus::Leadership& leadership) override {
-    tell([&](Observer& one) { one.on_leadership(run, leadership); });
-  }
-  void on_changed(Run run, const std::vector<registry::ViewDelta>& changes) override {
-    tell([&](Observer& one) { one.on_changed(run, changes); });
-  }
-  void on_reset(Run run) override {
-    tell([&](Observer& one) { one.on_reset(run); });
-  }
-  void on_settled(Run run) override {
-    tell([&](Observer& one) { one.on_settled(run); });
-  }
-  void on_member_start(std::size_t member) override {
-    tell([&](Observer& one) { one.on_member_start(member); });
-  }
-  void on_member_effect(std::size_t member, const member::Effect& effect) override {
-    tell([&](Observer& one) { one.on_member_effect(member, effect); });
-  }
-  void on_broken(Run run, const std::string& what) override {
-    tell([&](Observer& one) { one.on_broken(run, what); });
+  /// `event` is a member function of Observer.
+  template <class Event, class... Arguments>
+  void tell(Event event, const Arguments&... arguments) const {
+    for (Observer* const one : all_) (one->*event)(arguments...);
   }
 
  private:
-  template <class Call>
-  void tell(Call call) {
-    for (Observer* const one : all_) call(*one);
-  }
-
   std::vector<Observer*> all_;
 };
 

@@ -38,7 +38,7 @@ void Operator::change_service(std::size_t member) {
     auto& [last, is_there] = acknowledged_[member].services[id];
     if (!outcome || last != number) return;
     is_there = adds;
-    ++changes_;
+    ++checkers_.counts().changes;
   };
   if (!adds) return world_.command(member, member::DeregisterService{id}, done);
   world_.command(member, member::RegisterService{{.id = id, .name = "checkout-api", .port = 8443}},
@@ -56,7 +56,7 @@ void Operator::change_settings(std::size_t member) {
         if (!outcome) return;
         if (std::get<core::CommandDone>(*outcome).result != core::CommandResult::done) return;
         acknowledged_[member].settings = std::max(acknowledged_[member].settings, number);
-        ++changes_;
+        ++checkers_.counts().changes;
       });
 }
 
@@ -89,8 +89,8 @@ void Operator::rotate_key(std::size_t member) {
       acknowledged_[member].key_change = report.change + 1;
     }
     if (is_last) key_step_ = {member, world_.machine(member).directories, made.keys};
-    ++changes_;
-    keys_removed_ += change.step == KeyStep::remove ? 1U : 0U;
+    ++checkers_.counts().changes;
+    checkers_.counts().keys_removed += change.step == KeyStep::remove ? 1U : 0U;
   });
 }
 

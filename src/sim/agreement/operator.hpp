@@ -38,8 +38,6 @@ class Operator final : public Observer {
 
   /// Empty, or who lacks the keys of the last rotation step, if that was acknowledged.
   [[nodiscard]] std::string missing() const;
-  [[nodiscard]] std::size_t changes() const { return changes_; }
-  [[nodiscard]] std::size_t keys_removed() const { return keys_removed_; }
 
   void on_member_start(std::size_t member) override;
   void on_member_effect(std::size_t member, const member::Effect& effect) override;
@@ -81,8 +79,6 @@ class Operator final : public Observer {
   std::set<std::size_t> without_record_;
   std::uint64_t last_key_command_ = 0;
   std::optional<KeyStepMade> key_step_;
-  std::size_t changes_ = 0;
-  std::size_t keys_removed_ = 0;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -22,7 +22,7 @@ void Promises::begin() {
 bool Promises::counts_since(Instant since) {
   const bool counts = !options_.excuses_known_faults ||
                       (world_.is_sound() && since - troubled_at_ >= recovery_time);
-  checks_ += counts ? 1U : 0U;
+  checkers_.counts().promises_checked += counts ? 1U : 0U;
   return counts;
 }
 

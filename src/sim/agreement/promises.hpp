@@ -42,9 +42,6 @@ class Promises {
   /// Call it after each fault, which may be over before the next look.
   void note_faults();
 
-  /// How often a promise was checked without an excuse.
-  [[nodiscard]] std::size_t checks() const { return checks_; }
-
  private:
   struct Asked {
     Run run;
@@ -73,7 +70,6 @@ class Promises {
   Instant troubled_at_ = Instant{} - recovery_time;
   Instant unreachable_at_ = Instant{} - recovery_time;
   std::size_t probes_ = 0;
-  std::size_t checks_ = 0;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -13,15 +13,14 @@ using namespace std::chrono_literals;
 
 Trial::Trial(const WholeOptions& options, const ClientOptions& clients,
              const PromiseOptions& promises)
-    : world_(options, observers_),
+    : world_(options, checkers_),
       clients_(world_, checkers_, clients),
       watchers_(world_, checkers_, hash_combine(options.seed, 1)),
       operator_(world_, checkers_, hash_combine(options.seed, 2)),
       promises_(world_, checkers_, promises) {
   checkers_.watch(world_, options);
-  observers_.add(checkers_);
-  observers_.add(watchers_);
-  observers_.add(operator_);
+  world_.observe(watchers_);
+  world_.observe(operator_);
   watchers_.add(std::string(registry::cluster_group));
   for (std::size_t group = 0; group < clients.groups; ++group) {
     watchers_.add("g" + std::to_string(group));
@@ -62,6 +61,11 @@ void Trial::end(Duration limit) {
   if (!needs_recovery_) use_all();
   checkers_.check_no_gaps();
   check_history();
+}
+
+TrialResult Trial::result() {
+  checkers_.counts().simulated = world_.now().time_since_epoch();
+  return {violations(), undecided_, checkers_.counts(), needs_recovery_};
 }
 
 std::string Trial::text() const {
@@ -141,9 +145,8 @@ void Trial::use_all() {
   std::size_t answered = 0;
   for (std::size_t member = 0; member < world_.size(); ++member) {
     if (world_.log(member) == nullptr) continue;
-    registry::MemberSpec spec;
-    spec.id = "last-" + std::to_string(member);
-    spec.address = "10.0.0.1:1";
+    const registry::MemberSpec spec{.id = "last-" + std::to_string(member),
+                                    .address = "10.0.0.1:1"};
     const auto count = [&](const auto& result) { answered += result.has_value() ? 1U : 0U; };
     world_.log(member)->join({.group = "last", .member = spec}, soon, count);
     world_.log(member)->read(soon, count);

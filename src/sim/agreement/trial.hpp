@@ -10,13 +10,21 @@
 #include "base/time.hpp"
 #include "sim/agreement/checkers.hpp"
 #include "sim/agreement/clients.hpp"
-#include "sim/agreement/observer.hpp"
 #include "sim/agreement/operator.hpp"
 #include "sim/agreement/promises.hpp"
 #include "sim/agreement/watchers.hpp"
 #include "sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
+
+struct TrialResult {
+  std::string violations;
+  /// Empty, or how far the search for an order of clients' operations came before it was given up:
+  /// that is no objection, and no proof either.
+  std::string undecided;
+  TrialCounts counts;
+  bool needs_recovery = false;
+};
 
 /// Whole members with their clients, watchers, operator and checkers.
 class Trial {
@@ -26,7 +34,6 @@ class Trial {
 
   [[nodiscard]] WholeCluster& world() { return world_; }
   [[nodiscard]] Checkers& checkers() { return checkers_; }
-  [[nodiscard]] Clients& clients() { return clients_; }
 
   [[nodiscard]] Operator& operations() { return operator_; }
   [[nodiscard]] Promises& promises() { return promises_; }
@@ -42,11 +49,7 @@ class Trial {
   /// What the checkers object to, a line each that begins with the checker's name; empty: nothing.
   [[nodiscard]] std::string violations() const { return checkers_.text(); }
 
-  /// Empty, or how far the search for an order of clients' operations came before it was given up:
-  /// that is no objection, and no proof either.
-  [[nodiscard]] const std::string& undecided() const { return undecided_; }
-
-  [[nodiscard]] bool needs_recovery() const { return needs_recovery_; }
+  [[nodiscard]] TrialResult result();
   /// Empty, or the first thing that is not yet as it must be in the end.
   [[nodiscard]] std::string missing();
 
@@ -58,7 +61,6 @@ class Trial {
   void use_all();
   void check_history();
 
-  Observers observers_;
   Checkers checkers_;
   WholeCluster world_;
   Clients clients_;
@@ -67,30 +69,6 @@ class Trial {
   Promises promises_;
   std::string undecided_;
   bool needs_recovery_ = false;
-};
-
-/// What a run came to, to see that runs reach what they are for.
-struct TrialCounts {
-  std::size_t committed = 0;
-  std::size_t terms = 0;
-  std::size_t restored = 0;
-  std::size_t expired = 0;
-  std::size_t cuts = 0;
-  std::size_t acknowledged = 0;
-  std::size_t renewed = 0;
-  std::size_t reads = 0;
-  std::uint64_t inputs = 0;
-  /// Of the operator.
-  std::size_t changes = 0;
-  std::size_t keys_removed = 0;
-  std::size_t promises_checked = 0;
-  Duration simulated{};
-};
-struct TrialResult {
-  std::string violations;
-  std::string undecided;  // Trial::undecided()
-  TrialCounts counts;
-  bool needs_recovery = false;
 };
 
 /// A drawn world, drawn faults for a while, then peace. One seed, one course of events.

@@ -174,23 +174,6 @@ class Faults {
   Prng& prng_;
 };
 
-TrialCounts counts_of(Trial& trial) {
-  const Checkers& checkers = trial.checkers();
-  return {.committed = checkers.committed(),
-          .terms = checkers.terms(),
-          .restored = checkers.restored(),
-          .expired = checkers.expired(),
-          .cuts = checkers.cuts(),
-          .acknowledged = trial.clients().acknowledged(),
-          .renewed = trial.clients().renewed(),
-          .reads = trial.clients().reads(),
-          .inputs = checkers.inputs(),
-          .changes = trial.operations().changes(),
-          .keys_removed = trial.operations().keys_removed(),
-          .promises_checked = trial.promises().checks(),
-          .simulated = trial.world().now().time_since_epoch()};
-}
-
 }  // namespace
 
 TrialResult run_drawn_trial(std::uint64_t seed) {
@@ -209,10 +192,7 @@ TrialResult run_drawn_trial(std::uint64_t seed) {
     trial.world().run_for(prng.between(20ms, 500ms));
   }
   trial.end();
-  return {.violations = trial.violations(),
-          .undecided = trial.undecided(),
-          .counts = counts_of(trial),
-          .needs_recovery = trial.needs_recovery()};
+  return trial.result();
 }
 
 }  // namespace rollcall::sim::agreement

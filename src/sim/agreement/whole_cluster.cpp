@@ -26,7 +26,6 @@ std::string draw_key(Prng& prng) {
 
 WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
     : options_(options),
-      observer_(observer),
       prng_(options.seed),
       world_({.seed = prng_.next(), .link = {.delay_max = options.delay_max}, .machines = this}),
       links_(world_.fabric(), prng_.next(),
@@ -41,6 +40,7 @@ WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
                   }}),
       disk_delay_max_(options.disk_delay_max) {
   ROLLCALL_CHECK(options.without_directory <= options.members);
+  observe(observer);
   first_keys_ = std::make_shared<const seal::KeyRing>(
       seal::KeyRing::parse(draw_key(prng_), core::Config().cluster).value());
   for (std::size_t member = 0; member < options.members; ++member) add(options_of(member));
@@ -119,11 +119,13 @@ void WholeCluster::perform(HostId host, member::Effect& effect) {
   const std::size_t member = index_of(host);
   WholeProcess& process = *machines_[member].process;
   if (!process.joined && local(member).node().phase() == Phase::joined) process.joined = now();
-  observer_.on_member_effect(member, effect);
+  observers_.tell(&Observer::on_member_effect, member, effect);
   std::visit(Match{[&](const member::Persist& value) { persist(member, value); },
                    [&](const member::Done& done) {
                      const auto asker = process.commands.extract(done.id);
-                     if (asker.empty()) return observer_.on_broken(run(member), "answers twice");
+                     if (asker.empty()) {
+                       return observers_.tell(&Observer::on_broken, run(member), "answers twice");
+                     }
                      asker.mapped()(done.outcome);
                    },
                    [&](const member::UseKeys& use) { process.keys = use.keys; },
@@ -232,7 +234,7 @@ void WholeCluster::start_log(std::size_t member) {
       {.world = world_,
        .host = host(member),
        .run = run(member),
-       .observer = observer_,
+       .observers = observers_,
        .prng = prng_,
        .disk = own.directory.raft_db,
        .after_write = [this, member](Fabric::Task task) { after_write(member, std::move(task)); },
@@ -254,7 +256,7 @@ void WholeCluster::end_log(std::size_t member) {
   if (log(member) == nullptr) return;
   machines_[member].process->log.reset();
   machines_[member].directory.raft_db.crash(prng_);
-  observer_.on_end(run(member));
+  observers_.tell(&Observer::on_end, run(member));
 }
 
 /// The process stays, and comes to the other log as a new voter.
@@ -295,7 +297,8 @@ void WholeCluster::send(std::size_t member, const std::string& to, ByteVector fr
   if (target && *target != member) {
     return links_.send(host(member), host(*target), std::move(frame));
   }
-  observer_.on_broken(run(member), "sends to \"" + to + "\", who is no other member");
+  observers_.tell(&Observer::on_broken, run(member),
+                  "sends to \"" + to + "\", who is no other member");
 }
 
 bool WholeCluster::admits(HostId from, HostId to) const {
@@ -309,8 +312,8 @@ bool WholeCluster::admits(HostId from, HostId to) const {
 void WholeCluster::deliver(HostId from, HostId to, const ByteVector& bytes) {
   auto frame = consensus::decode_frame(bytes);
   if (!frame) {
-    return observer_.on_broken(
-        run(index_of(from)), "its frame cannot be decoded: " + std::string(to_text(frame.error())));
+    return observers_.tell(&Observer::on_broken, run(index_of(from)),
+                           "its frame cannot be decoded: " + std::string(to_text(frame.error())));
   }
   if (auto* const receiver = log(index_of(to))) {
     receiver->on_frame(world_.name(from), std::move(*frame));

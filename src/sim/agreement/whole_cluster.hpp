@@ -66,6 +66,9 @@ class WholeCluster final : private Machines {
   WholeCluster(const WholeCluster&) = delete;
   WholeCluster& operator=(const WholeCluster&) = delete;
 
+  /// It is told after those that were there before.
+  void observe(Observer& observer) { observers_.add(observer); }
+
   [[nodiscard]] World& world() { return world_; }
   [[nodiscard]] Instant now() const { return world_.now(); }
   void after(Duration delay, Fabric::Task task) { world_.after(delay, std::move(task)); }
@@ -190,7 +193,7 @@ class WholeCluster final : private Machines {
   [[nodiscard]] std::size_t lost_voters_in(const raft::Membership& membership) const;
 
   WholeOptions options_;
-  Observer& observer_;
+  Observers observers_;
   Prng prng_;
   World world_;
   Links links_;

@@ -19,7 +19,7 @@ void WholeCluster::start(std::size_t member) {
   }
   world_.start(host(member), std::move(seeds));
   start_log(member);
-  observer_.on_member_start(member);
+  observers_.tell(&Observer::on_member_start, member);
 }
 
 void WholeCluster::crash(std::size_t member, Death death) {
