@@ -213,13 +213,6 @@ std::size_t VerdictLog::count(EventKind kind) const {
   return found == counts_.end() ? 0 : found->second;
 }
 
-std::optional<Instant> VerdictLog::verdict(ProcessId observer, const LifeId& life) const {
-  const auto found = verdicts_.find(life);
-  if (found == verdicts_.end()) return std::nullopt;
-  const auto at = found->second.find(observer);
-  return at == found->second.end() ? std::nullopt : std::optional(at->second);
-}
-
 std::optional<Instant> VerdictLog::first_verdict(const LifeId& life) const {
   const auto found = verdicts_.find(life);
   if (found == verdicts_.end()) return std::nullopt;

@@ -92,8 +92,6 @@ class VerdictLog {
   void on_event(const Observation& observation);
 
   [[nodiscard]] std::size_t count(core::EventKind kind) const;
-  /// When the process said so; nothing if it has not.
-  [[nodiscard]] std::optional<Instant> verdict(ProcessId observer, const LifeId& life) const;
   /// The first and the last of all observers' verdicts on a life.
   [[nodiscard]] std::optional<Instant> first_verdict(const LifeId& life) const;
   [[nodiscard]] std::optional<Instant> last_verdict(const LifeId& life) const;

@@ -8,7 +8,6 @@ namespace rollcall::sim {
 namespace {
 
 constexpr std::uint64_t nanoseconds_per_second = 1'000'000'000;
-constexpr std::size_t segment_bytes = 1400;
 
 }  // namespace
 

@@ -30,6 +30,7 @@ class Line {
  public:
   static constexpr std::size_t datagram_header_bytes = 28;
   static constexpr std::size_t segment_header_bytes = 40;
+  static constexpr std::size_t segment_bytes = 1400;
 
   /// No rate: carries everything at once.
   void set(std::uint64_t bytes_per_second, std::size_t queue_bytes) {

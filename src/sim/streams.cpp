@@ -137,7 +137,7 @@ void Streams::finish_connect(ConnectionId id) {
   if (connection == nullptr) return;
   const auto listener = fabric_.listener_at(connection->to);
   if (!listener) {
-    fail_later(id, Side::opener, Source::wire, CloseReason::refused);
+    fail_later(id, Side::opener, CloseReason::refused);
     return;
   }
   // The kernel accepts by itself; a frozen process just does not read.
@@ -205,7 +205,7 @@ Duration Streams::transit(HostId from, HostId to, std::size_t bytes) {
   if (network.has_bounded_lines()) {
     delay += network.line_out(from).carry_frame(fabric_.now(), bytes);
   }
-  const std::size_t segments = std::min(bytes / segment_bytes, counted_segments_max);
+  const std::size_t segments = std::min(bytes / Line::segment_bytes, counted_segments_max);
   for (std::size_t i = 0; i < segments; ++i) {
     // A loss before the last segment is noticed by duplicate acknowledgements: a round trip.
     if (network.loses_segment(from, to)) {
@@ -312,8 +312,8 @@ void Streams::take_end(ConnectionId id, Side at, CloseReason reason, const Turn&
   }
 }
 
-void Streams::fail_later(ConnectionId id, Side side, Source source, CloseReason reason) {
-  deliver_(connections_.at(id).end(side).process, source,
+void Streams::fail_later(ConnectionId id, Side side, CloseReason reason) {
+  deliver_(connections_.at(id).end(side).process, Source::wire,
            [this, id, side, reason](const Turn& turn) {
              if (find_open(id, side) != nullptr) {
                take_end(id, side, reason, turn);
@@ -374,9 +374,7 @@ void Streams::check_all() {
     }
   }
   for (const auto& [id, side] : stale) {
-    if (find_open(id, side) != nullptr) {
-      fail_later(id, side, Source::wire, CloseReason::timeout);
-    }
+    if (find_open(id, side) != nullptr) fail_later(id, side, CloseReason::timeout);
   }
 }
 

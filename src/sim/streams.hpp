@@ -46,7 +46,6 @@ class Streams {
   static constexpr unsigned retry_count_max = 8;
   /// A stream whose path or peer is gone for this long is given up by the kernel.
   static constexpr Duration keep_alive = 30s;
-  static constexpr std::size_t segment_bytes = 1400;
 
   Streams(Fabric& fabric, Deliver deliver) : fabric_(fabric), deliver_(std::move(deliver)) {}
 
@@ -62,7 +61,6 @@ class Streams {
   /// A path or a host has gone: looks, after keep_alive, at every stream over it.
   void check_later();
 
-  [[nodiscard]] std::size_t count() const { return connections_.size(); }
   /// Bytes of all frames ever sent.
   [[nodiscard]] std::uint64_t bytes_sent() const { return bytes_sent_; }
 
@@ -120,7 +118,7 @@ class Streams {
 
   void take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn);
   void take_end(ConnectionId id, Side at, core::CloseReason reason, const Turn& turn);
-  void fail_later(ConnectionId id, Side side, Source source, core::CloseReason reason);
+  void fail_later(ConnectionId id, Side side, core::CloseReason reason);
 
   void close_end(ConnectionId id, Side side);
   void close_opened(const OpenedKey& key);

@@ -195,10 +195,6 @@ class World {
   [[nodiscard]] const std::vector<Address>& saved_peers(HostId host) const {
     return at(host).saved_peers;
   }
-  [[nodiscard]] std::uint64_t saved_boot(HostId host) const { return at(host).saved_boot; }
-  [[nodiscard]] const std::optional<core::VersionedSettings>& saved_settings(HostId host) const {
-    return at(host).saved_settings;
-  }
   /// The host whose running process has this life now.
   [[nodiscard]] std::optional<HostId> host_of(const LifeId& life) const;
   /// Since when the host's process has run without being frozen, deaf or cut off by heavy loss;

@@ -47,7 +47,6 @@ class VirtualDisk {
 
   /// No room: everything is refused until there is.
   void set_full(bool is_full) { is_full_ = is_full; }
-  [[nodiscard]] bool is_full() const { return is_full_; }
   /// The chance that a write is refused.
   void set_failing(double chance) { failing_ = chance; }
 

@@ -6,14 +6,13 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/phrases.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {
 
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += " " + word;
-  return text;
+std::string appended(const std::vector<std::string>& words) {
+  return words.empty() ? "" : " " + joined(words, " ");
 }
 
 std::string life_text(const Life& life) {
@@ -39,7 +38,7 @@ struct Describe {
   }
   std::string operator()(const ReadOperation&) const {
     const std::string answer =
-        outcome ? "view " + std::to_string(outcome->number) + ":" + joined(outcome->members) : "";
+        outcome ? "view " + std::to_string(outcome->number) + ":" + appended(outcome->members) : "";
     return "read" + told(answer);
   }
   std::string operator()(const HeartbeatOperation& beat) const {
@@ -48,7 +47,7 @@ struct Describe {
     return "heartbeat " + beat.id + told(word);
   }
   std::string operator()(const EvictOperation& evict) const {
-    return "evict" + joined(evict.ids) + told(outcome ? status() : "");
+    return "evict" + appended(evict.ids) + told(outcome ? status() : "");
   }
 };
 
@@ -61,12 +60,7 @@ std::string to_text(const Operation& operation) {
 History::Id History::invoke(std::string group, GroupOperation what, Moment now) {
   ROLLCALL_CHECK(records_.empty() || now >= records_.back().operation.invoked ||
                  std::holds_alternative<EvictOperation>(what));
-  records_.push_back({.operation = {.group = std::move(group),
-                                    .what = std::move(what),
-                                    .invoked = now,
-                                    .returned = not_yet,
-                                    .outcome = {}},
-                      .is_dropped = false});
+  records_.push_back({{.group = std::move(group), .what = std::move(what), .invoked = now}});
   return records_.size() - 1;
 }
 

@@ -155,14 +155,9 @@ void Search::pair_twins() {
 }
 
 Linearizability Search::run(std::size_t steps_max) {
-  Linearizability result;
   Event* event = head_.next;
-  while (answers_left_ > 0) {
-    if (++result.steps > steps_max) {
-      result.verdict = Linearizability::Verdict::undecided;
-      result.why = why();
-      return result;
-    }
+  for (std::size_t steps = 1; answers_left_ > 0; ++steps) {
+    if (steps > steps_max) return {Linearizability::Verdict::undecided, why()};
     if (event != nullptr && event->is_call) {
       event = choose(*event) ? head_.next : event->next;
       continue;
@@ -170,14 +165,10 @@ Linearizability Search::run(std::size_t steps_max) {
     // An answer whose operation has not come, or the end: the last choice was wrong.
     if (event != nullptr) remember(choices_.size(), model_, event->operation);
     const std::optional<Event*> instead = take_back();
-    if (!instead) {
-      result.verdict = Linearizability::Verdict::broken;
-      result.why = why();
-      return result;
-    }
+    if (!instead) return {Linearizability::Verdict::broken, why()};
     event = *instead;
   }
-  return result;
+  return {};
 }
 
 bool Search::choose(Event& call) {
@@ -269,12 +260,8 @@ Linearizability check_linearizability(const std::vector<Operation>& operations,
     std::size_t end = begin;
     while (end < rest.size() && rest[end].group == rest[begin].group) ++end;
     const Linearizability one = Search(rest.subspan(begin, end - begin)).run(steps_max);
-    all.steps += one.steps;
     if (one.verdict == Linearizability::Verdict::broken) return one;
-    if (one.verdict == Linearizability::Verdict::undecided) {
-      all.verdict = one.verdict;
-      all.why = one.why;
-    }
+    if (one.verdict == Linearizability::Verdict::undecided) all = one;
     begin = end;
   }
   return all;

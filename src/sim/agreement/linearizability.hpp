@@ -21,7 +21,6 @@ struct Linearizability {
   Verdict verdict = Verdict::holds;
   /// Unless it holds: the group, how far an order could be found, and what did not fit.
   std::string why;
-  std::size_t steps = 0;
 };
 
 /// Whether each operation can have happened at one moment between its call and its answer, so that

@@ -46,7 +46,6 @@ void Watchers::show(Watcher& watcher, const registry::ViewDelta& delta) {
     checkers_.object("watches", "a watcher was shown another " + what + " than was agreed");
   }
   watcher.last = delta.number;
-  ++seen_;
 }
 
 void Watchers::on_changed(Run run, const std::vector<registry::ViewDelta>& changes) {

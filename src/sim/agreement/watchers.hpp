@@ -35,7 +35,6 @@ class Watchers final : public Observer {
   void stay() { are_staying_ = true; }
   /// Empty, or who has not seen the last view.
   [[nodiscard]] std::string missing() const;
-  [[nodiscard]] std::uint64_t seen() const { return seen_; }
 
   void on_changed(Run run, const std::vector<registry::ViewDelta>& changes) override;
   void on_reset(Run run) override;
@@ -57,7 +56,6 @@ class Watchers final : public Observer {
   Prng prng_;
   std::vector<Watcher> watchers_;
   bool are_staying_ = false;
-  std::uint64_t seen_ = 0;
 };
 
 }  // namespace rollcall::sim::agreement
