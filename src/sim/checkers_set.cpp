@@ -2,16 +2,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_set.hpp"
 
+#include "sim/cluster.hpp"
+
 namespace rollcall::sim {
 
-CheckerSet::CheckerSet(World& world, const CheckerOptions& options)
+CheckerSet::CheckerSet(World& world, const ClusterOptions& options)
     : world_(world),
-      depth_(options.depth),
+      checks_all_(options.checks_order),
       troubles_(world),
       order_(world),
-      accuracy_(options.depth == CheckerOptions::Depth::all
-                    ? AccuracyChecker(world, options.grace, &troubles_, &order_)
-                    : AccuracyChecker(world, options.grace)),
+      accuracy_(checks_all_ ? AccuracyChecker(world, options.grace, &troubles_, &order_)
+                            : AccuracyChecker(world, options.grace)),
       records_(world),
       completeness_(world, troubles_, options.endings),
       departures_(world, troubles_, options.grace),
@@ -21,14 +22,15 @@ CheckerSet::CheckerSet(World& world, const CheckerOptions& options)
       settings_(world, troubles_, options.settings),
       facts_(world, troubles_, options.facts) {
   world.observe([this](const Observation& observation) { on_event(observation); });
-  if (depth_ == CheckerOptions::Depth::verdicts) return;
+  if (!checks_all_) return;
   world.observe_datagrams([this](HostId, HostId to, Bytes) { before_datagram(to); });
 }
 
 void CheckerSet::on_event(const Observation& observation) {
-  if (depth_ == CheckerOptions::Depth::all) look_if_due();
+  // Tables are not looked at in the middle of an input, where they are ahead of the events.
+  if (checks_all_ && next_look_ <= world_.now()) look();
   accuracy_.on_event(observation);
-  if (depth_ == CheckerOptions::Depth::verdicts) return;
+  if (!checks_all_) return;
   order_.on_event(observation);
   departures_.on_event(observation);
   settings_.on_event(observation);
@@ -53,11 +55,6 @@ void CheckerSet::look_at_all() {
   for (const HostId host : world_.hosts()) {
     if (world_.is_running(host)) look_at(host);
   }
-}
-
-/// Tables are not looked at in the middle of an input, where they are ahead of the events.
-void CheckerSet::look_if_due() {
-  if (next_look_ <= world_.now()) look();
 }
 
 void CheckerSet::look() {
@@ -86,7 +83,7 @@ void CheckerSet::compare_all() {
 }
 
 std::string CheckerSet::violations() {
-  if (depth_ == CheckerOptions::Depth::verdicts) return accuracy_.violations().text();
+  if (!checks_all_) return accuracy_.violations().text();
   compare_all();
   look();
   return order_.violations().text() + accuracy_.violations().text() + records_.violations().text() +

@@ -2,8 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
-#include <optional>
 #include <string>
 
 #include "base/time.hpp"
@@ -21,24 +19,7 @@
 
 namespace rollcall::sim {
 
-struct CheckerOptions {
-  /// How long after its trouble a member may still be blamed for it.
-  Duration grace = std::chrono::seconds(6);
-  EndingBounds endings{};
-  /// See AgreementChecker; nothing is watched without it.
-  std::optional<Duration> agreement{};
-  /// How soon all must have the newest settings.
-  Duration settings = std::chrono::seconds(20);
-  /// How soon all must know what others say of themselves.
-  Duration facts = std::chrono::seconds(20);
-  enum class Depth : std::uint8_t {
-    all,
-    /// For clusters so large that to follow every event and every change is too much:
-    /// accuracy alone, at events alone, with the excuses of one who has not watched.
-    verdicts
-  };
-  Depth depth = Depth::all;
-};
+struct ClusterOptions;
 
 /// All checkers, watching one world: at every event, before every datagram that a member gets,
 /// and at the world as a whole every TroubleLog::look_interval.
@@ -47,7 +28,7 @@ struct CheckerOptions {
 ///        outlive its last run.
 class CheckerSet {
  public:
-  CheckerSet(World& world, const CheckerOptions& options);
+  CheckerSet(World& world, const ClusterOptions& options);
   CheckerSet(const CheckerSet&) = delete;
   CheckerSet& operator=(const CheckerSet&) = delete;
 
@@ -62,11 +43,10 @@ class CheckerSet {
   void look_at(HostId host);
   void look_at_all();
   void compare_all();
-  void look_if_due();
   void look();
 
   World& world_;
-  CheckerOptions::Depth depth_;
+  bool checks_all_;
   Instant next_look_{};
   TroubleLog troubles_;
   EventOrderChecker order_;

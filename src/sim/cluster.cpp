@@ -12,16 +12,6 @@
 namespace rollcall::sim {
 namespace {
 
-CheckerOptions checkers_of(const ClusterOptions& options) {
-  return {
-      .grace = options.grace,
-      .endings = options.endings,
-      .agreement = options.agreement,
-      .settings = options.settings,
-      .facts = options.facts,
-      .depth = options.checks_order ? CheckerOptions::Depth::all : CheckerOptions::Depth::verdicts};
-}
-
 /// A large cluster has labels on some members only: each copy of them takes memory at every member.
 void make_real(core::Config& config, std::size_t number, std::uint64_t seed) {
   constexpr std::size_t at_the_limit = 6;
@@ -44,7 +34,7 @@ void make_real(core::Config& config, std::size_t number, std::uint64_t seed) {
 Cluster::Cluster(const ClusterOptions& options)
     : options_(options),
       world_(options.world),
-      checkers_(world_, checkers_of(options)) {
+      checkers_(world_, options) {
   world_.observe([this](const Observation& observation) { verdicts_.on_event(observation); });
   for (std::size_t i = 0; i < options_.size; ++i) add();
 }

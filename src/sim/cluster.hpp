@@ -31,15 +31,16 @@ struct ClusterOptions {
   Duration start_gap = 10ms;
   /// How long after its trouble a member may still be blamed for it.
   Duration grace = 6s;
-  /// Off for clusters so large that a record of every event is too much.
+  /// Off for clusters so large that to follow every event and every change is too much: accuracy
+  /// alone is checked then, at events alone, with the excuses of one who has not watched.
   bool checks_order = true;
-  /// How soon every end must be known, and whether agreement is watched (checkers_set.hpp).
+  /// How soon every end must be known, and whether agreement is watched (AgreementChecker).
   EndingBounds endings{};
   std::optional<Duration> agreement{};
   /// How soon all must have the newest settings.
-  Duration settings = CheckerOptions{}.settings;
+  Duration settings = 20s;
   /// How soon all must know what others say of themselves.
-  Duration facts = CheckerOptions{}.facts;
+  Duration facts = 20s;
   Hosts hosts = Hosts::real;
 };
 
