@@ -16,7 +16,8 @@ std::optional<HostId> Checker::running(const std::string& name) const {
 }
 
 Duration pause_budget(const core::Config& config) {
-  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto : config.suspicion_time;
+  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto
+                                                   : config.suspicion_time;
 }
 
 std::string observer_text(const Observation& observation) {
@@ -32,8 +33,7 @@ std::string look_text(const World& world, HostId host) {
 
 std::string record_text(const core::Record& record) {
   return record.name + "/" + std::to_string(record.life.boot) + " " +
-         std::string(wire::to_text(record.state)) + " i" +
-         std::to_string(record.incarnation);
+         std::string(wire::to_text(record.state)) + " i" + std::to_string(record.incarnation);
 }
 
 bool has_gone_out(const core::Node& node) {
@@ -43,14 +43,14 @@ bool has_gone_out(const core::Node& node) {
 
 void Violations::add(std::string text) {
   if (++count_ > violations_max) return;
-  kept_.push_back(std::string(checker_) + ": " + std::move(text));
+  kept_.push_back(checker_ + ": " + std::move(text));
 }
 
 std::string Violations::text() const {
   std::string all;
   for (const std::string& line : kept_) all += line + "\n";
   if (count_ > kept_.size()) {
-    all += std::string(checker_) + ": and " + std::to_string(count_ - kept_.size()) + " more\n";
+    all += checker_ + ": and " + std::to_string(count_ - kept_.size()) + " more\n";
   }
   return all;
 }

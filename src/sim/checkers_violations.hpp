@@ -26,7 +26,7 @@ class Violations {
   [[nodiscard]] std::string text() const;
 
  private:
-  std::string_view checker_;
+  std::string checker_;
   std::vector<std::string> kept_;
   std::size_t count_ = 0;
 };

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <variant>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "core/node.hpp"
 #include "schema/cluster.hpp"
@@ -24,12 +25,8 @@ std::string number(std::uint64_t value) {
 std::string tags_text(Bytes bytes) {
   const auto tags = wire::decode_tags(bytes);
   if (!tags) return "{malformed}";
-  std::string text = "{";
-  for (const auto& [key, value] : *tags) {
-    if (text.size() > 1) text += " ";
-    text.append(key).append("=").append(value);
-  }
-  return text + "}";
+  return "{" + joined(*tags, " ", [](const auto& tag) { return tag.first + "=" + tag.second; }) +
+         "}";
 }
 
 std::string updates_text(const std::vector<wire::Update>& updates, const Names& names) {

@@ -21,12 +21,7 @@ std::string Checkers::time() const {
 }
 
 void Checkers::object(std::string_view checker, const std::string& text) {
-  auto at = violations_.find(checker);
-  if (at == violations_.end()) {
-    at = violations_.emplace(std::string(checker), Violations("")).first;
-    at->second = Violations(at->first);
-  }
-  at->second.add(time() + text);
+  violations_.try_emplace(std::string(checker), checker).first->second.add(time() + text);
 }
 
 std::string Checkers::text() const {

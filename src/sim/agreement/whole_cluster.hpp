@@ -185,6 +185,7 @@ class WholeCluster final : private Machines {
   void end_log(std::size_t member);
   void leave_log(std::size_t member, const consensus::Ended& ended);
   void replace_raft_db(std::size_t member);
+  void replace_directory(std::size_t member);
   void give_peers(std::size_t member);
   void send(std::size_t member, const std::string& to, ByteVector frame);
   [[nodiscard]] bool admits(HostId from, HostId to) const;

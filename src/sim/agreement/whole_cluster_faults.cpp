@@ -32,7 +32,11 @@ void WholeCluster::crash(std::size_t member, Death death) {
   death == Death::host ? world_.power_off(host(member)) : world_.crash(host(member));
   links_.on_end(host(member));
   verdicts_.on_end(member, now());
-  if (own.options.has_directory) return;
+  if (!own.options.has_directory) replace_directory(member);
+}
+
+void WholeCluster::replace_directory(std::size_t member) {
+  Machine& own = machines_[member];
   replace_raft_db(member);
   own.directory = DataDirectory(own.directory.raft_db.voter());
   ++own.directories;
@@ -40,12 +44,10 @@ void WholeCluster::crash(std::size_t member, Death death) {
 
 void WholeCluster::restart(std::size_t member, Directory directory) {
   crash(member);
-  Machine& own = machines_[member];
-  if (directory != Directory::kept) replace_raft_db(member);
-  if (directory == Directory::log_lost) own.directory.ended.clear();
-  if (directory == Directory::lost) {
-    own.directory = DataDirectory(own.directory.raft_db.voter());
-    ++own.directories;
+  if (directory == Directory::lost) replace_directory(member);
+  if (directory == Directory::log_lost) {
+    replace_raft_db(member);
+    machines_[member].directory.ended.clear();
   }
   start(member);
 }
