@@ -108,19 +108,14 @@ Resolved resolve_target_now(const HostPort& host_port) {
 
 Resolver::Resolver(boost::asio::io_context& io, LookUp look_up)
     : io_(io),
-      look_up_(std::move(look_up)) {
-  door_->resolver = this;
-}
+      look_up_(std::move(look_up)) {}
 
 Resolver::~Resolver() {
   stop();
 }
 
 void Resolver::stop() {
-  {
-    const std::lock_guard lock(door_->mutex);
-    door_->resolver = nullptr;
-  }
+  gate_->close();
   waiting_.clear();
 }
 
@@ -128,15 +123,13 @@ void Resolver::resolve(const HostPort& host_port, Done done) {
   const Ticket ticket = next_ticket_++;
   Waiting& waiting = waiting_[ticket];
   waiting.done = std::move(done);
-  if (const auto address = numeric(host_port)) {
-    return bring(door_, ticket, std::vector{*address});
-  }
+  if (const auto address = numeric(host_port)) return answerer(ticket)(std::vector{*address});
   if (!post(host_port, ticket)) {
-    return bring(door_, ticket, std::unexpected(core::ResolveError::failed));
+    return answerer(ticket)(std::unexpected(core::ResolveError::failed));
   }
   waiting.timer = std::make_unique<boost::asio::steady_timer>(io_, answer_time_max);
-  waiting.timer->async_wait([door = door_, ticket](const boost::system::error_code& error) {
-    if (!error) bring(door, ticket, std::unexpected(core::ResolveError::failed));
+  waiting.timer->async_wait([bring = answerer(ticket)](const boost::system::error_code& error) {
+    if (!error) bring(std::unexpected(core::ResolveError::failed));
   });
 }
 
@@ -149,23 +142,21 @@ bool Resolver::post(const HostPort& host_port, Ticket ticket) {
   if (!line) line = std::make_unique<Line>();
   ++*line->waiting;
   const bool has_room = line->worker.post(
-      [door = door_, look_up = look_up_, host_port, ticket, waiting = line->waiting] {
+      [bring = answerer(ticket), look_up = look_up_, host_port, waiting = line->waiting] {
         auto found = look_up(host_port);
         --*waiting;
-        bring(door, ticket, std::move(found));
+        bring(std::move(found));
       });
   if (!has_room) --*line->waiting;
   return has_room;
 }
 
-/// Posts the answer to the loop, if there still is one.
-void Resolver::bring(const std::shared_ptr<Door>& door, Ticket ticket, Resolved result) {
-  const std::lock_guard lock(door->mutex);
-  if (door->resolver == nullptr) return;
-  boost::asio::post(door->resolver->io_, [door, ticket, result = std::move(result)]() mutable {
-    // On the loop's thread, which alone stops the resolver: no lock is needed to look.
-    if (door->resolver != nullptr) door->resolver->answer(ticket, std::move(result));
-  });
+Resolver::Done Resolver::answerer(Ticket ticket) {
+  return [this, gate = gate_, ticket](Resolved result) {
+    PostGate::post(gate, [this, ticket, result = std::move(result)]() mutable {
+      answer(ticket, std::move(result));
+    });
+  };
 }
 
 void Resolver::answer(Ticket ticket, Resolved result) {

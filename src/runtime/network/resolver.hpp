@@ -10,7 +10,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include <boost/asio/io_context.hpp>
@@ -19,6 +18,7 @@
 #include "base/address.hpp"
 #include "base/time.hpp"
 #include "core/node.hpp"
+#include "runtime/system/post_gate.hpp"
 #include "runtime/system/socket_address.hpp"
 #include "runtime/system/worker.hpp"
 
@@ -70,11 +70,6 @@ class Resolver {
     Done done;
     std::unique_ptr<boost::asio::steady_timer> timer;
   };
-  /// Where the worker leaves its answers, for as long as somebody is there to take them.
-  struct Door {
-    std::mutex mutex;
-    Resolver* resolver = nullptr;
-  };
 
   /// One thread that looks up, and how many look-ups it has to do.
   struct Line {
@@ -85,13 +80,15 @@ class Resolver {
 
   bool post(const HostPort& host_port, Ticket ticket);
   void answer(Ticket ticket, Resolved result);
-  static void bring(const std::shared_ptr<Door>& door, Ticket ticket, Resolved result);
+  /// Posts the answer to the loop, if there still is one. For any thread, also after the end of
+  /// this.
+  [[nodiscard]] Done answerer(Ticket ticket);
 
   boost::asio::io_context& io_;
   LookUp look_up_;
   Ticket next_ticket_ = 1;
   std::map<Ticket, Waiting> waiting_;
-  std::shared_ptr<Door> door_ = std::make_shared<Door>();
+  std::shared_ptr<PostGate> gate_ = std::make_shared<PostGate>(io_);
   std::array<std::unique_ptr<Line>, lines_max> lines_;
 };
 
