@@ -41,6 +41,12 @@ inline std::string check_name(const std::string& name) {
   return is_valid_name(name) ? "" : "'" + name + "' is not a valid name: " + std::string(name_rule);
 }
 
+/// A check of a flag's value: KEY=VALUE.
+inline std::string check_pair(const std::string& text) {
+  const std::size_t equals = text.find('=');
+  return equals != std::string::npos && equals > 0 ? "" : "'" + text + "' is not KEY=VALUE";
+}
+
 /// A check of a flag's value: a duration.
 inline std::string check_duration(const std::string& text) {
   return parse_duration(text) ? "" : "'" + text + "' is not a duration, such as 500ms, 10s or 2m";

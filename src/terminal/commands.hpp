@@ -23,13 +23,16 @@ struct Invocation {
   bool has_rest = false;
   /// Set by the chosen command.
   std::function<Outcome<ExitCode>()> action = {};
+
+  std::vector<std::string> take_rest() {
+    has_rest = false;
+    return std::exchange(rest, {});
+  }
 };
 
 /// Takes one word behind "--" for the text, unless that is there already: it may begin with '-'.
 inline void take_text_behind(Invocation& invocation, std::string& text) {
-  if (!text.empty() || invocation.rest.size() != 1) return;
-  text = std::exchange(invocation.rest, {}).front();
-  invocation.has_rest = false;
+  if (text.empty() && invocation.rest.size() == 1) text = invocation.take_rest().front();
 }
 
 /// A new command of the program or of a family, with its one-line summary.

@@ -3,14 +3,10 @@
 #include "terminal/tree_commands.hpp"
 
 #include <iostream>
-#include <memory>
 #include <string>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/command_tree.hpp"
 #include "terminal/completions.hpp"
 #include "terminal/manual.hpp"
@@ -28,8 +24,11 @@ std::string completion_for(const std::string& shell, const CLI::App& program) {
 
 void add_tree_commands(CLI::App& program, Invocation& invocation) {
   auto& completion = add_command(program, "completion", "Print a completion script for a shell");
-  auto shell = std::make_shared<std::string>();
-  completion.add_option("shell", *shell, "The shell")
+  auto& shell = on_run<std::string>(completion, invocation, [&program](const std::string& name) {
+    std::cout << completion_for(name, program);
+    return ExitCode::done;
+  });
+  completion.add_option("shell", shell, "The shell")
       ->required()
       ->check(one_of({"bash", "zsh", "fish"}))
       ->type_name("bash|zsh|fish");
@@ -37,21 +36,10 @@ void add_tree_commands(CLI::App& program, Invocation& invocation) {
       "To complete commands in the current shell, in bash or zsh, or in fish:\n"
       "  source <(rollcall completion bash)\n"
       "  rollcall completion fish | source");
-  completion.callback([&program, shell, &invocation] {
-    invocation.action = [&program, shell]() -> Outcome<ExitCode> {
-      std::cout << completion_for(*shell, program);
-      return ExitCode::done;
-    };
-  });
 
   auto& manual = add_command(program, "man", "Print the manual page, for man(1)");
   manual.footer("  rollcall man | man -l -");
-  manual.callback([&program, &invocation] {
-    invocation.action = [&program]() -> Outcome<ExitCode> {
-      std::cout << manual_page(describe(program));
-      return ExitCode::done;
-    };
-  });
+  print_on_run(manual, invocation, [&program] { return manual_page(describe(program)); });
 }
 
 }  // namespace rollcall::cli

@@ -4,15 +4,12 @@
 
 #include <cstdint>
 #include <iostream>
-#include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config_sources.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

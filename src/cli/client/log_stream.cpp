@@ -4,12 +4,8 @@
 
 #include <iostream>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "base/text.hpp"
-#include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/patient_output.hpp"
 
 namespace rollcall::cli {
@@ -125,9 +121,7 @@ void add_asked_members(CLI::App& command, AskedMembers& options, const char* def
   add_list("--tag", options.tags, "Ask only members with this tag; repeatable", "K=V");
   command.add_option("--service", options.service, "Ask only members that offer this service")
       ->type_name("NAME");
-  command.add_option("--timeout", options.timeout, "How long to wait for answers")
-      ->check(check_duration)
-      ->type_name("DURATION")
+  add_duration(command, "--timeout", options.timeout, "How long to wait for answers")
       ->capture_default_str();
   add_agent_flags(command, options.agent);
 }

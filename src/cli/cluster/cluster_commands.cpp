@@ -7,9 +7,6 @@
 #include <memory>
 #include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config.hpp"
@@ -20,6 +17,7 @@
 #include "launcher/cluster.hpp"
 #include "seal/key_ring.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -47,11 +45,6 @@ struct UpFlags {
   launcher::UpOptions up;
   std::string timeout = "30s";
 };
-
-std::string check_driver(const std::string& text) {
-  const bool is_known = text == "ssh" || launcher::parse_driver(text);
-  return is_known ? "" : "'" + text + "' is not one of local, netns, ssh";
-}
 
 /// Flags for agents that no agent takes would be kept, and refused at every start.
 Outcome<agent::Config> config_of(const std::vector<std::string>& flags) {
@@ -96,10 +89,18 @@ Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
   return remote_up(remote, std::chrono::ceil<std::chrono::seconds>(*patience));
 }
 
-void add_up(CLI::App& family, Invocation& invocation, const SharedRemote& remote) {
+void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   auto& up = add_command(family, "up", "Start agents until the cluster has the number asked for");
-  auto flags = std::make_shared<UpFlags>();
-  launcher::Shape& shape = flags->up.shape;
+  const auto run = [&remote, &up](UpFlags& given) {
+    return here_or_there(
+        remote, [&] { return run_up(given, remote.driver); },
+        [&] { return run_remote_up(remote, up, given); });
+  };
+  const auto take_extra = [&invocation](UpFlags& given) {
+    if (invocation.has_rest) given.up.extra = invocation.take_rest();
+  };
+  auto& flags = on_run<UpFlags>(up, invocation, run, take_extra);
+  launcher::Shape& shape = flags.up.shape;
   up.add_option("--nodes", shape.nodes,
                 "How many nodes; default: as many as there are, or 3 in a new cluster")
       ->check(whole_number(1, launcher::nodes_max))
@@ -108,11 +109,11 @@ void add_up(CLI::App& family, Invocation& invocation, const SharedRemote& remote
                 "What each node's name begins with, before its number")
       ->type_name("TEXT")
       ->default_str(std::string(launcher::name_prefix_default));
-  up.add_option("--driver", remote->driver,
+  up.add_option("--driver", remote.driver,
                 "Run the agents as plain processes (local), each in its own network namespace "
                 "(netns), or on "
                 "other machines (ssh)")
-      ->check(check_driver)
+      ->check(one_of({"local", "netns", "ssh"}))
       ->type_name("local|netns|ssh")
       ->default_str("local");
   up.add_option("--base-port", shape.base_port,
@@ -125,25 +126,16 @@ void add_up(CLI::App& family, Invocation& invocation, const SharedRemote& remote
       ->check(whole_number(1, port_max))
       ->type_name("PORT")
       ->default_str("7480");
-  up.add_flag("--allow-faults", flags->up.allow_faults,
+  up.add_flag("--allow-faults", flags.up.allow_faults,
               "Allow network faults (partition, cut, loss) with the local driver");
-  up.add_flag("--encrypt", flags->encrypt,
+  up.add_flag("--encrypt", flags.encrypt,
               "Seal (encrypt and authenticate) the agents' traffic with a new key");
-  up.add_option("--timeout", flags->timeout, "How long to wait until every agent sees all others")
+  up.add_option("--timeout", flags.timeout, "How long to wait until every agent sees all others")
       ->type_name("DURATION")
       ->capture_default_str();
   add_inventory_flag(up, remote);
-  add_directory(up, flags->cluster);
+  add_directory(up, flags.cluster);
   up.footer("Flags after '--' are passed to every agent: rollcall cluster up -- --log-level debug");
-  up.callback([flags, remote, &up, &invocation] {
-    if (invocation.has_rest) flags->up.extra = std::exchange(invocation.rest, {});
-    invocation.has_rest = false;
-    invocation.action = [flags, remote, &up] {
-      return here_or_there(
-          *remote, [&] { return run_up(*flags, remote->driver); },
-          [&] { return run_remote_up(*remote, up, *flags); });
-    };
-  });
 }
 
 struct DownFlags {
@@ -161,24 +153,21 @@ Outcome<ExitCode> run_down(const DownFlags& flags) {
                                .files = flags.remove_files ? Files::remove : Files::keep}));
 }
 
-void add_down(CLI::App& family, Invocation& invocation, const SharedRemote& remote) {
+void add_down(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   auto& down = add_command(family, "down", "Have all agents leave, and kill those that do not");
-  auto flags = std::make_shared<DownFlags>();
-  down.add_flag("--purge", flags->remove_files, "Remove the agents' logs and data too");
-  down.add_option("--timeout", flags->timeout,
+  auto& flags = on_run<DownFlags>(down, invocation, [&remote](const DownFlags& given) {
+    using Files = RemoteCluster::Files;
+    return here_or_there(
+        remote, [&] { return run_down(given); },
+        [&] { return remote_down(remote, given.remove_files ? Files::remove : Files::keep); });
+  });
+  down.add_flag("--purge", flags.remove_files, "Remove the agents' logs and data too");
+  down.add_option("--timeout", flags.timeout,
                   "How long agents may take to leave before they are killed")
       ->type_name("DURATION")
       ->capture_default_str();
-  add_directory(down, flags->cluster);
+  add_directory(down, flags.cluster);
   add_inventory_flag(down, remote);
-  down.callback([flags, remote, &invocation] {
-    invocation.action = [flags, remote] {
-      using Files = RemoteCluster::Files;
-      return here_or_there(
-          *remote, [&] { return run_down(*flags); },
-          [&] { return remote_down(*remote, flags->remove_files ? Files::remove : Files::keep); });
-    };
-  });
 }
 
 // --- status --------------------------------------------------------------------------------------
@@ -236,47 +225,47 @@ Outcome<ExitCode> run_status(const ClusterOptions& options) {
   return ExitCode::done;
 }
 
-void add_status(CLI::App& family, Invocation& invocation, const SharedRemote& remote) {
+void add_status(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   auto& status =
       add_command(family, "status", "Show each node, its process and the members that it sees");
-  auto options = std::make_shared<ClusterOptions>();
+  auto& options =
+      on_run<ClusterOptions>(status, invocation, [&remote](const ClusterOptions& given) {
+        return here_or_there(
+            remote, [&] { return run_status(given); },
+            [&] {
+              return remote_status(remote, given.json ? StatusForm::json : StatusForm::table);
+            });
+      });
   add_inventory_flag(status, remote);
-  add_directory(status, *options);
-  status.add_flag("--json", options->json, "Print as JSON");
-  status.callback([options, remote, &invocation] {
-    invocation.action = [options, remote] {
-      return here_or_there(
-          *remote, [&] { return run_status(*options); },
-          [&] {
-            return remote_status(*remote, options->json ? StatusForm::json : StatusForm::table);
-          });
-    };
-  });
+  add_directory(status, options);
+  status.add_flag("--json", options.json, "Print as JSON");
 }
 
 // --- one node or several -------------------------------------------------------------------------
 
+struct KillFlags : ClusterOptions {
+  std::string signal = "KILL";
+};
+
+Outcome<ExitCode> run_kill(const KillFlags& flags) {
+  const auto number = launcher::parse_signal(flags.signal);
+  if (!number) {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "cluster kill",
+                                   .why = "--signal: '" + flags.signal + "' is not a signal",
+                                   .todo = "write it as TERM, SIGTERM or 15"});
+  }
+  return outcome_of(open_cluster(flags).kill(flags.nodes, *number));
+}
+
 void add_kill(CLI::App& family, Invocation& invocation) {
   auto& kill = add_command(family, "kill", "Send a signal to nodes, by default SIGKILL");
-  auto options = std::make_shared<ClusterOptions>();
-  auto signal = std::make_shared<std::string>("KILL");
-  add_nodes(kill, *options)->required();
-  kill.add_option("--signal", *signal, "The signal, by name or number")
+  auto& options = on_run<KillFlags>(kill, invocation, run_kill);
+  add_nodes(kill, options)->required();
+  kill.add_option("--signal", options.signal, "The signal, by name or number")
       ->type_name("SIGNAL")
       ->capture_default_str();
-  add_directory(kill, *options);
-  kill.callback([options, signal, &invocation] {
-    invocation.action = [options, signal]() -> Outcome<ExitCode> {
-      const auto number = launcher::parse_signal(*signal);
-      if (!number) {
-        return std::unexpected(Failure{.code = ExitCode::usage,
-                                       .what = "cluster kill",
-                                       .why = "--signal: '" + *signal + "' is not a signal",
-                                       .todo = "write it as TERM, SIGTERM or 15"});
-      }
-      return outcome_of(open_cluster(*options).kill(options->nodes, *number));
-    };
-  });
+  add_directory(kill, options);
 }
 
 }  // namespace
@@ -285,15 +274,15 @@ void add_cluster_commands(CLI::App& program, Invocation& invocation) {
   auto& family =
       add_command(program, "cluster", "Run a whole cluster on this machine, or on others over ssh");
   family.require_subcommand(1);
-  auto remote = std::make_shared<RemoteOptions>();
-  add_inventory_flag(family, remote);
+  const auto remote = std::make_shared<RemoteOptions>();  // kept by the callback below
+  add_inventory_flag(family, *remote);
   family.add_option("--driver", remote->driver, "ssh, with --inventory")
-      ->check(check_driver)
+      ->check(one_of({"local", "netns", "ssh"}))
       ->type_name("ssh");
-  add_up(family, invocation, remote);
-  add_down(family, invocation, remote);
-  add_status(family, invocation, remote);
-  add_remote_commands(family, invocation, remote);
+  add_up(family, invocation, *remote);
+  add_down(family, invocation, *remote);
+  add_status(family, invocation, *remote);
+  add_remote_commands(family, invocation, *remote);
   add_kill(family, invocation);
   add_node_command(family, invocation,
                    {"pause", "Freeze nodes (SIGSTOP)",
@@ -308,7 +297,7 @@ void add_cluster_commands(CLI::App& program, Invocation& invocation) {
        }});
   add_cluster_network_commands(family, invocation);
   add_cluster_scenario_command(family, invocation);
-  add_cluster_exec_command(family, invocation, remote);
+  add_cluster_exec_command(family, invocation, *remote);
   // Nothing is done to this machine's agents that was meant for others.
   family.callback([remote, &family, &invocation] {
     const std::string name = family.get_subcommands().front()->get_name();

@@ -1,18 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
-#include <memory>
 #include <string>
-#include <utility>
 #include <vector>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/cluster/cluster_options.hpp"
 #include "launcher/namespaces.hpp"
 #include "launcher/process.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -46,35 +41,38 @@ Outcome<ExitCode> run_exec(const ClusterOptions& options, const std::vector<std:
                                  .details = failed});
 }
 
+struct ExecFlags : ClusterOptions {
+  std::vector<std::string> command;
+};
+
+Outcome<ExitCode> exec_here_or_there(const ExecFlags& flags, const RemoteOptions& remote) {
+  if (flags.command.empty()) {
+    return std::unexpected(
+        Failure{.code = ExitCode::usage,
+                .what = "cluster exec",
+                .why = "no command was given",
+                .todo = "put it after '--', as in 'rollcall cluster exec -- rollcall members'"});
+  }
+  return here_or_there(
+      remote, [&] { return run_exec(flags, flags.command); },
+      [&] { return remote_exec(remote, flags.nodes, flags.command); });
+}
+
 }  // namespace
 
-void add_cluster_exec_command(CLI::App& family, Invocation& invocation,
-                              const SharedRemote& remote) {
+void add_cluster_exec_command(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   auto& exec = add_command(family, "exec", "Run a command once for each node");
-  auto options = std::make_shared<ClusterOptions>();
-  add_nodes(exec, *options);
+  auto& options = on_run<ExecFlags>(
+      exec, invocation,
+      [&remote](const ExecFlags& given) { return exec_here_or_there(given, remote); },
+      [&invocation](ExecFlags& given) { given.command = invocation.take_rest(); });
+  add_nodes(exec, options);
   add_inventory_flag(exec, remote);
-  add_directory(exec, *options);
+  add_directory(exec, options);
   exec.footer(
       "Put the command after '--'. It runs with ROLLCALL_HTTP and ROLLCALL_NODE set:\n"
       "  rollcall cluster exec -- rollcall members --state alive\n"
       "  rollcall cluster exec node2 -- sh -c 'echo $ROLLCALL_NODE'");
-  exec.callback([options, remote, &invocation] {
-    auto command = std::exchange(invocation.rest, {});
-    invocation.has_rest = false;
-    invocation.action = [options, remote, command]() -> Outcome<ExitCode> {
-      if (!command.empty()) {
-        return here_or_there(
-            *remote, [&] { return run_exec(*options, command); },
-            [&] { return remote_exec(*remote, options->nodes, command); });
-      }
-      return std::unexpected(
-          Failure{.code = ExitCode::usage,
-                  .what = "cluster exec",
-                  .why = "no command was given",
-                  .todo = "put it after '--', as in 'rollcall cluster exec -- rollcall members'"});
-    };
-  });
 }
 
 }  // namespace rollcall::cli

@@ -1,14 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <memory>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
-
 #include "cli/cluster/cluster_options.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -17,25 +14,22 @@ using launcher::Cluster;
 
 void add_partition(CLI::App& family, Invocation& invocation) {
   auto& partition = add_command(family, "partition", "Partition the network into groups of nodes");
-  auto options = std::make_shared<ClusterOptions>();
+  auto& options = on_run<ClusterOptions>(partition, invocation, [](const ClusterOptions& given) {
+    return outcome_of(open_cluster(given).partition(given.nodes));
+  });
   partition
-      .add_option("groups", options->nodes,
+      .add_option("groups", options.nodes,
                   "One or more groups; nodes reach only their own group, and nodes not named form "
                   "one more group")
       ->required()
       ->type_name("GROUP");
-  add_directory(partition, *options);
+  add_directory(partition, options);
   partition.footer(
       "Write a group as node1,node2 or node1..node3. Give several as separate words,\n"
       "or as one quoted word:\n"
       "  rollcall cluster partition node1..node3\n"
       "  rollcall cluster partition node1,node2 node3..node5\n"
       "  rollcall cluster partition 'node1,node2|node3..node5'");
-  partition.callback([options, &invocation] {
-    invocation.action = [options] {
-      return outcome_of(open_cluster(*options).partition(options->nodes));
-    };
-  });
 }
 
 struct CutFlags {
@@ -47,19 +41,16 @@ struct CutFlags {
 
 void add_cut(CLI::App& family, Invocation& invocation) {
   auto& cut = add_command(family, "cut", "Drop everything that one node sends to another");
-  auto flags = std::make_shared<CutFlags>();
-  cut.add_option("from", flags->from, "The sender: a node, or several written as a group")
+  auto& flags = on_run<CutFlags>(cut, invocation, [](const CutFlags& given) {
+    const auto ways = given.both_ways ? launcher::Ways::both : launcher::Ways::one;
+    return outcome_of(open_cluster(given.cluster).cut({given.from}, {given.to}, ways));
+  });
+  cut.add_option("from", flags.from, "The sender: a node, or several written as a group")
       ->required()
       ->type_name("FROM");
-  cut.add_option("to", flags->to, "The receiver, written likewise")->required()->type_name("TO");
-  cut.add_flag("--both-ways", flags->both_ways, "Drop traffic in the other direction too");
-  add_directory(cut, flags->cluster);
-  cut.callback([flags, &invocation] {
-    invocation.action = [flags] {
-      const auto ways = flags->both_ways ? launcher::Ways::both : launcher::Ways::one;
-      return outcome_of(open_cluster(flags->cluster).cut({flags->from}, {flags->to}, ways));
-    };
-  });
+  cut.add_option("to", flags.to, "The receiver, written likewise")->required()->type_name("TO");
+  cut.add_flag("--both-ways", flags.both_ways, "Drop traffic in the other direction too");
+  add_directory(cut, flags.cluster);
 }
 
 struct LossFlags {
@@ -82,35 +73,29 @@ std::string check_share(const std::string& text) {
   return launcher::parse_share(text) ? "" : "'" + text + "' is not a share such as 20% or 0.2";
 }
 
-std::string check_direction(const std::string& text) {
-  return launcher::parse_direction(text) ? "" : "'" + text + "' is not one of in, out, both";
-}
-
 void add_loss(CLI::App& family, Invocation& invocation) {
   auto& loss = add_command(family, "loss", "Drop packets at random");
-  auto flags = std::make_shared<LossFlags>();
-  loss.add_option("share", flags->share,
+  auto& flags = on_run<LossFlags>(loss, invocation, run_loss);
+  loss.add_option("share", flags.share,
                   "The share of packets to drop, such as 20% or 0.2; 0 ends the loss")
       ->required()
       ->check(check_share)
       ->type_name("SHARE");
-  add_nodes(loss, flags->cluster)->description("The nodes affected; default: all");
-  loss.add_option("--direction", flags->direction,
+  add_nodes(loss, flags.cluster)->description("The nodes affected; default: all");
+  loss.add_option("--direction", flags.direction,
                   "Drop packets that the nodes receive (in), send (out), or both")
-      ->check(check_direction)
+      ->check(one_of({"in", "out", "both"}))
       ->type_name("in|out|both")
       ->default_str("in");
-  add_directory(loss, flags->cluster);
-  loss.callback([flags, &invocation] { invocation.action = [flags] { return run_loss(*flags); }; });
+  add_directory(loss, flags.cluster);
 }
 
 void add_heal(CLI::App& family, Invocation& invocation) {
   auto& heal = add_command(family, "heal", "End all network faults");
-  auto options = std::make_shared<ClusterOptions>();
-  add_directory(heal, *options);
-  heal.callback([options, &invocation] {
-    invocation.action = [options] { return outcome_of(open_cluster(*options).heal()); };
+  auto& options = on_run<ClusterOptions>(heal, invocation, [](const ClusterOptions& given) {
+    return outcome_of(open_cluster(given).heal());
   });
+  add_directory(heal, options);
 }
 
 }  // namespace

@@ -3,13 +3,9 @@
 #include "cli/cluster/cluster_options.hpp"
 
 #include <iostream>
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/cluster/cluster_probe.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -55,15 +51,13 @@ Outcome<ExitCode> outcome_of(const launcher::Done& result) {
 
 void add_node_command(CLI::App& family, Invocation& invocation, const NodeCommand& command) {
   auto& added = add_command(family, command.name, command.summary);
-  auto options = std::make_shared<ClusterOptions>();
-  add_nodes(added, *options)->required();
-  add_directory(added, *options);
-  added.callback([options, action = command.action, &invocation] {
-    invocation.action = [options, action] {
-      launcher::Cluster cluster = open_cluster(*options);
-      return outcome_of(action(cluster, options->nodes));
-    };
-  });
+  auto& options = on_run<ClusterOptions>(added, invocation,
+                                         [action = command.action](const ClusterOptions& given) {
+                                           launcher::Cluster cluster = open_cluster(given);
+                                           return outcome_of(action(cluster, given.nodes));
+                                         });
+  add_nodes(added, options)->required();
+  add_directory(added, options);
 }
 
 }  // namespace rollcall::cli

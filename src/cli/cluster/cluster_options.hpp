@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <functional>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -47,8 +46,6 @@ struct NodeCommand {
 };
 void add_node_command(CLI::App& family, Invocation& invocation, const NodeCommand& command);
 
-using SharedRemote = std::shared_ptr<RemoteOptions>;
-
 /// Does one thing on this machine, or another on those of an inventory.
 template <class Here, class There>
 Outcome<ExitCode> here_or_there(const RemoteOptions& remote, const Here& here, const There& there) {
@@ -58,7 +55,7 @@ Outcome<ExitCode> here_or_there(const RemoteOptions& remote, const Here& here, c
 }
 
 /// exec.
-void add_cluster_exec_command(CLI::App& family, Invocation& invocation, const SharedRemote& remote);
+void add_cluster_exec_command(CLI::App& family, Invocation& invocation, RemoteOptions& remote);
 /// partition, cut, loss, link-down, link-up and heal.
 void add_cluster_network_commands(CLI::App& family, Invocation& invocation);
 /// run-scenario.

@@ -1,15 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/cluster/cluster_scenario_run.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/document_failure.hpp"
 
 namespace rollcall::cli {
@@ -61,31 +57,25 @@ void add_cluster_scenario_command(CLI::App& family, Invocation& invocation) {
   auto& command =
       add_command(family, "run-scenario",
                   "Run a scenario file on a cluster of its own, and check its expectations");
-  auto flags = std::make_shared<ScenarioFlags>();
-  flags->place.shape.name_prefix = launcher::name_prefix_default;  // as scenario files name them
-  command.add_option("file", flags->file, "The scenario; examples are in deploy/scenarios")
+  auto& flags = on_run<ScenarioFlags>(command, invocation, run_scenario);
+  flags.place.shape.name_prefix = launcher::name_prefix_default;  // as scenario files name them
+  command.add_option("file", flags.file, "The scenario; examples are in deploy/scenarios")
       ->required()
       ->type_name("FILE");
   command
-      .add_option("--driver", flags->driver,
-                  "Use this driver instead of the file's: local or netns")
-      ->check([](const std::string& text) {
-        return launcher::parse_driver(text) ? std::string()
-                                            : "'" + text + "' is not one of local, netns";
-      })
+      .add_option("--driver", flags.driver, "Use this driver instead of the file's: local or netns")
+      ->check(one_of({"local", "netns"}))
       ->type_name("local|netns");
-  command.add_option("--base-port", flags->place.shape.base_port, "Port of node1")
+  command.add_option("--base-port", flags.place.shape.base_port, "Port of node1")
       ->check(whole_number(1, port_max))
       ->type_name("PORT")
       ->default_str("7420");
-  command.add_option("--base-http", flags->place.shape.base_http, "HTTP port of node1")
+  command.add_option("--base-http", flags.place.shape.base_http, "HTTP port of node1")
       ->check(whole_number(1, port_max))
       ->type_name("PORT")
       ->default_str("7480");
-  command.add_flag("--keep", flags->keep, "Leave the cluster running at the end");
-  add_directory(command, flags->cluster);
-  command.callback(
-      [flags, &invocation] { invocation.action = [flags] { return run_scenario(*flags); }; });
+  command.add_flag("--keep", flags.keep, "Leave the cluster running at the end");
+  add_directory(command, flags.cluster);
 }
 
 }  // namespace rollcall::cli

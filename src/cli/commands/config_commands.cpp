@@ -2,12 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <iostream>
-#include <memory>
-#include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config.hpp"
@@ -17,6 +12,8 @@
 #include "cli/commands/settings_change.hpp"
 #include "cli/output/config_failure.hpp"
 #include "cli/output/properties.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -60,11 +57,9 @@ Outcome<ExitCode> run_get(const GetOptions& options) {
 void add_get(CLI::App& family, Invocation& invocation) {
   auto& get =
       add_command(family, "get", "Show the settings that an agent uses, all of them or one");
-  auto options = std::make_shared<GetOptions>();
-  get.add_option("key", options->key, "Show only this key")->type_name("KEY");
-  add_agent_flags(get, options->agent);
-  get.callback(
-      [options, &invocation] { invocation.action = [options] { return run_get(*options); }; });
+  auto& options = on_run<GetOptions>(get, invocation, run_get);
+  get.add_option("key", options.key, "Show only this key")->type_name("KEY");
+  add_agent_flags(get, options.agent);
 }
 
 // --- set -----------------------------------------------------------------------------------------
@@ -75,9 +70,8 @@ struct SetOptions {
 };
 
 std::string check_assignment(const std::string& text) {
-  const std::size_t equals = text.find('=');
-  const bool is_assignment = equals != std::string::npos && equals > 0;
-  return is_assignment ? "" : "'" + text + "' is not KEY=VALUE, such as drop-rate=0.05";
+  const std::string problem = check_pair(text);
+  return problem.empty() ? "" : problem + ", such as drop-rate=0.05";
 }
 
 /// What came of the keys that were set.
@@ -111,15 +105,13 @@ Outcome<ExitCode> run_set(const SetOptions& options) {
 
 void add_set(CLI::App& family, Invocation& invocation) {
   auto& set = add_command(family, "set", "Change settings of the running cluster");
-  auto options = std::make_shared<SetOptions>();
-  set.add_option("assignments", options->assignments,
+  auto& options = on_run<SetOptions>(set, invocation, run_set);
+  set.add_option("assignments", options.assignments,
                  "Settings of the cluster with their new values")
       ->required()
       ->check(check_assignment)
       ->type_name("KEY=VALUE");
-  add_change_flags(set, options->terms);
-  set.callback(
-      [options, &invocation] { invocation.action = [options] { return run_set(*options); }; });
+  add_change_flags(set, options.terms);
 }
 
 // --- check and dump ------------------------------------------------------------------------------
@@ -130,24 +122,23 @@ void print_config_warnings(const agent::Config& config, std::string_view command
   }
 }
 
+Outcome<ExitCode> run_check(const std::string& file) {
+  auto config = agent::load_config_file(file);
+  if (!config) return std::unexpected(failure_of(config.error(), "config check"));
+  if (config->settings.key_file.empty()) {
+    config->settings.keys = agent::process_environment()("ROLLCALL_KEY").value_or("");
+  }
+  const auto problems = agent::problems_at_start(*config);
+  if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
+  print_config_warnings(*config, "config check");
+  std::cout << file << " is in order\n";
+  return ExitCode::done;
+}
+
 void add_check(CLI::App& family, Invocation& invocation) {
   auto& check = add_command(family, "check", "Check a configuration file");
-  auto file = std::make_shared<std::string>();
-  check.add_option("file", *file, "The file, YAML or JSON")->required()->type_name("FILE");
-  check.callback([file, &invocation] {
-    invocation.action = [file]() -> Outcome<ExitCode> {
-      auto config = agent::load_config_file(*file);
-      if (!config) return std::unexpected(failure_of(config.error(), "config check"));
-      if (config->settings.key_file.empty()) {
-        config->settings.keys = agent::process_environment()("ROLLCALL_KEY").value_or("");
-      }
-      const auto problems = agent::problems_at_start(*config);
-      if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
-      print_config_warnings(*config, "config check");
-      std::cout << *file << " is in order\n";
-      return ExitCode::done;
-    };
-  });
+  auto& file = on_run<std::string>(check, invocation, run_check);
+  check.add_option("file", file, "The file, YAML or JSON")->required()->type_name("FILE");
 }
 
 Outcome<ExitCode> run_dump(const std::vector<std::string>& arguments, bool as_json) {
@@ -166,18 +157,14 @@ Outcome<ExitCode> run_dump(const std::vector<std::string>& arguments, bool as_js
 void add_dump(CLI::App& family, Invocation& invocation) {
   auto& dump = add_command(family, "dump",
                            "Show the configuration that an agent would have with these flags");
-  auto as_json = std::make_shared<bool>(false);
-  dump.add_flag("--json", *as_json, "Print as JSON");
+  auto& as_json = on_run<bool>(
+      dump, invocation, [&dump](bool is_json) { return run_dump(dump.remaining(), is_json); });
+  dump.add_flag("--json", as_json, "Print as JSON");
   dump.allow_extras();
   dump.footer(
       "Takes every flag of 'rollcall agent', and reads the environment and --config FILE as it "
       "does:\n"
       "  rollcall config dump --config rollcall.yaml --probe-interval 2s");
-  dump.callback([&dump, as_json, &invocation] {
-    invocation.action = [arguments = dump.remaining(), as_json] {
-      return run_dump(arguments, *as_json);
-    };
-  });
 }
 
 }  // namespace

@@ -2,11 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 #include <limits>
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
@@ -14,6 +9,7 @@
 #include "cli/commands.hpp"
 #include "cli/output/event_text.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -66,15 +62,13 @@ Outcome<ExitCode> run_send(const SendOptions& options) {
 
 void add_event_command(CLI::App& program, Invocation& invocation) {
   auto& event = add_command(program, "event", "Send an event to the handlers on all members");
-  auto options = std::make_shared<SendOptions>();
-  event.add_option("name", options->name, "The event's name")->required()->type_name("NAME");
-  event.add_option("payload", options->payload, "The event's payload")->type_name("TEXT");
-  add_agent_flags(event, options->agent);
+  auto& options = on_run<SendOptions>(
+      event, invocation, run_send,
+      [&invocation](SendOptions& given) { take_text_behind(invocation, given.payload); });
+  event.add_option("name", options.name, "The event's name")->required()->type_name("NAME");
+  event.add_option("payload", options.payload, "The event's payload")->type_name("TEXT");
+  add_agent_flags(event, options.agent);
   event.footer("A text that begins with '-' stands behind '--': rollcall event deploy -- -v7");
-  event.callback([options, &invocation] {
-    take_text_behind(invocation, options->payload);
-    invocation.action = [options] { return run_send(*options); };
-  });
 }
 
 }  // namespace
@@ -82,22 +76,20 @@ void add_event_command(CLI::App& program, Invocation& invocation) {
 void add_event_commands(CLI::App& program, Invocation& invocation) {
   add_event_command(program, invocation);
   auto& events = add_command(program, "events", "Follow the events of the cluster, in order");
-  auto options = std::make_shared<EventsOptions>();
+  auto& options = on_run<EventsOptions>(events, invocation, run_events);
   events
-      .add_option("--since", options->plan.since,
+      .add_option("--since", options.plan.since,
                   "Start after the event with this index; 0 shows all that the agent still has")
       ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("INDEX");
-  events.add_flag("!--no-follow,--follow", options->plan.follow,
+  events.add_flag("!--no-follow,--follow", options.plan.follow,
                   "Keep following new events (the default), or stop after the past ones");
   events
-      .add_option("--retry", options->retry,
+      .add_option("--retry", options.retry,
                   "How long to keep retrying when the agent stops answering")
       ->type_name("DURATION")
       ->capture_default_str();
-  add_agent_flags(events, options->agent);
-  events.callback(
-      [options, &invocation] { invocation.action = [options] { return run_events(*options); }; });
+  add_agent_flags(events, options.agent);
 }
 
 }  // namespace rollcall::cli

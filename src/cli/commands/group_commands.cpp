@@ -2,12 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 #include <limits>
-#include <memory>
 #include <optional>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "base/text.hpp"
@@ -17,6 +13,7 @@
 #include "cli/commands/group_options.hpp"
 #include "cli/output/shown_pairs.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -85,13 +82,10 @@ Outcome<ExitCode> run_group_members(const ReadOptions& options) {
 
 void add_members(CLI::App& family, Invocation& invocation) {
   auto& members = add_command(family, "members", "List the members of a group, the leader first");
-  auto options = std::make_shared<ReadOptions>();
-  add_group_word(members, options->group);
-  options->shown_meta.add_flags(members, "meta");
-  add_linearizable(members, *options);
-  members.callback([options, &invocation] {
-    invocation.action = [options] { return run_group_members(*options); };
-  });
+  auto& options = on_run<ReadOptions>(members, invocation, run_group_members);
+  add_group_word(members, options.group);
+  options.shown_meta.add_flags(members, "meta");
+  add_linearizable(members, options);
 }
 
 struct WatchOptions {
@@ -102,21 +96,16 @@ struct WatchOptions {
 
 void add_watch(CLI::App& family, Invocation& invocation) {
   auto& watch = add_command(family, "watch", "Follow the views of a group");
-  auto options = std::make_shared<WatchOptions>();
-  add_group_word(watch, options->group);
+  auto& options = on_run<WatchOptions>(watch, invocation, [](const WatchOptions& given) {
+    const auto target = client::target_of(api::watch_group.pattern, {&given.group, 1});
+    return follow_views(given.agent, "group watch", target, given.since);
+  });
+  add_group_word(watch, options.group);
   watch
-      .add_option("--since", options->since,
-                  "Start after this view instead of with the current one")
+      .add_option("--since", options.since, "Start after this view instead of with the current one")
       ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("VIEW");
-  add_agent_flags(watch, options->agent);
-  watch.callback([options, &invocation] {
-    invocation.action = [options] {
-      return follow_views(options->agent, "group watch",
-                          client::target_of(api::watch_group.pattern, {&options->group, 1}),
-                          options->since);
-    };
-  });
+  add_agent_flags(watch, options.agent);
 }
 
 struct MemberOptions {
@@ -153,23 +142,18 @@ Outcome<ExitCode> run_group_heartbeat(const MemberOptions& options) {
 void add_member_command(CLI::App& family, Invocation& invocation, const char* name,
                         const char* summary, Outcome<ExitCode> (*run)(const MemberOptions&)) {
   auto& app = add_command(family, name, summary);
-  auto options = std::make_shared<MemberOptions>();
-  add_group_word(app, options->group);
-  add_id_word(app, options->id);
-  add_agent_flags(app, options->agent);
-  app.callback([options, run, &invocation] {
-    invocation.action = [options, run] { return run(*options); };
-  });
+  auto& options = on_run<MemberOptions>(app, invocation, run);
+  add_group_word(app, options.group);
+  add_id_word(app, options.id);
+  add_agent_flags(app, options.agent);
 }
 
 }  // namespace
 
 void add_group_commands(CLI::App& program, Invocation& invocation) {
   auto& groups = add_command(program, "groups", "List the named groups");
-  auto options = std::make_shared<ReadOptions>();
-  add_linearizable(groups, *options);
-  groups.callback(
-      [options, &invocation] { invocation.action = [options] { return run_groups(*options); }; });
+  auto& options = on_run<ReadOptions>(groups, invocation, run_groups);
+  add_linearizable(groups, options);
 
   auto& family = add_command(program, "group", "Join, leave, follow and lead named groups");
   family.require_subcommand(1);

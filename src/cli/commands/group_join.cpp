@@ -2,16 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <csignal>
 #include <iostream>
-#include <memory>
-#include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "cli/commands/group_options.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -52,10 +48,15 @@ Outcome<ExitCode> keep(GroupLease& lease, const std::string& what, const sigset_
   }
 }
 
-Outcome<ExitCode> run_group_join(const ClientOptions& options, bool keeps) {
+struct GroupJoinOptions : ClientOptions {
+  bool keeps = false;
+};
+
+Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
+  if (options.keeps && options.ttl.empty()) options.ttl = ttl_default;
   const auto place = place_of(options, "group join");
   if (!place) return std::unexpected(place.error());
-  if (!keeps) {
+  if (!options.keeps) {
     const auto answer = ask(options.agent, {.what = place->what,
                                             .method = "PUT",
                                             .target = member_target(place->group, place->id),
@@ -86,17 +87,12 @@ Outcome<ExitCode> run_group_join(const ClientOptions& options, bool keeps) {
 
 void add_group_join_command(CLI::App& family, Invocation& invocation) {
   auto& join = add_command(family, "join", "Add a client to a group, or update its details");
-  auto options = std::make_shared<ClientOptions>();
-  auto keeps = std::make_shared<bool>(false);
-  add_client_flags(join, *options);
-  join.add_flag("--keep", *keeps,
+  auto& options = on_run<GroupJoinOptions>(join, invocation, run_group_join);
+  add_client_flags(join, options);
+  join.add_flag("--keep", options.keeps,
                 "Keep running and send heartbeats; leave when a signal arrives (--ttl is then 10s "
                 "by default)");
   join.footer("The group 'auto' stands for the group with the fewest members.");
-  join.callback([options, keeps, &invocation] {
-    if (*keeps && options->ttl.empty()) options->ttl = ttl_default;
-    invocation.action = [options, keeps] { return run_group_join(*options, *keeps); };
-  });
 }
 
 }  // namespace rollcall::cli

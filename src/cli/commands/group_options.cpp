@@ -5,22 +5,14 @@
 #include <algorithm>
 #include <concepts>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
-
-std::string check_pair(const std::string& text) {
-  const std::size_t equals = text.find('=');
-  const bool is_pair = equals != std::string::npos && equals > 0;
-  return is_pair ? "" : "'" + text + "' is not KEY=VALUE";
-}
 
 std::string check_check(const std::string& text) {
   const auto check = api::from_json<GroupCheck>(text, api::Source::request);
@@ -96,11 +88,8 @@ void add_client_flags(CLI::App& command, ClientOptions& options) {
   add_id_word(command, options.id);
   command.add_option("--address", options.address, "Where others reach the client")
       ->type_name("ADDRESS");
-  command
-      .add_option("--ttl", options.ttl,
-                  "The client is removed when it sends no heartbeat for this long")
-      ->check(check_duration)
-      ->type_name("DURATION");
+  add_duration(command, "--ttl", options.ttl,
+               "The client is removed when it sends no heartbeat for this long");
   add_check_flags(
       command, options, CheckOf::client,
       "Have a member of the cluster check that the client answers; it is removed if it does not");

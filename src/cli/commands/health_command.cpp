@@ -2,18 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <chrono>
-#include <iostream>
-#include <memory>
 #include <string>
 #include <thread>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -59,24 +54,20 @@ Outcome<ExitCode> run_health(const HealthOptions& options) {
 void add_health_command(CLI::App& program, Invocation& invocation) {
   auto& health = add_command(program, "health",
                              "Check that the agent answers, is in the cluster, or is ready");
-  auto options = std::make_shared<HealthOptions>();
+  auto& options = on_run<HealthOptions>(health, invocation, run_health);
   health
-      .add_option("level", options->level,
+      .add_option("level", options.level,
                   "alive: the agent answers. member: it is in the cluster. ready: the cluster also "
                   "accepts writes, and all its voters were there since this agent began")
       ->check(one_of({"alive", "member", "ready"}))
       ->type_name("alive|member|ready")
       ->capture_default_str();
-  health.add_option("--wait", options->wait, "How long to wait until it is so")
-      ->check(check_duration)
-      ->type_name("DURATION")
+  add_duration(health, "--wait", options.wait, "How long to wait until it is so")
       ->capture_default_str();
-  add_agent_flags(health, options->agent);
+  add_agent_flags(health, options.agent);
   health.footer(
       "It needs no token. The exit code is 0 if it is so, 1 if not, and 3 if no agent answers.\n"
       "  rollcall health ready --wait 1m");
-  health.callback(
-      [options, &invocation] { invocation.action = [options] { return run_health(*options); }; });
 }
 
 }  // namespace rollcall::cli

@@ -1,16 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -87,7 +83,12 @@ Failure explained(Failure failure, const std::string& name) {
   return failure;
 }
 
-Outcome<ExitCode> run_force_leave(const AgentOptions& options, const std::string& name) {
+struct ForceOptions : AgentOptions {
+  std::string name;
+};
+
+Outcome<ExitCode> run_force_leave(const ForceOptions& options) {
+  const std::string& name = options.name;
   if (!is_valid_name(name)) {
     return std::unexpected(Failure{.code = ExitCode::usage,
                                    .what = "force-leave",
@@ -109,33 +110,22 @@ std::string check_seed(const std::string& seed) {
 
 void add_join_commands(CLI::App& program, Invocation& invocation) {
   auto& join = add_command(program, "join", "Join a cluster through any of its members");
-  auto join_options = std::make_shared<JoinOptions>();
-  auto* const addresses = join.add_option("addresses", join_options->seeds,
+  auto& join_options = on_run<JoinOptions>(join, invocation, run_join);
+  auto* const addresses = join.add_option("addresses", join_options.seeds,
                                           "Members to join; one that answers is enough");
   addresses->check(check_seed)->type_name("HOST:PORT");
   auto* const cancel =
-      join.add_flag("--cancel", join_options->cancel, "Stop all attempts to join instead");
+      join.add_flag("--cancel", join_options.cancel, "Stop all attempts to join instead");
   addresses->excludes(cancel);
-  add_agent_flags(join, join_options->agent);
-  join.callback([join_options, &invocation] {
-    invocation.action = [join_options] { return run_join(*join_options); };
-  });
+  add_agent_flags(join, join_options.agent);
 
   auto& leave = add_command(program, "leave", "Leave the cluster, but keep the agent running");
-  auto leave_options = std::make_shared<AgentOptions>();
-  add_agent_flags(leave, *leave_options);
-  leave.callback([leave_options, &invocation] {
-    invocation.action = [leave_options] { return run_leave(*leave_options); };
-  });
+  add_agent_flags(leave, on_run<AgentOptions>(leave, invocation, run_leave));
 
   auto& force = add_command(program, "force-leave", "Mark a failed member as left");
-  auto force_options = std::make_shared<AgentOptions>();
-  auto name = std::make_shared<std::string>();
-  force.add_option("name", *name, "The failed member")->required()->type_name("NAME");
-  add_agent_flags(force, *force_options);
-  force.callback([force_options, name, &invocation] {
-    invocation.action = [force_options, name] { return run_force_leave(*force_options, *name); };
-  });
+  auto& force_options = on_run<ForceOptions>(force, invocation, run_force_leave);
+  force.add_option("name", force_options.name, "The failed member")->required()->type_name("NAME");
+  add_agent_flags(force, force_options);
 }
 
 }  // namespace rollcall::cli

@@ -5,21 +5,18 @@
 #include <fstream>
 #include <iostream>
 #include <iterator>
-#include <memory>
 #include <string>
 #include <thread>
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "seal/key_ring.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -303,41 +300,25 @@ using Run = Outcome<ExitCode> (*)(const KeysOptions&);
 
 struct Step {
   CLI::App& command;
-  std::shared_ptr<KeysOptions> options;
+  KeysOptions& options;
 };
 
 Step add_step(CLI::App& family, Invocation& invocation, const char* name, const char* help,
               Run run) {
   auto& command = add_command(family, name, help);
-  auto options = std::make_shared<KeysOptions>();
-  command.callback([&invocation, options, run] {
-    invocation.action = [options, run] { return run(*options); };
-  });
-  return {command, std::move(options)};
+  return {command, on_run<KeysOptions>(command, invocation, run)};
 }
 
 void add_key(const Step& step, const char* type, const char* help) {
-  step.command.add_option("key", step.options->key, help)->type_name(type);
-  step.command.add_option("--file", step.options->file, "Read the key from a file")
+  step.command.add_option("key", step.options.key, help)->type_name(type);
+  step.command.add_option("--file", step.options.file, "Read the key from a file")
       ->type_name("FILE")
       ->excludes("key");
 }
 
-void add_cut_off(const Step& step) {
-  step.command
-      .add_option("--cut-off", step.options->cut_off,
-                  "A member that may be cut off; it then needs a new key file")
-      ->type_name("NAME")
-      ->delimiter(',')
-      ->allow_extra_args(false)
-      ->check(check_name);
-}
-
-void add_expel(const Step& step) {
-  step.command
-      .add_option("--expel", step.options->expel,
-                  "A member that gets no new keys from now on, for example after a theft; all "
-                  "others need identities (--identity-file)")
+void add_names(CLI::App& command, const char* flag, std::vector<std::string>& names,
+               const char* help) {
+  command.add_option(flag, names, help)
       ->type_name("NAME")
       ->delimiter(',')
       ->allow_extra_args(false)
@@ -364,10 +345,17 @@ void add_keys_command(CLI::App& program, Invocation& invocation) {
   }
   const Step rotate = add_step(keys, invocation, "rotate",
                                "Create a new key, use it, and remove the others", run_rotate);
-  for (const Step& step : {use, remove, rotate}) add_cut_off(step);
-  for (const Step& step : {add, rotate}) add_expel(step);
+  for (const Step& step : {use, remove, rotate}) {
+    add_names(step.command, "--cut-off", step.options.cut_off,
+              "A member that may be cut off; it then needs a new key file");
+  }
+  for (const Step& step : {add, rotate}) {
+    add_names(step.command, "--expel", step.options.expel,
+              "A member that gets no new keys from now on, for example after a theft; all "
+              "others need identities (--identity-file)");
+  }
   for (const Step& step : {list, add, use, remove, rotate}) {
-    add_agent_flags(step.command, step.options->agent);
+    add_agent_flags(step.command, step.options.agent);
   }
 }
 

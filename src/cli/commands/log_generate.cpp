@@ -5,14 +5,10 @@
 #include <cstdint>
 #include <iostream>
 #include <limits>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "agent/logs/log_order.hpp"
@@ -21,6 +17,7 @@
 #include "cli/commands.hpp"
 #include "cli/commands/log_commands.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -131,34 +128,32 @@ Outcome<ExitCode> run_generate(const GenerateOptions& options) {
 
 void add_log_generate(CLI::App& family, Invocation& invocation) {
   auto& generate = add_command(family, "generate", "Write a log for tests on all members, or some");
-  auto options = std::make_shared<GenerateOptions>();
-  generate.add_option("--size", options->size, "How long the log of each member is")
+  auto& options = on_run<GenerateOptions>(generate, invocation, run_generate);
+  generate.add_option("--size", options.size, "How long the log of each member is")
       ->check(check_bytes)
       ->type_name("SIZE")
       ->capture_default_str();
   generate
-      .add_option("--rate", options->rate, "Write this much a second; default: as fast as possible")
+      .add_option("--rate", options.rate, "Write this much a second; default: as fast as possible")
       ->check(check_bytes)
       ->type_name("SIZE");
   generate
-      .add_option("--text", options->texts,
+      .add_option("--text", options.texts,
                   "Put this text into this many lines of each log; repeatable")
       ->expected(1)
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeAll)
       ->check(check_text)
       ->type_name("TEXT=COUNT");
-  generate.add_option("--seed", options->seed, "The same seed makes the same logs")
+  generate.add_option("--seed", options.seed, "The same seed makes the same logs")
       ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("NUMBER")
       ->capture_default_str();
   generate
-      .add_option("--begin", options->begin,
+      .add_option("--begin", options.begin,
                   "The time of the first line; default: 2026-01-01T00:00:00Z")
       ->check(check_begin)
       ->type_name("TIME");
-  add_asked_members(generate, *options, "10m");
-  generate.callback(
-      [options, &invocation] { invocation.action = [options] { return run_generate(*options); }; });
+  add_asked_members(generate, options, "10m");
 }
 
 void add_log_commands(CLI::App& program, Invocation& invocation) {

@@ -2,14 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <cstdint>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <unistd.h>
 
 #include "agent/logs/line_matcher.hpp"
@@ -17,6 +13,7 @@
 #include "cli/client/log_stream.hpp"
 #include "cli/commands/log_commands.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 
 /// logs grep: one pattern, searched in the logs of all members.
@@ -25,6 +22,7 @@ namespace {
 
 struct GrepOptions : AskedMembers {
   std::string pattern;
+  bool has_pattern = false;
   std::vector<std::string> files;
   bool is_literal = false;
   bool ignores_case = false;
@@ -101,6 +99,12 @@ void print_summary(const LogTally& tally, std::uint64_t total) {
 }
 
 Outcome<ExitCode> run_grep(const GrepOptions& options) {
+  if (!options.has_pattern) {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "logs grep",
+                                   .why = "the pattern is missing",
+                                   .todo = "put it first: rollcall logs grep PATTERN"});
+  }
   const agent::LinePattern pattern{.text = options.pattern,
                                    .kind = options.is_literal
                                                ? agent::LinePattern::Kind::literal
@@ -134,45 +138,35 @@ Outcome<ExitCode> run_grep(const GrepOptions& options) {
 
 void add_log_grep(CLI::App& family, Invocation& invocation) {
   auto& grep = add_command(family, "grep", "Search the logs of all members, or of some, at once");
-  auto options = std::make_shared<GrepOptions>();
-  grep.add_option("pattern", options->pattern, "A regular expression, as RE2 reads it")
+  auto& options = on_run<GrepOptions>(grep, invocation, run_grep, [&](GrepOptions& given) {
+    given.has_pattern = grep.count("pattern") > 0;
+    for (const std::string& word : invocation.take_rest()) {
+      if (std::exchange(given.has_pattern, true)) {
+        given.files.push_back(word);
+      } else {
+        given.pattern = word;
+      }
+    }
+  });
+  grep.add_option("pattern", options.pattern, "A regular expression, as RE2 reads it")
       ->type_name("PATTERN");
-  grep.add_option("files", options->files,
+  grep.add_option("files", options.files,
                   "Search only these files: names or paths, which may have * and ?")
       ->type_name("FILE");
-  grep.add_flag("-F,--fixed-strings", options->is_literal, "The pattern is a plain text");
-  grep.add_flag("-i,--ignore-case", options->ignores_case, "Ignore case");
-  grep.add_flag("-c,--count", options->counts,
+  grep.add_flag("-F,--fixed-strings", options.is_literal, "The pattern is a plain text");
+  grep.add_flag("-i,--ignore-case", options.ignores_case, "Ignore case");
+  grep.add_flag("-c,--count", options.counts,
                 "Print only how many lines match: for each member, and in total");
-  grep.add_flag("-n,--line-number", options->has_numbers, "Print the number of each line");
-  grep.add_option("-m,--max-count", options->lines_max, "Stop after this many lines of each member")
+  grep.add_flag("-n,--line-number", options.has_numbers, "Print the number of each line");
+  grep.add_option("-m,--max-count", options.lines_max, "Stop after this many lines of each member")
       ->check(whole_number(1, 1'000'000'000))
       ->type_name("NUMBER");
-  grep.add_option("--since", options->since,
-                  "Only lines logged since then: how long ago, or a time")
+  grep.add_option("--since", options.since, "Only lines logged since then: how long ago, or a time")
       ->type_name("TIME");
-  grep.add_option("--until", options->until, "Only lines logged before then")->type_name("TIME");
-  add_asked_members(grep, *options, "10m");
+  grep.add_option("--until", options.until, "Only lines logged before then")->type_name("TIME");
+  add_asked_members(grep, options, "10m");
   grep.footer(
       "A pattern that begins with '-' stands behind '--': rollcall logs grep -F -- '-x' FILE");
-  grep.callback([options, &grep, &invocation] {
-    bool has_pattern = grep.count("pattern") > 0;
-    std::vector<std::string> words = std::exchange(invocation.rest, {});
-    invocation.has_rest = false;
-    if (!has_pattern && !words.empty()) {
-      has_pattern = true;
-      options->pattern = words.front();
-      words.erase(words.begin());
-    }
-    options->files.insert(options->files.end(), words.begin(), words.end());
-    invocation.action = [options, has_pattern]() -> Outcome<ExitCode> {
-      if (has_pattern) return run_grep(*options);
-      return std::unexpected(Failure{.code = ExitCode::usage,
-                                     .what = "logs grep",
-                                     .why = "the pattern is missing",
-                                     .todo = "put it first: rollcall logs grep PATTERN"});
-    };
-  });
 }
 
 }  // namespace rollcall::cli

@@ -1,20 +1,17 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <iostream>
-#include <memory>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
 #include "cli/output/shown_pairs.hpp"
+#include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -141,59 +138,33 @@ Outcome<ExitCode> run_suspects(const AgentOptions& options) {
   return present(options, ask(options, "suspects", api::list_suspects), print_suspects);
 }
 
-std::string check_state(const std::string& state) {
-  const std::array<std::string_view, 4> states{"alive", "suspect", "failed", "left"};
-  const bool valid = std::ranges::find(states, state) != states.end();
-  return valid ? "" : "'" + state + "' is not one of alive, suspect, failed, left";
-}
-
-std::string check_tag(const std::string& tag) {
-  const std::size_t equals = tag.find('=');
-  const bool valid = equals != std::string::npos && equals > 0;
-  return valid ? "" : "'" + tag + "' is not KEY=VALUE";
-}
-
 }  // namespace
 
 void add_member_commands(CLI::App& program, Invocation& invocation) {
   auto& members = add_command(program, "members", "List the members that an agent knows");
-  auto members_options = std::make_shared<MembersOptions>();
-  members.add_option("--state", members_options->state, "Only members in this state")
-      ->check(check_state)
+  auto& members_options = on_run<MembersOptions>(members, invocation, run_members);
+  members.add_option("--state", members_options.state, "Only members in this state")
+      ->check(one_of({"alive", "suspect", "failed", "left"}))
       ->type_name("alive|suspect|failed|left");
-  members.add_option("--tag", members_options->tags, "Only members with this tag; repeatable")
-      ->check(check_tag)
+  members.add_option("--tag", members_options.tags, "Only members with this tag; repeatable")
+      ->check(check_pair)
       ->allow_extra_args(false)
       ->type_name("K=V");
-  members_options->shown_tags.add_flags(members, "tags");
-  add_agent_flags(members, members_options->agent);
-  members.callback([members_options, &invocation] {
-    invocation.action = [members_options] { return run_members(*members_options); };
-  });
+  members_options.shown_tags.add_flags(members, "tags");
+  add_agent_flags(members, members_options.agent);
 
   auto& rtt = add_command(program, "rtt", "Show the round-trip time between two members");
-  auto rtt_options = std::make_shared<RttOptions>();
-  rtt.add_option("member", rtt_options->from, "The first member")->required()->type_name("MEMBER");
-  rtt.add_option("other", rtt_options->to, "The other one; default: the agent's own member")
+  auto& rtt_options = on_run<RttOptions>(rtt, invocation, run_rtt);
+  rtt.add_option("member", rtt_options.from, "The first member")->required()->type_name("MEMBER");
+  rtt.add_option("other", rtt_options.to, "The other one; default: the agent's own member")
       ->type_name("MEMBER");
-  add_agent_flags(rtt, rtt_options->agent);
-  rtt.callback([rtt_options, &invocation] {
-    invocation.action = [rtt_options] { return run_rtt(*rtt_options); };
-  });
+  add_agent_flags(rtt, rtt_options.agent);
 
   auto& self = add_command(program, "self", "Show the agent's own member");
-  auto self_options = std::make_shared<AgentOptions>();
-  add_agent_flags(self, *self_options);
-  self.callback([self_options, &invocation] {
-    invocation.action = [self_options] { return run_self(*self_options); };
-  });
+  add_agent_flags(self, on_run<AgentOptions>(self, invocation, run_self));
 
   auto& suspects = add_command(program, "suspects", "List the members under suspicion");
-  auto suspects_options = std::make_shared<AgentOptions>();
-  add_agent_flags(suspects, *suspects_options);
-  suspects.callback([suspects_options, &invocation] {
-    invocation.action = [suspects_options] { return run_suspects(*suspects_options); };
-  });
+  add_agent_flags(suspects, on_run<AgentOptions>(suspects, invocation, run_suspects));
 }
 
 }  // namespace rollcall::cli

@@ -3,18 +3,14 @@
 #include <chrono>
 #include <cstddef>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <vector>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -114,15 +110,13 @@ void add_query_command(CLI::App& program, Invocation& invocation) {
   auto& query =
       add_command(program, "query",
                   "Send a query to the handlers on all members, or on some, and print the answers");
-  auto options = std::make_shared<QueryOptions>();
-  query.add_option("name", options->name, "The query's name")->required()->type_name("NAME");
-  query.add_option("payload", options->payload, "The query's payload")->type_name("TEXT");
-  add_asked_members(query, *options, "10s");
+  auto& options = on_run<QueryOptions>(
+      query, invocation, run_query,
+      [&invocation](QueryOptions& given) { take_text_behind(invocation, given.payload); });
+  query.add_option("name", options.name, "The query's name")->required()->type_name("NAME");
+  query.add_option("payload", options.payload, "The query's payload")->type_name("TEXT");
+  add_asked_members(query, options, "10s");
   query.footer("A text that begins with '-' stands behind '--': rollcall query load -- -1");
-  query.callback([options, &invocation] {
-    take_text_behind(invocation, options->payload);
-    invocation.action = [options] { return run_query(*options); };
-  });
 }
 
 }  // namespace rollcall::cli

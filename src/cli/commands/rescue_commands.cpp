@@ -1,14 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <algorithm>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 #include <poll.h>
@@ -21,6 +16,7 @@
 #include "cli/commands.hpp"
 #include "cli/install/machine_user.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -95,14 +91,12 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
 
 void add_backup(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "backup", "Save the replicated state to a file");
-  auto options = std::make_shared<BackupOptions>();
-  command.add_option("file", options->file, "The file; an existing one is replaced")
+  auto& options = on_run<BackupOptions>(command, invocation, run_backup);
+  command.add_option("file", options.file, "The file; an existing one is replaced")
       ->required()
       ->type_name("FILE");
-  command.add_flag("--show", options->show, "List what the file contains, without asking an agent");
-  add_agent_flags(command, options->agent);
-  command.callback(
-      [&invocation, options] { invocation.action = [options] { return run_backup(*options); }; });
+  command.add_flag("--show", options.show, "List what the file contains, without asking an agent");
+  add_agent_flags(command, options.agent);
 }
 
 /// How the others can be asked, where members seal what they say.
@@ -138,20 +132,18 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
 
 void add_restore(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "restore", "Start a new log from a backup");
-  auto options = std::make_shared<RestoreOptions>();
-  command.add_option("file", options->file, "A file written by 'rollcall backup'")
+  auto& options = on_run<RestoreOptions>(command, invocation, run_restore);
+  command.add_option("file", options.file, "A file written by 'rollcall backup'")
       ->required()
       ->type_name("FILE");
   command
-      .add_option("--data-dir", options->directory, "An empty data directory for the first agent")
+      .add_option("--data-dir", options.directory, "An empty data directory for the first agent")
       ->required()
       ->type_name("DIR");
-  add_key_options(command, options->keys);
-  command.add_option("--cluster", options->cluster, "A new name for the cluster")
+  add_key_options(command, options.keys);
+  command.add_option("--cluster", options.cluster, "A new name for the cluster")
       ->type_name("NAME")
       ->check(check_name);
-  command.callback(
-      [&invocation, options] { invocation.action = [options] { return run_restore(*options); }; });
 }
 
 // --- recover -------------------------------------------------------------------------------------
@@ -247,16 +239,14 @@ Outcome<ExitCode> run_recover(const RecoverOptions& options) {
 void add_recover(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(
       program, "recover", "Make one surviving voter the only one, after most were lost for good");
-  auto options = std::make_shared<RecoverOptions>();
+  auto& options = on_run<RecoverOptions>(command, invocation, run_recover);
   command
-      .add_option("--data-dir", options->directory,
+      .add_option("--data-dir", options.directory,
                   "The data directory of the surviving voter; stop its agent first")
       ->required()
       ->type_name("DIR");
-  add_key_options(command, options->keys);
-  command.add_flag("--yes", options->yes, "Do not ask for confirmation");
-  command.callback(
-      [&invocation, options] { invocation.action = [options] { return run_recover(*options); }; });
+  add_key_options(command, options.keys);
+  command.add_flag("--yes", options.yes, "Do not ask for confirmation");
 }
 
 }  // namespace

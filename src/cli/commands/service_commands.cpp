@@ -3,13 +3,9 @@
 #include <algorithm>
 #include <cstdint>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
@@ -17,6 +13,7 @@
 #include "cli/commands/group_options.hpp"
 #include "cli/commands/service_watch.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -153,13 +150,9 @@ Outcome<ExitCode> run_deregister(const ServiceOptions& options) {
 
 using RunService = Outcome<ExitCode> (*)(const ServiceOptions&);
 
-std::shared_ptr<ServiceOptions> prepare_service(CLI::App& command, Invocation& invocation,
-                                                RunService run) {
-  auto options = std::make_shared<ServiceOptions>();
-  command.callback([&invocation, options, run] {
-    invocation.action = [options, run] { return run(*options); };
-  });
-  add_agent_flags(command, options->agent);
+ServiceOptions& prepare_service(CLI::App& command, Invocation& invocation, RunService run) {
+  auto& options = on_run<ServiceOptions>(command, invocation, run);
+  add_agent_flags(command, options.agent);
   return options;
 }
 
@@ -192,19 +185,13 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
   offer.add_option("--tag", offered.tags, "A tag to find it by; repeatable")
       ->allow_extra_args(false)
       ->type_name("TAG");
-  offer
-      .add_option("--ttl", offered.ttl,
-                  "The service must register again within this time, or lookups leave it out")
-      ->check(check_duration)
-      ->type_name("DURATION");
+  add_duration(offer, "--ttl", offered.ttl,
+               "The service must register again within this time, or lookups leave it out");
   add_check_flags(
       offer, offered, CheckOf::service,
       "Have the agent check that the service answers; lookups leave it out if it does not");
-  offer
-      .add_option("--remove-after", offered.remove_after,
-                  "The service is deregistered when it has been critical for this long")
-      ->check(check_duration)
-      ->type_name("DURATION");
+  add_duration(offer, "--remove-after", offered.remove_after,
+               "The service is deregistered when it has been critical for this long");
 }
 
 }  // namespace
@@ -217,32 +204,32 @@ void add_service_commands(CLI::App& program, Invocation& invocation) {
   family.require_subcommand(1);
 
   auto& lookup = add_command(family, "lookup", "Show where a service is");
-  const auto wanted = prepare_service(lookup, invocation, run_lookup);
-  add_wanted(lookup, *wanted);
+  auto& wanted = prepare_service(lookup, invocation, run_lookup);
+  add_wanted(lookup, wanted);
   auto* const near = lookup.add_flag(
-      "--near", wanted->is_near, "List first those with the shortest round trip from this agent");
-  lookup.add_option("--near-to", wanted->near, "List first those nearest to this member")
+      "--near", wanted.is_near, "List first those with the shortest round trip from this agent");
+  lookup.add_option("--near-to", wanted.near, "List first those nearest to this member")
       ->type_name("MEMBER")
       ->excludes(near);
 
   auto& watch = add_command(family, "watch", "Follow the changes of a service's instances");
-  add_wanted(watch, *prepare_service(watch, invocation, run_watch));
+  add_wanted(watch, prepare_service(watch, invocation, run_watch));
 
   auto& offer = add_command(family, "register", "Register a service with the agent, or change it");
-  const auto offered = prepare_service(offer, invocation, run_register);
-  add_offer_flags(offer, *offered);
+  auto& offered = prepare_service(offer, invocation, run_register);
+  add_offer_flags(offer, offered);
 
   auto& word = add_command(family, "report", "Report the health of a service that has no check");
-  const auto reported = prepare_service(word, invocation, run_report);
-  add_own_id(word, *reported);
-  word.add_option("health", reported->health, "passing, warning or critical")
+  auto& reported = prepare_service(word, invocation, run_report);
+  add_own_id(word, reported);
+  word.add_option("health", reported.health, "passing, warning or critical")
       ->required()
       ->check(one_of({"passing", "warning", "critical"}))
       ->type_name("HEALTH");
-  word.add_option("--note", reported->note, "The reason, in a few words")->type_name("TEXT");
+  word.add_option("--note", reported.note, "The reason, in a few words")->type_name("TEXT");
 
   auto& withdrawal = add_command(family, "deregister", "Deregister a service from the agent");
-  add_own_id(withdrawal, *prepare_service(withdrawal, invocation, run_deregister));
+  add_own_id(withdrawal, prepare_service(withdrawal, invocation, run_deregister));
 }
 
 }  // namespace rollcall::cli

@@ -4,14 +4,11 @@
 
 #include <algorithm>
 #include <string_view>
-#include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {

@@ -1,14 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -16,13 +12,11 @@ namespace {
 /// A command that shows one object of the agent as it is.
 template <class T>
 void add_reading(CLI::App& command, Invocation& invocation, const api::Operation<T>& operation) {
-  auto options = std::make_shared<AgentOptions>();
-  add_agent_flags(command, *options);
-  command.callback([options, operation, what = command.get_name(), &invocation] {
-    invocation.action = [options, operation, what] {
-      return present_properties(*options, ask(*options, what, operation));
-    };
-  });
+  auto& options =
+      on_run<AgentOptions>(command, invocation, [&command, operation](const AgentOptions& agent) {
+        return present_properties(agent, ask(agent, command.get_name(), operation));
+      });
+  add_agent_flags(command, options);
 }
 
 }  // namespace

@@ -1,16 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/settings_change.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -45,24 +41,22 @@ Outcome<ExitCode> run_switch(const SwitchOptions& options) {
 void add_switch_command(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "switch",
                               "Change the failure detector or suspicion of the running cluster");
-  auto options = std::make_shared<SwitchOptions>();
-  command.add_option("detector", options->change.detector, "How failures are detected from now on")
+  auto& options = on_run<SwitchOptions>(command, invocation, run_switch);
+  command.add_option("detector", options.change.detector, "How failures are detected from now on")
       ->required()
       ->check(one_of({"pingack", "gossip", "ping", "swim", "heartbeat"}))
       ->type_name("pingack|gossip");
   command
-      .add_option("--suspicion", options->change.suspicion,
+      .add_option("--suspicion", options.change.suspicion,
                   "Whether a silent member is suspected first; default: unchanged")
       ->check(one_of({"enabled", "disabled"}))
       ->type_name("enabled|disabled");
   command
-      .add_option("--suspicion-time", options->change.suspicion_time,
+      .add_option("--suspicion-time", options.change.suspicion_time,
                   "How long a member may pause; default: unchanged")
       ->check(check_time)
       ->type_name("DURATION|auto");
-  add_change_flags(command, options->terms);
-  command.callback(
-      [options, &invocation] { invocation.action = [options] { return run_switch(*options); }; });
+  add_change_flags(command, options.terms);
 }
 
 }  // namespace rollcall::cli

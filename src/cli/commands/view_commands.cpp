@@ -2,12 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 #include <limits>
-#include <memory>
 #include <optional>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
@@ -15,6 +11,7 @@
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -77,22 +74,16 @@ Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& wha
 
 void add_view_commands(CLI::App& program, Invocation& invocation) {
   auto& views = add_command(program, "views", "Show the agreed views of the cluster's members");
-  auto options = std::make_shared<ViewsOptions>();
-  views.add_option("--since", options->since, "Only those after this view")
+  auto& options = on_run<ViewsOptions>(views, invocation, run_views);
+  views.add_option("--since", options.since, "Only those after this view")
       ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("VIEW");
-  views.add_flag("--follow", options->follow,
+  views.add_flag("--follow", options.follow,
                  "Keep following new views, starting from --since or from the current one");
-  add_agent_flags(views, options->agent);
-  views.callback(
-      [options, &invocation] { invocation.action = [options] { return run_views(*options); }; });
+  add_agent_flags(views, options.agent);
 
   auto& leader = add_command(program, "leader", "Show which member leads the cluster");
-  auto leader_options = std::make_shared<AgentOptions>();
-  add_agent_flags(leader, *leader_options);
-  leader.callback([leader_options, &invocation] {
-    invocation.action = [leader_options] { return run_leader(*leader_options); };
-  });
+  add_agent_flags(leader, on_run<AgentOptions>(leader, invocation, run_leader));
 }
 
 }  // namespace rollcall::cli

@@ -3,17 +3,14 @@
 #include <algorithm>
 #include <iostream>
 #include <map>
-#include <memory>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <fmt/format.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -98,13 +95,11 @@ std::string check_voters(const std::string& text) {
 void add_voters_command(CLI::App& program, Invocation& invocation) {
   auto& voters = add_command(program, "voters",
                              "Show which members vote on the replicated log, or set how many do");
-  auto options = std::make_shared<VotersOptions>();
-  voters.add_option("count", options->wanted, "The new number of voters")
+  auto& options = on_run<VotersOptions>(voters, invocation, run_voters);
+  voters.add_option("count", options.wanted, "The new number of voters")
       ->check(check_voters)
       ->type_name("1|3|5");
-  add_agent_flags(voters, options->agent);
-  voters.callback(
-      [&invocation, options] { invocation.action = [options] { return run_voters(*options); }; });
+  add_agent_flags(voters, options.agent);
 }
 
 }  // namespace rollcall::cli

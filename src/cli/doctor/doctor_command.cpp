@@ -2,14 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <iostream>
-#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config.hpp"
@@ -21,6 +17,7 @@
 #include "cli/doctor/judgement.hpp"
 #include "cli/doctor/machine.hpp"
 #include "cli/output/config_failure.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
@@ -173,8 +170,12 @@ namespace rollcall::cli {
 void add_doctor_command(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "doctor",
                               "Check this machine and its agent, and say how to fix problems");
-  auto options = std::make_shared<doctor::Options>();
-  add_agent_flags(command, options->agent);
+  auto& options =
+      on_run<doctor::Options>(command, invocation, doctor::run, [&command](doctor::Options& given) {
+        given.flags = command.remaining();
+        given.has_http = command.count("--http") > 0;
+      });
+  add_agent_flags(command, options.agent);
   command.get_option("--json")->description("Print the findings as JSON");
   command.allow_extras();
   command.footer(
@@ -182,11 +183,6 @@ void add_doctor_command(CLI::App& program, Invocation& invocation) {
       "with\n"
       "these flags could start:\n"
       "  rollcall doctor --config /etc/rollcall/rollcall.yaml");
-  command.callback([&command, options, &invocation] {
-    options->flags = command.remaining();
-    options->has_http = command.count("--http") > 0;
-    invocation.action = [options] { return doctor::run(*options); };
-  });
 }
 
 }  // namespace rollcall::cli

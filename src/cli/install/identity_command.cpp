@@ -3,16 +3,12 @@
 #include <fstream>
 #include <iostream>
 #include <iterator>
-#include <memory>
 #include <string>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/commands.hpp"
 #include "seal/identity.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 /// identity: who a member is. Speaks to no agent.
 namespace rollcall::cli {
@@ -56,25 +52,20 @@ void add_identity_command(CLI::App& program, Invocation& invocation) {
   authority.footer(
       "Create one per cluster, and keep it off the members' machines:\n"
       "  (umask 077; rollcall identity authority > authority.key)");
-  authority.callback([&invocation] {
-    invocation.action = []() -> Outcome<ExitCode> {
-      std::cout << seal::new_authority();
-      return ExitCode::done;
-    };
-  });
+  print_on_run(authority, invocation, seal::new_authority);
 
   auto& create = add_command(family, "create", "Print a new identity for one member");
-  auto options = std::make_shared<IdentityOptions>();
-  create.add_option("name", options->name, "The member's name")
+  auto& options = on_run<IdentityOptions>(create, invocation, create_identity);
+  create.add_option("name", options.name, "The member's name")
       ->required()
       ->type_name("NAME")
       ->check(check_name);
   create
-      .add_option("--authority-file", options->authority,
+      .add_option("--authority-file", options.authority,
                   "The authority from 'rollcall identity authority'; - is standard input")
       ->required()
       ->type_name("FILE");
-  create.add_option("--cluster", options->cluster, "The member's cluster")
+  create.add_option("--cluster", options.cluster, "The member's cluster")
       ->type_name("NAME")
       ->check(check_name)
       ->capture_default_str();
@@ -83,9 +74,6 @@ void add_identity_command(CLI::App& program, Invocation& invocation) {
       "  rollcall identity create db1 --authority-file authority.key |\n"
       "    ssh db1 'umask 077; cat > /etc/rollcall.identity'\n"
       "  rollcall agent --identity-file /etc/rollcall.identity --key-file /etc/rollcall.key ...");
-  create.callback([options, &invocation] {
-    invocation.action = [options] { return create_identity(*options); };
-  });
 }
 
 }  // namespace rollcall::cli

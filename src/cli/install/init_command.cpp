@@ -4,15 +4,11 @@
 #include <filesystem>
 #include <fstream>
 #include <iostream>
-#include <memory>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <termios.h>
 #include <unistd.h>
 
@@ -27,6 +23,7 @@
 #include "launcher/process.hpp"
 #include "seal/key_ring.hpp"
 #include "seal/token.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -289,54 +286,52 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
 void add_init_command(CLI::App& program, Invocation& invocation) {
   auto& command =
       add_command(program, "init", "Prepare this machine to start or join a sealed cluster");
-  auto options = std::make_shared<InitOptions>();
-  command.add_option("--dir", options->directory, "Directory for the configuration files")
+  auto& options = on_run<InitOptions>(command, invocation, run_init);
+  command.add_option("--dir", options.directory, "Directory for the configuration files")
       ->type_name("DIR")
       ->capture_default_str();
-  command.add_option("--data-dir", options->data_directory, "Directory for the agent's data")
+  command.add_option("--data-dir", options.data_directory, "Directory for the agent's data")
       ->type_name("DIR")
       ->capture_default_str();
-  command.add_option("--cluster", options->cluster, "The cluster's name; default: default")
+  command.add_option("--cluster", options.cluster, "The cluster's name; default: default")
       ->type_name("NAME");
-  command.add_option("--name", options->name, "This member's name; default: the host name")
+  command.add_option("--name", options.name, "This member's name; default: the host name")
       ->type_name("NAME");
   command
       .add_option(
-          "--join", options->join,
+          "--join", options.join,
           "Members of an existing cluster to join; without it, this machine starts a new cluster")
       ->type_name("HOST:PORT[,...]");
   command
       .add_option(
-          "--bind", options->bind,
+          "--bind", options.bind,
           "Address to listen on for other members; default: 0.0.0.0:7420, or [::]:7420 if this "
           "host or a member to join has only IPv6")
       ->type_name("HOST:PORT");
   command
-      .add_option("--advertise", options->advertise,
+      .add_option("--advertise", options.advertise,
                   "Address that other members send to; default: this host's own address")
       ->type_name("HOST:PORT");
   command
-      .add_option("--http", options->http,
+      .add_option("--http", options.http,
                   "Address of the agent's HTTP API; default: 127.0.0.1:7480")
       ->type_name("HOST:PORT");
   command
-      .add_option("--key-file", options->key_file,
+      .add_option("--key-file", options.key_file,
                   "A file with the cluster's key; default: with --join, the key is read from the "
                   "prompt or standard input, otherwise a new one is created")
       ->type_name("FILE|-");
   command
-      .add_option("--user", options->user,
+      .add_option("--user", options.user,
                   "User that the agent runs as; default: rollcall if root runs this and that user "
                   "exists, otherwise the user who starts the agent")
       ->type_name("NAME");
-  command.add_flag("--systemd", options->wants_unit,
+  command.add_flag("--systemd", options.wants_unit,
                    "Also write a systemd unit; the Debian package brings its own");
   command.footer(
       "On the first machine, then on each other one, which asks for the key:\n"
       "  rollcall init\n"
       "  rollcall init --join 10.0.0.1:7420");
-  command.callback(
-      [options, &invocation] { invocation.action = [options] { return run_init(*options); }; });
 }
 
 }  // namespace rollcall::cli

@@ -1,12 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <memory>
 #include <utility>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
@@ -14,6 +9,7 @@
 #include "cli/lead/group_lead.hpp"
 #include "cli/lead/group_lead_memory.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -85,28 +81,29 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   return plan;
 }
 
+Outcome<ExitCode> run_lead(const LeadOptions& options) {
+  const auto plan = lead_plan(options);
+  if (!plan) return std::unexpected(plan.error());
+  return lead(*plan);
+}
+
 }  // namespace
 
 void add_group_lead_command(CLI::App& family, Invocation& invocation) {
   auto& command = add_command(family, "lead", "Run a command while this client leads a group");
-  auto options = std::make_shared<LeadOptions>();
-  add_client_flags(command, options->client);
-  options->client.ttl = lead_ttl_default;
+  auto& options = on_run<LeadOptions>(
+      command, invocation, run_lead,
+      [&invocation](LeadOptions& given) { given.command = invocation.take_rest(); });
+  add_client_flags(command, options.client);
+  options.client.ttl = lead_ttl_default;
   command.get_option("--ttl")->default_str(lead_ttl_default);
-  command
-      .add_option("--grace", options->grace,
-                  "Time between SIGTERM and SIGKILL when the command must stop; default: a quarter "
-                  "of --ttl")
-      ->check(check_duration)
-      ->type_name("DURATION");
-  command.add_option("--wait", options->wait, "How long to wait for leadership; default: forever")
-      ->check(check_duration)
-      ->type_name("DURATION");
-  command
-      .add_option("--once-for", options->once_for,
-                  "Skip the command if it succeeded on any machine within this time")
-      ->check(check_duration)
-      ->type_name("DURATION");
+  add_duration(command, "--grace", options.grace,
+               "Time between SIGTERM and SIGKILL when the command must stop; default: a quarter "
+               "of --ttl");
+  add_duration(command, "--wait", options.wait,
+               "How long to wait for leadership; default: forever");
+  add_duration(command, "--once-for", options.once_for,
+               "Skip the command if it succeeded on any machine within this time");
   command.footer(
       "Put the command after '--'. It runs with ROLLCALL_GROUP, ROLLCALL_ID and ROLLCALL_VIEW "
       "set.\n"
@@ -114,15 +111,6 @@ void add_group_lead_command(CLI::App& family, Invocation& invocation) {
       "Exit code: that of the command, or 75 if leadership was lost and the command was stopped.\n"
       "  rollcall group lead db $HOSTNAME -- ./serve-as-primary\n"
       "  rollcall group lead backup $HOSTNAME --once-for 12h -- ./backup");
-  command.callback([options, &invocation] {
-    options->command = std::exchange(invocation.rest, {});
-    invocation.has_rest = false;
-    invocation.action = [options]() -> Outcome<ExitCode> {
-      const auto plan = lead_plan(*options);
-      if (!plan) return std::unexpected(plan.error());
-      return lead(*plan);
-    };
-  });
 }
 
 }  // namespace rollcall::cli

@@ -1,15 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <memory>
-
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/monitor/line_monitor.hpp"
 #include "cli/monitor/screen_monitor.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/full_screen.hpp"
 
 namespace rollcall::cli {
@@ -42,14 +38,12 @@ Outcome<ExitCode> run_monitor(const MonitorOptions& options) {
 
 void add_monitor_command(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "monitor", "Show the live cluster, full-screen");
-  auto options = std::make_shared<MonitorOptions>();
-  command.add_flag("--plain", options->is_plain,
+  auto& options = on_run<MonitorOptions>(command, invocation, run_monitor);
+  command.add_flag("--plain", options.is_plain,
                    "Print lines instead, as is done when the output is not a terminal");
-  command.add_flag("--once", options->is_once, "Print a summary and exit");
-  add_agent_flags(command, options->agent);
+  command.add_flag("--once", options.is_once, "Print a summary and exit");
+  add_agent_flags(command, options.agent);
   command.get_option("--json")->group("");  // not listed: it is refused, with what to use instead
-  command.callback(
-      [options, &invocation] { invocation.action = [options] { return run_monitor(*options); }; });
 }
 
 }  // namespace rollcall::cli

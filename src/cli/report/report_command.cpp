@@ -2,13 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fstream>
 #include <iostream>
-#include <memory>
 #include <thread>
 #include <utility>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -23,6 +19,7 @@
 #include "launcher/system.hpp"
 #include "os/spawn.hpp"
 #include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 
 /// report: a running cluster, measured.
 namespace rollcall::cli::report {
@@ -186,30 +183,26 @@ namespace rollcall::cli {
 void add_report_command(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(
       program, "report", "Measure the cluster: detection of a crash, false alarms, bytes, CPU");
-  auto options = std::make_shared<report::Options>();
-  command.add_option("--duration", options->duration, "How long to measure, 3s to 1h")
+  auto& options = on_run<report::Options>(
+      command, invocation, report::run,
+      [&invocation](report::Options& given) { given.command = invocation.take_rest(); });
+  command.add_option("--duration", options.duration, "How long to measure, 3s to 1h")
       ->type_name("DURATION")
       ->capture_default_str();
   command
-      .add_option("--crash", options->victim,
-                  "Crash this member and measure how fast others notice")
+      .add_option("--crash", options.victim, "Crash this member and measure how fast others notice")
       ->check(check_name)
       ->type_name("MEMBER");
-  command.add_option("--page", options->page, "Also write an HTML page with plots")
+  command.add_option("--page", options.page, "Also write an HTML page with plots")
       ->type_name("FILE");
-  add_directory(command, options->cluster);
-  add_agent_flags(command, options->agent);
+  add_directory(command, options.cluster);
+  add_agent_flags(command, options.agent);
   command.get_option("--json")->description("Print the figures as JSON");
   command.footer(
       "A member of 'rollcall cluster up' is killed and started again. For any other, put the\n"
       "command that kills its process behind '--':\n"
       "  rollcall report --crash db3 -- ssh db3 systemctl kill -s KILL rollcall\n"
       "Exit code: 1 if a member did not notice the crash.");
-  command.callback([options, &invocation] {
-    options->command = std::exchange(invocation.rest, {});
-    invocation.has_rest = false;
-    invocation.action = [options] { return report::run(*options); };
-  });
 }
 
 }  // namespace rollcall::cli

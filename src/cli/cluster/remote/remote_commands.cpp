@@ -2,22 +2,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/cluster/remote/remote_commands.hpp"
 
-#include <algorithm>
 #include <functional>
 #include <iostream>
 #include <mutex>
 #include <optional>
 #include <utility>
+#include <variant>
 
-#include <CLI/App.hpp>
-#include <CLI/Config.hpp>
-#include <CLI/Formatter.hpp>
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
+#include "cli/cluster/cluster_options.hpp"
 #include "cli/cluster/remote/side_by_side.hpp"
 #include "launcher/process.hpp"
-#include "terminal/checks.hpp"
+#include "terminal/command_setup.hpp"
 #include "terminal/document_failure.hpp"
 #include "terminal/json.hpp"
 #include "terminal/table.hpp"
@@ -85,9 +83,9 @@ Json status_json(const SeenHost& host) {
 
 }  // namespace
 
-void add_inventory_flag(CLI::App& command, const std::shared_ptr<RemoteOptions>& options) {
+void add_inventory_flag(CLI::App& command, RemoteOptions& options) {
   command
-      .add_option("--inventory", options->inventory,
+      .add_option("--inventory", options.inventory,
                   "A file that lists machines to use over ssh, in place of this one")
       ->type_name("FILE");
 }
@@ -190,58 +188,43 @@ struct UpgradeFlags {
   std::string timeout = "2m";
 };
 
-Outcome<ExitCode> run_upgrade(const RemoteOptions& options, const UpgradeFlags& flags) {
-  const auto patience =
-      std::chrono::duration_cast<std::chrono::seconds>(*parse_duration(flags.timeout));
-  return with_cluster(
-      options, [&](RemoteCluster& cluster) { return cluster.upgrade(flags.names, patience); });
-}
-
-Outcome<void> needs_inventory(const RemoteOptions& options, const std::string& command) {
-  const auto remote = is_remote(options);
-  if (!remote) return std::unexpected(remote.error());
-  if (*remote) return {};
-  return std::unexpected(Failure{.code = ExitCode::usage,
-                                 .what = "cluster " + command,
-                                 .why = "no hosts are given",
-                                 .todo = "name the file that lists them with --inventory FILE"});
+/// with_cluster(), for a command that only other machines have.
+Outcome<ExitCode> only_there(const RemoteOptions& options, const std::string& command,
+                             const std::function<Outcome<void>(RemoteCluster&)>& work) {
+  const auto refuse = [&command]() -> Outcome<ExitCode> {
+    return std::unexpected(Failure{.code = ExitCode::usage,
+                                   .what = "cluster " + command,
+                                   .why = "no hosts are given",
+                                   .todo = "name the file that lists them with --inventory FILE"});
+  };
+  return here_or_there(options, refuse, [&] { return with_cluster(options, work); });
 }
 
 }  // namespace
 
-void add_remote_commands(CLI::App& family, Invocation& invocation,
-                         const std::shared_ptr<RemoteOptions>& options) {
+void add_remote_commands(CLI::App& family, Invocation& invocation, RemoteOptions& options) {
   auto& setup = add_command(
       family, "setup", "Install rollcall on the machines of an inventory, without starting it");
   add_inventory_flag(setup, options);
-  setup.callback([options, &invocation] {
-    invocation.action = [options]() -> Outcome<ExitCode> {
-      if (auto given = needs_inventory(*options, "setup"); !given) {
-        return std::unexpected(given.error());
-      }
-      return with_cluster(*options, [](RemoteCluster& cluster) { return cluster.set_up(); });
-    };
+  on_run<std::monostate>(setup, invocation, [&options](std::monostate) {
+    return only_there(options, "setup", &RemoteCluster::set_up);
   });
 
   auto& upgrade = add_command(
       family, "upgrade",
       "Bring the machines of an inventory to its program and settings, one after the other");
-  auto flags = std::make_shared<UpgradeFlags>();
-  upgrade.add_option("hosts", flags->names, "Only these hosts; default: all")->type_name("HOST");
-  upgrade
-      .add_option("--timeout", flags->timeout, "How long to wait for each host until it is ready")
-      ->check(check_duration)
-      ->type_name("DURATION")
+  auto& flags = on_run<UpgradeFlags>(upgrade, invocation, [&options](const UpgradeFlags& given) {
+    const auto patience =
+        std::chrono::duration_cast<std::chrono::seconds>(*parse_duration(given.timeout));
+    return only_there(options, "upgrade", [&](RemoteCluster& cluster) {
+      return cluster.upgrade(given.names, patience);
+    });
+  });
+  upgrade.add_option("hosts", flags.names, "Only these hosts; default: all")->type_name("HOST");
+  add_duration(upgrade, "--timeout", flags.timeout,
+               "How long to wait for each host until it is ready")
       ->capture_default_str();
   add_inventory_flag(upgrade, options);
-  upgrade.callback([options, flags, &invocation] {
-    invocation.action = [options, flags]() -> Outcome<ExitCode> {
-      if (auto given = needs_inventory(*options, "upgrade"); !given) {
-        return std::unexpected(given.error());
-      }
-      return run_upgrade(*options, *flags);
-    };
-  });
 }
 
 }  // namespace rollcall::cli

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <chrono>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -20,7 +19,7 @@ struct RemoteOptions {
   std::string driver;
 };
 
-void add_inventory_flag(CLI::App& command, const std::shared_ptr<RemoteOptions>& options);
+void add_inventory_flag(CLI::App& command, RemoteOptions& options);
 
 /// Whether the command is for other machines.
 ///
@@ -35,7 +34,6 @@ Outcome<ExitCode> remote_exec(const RemoteOptions& options, const std::vector<st
                               const std::vector<std::string>& command);
 
 /// setup and upgrade, which only other machines need.
-void add_remote_commands(CLI::App& family, Invocation& invocation,
-                         const std::shared_ptr<RemoteOptions>& options);
+void add_remote_commands(CLI::App& family, Invocation& invocation, RemoteOptions& options);
 
 }  // namespace rollcall::cli
