@@ -9,13 +9,7 @@ namespace rollcall::cli {
 Failure failure_of(const documents::Problems& problems, const std::string& file,
                    std::string command) {
   Failure failure{.code = ExitCode::usage, .what = std::move(command)};
-  for (const documents::Problem& problem : problems) {
-    if (failure.why.empty()) {
-      failure.why = to_text(problem, file);
-    } else {
-      failure.details.push_back("also " + to_text(problem, file));
-    }
-  }
+  for (const documents::Problem& problem : problems) failure.add_problem(to_text(problem, file));
   return failure;
 }
 

@@ -32,10 +32,21 @@ struct Failure {
   std::vector<std::string> details = {};
   /// With no_agent: something answers there, but by another protocol, or it is not trusted.
   bool answers = false;
+
+  /// One of several things that are wrong: the first is `why`, and the others stand below it.
+  void add_problem(const std::string& text);
 };
 
 template <class T>
 using Outcome = std::expected<T, Failure>;
+
+/// The outcome of a command whose line is wrong.
+std::unexpected<Failure> bad_usage(std::string what, std::string why, std::string todo = {});
+/// The outcome of a command that cannot do what was asked for.
+std::unexpected<Failure> refused(std::string what, std::string why, std::string todo = {});
+
+/// Says "rollcall: <what>: <text>" on stderr, of something that does not end the command.
+void remark(const std::string& what, const std::string& text);
 
 /// "rollcall: <what>: <why>; <what to do>", then the details, indented.
 std::string to_text(const Failure& failure);

@@ -3,7 +3,6 @@
 #include "cli/client/agent_client.hpp"
 
 #include <cstdint>
-#include <iostream>
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -42,19 +41,6 @@ std::string advice_on_certificate(const std::string& reason) {
     return "renew it, or correct this machine's clock if that is wrong";
   }
   return "name a PEM file with the authority that issued it: --ca-file FILE, or ROLLCALL_CA_FILE";
-}
-
-/// Of an error that lists all that is wrong: the first field with its message, the others below.
-void list_problems(const std::vector<FieldProblem>& problems, Failure& failure) {
-  if (!problems.empty()) failure.why.clear();
-  for (const auto& [field, message] : problems) {
-    const std::string text = fmt::format("{}: {}", field, message);
-    if (failure.why.empty()) {
-      failure.why = text;
-    } else {
-      failure.details.push_back("also " + text);
-    }
-  }
 }
 
 Failure not_an_agent(const AgentOptions& options, const std::string& what, const std::string& why) {
@@ -173,7 +159,10 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
     if (failure.agent_code == "role-too-low") {
       failure.todo = "give a token with that role with --token";
     }
-    list_problems(error.problems, failure);
+    if (!error.problems.empty()) failure.why.clear();
+    for (const auto& [name, message] : error.problems) {
+      failure.add_problem(fmt::format("{}: {}", name, message));
+    }
   } else {
     failure.why = "the agent answered with HTTP status " + std::to_string(status);
   }
@@ -219,7 +208,7 @@ std::string staleness_text(const std::optional<api::Freshness>& freshness) {
 
 void tell_staleness(const std::optional<api::Freshness>& freshness, const std::string& what) {
   const std::string text = staleness_text(freshness);
-  if (!text.empty()) std::cerr << "rollcall: " << what << ": " << text << '\n';
+  if (!text.empty()) remark(what, text);
 }
 
 const Json& field_in(const Json& object, const std::string& key) {

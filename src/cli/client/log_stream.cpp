@@ -13,7 +13,7 @@ namespace {
 
 void complain(const std::string& member, const std::string& what) {
   std::cout << std::flush;
-  std::cerr << "rollcall: logs: " << printable(member) << ": " << printable(what) << '\n';
+  remark("logs", member + ": " + what);
 }
 
 class Reader {
@@ -43,20 +43,15 @@ class Reader {
 
   Outcome<LogTally> result() {
     if (!std::cout.good()) {
-      return std::unexpected(Failure{.what = "logs",
-                                     .why = "the output cannot be written",
-                                     .todo = "check the disk that it goes to"});
+      return refused("logs", "the output cannot be written", "check the disk that it goes to");
     }
     if (has_end_ && error_.empty() && tally_.asked > 0) return std::move(tally_);
     if (has_end_ && error_.empty()) {
-      return std::unexpected(Failure{.what = "logs",
-                                     .why = "no member matches, so none was asked",
-                                     .todo = "check 'rollcall members' and 'rollcall services'"});
+      return refused("logs", "no member matches, so none was asked",
+                     "check 'rollcall members' and 'rollcall services'");
     }
-    return std::unexpected(
-        Failure{.what = "logs",
-                .why = error_.empty() ? "the agent stopped before all answers were in" : error_,
-                .todo = "ask again"});
+    return refused("logs", error_.empty() ? "the agent stopped before all answers were in" : error_,
+                   "ask again");
   }
 
  private:
@@ -94,11 +89,10 @@ Outcome<LogTally> follow_logs(const AskedMembers& options, const api::Operation<
   const auto end = agent->follow(operation, request, timeouts,
                                  [&reader](const auto& event) { return reader.on_event(event); });
   if (!end && reader.has_begun()) {
-    return std::unexpected(
-        Failure{.what = "logs",
-                .why = "the connection to the agent ended before all answers were in, so lines are "
-                       "missing; it ends when the output is not read for 30 s",
-                .todo = "ask again, and write the output to a file"});
+    return refused("logs",
+                   "the connection to the agent ended before all answers were in, so lines are "
+                   "missing; it ends when the output is not read for 30 s",
+                   "ask again, and write the output to a file");
   }
   if (!end) {
     Failure failure = failure_of(end.error(), options.agent, "logs");

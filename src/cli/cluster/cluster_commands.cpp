@@ -5,15 +5,14 @@
 #include <chrono>
 #include <iostream>
 #include <memory>
-#include <utility>
 
 #include <nlohmann/json.hpp>
 
-#include "agent/config/config.hpp"
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/commands.hpp"
+#include "cli/output/config_failure.hpp"
 #include "launcher/cluster.hpp"
 #include "seal/key_ring.hpp"
 #include "terminal/checks.hpp"
@@ -29,10 +28,8 @@ using launcher::Cluster;
 Outcome<std::chrono::milliseconds> parse_patience(const std::string& text) {
   const auto duration = parse_duration(text);
   if (!duration || *duration <= Duration::zero()) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "cluster",
-                                   .why = "--timeout: '" + text + "' is not a positive duration",
-                                   .todo = "write it as 500ms, 30s or 2m"});
+    return bad_usage("cluster", "--timeout: '" + text + "' is not a positive duration",
+                     "write it as 500ms, 30s or 2m");
   }
   return std::chrono::duration_cast<std::chrono::milliseconds>(*duration);
 }
@@ -46,21 +43,12 @@ struct UpFlags {
   std::string timeout = "30s";
 };
 
-/// Flags for agents that no agent takes would be kept, and refused at every start.
-Outcome<agent::Config> config_of(const std::vector<std::string>& flags) {
-  const auto nothing = [](const std::string&) -> std::optional<std::string> { return {}; };
-  auto config = agent::load_config(agent::parse_flags(flags), nothing, {});
-  if (config) return *std::move(config);
-  return std::unexpected(
-      Failure{.code = ExitCode::usage,
-              .what = "cluster up",
-              .why = to_text(config.error().front()),
-              .todo = "'rollcall agent --help' lists the flags allowed after '--'"});
-}
-
 Outcome<ExitCode> run_up(UpFlags& flags, const std::string& driver) {
   if (flags.up.extra) {
-    const auto config = config_of(*flags.up.extra);
+    // Flags for agents that no agent takes would be kept, and refused at every start.
+    const auto config =
+        config_of_flags(*flags.up.extra, "cluster up",
+                        "'rollcall agent --help' lists the flags allowed after '--'");
     if (!config) return std::unexpected(config.error());
     flags.up.has_tls = !config->settings.http_cert_file.empty();
   }
@@ -78,11 +66,10 @@ Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
   for (const std::string name : {"--nodes", "--name-prefix", "--base-port", "--base-http",
                                  "--allow-faults", "--encrypt", "--dir"}) {
     if (up.count(name) == 0 && !flags.up.extra) continue;
-    return std::unexpected(Failure{
-        .code = ExitCode::usage,
-        .what = "cluster up",
-        .why = (flags.up.extra ? "flags behind '--'" : name) + " cannot be used with --inventory",
-        .todo = "the inventory lists the hosts, and under 'settings' those of their agents"});
+    return bad_usage(
+        "cluster up",
+        (flags.up.extra ? "flags behind '--'" : name) + " cannot be used with --inventory",
+        "the inventory lists the hosts, and under 'settings' those of their agents");
   }
   const auto patience = parse_patience(up.count("--timeout") == 0 ? "60s" : flags.timeout);
   if (!patience) return std::unexpected(patience.error());
@@ -250,10 +237,8 @@ struct KillFlags : ClusterOptions {
 Outcome<ExitCode> run_kill(const KillFlags& flags) {
   const auto number = launcher::parse_signal(flags.signal);
   if (!number) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "cluster kill",
-                                   .why = "--signal: '" + flags.signal + "' is not a signal",
-                                   .todo = "write it as TERM, SIGTERM or 15"});
+    return bad_usage("cluster kill", "--signal: '" + flags.signal + "' is not a signal",
+                     "write it as TERM, SIGTERM or 15");
   }
   return outcome_of(open_cluster(flags).kill(flags.nodes, *number));
 }
@@ -305,11 +290,8 @@ void add_cluster_commands(CLI::App& program, Invocation& invocation) {
     const bool is_for_both = std::ranges::find(both, name) != both.end();
     if (is_for_both || (remote->inventory.empty() && remote->driver != "ssh")) return;
     invocation.action = [name]() -> Outcome<ExitCode> {
-      return std::unexpected(
-          Failure{.code = ExitCode::usage,
-                  .what = "cluster " + name,
-                  .why = "this cannot be done over ssh",
-                  .todo = "with --inventory there are up, down, status, setup, upgrade and exec"});
+      return bad_usage("cluster " + name, "this cannot be done over ssh",
+                       "with --inventory there are up, down, status, setup, upgrade and exec");
     };
   });
 }

@@ -26,7 +26,7 @@ Outcome<ExitCode> run_exec(const ClusterOptions& options, const std::vector<std:
     const auto result =
         launcher::within(node.network, [&] { return launcher::run(command, environment); });
     if (!result) {
-      return std::unexpected(Failure{.what = "cluster exec", .why = result.error()});
+      return refused("cluster exec", result.error());
     }
     if (*result == 0) continue;
     status = *result;
@@ -47,11 +47,8 @@ struct ExecFlags : ClusterOptions {
 
 Outcome<ExitCode> exec_here_or_there(const ExecFlags& flags, const RemoteOptions& remote) {
   if (flags.command.empty()) {
-    return std::unexpected(
-        Failure{.code = ExitCode::usage,
-                .what = "cluster exec",
-                .why = "no command was given",
-                .todo = "put it after '--', as in 'rollcall cluster exec -- rollcall members'"});
+    return bad_usage("cluster exec", "no command was given",
+                     "put it after '--', as in 'rollcall cluster exec -- rollcall members'");
   }
   return here_or_there(
       remote, [&] { return run_exec(flags, flags.command); },

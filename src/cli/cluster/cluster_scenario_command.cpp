@@ -28,15 +28,13 @@ Outcome<ExitCode> run_scenario(const ScenarioFlags& flags) {
 
   launcher::Cluster cluster = open_cluster(flags.cluster);
   if (const auto status = cluster.status(); status && !status->nodes.empty()) {
-    return std::unexpected(Failure{.what = "cluster run-scenario",
-                                   .why = "there is a cluster in this directory already",
-                                   .todo = "end it with 'rollcall cluster down', or give --dir"});
+    return refused("cluster run-scenario", "there is a cluster in this directory already",
+                   "end it with 'rollcall cluster down', or give --dir");
   }
   if (cluster.nodes_with_data() > 0) {
-    return std::unexpected(
-        Failure{.what = "cluster run-scenario",
-                .why = "an earlier cluster left data here, but a scenario needs an empty directory",
-                .todo = "remove it with 'rollcall cluster down --purge', or give --dir"});
+    return refused("cluster run-scenario",
+                   "an earlier cluster left data here, but a scenario needs an empty directory",
+                   "remove it with 'rollcall cluster down --purge', or give --dir");
   }
   std::cout << scenario->name << ": " << scenario->summary << std::endl;
   ScenarioRun run(cluster, *scenario, flags.place,

@@ -54,8 +54,7 @@ Outcome<ExitCode> ScenarioRun::run() {
     const Complaint complaint =
         std::visit([this](const auto& action) { return this->perform(action); }, step.action);
     if (!complaint.empty()) {
-      return std::unexpected(
-          Failure{.what = scenario_.name, .why = text_at(step, what, complaint)});
+      return refused(scenario_.name, text_at(step, what, complaint));
     }
     tell_(seconds_since(begin).append("  ").append(what));
   }

@@ -41,9 +41,8 @@ Outcome<ExitCode> run_get(const GetOptions& options) {
   const auto values = api::answer_or_default<KeyValues>(answer->body);
   const auto* const found = find_setting(values, options.key);
   if (found == nullptr) {
-    return std::unexpected(Failure{.what = "config get",
-                                   .why = "the agent has no key '" + options.key + "'",
-                                   .todo = "'rollcall config get' lists all"});
+    return refused("config get", "the agent has no key '" + options.key + "'",
+                   "'rollcall config get' lists all");
   }
   const std::string& json = found->second.text;
   if (options.agent.json) {
@@ -90,10 +89,7 @@ Outcome<ExitCode> run_set(const SetOptions& options) {
     const std::size_t equals = assignment.find('=');
     const std::string key = assignment.substr(0, equals);
     if (std::ranges::any_of(body, [&key](const auto& one) { return one.first == key; })) {
-      return std::unexpected(Failure{.code = ExitCode::usage,
-                                     .what = "config set",
-                                     .why = "'" + key + "' is given twice",
-                                     .todo = "give each key once"});
+      return bad_usage("config set", "'" + key + "' is given twice", "give each key once");
     }
     body.emplace_back(key, assignment.substr(equals + 1));
   }
@@ -116,12 +112,6 @@ void add_set(CLI::App& family, Invocation& invocation) {
 
 // --- check and dump ------------------------------------------------------------------------------
 
-void print_config_warnings(const agent::Config& config, std::string_view command) {
-  for (const std::string& warning : config.warnings) {
-    std::cerr << "rollcall: " << command << ": " << printable(warning) << '\n';
-  }
-}
-
 Outcome<ExitCode> run_check(const std::string& file) {
   auto config = agent::load_config_file(file);
   if (!config) return std::unexpected(failure_of(config.error(), "config check"));
@@ -130,7 +120,7 @@ Outcome<ExitCode> run_check(const std::string& file) {
   }
   const auto problems = agent::problems_at_start(*config);
   if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
-  print_config_warnings(*config, "config check");
+  for (const std::string& warning : config->warnings) remark("config check", warning);
   std::cout << file << " is in order\n";
   return ExitCode::done;
 }
@@ -145,7 +135,7 @@ Outcome<ExitCode> run_dump(const std::vector<std::string>& arguments, bool as_js
   const auto config = agent::load_config(agent::parse_flags(arguments),
                                          agent::process_environment(), agent::own_variables());
   if (!config) return std::unexpected(failure_of(config.error(), "config dump"));
-  print_config_warnings(*config, "config dump");
+  for (const std::string& warning : config->warnings) remark("config dump", warning);
   if (as_json) {
     print_json(agent::config_json(*config));
   } else {

@@ -25,10 +25,8 @@ struct EventsOptions {
 Outcome<ExitCode> run_events(EventsOptions& options) {
   const auto retry = parse_duration(options.retry);
   if (!retry) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "events",
-                                   .why = "--retry: '" + options.retry + "' is not a duration",
-                                   .todo = "write it as 500ms, 30s or 10m"});
+    return bad_usage("events", "--retry: '" + options.retry + "' is not a duration",
+                     "write it as 500ms, 30s or 10m");
   }
   options.plan.retry = std::chrono::duration_cast<std::chrono::milliseconds>(*retry);
   const Colours colours = stdout_colours();

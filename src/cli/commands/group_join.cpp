@@ -41,7 +41,7 @@ Outcome<ExitCode> keep(GroupLease& lease, const std::string& what, const sigset_
       return ExitCode::done;
     }
     if (!lease.is_lost()) continue;
-    std::cerr << "rollcall: " << what << ": it was removed; joining again\n";
+    remark(what, "it was removed; joining again");
     if (const auto joined = lease.join(); !joined) {
       std::cerr << to_text(joined.error());
     }

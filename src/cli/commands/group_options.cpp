@@ -48,10 +48,6 @@ void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field&
   }
 }
 
-Failure misused_flags(const std::string& what, const std::string& why, const std::string& todo) {
-  return {.code = ExitCode::usage, .what = what, .why = why, .todo = todo};
-}
-
 }  // namespace
 
 void add_group_word(CLI::App& command, std::string& group) {
@@ -100,8 +96,8 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
   const bool has_details = std::ranges::any_of(options.check_fields,
                                                [](const auto& one) { return !one.second.empty(); });
   if (options.check.empty() && has_details) {
-    return std::unexpected(misused_flags(what, "--check-… is given without --check",
-                                         "say what to check with --check tcp://HOST:PORT"));
+    return bad_usage(what, "--check-… is given without --check",
+                     "say what to check with --check tcp://HOST:PORT");
   }
   GroupMemberSpec spec{.address = options.address,
                        .ttl = parse_duration(options.ttl).value_or(Duration{0})};
@@ -109,15 +105,13 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
     const std::size_t equals = pair.find('=');
     const std::string key = pair.substr(0, equals);
     if (!spec.meta.emplace(key, pair.substr(equals + 1)).second) {
-      return std::unexpected(
-          misused_flags(what, "--meta: '" + key + "' is given twice", "give each key once"));
+      return bad_usage(what, "--meta: '" + key + "' is given twice", "give each key once");
     }
   }
   if (options.check.empty()) return spec;
   const auto check = check_of(options);
   if (!check) {
-    return std::unexpected(
-        misused_flags(what, "--check-" + check.error().field + ": " + check.error().message, ""));
+    return bad_usage(what, "--check-" + check.error().field + ": " + check.error().message);
   }
   spec.check = *check;
   return spec;

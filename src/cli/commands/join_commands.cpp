@@ -47,10 +47,7 @@ Outcome<ExitCode> cancel_join(const AgentOptions& options) {
 Outcome<ExitCode> run_join(const JoinOptions& options) {
   if (options.cancel) return cancel_join(options.agent);
   if (options.seeds.empty()) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "join",
-                                   .why = "no address is given",
-                                   .todo = "give the HOST:PORT of a member, or --cancel"});
+    return bad_usage("join", "no address is given", "give the HOST:PORT of a member, or --cancel");
   }
   const auto answer = ask(options.agent, "join", api::join_cluster,
                           {.body = {options.seeds}, .timeout = join_timeout});
@@ -90,10 +87,8 @@ struct ForceOptions : AgentOptions {
 Outcome<ExitCode> run_force_leave(const ForceOptions& options) {
   const std::string& name = options.name;
   if (!is_valid_name(name)) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "force-leave",
-                                   .why = "'" + name + "' is not a valid member name",
-                                   .todo = "a name is " + std::string(name_rule)});
+    return bad_usage("force-leave", "'" + name + "' is not a valid member name",
+                     "a name is " + std::string(name_rule));
   }
   const auto answer =
       ask(options, "force-leave", api::force_leave, {.path = {name}, .timeout = leave_timeout});

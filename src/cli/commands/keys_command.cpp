@@ -108,10 +108,9 @@ KeysAnswer wait_for_members(const KeysOptions& options) {
       if (!is_to_follow(member) || member.keys == report->keys) continue;
       behind += (behind.empty() ? "" : ", ") + printable(member.member);
     }
-    return std::unexpected(Failure{
-        .what = "keys",
-        .why = "this agent has changed its keys, but " + behind + " did not follow within 10 s",
-        .todo = "check 'rollcall keys list', and repeat the step"});
+    return refused("keys",
+                   "this agent has changed its keys, but " + behind + " did not follow within 10 s",
+                   "check 'rollcall keys list', and repeat the step");
   }
 }
 
@@ -136,14 +135,14 @@ KeysAnswer change(const KeysOptions& options, const api::Operation<api::Keys, Bo
   auto changed = ask(options.agent, "keys", operation, request);
   if (!changed) return changed;
   if (changed->keys.empty()) {
-    return std::unexpected(Failure{.what = "keys", .why = "the agent's answer names no key"});
+    return refused("keys", "the agent's answer names no key");
   }
   auto report = wait_for_members(options);
   if (report && report->keys != changed->keys) {
-    return std::unexpected(Failure{
-        .what = "keys",
-        .why = "the keys were changed through another member at the same time, and that change won",
-        .todo = "check 'rollcall keys list', and repeat the step if necessary"});
+    return refused(
+        "keys",
+        "the keys were changed through another member at the same time, and that change won",
+        "check 'rollcall keys list', and repeat the step if necessary");
   }
   return report;
 }
@@ -184,21 +183,17 @@ bool is_private(const AgentOptions& agent) {
          server->host == "::1";
 }
 
-Failure misuse(const std::string& why) {
-  return {.code = ExitCode::usage, .what = "keys", .why = why};
-}
-
 /// What was given on the command line, on standard input or in a file; "" if nothing was.
 Outcome<std::string> text_given(const KeysOptions& options) {
   std::string text = options.key;
   if (text == "-") {
     text.assign(std::istreambuf_iterator<char>(std::cin), {});
-    if (text.empty()) return std::unexpected(misuse("standard input is empty"));
+    if (text.empty()) return bad_usage("keys", "standard input is empty");
   } else if (!options.file.empty()) {
     std::ifstream file(options.file);
     text.assign(std::istreambuf_iterator<char>(file), {});
     if (!file || text.empty()) {
-      return std::unexpected(misuse(options.file + " cannot be read, or is empty"));
+      return bad_usage("keys", options.file + " cannot be read, or is empty");
     }
   }
   return text;
@@ -209,14 +204,15 @@ Outcome<std::string> id_given(const KeysOptions& options) {
   const auto text = text_given(options);
   if (!text) return text;
   if (text->empty()) {
-    return std::unexpected(misuse("no key is given; 'rollcall keys list' shows them"));
+    return bad_usage("keys", "no key is given; 'rollcall keys list' shows them");
   }
   std::string id = text->substr(0, text->find_last_not_of(" \t\r\n") + 1);
   if (seal::parse_key_id(id)) return id;
   const auto keys = seal::KeyRing::parse(*text, "");
   if (keys && keys->keys().size() == 1) return seal::key_id_text(keys->first().id);
-  return std::unexpected(misuse(
-      "this is neither a key nor a key's id (8 hexadecimal digits, as in 'rollcall keys list')"));
+  return bad_usage(
+      "keys",
+      "this is neither a key nor a key's id (8 hexadecimal digits, as in 'rollcall keys list')");
 }
 
 /// Without a key the agent makes a new one, which then is never on its way in the open.
@@ -224,10 +220,8 @@ Outcome<ExitCode> run_add(const KeysOptions& options) {
   const auto key = text_given(options);
   if (!key) return std::unexpected(key.error());
   if (!key->empty() && !is_private(options.agent)) {
-    return std::unexpected(Failure{
-        .what = "keys add",
-        .why = "the key would travel unencrypted to " + options.agent.http,
-        .todo = "omit KEY so that the agent creates one, or run this on the agent's machine"});
+    return refused("keys add", "the key would travel unencrypted to " + options.agent.http,
+                   "omit KEY so that the agent creates one, or run this on the agent's machine");
   }
   const auto report = post_step(options, KeyStep::add, *key);
   if (!report) return std::unexpected(report.error());
@@ -267,12 +261,12 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
   const auto before = ask_for_keys(options);
   if (!before) return std::unexpected(before.error());
   if (const std::string missing = missing_members(options, *before); !missing.empty()) {
-    return std::unexpected(Failure{
-        .what = "keys rotate",
-        .why = "these members are not running, and could not rejoin with the key that they have: " +
-               missing + "; nothing was changed",
-        .todo = "start them first; or, for members that are gone or will get a new key file, add "
-                "--cut-off NAME"});
+    return refused(
+        "keys rotate",
+        "these members are not running, and could not rejoin with the key that they have: " +
+            missing + "; nothing was changed",
+        "start them first; or, for members that are gone or will get a new key file, add "
+        "--cut-off NAME");
   }
   const auto added = post_step(options, KeyStep::add, "");
   if (!added) return std::unexpected(added.error());
@@ -288,10 +282,9 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
     return std::unexpected(failure);
   }
   if (report->keys != std::vector<std::string>{id}) {
-    return std::unexpected(Failure{
-        .what = "keys rotate",
-        .why = "somebody else changed the keys meanwhile: key " + id + " is not the only one",
-        .todo = "check what is there with 'rollcall keys list', and run this again"});
+    return refused("keys rotate",
+                   "somebody else changed the keys meanwhile: key " + id + " is not the only one",
+                   "check what is there with 'rollcall keys list', and run this again");
   }
   return tell(options, report, "key " + id + " is now the only key on ");
 }

@@ -100,10 +100,8 @@ void print_summary(const LogTally& tally, std::uint64_t total) {
 
 Outcome<ExitCode> run_grep(const GrepOptions& options) {
   if (!options.has_pattern) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "logs grep",
-                                   .why = "the pattern is missing",
-                                   .todo = "put it first: rollcall logs grep PATTERN"});
+    return bad_usage("logs grep", "the pattern is missing",
+                     "put it first: rollcall logs grep PATTERN");
   }
   const agent::LinePattern pattern{.text = options.pattern,
                                    .kind = options.is_literal
@@ -111,11 +109,8 @@ Outcome<ExitCode> run_grep(const GrepOptions& options) {
                                                : agent::LinePattern::Kind::expression,
                                    .ignores_case = options.ignores_case};
   if (const auto matcher = agent::LineMatcher::create(pattern); !matcher) {
-    return std::unexpected(
-        Failure{.code = ExitCode::usage,
-                .what = "logs grep",
-                .why = "'" + shown(options.pattern) + "': " + matcher.error(),
-                .todo = options.is_literal ? "" : "search for the text itself with -F"});
+    return bad_usage("logs grep", "'" + shown(options.pattern) + "': " + matcher.error(),
+                     options.is_literal ? "" : "search for the text itself with -F");
   }
   const LinePrinter printer;
   const auto tally = search_logs(options, search_of(options), [&](const api::Found& found) {

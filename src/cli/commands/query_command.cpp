@@ -63,8 +63,7 @@ http::Flow show_answer(const AgentOptions& agent, const client::Answer<QueryAnsw
   } else if (answer.state == AnswerState::unknown) {
     without_handler.push_back(answer.member);
   } else if (answer.state != AnswerState::heard) {
-    std::cerr << "rollcall: query: " << printable(answer.member) << ": " << printable(answer.text)
-              << '\n';
+    remark("query", answer.member + ": " + answer.text);
   }
   std::cout << std::flush;  // whoever waits for it may be a program
   return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
@@ -85,13 +84,11 @@ Outcome<ExitCode> run_query(const QueryOptions& options) {
   const api::QueryEnd tally =
       end->value_or(api::QueryEnd{.error = "the agent stopped before all answers were in"});
   if (!tally.error.empty()) {
-    return std::unexpected(Failure{.what = "query", .why = tally.error, .todo = "ask again"});
+    return refused("query", tally.error, "ask again");
   }
   if (tally.asked == 0) {
-    return std::unexpected(Failure{.code = ExitCode::refused,
-                                   .what = "query",
-                                   .why = "no member matches, so none was asked",
-                                   .todo = "check 'rollcall members' and 'rollcall services'"});
+    return refused("query", "no member matches, so none was asked",
+                   "check 'rollcall members' and 'rollcall services'");
   }
   if (!options.agent.json && stdout_colours() == Colours::on) {
     std::cout << painted(std::to_string(tally.answered) + " of " + std::to_string(tally.asked) +

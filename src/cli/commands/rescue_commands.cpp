@@ -24,10 +24,6 @@
 namespace rollcall::cli {
 namespace {
 
-Failure failure(const std::string& what, const Error& error) {
-  return {.what = what, .why = error.message};
-}
-
 std::string amount_text(const agent::AgreedFacts& facts) {
   return std::to_string(facts.groups) + (facts.groups == 1 ? " group" : " groups") + " with " +
          std::to_string(facts.clients) + (facts.clients == 1 ? " member" : " members");
@@ -52,7 +48,7 @@ struct BackupOptions {
 
 Outcome<ExitCode> show_backup(const BackupOptions& options) {
   const auto text = agent::backup_json(options.file);
-  if (!text) return std::unexpected(failure("backup", text.error()));
+  if (!text) return refused("backup", text.error().message);
   if (options.agent.json) {
     print_body(*text);
     return ExitCode::done;
@@ -75,7 +71,7 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
   const auto answer = ask(options.agent, "backup", api::get_backup, {.timeout = timeout});
   if (!answer) return std::unexpected(answer.error());
   const auto facts = agent::save_backup(options.file, answer->body);
-  if (!facts) return std::unexpected(failure("backup", facts.error()));
+  if (!facts) return refused("backup", facts.error().message);
   if (options.agent.json) {
     print_json({{"file", options.file},
                 {"cluster", facts->cluster},
@@ -120,7 +116,7 @@ struct RestoreOptions {
 Outcome<ExitCode> run_restore(const RestoreOptions& options) {
   const auto facts =
       agent::restore_backup(options.file, options.directory, options.cluster, options.keys);
-  if (!facts) return std::unexpected(failure("restore", facts.error()));
+  if (!facts) return refused("restore", facts.error().message);
   give_to_owner(options.directory);
   std::cout << printable(options.directory) << " has a new log with " << amount_text(*facts)
             << " of cluster " << printable(facts->cluster)
@@ -210,23 +206,22 @@ void describe(const agent::Survivor& survivor,
 
 Outcome<ExitCode> run_recover(const RecoverOptions& options) {
   auto survivor = agent::Survivor::open(options.directory);
-  if (!survivor) return std::unexpected(failure("recover", survivor.error()));
+  if (!survivor) return refused("recover", survivor.error().message);
   const auto others = survivor->find_others(options.keys);
-  if (!others) return std::unexpected(failure("recover", others.error()));
+  if (!others) return refused("recover", others.error().message);
   if (auto why = objection(*survivor, *others)) return std::unexpected(std::move(*why));
   describe(*survivor, *others);
   const bool is_asked = !options.yes && isatty(STDIN_FILENO) == 1;
   if (!options.yes && !is_asked && !survivor->votes()) {
-    return std::unexpected(Failure{.what = "recover",
-                                   .why = "nothing was changed, because this member is not a voter",
-                                   .todo = "add --yes if no voter still has its disk"});
+    return refused("recover", "nothing was changed, because this member is not a voter",
+                   "add --yes if no voter still has its disk");
   }
   // A script is not asked, but an answer that it gives counts.
   if (!options.yes && (is_asked || has_input()) && !confirm()) {
-    return std::unexpected(Failure{.what = "recover", .why = "nothing was changed"});
+    return refused("recover", "nothing was changed");
   }
   const auto before = survivor->go_on_alone();
-  if (!before) return std::unexpected(failure("recover", before.error()));
+  if (!before) return refused("recover", before.error().message);
   give_to_owner(options.directory);
   std::cout << printable(survivor->member())
             << " is now the only voter. Start its agent, then the others: they become voters once "

@@ -27,16 +27,13 @@ Outcome<ExitCode> create_identity(const IdentityOptions& options) {
   std::istream& in = is_piped ? std::cin : file;
   std::string text{std::istreambuf_iterator<char>(in), {}};
   if (!in && text.empty()) {
-    return std::unexpected(Failure{.what = "identity create",
-                                   .why = "cannot read " + options.authority,
-                                   .todo = "'rollcall identity authority > FILE' makes one"});
+    return refused("identity create", "cannot read " + options.authority,
+                   "'rollcall identity authority > FILE' makes one");
   }
   const auto identity = seal::new_identity(text, options.cluster, options.name);
   seal::wipe(text);
   if (!identity) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "identity create",
-                                   .why = options.authority + ": " + identity.error()});
+    return bad_usage("identity create", options.authority + ": " + identity.error());
   }
   std::cout << *identity;
   return ExitCode::done;

@@ -20,6 +20,7 @@
 #include "cli/install/machine_files.hpp"
 #include "cli/install/machine_unit.hpp"
 #include "cli/install/machine_user.hpp"
+#include "cli/output/config_failure.hpp"
 #include "launcher/process.hpp"
 #include "seal/key_ring.hpp"
 #include "seal/token.hpp"
@@ -46,10 +47,6 @@ struct InitOptions {
   bool wants_unit = false;
 };
 
-Failure refusal(std::string why, std::string todo = {}) {
-  return {.what = "init", .why = std::move(why), .todo = std::move(todo)};
-}
-
 // --- What the machine shall be -------------------------------------------------------------------
 
 /// Checked as an agent would check them.
@@ -64,13 +61,7 @@ Outcome<agent::Config> config_of(const InitOptions& options, const MachinePaths&
     if (!value->empty()) flags.insert(flags.end(), {flag, *value});
   }
   for (const std::string& seed : options.join) flags.insert(flags.end(), {"--join", seed});
-  const auto nothing = [](const std::string&) -> std::optional<std::string> { return {}; };
-  auto config = agent::load_config(agent::parse_flags(flags), nothing, {});
-  if (config) return *std::move(config);
-  return std::unexpected(Failure{.code = ExitCode::usage,
-                                 .what = "init",
-                                 .why = to_text(config.error().front()),
-                                 .todo = "'rollcall init --help' shows what is allowed"});
+  return config_of_flags(flags, "init", "'rollcall init --help' shows what is allowed");
 }
 
 // --- The key -------------------------------------------------------------------------------------
@@ -126,7 +117,7 @@ Outcome<std::string> key_for(const InitOptions& options, const std::string& clus
   std::string text;
   if (!options.key_file.empty() && options.key_file != "-") {
     std::ifstream file(options.key_file, std::ios::binary);
-    if (!file) return std::unexpected(refusal("cannot read " + options.key_file));
+    if (!file) return refused("init", "cannot read " + options.key_file);
     text = read_all(file);
   } else {
     text = ::isatty(STDIN_FILENO) != 0 ? ask_for_key() : read_all(std::cin);
@@ -134,10 +125,10 @@ Outcome<std::string> key_for(const InitOptions& options, const std::string& clus
   const bool is_empty = text.find_first_not_of(" \t\r\n") == std::string::npos;
   const auto keys = seal::KeyRing::parse(text, cluster);
   if (!keys) {
-    return std::unexpected(refusal(
-        is_empty ? "the cluster's key is missing" : "the cluster's key: " + keys.error(),
+    return refused(
+        "init", is_empty ? "the cluster's key is missing" : "the cluster's key: " + keys.error(),
         "on the first machine, 'cat /etc/rollcall/cluster.key' shows it; paste it at the prompt, "
-        "pipe it into this command, or name a file that contains it with --key-file"));
+        "pipe it into this command, or name a file that contains it with --key-file");
   }
   if (!text.ends_with('\n')) text += '\n';
   return text;
@@ -195,9 +186,8 @@ Outcome<void> make_data_directory(const std::string& path) {
     std::filesystem::permissions(path, std::filesystem::perms::owner_all, error);
   }
   if (!error && ::access(path.c_str(), W_OK) == 0) return {};
-  return std::unexpected(
-      refusal("cannot write to " + path,
-              "run this as root, or choose a directory that you own with --data-dir"));
+  return refused("init", "cannot write to " + path,
+                 "run this as root, or choose a directory that you own with --data-dir");
 }
 
 /// All but the key, which stands last and empty. The operator's token is kept for its owner, and
@@ -247,7 +237,7 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
     config->settings.bind = "[::]:" + std::to_string(default_member_port);
   }
   const auto address = agent::own_address(*config);
-  if (!address) return std::unexpected(refusal(address.error()));
+  if (!address) return refused("init", address.error());
   const auto user = machine_user(options.user);
   if (!user) return std::unexpected(user.error());
   config->settings.key_file = paths.key;

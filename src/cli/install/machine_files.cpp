@@ -10,6 +10,7 @@
 #include <fcntl.h>
 #include <nlohmann/json.hpp>
 
+#include "base/phrases.hpp"
 #include "launcher/system.hpp"
 #include "terminal/json.hpp"
 
@@ -94,10 +95,8 @@ Outcome<void> check_free(const std::vector<NewFile>& files) {
     found += (found.empty() ? "" : ", ") + file.path.string();
   }
   if (!found.empty()) {
-    return std::unexpected(
-        Failure{.what = "init",
-                .why = "nothing was written, because there already is " + found,
-                .todo = "use what is there, move it away, or choose another --dir"});
+    return refused("init", "nothing was written, because there already is " + found,
+                   "use what is there, move it away, or choose another --dir");
   }
   return {};
 }

@@ -52,18 +52,15 @@ Outcome<std::optional<MachineUser>> machine_user(const std::string& name) {
   const passwd* const found =  // NOLINT(concurrency-mt-unsafe)
       ::getpwnam(name.empty() ? packaged_user : name.c_str());
   if (found != nullptr && ::geteuid() != 0 && found->pw_uid != ::geteuid()) {
-    return std::unexpected(Failure{.what = "init",
-                                   .why = "--user: only root can prepare an agent of another user",
-                                   .todo = "run this as root, or leave out --user"});
+    return refused("init", "--user: only root can prepare an agent of another user",
+                   "run this as root, or leave out --user");
   }
   if (found != nullptr) return MachineUser{found->pw_name, found->pw_uid, found->pw_gid};
   if (name.empty()) return std::nullopt;
-  return std::unexpected(
-      Failure{.what = "init",
-              .why = "--user: this machine has no user " + name,
-              .todo = "create it with 'useradd --system --home-dir /var/lib/rollcall --shell "
-                      "/usr/sbin/nologin " +
-                      name + "'"});
+  return refused("init", "--user: this machine has no user " + name,
+                 "create it with 'useradd --system --home-dir /var/lib/rollcall --shell "
+                 "/usr/sbin/nologin " +
+                     name + "'");
 }
 
 std::filesystem::path own_key_path(const std::filesystem::path& key) {

@@ -6,10 +6,8 @@
 #include <array>
 #include <csignal>
 #include <cstring>
-#include <iostream>
 #include <utility>
 
-#include <nlohmann/json.hpp>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -167,11 +165,10 @@ class Leading {
   Ended pause(LeaseClock::time_point until) {
     if (const auto signal = next_signal(std::min(until, give_up_at_))) return code(128 + *signal);
     if (LeaseClock::now() < give_up_at_) return std::nullopt;
-    return std::unexpected(
-        Failure{.what = plan_.place.what,
-                .why = plan_.place.id + " did not become the leader of " + plan_.place.group +
-                       " within --wait",
-                .todo = "'rollcall group members " + plan_.place.group + "' shows who leads"});
+    return refused(
+        plan_.place.what,
+        plan_.place.id + " did not become the leader of " + plan_.place.group + " within --wait",
+        "'rollcall group members " + plan_.place.group + "' shows who leads");
   }
 
   /// The next signal for the command. As the first process of a container, or in the place of a
@@ -212,9 +209,8 @@ class Leading {
     if (plan_.once_for && !has_failed && end.status == 0) remember(began);
     static_cast<void>(lease_.leave());
     if (!has_failed) return code(end.status);
-    return std::unexpected(
-        Failure{.what = plan_.place.what,
-                .why = std::string("cannot start a process: ") + std::strerror(end.status)});
+    return refused(plan_.place.what,
+                   std::string("cannot start a process: ") + std::strerror(end.status));
   }
 
   /// Until the command and everything that it started have ended; loss_ says why they had to.
@@ -300,9 +296,7 @@ class Leading {
   }
 
   static Outcome<ExitCode> code(int status) { return static_cast<ExitCode>(status); }
-  void remark(const std::string& text) const {
-    std::cerr << "rollcall: " << plan_.place.what << ": " << printable(text) << '\n';
-  }
+  void remark(const std::string& text) const { cli::remark(plan_.place.what, text); }
 
   const LeadPlan& plan_;
   const Signals& signals_;
@@ -330,9 +324,8 @@ Outcome<ExitCode> lead(const LeadPlan& plan) {
                      .blocked = signals.before(),
                      .grace = plan.grace});
   if (guardian.error() != 0) {
-    return std::unexpected(
-        Failure{.what = plan.place.what,
-                .why = std::string("cannot start a process: ") + std::strerror(guardian.error())});
+    return refused(plan.place.what,
+                   std::string("cannot start a process: ") + std::strerror(guardian.error()));
   }
   return Leading(plan, signals, guardian, std::move(others)).run();
 }

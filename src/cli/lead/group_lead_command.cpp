@@ -31,11 +31,6 @@ struct LeadOptions {
   std::vector<std::string> command;
 };
 
-std::unexpected<Failure> wrong_lead(const std::string& why, const std::string& todo) {
-  return std::unexpected(
-      Failure{.code = ExitCode::usage, .what = "group lead", .why = why, .todo = todo});
-}
-
 Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   ClientOptions client = options.client;
   const std::string key = std::string(auto_meta_key) + "=";
@@ -46,37 +41,37 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   auto place = place_of(client, "group lead");
   if (!place) return std::unexpected(place.error());
   if (options.command.empty()) {
-    return wrong_lead("no command was given",
-                      "put it after '--', as in 'rollcall group lead db $HOSTNAME -- ./serve'");
+    return bad_usage("group lead", "no command was given",
+                     "put it after '--', as in 'rollcall group lead db $HOSTNAME -- ./serve'");
   }
   if (options.client.group == "auto") {
-    return wrong_lead("the group to lead must be named", "give its name instead of 'auto'");
+    return bad_usage("group lead", "the group to lead must be named",
+                     "give its name instead of 'auto'");
   }
   if (place->ttl < LeaseTerms::ttl_min) {
-    return wrong_lead("--ttl: found '" + options.client.ttl + "'; allowed: at least " +
-                          duration_text(LeaseTerms::ttl_min),
-                      "");
+    return bad_usage("group lead", "--ttl: found '" + options.client.ttl + "'; allowed: at least " +
+                                       duration_text(LeaseTerms::ttl_min));
   }
   LeadPlan plan{
       .agent = options.client.agent, .place = std::move(*place), .command = options.command};
   plan.grace = plan.place.ttl / grace_share;
   if (!options.grace.empty()) plan.grace = parse_duration(options.grace).value_or(plan.grace);
   if (plan.grace > plan.place.ttl / grace_share_max) {
-    return wrong_lead("--grace: found '" + options.grace + "'; allowed: at most half of --ttl, " +
-                          duration_text(plan.place.ttl / grace_share_max),
-                      "");
+    return bad_usage("group lead", "--grace: found '" + options.grace +
+                                       "'; allowed: at most half of --ttl, " +
+                                       duration_text(plan.place.ttl / grace_share_max));
   }
   if (!options.wait.empty()) plan.wait = parse_duration(options.wait);
   if (options.once_for.empty()) return plan;
   plan.once_for = parse_duration(options.once_for);
   if (plan.once_for < once_for_min) {
-    return wrong_lead("--once-for: found '" + options.once_for + "'; allowed: at least " +
-                          duration_text(once_for_min),
-                      "");
+    return bad_usage("group lead", "--once-for: found '" + options.once_for +
+                                       "'; allowed: at least " + duration_text(once_for_min));
   }
   if (const std::string memory = RunMemory::group_of(plan.place.group); !is_valid_name(memory)) {
-    return wrong_lead("--once-for needs a group '" + memory + "', whose name is too long",
-                      "give the group a shorter name");
+    return bad_usage("group lead",
+                     "--once-for needs a group '" + memory + "', whose name is too long",
+                     "give the group a shorter name");
   }
   return plan;
 }

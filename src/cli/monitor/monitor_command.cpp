@@ -19,11 +19,8 @@ struct MonitorOptions {
 
 Outcome<ExitCode> run_monitor(const MonitorOptions& options) {
   if (options.agent.json) {
-    return std::unexpected(
-        Failure{.code = ExitCode::usage,
-                .what = "monitor",
-                .why = "it has no --json",
-                .todo = "use 'rollcall members --json' or 'rollcall events --json'"});
+    return bad_usage("monitor", "it has no --json",
+                     "use 'rollcall members --json' or 'rollcall events --json'");
   }
   // A wrong address or token is told like by every other command, not on a screen that waits.
   const auto status = ask(options.agent, "monitor", api::get_status);

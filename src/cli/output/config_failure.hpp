@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "agent/config/config.hpp"
 #include "terminal/failure.hpp"
@@ -11,5 +12,9 @@ namespace rollcall::cli {
 
 /// All that is wrong with a configuration: the first problem in the message, the others below.
 Failure failure_of(const agent::ConfigProblems& problems, const std::string& what);
+
+/// What an agent would make of these flags, without the environment. Errors: the first problem.
+Outcome<agent::Config> config_of_flags(const std::vector<std::string>& flags,
+                                       const std::string& what, const std::string& todo);
 
 }  // namespace rollcall::cli

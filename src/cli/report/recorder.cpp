@@ -106,7 +106,7 @@ Outcome<void> ask_members(const AgentOptions& agent, const Query& query,
   if (!end) return std::unexpected(failure_of(end.error(), agent, "report"));
   const std::string trouble = end->value_or(api::QueryEnd()).error;
   if (trouble.empty()) return {};
-  return std::unexpected(Failure{.what = "report", .why = trouble, .todo = "try again"});
+  return refused("report", trouble, "try again");
 }
 
 /// Whose clock all times are by.
@@ -142,10 +142,9 @@ Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
   if (!asked) return std::unexpected(asked.error());
   const auto own = round.find(self);
   if (own == round.end()) {
-    return std::unexpected(
-        Failure{.what = "report",
-                .why = "the agent at " + agent.http + " gave no figures: " + recording.silent[self],
-                .todo = "ask another with --http HOST:PORT"});
+    return refused("report",
+                   "the agent at " + agent.http + " gave no figures: " + recording.silent[self],
+                   "ask another with --http HOST:PORT");
   }
   const WallTime time = own->second.time;
   for (auto& [name, account] : round) {
@@ -207,16 +206,12 @@ class LifeWatch {
   std::jthread thread_;
 };
 
-Failure no_crash(const std::string& why, const std::string& todo) {
-  return {.what = "report", .why = why, .todo = todo};
-}
-
 Outcome<Crash> make_crash(const AgentOptions& agent, const Plan& plan, const Recording& recording) {
   const auto accounts = recording.accounts.find(plan.victim);
   LifeWatch watch(agent, plan.victim);
   if (accounts == recording.accounts.end() || !watch.has_begun()) {
-    return std::unexpected(no_crash("--crash: '" + plan.victim + "' does not answer",
-                                    "see 'rollcall members' for those that are alive"));
+    return refused("report", "--crash: '" + plan.victim + "' does not answer",
+                   "see 'rollcall members' for those that are alive");
   }
   const Clock::time_point begun = Clock::now();
   const auto is_over = [&watch, begun] {
@@ -228,9 +223,10 @@ Outcome<Crash> make_crash(const AgentOptions& agent, const Plan& plan, const Rec
   Clock::time_point killed = Clock::now();
   const auto end = watch.end_within(death_time);
   if (!end) {
-    return std::unexpected(no_crash(
+    return refused(
+        "report",
         "'" + plan.victim + "' still runs " + std::to_string(death_time / 1s) + " s after the kill",
-        "the command behind '--' must end its process at once"));
+        "the command behind '--' must end its process at once");
   }
   // The command hangs on a machine that is gone: it went when the command began.
   if (end->is_verdict && killed > end->seen) killed = begun;

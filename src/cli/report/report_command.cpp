@@ -3,7 +3,6 @@
 #include <fstream>
 #include <iostream>
 #include <thread>
-#include <utility>
 
 #include <nlohmann/json.hpp>
 #include <sys/wait.h>
@@ -40,10 +39,6 @@ struct Options {
   std::vector<std::string> command;
 };
 
-Failure failure(ExitCode code, std::string why, std::string todo) {
-  return {.code = code, .what = "report", .why = std::move(why), .todo = std::move(todo)};
-}
-
 // --- The crash -------------------------------------------------------------------------------
 
 /// Runs the command until it ends or there is nothing more to wait for. What it prints goes to
@@ -52,10 +47,9 @@ Outcome<void> run_command(const std::vector<std::string>& command,
                           const std::function<bool()>& is_over) {
   const auto child = os::spawn({.arguments = command, .output = STDERR_FILENO});
   if (!child) {
-    return std::unexpected(
-        failure(ExitCode::refused,
-                "'" + command.front() + "' cannot be run: " + launcher::error_text(child.error()),
-                "name a command that ends the process of --crash"));
+    return refused(
+        "report", "'" + command.front() + "' cannot be run: " + launcher::error_text(child.error()),
+        "name a command that ends the process of --crash");
   }
   int status = 0;
   while (waitpid(*child, &status, WNOHANG) == 0) {
@@ -69,8 +63,8 @@ Outcome<void> run_command(const std::vector<std::string>& command,
   if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return {};
   const std::string how = WIFEXITED(status) ? "code " + std::to_string(WEXITSTATUS(status))
                                             : "signal " + std::to_string(WTERMSIG(status));
-  return std::unexpected(failure(ExitCode::refused, "'" + command.front() + "' ended with " + how,
-                                 "it must end the process of --crash, and then succeed"));
+  return refused("report", "'" + command.front() + "' ended with " + how,
+                 "it must end the process of --crash, and then succeed");
 }
 
 /// A cluster of `rollcall cluster`, which says on stderr what it does.
@@ -95,15 +89,14 @@ Kill kill_of(const Options& options) {
 Outcome<void> check_victim(const Options& options) {
   if (options.victim.empty()) {
     if (options.command.empty()) return {};
-    return std::unexpected(failure(ExitCode::usage, "a command behind '--' needs --crash MEMBER",
-                                   "name the member that it crashes"));
+    return bad_usage("report", "a command behind '--' needs --crash MEMBER",
+                     "name the member that it crashes");
   }
   const auto self = ask(options.agent, {.what = "report", .target = "/v1/self"});
   if (!self) return std::unexpected(self.error());
   if (field_text(*self, "name") == options.victim) {
-    return std::unexpected(failure(ExitCode::usage,
-                                   "--crash: '" + options.victim + "' is the agent that is asked",
-                                   "ask another with --http HOST:PORT, or crash another"));
+    return bad_usage("report", "--crash: '" + options.victim + "' is the agent that is asked",
+                     "ask another with --http HOST:PORT, or crash another");
   }
   const auto victim =
       ask(options.agent,
@@ -111,11 +104,10 @@ Outcome<void> check_victim(const Options& options) {
   if (!victim) return std::unexpected(victim.error());
   if (!options.command.empty()) return {};
   if (const auto nodes = own_cluster(options).nodes({options.victim}); !nodes) {
-    return std::unexpected(
-        failure(ExitCode::usage,
-                "--crash: '" + options.victim + "' was not started by 'rollcall cluster up'",
-                "say how to kill it: rollcall report --crash " + options.victim + " -- ssh " +
-                    options.victim + " systemctl kill -s KILL rollcall"));
+    return bad_usage("report",
+                     "--crash: '" + options.victim + "' was not started by 'rollcall cluster up'",
+                     "say how to kill it: rollcall report --crash " + options.victim + " -- ssh " +
+                         options.victim + " systemctl kill -s KILL rollcall");
   }
   return {};
 }
@@ -128,8 +120,8 @@ Outcome<void> write_page(const std::string& path, const std::string& text) {
   std::ofstream file(path);
   file << text << std::flush;
   if (path.empty() || file) return {};
-  return std::unexpected(failure(ExitCode::refused, "--page: '" + path + "' cannot be written",
-                                 "name a file in a directory where you may write"));
+  return refused("report", "--page: '" + path + "' cannot be written",
+                 "name a file in a directory where you may write");
 }
 
 Outcome<milliseconds> read_duration(const std::string& text) {
@@ -137,9 +129,8 @@ Outcome<milliseconds> read_duration(const std::string& text) {
   if (duration && *duration >= duration_min && *duration <= duration_max) {
     return std::chrono::duration_cast<milliseconds>(*duration);
   }
-  return std::unexpected(failure(ExitCode::usage,
-                                 "--duration: found '" + text + "'; allowed: 3s to 1h",
-                                 "write it as 30s or 5m"));
+  return bad_usage("report", "--duration: found '" + text + "'; allowed: 3s to 1h",
+                   "write it as 30s or 5m");
 }
 
 Outcome<ExitCode> run(const Options& options) {

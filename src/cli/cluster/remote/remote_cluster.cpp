@@ -31,9 +31,7 @@ Outcome<SeenHosts> RemoteCluster::hosts(const Names& names) const {
   }
   for (const std::string& name : names) {
     if (std::ranges::find(inventory_.hosts, name, &RemoteHost::name) == inventory_.hosts.end()) {
-      return std::unexpected(Failure{.code = ExitCode::usage,
-                                     .what = "cluster",
-                                     .why = "'" + name + "' is not a host of " + inventory_.file});
+      return bad_usage("cluster", "'" + name + "' is not a host of " + inventory_.file);
     }
   }
   return hosts;

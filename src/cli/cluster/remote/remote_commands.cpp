@@ -93,16 +93,12 @@ void add_inventory_flag(CLI::App& command, RemoteOptions& options) {
 Outcome<bool> is_remote(const RemoteOptions& options) {
   const bool says_ssh = options.driver == "ssh";
   if (says_ssh && options.inventory.empty()) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "cluster",
-                                   .why = "--driver ssh needs the list of hosts",
-                                   .todo = "name it with --inventory FILE"});
+    return bad_usage("cluster", "--driver ssh needs the list of hosts",
+                     "name it with --inventory FILE");
   }
   if (!options.inventory.empty() && !options.driver.empty() && !says_ssh) {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "cluster",
-                                   .why = "--inventory is for --driver ssh, not " + options.driver,
-                                   .todo = "leave out one of the two"});
+    return bad_usage("cluster", "--inventory is for --driver ssh, not " + options.driver,
+                     "leave out one of the two");
   }
   return !options.inventory.empty();
 }
@@ -192,10 +188,8 @@ struct UpgradeFlags {
 Outcome<ExitCode> only_there(const RemoteOptions& options, const std::string& command,
                              const std::function<Outcome<void>(RemoteCluster&)>& work) {
   const auto refuse = [&command]() -> Outcome<ExitCode> {
-    return std::unexpected(Failure{.code = ExitCode::usage,
-                                   .what = "cluster " + command,
-                                   .why = "no hosts are given",
-                                   .todo = "name the file that lists them with --inventory FILE"});
+    return bad_usage("cluster " + command, "no hosts are given",
+                     "name the file that lists them with --inventory FILE");
   };
   return here_or_there(options, refuse, [&] { return with_cluster(options, work); });
 }

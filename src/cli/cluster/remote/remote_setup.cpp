@@ -10,14 +10,14 @@ namespace rollcall::cli {
 Outcome<void> RemoteCluster::open_programs() {
   if (!inventory_.package.empty()) {
     auto package = RemotePackage::open(inventory_.package);
-    if (!package) return std::unexpected(Failure{.what = "cluster", .why = package.error()});
+    if (!package) return refused("cluster", package.error());
     package_ = *std::move(package);
     return {};
   }
   for (const RemoteHost& host : inventory_.hosts) {
     if (programs_.contains(host.program)) continue;
     auto program = RemoteProgram::open(host.program);
-    if (!program) return std::unexpected(Failure{.what = "cluster", .why = program.error()});
+    if (!program) return refused("cluster", program.error());
     programs_.emplace(host.program, *std::move(program));
   }
   return {};
@@ -90,9 +90,7 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
   } else if (seal::KeyRing::parse(key->out, inventory_.cluster)) {
     return key->out;
   }
-  return std::unexpected(
-      Failure{.what = "cluster",
-              .why = "cannot read the cluster's key on " + owner->host->name + ": " + why});
+  return refused("cluster", "cannot read the cluster's key on " + owner->host->name + ": " + why);
 }
 
 RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key) {
