@@ -27,9 +27,7 @@ std::string target_of(std::string_view pattern, std::span<const std::string> pat
 
 Client::Result<std::string> Client::fetch(const http::ClientRequest& request,
                                           std::chrono::milliseconds timeout) const {
-  http::ClientRequest with_token = request;
-  with_token.token = token_;
-  auto answer = http::fetch(server_, with_token, timeout);
+  auto answer = http::fetch(server_, request, timeout);
   if (!answer) return std::unexpected(std::move(answer).error());
   if (answer->status / 100 == 2) return std::move(answer->body);
   return std::unexpected(http::ClientError{.code = http::ClientErrorCode::bad_status,

@@ -101,13 +101,12 @@ class Client {
       Request<api::Text> request, const http::FollowTimeouts& timeouts,
       const OnAnswer& on_answer) const;
 
-  /// The body of a 2xx answer to any request.
+ private:
+  /// The body of a 2xx answer.
   [[nodiscard]] Result<std::string> fetch(const http::ClientRequest& request,
                                           std::chrono::milliseconds timeout) const;
-
   static http::ClientError not_json();
 
- private:
   template <class T, class Body>
   [[nodiscard]] http::ClientRequest encode(const api::Operation<T, Body>& operation,
                                            const Request<Body>& request) const {

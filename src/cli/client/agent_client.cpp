@@ -2,12 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/client/agent_client.hpp"
 
-#include <cstdint>
-
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config_sources.hpp"
+#include "base/text.hpp"
 #include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
@@ -175,19 +174,26 @@ Outcome<client::Client> client_of(const AgentOptions& options, const std::string
   return client::Client(*server, options.token);
 }
 
-Outcome<Json> ask(const AgentOptions& options, const Question& question) {
-  const auto agent = client_of(options, question.what);
+Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
+                          client::Request<api::Text> request, std::chrono::milliseconds time,
+                          const std::function<void(const QueryAnswer&)>& on_answer) {
+  const auto agent = client_of(options, what);
   if (!agent) return std::unexpected(agent.error());
-  const auto body = agent->fetch({.method = question.method,
-                                  .target = question.target,
-                                  .body = question.body,
-                                  .if_match = question.if_match,
-                                  .stop = question.stop},
-                                 question.timeout);
-  if (!body) return std::unexpected(failure_of(body.error(), options, question.what));
-  Json json = Json::parse(*body, nullptr, /*allow_exceptions=*/false);
-  if (!json.is_discarded()) return json;
-  return std::unexpected(failure_of(client::Client::not_json(), options, question.what));
+  request.query.emplace_back("timeout", duration_text(time));
+  const auto pass_on = [&on_answer](const QueryAnswer& answer) {
+    on_answer(answer);
+    return http::Flow::go_on;
+  };
+  const auto patience = time + std::chrono::seconds(2);
+  const auto end =
+      agent->follow_query(std::move(request), {.open = patience, .silence = patience}, pass_on);
+  if (!end) return std::unexpected(failure_of(end.error(), options, what));
+  if (*end && !(*end)->error.empty()) return refused(what, (*end)->error, "try again");
+  return {};
+}
+
+http::Flow flushed() {
+  return std::cout.flush().good() ? http::Flow::go_on : http::Flow::stop;
 }
 
 void print_body(const std::string& body) {
@@ -209,20 +215,6 @@ std::string staleness_text(const std::optional<api::Freshness>& freshness) {
 void tell_staleness(const std::optional<api::Freshness>& freshness, const std::string& what) {
   const std::string text = staleness_text(freshness);
   if (!text.empty()) remark(what, text);
-}
-
-const Json& field_in(const Json& object, const std::string& key) {
-  static const Json nothing;
-  if (!object.is_object()) return nothing;
-  const auto found = object.find(key);
-  return found == object.end() ? nothing : *found;
-}
-
-std::string field_text(const Json& object, const std::string& key) {
-  if (!object.is_object() || !object.contains(key)) return "";
-  const Json& value = object.at(key);
-  return value.is_string() ? value.get<std::string>()
-                           : value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 }  // namespace rollcall::cli

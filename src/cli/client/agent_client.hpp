@@ -4,9 +4,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <iostream>
 #include <optional>
-#include <stop_token>
 #include <string>
 #include <utility>
 
@@ -44,23 +44,6 @@ AgentOptions agent_of_environment(const std::string& http);
 /// A client of the agent; `what` is the command, for messages. Errors: usage.
 Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what);
 
-/// A request that is not one of api/operations.hpp, or whose body is text already.
-struct Question {
-  /// The command that asks, for messages.
-  std::string what;
-  std::string method = "GET";
-  std::string target;
-  std::string body = {};
-  std::chrono::milliseconds timeout{10'000};
-  /// The header If-Match; none if empty.
-  std::string if_match = {};
-  /// Ends the question early; it then fails with no_agent.
-  std::stop_token stop = {};
-};
-
-/// Like the typed ask() below.
-Outcome<Json> ask(const AgentOptions& options, const Question& question);
-
 /// The address of the agent, read.
 std::expected<http::ServerAddress, http::ClientError> server_of(const AgentOptions& options);
 /// The failure that an error of the client means to the user.
@@ -83,6 +66,16 @@ Outcome<client::AnswerOf<T>> ask(const AgentOptions& options, const std::string&
   if (!answer) return std::unexpected(failure_of(answer.error(), options, what));
   return *std::move(answer);
 }
+
+/// Sends a query that may take this long, and hands on each answer as it comes.
+///
+/// Errors: as ask(); and refused, if the query ended with an error.
+Outcome<void> ask_members(const AgentOptions& options, const std::string& what,
+                          client::Request<api::Text> request, std::chrono::milliseconds time,
+                          const std::function<void(const QueryAnswer&)>& on_answer);
+
+/// Flushes stdout, because whoever waits for a stream may be a program. Stops when nobody reads.
+http::Flow flushed();
 
 /// Prints an answer's body with indentation.
 void print_body(const std::string& body);
@@ -111,10 +104,5 @@ Outcome<ExitCode> present_line(const AgentOptions& options,
 std::string staleness_text(const std::optional<api::Freshness>& freshness);
 /// Says so on stderr, of a command's answer that is shown to people.
 void tell_staleness(const std::optional<api::Freshness>& freshness, const std::string& what);
-
-/// A field as it is; null if it is not there, or if this is no object.
-const Json& field_in(const Json& object, const std::string& key);
-/// A field as text: a string as it is, anything else as JSON; empty if it is not there.
-std::string field_text(const Json& object, const std::string& key);
 
 }  // namespace rollcall::cli

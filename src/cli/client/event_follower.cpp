@@ -3,8 +3,12 @@
 #include "cli/client/event_follower.hpp"
 
 #include <algorithm>
+#include <iostream>
+#include <optional>
+#include <string>
 #include <thread>
-#include <utility>
+
+#include "cli/output/event_text.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -14,87 +18,109 @@ using namespace std::chrono_literals;
 /// Agents tell their uptime in milliseconds.
 constexpr auto uptime_rounding = 1ms;
 
+class EventFollower {
+ public:
+  EventFollower(const AgentOptions& agent, const FollowPlan& plan)
+      : agent_(agent),
+        plan_(plan),
+        last_(plan.since) {}
+
+  Outcome<ExitCode> run() {
+    const auto client = client_of(agent_, "events");
+    if (!client) return std::unexpected(client.error());
+    if (auto first = look(); !first) return std::unexpected(first.error());
+    while (!has_all()) {
+      const std::uint64_t before = last_;
+      const auto end =
+          client->follow(api::follow_events, {.query = {{"since", std::to_string(last_)}}}, {},
+                         [this](const http::StreamEvent& event) { return on_event(event); });
+      if (end && *end == http::StreamEnd::stopped) break;
+      if (!end && end.error().code == http::ClientErrorCode::bad_status) {
+        return std::unexpected(failure_of(end.error(), agent_, "events"));
+      }
+      // An agent that ends every stream at once is not asked in a tight circle.
+      if (last_ == before) std::this_thread::sleep_for(retry_pause_min);
+      if (auto again = look_again(); !again) return std::unexpected(again.error());
+    }
+    return ExitCode::done;
+  }
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  [[nodiscard]] bool has_all() const { return !plan_.follow && last_ >= newest_; }
+
+  /// Learns how far the agent is, and whether it is still the same process.
+  Outcome<void> look() {
+    const Clock::time_point asked = Clock::now();
+    const auto status = ask(agent_, "events", api::get_status, {.timeout = 5s});
+    if (!status) return std::unexpected(status.error());
+    const auto uptime = std::chrono::duration_cast<Clock::duration>(
+        std::chrono::duration<double>(status->uptime_s));
+    const Span began{.earliest = asked - uptime - uptime_rounding, .latest = Clock::now() - uptime};
+    newest_ = status->event_index;
+    const bool is_another = agent_began_ && began.earliest > agent_began_->latest;
+    if (is_another || newest_ < last_) {
+      remark("events", is_another
+                           ? "the agent was restarted, and its event numbers start at 1 again"
+                           : "the newest event is " + std::to_string(newest_) + ", not " +
+                                 std::to_string(last_) +
+                                 ": after a restart, event numbers start at 1 again");
+      last_ = 0;
+    }
+    agent_began_ = began;
+    return {};
+  }
+
+  Outcome<void> look_again() {
+    const Clock::time_point deadline = Clock::now() + plan_.retry;
+    std::chrono::milliseconds pause = retry_pause_min;
+    Outcome<void> looked = look();
+    if (!looked && plan_.retry > 0ms) {
+      remark("events", "the agent at " + agent_.http + " stopped answering; trying again");
+    }
+    while (!looked && looked.error().code == ExitCode::no_agent && Clock::now() < deadline) {
+      std::this_thread::sleep_for(pause);
+      pause = std::min(pause * 2, retry_pause_max);
+      looked = look();
+      if (looked) remark("events", "the agent answers again");
+    }
+    return looked;
+  }
+
+  http::Flow on_event(const http::StreamEvent& event) {
+    const std::uint64_t index = api::answer_or_default<api::Event>(event.data).index;
+    if (index == 0) {  // not about a member: the agent's last word, or a hole in what it kept
+      const auto gap = api::answer_or_default<api::Gap>(event.data);
+      remark("events", gap.message.empty() ? event.data : gap.message);
+      if (event.type == "gap") last_ = gap.until;
+      return http::Flow::go_on;
+    }
+    if (index <= last_) return http::Flow::go_on;
+    last_ = index;
+    std::cout << (agent_.json ? event.data : event_line(event.data, colours_)) << '\n';
+    const http::Flow flow = flushed();
+    return has_all() ? http::Flow::stop : flow;
+  }
+
+  const AgentOptions& agent_;
+  FollowPlan plan_;
+  Colours colours_ = stdout_colours();
+  std::uint64_t last_ = 0;
+  std::uint64_t newest_ = 0;
+  /// Between when and when the agent began, by this program's clock: its answer was on its way
+  /// for a while. A later one that cannot be the same moment tells a restart.
+  struct Span {
+    Clock::time_point earliest;
+    Clock::time_point latest;
+  };
+  std::optional<Span> agent_began_;
+};
+
 }  // namespace
 
-EventFollower::EventFollower(AgentOptions agent, FollowPlan plan, FollowSinks sinks)
-    : agent_(std::move(agent)),
-      plan_(plan),
-      sinks_(std::move(sinks)),
-      last_(plan.since) {}
-
-Outcome<ExitCode> EventFollower::run() {
-  if (auto first = look(); !first) return std::unexpected(first.error());
-  while (!has_all()) {
-    const std::uint64_t before = last_;
-    const auto end = read();
-    if (end && *end == http::StreamEnd::stopped) break;
-    if (!end && end.error().code == http::ClientErrorCode::bad_status) {
-      return std::unexpected(failure_of(end.error(), agent_, "events"));
-    }
-    // An agent that ends every stream at once is not asked in a tight circle.
-    if (last_ == before) std::this_thread::sleep_for(retry_pause_min);
-    if (auto again = look_again(); !again) return std::unexpected(again.error());
-  }
-  return ExitCode::done;
-}
-
-/// Learns how far the agent is, and whether it is still the same process.
-Outcome<void> EventFollower::look() {
-  const Clock::time_point asked = Clock::now();
-  const auto status = ask(agent_, "events", api::get_status, {.timeout = 5s});
-  if (!status) return std::unexpected(status.error());
-  const auto uptime =
-      std::chrono::duration_cast<Clock::duration>(std::chrono::duration<double>(status->uptime_s));
-  const Span began{.earliest = asked - uptime - uptime_rounding, .latest = Clock::now() - uptime};
-  newest_ = status->event_index;
-  const bool is_another = agent_began_ && began.earliest > agent_began_->latest;
-  if (is_another || newest_ < last_) {
-    sinks_.remark(is_another ? "the agent was restarted, and its event numbers start at 1 again"
-                             : "the newest event is " + std::to_string(newest_) + ", not " +
-                                   std::to_string(last_) +
-                                   ": after a restart, event numbers start at 1 again");
-    last_ = 0;
-  }
-  agent_began_ = began;
-  return {};
-}
-
-Outcome<void> EventFollower::look_again() {
-  const Clock::time_point deadline = Clock::now() + plan_.retry;
-  std::chrono::milliseconds pause = retry_pause_min;
-  Outcome<void> looked = look();
-  if (!looked && plan_.retry > 0ms) {
-    sinks_.remark("the agent at " + agent_.http + " stopped answering; trying again");
-  }
-  while (!looked && looked.error().code == ExitCode::no_agent && Clock::now() < deadline) {
-    std::this_thread::sleep_for(pause);
-    pause = std::min(pause * 2, retry_pause_max);
-    looked = look();
-    if (looked) sinks_.remark("the agent answers again");
-  }
-  return looked;
-}
-
-std::expected<http::StreamEnd, http::ClientError> EventFollower::read() {
-  const auto server = server_of(agent_);
-  if (!server) return std::unexpected(server.error());
-  return client::Client(*server, agent_.token)
-      .follow(api::follow_events, {.query = {{"since", std::to_string(last_)}}}, {},
-              [this](const http::StreamEvent& event) { return on_event(event); });
-}
-
-http::Flow EventFollower::on_event(const http::StreamEvent& event) {
-  const std::uint64_t index = api::answer_or_default<api::Event>(event.data).index;
-  if (index == 0) {  // not about a member: the agent's last word, or a hole in what it kept
-    const auto gap = api::answer_or_default<api::Gap>(event.data);
-    sinks_.remark(gap.message.empty() ? event.data : gap.message);
-    if (event.type == "gap") last_ = gap.until;
-    return http::Flow::go_on;
-  }
-  if (index <= last_) return http::Flow::go_on;
-  last_ = index;
-  const http::Flow flow = sinks_.event(event.data);
-  return has_all() ? http::Flow::stop : flow;
+Outcome<ExitCode> print_events(const AgentOptions& agent, const FollowPlan& plan) {
+  return EventFollower(agent, plan).run();
 }
 
 }  // namespace rollcall::cli

@@ -35,8 +35,7 @@ class Reader {
       error_ = end.error;
       has_end_ = true;
     }
-    std::cout << std::flush;  // whoever waits for it may be a program
-    return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
+    return flushed();
   }
 
   [[nodiscard]] bool has_begun() const { return has_begun_; }

@@ -3,18 +3,19 @@
 #include "cli/client/view_follower.hpp"
 
 #include <algorithm>
+#include <iostream>
 #include <thread>
-#include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
+
+BOOST_DESCRIBE_STRUCT(StreamMark, (), (view, index, message));
+
 namespace {
 
-using namespace std::chrono_literals;
 using Clock = std::chrono::steady_clock;
 
 /// What another try may mend: nobody answers, or nobody can decide now.
@@ -30,75 +31,7 @@ std::string difference_text(const api::ViewChange& change) {
   return text;
 }
 
-}  // namespace
-
-ViewFollower::ViewFollower(AgentOptions agent, ViewPlan plan, ViewSinks sinks)
-    : agent_(std::move(agent)),
-      plan_(std::move(plan)),
-      sinks_(std::move(sinks)),
-      last_(plan_.since) {}
-
-Outcome<ExitCode> ViewFollower::run() {
-  std::chrono::milliseconds pause = retry_pause_min;
-  Clock::time_point well_at = Clock::now();
-  for (bool is_first = true;; is_first = false) {
-    has_opened_ = false;
-    const auto end = read();
-    if (end && *end == http::StreamEnd::stopped) return ExitCode::done;
-    if (has_opened_) {
-      pause = retry_pause_min;
-      well_at = Clock::now();
-    }
-    const bool is_hopeless = (is_first && !has_opened_) || Clock::now() - well_at >= plan_.retry;
-    if (!end && (is_hopeless || !is_passing(end.error()))) {
-      return std::unexpected(failure_of(end.error(), agent_, plan_.what));
-    }
-    if (has_opened_) {
-      remark("the agent at " + agent_.http + " stopped answering; trying again");
-    }
-    // An agent that ends every stream at once is not asked in a tight circle.
-    std::this_thread::sleep_for(pause);
-    pause = std::min(pause * 2, retry_pause_max);
-  }
-}
-
-std::expected<http::StreamEnd, http::ClientError> ViewFollower::read() {
-  const auto server = server_of(agent_);
-  if (!server) return std::unexpected(server.error());
-  std::string target = plan_.target;
-  if (last_) {
-    target += (target.find('?') == std::string::npos ? "?since=" : "&since=");
-    target += std::to_string(*last_);
-  }
-  return http::follow(
-      *server, {.target = target, .token = agent_.token}, {},
-      {.opened = [this] { has_opened_ = true; },
-       .event = [this](const http::StreamEvent& event) { return on_event(event); }});
-}
-
-http::Flow ViewFollower::on_event(const http::StreamEvent& event) {
-  const Json json = Json::parse(event.data, nullptr, /*allow_exceptions=*/false);
-  const auto number = json.is_object() ? json.find(plan_.number) : json.end();
-  const bool is_view = event.type == plan_.event || event.type == "reset";
-  if (!is_view || number == json.end() || !number->is_number_unsigned()) {
-    const std::string message = field_text(json, "message");
-    remark(message.empty() ? event.data : message);
-    return http::Flow::go_on;
-  }
-  if (event.type == "reset" && last_) {
-    const bool is_ahead = *last_ > number->get<std::uint64_t>();
-    remark((is_ahead ? "there is no view " + std::to_string(*last_) + " yet"
-                     : "the views after " + std::to_string(*last_) + " are no longer kept") +
-           "; continuing with the current one");
-  }
-  last_ = number->get<std::uint64_t>();
-  return sinks_.view(event.data, json);
-}
-
-void ViewFollower::remark(const std::string& text) const {
-  if (sinks_.remark) sinks_.remark(text);
-}
-
+/// "view 12  joined  leader a  members a, b", of the JSON of a view or of a group.
 std::string view_line(const std::string& data) {
   const auto change = api::answer_or_default<api::ViewChange>(data);
   const View& view = *change.view;
@@ -112,6 +45,70 @@ std::string view_line(const std::string& data) {
   if (names.empty()) members = view.leader.empty() ? "-" : difference_text(change);
   return printable(fmt::format("view {}  {}  leader {}  members {}", view.number, view.cause,
                                view.leader.empty() ? "-" : view.leader, members));
+}
+
+void remark_on(const ViewPlan& plan, const std::string& text) {
+  if (!plan.is_quiet) remark(plan.what, text);
+}
+
+/// Hands on a view, and has the plan go on after it.
+http::Flow take_view(const http::StreamEvent& event, ViewPlan& plan, const OnView& on_view) {
+  const auto mark = api::answer_or_default<StreamMark>(event.data);
+  const std::optional<std::uint64_t> number = mark.*plan.number;
+  if (!number || (event.type != plan.event && event.type != "reset")) {
+    remark_on(plan, mark.message.empty() ? event.data : mark.message);
+    return http::Flow::go_on;
+  }
+  if (event.type == "reset" && plan.since) {
+    const std::string last = std::to_string(*plan.since);
+    remark_on(plan, (*plan.since > *number ? "there is no view " + last + " yet"
+                                           : "the views after " + last + " are no longer kept") +
+                        "; continuing with the current one");
+  }
+  plan.since = number;
+  return on_view(event.data);
+}
+
+}  // namespace
+
+Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnView& on_view) {
+  const auto server = server_of(agent);
+  if (!server) return std::unexpected(failure_of(server.error(), agent, plan.what));
+  std::chrono::milliseconds pause = retry_pause_min;
+  Clock::time_point well_at = Clock::now();
+  for (bool is_first = true;; is_first = false) {
+    std::string target = plan.target;
+    if (plan.since)
+      target += fmt::format("{}since={}", target.contains('?') ? '&' : '?', *plan.since);
+    bool has_opened = false;
+    const auto end = http::follow(
+        *server, {.target = target, .token = agent.token}, {},
+        {.opened = [&has_opened] { has_opened = true; },
+         .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
+    if (end && *end == http::StreamEnd::stopped) return ExitCode::done;
+    if (has_opened) {
+      pause = retry_pause_min;
+      well_at = Clock::now();
+    }
+    const bool is_hopeless = (is_first && !has_opened) || Clock::now() - well_at >= plan.retry;
+    if (!end && (is_hopeless || !is_passing(end.error()))) {
+      return std::unexpected(failure_of(end.error(), agent, plan.what));
+    }
+    if (has_opened)
+      remark_on(plan, "the agent at " + agent.http + " stopped answering; trying again");
+    // An agent that ends every stream at once is not asked in a tight circle.
+    std::this_thread::sleep_for(pause);
+    pause = std::min(pause * 2, retry_pause_max);
+  }
+}
+
+Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& what,
+                               const std::string& target, std::optional<std::uint64_t> since) {
+  const auto print = [&agent](const std::string& data) {
+    std::cout << (agent.json ? data : view_line(data)) << '\n';
+    return flushed();
+  };
+  return read_views(agent, {.what = what, .target = target, .since = since}, print);
 }
 
 }  // namespace rollcall::cli

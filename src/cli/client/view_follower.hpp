@@ -13,6 +13,13 @@
 
 namespace rollcall::cli {
 
+/// The fields of any event that say where the stream is, or what has happened to it.
+struct StreamMark {
+  std::optional<std::uint64_t> view = {};
+  std::optional<std::uint64_t> index = {};
+  std::string message = {};
+};
+
 /// Which views are followed.
 struct ViewPlan {
   /// The command that follows them, for messages.
@@ -21,50 +28,28 @@ struct ViewPlan {
   std::string target;
   /// Begin after this view; nothing: with the present one.
   std::optional<std::uint64_t> since = std::nullopt;
-  /// The event that tells of one, and its field with the number to go on after.
+  /// The event that tells of one, and the number in it to go on after.
   std::string event = "view";
-  std::string number = "view";
+  std::optional<std::uint64_t> StreamMark::* number = &StreamMark::view;
   /// How long to try again when the agent stops answering.
   std::chrono::milliseconds retry{60'000};
+  /// Whether it keeps its remarks about the stream itself from stderr.
+  bool is_quiet = false;
 };
 
-struct ViewSinks {
-  /// One view as the agent sent it. After a reset it is the whole group, and what was between is
-  /// not known.
-  std::function<http::Flow(const std::string& data, const Json& view)> view;
-  /// A sentence about the stream itself; may be empty.
-  std::function<void(const std::string& text)> remark = {};
-};
+/// Gets one view as the agent sent it. After a reset it is the whole group, and what was between is
+/// not known.
+using OnView = std::function<http::Flow(const std::string& data)>;
 
 /// Reads the views of a group through broken connections and restarts, each once and none left
-/// out.
+/// out, until the callback has enough.
 ///
 /// Errors: what the agent said where it refused; no_agent when it did not answer at first, or not
 ///         again within the time to retry.
-class ViewFollower {
- public:
-  ViewFollower(AgentOptions agent, ViewPlan plan, ViewSinks sinks);
-
-  /// Waits until the sink has enough.
-  Outcome<ExitCode> run();
-
- private:
-  std::expected<http::StreamEnd, http::ClientError> read();
-  http::Flow on_event(const http::StreamEvent& event);
-  void remark(const std::string& text) const;
-
-  AgentOptions agent_;
-  ViewPlan plan_;
-  ViewSinks sinks_;
-  std::optional<std::uint64_t> last_;
-  bool has_opened_ = false;
-};
+Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnView& on_view);
 
 /// Prints views, as lines or as JSON, until the reader of stdout has gone.
 Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& what,
                                const std::string& target, std::optional<std::uint64_t> since);
-
-/// "view 12  joined  leader a  members a, b", of the JSON of a view or of a group.
-std::string view_line(const std::string& data);
 
 }  // namespace rollcall::cli

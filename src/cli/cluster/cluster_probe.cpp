@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/client/agent_client.hpp"
 
 namespace rollcall::cli {
@@ -31,11 +29,12 @@ std::expected<launcher::AgentView, std::string> probe_agent(const std::string& h
 std::expected<void, launcher::FaultRefusal> set_agent_faults(const std::string& http,
                                                              const std::string& document) {
   using namespace std::chrono_literals;
-  const auto done = ask(agent_of_environment(http), {.what = "cluster",
-                                                     .method = document.empty() ? "DELETE" : "POST",
-                                                     .target = "/v1/faults",
-                                                     .body = document,
-                                                     .timeout = 2s});
+  // The launcher has written the body already.
+  const api::Operation<api::None, api::Text> operation{
+      .method = document.empty() ? api::clear_faults.method : api::set_faults.method,
+      .pattern = api::set_faults.pattern};
+  const auto done =
+      ask(agent_of_environment(http), "cluster", operation, {.body = {document}, .timeout = 2s});
   if (done) return {};
   return std::unexpected(launcher::FaultRefusal{
       .why = done.error().why, .has_answered = done.error().code != ExitCode::no_agent});

@@ -1,17 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <iostream>
 #include <limits>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/client/event_follower.hpp"
 #include "cli/commands.hpp"
-#include "cli/output/event_text.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
-#include "terminal/table.hpp"
-#include "terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -29,21 +25,7 @@ Outcome<ExitCode> run_events(EventsOptions& options) {
                      "write it as 500ms, 30s or 10m");
   }
   options.plan.retry = std::chrono::duration_cast<std::chrono::milliseconds>(*retry);
-  const Colours colours = stdout_colours();
-  const bool as_json = options.agent.json;
-  EventFollower follower(options.agent, options.plan,
-                         {.event =
-                              [as_json, colours](const std::string& data) {
-                                // Each line at once: whoever waits for it may be a program.
-                                std::cout << (as_json ? data : event_line(data, colours)) << '\n'
-                                          << std::flush;
-                                return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
-                              },
-                          .remark =
-                              [](const std::string& text) {
-                                std::cerr << "rollcall: events: " << printable(text) << '\n';
-                              }});
-  return follower.run();
+  return print_events(options.agent, options.plan);
 }
 
 struct SendOptions {

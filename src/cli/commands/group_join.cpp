@@ -4,7 +4,6 @@
 #include <iostream>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "cli/commands/group_options.hpp"
 #include "terminal/command_setup.hpp"
@@ -18,10 +17,8 @@ using namespace std::chrono_literals;
 constexpr const char* ttl_default = "10s";
 constexpr auto retry_pause = 500ms;
 
-void print_joined(const Json& answer, const AgentOptions& agent) {
-  if (agent.json) return print_json(answer);
-  const auto joined =
-      api::from_json<api::GroupChange>(answer, api::Source::answer).value_or(api::GroupChange());
+void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOptions& agent) {
+  if (agent.json) return print_body(joined.body);
   std::cout << printable(fmt::format("{} is in {}{} (view {})", joined.id, joined.group,
                                      joined.leads.value_or(false) ? " and leads it" : "",
                                      joined.view))
@@ -57,10 +54,7 @@ Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
   const auto place = place_of(options, "group join");
   if (!place) return std::unexpected(place.error());
   if (!options.keeps) {
-    const auto answer = ask(options.agent, {.what = place->what,
-                                            .method = "PUT",
-                                            .target = member_target(place->group, place->id),
-                                            .body = place->body});
+    const auto answer = take_place(options.agent, *place);
     if (!answer) return std::unexpected(answer.error());
     print_joined(*answer, options.agent);
     return ExitCode::done;

@@ -120,11 +120,7 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
 Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what) {
   const auto body = details_of(options, what);
   if (!body) return std::unexpected(body.error());
-  return GroupPlace{.what = what,
-                    .group = options.group,
-                    .id = options.id,
-                    .body = api::to_json(*body),
-                    .ttl = body->ttl};
+  return GroupPlace{.what = what, .group = options.group, .id = options.id, .spec = *body};
 }
 
 }  // namespace rollcall::cli

@@ -65,8 +65,7 @@ http::Flow show_answer(const AgentOptions& agent, const client::Answer<QueryAnsw
   } else if (answer.state != AnswerState::heard) {
     remark("query", answer.member + ": " + answer.text);
   }
-  std::cout << std::flush;  // whoever waits for it may be a program
-  return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
+  return flushed();
 }
 
 Outcome<ExitCode> run_query(const QueryOptions& options) {

@@ -56,8 +56,7 @@ std::string endpoint_text(const api::Instance& instance) {
 Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& target) {
   Instances before;
   bool is_first = true;
-  const auto show = [&before, &is_first, as_json = agent.json](const std::string& data,
-                                                               const Json&) {
+  const auto show = [&before, &is_first, as_json = agent.json](const std::string& data) {
     if (as_json) {
       std::cout << data << '\n';
     } else {
@@ -68,15 +67,12 @@ Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& ta
       print_differences(before, now);
       before = std::move(now);
     }
-    std::cout << std::flush;  // whoever waits for it may be a program
-    return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
+    return flushed();
   };
-  ViewFollower follower(
-      agent, {.what = "service watch", .target = target, .event = "service", .number = "index"},
-      {.view = show, .remark = [](const std::string& text) {
-         std::cerr << "rollcall: service watch: " << printable(text) << '\n';
-       }});
-  return follower.run();
+  return read_views(
+      agent,
+      {.what = "service watch", .target = target, .event = "service", .number = &StreamMark::index},
+      show);
 }
 
 }  // namespace rollcall::cli

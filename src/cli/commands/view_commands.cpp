@@ -13,7 +13,6 @@
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
-#include "terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -54,23 +53,6 @@ Outcome<ExitCode> run_leader(const AgentOptions& options) {
 }
 
 }  // namespace
-
-Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& what,
-                               const std::string& target, std::optional<std::uint64_t> since) {
-  ViewFollower follower(agent, {.what = what, .target = target, .since = since},
-                        {.view =
-                             [as_json = agent.json](const std::string& data, const Json&) {
-                               // Each line at once: whoever waits for it may be a program.
-                               std::cout << (as_json ? data : view_line(data)) << '\n'
-                                         << std::flush;
-                               return std::cout.good() ? http::Flow::go_on : http::Flow::stop;
-                             },
-                         .remark =
-                             [what](const std::string& text) {
-                               std::cerr << "rollcall: " << what << ": " << printable(text) << '\n';
-                             }});
-  return follower.run();
-}
 
 void add_view_commands(CLI::App& program, Invocation& invocation) {
   auto& views = add_command(program, "views", "Show the agreed views of the cluster's members");

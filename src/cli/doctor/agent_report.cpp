@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 namespace rollcall::cli::doctor {
@@ -19,8 +18,6 @@ BOOST_DESCRIBE_STRUCT(PathFacts, (), (member, stream, heard, state));
 BOOST_DESCRIBE_STRUCT(PathsAnswer, (), (time_ms, paths));
 
 namespace {
-
-using namespace std::chrono_literals;
 
 /// Every member answers this query (PROTOCOL.md, "Queries").
 constexpr const char* paths_query = "rollcall-paths";
@@ -87,20 +84,14 @@ client::Parameters members_to_ask(const AgentFacts& agent) {
 }
 
 void ask_for_outlooks(const AgentOptions& options, AgentFacts& agent) {
-  const auto client = client_of(options, "doctor");
-  if (!client) return;
   const auto asked = std::chrono::steady_clock::now();
   const auto on_answer = [&agent, asked](const QueryAnswer& answer) {
     if (answer.state != AnswerState::heard) agent.outlooks.push_back(outlook_in(answer, asked));
-    return http::Flow::go_on;
   };
-  client::Parameters query = members_to_ask(agent);
-  query.emplace_back("timeout", duration_text(outlook_time));
-  const auto end =
-      client->follow_query({.path = {paths_query}, .query = std::move(query)},
-                           {.open = outlook_time + 2s, .silence = outlook_time + 2s}, on_answer);
-  if (!end) agent.outlook_trouble = failure_of(end.error(), options, "doctor").why;
-  if (end && *end) agent.outlook_trouble = (*end)->error;
+  const auto done =
+      ask_members(options, "doctor", {.path = {paths_query}, .query = members_to_ask(agent)},
+                  outlook_time, on_answer);
+  if (!done) agent.outlook_trouble = done.error().why;
   std::ranges::sort(agent.outlooks, {}, &OutlookFacts::member);
 }
 

@@ -15,7 +15,6 @@
 #include "cli/lead/group_lead_guardian.hpp"
 #include "cli/lead/group_lead_memory.hpp"
 #include "cli/lead/group_lead_signals.hpp"
-#include "http/client.hpp"
 #include "os/spawn.hpp"
 #include "terminal/text.hpp"
 
@@ -55,7 +54,7 @@ class Leading {
         signals_(signals),
         guardian_(guardian),
         others_(std::move(others)),
-        margin_(LeaseTerms{.ttl = plan.place.ttl}.margin()),
+        margin_(LeaseTerms{.ttl = plan.place.spec.ttl}.margin()),
         give_up_at_(plan.wait ? LeaseClock::now() + *plan.wait : LeaseClock::time_point::max()),
         memory_(plan.agent, plan.place.what, plan.place.group),
         lease_(plan.agent, plan.place, Signals::nudge) {}
@@ -112,12 +111,8 @@ class Leading {
 
   /// The view that a member of this id joined with; nothing: there is none.
   Outcome<std::optional<std::uint64_t>> member_since() {
-    const auto group =
-        ask(plan_.agent, {.what = plan_.place.what,
-                          .target = "/v1/groups/" + http::percent_encoded(plan_.place.group) +
-                                    "?consistency=linearizable"});
+    const auto group = agreed_group(plan_.agent, plan_.place.what, plan_.place.group);
     if (group || group.error().code != ExitCode::no_agent) has_met_agent_ = true;
-    if (!group && group.error().agent_code == "unknown-group") return std::nullopt;
     if (!group) return std::unexpected(group.error());
     return joined_with(*group, plan_.place.id);
   }

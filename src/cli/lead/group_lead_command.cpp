@@ -48,18 +48,18 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
     return bad_usage("group lead", "the group to lead must be named",
                      "give its name instead of 'auto'");
   }
-  if (place->ttl < LeaseTerms::ttl_min) {
+  if (place->spec.ttl < LeaseTerms::ttl_min) {
     return bad_usage("group lead", "--ttl: found '" + options.client.ttl + "'; allowed: at least " +
                                        duration_text(LeaseTerms::ttl_min));
   }
   LeadPlan plan{
       .agent = options.client.agent, .place = std::move(*place), .command = options.command};
-  plan.grace = plan.place.ttl / grace_share;
+  plan.grace = plan.place.spec.ttl / grace_share;
   if (!options.grace.empty()) plan.grace = parse_duration(options.grace).value_or(plan.grace);
-  if (plan.grace > plan.place.ttl / grace_share_max) {
+  if (plan.grace > plan.place.spec.ttl / grace_share_max) {
     return bad_usage("group lead", "--grace: found '" + options.grace +
                                        "'; allowed: at most half of --ttl, " +
-                                       duration_text(plan.place.ttl / grace_share_max));
+                                       duration_text(plan.place.spec.ttl / grace_share_max));
   }
   if (!options.wait.empty()) plan.wait = parse_duration(options.wait);
   if (options.once_for.empty()) return plan;

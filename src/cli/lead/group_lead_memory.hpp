@@ -8,6 +8,7 @@
 #include <string>
 
 #include "cli/client/agent_client.hpp"
+#include "cli/lead/group_lease.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -33,7 +34,7 @@ class RunMemory {
   /// What is agreed at this moment.
   [[nodiscard]] Outcome<std::optional<GoodRun>> last() const;
   /// An answer means that every later last() knows it.
-  [[nodiscard]] Outcome<Json> keep(const GoodRun& run, std::chrono::nanoseconds time) const;
+  [[nodiscard]] ChangeAnswer keep(const GoodRun& run, std::chrono::nanoseconds time) const;
 
   /// The group that has the memory of another.
   static std::string group_of(const std::string& group) { return group + ".done"; }

@@ -5,10 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "cli/client/view_follower.hpp"
-#include "http/client.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -20,61 +17,62 @@ constexpr std::chrono::milliseconds answer_margin = 500ms;
 /// Views are followed for as long as the lease lasts, and the heartbeats decide about that.
 constexpr auto watch_retry = std::chrono::hours(24 * 365);
 
-GroupStanding::News view_for(const std::string& id, const Json& view) {
-  const auto is_own = [&id](const Json& one) {
-    return one.is_object() && field_text(one, "id") == id;
-  };
-  return {.view = view.value("view", std::uint64_t{0}),
-          .leads = field_text(view, "leader") == id,
-          .has_left = std::ranges::any_of(view.value("left", Json::array()), is_own),
-          .joined = joined_with(view, id),
-          .is_renumbered = field_text(view, "cause") == "renumbered"};
+/// The event is a change, or after a reset the whole group: only that has members with an id.
+GroupStanding::News view_for(const std::string& id, const std::string& data) {
+  const auto group = api::answer_or_default<api::Group>(data);
+  const auto left = api::answer_or_default<api::ViewChange>(data).left;
+  return {.view = group.view,
+          .leads = group.leader == id,
+          .has_left = std::ranges::count(left, id, &ViewChange::Departure::id) > 0,
+          .joined = joined_with(group, id),
+          .is_renumbered = group.cause == "renumbered"};
 }
 
 }  // namespace
 
-std::string member_target(const std::string& group, const std::string& id) {
-  return "/v1/groups/" + http::percent_encoded(group) + "/members/" + http::percent_encoded(id);
+ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place) {
+  return ask(agent, place.what, api::join_group,
+             {.path = {place.group, place.id}, .body = place.spec});
 }
 
-std::optional<std::uint64_t> joined_with(const Json& group, const std::string& id) {
-  for (const Json& member : group.value("members", Json::array())) {
-    if (member.is_object() && field_text(member, "id") == id) {
-      return member.value("since", std::uint64_t{0});
-    }
-  }
-  return std::nullopt;
+Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
+                                 const std::string& group) {
+  auto answer = ask(agent, what, api::get_group,
+                    {.path = {group}, .query = {{"consistency", "linearizable"}}});
+  if (!answer && answer.error().agent_code == "unknown-group") return api::Group();
+  return answer;
+}
+
+std::optional<std::uint64_t> joined_with(const api::Group& group, const std::string& id) {
+  const auto member = std::ranges::find(group.members, id, &api::GroupMember::id);
+  return member == group.members.end() ? std::nullopt : std::optional(member->since);
 }
 
 GroupLease::GroupLease(AgentOptions agent, GroupPlace place, std::function<void()> on_change)
     : agent_(std::move(agent)),
       place_(std::move(place)),
       on_change_(std::move(on_change)),
-      session_(std::make_shared<Session>(place_.ttl)) {}
+      session_(std::make_shared<Session>(place_.spec.ttl)) {}
 
 GroupLease::~GroupLease() {
   stop();
 }
 
-Outcome<Json> GroupLease::join() {
+ChangeAnswer GroupLease::join() {
   stop();
   const LeaseClock::time_point sent = LeaseClock::now();
-  auto answer = ask(agent_, {.what = place_.what,
-                             .method = "PUT",
-                             .target = member_target(place_.group, place_.id),
-                             .body = place_.body});
+  auto answer = take_place(agent_, place_);
   if (!answer) return answer;
-  if (const std::string group = field_text(*answer, "group"); !group.empty()) place_.group = group;
-  session_ = std::make_shared<Session>(place_.ttl);
+  if (!answer->group.empty()) place_.group = answer->group;
+  session_ = std::make_shared<Session>(place_.spec.ttl);
   session_->keeper.on_granted(sent, LeaseClock::now());
   heartbeats_ = std::thread([this] { send_heartbeats(); });
   return answer;
 }
 
-bool GroupLease::claim(const Json& joined, std::optional<std::uint64_t> member_since) {
-  const JoinResult result{.view = joined.value("view", std::uint64_t{0}),
-                          .changed = joined.value("changed", false),
-                          .leads = joined.value("leads", false)};
+bool GroupLease::claim(const api::GroupChange& joined, std::optional<std::uint64_t> member_since) {
+  const JoinResult result{
+      .view = joined.view, .changed = joined.changed, .leads = joined.leads.value_or(false)};
   const std::lock_guard lock(session_->mutex);
   if (!session_->keeper.claim(result, member_since)) return false;
   follow_views(result.view);
@@ -90,11 +88,9 @@ void GroupLease::stop() {
   if (heartbeats_.joinable()) heartbeats_.join();
 }
 
-Outcome<Json> GroupLease::leave() {
+ChangeAnswer GroupLease::leave() {
   stop();
-  return ask(
-      agent_,
-      {.what = place_.what, .method = "DELETE", .target = member_target(place_.group, place_.id)});
+  return ask(agent_, place_.what, api::leave_group, {.path = {place_.group, place_.id}});
 }
 
 GroupLease::Keeper GroupLease::keeper() const {
@@ -103,8 +99,8 @@ GroupLease::Keeper GroupLease::keeper() const {
 }
 
 void GroupLease::follow_views(std::uint64_t since) const {
-  const auto on_view = [weak = std::weak_ptr(session_), id = place_.id, on_change = on_change_](
-                           const std::string&, const Json& view) {
+  const auto on_view = [weak = std::weak_ptr(session_), id = place_.id,
+                        on_change = on_change_](const std::string& view) {
     const std::shared_ptr<Session> session = weak.lock();
     if (!session) return http::Flow::stop;
     const std::lock_guard lock(session->mutex);
@@ -112,13 +108,12 @@ void GroupLease::follow_views(std::uint64_t since) const {
     on_change();
     return http::Flow::go_on;
   };
-  const std::string target = "/v1/groups/" + http::percent_encoded(place_.group) + "/watch";
-  std::thread([agent = agent_, what = place_.what, target, since, on_view] {
-    static_cast<void>(
-        ViewFollower(agent, {.what = what, .target = target, .since = since, .retry = watch_retry},
-                     {.view = on_view})
-            .run());
-  }).detach();
+  const ViewPlan plan{.what = place_.what,
+                      .target = client::target_of(api::watch_group.pattern, {&place_.group, 1}),
+                      .since = since,
+                      .retry = watch_retry,
+                      .is_quiet = true};
+  std::thread([agent = agent_, plan, on_view] { (void)read_views(agent, plan, on_view); }).detach();
 }
 
 void GroupLease::send_heartbeats() {
@@ -141,13 +136,11 @@ bool GroupLease::await_next_heartbeat() const {
 
 HeartbeatResult GroupLease::send_heartbeat() const {
   const auto timeout = std::chrono::duration_cast<std::chrono::milliseconds>(
-      LeaseTerms{.ttl = place_.ttl}.request_timeout());
-  const auto answer =
-      ask(agent_, {.what = place_.what,
-                   .method = "POST",
-                   .target = member_target(place_.group, place_.id) +
-                             "/heartbeat?timeout=" + std::to_string(timeout.count()) + "ms",
-                   .timeout = timeout + answer_margin});
+      LeaseTerms{.ttl = place_.spec.ttl}.request_timeout());
+  const auto answer = ask(agent_, place_.what, api::renew_lease,
+                          {.path = {place_.group, place_.id},
+                           .query = {{"timeout", std::to_string(timeout.count()) + "ms"}},
+                           .timeout = timeout + answer_margin});
   if (answer) return HeartbeatResult::renewed;
   return answer.error().agent_code == "unknown-member" ? HeartbeatResult::unknown_member
                                                        : HeartbeatResult::failed;

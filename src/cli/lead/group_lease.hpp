@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
@@ -25,16 +24,20 @@ struct GroupPlace {
   std::string what;
   std::string group;
   std::string id;
-  /// The body of its joining.
-  std::string body;
-  std::chrono::nanoseconds ttl{0};
+  GroupMemberSpec spec;
 };
 
-/// "/v1/groups/G/members/ID"
-std::string member_target(const std::string& group, const std::string& id);
+using ChangeAnswer = Outcome<client::Answer<api::GroupChange>>;
+
+/// Puts the client into its group, without heartbeats.
+ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place);
+
+/// What is agreed of a group at this moment; one that is unknown has no members.
+Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
+                                 const std::string& group);
 
 /// The view that the member of this id joined with, if the answer lists members and has this one.
-std::optional<std::uint64_t> joined_with(const Json& group, const std::string& id);
+std::optional<std::uint64_t> joined_with(const api::Group& group, const std::string& id);
 
 /// Drives a LeaseKeeper through an agent's HTTP API: one thread sends the heartbeats, and after
 /// claim() another follows the group's views.
@@ -52,13 +55,14 @@ class GroupLease {
   GroupLease& operator=(const GroupLease&) = delete;
 
   /// Joins, or joins again, and starts the heartbeats. Returns the agent's answer.
-  Outcome<Json> join();
+  ChangeAnswer join();
   /// LeaseKeeper::claim() with the answer to join().
-  [[nodiscard]] bool claim(const Json& joined, std::optional<std::uint64_t> member_since);
+  [[nodiscard]] bool claim(const api::GroupChange& joined,
+                           std::optional<std::uint64_t> member_since);
   /// Ends the heartbeats, and lets the lease expire.
   void stop();
   /// Ends the heartbeats and leaves.
-  Outcome<Json> leave();
+  ChangeAnswer leave();
 
   /// A copy of the current state.
   [[nodiscard]] Keeper keeper() const;

@@ -9,6 +9,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/phrases.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
@@ -16,12 +17,10 @@ namespace {
 
 using Property = std::pair<std::string, std::string>;
 
-std::string list_text(const Json& list) {
-  std::string text;
-  for (const Json& item : list) {
-    text += (text.empty() ? "" : ", ") + (item.is_string() ? item.get<std::string>() : item.dump());
-  }
-  return text.empty() ? "-" : text;
+/// A string as it is, anything else as JSON.
+std::string value_text(const Json& value) {
+  return value.is_string() ? value.get<std::string>()
+                           : value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
 /// Two levels are all that agents send; deeper ones stay JSON.
@@ -29,12 +28,11 @@ void collect(const Json& object, const std::string& prefix, std::vector<Property
   for (const auto& [key, value] : object.items()) {
     if (value.is_object() && prefix.empty() && !value.empty()) {
       collect(value, key + ".", properties);
-    } else if (value.is_array()) {
-      properties.emplace_back(prefix + key, list_text(value));
     } else if (value.is_null() || (value.is_object() && value.empty())) {
       properties.emplace_back(prefix + key, "-");
     } else {
-      const std::string text = field_text(object, key);
+      const std::string text =
+          value.is_array() ? joined(value, ", ", value_text) : value_text(value);
       properties.emplace_back(prefix + key, text.empty() ? "-" : text);
     }
   }
@@ -43,7 +41,7 @@ void collect(const Json& object, const std::string& prefix, std::vector<Property
 }  // namespace
 
 std::string properties_text(const Json& object) {
-  if (!object.is_object()) return field_text({{"value", object}}, "value") + "\n";
+  if (!object.is_object()) return value_text(object) + "\n";
   std::vector<Property> properties;
   collect(object, "", properties);
   std::size_t widest = 0;

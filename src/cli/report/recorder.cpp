@@ -79,43 +79,6 @@ Account account_in(const ReportAnswer& told) {
   return account;
 }
 
-struct Query {
-  std::string name;
-  std::string payload = {};
-  std::string member = {};
-  milliseconds time;
-};
-
-/// Hands on each answer as it comes.
-Outcome<void> ask_members(const AgentOptions& agent, const Query& query,
-                          const std::function<void(const QueryAnswer&)>& on_answer,
-                          const std::stop_token& stop = {}) {
-  const auto client = client_of(agent, "report");
-  if (!client) return std::unexpected(client.error());
-  client::Request<api::Text> request{.path = {query.name},
-                                     .query = {{"timeout", duration_text(query.time)}},
-                                     .body = {query.payload},
-                                     .stop = stop};
-  if (!query.member.empty()) request.query.emplace_back("member", query.member);
-  const auto pass_on = [&on_answer](const QueryAnswer& answer) {
-    on_answer(answer);
-    return http::Flow::go_on;
-  };
-  const auto end = client->follow_query(
-      std::move(request), {.open = query.time + 2s, .silence = query.time + 2s}, pass_on);
-  if (!end) return std::unexpected(failure_of(end.error(), agent, "report"));
-  const std::string trouble = end->value_or(api::QueryEnd()).error;
-  if (trouble.empty()) return {};
-  return refused("report", trouble, "try again");
-}
-
-/// Whose clock all times are by.
-Outcome<std::string> name_of(const AgentOptions& agent) {
-  const auto self = ask(agent, "report", api::get_self);
-  if (!self) return std::unexpected(self.error());
-  return self->name;
-}
-
 /// Asks each member for its account of itself, with the events of that time. The time of the round
 /// is that of the agent's own account, which it gives before any other member hears the question.
 Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
@@ -124,9 +87,8 @@ Outcome<WallTime> ask_round(const AgentOptions& agent, const std::string& self,
   std::map<std::string, Account> round;
   recording.silent.clear();
   const auto asked = ask_members(
-      agent,
-      {.name = "rollcall-report", .payload = std::to_string(back.count()), .time = answer_time},
-      [&](const QueryAnswer& answer) {
+      agent, "report", {.path = {"rollcall-report"}, .body = {std::to_string(back.count())}},
+      answer_time, [&](const QueryAnswer& answer) {
         if (answer.state == AnswerState::heard) {
           heard.emplace(answer.member, answer.time);
           return;
@@ -182,8 +144,6 @@ class LifeWatch {
   void watch(const AgentOptions& agent, const std::string& member, const std::stop_token& stop) {
     bool is_heard = false;
     bool has_ended = false;
-    const Query query{
-        .name = "rollcall-life", .member = member, .time = kill_time + death_time + answer_time};
     const auto on_answer = [&](const QueryAnswer& answer) {
       if (answer.state == AnswerState::heard && !std::exchange(is_heard, true)) {
         heard_.set_value(true);
@@ -196,7 +156,9 @@ class LifeWatch {
                         .is_verdict = answer.text == "it has failed or left"});
     };
     // Whether it went well shows in what was heard.
-    [[maybe_unused]] const auto asked = ask_members(agent, query, on_answer, stop);
+    [[maybe_unused]] const auto asked = ask_members(
+        agent, "report", {.path = {"rollcall-life"}, .query = {{"member", member}}, .stop = stop},
+        kill_time + death_time + answer_time, on_answer);
     if (!is_heard) heard_.set_value(false);
   }
 
@@ -245,7 +207,7 @@ Outcome<Recording> record(const AgentOptions& agent, const Plan& plan) {
   const Clock::time_point begun = Clock::now();
   const Clock::time_point end = begun + plan.duration;
   const Clock::time_point crash_time = begun + plan.duration / calm_share;
-  const auto self = name_of(agent);
+  const auto self = ask(agent, "report", api::get_self);  // whose clock all times are by
   if (!self) return std::unexpected(self.error());
   Recording recording;
   // Each event is told in two rounds, for an answer may be missing; and clocks differ.
@@ -254,7 +216,7 @@ Outcome<Recording> record(const AgentOptions& agent, const Plan& plan) {
   for (Clock::time_point next = begun;;) {
     const auto back = std::chrono::ceil<std::chrono::seconds>(Clock::now() - round_before) + 2s;
     round_before = std::exchange(last_round, Clock::now());
-    const auto asked = ask_round(agent, *self, back, recording);
+    const auto asked = ask_round(agent, self->name, back, recording);
     if (!asked && recording.accounts.empty()) return std::unexpected(asked.error());
     if (asked) {
       if (recording.begun == WallTime{}) recording.begun = *asked;

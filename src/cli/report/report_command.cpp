@@ -92,15 +92,13 @@ Outcome<void> check_victim(const Options& options) {
     return bad_usage("report", "a command behind '--' needs --crash MEMBER",
                      "name the member that it crashes");
   }
-  const auto self = ask(options.agent, {.what = "report", .target = "/v1/self"});
+  const auto self = ask(options.agent, "report", api::get_self);
   if (!self) return std::unexpected(self.error());
-  if (field_text(*self, "name") == options.victim) {
+  if (self->name == options.victim) {
     return bad_usage("report", "--crash: '" + options.victim + "' is the agent that is asked",
                      "ask another with --http HOST:PORT, or crash another");
   }
-  const auto victim =
-      ask(options.agent,
-          {.what = "report", .target = "/v1/members/" + http::percent_encoded(options.victim)});
+  const auto victim = ask(options.agent, "report", api::get_member, {.path = {options.victim}});
   if (!victim) return std::unexpected(victim.error());
   if (!options.command.empty()) return {};
   if (const auto nodes = own_cluster(options).nodes({options.victim}); !nodes) {
