@@ -3,10 +3,10 @@
 #include "launcher/cluster.hpp"
 
 #include <csignal>
-#include <cstring>
 #include <system_error>
 #include <utility>
 
+#include "base/phrases.hpp"
 #include "launcher/cluster_parts.hpp"
 #include "launcher/namespaces.hpp"
 #include "launcher/netns_plan.hpp"
@@ -96,7 +96,7 @@ Done Cluster::down(const DownOptions& options) {
     if (directory_.purge_node(node_name(index, state_.name_prefix))) ++purged;
   }
   if (purged > 0) {
-    setup_.notice("removed the logs and data of " + counted(purged, "node", "nodes"));
+    setup_.notice("removed the logs and data of " + counted(purged, "node"));
   }
   directory_.remove();
   return {};
@@ -257,7 +257,7 @@ std::size_t Cluster::nodes_with_data() const {
 void Cluster::tell_of_old_data() const {
   const std::size_t old = nodes_with_data();
   if (old <= state_.nodes.size()) return;
-  setup_.notice("an earlier cluster here had " + counted(old, "node", "nodes") +
+  setup_.notice("an earlier cluster here had " + counted(old, "node") +
                 ", and the replicated log may need most of them; 'rollcall cluster down --purge' "
                 "removes their data");
 }

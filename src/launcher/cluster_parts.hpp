@@ -3,9 +3,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstddef>
-#include <string>
-#include <string_view>
 #include <thread>
 
 #include "launcher/process.hpp"
@@ -31,10 +28,6 @@ bool wait_for(std::chrono::milliseconds patience, Condition condition) {
 
 inline bool is_running(const NodeRecord& node) {
   return state_of(node.process) != ProcessState::gone;
-}
-
-inline std::string counted(std::size_t number, std::string_view one, std::string_view many) {
-  return std::to_string(number) + " " + std::string(number == 1 ? one : many);
 }
 
 }  // namespace rollcall::launcher

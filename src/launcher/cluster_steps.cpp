@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/phrases.hpp"
 #include "launcher/cluster.hpp"
 #include "launcher/cluster_parts.hpp"
 #include "launcher/namespaces.hpp"
@@ -247,7 +248,7 @@ Done Cluster::wait_until_seen(const std::vector<NodeRecord*>& observers,
     }
   }
   setup_.notice(counted(observers.size(), "agent lists ", "agents list ") +
-                counted(seen, "member", "members") + " alive, " +
+                counted(seen, "member") + " alive, " +
                 (has_started_ ? seconds_text(Clock::now() - begin) + " after the last start"
                               : "none was missing"));
   return {};

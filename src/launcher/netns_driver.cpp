@@ -10,6 +10,7 @@
 
 #include <unistd.h>
 
+#include "base/phrases.hpp"
 #include "launcher/namespaces.hpp"
 
 namespace rollcall::launcher {

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/ids.hpp"
+#include "base/phrases.hpp"
 
 namespace rollcall::launcher {
 namespace {
@@ -39,9 +40,7 @@ std::string quoted_port(const std::string& node) {
 
 /// { "node1", "node2" }
 std::string set_of(const Names& nodes) {
-  std::string text;
-  for (const std::string& node : nodes) text += (text.empty() ? "" : ", ") + quoted_port(node);
-  return "{ " + text + " }";
+  return "{ " + joined(nodes, ", ", quoted_port) + " }";
 }
 
 /// nft refuses a comparison that is always true, so all of it is a rule without chance.

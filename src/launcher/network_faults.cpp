@@ -9,6 +9,8 @@
 #include <cstdio>
 #include <set>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::launcher {
 namespace {
 
@@ -141,12 +143,6 @@ std::expected<std::vector<Names>, std::string> parse_groups(const Names& words, 
     return std::unexpected("a partition needs at least two groups");
   }
   return groups;
-}
-
-std::string joined(const Names& names) {
-  std::string text;
-  for (const std::string& name : names) text += (text.empty() ? "" : ", ") + name;
-  return text;
 }
 
 std::vector<std::string> describe(const NetworkFaults& faults) {

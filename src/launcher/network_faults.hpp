@@ -90,9 +90,6 @@ std::expected<Names, std::string> expand_names(const Names& words, const Names& 
 ///         of everybody.
 std::expected<std::vector<Names>, std::string> parse_groups(const Names& words, const Names& all);
 
-/// "node1, node2": for people.
-std::string joined(const Names& names);
-
 /// One line for each fault, for people.
 std::vector<std::string> describe(const NetworkFaults& faults);
 

@@ -7,6 +7,7 @@
 
 #include <unistd.h>
 
+#include "base/phrases.hpp"
 #include "launcher/captured.hpp"
 #include "launcher/process.hpp"
 
@@ -18,12 +19,6 @@ constexpr std::string_view system_directories = "/usr/sbin:/sbin:/usr/bin:/bin";
 /// Where ip and nft say what went wrong; further lines of nft show the place.
 std::string first_line(const std::string& text) {
   return text.substr(0, text.find('\n'));
-}
-
-std::string words_of(const std::vector<std::string>& command) {
-  std::string text;
-  for (const std::string& word : command) text += (text.empty() ? "" : " ") + word;
-  return text;
 }
 
 /// What programs say is read by this one, so it must not be translated.
@@ -55,7 +50,7 @@ std::expected<std::string, std::string> Tools::run(const std::vector<std::string
   if (!captured) return std::unexpected(captured.error());
   if (captured->status == 0) return captured->out;
   const std::string& said = captured->complaint.empty() ? captured->out : captured->complaint;
-  return std::unexpected("'" + words_of(command) + "' failed: " + first_line(said));
+  return std::unexpected("'" + joined(command, " ") + "' failed: " + first_line(said));
 }
 
 }  // namespace rollcall::launcher

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::cli {
@@ -30,9 +31,7 @@ inline auto whole_number(std::uint64_t least, std::uint64_t most) {
 inline auto one_of(std::vector<std::string> words) {
   return [words = std::move(words)](const std::string& text) -> std::string {
     if (std::ranges::find(words, text) != words.end()) return "";
-    std::string allowed;
-    for (const std::string& word : words) allowed += (allowed.empty() ? "" : ", ") + word;
-    return "'" + text + "' is not one of " + allowed;
+    return "'" + text + "' is not one of " + joined(words);
   };
 }
 

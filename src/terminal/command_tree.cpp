@@ -10,6 +10,8 @@
 #include <CLI/Config.hpp>
 #include <CLI/Formatter.hpp>
 
+#include "terminal/text.hpp"
+
 namespace rollcall::cli {
 namespace {
 
@@ -23,13 +25,10 @@ bool is_word(std::string_view text) {
 /// "enabled|disabled" is a choice of two, "DURATION|auto" has one word that is known.
 ValueNote note_of_type(const std::string& type) {
   ValueNote note{.type = type, .choices = {}};
-  for (std::size_t begin = 0; begin <= type.size();) {
-    const std::size_t end = std::min(type.find('|', begin), type.size());
-    const std::string part = type.substr(begin, end - begin);
+  for (const std::string& part : split_at(type, '|')) {
     if (is_word(part)) note.choices.push_back(part);
     if (part == "FILE" || part == "PATH") note.place = ValueNote::Place::file;
     if (part == "DIR") note.place = ValueNote::Place::directory;
-    begin = end + 1;
   }
   return note;
 }

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::cli {
 namespace {
 
@@ -38,12 +40,6 @@ std::string fish_quoted(std::string_view text) {
     result += c;
   }
   return result + "'";
-}
-
-std::string joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : " ") + word;
-  return text;
 }
 
 void fill_in(std::string& text, std::string_view mark, const std::string& value) {
@@ -181,7 +177,7 @@ complete -c rollcall -n 'contains -- -- (commandline -opc)' -F
 /// The end of a line that completes a value.
 std::string fish_value(const ValueNote& value) {
   const std::string words =
-      value.choices.empty() ? "" : " -a " + fish_quoted(joined(value.choices));
+      value.choices.empty() ? "" : " -a " + fish_quoted(joined(value.choices, " "));
   if (value.place == ValueNote::Place::file) return " -r -F" + words;
   if (value.place == ValueNote::Place::directory) {
     return " -x -a '(__fish_complete_directories)'" + words;
@@ -210,14 +206,14 @@ std::string bash_completion(const Commands& commands) {
       if (flag.value.type.empty()) continue;
       for (const std::string& name : flag.names) {
         values += "      " + shell_quoted(command.path + " " + name) +
-                  ") values=" + shell_quoted(joined(flag.value.choices)) +
+                  ") values=" + shell_quoted(joined(flag.value.choices, " ")) +
                   " files=" + bash_files(flag.value.place) + " ;;\n";
       }
     }
     const ValueNote arguments = value_of_arguments(command);
     cases += "      " + shell_quoted(command.path) + ") commands=" + shell_quoted(parts) +
              " flags=" + shell_quoted(flags) +
-             " values=" + shell_quoted(joined(arguments.choices)) +
+             " values=" + shell_quoted(joined(arguments.choices, " ")) +
              " files=" + bash_files(arguments.place) + " ;;\n";
   }
   std::string script = bash_script;
@@ -238,13 +234,14 @@ std::string zsh_completion(const Commands& commands) {
       if (flag.value.type.empty()) continue;
       for (const std::string& name : flag.names) {
         values += "    (" + shell_quoted(command.path + " " + name) + ") commands=() values=(" +
-                  joined(flag.value.choices) + ") files=" + zsh_files(flag.value.place) + " ;;\n";
+                  joined(flag.value.choices, " ") + ") files=" + zsh_files(flag.value.place) +
+                  " ;;\n";
       }
     }
     const ValueNote arguments = value_of_arguments(command);
     cases.append("      (").append(shell_quoted(command.path));
     cases.append(") commands=(").append(parts).append(") flags=(").append(flags);
-    cases.append(") values=(").append(joined(arguments.choices));
+    cases.append(") values=(").append(joined(arguments.choices, " "));
     cases.append(") files=").append(zsh_files(arguments.place)).append(" ;;\n");
   }
   std::string script = zsh_script;
@@ -266,7 +263,7 @@ std::string fish_completion(const Commands& commands) {
     }
     const ValueNote arguments = value_of_arguments(command);
     if (!arguments.choices.empty()) {
-      script += begin + " -a " + fish_quoted(joined(arguments.choices)) + "\n";
+      script += begin + " -a " + fish_quoted(joined(arguments.choices, " ")) + "\n";
     }
     if (arguments.place != ValueNote::Place::none) script += begin + " -F\n";
     for (const FlagNote& flag : flags_of(commands, command)) script += fish_flag(begin, flag);

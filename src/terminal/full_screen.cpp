@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "terminal/full_screen.hpp"
 
-#include <cerrno>
 #include <csignal>
 #include <cstdlib>
 #include <string_view>
@@ -11,8 +10,12 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "terminal/patient_output.hpp"
+
 namespace rollcall::cli {
 namespace {
+
+// Failed writes are ignored: the terminal has gone, and whoever reads its keys notices.
 
 // The alternate screen; no cursor; what is too long is cut, not broken into two lines.
 constexpr std::string_view enter_codes = "\x1B[?1049h\x1B[?25l\x1B[?7l\x1B[2J";
@@ -21,15 +24,6 @@ constexpr std::string_view leave_codes = "\x1B[0m\x1B[?7h\x1B[?25h\x1B[?1049l";
 constexpr std::string_view begin_codes = "\x1B[?2026h";
 constexpr std::string_view end_codes = "\x1B[?2026l";
 constexpr std::string_view clear_codes = "\x1B[0m\x1B[2J";
-
-/// A terminal that has gone takes nothing more, and whoever reads its keys notices.
-void send(std::string_view text) {
-  while (!text.empty()) {
-    const ssize_t sent = ::write(STDOUT_FILENO, text.data(), text.size());
-    if (sent < 0 && errno != EINTR) return;
-    if (sent > 0) text.remove_prefix(static_cast<std::size_t>(sent));
-  }
-}
 
 /// Also works when the program is in the background, where the kernel would stop it.
 void restore_settings(const termios& settings) {
@@ -60,13 +54,13 @@ void FullScreen::enter() {
   settings.c_cc[VMIN] = 1;
   settings.c_cc[VTIME] = 0;
   tcsetattr(STDIN_FILENO, TCSAFLUSH, &settings);
-  send(enter_codes);
+  write_to_stdout(enter_codes);
   forget();
 }
 
 void FullScreen::leave() {
   if (!std::exchange(is_entered_, false)) return;
-  send(leave_codes);
+  write_to_stdout(leave_codes);
   restore_settings(before_);
 }
 
@@ -89,7 +83,7 @@ void FullScreen::show(const std::vector<ScreenLine>& lines, Colours colours) {
     codes += "\x1B[" + std::to_string(i + 1) + ";1H\x1B[2K" + line;
     shown_[i] = std::move(line);
   }
-  send(codes.append(end_codes));
+  write_to_stdout(codes.append(end_codes));
 }
 
 }  // namespace rollcall::cli

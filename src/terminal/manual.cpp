@@ -4,8 +4,8 @@
 
 #include <algorithm>
 #include <string_view>
-#include <utility>
 
+#include "base/phrases.hpp"
 #include "base/version.hpp"
 
 namespace rollcall::cli {
@@ -74,26 +74,24 @@ std::string entry(const std::string& tag, const std::string& text) {
 }
 
 std::string flag_entry(const FlagNote& flag) {
-  std::string tag;
-  for (const std::string& name : flag.names) tag += (tag.empty() ? "" : ", ") + bold(name);
+  std::string tag = joined(flag.names, ", ", bold);
   if (!flag.value.type.empty()) tag += " " + italic(flag.value.type);
   return entry(tag, flag.help);
 }
 
-bool is_same(const FlagNote& one, const FlagNote& other) {
-  return one.names == other.names && one.help == other.help;
+bool is_among(const std::vector<FlagNote>& flags, const FlagNote& flag) {
+  return std::ranges::any_of(flags, [&flag](const FlagNote& one) {
+    return one.names == flag.names && one.help == flag.help;
+  });
 }
 
 std::vector<FlagNote> common_flags(const std::vector<CommandNote>& commands) {
   std::vector<FlagNote> common;
-  const auto has = [](const std::vector<FlagNote>& flags, const FlagNote& flag) {
-    return std::ranges::any_of(flags, [&](const FlagNote& one) { return is_same(one, flag); });
-  };
   for (const CommandNote& command : commands) {
     for (const FlagNote& flag : command.flags) {
-      if (has(common, flag) || flag.names.front() == "--help") continue;
+      if (is_among(common, flag) || flag.names.front() == "--help") continue;
       const auto users = std::ranges::count_if(
-          commands, [&](const CommandNote& other) { return has(other.flags, flag); });
+          commands, [&](const CommandNote& other) { return is_among(other.flags, flag); });
       if (users >= common_from) common.push_back(flag);
     }
   }
@@ -118,9 +116,7 @@ std::string section(const CommandNote& command, const std::vector<FlagNote>& com
   std::string others;
   for (const FlagNote& flag : command.flags) {
     if (flag.names.front() == "--help") continue;
-    const bool is_common =
-        std::ranges::any_of(common, [&](const FlagNote& one) { return is_same(one, flag); });
-    if (is_common) {
+    if (is_among(common, flag)) {
       others += (others.empty() ? "" : ", ") + bold(flag.names.front());
     } else {
       text += flag_entry(flag);

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 namespace rollcall::cli {
-namespace {
 
 bool write_to_stdout(std::string_view text) {
   while (!text.empty()) {
@@ -21,8 +20,6 @@ bool write_to_stdout(std::string_view text) {
   }
   return true;
 }
-
-}  // namespace
 
 PatientOutput::PatientOutput()
     : before_((std::cout.flush(), std::cout.rdbuf(this))),

@@ -7,9 +7,13 @@
 #include <mutex>
 #include <streambuf>
 #include <string>
+#include <string_view>
 #include <thread>
 
 namespace rollcall::cli {
+
+/// Writes all of it, past std::cout. False if nobody reads any more.
+bool write_to_stdout(std::string_view text);
 
 /// Takes what is printed to std::cout while somebody reads it slowly, such as in `less`: the agent
 /// would end a stream that is not read for long.

@@ -14,9 +14,9 @@
 #include <CLI/Formatter.hpp>
 
 #include "base/flags.hpp"
+#include "base/phrases.hpp"
 #include "base/suggest.hpp"
 #include "base/version.hpp"
-#include "terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -107,8 +107,7 @@ Failure misuse_of(const CLI::App& command, std::string why) {
 Failure missing_command(const CLI::App& app, const Words& words) {
   const bool has_flags =
       std::ranges::any_of(words, [](const std::string& word) { return word.starts_with('-'); });
-  std::string names;
-  for (const std::string& name : command_names(app)) names += (names.empty() ? "" : ", ") + name;
+  const std::string names = joined(command_names(app));
   return {.code = ExitCode::usage,
           .what = what_of(app),
           .why = "a command is missing",

@@ -6,6 +6,9 @@
 #include <array>
 #include <cstdio>
 #include <ctime>
+#include <span>
+
+#include "base/phrases.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -24,6 +27,20 @@ std::string formatted(const char* format, Numbers... numbers) {
 std::size_t width(std::string_view text) {
   return static_cast<std::size_t>(std::ranges::count_if(
       text, [](char symbol) { return (static_cast<unsigned char>(symbol) & 0xC0U) != 0x80U; }));
+}
+
+std::vector<std::string> split_at(std::string_view text, char separator) {
+  std::vector<std::string> parts;
+  for (std::size_t begin = 0; begin <= text.size(); begin += parts.back().size() + 1) {
+    parts.emplace_back(text.substr(begin, text.find(separator, begin) - begin));
+  }
+  return parts;
+}
+
+std::string first_few(const std::vector<std::string>& names, std::string_view others) {
+  if (names.size() <= named_max) return joined(names);
+  return joined(std::span(names).first(named_max)) + " and " +
+         std::to_string(names.size() - named_max) + " " + std::string(others);
 }
 
 std::string clock_text(WallTime time) {

@@ -38,5 +38,16 @@ TEST(CliText, RoundsAgesToWhatMatters) {
   for (const Case& expected : cases) EXPECT_EQ(age_text(expected.age), expected.text);
 }
 
+TEST(CliText, IsSplitAtEverySeparator) {
+  using Parts = std::vector<std::string>;
+  EXPECT_EQ(split_at("", ','), Parts{""});
+  EXPECT_EQ(split_at(",a,,bc,", ','), (Parts{"", "a", "", "bc", ""}));
+}
+
+TEST(CliText, NamesOnlyTheFirstFew) {
+  EXPECT_EQ(first_few(split_at("a b c d e", ' ')), "a, b, c, d, e");
+  EXPECT_EQ(first_few(split_at("a b c d e f g", ' ')), "a, b, c, d, e and 2 others");
+}
+
 }  // namespace
 }  // namespace rollcall::cli

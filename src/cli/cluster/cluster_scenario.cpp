@@ -7,6 +7,7 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
@@ -214,20 +215,17 @@ std::string in_seconds(Duration time) {
 }
 
 struct Teller {
-  std::string operator()(const StartStep& step) const {
-    return "start " + launcher::joined(step.nodes);
-  }
+  std::string operator()(const StartStep& step) const { return "start " + joined(step.nodes); }
   std::string operator()(const WaitStep& step) const { return "wait " + in_seconds(step.time); }
   std::string operator()(const SignalStep& step) const {
     constexpr std::array<std::string_view, 3> words = {"kill ", "pause ", "resume "};
-    return std::string(words[static_cast<std::size_t>(step.what)]) + launcher::joined(step.nodes);
+    return std::string(words[static_cast<std::size_t>(step.what)]) + joined(step.nodes);
   }
   std::string operator()(const PartitionStep& step) const {
-    return "partition " + launcher::joined(step.groups);
+    return "partition " + joined(step.groups);
   }
   std::string operator()(const CutStep& step) const {
-    return "cut " + launcher::joined(step.from) + (step.both_ways ? " and " : " to ") +
-           launcher::joined(step.to);
+    return "cut " + joined(step.from) + (step.both_ways ? " and " : " to ") + joined(step.to);
   }
   std::string operator()(const HealStep&) const { return "heal"; }
   std::string operator()(const RemoveStep& step) const {
@@ -239,16 +237,15 @@ struct Teller {
   std::string operator()(const ExpectStep& step) const {
     std::string text = "expect";
     if (step.view) text += " view " + std::to_string(*step.view);
-    if (step.members) text += " of " + launcher::joined(*step.members);
+    if (step.members) text += " of " + joined(*step.members);
     if (step.leader) text += " led by " + *step.leader;
     if (step.cause) text += " (" + *step.cause + ")";
     if (step.writable) text += *step.writable ? " writable" : " read-only";
-    return text + " at " + launcher::joined(step.at);
+    return text + " at " + joined(step.at);
   }
   std::string operator()(const HistoryStep& step) const {
     return "expect views " + std::to_string(step.from) + " to " +
-           std::to_string(step.from + step.views.size() - 1) + " alike at " +
-           launcher::joined(step.at);
+           std::to_string(step.from + step.views.size() - 1) + " alike at " + joined(step.at);
   }
 };
 

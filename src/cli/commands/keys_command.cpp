@@ -5,13 +5,13 @@
 #include <fstream>
 #include <iostream>
 #include <iterator>
+#include <span>
 #include <string>
 #include <thread>
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
+#include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "seal/key_ring.hpp"
@@ -59,8 +59,7 @@ void print_keys(const api::Keys& report) {
           {name, "", "", Cell(member.running ? "not known yet" : "not running", Paint::yellow)});
       continue;
     }
-    std::string others;
-    for (std::size_t i = 1; i < ids.size(); ++i) others += (i > 1 ? " " : "") + ids[i];
+    const std::string others = joined(std::span(ids).subspan(1), " ");
     std::string note = ids == report.keys ? "" : "differs from this agent's keys";
     if (member.expelled) note = "expelled";
     if (!member.saved) {
@@ -157,7 +156,7 @@ KeysAnswer post_step(const KeysOptions& options, KeyStep step, const std::string
 KeysAnswer remove_key(const KeysOptions& options, const std::string& id) {
   client::Parameters query = {{"id", id}};
   if (!options.cut_off.empty()) {
-    query.emplace_back("cut-off", fmt::to_string(fmt::join(options.cut_off, ",")));
+    query.emplace_back("cut-off", joined(options.cut_off, ","));
   }
   return change(options, api::remove_key, {.query = std::move(query)});
 }

@@ -6,15 +6,18 @@
 #include <utility>
 #include <vector>
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include "agent/logs/line_matcher.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands/log_commands.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
+#include "terminal/text.hpp"
 
 /// logs grep: one pattern, searched in the logs of all members.
 namespace rollcall::cli {
@@ -64,15 +67,7 @@ class LinePrinter {
  private:
   /// Only a terminal can be commanded by what is in a log.
   [[nodiscard]] std::string text_of(const std::string& text) const {
-    if (!is_terminal_) return text;
-    std::string shown;
-    for (std::size_t begin = 0; begin <= text.size();) {
-      const std::size_t end = std::min(text.find('\t', begin), text.size());
-      shown += printable(std::string_view(text).substr(begin, end - begin));
-      if (end < text.size()) shown += '\t';
-      begin = end + 1;
-    }
-    return shown;
+    return is_terminal_ ? joined(split_at(text, '\t'), "\t", printable) : text;
   }
 
   bool is_terminal_ = ::isatty(STDOUT_FILENO) == 1;
@@ -92,9 +87,8 @@ void print_counts(const LogTally& tally, std::uint64_t total) {
 }
 
 void print_summary(const LogTally& tally, std::uint64_t total) {
-  const std::string text = std::to_string(total) + (total == 1 ? " line; " : " lines; ") +
-                           std::to_string(tally.results.size()) + " of " +
-                           std::to_string(tally.asked) + " members answered";
+  const std::string text = fmt::format("{}; {} of {} members answered", counted(total, "line"),
+                                       tally.results.size(), tally.asked);
   std::cout << painted(text, Paint::dim, Colours::on) << '\n';
 }
 

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/output/properties.hpp"
@@ -39,7 +40,7 @@ Cell state_cell(const Member& member) {
 }
 
 std::string summary_of(const std::vector<api::Ref<Member>>& members) {
-  std::string text = fmt::format("{} member{}", members.size(), members.size() == 1 ? "" : "s");
+  std::string text = counted(members.size(), "member");
   for (const MemberState state :
        {MemberState::alive, MemberState::suspect, MemberState::failed, MemberState::left}) {
     const auto count =

@@ -1,10 +1,14 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <iostream>
 #include <string>
+#include <string_view>
 #include <vector>
+
+#include <fmt/format.h>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
@@ -25,33 +29,19 @@ struct QueryOptions : AskedMembers {
 
 /// Each line behind the member's name, so that answers can be searched and sorted.
 void print_answer(const QueryAnswer& answer) {
-  const std::string member = printable(answer.member);
-  const std::string& text = answer.text;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    const bool is_last_break = end == text.size() && begin == end && begin > 0;
-    if (!is_last_break) {
-      std::cout << member << ": " << printable(text.substr(begin, end - begin)) << '\n';
-    }
-    begin = end + 1;
+  std::string_view text = answer.text;
+  if (text.ends_with('\n')) text.remove_suffix(1);
+  for (const std::string& line : split_at(text, '\n')) {
+    std::cout << printable(answer.member) << ": " << printable(line) << '\n';
   }
 }
 
 /// Often only some members are to answer: the others are told in one line.
 void print_without_handler(std::vector<std::string> members, const std::string& name) {
-  constexpr std::size_t named_max = 5;
   if (members.empty()) return;
   std::ranges::sort(members);
-  std::string text;
-  for (std::size_t i = 0; i < std::min(members.size(), named_max); ++i) {
-    text += (i == 0 ? "" : ", ") + members[i];
-  }
-  if (members.size() > named_max) {
-    text += " and " + std::to_string(members.size() - named_max) + " others";
-  }
-  std::cerr << "rollcall: query: no handler for '" << printable(name)
-            << "' (--handler query:" << printable(name) << "=COMMAND) on " << printable(text)
-            << '\n';
+  remark("query", fmt::format("no handler for '{0}' (--handler query:{0}=COMMAND) on {1}", name,
+                              first_few(members)));
 }
 
 http::Flow show_answer(const AgentOptions& agent, const client::Answer<QueryAnswer>& answer,

@@ -12,6 +12,7 @@
 
 #include "agent/config/config_sources.hpp"
 #include "agent/daemon/rescue.hpp"
+#include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/install/machine_user.hpp"
@@ -25,8 +26,7 @@ namespace rollcall::cli {
 namespace {
 
 std::string amount_text(const agent::AgreedFacts& facts) {
-  return std::to_string(facts.groups) + (facts.groups == 1 ? " group" : " groups") + " with " +
-         std::to_string(facts.clients) + (facts.clients == 1 ? " member" : " members");
+  return counted(facts.groups, "group") + " with " + counted(facts.clients, "member");
 }
 
 /// "a, b and c".
@@ -55,11 +55,8 @@ Outcome<ExitCode> show_backup(const BackupOptions& options) {
   }
   Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS"}});
   for (const api::Group& group : api::answer_or_default<api::BackupContents>(*text).groups) {
-    std::string members;
-    for (const api::GroupMember& member : group.members) {
-      members += (members.empty() ? "" : ", ") + member.id;
-    }
-    table.add({group.group, fmt::to_string(group.view), group.leader, printable(members)});
+    table.add({group.group, fmt::to_string(group.view), group.leader,
+               joined(group.members, ", ", &api::GroupMember::id)});
   }
   std::cout << table.text(stdout_colours());
   return ExitCode::done;

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
@@ -35,10 +36,6 @@ struct ServiceOptions : ClientOptions {
   std::string note;
 };
 
-std::string words_text(const std::vector<std::string>& words) {
-  return printable(fmt::to_string(fmt::join(words, " ")));
-}
-
 Paint paint_of(Health health) {
   if (health == Health::passing) return Paint::none;
   return health == Health::warning ? Paint::yellow : Paint::red;
@@ -48,7 +45,7 @@ void print_services(const api::ServiceList& list) {
   Table table({{"SERVICE"}, {"INSTANCES", Align::right}, {"PASSING", Align::right}, {"TAGS"}});
   for (const api::ServiceSummary& one : list.services) {
     table.add({printable(one.service), fmt::to_string(one.count), fmt::to_string(one.passing),
-               words_text(one.tags)});
+               joined(one.tags, " ")});
   }
   std::cout << table.text(stdout_colours());
 }
@@ -102,7 +99,7 @@ Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
     if (is_critical(one)) continue;
     const bool is_suspected = one.state == MemberState::suspect;
     table.add({endpoint_text(one), printable(one.member) + (is_suspected ? " (suspected)" : ""),
-               Cell(std::string(to_text(one.health)), paint_of(one.health)), words_text(one.tags),
+               Cell(std::string(to_text(one.health)), paint_of(one.health)), joined(one.tags, " "),
                printable(one.note)});
   }
   std::cout << table.text(stdout_colours());

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "base/letters.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
 
@@ -25,7 +26,7 @@ std::string check_version(const std::string& text) {
   if (!rest.empty()) {
     if (rest.ends_with("-local")) rest.remove_suffix(std::string_view("-local").size());
     is_version = is_version && rest.starts_with('-') && rest.size() == 1 + mark_digits &&
-                 rest.find_first_not_of("0123456789abcdef", 1) == std::string_view::npos;
+                 is_lower_hex(rest.substr(1));
   }
   if (is_version) return "";
   return "'" + text + "' is not a version such as 3, or 3-68eee7e9 as 'rollcall protocol' shows it";

@@ -6,8 +6,7 @@
 #include <string>
 #include <vector>
 
-#include <fmt/format.h>
-
+#include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "terminal/command_setup.hpp"
@@ -69,8 +68,7 @@ Outcome<ExitCode> run_voters(const VotersOptions& options) {
   if (options.wanted > 0) {
     const auto answer = ask(options.agent, "voters", api::set_voters, {.body = {options.wanted}});
     return present_line(options.agent, answer,
-                        fmt::format("the cluster now aims for {} voter{}", options.wanted,
-                                    options.wanted == 1 ? "" : "s"));
+                        "the cluster now aims for " + counted(options.wanted, "voter"));
   }
   const auto status = ask(options.agent, "voters", api::get_status);
   if (!status) return std::unexpected(status.error());

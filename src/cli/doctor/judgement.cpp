@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <map>
 #include <set>
-#include <utility>
+#include <span>
 
 #include "base/address.hpp"
 #include "base/peer_address.hpp"
+#include "base/phrases.hpp"
 #include "cli/doctor/paths.hpp"
-#include "cli/doctor/words.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
@@ -111,7 +111,7 @@ Finding judge_cluster(const AgentFacts& agent) {
   } else if (const Names others = other_seeds(agent); agent.phase == "alone" && !others.empty()) {
     // The first of a new cluster, or shut out by a firewall.
     finding.verdict = Verdict::warning;
-    finding.text = "no other member was found at " + list_text(others);
+    finding.text = "no other member was found at " + first_few(others, "more");
     finding.advice.push_back(
         {"start the agents there, and open UDP and TCP to their ports; then, if this one stays "
          "alone",
@@ -136,16 +136,17 @@ Finding judge_members(const AgentFacts& agent) {
   }
   const auto there = std::ranges::count(agent.members, "alive", &MemberFacts::state);
   if (failed.empty() && suspected.empty()) {
-    return {.check = "members", .text = count_text(there, "member") + " alive, none missing"};
+    return {.check = "members", .text = counted(there, "member") + " alive, none missing"};
   }
   Finding finding{.check = "members",
                   .verdict = failed.empty() ? Verdict::warning : Verdict::wrong};
-  if (!failed.empty()) finding.text = list_text(failed) + " failed";
+  if (!failed.empty()) finding.text = first_few(failed, "more") + " failed";
   if (!suspected.empty()) {
-    finding.text += (failed.empty() ? "" : "; ") + list_text(suspected) + " may have failed";
+    finding.text +=
+        (failed.empty() ? "" : "; ") + first_few(suspected, "more") + " may have failed";
     finding.advice.push_back({"check how long each has been silent", "rollcall suspects"});
   }
-  for (const std::string& name : first_of(failed)) {
+  for (const std::string& name : std::span(failed).first(std::min(failed.size(), named_max))) {
     finding.advice.push_back({"start the agent of " + name +
                                   ", or check the network if it runs; if it will not come back",
                               "rollcall force-leave " + name});
@@ -164,7 +165,8 @@ Finding judge_versions(const AgentFacts& agent) {
   }
   Finding finding{.check = "versions", .verdict = Verdict::warning};
   for (const auto& [version, names] : members) {
-    finding.text += (finding.text.empty() ? "" : "; ") + version + " on " + list_text(names);
+    finding.text +=
+        (finding.text.empty() ? "" : "; ") + version + " on " + first_few(names, "more");
   }
   if (agent.protocol_cluster < agent.protocol_speaks) {
     finding.text += "; the cluster uses protocol " + std::to_string(agent.protocol_cluster) +
@@ -201,13 +203,13 @@ Finding judge_clocks(const DoctorFacts& facts) {
     const auto most = std::max(std::chrono::abs(ahead.front()), std::chrono::abs(ahead.back()));
     finding.verdict = Verdict::warning;
     finding.text =
-        (is_this_one ? "the clock of this machine" : "the clock of " + list_text(apart)) +
+        (is_this_one ? "the clock of this machine" : "the clock of " + first_few(apart, "more")) +
         " differs from the others by " + age_text(most);
     finding.advice.push_back({"synchronise the clock over the network " +
-                                  (is_this_one ? "here" : "on " + list_text(apart)),
+                                  (is_this_one ? "here" : "on " + first_few(apart, "more")),
                               "timedatectl set-ntp true"});
   } else if (!ahead.empty()) {
-    finding.text = "agrees with " + count_text(std::ssize(ahead), "other member");
+    finding.text = "agrees with " + counted(std::ssize(ahead), "other member");
   } else if (facts.clock_synchronised.value_or(true)) {
     finding.text =
         facts.clock_synchronised ? "is synchronised over the network" : "could not be checked";
@@ -286,7 +288,7 @@ Finding judge_descriptors(const AgentFacts& agent) {
                   .text = "the agent may open " + std::to_string(agent.descriptors_max)};
   if (agent.descriptors_max >= needed) return finding;
   finding.verdict = Verdict::wrong;
-  finding.text += ", and " + count_text(std::ssize(agent.members), "member") + " need up to " +
+  finding.text += ", and " + counted(std::ssize(agent.members), "member") + " need up to " +
                   std::to_string(needed);
   finding.advice.push_back({"raise the limit, then restart the agent", unit_limit});
   return finding;
@@ -351,10 +353,7 @@ Finding judge_ports(const StartFacts& start) {
   Finding finding{.check = "ports", .text = "free"};
   if (start.port_troubles.empty()) return finding;
   finding.verdict = Verdict::wrong;
-  finding.text.clear();
-  for (const std::string& trouble : start.port_troubles) {
-    finding.text += (finding.text.empty() ? "" : "; ") + trouble;
-  }
+  finding.text = joined(start.port_troubles, "; ");
   finding.advice.push_back({"check which program uses them", "ss -lntup"});
   return finding;
 }
@@ -372,22 +371,21 @@ Finding judge_address(const StartFacts& start) {
 
 Finding judge_seeds(const StartFacts& start) {
   Finding finding{.check = "seeds"};
-  std::string troubles;
-  std::size_t silent = 0;
+  Names troubles;
   Names answering;
   for (const StartFacts::Seed& seed : start.seeds) {
     if (seed.trouble.empty()) answering.push_back(seed.address);
     if (seed.trouble.empty()) continue;
-    troubles += (silent++ == 0 ? "" : "; ") + seed.address + ": " + seed.trouble;
+    troubles.push_back(seed.address + ": " + seed.trouble);
   }
   if (start.seeds.empty()) {
     finding.text = "none to join";
-  } else if (silent == 0) {
-    finding.text = "answers came from " + list_text(answering);
+  } else if (troubles.empty()) {
+    finding.text = "answers came from " + first_few(answering, "more");
   } else {
-    const bool is_lost = silent == start.seeds.size() && !start.begins_alone;
+    const bool is_lost = answering.empty() && !start.begins_alone;
     finding.verdict = is_lost ? Verdict::wrong : Verdict::warning;
-    finding.text = troubles;
+    finding.text = joined(troubles, "; ");
     finding.advice.push_back({"start the agents there, or open UDP and TCP to their ports"});
   }
   return finding;

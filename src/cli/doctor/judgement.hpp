@@ -11,6 +11,8 @@
 
 namespace rollcall::cli::doctor {
 
+using Names = std::vector<std::string>;
+
 enum class Verdict : std::uint8_t { ok, warning, wrong };
 std::string_view to_text(Verdict verdict);
 

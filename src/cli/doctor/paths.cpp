@@ -10,7 +10,8 @@
 #include <utility>
 
 #include "base/address.hpp"
-#include "cli/doctor/words.hpp"
+#include "base/phrases.hpp"
+#include "terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
 namespace {
@@ -109,7 +110,7 @@ Finding judge_paths(const AgentFacts& agent) {
                            ? "all that it tried"
                            : "the others";
     finding.text = ways.looked_at == 0 ? "no other member to reach"
-                                       : count_text(answered, "member") + " asked: each reaches " +
+                                       : counted(answered, "member") + " asked: each reaches " +
                                              tried + " over UDP and TCP";
     return finding;
   }
@@ -125,7 +126,7 @@ Finding judge_paths(const AgentFacts& agent) {
   for (const std::string& name : ways.given_up) {
     texts.push_back(name + " is alive for this agent, but failed for others");
   }
-  finding.text = list_text(texts);
+  finding.text = first_few(texts, "more");
   return finding;
 }
 

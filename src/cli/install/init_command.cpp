@@ -15,6 +15,7 @@
 #include "agent/config/config.hpp"
 #include "agent/config/own_address.hpp"
 #include "base/peer_address.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "cli/commands.hpp"
 #include "cli/install/machine_files.hpp"
@@ -138,8 +139,7 @@ Outcome<std::string> key_for(const InitOptions& options, const std::string& clus
 
 /// The line for a further machine. What is particular to this one is left out.
 std::string line_for_others(const InitOptions& options, const std::string& address) {
-  std::string seeds = options.join.empty() ? address : "";
-  for (const std::string& seed : options.join) seeds += (seeds.empty() ? "" : ",") + seed;
+  const std::string seeds = options.join.empty() ? address : joined(options.join, ",");
   std::string line = "rollcall init --join " + shell_word(seeds);
   if (!options.cluster.empty()) line += " --cluster " + options.cluster;
   return line + (options.wants_unit ? " --systemd" : "");

@@ -32,12 +32,6 @@ std::string yaml_text(const std::string& value) {
   return Json(value).dump();
 }
 
-std::string joined(const std::vector<std::string>& parts) {
-  std::string text;
-  for (const std::string& part : parts) text += (text.empty() ? "" : ",") + part;
-  return text;
-}
-
 /// One file, new. Says what went wrong, in errno, if anything did.
 bool write_new(const NewFile& file) {
   const int mode = file.is_secret ? 0600 : 0644;
@@ -79,7 +73,7 @@ std::string config_text(const schema::Settings& settings) {
     text += "\n# This member starts the cluster. Others join it.\nis-introducer: true\n";
   } else {
     text += "\n# Members to join. The agent also remembers the addresses of the others.\n";
-    add("join", joined(settings.seeds));
+    add("join", joined(settings.seeds, ","));
   }
   text += "\n# The HTTP API for commands and other clients, which need a token from this file.\n";
   add("http", settings.http.empty() ? "off" : settings.http);

@@ -7,27 +7,21 @@
 #include <sstream>
 #include <tuple>
 
+#include "base/letters.hpp"
+
 namespace rollcall::cli::monitor {
 namespace {
 
 constexpr std::size_t filter_bytes_max = 200;
 
-std::string lower(std::string text) {
-  // ASCII alone, whatever the locale is: names have nothing else.
-  for (char& letter : text) {
-    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-  }
-  return text;
-}
-
 std::vector<std::string> words_of(const std::string& filter) {
-  std::istringstream text(lower(filter));
+  std::istringstream text(lower_case(filter));
   return {std::istream_iterator<std::string>(text), {}};
 }
 
 bool passes(const SeenMember& member, const std::vector<std::string>& words) {
   return std::ranges::all_of(words, [&member](const std::string& word) {
-    const auto has = [&word](const std::string& text) { return lower(text).contains(word); };
+    const auto has = [&word](const std::string& text) { return lower_case(text).contains(word); };
     return has(member.name) || has(member.address) || member.state.starts_with(word) ||
            std::ranges::any_of(member.tags, has);
   });

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/monitor/details.hpp"
 
-#include <array>
-#include <cstdio>
 #include <utility>
+
+#include <fmt/format.h>
 
 namespace rollcall::cli::monitor {
 namespace {
@@ -51,10 +51,7 @@ class DetailLines {
 
 std::string rtt_text(const SeenMember& member) {
   if (!member.rtt_ms) return "-";
-  std::array<char, 32> text{};
-  std::snprintf(text.data(), text.size(), *member.rtt_ms < 10 ? "%.2f ms" : "%.0f ms",
-                *member.rtt_ms);
-  return text.data();
+  return fmt::format("{:.{}f} ms", *member.rtt_ms, *member.rtt_ms < 10 ? 2 : 0);
 }
 
 std::vector<ScreenLine> details_of(const SeenMember& member, const Picture& picture,

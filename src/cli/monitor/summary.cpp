@@ -6,6 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::cli::monitor {
 namespace {
 
@@ -33,8 +35,7 @@ std::string phase_sentence(const Picture& picture) {
 std::vector<Sentence> counts_of(const Picture& picture) {
   const std::size_t left = picture.count("left");
   const std::size_t all = picture.members.size() - left;
-  std::vector<Sentence> counts{
-      {std::to_string(all) + (all == 1 ? " member" : " members"), Paint::bold}};
+  std::vector<Sentence> counts{{counted(all, "member"), Paint::bold}};
   for (const auto& [state, word] : {std::pair("failed", " failed"),
                                     {"suspect", " suspected"},
                                     {"alive", " alive"},
@@ -83,13 +84,8 @@ std::vector<Sentence> alerts_of(const Picture& picture) {
 }
 
 std::string summary_of(const Picture& picture) {
-  std::string text = "cluster " + picture.cluster;
-  std::string separator = ": ";
-  for (const Sentence& count : counts_of(picture)) {
-    text += std::exchange(separator, ", ") + count.text;
-  }
-  for (const Sentence& fact : facts_of(picture)) text += "; " + fact.text;
-  return text;
+  return "cluster " + picture.cluster + ": " + joined(counts_of(picture), ", ", &Sentence::text) +
+         "; " + joined(facts_of(picture), "; ", &Sentence::text);
 }
 
 }  // namespace rollcall::cli::monitor

@@ -5,6 +5,7 @@
 
 #include "charts/plot.hpp"
 #include "cli/report/output.hpp"
+#include "terminal/text.hpp"
 
 namespace rollcall::cli::report {
 namespace {
@@ -13,18 +14,6 @@ using charts::tick_text;
 
 /// In a larger cluster only those that use the most are shown; --json has all.
 constexpr std::size_t members_shown_max = 20;
-constexpr std::size_t names_shown_max = 5;
-
-std::string names_text(const std::vector<std::string>& names) {
-  std::string text;
-  for (std::size_t i = 0; i < std::min(names.size(), names_shown_max); ++i) {
-    text += (i == 0 ? "" : ", ") + names[i];
-  }
-  if (names.size() > names_shown_max) {
-    text += " and " + std::to_string(names.size() - names_shown_max) + " others";
-  }
-  return text;
-}
 
 std::string accusations_text(const std::vector<Accusation>& accusations) {
   std::vector<std::string> names;
@@ -33,7 +22,7 @@ std::string accusations_text(const std::vector<Accusation>& accusations) {
     names.push_back(one.member + " (" + clock_text(one.time) + ", seen by " +
                     std::to_string(one.seen_by) + ")");
   }
-  return names.empty() ? "none" : names_text(names);
+  return names.empty() ? "none" : first_few(names);
 }
 
 void add_crash(const CrashFigures& crash, Table& table) {
@@ -52,7 +41,7 @@ void add_crash(const CrashFigures& crash, Table& table) {
     table.add(
         {"", Cell("it left the cluster instead of crashing: kill it with SIGKILL", Paint::yellow)});
   } else if (!crash.unaware.empty()) {
-    table.add({"did not notice", Cell(names_text(crash.unaware), Paint::red)});
+    table.add({"did not notice", Cell(first_few(crash.unaware), Paint::red)});
   }
 }
 
@@ -103,7 +92,7 @@ std::string summary_text(const Figures& figures, Colours colours) {
     table.add({"also failed", accusations_text(figures.other_failures)});
   }
   if (!figures.silent.empty()) {
-    table.add({"no answer", Cell(names_text(figures.silent), Paint::yellow)});
+    table.add({"no answer", Cell(first_few(figures.silent), Paint::yellow)});
   }
   if (!figures.has_all_events) {
     table.add({"", Cell("more happened than members could tell: some events are missing",

@@ -79,7 +79,7 @@ SettingLines given_lines(const RemoteHost& host) {
   return lines;
 }
 
-std::string joined(const std::string& host, std::string_view port) {
+std::string with_port(const std::string& host, std::string_view port) {
   const bool is_ipv6 = host.contains(':') && !host.starts_with('[');
   return (is_ipv6 ? "[" + host + "]" : host) + ":" + std::string(port);
 }
@@ -117,7 +117,7 @@ std::expected<std::string, Problems> member_address(const RemoteHost& host,
                   "found " + address + ", but its agent listens at " + bind +
                       "; give an IPv4 address, or settings: {bind: '[::]:" + port + "'}"}});
   }
-  if (!host.address.empty()) return joined(host.address, port);
+  if (!host.address.empty()) return with_port(host.address, port);
   if (reached_at.empty() || is_loopback(reached_at)) {
     return std::unexpected(Problems{{{},
                                      host.name + ".address",
@@ -125,7 +125,7 @@ std::expected<std::string, Problems> member_address(const RemoteHost& host,
                                      "host; add it, as in {name: " +
                                          host.name + ", address: 10.0.0.1}"}});
   }
-  return joined(reached_at, port);
+  return with_port(reached_at, port);
 }
 
 std::expected<std::string, Problems> remote_config(const Inventory& inventory,
