@@ -4,8 +4,7 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
-#include <chrono>
+#include <csignal>
 #include <optional>
 #include <set>
 #include <system_error>
@@ -17,17 +16,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "launcher/cluster_parts.hpp"
 #include "launcher/netns_plan.hpp"
 #include "launcher/process.hpp"
 #include "launcher/system.hpp"
 
 namespace rollcall::launcher {
 namespace {
-
-using namespace std::chrono_literals;
-
-constexpr auto end_patience = 10s;
-constexpr auto look_interval = 5ms;
 
 /// What tells one namespace from all others of this machine.
 using NamespaceId = std::pair<dev_t, ino_t>;
@@ -42,18 +37,6 @@ std::optional<NamespaceId> network_of(int pid) {
   return id_of("/proc/" + std::to_string(pid) + "/ns/net");
 }
 
-std::vector<int> all_pids() {
-  std::vector<int> pids;
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator("/proc", ignored)) {
-    const std::string name = entry.path().filename();
-    int pid = 0;
-    const auto [end, error] = std::from_chars(name.data(), name.data() + name.size(), pid);
-    if (error == std::errc() && end == name.data() + name.size()) pids.push_back(pid);
-  }
-  return pids;
-}
-
 /// Those in one of the namespaces; each is pinned while it is looked at and killed, so that no
 /// other process can have its number meanwhile.
 std::size_t kill_all_in(const std::set<NamespaceId>& networks) {
@@ -63,7 +46,7 @@ std::size_t kill_all_in(const std::set<NamespaceId>& networks) {
       const auto network = network_of(pid);
       return network && networks.contains(*network);
     };
-    if (is_inside() && kill_if(pid, is_inside)) ++count;
+    if (is_inside() && signal_if(pid, {SIGKILL}, is_inside)) ++count;
   }
   return count;
 }
@@ -104,12 +87,7 @@ bool end_processes_in(const std::vector<std::filesystem::path>& networks) {
   }
   // Whatever the files say, the network that this program is in is not the cluster's to clear.
   if (const auto own = network_of(::getpid())) ids.erase(*own);
-  const auto deadline = std::chrono::steady_clock::now() + end_patience;
-  while (kill_all_in(ids) > 0) {
-    if (std::chrono::steady_clock::now() >= deadline) return false;
-    std::this_thread::sleep_for(look_interval);
-  }
-  return true;
+  return wait_for(kernel_patience, [&ids] { return kill_all_in(ids) == 0; });
 }
 
 }  // namespace rollcall::launcher

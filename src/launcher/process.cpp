@@ -2,7 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "launcher/process.hpp"
 
+#include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <csignal>
 #include <cstring>
 #include <fstream>
@@ -38,30 +40,6 @@ const std::string& boot_id() {
   return id;
 }
 
-struct ProcStat {
-  char state = 'X';
-  std::uint64_t start_ticks = 0;
-};
-
-/// Reads /proc/PID/stat. The name of the program, in parentheses, may itself hold spaces and
-/// parentheses, so counting begins behind the last one.
-std::optional<ProcStat> read_stat(int pid) {
-  std::ifstream file("/proc/" + std::to_string(pid) + "/stat");
-  const std::string text = whole_text(file);
-  const std::size_t name_end = text.rfind(')');
-  if (name_end == std::string::npos) return std::nullopt;
-
-  constexpr int fields_between_state_and_start = 18;
-  std::istringstream fields(text.substr(name_end + 1));
-  ProcStat stat;
-  std::string skipped;
-  fields >> stat.state;
-  for (int i = 0; i < fields_between_state_and_start; ++i) fields >> skipped;
-  fields >> stat.start_ticks;
-  if (!fields) return std::nullopt;
-  return stat;
-}
-
 std::optional<ProcStat> stat_of(const ProcessIdentity& process) {
   if (process.pid <= 0 || process.boot_id != boot_id()) return std::nullopt;
   const std::optional<ProcStat> stat = read_stat(process.pid);
@@ -76,6 +54,43 @@ std::string ending_text(int status) {
 }
 
 }  // namespace
+
+std::istringstream stat_fields(const std::string& process, int first) {
+  constexpr int field_behind_name = 3;
+  std::ifstream file("/proc/" + process + "/stat");
+  const std::string text = whole_text(file);
+  // The name of the program, in parentheses, may itself hold spaces and parentheses.
+  const std::size_t name_end = text.rfind(')');
+  std::istringstream fields(name_end == std::string::npos ? "" : text.substr(name_end + 1));
+  std::string skipped;
+  for (int field = field_behind_name; field < first; ++field) fields >> skipped;
+  return fields;
+}
+
+std::optional<ProcStat> read_stat(int pid) {
+  constexpr int state_field = 3;
+  constexpr int fields_between_group_and_start = 16;
+  std::istringstream fields = stat_fields(std::to_string(pid), state_field);
+  ProcStat stat{.pid = pid};
+  fields >> stat.state >> stat.parent >> stat.group;
+  std::string skipped;
+  for (int i = 0; i < fields_between_group_and_start; ++i) fields >> skipped;
+  fields >> stat.start_ticks;
+  return fields ? std::optional(stat) : std::nullopt;
+}
+
+std::vector<int> all_pids() {
+  std::vector<int> pids;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at("/proc", error), end; !error && at != end;
+       at.increment(error)) {
+    const std::string name = at->path().filename();
+    int pid = 0;
+    const auto [stopped, problem] = std::from_chars(name.data(), name.data() + name.size(), pid);
+    if (problem == std::errc() && stopped == name.data() + name.size()) pids.push_back(pid);
+  }
+  return pids;
+}
 
 std::string_view to_text(ProcessState state) {
   switch (state) {
@@ -105,9 +120,13 @@ SignalResult send_signal(const ProcessIdentity& process, int signal) {
   return errno == EPERM ? SignalResult::not_permitted : SignalResult::gone;
 }
 
-bool kill_if(int pid, const std::function<bool()>& condition) {
+bool signal_if(int pid, std::initializer_list<int> signals,
+               const std::function<bool()>& condition) {
   const Descriptor pin(pidfd_open(pid, 0));
-  return pin.is_open() && condition() && pidfd_send_signal(pin.get(), SIGKILL, nullptr, 0) == 0;
+  const auto send = [&pin](int signal) {
+    return pidfd_send_signal(pin.get(), signal, nullptr, 0) == 0;
+  };
+  return pin.is_open() && condition() && std::ranges::all_of(signals, send);
 }
 
 std::optional<std::string> reap(const ProcessIdentity& process) {

@@ -6,7 +6,9 @@
 #include <expected>
 #include <filesystem>
 #include <functional>
+#include <initializer_list>
 #include <optional>
+#include <sstream>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +28,20 @@ struct ProcessIdentity {
   bool operator==(const ProcessIdentity&) const = default;
 };
 
+/// What /proc/PID/stat says of a process.
+struct ProcStat {
+  int pid = 0;
+  char state = 'X';
+  int parent = 0;
+  int group = 0;
+  std::uint64_t start_ticks = 0;
+};
+std::optional<ProcStat> read_stat(int pid);
+/// The fields of /proc/PROCESS/stat from this one on, as proc(5) numbers them; 3 at least. Empty if
+/// there is no such process.
+std::istringstream stat_fields(const std::string& process, int first);
+std::vector<int> all_pids();
+
 enum class ProcessState : std::uint8_t {
   running,
   paused,  // stopped by a signal
@@ -40,9 +56,9 @@ enum class SignalResult : std::uint8_t { sent, gone, not_permitted };
 /// Signals this very process or nobody: the number is pinned before its owner is compared.
 SignalResult send_signal(const ProcessIdentity& process, int signal);
 
-/// Kills the process of this number if the condition holds once the number is pinned, so that it
-/// speaks of the very process that is killed. Returns whether it was.
-bool kill_if(int pid, const std::function<bool()>& condition);
+/// Sends the signals to the process of this number if the condition holds once the number is
+/// pinned, so that it speaks of the very process that gets them. Returns whether they were sent.
+bool signal_if(int pid, std::initializer_list<int> signals, const std::function<bool()>& condition);
 
 /// How a child of this program ended: "exit status 1", "signal 9 (Killed)". Nothing while it
 /// runs, or when it is not (or no longer) a child of this program.

@@ -6,7 +6,6 @@
 #include <array>
 #include <cerrno>
 #include <cstdlib>
-#include <cstring>
 #include <fstream>
 #include <system_error>
 
@@ -91,20 +90,6 @@ std::unexpected<Problem> directory_problem(const std::string& what,
   return std::unexpected(Problem{.what = "cluster directory",
                                  .why = what + " " + path.string() + ": " + why,
                                  .todo = "choose a writable directory with --dir"});
-}
-
-/// Writes and flushes to disk, so that a rename cannot arrive there before the content. Says what
-/// went wrong, in errno, if anything did.
-bool write_file(const std::filesystem::path& path, const std::string& text) {
-  const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-  if (file < 0) return false;
-  const ssize_t written = ::write(file, text.data(), text.size());
-  if (written >= 0 && written < static_cast<ssize_t>(text.size())) errno = ENOSPC;
-  const bool whole = written == static_cast<ssize_t>(text.size()) && ::fsync(file) == 0;
-  const int error = errno;
-  const bool closed = ::close(file) == 0;
-  if (!whole) errno = error;
-  return closed && whole;
 }
 
 }  // namespace
@@ -207,7 +192,7 @@ std::expected<std::optional<ClusterState>, Problem> ClusterDirectory::load() con
 
 Done ClusterDirectory::save(const ClusterState& state) const {
   const std::filesystem::path next = path_ / "cluster.json.new";
-  if (!write_file(next, to_json(state))) {
+  if (!write_file(next, to_json(state), O_TRUNC, 0644)) {
     return directory_problem("cannot write", next, error_text(errno));
   }
   std::error_code error;
@@ -235,15 +220,10 @@ bool ClusterDirectory::purge_node(const std::string& node) const {
 
 Done ClusterDirectory::write_key(std::string_view key) const {
   const std::string file = key_file().string();
-  const std::string line = std::string(key) + "\n";
   ::unlink(file.c_str());  // one that is there may be readable by others
-  const int opened = ::open(file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  const Descriptor out(opened);
-  const bool is_written =
-      opened >= 0 && ::write(opened, line.data(), line.size()) == static_cast<ssize_t>(line.size());
-  if (is_written) return {};
+  if (write_file(file, std::string(key) + "\n", O_EXCL, 0600)) return {};
   return std::unexpected(Problem{.what = "cluster",
-                                 .why = "cannot write " + file + ": " + std::strerror(errno),
+                                 .why = "cannot write " + file + ": " + error_text(errno),
                                  .todo = "choose a writable directory with --dir"});
 }
 

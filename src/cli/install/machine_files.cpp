@@ -32,17 +32,6 @@ std::string yaml_text(const std::string& value) {
   return Json(value).dump();
 }
 
-/// One file, new. Says what went wrong, in errno, if anything did.
-bool write_new(const NewFile& file) {
-  const int mode = file.is_secret ? 0600 : 0644;
-  const int flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC;
-  const launcher::Descriptor opened(::open(file.path.c_str(), flags, mode));
-  if (!opened.is_open()) return false;
-  const ssize_t written = ::write(opened.get(), file.text.data(), file.text.size());
-  if (written >= 0 && written < static_cast<ssize_t>(file.text.size())) errno = ENOSPC;
-  return written == static_cast<ssize_t>(file.text.size()) && ::fsync(opened.get()) == 0;
-}
-
 Failure cannot_write(const std::filesystem::path& path, const std::string& why) {
   return {.what = "init",
           .why = "cannot write " + path.string() + ": " + why,
@@ -99,7 +88,8 @@ Outcome<void> write_new_files(const std::vector<NewFile>& files) {
   for (std::size_t i = 0; i < files.size(); ++i) {
     std::error_code error;
     std::filesystem::create_directories(files[i].path.parent_path(), error);
-    if (!error && write_new(files[i])) continue;
+    const mode_t mode = files[i].is_secret ? 0600 : 0644;
+    if (!error && launcher::write_file(files[i].path, files[i].text, O_EXCL, mode)) continue;
     const std::string why = error ? error.message() : launcher::error_text(errno);
     // Of a file that was there first, nothing is taken away: another init may have written it.
     const std::size_t made = !error && errno != EEXIST ? i + 1 : i;

@@ -2,6 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/lead/child_command.hpp"
 
+#include <csignal>
+#include <string>
+#include <vector>
+
 #include <unistd.h>
 
 #include "os/spawn.hpp"
@@ -15,18 +19,21 @@ bool is_in_foreground(pid_t job) {
 
 }  // namespace
 
-std::expected<ChildCommand, int> ChildCommand::start(const CommandPlan& plan) {
-  const bool has_terminal = is_in_foreground(plan.job);
+std::expected<ChildCommand, int> ChildCommand::start(const GuardianPlan& plan, std::int64_t view,
+                                                     pid_t job) {
+  std::vector<std::string> environment = plan.environment;
+  environment.push_back("ROLLCALL_VIEW=" + std::to_string(view));
+  const bool has_terminal = is_in_foreground(job);
   // The caller keeps the time of the lease, so it must not wait for an exec(2) that hangs.
   const auto child =
-      os::spawn({.arguments = plan.words,
-                 .environment = plan.environment,
+      os::spawn({.arguments = plan.command,
+                 .environment = environment,
                  .group = has_terminal ? os::ProcessGroup::foreground : os::ProcessGroup::own,
                  .blocked_signals = plan.blocked,
                  .dies_with_parent = true,
                  .exec_failure = os::ExecFailure::printed});
   if (!child) return std::unexpected(child.error());
-  return ChildCommand(*child, plan.job, has_terminal);
+  return ChildCommand(*child, job, has_terminal);
 }
 
 void ChildCommand::signal(int number) const {

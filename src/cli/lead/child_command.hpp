@@ -2,25 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <expected>
-#include <string>
-#include <vector>
 
-#include <signal.h>
 #include <sys/types.h>
 
-namespace rollcall::cli {
+#include "cli/lead/group_lead_guardian.hpp"
 
-struct CommandPlan {
-  /// The first is the program, found through PATH.
-  std::vector<std::string> words;
-  /// Complete, "NAME=value".
-  std::vector<std::string> environment;
-  /// The signals that the command finds blocked.
-  sigset_t blocked{};
-  /// The process group that a shell knows as its job. The command takes its place at the terminal.
-  pid_t job = 0;
-};
+namespace rollcall::cli {
 
 /// A command in a process group of its own, so that a signal reaches everything that stayed in it.
 /// It is killed when the process that started it ends.
@@ -28,9 +17,12 @@ struct CommandPlan {
 /// Threads: one, with SIGTTOU blocked: the terminal would stop it otherwise.
 class ChildCommand {
  public:
+  /// `job` is the process group that a shell knows; the command takes its place at the terminal.
+  ///
   /// Errors: errno; nothing was started. A program that cannot be run is not an error here: the
   ///         child says so on stderr, and exits with 127 or 126, as in a shell.
-  static std::expected<ChildCommand, int> start(const CommandPlan& plan);
+  static std::expected<ChildCommand, int> start(const GuardianPlan& plan, std::int64_t view,
+                                                pid_t job);
 
   [[nodiscard]] pid_t pid() const { return pid_; }
   /// To the command and everything that stayed in its group. Not after it has been waited for: the

@@ -6,7 +6,6 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
-#include <fstream>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -19,9 +18,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "base/whole_text.hpp"
 #include "cli/lead/child_command.hpp"
 #include "cli/lead/descendants.hpp"
+#include "launcher/process.hpp"
 #include "launcher/system.hpp"
 #include "os/spawn.hpp"
 
@@ -38,14 +37,8 @@ constexpr const char* guard_name = "lease-guard";
 /// Puts another command line in the place of this process's own, where it is shown from.
 void rename_process() {
   prctl(PR_SET_NAME, guard_name);
-  std::ifstream stat("/proc/self/stat");
-  const std::string text = whole_text(stat);
-  const std::size_t name_end = text.rfind(')');
-  if (name_end == std::string::npos) return;
-  constexpr int fields_between_name_and_arguments = 45;
-  std::istringstream fields(text.substr(name_end + 1));
-  std::string skipped;
-  for (int i = 0; i < fields_between_name_and_arguments; ++i) fields >> skipped;
+  constexpr int arguments_field = 48;
+  std::istringstream fields = launcher::stat_fields("self", arguments_field);
   off_t begin = 0;
   off_t end = 0;
   fields >> begin >> end;
@@ -133,12 +126,7 @@ class Guard {
   void start(std::int64_t view) {
     if (stage_ != Stage::waiting) return;
     if (LeaseClock::now() >= term_at()) leave({.kind = GuardianReport::Kind::timed_out});
-    CommandPlan command{.words = plan_.command,
-                        .environment = plan_.environment,
-                        .blocked = plan_.blocked,
-                        .job = job_};
-    command.environment.push_back("ROLLCALL_VIEW=" + std::to_string(view));
-    const auto started = ChildCommand::start(command);
+    const auto started = ChildCommand::start(plan_, view, job_);
     if (!started) leave({.kind = GuardianReport::Kind::failed, .status = started.error()});
     command_ = *started;
     stage_ = Stage::running;
