@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "cli/commands/group_options.hpp"
+#include "cli/signal_queue.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
@@ -26,23 +27,17 @@ void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOpt
 }
 
 /// Stays until a signal ends it; joins again when it was lost.
-Outcome<ExitCode> keep(GroupLease& lease, const std::string& what, const sigset_t& signals) {
-  constexpr timespec pause{.tv_sec = 0, .tv_nsec = std::chrono::nanoseconds(retry_pause).count()};
-  for (;;) {
-    const int signal = sigtimedwait(&signals, nullptr, &pause);
-    if (signal == SIGTERM || signal == SIGINT || signal == SIGHUP) {
-      const auto left = lease.leave();
-      if (!left && left.error().agent_code != "unknown-member") {
-        return std::unexpected(left.error());
-      }
-      return ExitCode::done;
-    }
+Outcome<ExitCode> keep(GroupLease& lease, const std::string& what, const SignalQueue& signals) {
+  while (!signals.wait(retry_pause)) {
     if (!lease.is_lost()) continue;
     remark(what, "it was removed; joining again");
     if (const auto joined = lease.join(); !joined) {
       std::cerr << to_text(joined.error());
     }
   }
+  const auto left = lease.leave();
+  if (!left && left.error().agent_code != "unknown-member") return std::unexpected(left.error());
+  return ExitCode::done;
 }
 
 struct GroupJoinOptions : ClientOptions {
@@ -59,22 +54,13 @@ Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
     print_joined(*answer, options.agent);
     return ExitCode::done;
   }
-  sigset_t signals;
-  sigemptyset(&signals);
-  for (const int number : {SIGTERM, SIGINT, SIGHUP}) sigaddset(&signals, number);
-  sigset_t before;
-  pthread_sigmask(SIG_BLOCK, &signals, &before);
+  const SignalQueue signals({SIGTERM, SIGINT, SIGHUP});
   GroupLease lease(options.agent, *place);
-  Outcome<ExitCode> ended = ExitCode::done;
-  if (const auto answer = lease.join()) {
-    print_joined(*answer, options.agent);
-    std::cout << std::flush;
-    ended = keep(lease, place->what, signals);
-  } else {
-    ended = std::unexpected(answer.error());
-  }
-  pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return ended;
+  const auto answer = lease.join();
+  if (!answer) return std::unexpected(answer.error());
+  print_joined(*answer, options.agent);
+  std::cout << std::flush;
+  return keep(lease, place->what, signals);
 }
 
 }  // namespace

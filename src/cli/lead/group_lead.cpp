@@ -14,7 +14,7 @@
 #include "cli/lead/descendants.hpp"
 #include "cli/lead/group_lead_guardian.hpp"
 #include "cli/lead/group_lead_memory.hpp"
-#include "cli/lead/group_lead_signals.hpp"
+#include "cli/signal_queue.hpp"
 #include "os/spawn.hpp"
 #include "terminal/text.hpp"
 
@@ -27,6 +27,11 @@ using namespace std::chrono_literals;
 constexpr auto look_pause = 500ms;
 /// Between two looks at what a killed guardian left behind.
 constexpr auto orphan_pause = 10ms;
+
+/// Ends a wait for signals; from any thread.
+void nudge() {
+  kill(getpid(), SIGRTMIN);
+}
 
 bool may_be_granted_later(const Failure& failure) {
   return failure.agent_code == "no-quorum" || failure.agent_code == "overloaded" ||
@@ -48,7 +53,7 @@ std::vector<std::string> command_environment(const GroupPlace& place) {
 
 class Leading {
  public:
-  Leading(const LeadPlan& plan, const Signals& signals, Guardian& guardian,
+  Leading(const LeadPlan& plan, const SignalQueue& signals, Guardian& guardian,
           std::vector<pid_t> others)
       : plan_(plan),
         signals_(signals),
@@ -57,7 +62,7 @@ class Leading {
         margin_(LeaseTerms{.ttl = plan.place.spec.ttl}.margin()),
         give_up_at_(plan.wait ? LeaseClock::now() + *plan.wait : LeaseClock::time_point::max()),
         memory_(plan.agent, plan.place.what, plan.place.group),
-        lease_(plan.agent, plan.place, Signals::nudge) {}
+        lease_(plan.agent, plan.place, nudge) {}
 
   Outcome<ExitCode> run() {
     if (auto ended = claim()) return *ended;
@@ -169,9 +174,9 @@ class Leading {
   /// The next signal for the command. As the first process of a container, or in the place of a
   /// shell that had children, this one has some to wait for that are none of its own.
   std::optional<int> next_signal(LeaseClock::time_point until, int other = -1) {
-    const auto signal = signals_.wait(until, other);
+    const auto signal = signals_.wait(until - LeaseClock::now(), other);
     if (signal == SIGCHLD) reap_others();
-    return signal && Signals::is_forwarded(*signal) ? signal : std::nullopt;
+    return signal == SIGCHLD || signal == SIGRTMIN ? std::nullopt : signal;
   }
   static void reap_others() {
     while (waitpid(-1, nullptr, WNOHANG | __WALL) > 0) {
@@ -269,7 +274,7 @@ class Leading {
   void end_orphans() {
     remark("the process that guards the command was killed, so the command is killed too");
     while (kill_children(others_)) {
-      static_cast<void>(signals_.wait(LeaseClock::now() + orphan_pause));
+      static_cast<void>(signals_.wait(orphan_pause));
       reap_others();
     }
   }
@@ -294,7 +299,7 @@ class Leading {
   void remark(const std::string& text) const { cli::remark(plan_.place.what, text); }
 
   const LeadPlan& plan_;
-  const Signals& signals_;
+  const SignalQueue& signals_;
   Guardian& guardian_;
   std::vector<pid_t> others_;  // children that were there before
   std::chrono::nanoseconds margin_;
@@ -310,8 +315,13 @@ class Leading {
 }  // namespace
 
 Outcome<ExitCode> lead(const LeadPlan& plan) {
+  // Where the parent ignored it, the kernel would tell nobody how a child ended.
+  std::signal(SIGCHLD, SIG_DFL);
+  // A nudge may still come when nobody waits for it any more.
+  std::signal(SIGRTMIN, [](int) {});
   // Before any thread is started: signals are left to this one, and the guardian is a copy of it.
-  const Signals signals;
+  const SignalQueue signals(
+      {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD, SIGRTMIN});
   adopt_orphans();
   std::vector<pid_t> others = own_children();
   Guardian guardian({.command = plan.command,

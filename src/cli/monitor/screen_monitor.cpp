@@ -14,7 +14,7 @@
 
 #include "cli/monitor/agent_watch.hpp"
 #include "cli/monitor/drawing.hpp"
-#include "cli/monitor/terminal_signals.hpp"
+#include "cli/signal_queue.hpp"
 #include "terminal/full_screen.hpp"
 #include "terminal/keys.hpp"
 
@@ -113,7 +113,9 @@ class ScreenMonitor {
 
   // First, so that the other threads leave the signals alone; the screen last, so that it is given
   // back before anything else is waited for.
-  TerminalSignals signals_;
+  // A signal that has come must not end the program before it has said its last word.
+  SignalQueue signals_{{SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGTSTP, SIGWINCH},
+                       SignalQueue::Unread::dropped};
   AgentWatch watch_;
   Picture picture_;
   Choices choices_;
