@@ -73,7 +73,8 @@ Outcome<ExitCode> run_remote_up(const RemoteOptions& remote, const CLI::App& up,
   }
   const auto patience = parse_patience(up.count("--timeout") == 0 ? "60s" : flags.timeout);
   if (!patience) return std::unexpected(patience.error());
-  return remote_up(remote, std::chrono::ceil<std::chrono::seconds>(*patience));
+  const auto seconds = std::chrono::ceil<std::chrono::seconds>(*patience);
+  return with_cluster(remote, [&](RemoteCluster& cluster) { return cluster.up(seconds); });
 }
 
 void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
@@ -103,16 +104,9 @@ void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
       ->check(one_of({"local", "netns", "ssh"}))
       ->type_name("local|netns|ssh")
       ->default_str("local");
-  up.add_option("--base-port", shape.base_port,
-                "Port of node1; with the local driver node2 gets the next one, and so on")
-      ->check(whole_number(1, port_max))
-      ->type_name("PORT")
-      ->default_str("7420");
-  up.add_option("--base-http", shape.base_http,
-                "HTTP port of node1; the others follow in the same way")
-      ->check(whole_number(1, port_max))
-      ->type_name("PORT")
-      ->default_str("7480");
+  add_base_ports(up, shape,
+                 "Port of node1; with the local driver node2 gets the next one, and so on",
+                 "HTTP port of node1; the others follow in the same way");
   up.add_flag("--allow-faults", flags.up.allow_faults,
               "Allow network faults (partition, cut, loss) with the local driver");
   up.add_flag("--encrypt", flags.encrypt,
@@ -131,23 +125,22 @@ struct DownFlags {
   bool remove_files = false;
 };
 
-Outcome<ExitCode> run_down(const DownFlags& flags) {
+Outcome<ExitCode> run_down(const DownFlags& flags, const RemoteOptions& remote) {
   using Files = launcher::DownOptions::Files;
-  const auto patience = parse_patience(flags.timeout);
-  if (!patience) return std::unexpected(patience.error());
-  return outcome_of(open_cluster(flags.cluster)
-                        .down({.patience = *patience,
-                               .files = flags.remove_files ? Files::remove : Files::keep}));
+  const Files files = flags.remove_files ? Files::remove : Files::keep;
+  const auto here = [&]() -> Outcome<ExitCode> {
+    const auto patience = parse_patience(flags.timeout);
+    if (!patience) return std::unexpected(patience.error());
+    return outcome_of(open_cluster(flags.cluster).down({.patience = *patience, .files = files}));
+  };
+  const auto there = [files](RemoteCluster& cluster) { return cluster.down(files); };
+  return here_or_there(remote, here, [&] { return with_cluster(remote, there); });
 }
 
 void add_down(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   auto& down = add_command(family, "down", "Have all agents leave, and kill those that do not");
-  auto& flags = on_run<DownFlags>(down, invocation, [&remote](const DownFlags& given) {
-    using Files = RemoteCluster::Files;
-    return here_or_there(
-        remote, [&] { return run_down(given); },
-        [&] { return remote_down(remote, given.remove_files ? Files::remove : Files::keep); });
-  });
+  auto& flags = on_run<DownFlags>(
+      down, invocation, [&remote](const DownFlags& given) { return run_down(given, remote); });
   down.add_flag("--purge", flags.remove_files, "Remove the agents' logs and data too");
   down.add_option("--timeout", flags.timeout,
                   "How long agents may take to leave before they are killed")

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/cluster/cluster_options.hpp"
 
+#include <cstdint>
 #include <iostream>
 
 #include "cli/cluster/cluster_probe.hpp"
+#include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
@@ -20,6 +22,18 @@ CLI::Option* add_nodes(CLI::App& command, ClusterOptions& options) {
   return command
       .add_option("nodes", options.nodes, "A name from 'cluster status', or a range: node2..node5")
       ->type_name("NODE");
+}
+
+void add_base_ports(CLI::App& command, launcher::Shape& shape, const char* port_help,
+                    const char* http_help) {
+  constexpr std::uint64_t port_max = 65'535;
+  const auto add = [&command](const char* flag, auto& port, const char* help) {
+    return command.add_option(flag, port, help)
+        ->check(whole_number(1, port_max))
+        ->type_name("PORT");
+  };
+  add("--base-port", shape.base_port, port_help)->default_str("7420");
+  add("--base-http", shape.base_http, http_help)->default_str("7480");
 }
 
 launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& notices) {

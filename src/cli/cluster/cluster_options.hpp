@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
 #include <functional>
 #include <iostream>
 #include <string>
@@ -21,8 +20,6 @@ class Option;
 /// What the commands of the family `rollcall cluster` have in common.
 namespace rollcall::cli {
 
-constexpr std::uint64_t port_max = 65'535;
-
 struct ClusterOptions {
   std::string directory = {};
   std::vector<std::string> nodes = {};
@@ -31,6 +28,9 @@ struct ClusterOptions {
 
 void add_directory(CLI::App& command, ClusterOptions& options);
 CLI::Option* add_nodes(CLI::App& command, ClusterOptions& options);
+/// --base-port and --base-http.
+void add_base_ports(CLI::App& command, launcher::Shape& shape, const char* port_help,
+                    const char* http_help);
 
 /// What it does is told on `notices`.
 launcher::Cluster open_cluster(const ClusterOptions& options, std::ostream& notices = std::cout);

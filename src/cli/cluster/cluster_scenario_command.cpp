@@ -14,7 +14,7 @@ namespace {
 struct ScenarioFlags {
   ClusterOptions cluster;
   std::string file;
-  ScenarioPlace place;
+  launcher::Shape shape;
   std::string driver;
   bool keep = false;
 };
@@ -37,9 +37,7 @@ Outcome<ExitCode> run_scenario(const ScenarioFlags& flags) {
                    "remove it with 'rollcall cluster down --purge', or give --dir");
   }
   std::cout << scenario->name << ": " << scenario->summary << std::endl;
-  ScenarioRun run(cluster, *scenario, flags.place,
-                  [](const std::string& line) { std::cout << line << std::endl; });
-  auto outcome = run.run();
+  auto outcome = run_steps(cluster, *scenario, flags.shape);
   if (!flags.keep) {
     const auto down = cluster.down({.files = outcome ? launcher::DownOptions::Files::remove
                                                      : launcher::DownOptions::Files::keep});
@@ -56,7 +54,7 @@ void add_cluster_scenario_command(CLI::App& family, Invocation& invocation) {
       add_command(family, "run-scenario",
                   "Run a scenario file on a cluster of its own, and check its expectations");
   auto& flags = on_run<ScenarioFlags>(command, invocation, run_scenario);
-  flags.place.shape.name_prefix = launcher::name_prefix_default;  // as scenario files name them
+  flags.shape.name_prefix = launcher::name_prefix_default;  // as scenario files name them
   command.add_option("file", flags.file, "The scenario; examples are in deploy/scenarios")
       ->required()
       ->type_name("FILE");
@@ -64,14 +62,7 @@ void add_cluster_scenario_command(CLI::App& family, Invocation& invocation) {
       .add_option("--driver", flags.driver, "Use this driver instead of the file's: local or netns")
       ->check(one_of({"local", "netns"}))
       ->type_name("local|netns");
-  command.add_option("--base-port", flags.place.shape.base_port, "Port of node1")
-      ->check(whole_number(1, port_max))
-      ->type_name("PORT")
-      ->default_str("7420");
-  command.add_option("--base-http", flags.place.shape.base_http, "HTTP port of node1")
-      ->check(whole_number(1, port_max))
-      ->type_name("PORT")
-      ->default_str("7480");
+  add_base_ports(command, flags.shape, "Port of node1", "HTTP port of node1");
   command.add_flag("--keep", flags.keep, "Leave the cluster running at the end");
   add_directory(command, flags.cluster);
 }

@@ -3,10 +3,12 @@
 #include "cli/cluster/remote/host_facts.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string_view>
 
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
+#include "terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -41,35 +43,6 @@ if systemctl is-active --quiet rollcall 2>/dev/null; then
 fi
 )sh";
 
-bool take_line(std::string_view key, const std::string& value, HostFacts& facts) {
-  if (key == "machine") {
-    facts.machine = value;
-  } else if (key == "address") {
-    facts.address = value;
-  } else if (key == "systemd") {
-    facts.has_systemd = true;
-  } else if (key == "program") {
-    facts.program_hash = value;
-  } else if (key == "package") {
-    facts.package_version = value;
-  } else if (key == "packaged") {
-    facts.packaged_hash = value;
-  } else if (key == "config") {
-    facts.config += value + "\n";
-  } else if (key == "key") {
-    facts.key_hash = value;
-  } else if (key == "tokens") {
-    facts.has_tokens = true;
-  } else if (key == "restart") {
-    facts.needs_restart = true;
-  } else if (key == "active") {
-    facts.is_active = true;
-  } else {
-    return false;
-  }
-  return true;
-}
-
 void take_status(const std::optional<api::Status>& status, HostFacts& facts) {
   if (!status) return;
   facts.version = status->version;
@@ -101,19 +74,27 @@ if [ -n "$ROLLCALL_HTTP" ]; then export ROLLCALL_HTTP; else unset ROLLCALL_HTTP;
 }
 
 std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
-  HostFacts facts;
-  for (std::size_t begin = 0; begin < text.size();) {
-    const std::size_t end = std::min(text.find('\n', begin), text.size());
-    const std::string line = text.substr(begin, end - begin);
-    begin = end + 1;
+  std::map<std::string, std::string> said;
+  std::string config;
+  for (const std::string& line : split_at(text, '\n')) {
     const std::size_t equals = line.find('=');
     if (equals == std::string::npos) continue;
-    const std::string key = line.substr(0, equals);
-    const std::string value = line.substr(equals + 1);
-    if (take_line(key, value, facts)) continue;
-    if (key == "status") take_status(api::from_answer<api::Status>(value), facts);
-    if (key == "members") take_members(api::answer_or_default<api::MemberList>(value), facts);
+    said[line.substr(0, equals)] = line.substr(equals + 1);
+    if (line.starts_with("config=")) config += line.substr(equals + 1) + "\n";
   }
+  HostFacts facts{.machine = said["machine"],
+                  .address = said["address"],
+                  .has_systemd = said.contains("systemd"),
+                  .program_hash = said["program"],
+                  .package_version = said["package"],
+                  .packaged_hash = said["packaged"],
+                  .config = config,
+                  .key_hash = said["key"],
+                  .has_tokens = said.contains("tokens"),
+                  .is_active = said.contains("active"),
+                  .needs_restart = said.contains("restart")};
+  take_status(api::from_answer<api::Status>(said["status"]), facts);
+  take_members(api::answer_or_default<api::MemberList>(said["members"]), facts);
   if (facts.machine.empty()) {
     return std::unexpected("there is no usable shell: " + shown(text.substr(0, text.find('\n'))));
   }

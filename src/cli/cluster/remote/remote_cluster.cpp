@@ -3,12 +3,12 @@
 #include "cli/cluster/remote/remote_cluster.hpp"
 
 #include <algorithm>
+#include <iostream>
 #include <thread>
 
+#include "base/text.hpp"
 #include "cli/cluster/remote/host_files.hpp"
 #include "cli/cluster/remote/side_by_side.hpp"
-#include "seal/key_ring.hpp"
-#include "terminal/document_failure.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -44,7 +44,7 @@ void RemoteCluster::look(SeenHosts& hosts) const {
 
 void RemoteCluster::tell(const SeenHost& host, const std::string& what) {
   const std::lock_guard lock(telling_);
-  tell_(host.host->name + ": " + what);
+  std::cout << printable(host.host->name + ": " + what) << '\n' << std::flush;
 }
 
 void RemoteCluster::on_each(SeenHosts& hosts, const std::function<Step(SeenHost&)>& work) {
@@ -157,7 +157,7 @@ Outcome<void> RemoteCluster::up(std::chrono::seconds patience) {
   on_each(*all, [&](SeenHost& host) { return wait_for_agent(host, patience); });
   if (auto seen = wait_until_all_see_all(*all, patience); !seen) return seen;
   auto result = result_of(*all, "up");
-  if (result) tell_("all " + std::to_string(all->size()) + " hosts are ready and see each other");
+  if (result) std::cout << "all " << all->size() << " hosts are ready and see each other\n";
   return result;
 }
 

@@ -11,7 +11,6 @@
 #include <mutex>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "cli/cluster/remote/host_facts.hpp"
@@ -19,6 +18,7 @@
 #include "cli/cluster/remote/remote_package.hpp"
 #include "cli/cluster/remote/remote_program.hpp"
 #include "cli/cluster/remote/ssh.hpp"
+#include "launcher/cluster.hpp"
 #include "terminal/failure.hpp"
 
 namespace rollcall::cli {
@@ -33,20 +33,17 @@ struct SeenHost {
 using SeenHosts = std::vector<SeenHost>;
 
 /// Agents on the machines of an inventory, each run by its systemd. Every command looks at what is
-/// there, and does what is missing: it can be repeated after any interruption.
+/// there, and does what is missing: it can be repeated after any interruption. Each step is
+/// printed.
 ///
 /// Order:   hosts are worked on side by side; an upgrade takes one after the other.
 /// Errors:  which hosts failed, and why; what was done to the others stays.
 /// Threads: one.
 class RemoteCluster {
  public:
-  /// Called by one thread at a time.
-  using Tell = std::function<void(const std::string& line)>;
   using Names = std::vector<std::string>;
 
-  RemoteCluster(const Inventory& inventory, Tell tell)
-      : inventory_(inventory),
-        tell_(std::move(tell)) {}
+  explicit RemoteCluster(const Inventory& inventory) : inventory_(inventory) {}
 
   /// Installs the program, the configuration, the key and the unit where they are missing. Agents
   /// that run are left as they are.
@@ -59,7 +56,7 @@ class RemoteCluster {
   ///        first failure ends it.
   Outcome<void> upgrade(const Names& names, std::chrono::seconds patience);
   /// Has the agents leave, and not start again with their machines.
-  enum class Files : std::uint8_t { keep, remove };
+  using Files = launcher::DownOptions::Files;
   Outcome<void> down(Files files);
 
   /// The hosts of these names, or all.
@@ -108,7 +105,6 @@ class RemoteCluster {
   [[nodiscard]] static Outcome<void> result_of(const SeenHosts& hosts, const std::string& what);
 
   const Inventory& inventory_;
-  Tell tell_;
   std::mutex telling_;
   std::optional<RemotePackage> package_;
   /// Without a package: by their files.

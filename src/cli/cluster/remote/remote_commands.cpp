@@ -26,24 +26,6 @@ namespace {
 
 using Names = RemoteCluster::Names;
 
-Outcome<Inventory> inventory_of(const RemoteOptions& options) {
-  auto inventory = read_inventory(options.inventory, launcher::own_program());
-  if (inventory) return *std::move(inventory);
-  return std::unexpected(failure_of(inventory.error(), options.inventory, "cluster"));
-}
-
-/// Does something with the cluster of the inventory, telling each step.
-Outcome<ExitCode> with_cluster(const RemoteOptions& options,
-                               const std::function<Outcome<void>(RemoteCluster&)>& work) {
-  const auto inventory = inventory_of(options);
-  if (!inventory) return std::unexpected(inventory.error());
-  RemoteCluster cluster(*inventory, [](const std::string& line) {
-    std::cout << printable(line) << '\n' << std::flush;
-  });
-  if (auto done = work(cluster); !done) return std::unexpected(done.error());
-  return ExitCode::done;
-}
-
 // --- status --------------------------------------------------------------------------------------
 
 /// What systemd has of the agent, in a word.
@@ -103,12 +85,15 @@ Outcome<bool> is_remote(const RemoteOptions& options) {
   return !options.inventory.empty();
 }
 
-Outcome<ExitCode> remote_up(const RemoteOptions& options, std::chrono::seconds patience) {
-  return with_cluster(options, [&](RemoteCluster& cluster) { return cluster.up(patience); });
-}
-
-Outcome<ExitCode> remote_down(const RemoteOptions& options, RemoteCluster::Files files) {
-  return with_cluster(options, [&](RemoteCluster& cluster) { return cluster.down(files); });
+Outcome<ExitCode> with_cluster(const RemoteOptions& options,
+                               const std::function<Outcome<void>(RemoteCluster&)>& work) {
+  const auto inventory = read_inventory(options.inventory, launcher::own_program());
+  if (!inventory) {
+    return std::unexpected(failure_of(inventory.error(), options.inventory, "cluster"));
+  }
+  RemoteCluster cluster(*inventory);
+  if (auto done = work(cluster); !done) return std::unexpected(done.error());
+  return ExitCode::done;
 }
 
 Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form) {

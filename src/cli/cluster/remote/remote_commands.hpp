@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <chrono>
+#include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -26,8 +27,9 @@ void add_inventory_flag(CLI::App& command, RemoteOptions& options);
 /// Errors: usage; the driver and the inventory contradict each other.
 Outcome<bool> is_remote(const RemoteOptions& options);
 
-Outcome<ExitCode> remote_up(const RemoteOptions& options, std::chrono::seconds patience);
-Outcome<ExitCode> remote_down(const RemoteOptions& options, RemoteCluster::Files files);
+/// Does something with the cluster of the inventory.
+Outcome<ExitCode> with_cluster(const RemoteOptions& options,
+                               const std::function<Outcome<void>(RemoteCluster&)>& work);
 enum class StatusForm : std::uint8_t { table, json };
 Outcome<ExitCode> remote_status(const RemoteOptions& options, StatusForm form);
 Outcome<ExitCode> remote_exec(const RemoteOptions& options, const std::vector<std::string>& names,

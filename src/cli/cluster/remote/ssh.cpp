@@ -3,7 +3,6 @@
 #include "cli/cluster/remote/ssh.hpp"
 
 #include <cerrno>
-#include <utility>
 
 #include <fcntl.h>
 
@@ -107,8 +106,7 @@ std::expected<RemoteResult, std::string> Ssh::start(const std::vector<std::strin
   if (captured->status != 0 && captured->out.empty()) captured->out = said;
   const std::size_t mark = captured->out.find(output_mark);
   if (mark != std::string::npos) captured->out.erase(0, mark + output_mark.size());
-  return RemoteResult{
-      .status = captured->status, .out = std::move(captured->out), .is_cut = captured->is_cut};
+  return captured;
 }
 
 }  // namespace rollcall::cli

@@ -11,17 +11,14 @@
 
 #include "base/text.hpp"
 #include "cli/cluster/remote/inventory.hpp"
+#include "launcher/captured.hpp"
 
 /// Commands on other machines, by the system's own ssh, with the operator's keys and configuration.
 namespace rollcall::cli {
 
-/// What a command on another machine did.
-struct RemoteResult {
-  int status = 0;
-  /// The first remote_output_max bytes of what it printed, errors too.
-  std::string out;
-  bool is_cut = false;
-};
+/// What a command on another machine did. `out` has the first remote_output_max bytes of what it
+/// printed, errors too.
+using RemoteResult = launcher::Captured;
 /// The last line that it printed, or else its exit code.
 std::string last_words(const RemoteResult& result);
 constexpr std::size_t remote_output_max = std::size_t{4} << 20U;
