@@ -33,7 +33,7 @@ struct ViewPlan {
   std::optional<std::uint64_t> StreamMark::* number = &StreamMark::view;
   /// How long to try again when the agent stops answering.
   std::chrono::milliseconds retry{60'000};
-  /// Whether it keeps its remarks about the stream itself from stderr.
+  /// Whether remarks about the stream itself are left out; otherwise they go to stderr.
   bool is_quiet = false;
 };
 

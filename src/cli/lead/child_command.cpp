@@ -4,6 +4,7 @@
 
 #include <csignal>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <unistd.h>
@@ -27,7 +28,7 @@ std::expected<ChildCommand, int> ChildCommand::start(const GuardianPlan& plan, s
   // The caller keeps the time of the lease, so it must not wait for an exec(2) that hangs.
   const auto child =
       os::spawn({.arguments = plan.command,
-                 .environment = environment,
+                 .environment = std::move(environment),
                  .group = has_terminal ? os::ProcessGroup::foreground : os::ProcessGroup::own,
                  .blocked_signals = plan.blocked,
                  .dies_with_parent = true,

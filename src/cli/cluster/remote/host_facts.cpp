@@ -34,7 +34,6 @@ say package "$(dpkg-query -W -f '${db:Status-Status} ${Version}' rollcall 2>/dev
 if [ -e "$packaged_program" ]; then say packaged "$(hash_of "$packaged_program")"; fi
 if [ -e "$config" ]; then sed 's/^/config=/; $a\' "$config"; fi
 if [ -s "$directory/cluster.key" ]; then say key "$(hash_of "$directory/cluster.key")"; fi
-if [ -s "$directory/tokens" ]; then say tokens yes; fi
 if [ -e "$restart" ]; then say restart yes; fi
 if systemctl is-active --quiet rollcall 2>/dev/null; then
   say active yes
@@ -90,7 +89,6 @@ std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
                   .packaged_hash = said["packaged"],
                   .config = config,
                   .key_hash = said["key"],
-                  .has_tokens = said.contains("tokens"),
                   .is_active = said.contains("active"),
                   .needs_restart = said.contains("restart")};
   take_status(api::from_answer<api::Status>(said["status"]), facts);

@@ -43,7 +43,6 @@ struct HostFacts {
   std::string config;
   /// SHA-256 of the file with the cluster's keys; empty: there is none.
   std::string key_hash;
-  bool has_tokens = false;
   /// Whether systemd runs the agent.
   bool is_active = false;
   /// Whether the program or the settings are newer than the agent that runs.

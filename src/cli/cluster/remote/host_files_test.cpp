@@ -86,7 +86,7 @@ TEST(HostFacts, AreReadFromWhatTheHostPrinted) {
   const auto facts = parse_facts(
       "a warning of the shell\n"
       "machine=x86_64\naddress=10.0.0.1\nsystemd=yes\nprogram=ab12\n"
-      "config=name: db1\nconfig=# a=b\nkey=cd34\ntokens=yes\nactive=yes\n"
+      "config=name: db1\nconfig=# a=b\nkey=cd34\nactive=yes\n"
       "status={\"version\":\"0.2.0\",\"phase\":\"joined\",\"agreement\":{\"role\":\"leader\","
       "\"trouble\":\"\"}}\n"
       "members={\"members\":[{\"name\":\"db2\"},{\"name\":\"db1\"}]}\n");
