@@ -88,6 +88,7 @@ TEST_F(KeysTest, AMemberThatWasDownComesBackAndHoldsUpTheRemoval) {
   EXPECT_EQ(at_once.status, 1);
   EXPECT_THAT(at_once.err, HasSubstr("could not rejoin with the key that they have: " +
                                      host_name(3) + "; nothing was changed"));
+  EXPECT_THAT(at_once.err, HasSubstr("run 'rollcall keys add' and 'rollcall keys use ID'"));
   EXPECT_EQ(machines[0]->get("/v1/keys")["keys"], Json::array({old}));
 
   change(*machines[0], {"add"});
@@ -194,6 +195,7 @@ TEST_F(KeysTest, AKeyThatCannotBeSavedHoldsUpTheRemovalAndIsSavedLater) {
   const RunResult rotated = keys(*machines[0], {"rotate"});
   EXPECT_EQ(rotated.status, 1);
   EXPECT_THAT(rotated.err, HasSubstr(host_name(2) + " would be cut off by a restart"));
+  EXPECT_THAT(rotated.err, HasSubstr("give 'rollcall keys add' a key that you know"));
   EXPECT_TRUE(machines[1]->log().contains("the new keys are not in the key file"));
 
   std::filesystem::rename(directory() / "away", file);

@@ -265,7 +265,8 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
         "these members are not running, and could not rejoin with the key that they have: " +
             missing + "; nothing was changed",
         "start them first; or, for members that are gone or will get a new key file, add "
-        "--cut-off NAME");
+        "--cut-off NAME. To seal with a new key before they are back, run 'rollcall keys add' and "
+        "'rollcall keys use ID'");
   }
   const auto added = post_step(options, KeyStep::add, "");
   if (!added) return std::unexpected(added.error());
@@ -278,6 +279,13 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
   if (!report) {
     Failure failure = report.error();
     failure.why += " (key " + id + " was added; 'rollcall keys list' shows the current state)";
+    // The new key is never shown, so nobody could give it to an agent without a key file.
+    if (const auto now = ask_for_keys(options); failure.todo.empty() && now && !are_saved(*now)) {
+      failure.todo =
+          "for an agent with its key in ROLLCALL_KEY, give 'rollcall keys add' a key that you "
+          "know, run 'rollcall keys use ID', and restart the agent with that key before you remove "
+          "the others";
+    }
     return std::unexpected(failure);
   }
   if (report->keys != std::vector<std::string>{id}) {
