@@ -141,6 +141,7 @@ std::string to_json(const ClusterState& state) {
             {"base_port", state.base_port},
             {"base_http", state.base_http},
             {"extra", state.extra},
+            {"tls", state.has_tls},
             {"allow_faults", state.allow_faults},
             {"key_file", state.key_file},
             {"name_prefix", state.name_prefix},
