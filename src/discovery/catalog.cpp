@@ -51,6 +51,10 @@ bool is_there(const Member& member) {
   return member.state == MemberState::alive || member.state == MemberState::suspect;
 }
 
+bool has_check(const Service& service) {
+  return service.check.type != CheckType::none || service.ttl > std::chrono::nanoseconds(0);
+}
+
 std::string host_of(const Member& member) {
   const auto host_port = parse_host_port(member.address);
   return host_port ? host_port->host : member.address;

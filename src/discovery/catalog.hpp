@@ -27,6 +27,9 @@ std::string host_of(const Member& member);
 /// Alive, or suspected to be not.
 bool is_there(const Member& member);
 
+/// Whether its health comes from a check, or from reports that expire.
+bool has_check(const Service& service);
+
 /// All who offer a service of one name, by member and id.
 struct Offer {
   std::vector<Instance> instances;

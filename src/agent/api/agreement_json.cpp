@@ -68,12 +68,4 @@ http::Response group_failure(const Error& error, const std::string& group) {
                                .field = "group"});
 }
 
-http::Response agreement_is_off() {
-  return http::error_response(
-      {.status = 409,
-       .code = "not-allowed",
-       .message = "this member does not take part in agreed views and groups (agreement: off); ask "
-                  "another member, or start this one with agreement: on"});
-}
-
 }  // namespace rollcall::agent

@@ -24,7 +24,4 @@ api::Freshness freshness_of(Consistency consistency, std::optional<Duration> sta
 /// How a failure of the agreed side is answered: an unknown member, where no member was asked for,
 /// is an unknown group.
 http::Response group_failure(const Error& error, const std::string& group);
-/// 409, where this member has no agreed side.
-http::Response agreement_is_off();
-
 }  // namespace rollcall::agent

@@ -5,7 +5,7 @@
 #include <array>
 #include <utility>
 
-#include "agent/api/watch_hub.hpp"
+#include "agent/api/call.hpp"
 #include "agent/auth/sign_in.hpp"
 
 namespace rollcall::agent {
@@ -70,40 +70,25 @@ http::Response failure_response(const Error& error) {
   return response;
 }
 
-std::expected<bool, http::Problem> switch_parameter(const http::Request& request,
-                                                    std::string_view name, bool otherwise) {
-  const auto value = request.parameter(name);
-  if (!value) return otherwise;
-  if (*value == "true" || *value == "false") return *value == "true";
-  return std::unexpected(
-      http::Problem{.code = "invalid-value",
-                    .message = "found '" + std::string(*value) + "'; allowed: true or false",
-                    .field = std::string(name)});
-}
-
 http::Router make_api(const ApiContext& context, http::Guard guard) {
   http::Router router(std::move(guard));
-  add_member_routes(router, context);
-  add_status_routes(router, context);
-  add_event_routes(router, context);
-  add_query_routes(router, context);
-  add_log_routes(router, context);
-  add_metrics_route(router, context);
-  add_action_routes(router, context);
-  add_fault_routes(router, context);
-  add_key_routes(router, context);
-  add_service_routes(router, context);
-  add_settings_routes(router, context);
-  add_dashboard_routes(router);
-  add_session_routes(router, context);
-  add_reference_routes(router, context);
-  add_switch_routes(router, context);
-  Groups* const groups = context.agent.groups();
-  const auto hub =
-      groups == nullptr ? nullptr : std::make_shared<WatchHub>(*groups, context.wake_streams);
-  add_group_routes(router, context, hub);
-  add_view_routes(router, context, hub);
-  add_openapi_route(router);  // last: it describes what is there
+  Routes routes(router, context);
+  add_member_routes(routes);
+  add_status_routes(routes);
+  add_event_routes(routes);
+  add_query_routes(routes);
+  add_log_routes(routes);
+  add_action_routes(routes);
+  add_fault_routes(routes);
+  add_key_routes(routes);
+  add_service_routes(routes);
+  add_settings_routes(routes);
+  add_dashboard_routes(routes);
+  add_session_routes(routes);
+  add_reference_routes(routes);
+  add_switch_routes(routes);
+  add_group_routes(routes);
+  add_openapi_route(routes, router);
   return router;
 }
 

@@ -4,16 +4,11 @@
 #include <string>
 #include <string_view>
 
-#include "agent/api/api.hpp"
+#include "agent/api/call.hpp"
 #include "agent/files/dashboard_files.hpp"
 
 namespace rollcall::agent {
 namespace {
-
-using http::PathValues;
-using http::Request;
-using http::Responder;
-using http::Right;
 
 /// Only the page's own scripts run, it connects only to its agent, and no other page can frame it.
 /// Trusted types keep text, such as a member's tags, from becoming markup.
@@ -29,7 +24,7 @@ std::string_view type_of(std::string_view name) {
 }
 
 /// Whether an Accept-Encoding names gzip, and not to refuse it.
-bool takes_gzip(const Request& request) {
+bool takes_gzip(const http::Request& request) {
   const std::string_view accepted = request.header("Accept-Encoding").value_or("");
   const std::size_t at = accepted.find("gzip");
   if (at == std::string_view::npos) return false;
@@ -41,7 +36,7 @@ bool takes_gzip(const Request& request) {
 
 /// Browsers keep the files, but ask each time whether they have changed: an updated agent never
 /// meets an old script.
-http::Response file_response(const EmbeddedFile& file, const Request& request) {
+http::Response file_response(const EmbeddedFile& file, const http::Request& request) {
   const bool is_compressed = takes_gzip(request);
   const std::string etag = "\"" + std::string(file.hash) + (is_compressed ? "-gzip" : "") + "\"";
   http::Response response;
@@ -62,17 +57,13 @@ http::Response file_response(const EmbeddedFile& file, const Request& request) {
 
 }  // namespace
 
-void add_dashboard_routes(http::Router& router) {
+void add_dashboard_routes(Routes& routes) {
   for (const EmbeddedFile& file : dashboard_files()) {
     const std::string path =
         file.name == "index.html" ? "/" : "/dashboard/" + std::string(file.name);
-    router.add({.method = "GET",
-                .pattern = path,
-                .handler =
-                    [&file](const Request& request, const PathValues&, const Responder& responder) {
-                      responder.respond(file_response(file, request));
-                    },
-                .right = Right::open});
+    routes.add("GET", path,
+               [&file](Call& call) { call.respond(file_response(file, call.request)); },
+               {.right = http::Right::open});
   }
 }
 

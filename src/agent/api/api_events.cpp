@@ -1,24 +1,20 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <array>
-#include <charconv>
 #include <expected>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
+#include "agent/api/call.hpp"
 #include "api/types/events.hpp"
 #include "http/event_stream.hpp"
 
 namespace rollcall::agent {
 namespace {
 
-using http::PathValues;
-using http::Request;
-using http::Responder;
 using http::StreamState;
 
 /// Events taken from the log at once; few enough to be copied between two datagrams.
@@ -109,26 +105,6 @@ class EventSource final : public http::StreamSource {
   std::shared_ptr<EventTexts> texts_;
 };
 
-using Since = std::expected<std::optional<std::uint64_t>, http::Problem>;
-
-Since parse_index(std::string_view text, std::string field) {
-  std::uint64_t index = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
-  if (error == std::errc{} && end == text.data() + text.size()) return index;
-  return std::unexpected(http::Problem{
-      .code = "invalid-value",
-      .message = "'" + std::string(text) + "' is not an index; allowed: a whole number, 0 or more",
-      .field = std::move(field)});
-}
-
-/// The header wins: a browser that reconnects repeats the URL, with what it said at first.
-Since parse_since(const Request& request) {
-  const std::string_view last_seen = request.header("Last-Event-ID").value_or("");
-  if (!last_seen.empty()) return parse_index(last_seen, "Last-Event-ID");
-  if (const auto since = request.parameter("since")) return parse_index(*since, "since");
-  return std::nullopt;
-}
-
 http::Response kept_events(const AgentPort& agent, std::uint64_t since) {
   // An index from the future is one from before a restart: all that is kept comes after it.
   const bool is_from_before = since > agent.status().event_index;
@@ -138,51 +114,30 @@ http::Response kept_events(const AgentPort& agent, std::uint64_t since) {
   return json_answer(list);
 }
 
-/// Answers with the events after an index, and follows them unless told not to.
-class EventRoute {
- public:
-  explicit EventRoute(AgentPort& agent) : agent_(agent) {}
+/// Answers with the events after an index, and follows them unless told not to. The texts are kept
+/// as long as anybody follows.
+void get_events(std::weak_ptr<EventTexts>& kept, Call& call) {
+  AgentPort& agent = call.context.agent;
+  const auto since = call.since("a whole number, 0 or more");
+  const bool follows = call.flag("follow", true);
+  if (call.is_refused) return;
+  if (!follows) return call.respond(kept_events(agent, since.value_or(0)));
+  const std::uint64_t from = since.value_or(agent.status().event_index);
+  auto texts = kept.lock();
+  if (!texts) kept = texts = std::make_shared<EventTexts>();
+  call.responder.stream(std::make_unique<EventSource>(agent, from, std::move(texts)));
+}
 
-  void answer(const Request& request, const Responder& responder) {
-    const Since since = parse_since(request);
-    if (!since) return responder.respond(http::error_response(since.error()));
-    const auto follows = switch_parameter(request, "follow", true);
-    if (!follows) return responder.respond(http::error_response(follows.error()));
-    if (!*follows) return responder.respond(kept_events(agent_, since->value_or(0)));
-    const std::uint64_t from = since->value_or(agent_.status().event_index);
-    responder.stream(std::make_unique<EventSource>(agent_, from, texts()));
-  }
-
- private:
-  /// Kept as long as anybody follows.
-  std::shared_ptr<EventTexts> texts() {
-    auto texts = texts_.lock();
-    if (!texts) texts_ = texts = std::make_shared<EventTexts>();
-    return texts;
-  }
-
-  AgentPort& agent_;
-  std::weak_ptr<EventTexts> texts_;
-};
+void post_event(Call& call) {
+  call.context.agent.send_event(call.path.front(), call.request.body, call.confirm(api::Sent()));
+}
 
 }  // namespace
 
-void add_event_routes(http::Router& router, const ApiContext& context) {
-  router.add({.method = "GET",
-              .pattern = "/v1/events",
-              .handler = [route = std::make_shared<EventRoute>(context.agent)](
-                             const Request& request, const PathValues&,
-                             const Responder& responder) { route->answer(request, responder); },
-              .heeded = {"since", "follow"}});
-  router.add({.method = "POST",
-              .pattern = "/v1/user-events/{name}",
-              .handler =
-                  [&agent = context.agent](const Request& request, const PathValues& values,
-                                           const Responder& responder) {
-                    agent.send_event(values.front(), request.body,
-                                     answer_with(responder, api::Sent()));
-                  },
-              .right = http::Right::write});
+void add_event_routes(Routes& routes) {
+  routes.add(api::follow_events, std::bind_front(get_events, std::weak_ptr<EventTexts>()),
+             {.heeded = {"since", "follow"}});
+  routes.add(api::send_event, post_event, {.right = http::Right::write});
 }
 
 }  // namespace rollcall::agent

@@ -1,26 +1,22 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <charconv>
 #include <expected>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "agent/api/agreement_json.hpp"
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
-#include "agent/api/group_request.hpp"
+#include "agent/api/call.hpp"
 #include "agent/api/watch_hub.hpp"
 #include "base/text.hpp"
+#include "runtime/network/client_target.hpp"
 
 namespace rollcall::agent {
 namespace {
 
-using http::PathValues;
-using http::Problem;
-using http::Request;
-using http::Responder;
 using Outcome = std::expected<GroupOutcome, Error>;
 
 /// A larger one is written on a thread that may take its time.
@@ -33,37 +29,46 @@ struct Asked {
   Groups::Timeout timeout{};
 };
 
-/// A condition that is passed over would make "only if nobody is there yet" a plain change.
-std::expected<void, Problem> no_condition(const Request& request) {
-  for (const std::string_view header : {"If-Match", "If-None-Match"}) {
-    if (!request.header(header)) continue;
-    return std::unexpected(Problem{
-        .code = "invalid-value",
-        .message =
-            "group members cannot be changed conditionally; send the request without this header",
-        .field = std::string(header)});
-  }
-  return {};
+/// The name of a group or a member, from the path.
+const std::string& name_in(Call& call, std::size_t place, std::string_view field) {
+  const std::string& name = call.path.at(place);
+  if (!is_valid_name(name)) call.refuse_value(field, name, name_rule);
+  return name;
 }
 
-std::expected<Asked, Problem> asked_in(const Request& request, const PathValues& values) {
-  if (auto good = check_name(values.at(0), "group"); !good) return std::unexpected(good.error());
-  if (auto good = check_name(values.at(1), "id"); !good) return std::unexpected(good.error());
-  if (auto good = no_condition(request); !good) return std::unexpected(good.error());
-  auto timeout = timeout_of(request);
-  if (!timeout) return std::unexpected(std::move(timeout).error());
-  return Asked{values.at(0), values.at(1), *timeout};
+Asked asked_in(Call& call) {
+  Asked asked{.group = name_in(call, 0, "group"), .id = name_in(call, 1, "id")};
+  // A condition that is passed over would make "only if nobody is there yet" a plain change.
+  for (const char* const header : {"If-Match", "If-None-Match"}) {
+    if (!call.request.header(header)) continue;
+    call.refuse(invalid_value(
+        "group members cannot be changed conditionally; send the request without this header",
+        header));
+  }
+  asked.timeout = call.timeout();
+  return asked;
 }
 
 /// Only the cluster itself decides who is in it; an operator may remove a member.
-std::optional<http::Response> objection_to_cluster(const std::string& group) {
-  if (group != cluster_group) return std::nullopt;
-  return http::error_response(
-      {.status = 409,
-       .code = "not-allowed",
-       .message = "the group 'cluster' contains the cluster's own members, which join and leave it "
+void expect_clients(Call& call, const Asked& asked) {
+  if (asked.group != cluster_group) return;
+  call.refuse(
+      not_allowed("the group 'cluster' contains the cluster's own members, which join and leave it "
                   "with the cluster; an operator can remove one with 'rollcall group remove "
-                  "cluster NAME', which is DELETE with ?cause=removed"});
+                  "cluster NAME', which is DELETE with ?cause=removed"));
+}
+
+/// The body {"address","ttl","meta","check"} of a member that joins, all of it optional.
+GroupMemberSpec member_in(Call& call, const std::string& id) {
+  if (call.request.body.empty()) return {.id = id};
+  auto spec = call.read(call.object("address, ttl, meta, check"), GroupMemberSpec{.id = id});
+  call.expect_no_command(spec.check);
+  const bool is_checked = spec.check.type != CheckType::none;
+  if (is_checked && !runtime::names_host(spec.check.target) && spec.address.empty()) {
+    call.refuse(invalid_value(
+        "there is nothing to check: give a target, or an address for the member", "check.target"));
+  }
+  return spec;
 }
 
 http::Response outcome_answer(const GroupOutcome& outcome, const Asked& asked,
@@ -86,83 +91,69 @@ http::Response member_failure(const Error& error, const Asked& asked,
                                .field = "id"});
 }
 
-void put_member(Groups& groups, const Request& request, const PathValues& values,
-                const Responder& responder) {
-  const auto asked = asked_in(request, values);
-  if (!asked) return responder.respond(http::error_response(asked.error()));
-  if (auto objection = objection_to_cluster(asked->group)) return responder.respond(*objection);
-  const auto spec = member_in(request, asked->id);
-  if (!spec) return responder.respond(http::error_response(spec.error()));
-  groups.join(asked->group, *spec, asked->timeout,
-              [responder, asked = *asked](const Outcome& done) {
-                responder.respond(done ? outcome_answer(*done, asked, done->leads)
-                                       : failure_response(done.error()));
-              });
+void put_member(Groups& groups, Call& call) {
+  const Asked asked = asked_in(call);
+  expect_clients(call, asked);
+  const GroupMemberSpec spec = member_in(call, asked.id);
+  if (call.is_refused) return;
+  groups.join(asked.group, spec, asked.timeout, call.then([asked](const GroupOutcome& outcome) {
+    return outcome_answer(outcome, asked, outcome.leads);
+  }));
 }
 
 /// ?cause=left|removed: by its own word, or by an operator's.
-std::expected<bool, Problem> is_removal(const Request& request) {
-  const auto cause = request.parameter("cause");
-  if (!cause || *cause == "left") return false;
-  if (*cause == "removed") return true;
-  return std::unexpected(
-      Problem{.code = "invalid-value",
-              .message = "found '" + shown(*cause) + "'; allowed: left or removed",
-              .field = "cause"});
-}
-
-void delete_member(const ApiContext& context, Groups& groups, const Request& request,
-                   const PathValues& values, const Responder& responder) {
-  const auto asked = asked_in(request, values);
-  if (!asked) return responder.respond(http::error_response(asked.error()));
-  const auto removal = is_removal(request);
-  if (!removal) return responder.respond(http::error_response(removal.error()));
-  if (const auto good = no_body(request); !good) {
-    return responder.respond(http::error_response(good.error()));
+void delete_member(Groups& groups, Call& call) {
+  const Asked asked = asked_in(call);
+  const bool is_removal = call.chooses("cause", "left", "removed");
+  call.expect_no_body();
+  if (!is_removal) expect_clients(call, asked);
+  if (call.is_refused) return;
+  if (asked.group == cluster_group) {
+    // It can depose the cluster's leader.
+    if (auto refused = refuse_unless_operator(call.context, call.request))
+      return call.respond(*refused);
   }
-  const auto answer = [responder, asked = *asked](const Outcome& done) {
+  const auto answer = [responder = call.responder, asked](const Outcome& done) {
     responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));
   };
-  if (*removal && asked->group == cluster_group) {
-    // It can depose the cluster's leader.
-    if (auto refused = refuse_unless_operator(context, request)) return responder.respond(*refused);
-  }
-  if (*removal) return groups.remove(asked->group, asked->id, asked->timeout, answer);
-  if (auto objection = objection_to_cluster(asked->group)) return responder.respond(*objection);
-  groups.leave(asked->group, asked->id, asked->timeout, answer);
+  if (is_removal) return groups.remove(asked.group, asked.id, asked.timeout, answer);
+  groups.leave(asked.group, asked.id, asked.timeout, answer);
 }
 
-void post_heartbeat(Groups& groups, const Request& request, const PathValues& values,
-                    const Responder& responder) {
-  const auto asked = asked_in(request, values);
-  if (!asked) return responder.respond(http::error_response(asked.error()));
-  if (auto objection = objection_to_cluster(asked->group)) return responder.respond(*objection);
-  if (const auto good = no_body(request); !good) {
-    return responder.respond(http::error_response(good.error()));
-  }
+void post_heartbeat(Groups& groups, Call& call) {
+  const Asked asked = asked_in(call);
+  expect_clients(call, asked);
+  call.expect_no_body();
+  if (call.is_refused) return;
   groups.heartbeat(
-      asked->group, asked->id, asked->timeout,
-      [responder, asked = *asked](const std::expected<void, Error>& done) {
-        if (!done) {
-          return responder.respond(member_failure(done.error(), asked, "; it must join again"));
-        }
-        responder.respond(json_answer(api::Renewed{.group = asked.group, .id = asked.id}));
+      asked.group, asked.id, asked.timeout,
+      [responder = call.responder, asked](const std::expected<void, Error>& done) {
+        responder.respond(done ? json_answer(api::Renewed{.group = asked.group, .id = asked.id})
+                               : member_failure(done.error(), asked, "; it must join again"));
       });
 }
 
 // --- Reading ------------------------------------------------------------------------------------
 
-/// How a reading is asked for.
-struct Reading {
-  Consistency consistency{};
-  Groups::Timeout timeout{};
-};
-std::expected<Reading, Problem> reading_in(const Request& request) {
-  const auto consistency = consistency_of(request);
-  if (!consistency) return std::unexpected(consistency.error());
-  const auto timeout = timeout_of(request);
-  if (!timeout) return std::unexpected(timeout.error());
-  return Reading{*consistency, *timeout};
+/// ?consistency=, and the age of this agent's copy. Taken before the read: what is read then can
+/// only be newer.
+api::Freshness freshness_in(const Groups& groups, Call& call) {
+  const bool is_linearizable = call.chooses("consistency", "local", "linearizable");
+  return freshness_of(is_linearizable ? Consistency::linearizable : Consistency::local,
+                      groups.status().stale_for);
+}
+
+/// A callback that has `show` make the answer on a thread that may take its time.
+auto show_later(const Call& call,
+                http::Response (*show)(const std::vector<View>&, const api::Freshness&),
+                const api::Freshness& freshness) {
+  return [responder = call.responder, run_later = call.context.run_later, show,
+          freshness](std::expected<std::vector<View>, Error> found) {
+    if (!found) return responder.respond(failure_response(found.error()));
+    run_later([responder, show, freshness, views = std::move(*found)] {
+      responder.respond(show(views, freshness));
+    });
+  };
 }
 
 http::Response group_answer(const Group& group, const api::Freshness& freshness) {
@@ -171,26 +162,20 @@ http::Response group_answer(const Group& group, const api::Freshness& freshness)
   return json_answer(shown);
 }
 
-void get_group(const ApiContext& context, Groups& groups, const Request& request,
-               const PathValues& values, const Responder& responder) {
-  const std::string& name = values.at(0);
-  if (const auto good = check_name(name, "group"); !good) {
-    return responder.respond(http::error_response(good.error()));
-  }
-  const auto reading = reading_in(request);
-  if (!reading) return responder.respond(http::error_response(reading.error()));
-  // Before the read: what is read then can only be newer.
-  const auto freshness = freshness_of(reading->consistency, groups.status().stale_for);
-  groups.get(name, reading->consistency, reading->timeout,
-             [responder, name, freshness,
-              run_later = context.run_later](std::expected<Group, Error> group) {
+void get_group(Groups& groups, Call& call) {
+  const std::string name = name_in(call, 0, "group");
+  const api::Freshness freshness = freshness_in(groups, call);
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  groups.get(name, freshness.consistency, timeout,
+             [responder = call.responder, name, freshness,
+              run_later = call.context.run_later](std::expected<Group, Error> group) {
                if (!group) return responder.respond(group_failure(group.error(), name));
                if (group->members.size() <= small_group_members_max) {
                  return responder.respond(group_answer(*group, freshness));
                }
-               auto large = std::make_shared<const Group>(std::move(*group));
-               run_later([responder, large, freshness] {
-                 responder.respond(group_answer(*large, freshness));
+               run_later([responder, large = std::move(*group), freshness] {
+                 responder.respond(group_answer(large, freshness));
                });
              });
 }
@@ -203,116 +188,115 @@ http::Response groups_answer(const std::vector<View>& views, const api::Freshnes
   return json_answer(list);
 }
 
-void list_groups(const ApiContext& context, Groups& groups, const Request& request,
-                 const Responder& responder) {
-  const auto reading = reading_in(request);
-  if (!reading) return responder.respond(http::error_response(reading.error()));
-  const auto freshness = freshness_of(reading->consistency, groups.status().stale_for);
-  groups.list(reading->consistency, reading->timeout,
-              [responder, freshness,
-               run_later = context.run_later](std::expected<std::vector<View>, Error> views) {
-                if (!views) return responder.respond(failure_response(views.error()));
-                auto list = std::make_shared<const std::vector<View>>(std::move(*views));
-                run_later([responder, list, freshness] {
-                  responder.respond(groups_answer(*list, freshness));
-                });
-              });
+void list_groups(Groups& groups, Call& call) {
+  const api::Freshness freshness = freshness_in(groups, call);
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  groups.list(freshness.consistency, timeout, show_later(call, groups_answer, freshness));
 }
 
-void add_changes(http::Router& router, const ApiContext& context, Groups& groups) {
-  using Change = void (*)(Groups&, const Request&, const PathValues&, const Responder&);
-  const auto add = [&](std::string_view method, std::string_view pattern, Change change,
-                       std::vector<std::string_view> parameters) {
-    router.add(
-        {.method = method,
-         .pattern = pattern,
-         .handler = [&groups, change](
-                        const Request& request, const PathValues& values,
-                        const Responder& responder) { change(groups, request, values, responder); },
-         .right = http::Right::write,
-         .parameters = std::move(parameters)});
-  };
-  add("PUT", "/v1/groups/{group}/members/{id}", put_member, {"timeout"});
-  router.add({.method = "DELETE",
-              .pattern = "/v1/groups/{group}/members/{id}",
-              .handler = std::bind_front(delete_member, context, std::ref(groups)),
-              .right = http::Right::write,
-              .parameters = {"timeout", "cause"}});
-  add("POST", "/v1/groups/{group}/members/{id}/heartbeat", post_heartbeat, {"timeout"});
+void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
+  const std::string& name = name_in(call, 0, "group");
+  const auto since = call.since();
+  if (!call.is_refused) hub->watch(name, since, call.responder);
 }
 
-/// The paths, where there is nothing to answer from.
-void add_refusals(http::Router& router) {
-  const auto refuse = [](const Request&, const PathValues&, const Responder& responder) {
-    responder.respond(agreement_is_off());
+// --- The views of the cluster -------------------------------------------------------------------
+
+http::Response views_answer(const std::vector<View>& views, const api::Freshness& freshness) {
+  api::Views list{.count = views.size(), .freshness = freshness};
+  for (const View& view : views) list.views.push_back(api::borrow(view));
+  return json_answer(list);
+}
+
+void get_views(const std::shared_ptr<WatchHub>& hub, Groups& groups, Call& call) {
+  const auto since = call.since();
+  const bool follows = call.flag("follow") ||
+                       call.request.header("Accept").value_or("").contains("text/event-stream");
+  if (call.is_refused) return;
+  if (follows) return hub->watch(cluster_group, since, call.responder);
+  const api::Freshness freshness = freshness_of(Consistency::local, groups.status().stale_for);
+  groups.views(since.value_or(0), show_later(call, views_answer, freshness));
+}
+
+void get_current_view(Groups& groups, Call& call) {
+  const auto stale_for = groups.status().stale_for;
+  groups.get(
+      cluster_group, Consistency::local, Groups::default_timeout,
+      [responder = call.responder, stale_for](const std::expected<Group, Error>& group) {
+        if (!group) {
+          const bool is_none = group.error().code == ErrorCode::unknown_member;
+          return responder.respond(failure_response(
+              is_none ? Error{ErrorCode::no_quorum, "the cluster has not agreed on a view yet", {}}
+                      : group.error()));
+        }
+        http::Response response = json_answer(group->view);
+        // The same view is the same body everywhere; how fresh it is, is each agent's own.
+        if (stale_for) {
+          std::string stale;
+          api::append_milliseconds(stale, *stale_for);
+          response.headers.emplace_back("X-Rollcall-Stale-Ms", std::move(stale));
+        }
+        responder.respond(std::move(response));
+      });
+}
+
+/// On the side of a partition that cannot decide, the leader of the last view may have been
+/// followed by another elsewhere: it is none.
+http::Response leader_response(const Groups& groups) {
+  const auto leader = groups.leader();
+  if (!leader) return failure_response(leader.error());
+  if (const std::string trouble = groups.status().trouble; !trouble.empty()) {
+    return failure_response({ErrorCode::no_quorum,
+                             trouble + "; the last leader known here is " + leader->name +
+                                 ", of view " + std::to_string(leader->view),
+                             {}});
+  }
+  return json_answer(*leader);
+}
+
+/// Refuses the call if agreement is off.
+Routes::Handler with_groups(std::function<void(Groups&, Call&)> handler) {
+  return [handler = std::move(handler)](Call& call) {
+    if (Groups* const groups = call.groups()) handler(*groups, call);
   };
-  for (const std::string_view pattern :
-       {"/v1/groups", "/v1/groups/{group}", "/v1/groups/{group}/watch"}) {
-    router.add({.method = "GET", .pattern = pattern, .handler = refuse});
-  }
-  for (const std::string_view method : {"PUT", "DELETE"}) {
-    router.add({.method = method,
-                .pattern = "/v1/groups/{group}/members/{id}",
-                .handler = refuse,
-                .parameters = {"timeout", "cause"}});
-  }
-  router.add({.method = "POST",
-              .pattern = "/v1/groups/{group}/members/{id}/heartbeat",
-              .handler = refuse,
-              .parameters = {"timeout"}});
+}
+
+/// The paths of groups, where there is nothing to answer from.
+void add_refusals(Routes& routes) {
+  const auto refuse = [](Call& call) { call.groups(); };
+  routes.add(api::list_groups, refuse);
+  routes.add(api::get_group, refuse);
+  routes.add(api::watch_group, refuse);
+  routes.add(api::join_group, refuse, {.parameters = {"timeout", "cause"}});
+  routes.add(api::leave_group, refuse, {.parameters = {"timeout", "cause"}});
+  routes.add(api::renew_lease, refuse, {.parameters = {"timeout"}});
 }
 
 }  // namespace
 
-std::expected<std::optional<std::uint64_t>, Problem> number_after(const Request& request) {
-  // The header wins: a browser that reconnects repeats the URL, with what it said at first.
-  const std::string_view last_seen = request.header("Last-Event-ID").value_or("");
-  const auto since = last_seen.empty() ? request.parameter("since") : std::optional(last_seen);
-  if (!since) return std::nullopt;
-  std::uint64_t number = 0;
-  const char* const end = since->data() + since->size();
-  const auto [stopped, error] = std::from_chars(since->data(), end, number);
-  if (error == std::errc{} && stopped == end) return number;
-  return std::unexpected(
-      Problem{.code = "invalid-value",
-              .message = "found '" + shown(*since) + "'; allowed: the number of a view, 0 or more",
-              .field = last_seen.empty() ? "since" : "Last-Event-ID"});
-}
-
-void add_group_routes(http::Router& router, const ApiContext& context,
-                      const std::shared_ptr<WatchHub>& hub) {
-  Groups* const groups = context.agent.groups();
-  if (groups == nullptr || !hub) return add_refusals(router);
-  add_changes(router, context, *groups);
-  router.add({.method = "GET",
-              .pattern = "/v1/groups",
-              .handler =
-                  [context, groups](const Request& request, const PathValues&,
-                                    const Responder& responder) {
-                    list_groups(context, *groups, request, responder);
-                  },
-              .parameters = {"consistency", "timeout"}});
-  router.add({.method = "GET",
-              .pattern = "/v1/groups/{group}",
-              .handler =
-                  [context, groups](const Request& request, const PathValues& values,
-                                    const Responder& responder) {
-                    get_group(context, *groups, request, values, responder);
-                  },
-              .parameters = {"consistency", "timeout"}});
-  router.add(
-      {.method = "GET",
-       .pattern = "/v1/groups/{group}/watch",
-       .handler =
-           [hub](const Request& request, const PathValues& values, const Responder& responder) {
-             if (const auto good = check_name(values.at(0), "group"); !good) {
-               return responder.respond(http::error_response(good.error()));
-             }
-             const auto since = number_after(request);
-             if (!since) return responder.respond(http::error_response(since.error()));
-             hub->watch(values.at(0), *since, responder);
-           },
-       .heeded = {"since"}});
+void add_group_routes(Routes& routes) {
+  Groups* const agreed = routes.context().agent.groups();
+  const auto hub = agreed == nullptr
+                       ? nullptr
+                       : std::make_shared<WatchHub>(*agreed, routes.context().wake_streams);
+  routes.add(api::list_views, with_groups(std::bind_front(get_views, hub)),
+             {.heeded = {"since", "follow"}});
+  routes.add(api::get_current_view, with_groups(get_current_view));
+  routes.add(api::get_leader, with_groups([](Groups& groups, Call& call) {
+               call.respond(leader_response(groups));
+             }));
+  if (!hub) return add_refusals(routes);
+  constexpr auto write = http::Right::write;
+  routes.add(api::list_groups, with_groups(list_groups),
+             {.parameters = {"consistency", "timeout"}});
+  routes.add(api::get_group, with_groups(get_group), {.parameters = {"consistency", "timeout"}});
+  routes.add(api::watch_group, std::bind_front(watch_group, hub), {.heeded = {"since"}});
+  routes.add(api::join_group, with_groups(put_member), {.right = write, .parameters = {"timeout"}});
+  routes.add(api::leave_group, with_groups(delete_member),
+             {.right = write, .parameters = {"timeout", "cause"}});
+  routes.add(api::renew_lease, with_groups(post_heartbeat),
+             {.right = write, .parameters = {"timeout"}});
 }
 
 }  // namespace rollcall::agent

@@ -60,6 +60,10 @@ http::Problem invalid_value(std::string message, std::string field) {
   return {.code = "invalid-value", .message = std::move(message), .field = std::move(field)};
 }
 
+http::Problem not_allowed(std::string message) {
+  return {.status = 409, .code = "not-allowed", .message = std::move(message)};
+}
+
 std::expected<Json, http::Problem> json_in(const std::string& body, std::string_view wanted) {
   JsonWatch watch;
   const auto keep = [&watch](int depth, Json::parse_event_t event, const Json& parsed) {
@@ -77,26 +81,13 @@ std::expected<Json, http::Problem> json_in(const std::string& body, std::string_
         .code = "malformed-json", .message = "the body is not JSON; " + std::string(wanted)});
   }
   if (watch.twice()) {
-    return std::unexpected(http::Problem{.code = "invalid-value",
-                                         .message = "given twice; allowed: once",
-                                         .field = shown(*watch.twice())});
+    return std::unexpected(invalid_value("given twice; allowed: once", shown(*watch.twice())));
   }
   return json;
 }
 
 std::string shown_json(const Json& value) {
   return shown(value.dump(-1, ' ', false, Json::error_handler_t::replace));
-}
-
-std::expected<Json, http::Problem> parse_object(const http::Request& request,
-                                                std::string_view meant) {
-  const std::string wanted = "send a JSON object with " + std::string(meant);
-  if (request.body.empty()) return std::unexpected(invalid_value("there is no body; " + wanted));
-  auto body = json_in(request.body, wanted);
-  if (body && !body->is_object()) {
-    return std::unexpected(invalid_value("the body is not a JSON object; " + wanted));
-  }
-  return body;
 }
 
 api::Event to_api(const Event& event) {

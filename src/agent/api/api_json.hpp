@@ -34,25 +34,14 @@ std::string shown_json(const nlohmann::ordered_json& value);
 
 /// The answer to a value that cannot be taken.
 http::Problem invalid_value(std::string message, std::string field = {});
+/// 409: this agent does not do that, whatever the values are.
+http::Problem not_allowed(std::string message);
 
 /// Ended by a line break, as all bodies are.
 template <class T>
 http::Response json_answer(const T& value, unsigned status = 200) {
   return http::json_response(status, api::to_json(value) + "\n");
 }
-
-/// A parsed body as a described type; `defaults` has the values of absent fields.
-template <class T>
-std::expected<T, http::Problem> read_body(const nlohmann::ordered_json& json, T defaults = {},
-                                          api::Source source = api::Source::request) {
-  auto value = api::from_json(json, source, std::move(defaults));
-  if (!value) return std::unexpected(invalid_value(value.error().message, value.error().field));
-  return *std::move(value);
-}
-
-/// A body that must be a JSON object. `meant` says what should be in it.
-std::expected<nlohmann::ordered_json, http::Problem> parse_object(const http::Request& request,
-                                                                  std::string_view meant);
 
 /// The result borrows from the event.
 api::Event to_api(const Event& event);

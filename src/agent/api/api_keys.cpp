@@ -5,18 +5,11 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
-#include "agent/api/group_request.hpp"
+#include "agent/api/call.hpp"
 #include "api/types/keys.hpp"
 
 namespace rollcall::agent {
 namespace {
-
-using http::PathValues;
-using http::Problem;
-using http::Request;
-using http::Responder;
 
 constexpr std::string_view change_rule =
     R"({"step":"add","key":"..."} or {"step":"use","key":"ID"}, with "cut_off":["NAME"] or "expel":["NAME"] if need be)";
@@ -31,20 +24,12 @@ http::Response keys_answer(const KeyReport& report) {
                                .members = report.members});
 }
 
-Agent::KeysCallback answer_to(const Responder& responder) {
-  return [responder](const std::expected<KeyReport, Error>& report) {
-    responder.respond(report ? keys_answer(*report) : failure_response(report.error()));
-  };
-}
-
 /// Errors show nothing of what was sent: wherever a value stands, it may be a key.
-std::expected<KeyChange, Problem> read_change(const std::string& body) {
-  const auto json = json_in(body, change_rule);
-  if (!json) return std::unexpected(json.error());
-  if (!json->is_object()) {
-    return std::unexpected(invalid_value("allowed: " + std::string(change_rule)));
-  }
-  return read_body<KeyChange>(*json, {}, api::Source::secret);
+void post_keys(Call& call) {
+  const auto body = call.json(change_rule);
+  if (!body.is_object()) call.refuse(invalid_value("allowed: " + std::string(change_rule)));
+  const auto change = call.read<KeyChange>(body, {}, api::Source::secret);
+  if (!call.is_refused) call.context.agent.change_keys(change, call.then(keys_answer));
 }
 
 std::vector<std::string> names_in(std::string_view text) {
@@ -57,36 +42,20 @@ std::vector<std::string> names_in(std::string_view text) {
   return names;
 }
 
+void delete_key(Call& call) {
+  call.expect_no_body();
+  const KeyChange change{.step = KeyStep::remove,
+                         .key = std::string(call.request.parameter("id").value_or("")),
+                         .cut_off = names_in(call.request.parameter("cut-off").value_or(""))};
+  if (!call.is_refused) call.context.agent.change_keys(change, call.then(keys_answer));
+}
+
 }  // namespace
 
-void add_key_routes(http::Router& router, const ApiContext& context) {
-  AgentPort& agent = context.agent;
-  router.add({.method = "GET",
-              .pattern = "/v1/keys",
-              .handler = [&agent](const Request&, const PathValues&, const Responder& responder) {
-                agent.keys(answer_to(responder));
-              }});
-
-  router.add(
-      {.method = "POST",
-       .pattern = "/v1/keys",
-       .handler = [&agent](const Request& request, const PathValues&, const Responder& responder) {
-         const auto change = read_change(request.body);
-         if (!change) return responder.respond(http::error_response(change.error()));
-         agent.change_keys(*change, answer_to(responder));
-       }});
-
-  router.add({.method = "DELETE",
-              .pattern = "/v1/keys",
-              .handler = without_body(
-                  [&agent](const Request& request, const PathValues&, const Responder& responder) {
-                    const std::string id(request.parameter("id").value_or(""));
-                    const std::string_view cut_off = request.parameter("cut-off").value_or("");
-                    agent.change_keys(
-                        {.step = KeyStep::remove, .key = id, .cut_off = names_in(cut_off)},
-                        answer_to(responder));
-                  }),
-              .parameters = {"id", "cut-off"}});
+void add_key_routes(Routes& routes) {
+  routes.add(api::list_keys, [](Call& call) { call.context.agent.keys(call.then(keys_answer)); });
+  routes.add(api::change_keys, post_keys);
+  routes.add(api::remove_key, delete_key, {.parameters = {"id", "cut-off"}});
 }
 
 }  // namespace rollcall::agent

@@ -1,27 +1,19 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <expected>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
+#include "agent/api/call.hpp"
 #include "api/types/members.hpp"
 #include "discovery/distance.hpp"
 
 namespace rollcall::agent {
 namespace {
-
-using http::PathValues;
-using http::Request;
-using http::Responder;
-
-constexpr std::array<MemberState, 4> states = {MemberState::alive, MemberState::suspect,
-                                               MemberState::failed, MemberState::left};
 
 /// Which members a request asks for.
 struct Filter {
@@ -38,35 +30,16 @@ struct Filter {
   }
 };
 
-std::optional<MemberState> parse_state(const std::string& text) {
-  const auto* const found =
-      std::ranges::find(states, text, [](MemberState state) { return to_text(state); });
-  return found == states.end() ? std::nullopt : std::optional(*found);
-}
-
-std::expected<Filter, http::Problem> parse_filter(const Request& request) {
+Filter filter_in(Call& call) {
+  using States = api::Codec<MemberState>;
   Filter filter;
-  for (const auto& [name, value] : request.query) {
-    if (name == "state") {
-      const auto state = parse_state(value);
-      if (!state) {
-        return std::unexpected(http::Problem{
-            .code = "invalid-value",
-            .message = "'" + value + "' is not a state; allowed: alive, suspect, failed, left",
-            .field = "state"});
-      }
-      filter.states.push_back(*state);
-    } else if (name == "tag") {
-      const std::size_t equals = value.find('=');
-      if (equals == std::string::npos || equals == 0) {
-        return std::unexpected(
-            http::Problem{.code = "invalid-value",
-                          .message = "'" + value + "' is not a tag; allowed: KEY=VALUE",
-                          .field = "tag"});
-      }
-      filter.tags.emplace_back(value.substr(0, equals), value.substr(equals + 1));
-    }
+  for (const std::string& word : call.all("state")) {
+    filter.states.push_back(States::parse(word));
+    if (filter.states.back() != States::unknown) continue;
+    call.refuse(invalid_value(
+        "'" + word + "' is not a state; allowed: alive, suspect, failed, left", "state"));
   }
+  filter.tags = call.tags();
   return filter;
 }
 
@@ -123,7 +96,7 @@ http::Response unknown_member(const std::string& name) {
 
 /// Between that member and ?to=, or this agent's.
 http::Response rtt_response(const MemberList& members, const std::string& from,
-                            const Request& request) {
+                            const http::Request& request) {
   const std::string to(request.parameter("to").value_or(members.self().name));
   const Member* const one = members.find(from);
   const Member* const other = members.find(to);
@@ -143,65 +116,47 @@ http::Response rtt_response(const MemberList& members, const std::string& from,
       .from = from, .to = to, .rtt_ms = distance->rtt, .measured = distance->is_measured});
 }
 
+void list_members(ListCache& cache, const std::string& cluster, Call& call) {
+  const Filter filter = filter_in(call);
+  if (call.is_refused) return;
+  const MemberList members = call.context.agent.members();
+  if (!filter.is_empty()) return call.respond(members_answer(members, cluster, filter));
+  call.respond({.body = cache.text(members, cluster)});
+}
+
+void list_suspects(const std::string& cluster, Call& call) {
+  const AgentPort& agent = call.context.agent;
+  agent.unsteady(
+      call.then([self = agent.status().name, cluster](const std::vector<Steadiness>& list) {
+        return suspects_answer(list, {.cluster = cluster, .self = self});
+      }));
+}
+
+void get_member(Call& call) {
+  const MemberList members = call.context.agent.members();
+  const Member* const member = members.find(call.path.front());
+  call.respond(member != nullptr ? json_answer(*member) : unknown_member(call.path.front()));
+}
+
+void get_round_trip(Call& call) {
+  call.respond(rtt_response(call.context.agent.members(), call.path.front(), call.request));
+}
+
+void get_self(Call& call) {
+  const MemberList members = call.context.agent.members();
+  call.respond(json_answer(members.self()));
+}
+
 }  // namespace
 
-void add_member_routes(http::Router& router, const ApiContext& context) {
-  AgentPort& agent = context.agent;
-  const std::string cluster = context.config()->settings.cluster;
-
-  const auto cache = std::make_shared<ListCache>();
-  router.add({.method = "GET",
-              .pattern = "/v1/members",
-              .handler =
-                  [&agent, cluster, cache](const Request& request, const PathValues&,
-                                           const Responder& responder) {
-                    const auto filter = parse_filter(request);
-                    if (!filter) return responder.respond(http::error_response(filter.error()));
-                    const MemberList members = agent.members();
-                    if (!filter->is_empty()) {
-                      return responder.respond(members_answer(members, cluster, *filter));
-                    }
-                    http::Response response;
-                    response.body = cache->text(members, cluster);
-                    responder.respond(std::move(response));
-                  },
-              .heeded = {"state", "tag"}});
-
-  router.add(
-      {.method = "GET",
-       .pattern = "/v1/suspects",
-       .handler = [&agent, cluster](const Request&, const PathValues&, const Responder& responder) {
-         agent.unsteady([self = agent.status().name, cluster, responder](const auto& list) {
-           if (!list) return responder.respond(failure_response(list.error()));
-           responder.respond(suspects_answer(*list, {.cluster = cluster, .self = self}));
-         });
-       }});
-
-  router.add(
-      {.method = "GET",
-       .pattern = "/v1/members/{name}",
-       .handler = [&agent](const Request&, const PathValues& values, const Responder& responder) {
-         const MemberList members = agent.members();
-         const Member* const member = members.find(values.front());
-         responder.respond(member != nullptr ? json_answer(*member)
-                                             : unknown_member(values.front()));
-       }});
-
-  router.add(
-      {.method = "GET",
-       .pattern = "/v1/members/{name}/rtt",
-       .handler =
-           [&agent](const Request& request, const PathValues& values, const Responder& responder) {
-             responder.respond(rtt_response(agent.members(), values.front(), request));
-           },
-       .parameters = {"to"}});
-
-  router.add({.method = "GET",
-              .pattern = "/v1/self",
-              .handler = [&agent](const Request&, const PathValues&, const Responder& responder) {
-                const MemberList members = agent.members();
-                responder.respond(json_answer(members.self()));
-              }});
+void add_member_routes(Routes& routes) {
+  const std::string cluster = routes.context().config()->settings.cluster;
+  routes.add(api::list_members, std::bind_front(list_members, ListCache(), cluster),
+             {.heeded = {"state", "tag"}});
+  routes.add(api::list_suspects, std::bind_front(list_suspects, cluster));
+  routes.add(api::get_member, get_member);
+  routes.add(api::get_round_trip, get_round_trip, {.parameters = {"to"}});
+  routes.add(api::get_self, get_self);
 }
 
 }  // namespace rollcall::agent

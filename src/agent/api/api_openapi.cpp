@@ -1,6 +1,5 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "agent/api/api.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -11,8 +10,10 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/api/call.hpp"
 #include "agent/auth/token_gate.hpp"
 #include "api/operations.hpp"
+#include "base/letters.hpp"
 #include "base/version.hpp"
 #include "schema/key.hpp"
 
@@ -22,7 +23,7 @@ namespace rollcall::agent {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using Routes = std::vector<http::Router::RouteInfo>;
+using RouteList = std::vector<http::Router::RouteInfo>;
 
 /// Writes schemas, and collects those that have a name.
 class Schemas {
@@ -133,12 +134,7 @@ Json describe(const http::Router::RouteInfo& route, const api::OperationSchema& 
   return json;
 }
 
-std::string lower(std::string text) {
-  std::ranges::transform(text, text.begin(), [](char c) { return static_cast<char>(c | ' '); });
-  return text;
-}
-
-std::string document_of(const Routes& routes) {
+std::string document_of(const RouteList& routes) {
   const std::vector<api::OperationSchema> operations = api::operation_schemas();
   Schemas schemas;
   Json paths = Json::object();
@@ -148,7 +144,7 @@ std::string document_of(const Routes& routes) {
     });
     // The older paths, and the dashboard's files, are for those who know them.
     if (known == operations.end()) continue;
-    paths[route.pattern][lower(route.method)] = describe(route, *known, schemas);
+    paths[route.pattern][lower_case(route.method)] = describe(route, *known, schemas);
   }
   Json named = schemas.take();
   named["Config"] = config_schema();
@@ -166,17 +162,12 @@ std::string document_of(const Routes& routes) {
 }  // namespace
 
 /// Made when somebody asks, which is seldom: agents need not keep it.
-void add_openapi_route(http::Router& router) {
-  const auto routes = std::make_shared<Routes>();
-  router.add({.method = "GET",
-              .pattern = "/openapi.json",
-              .handler =
-                  [routes](const http::Request&, const http::PathValues&,
-                           const http::Responder& responder) {
-                    responder.respond(http::json_response(200, document_of(*routes)));
-                  },
-              .right = http::Right::open});
-  *routes = router.routes();
+void add_openapi_route(Routes& routes, const http::Router& router) {
+  const auto list = std::make_shared<RouteList>();
+  routes.add(api::get_openapi,
+             [list](Call& call) { call.respond(http::json_response(200, document_of(*list))); },
+             {.right = http::Right::open});
+  *list = router.routes();
 }
 
 }  // namespace rollcall::agent

@@ -11,8 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
+#include "agent/api/call.hpp"
 #include "api/types/queries.hpp"
 #include "base/text.hpp"
 #include "http/event_stream.hpp"
@@ -21,38 +20,21 @@
 namespace rollcall::agent {
 namespace {
 
-using http::PathValues;
-using http::Problem;
-using http::Request;
-using http::Responder;
 using http::StreamState;
 
 using AskedCount = std::expected<std::size_t, Error>;
 
 }  // namespace
 
-std::expected<Query, Problem> query_for(const Request& request, const std::string& name,
-                                        std::string payload) {
-  Query query{.name = name, .payload = std::move(payload)};
-  for (const auto& [key, value] : request.query) {
-    if (key == "member") query.members.push_back(value);
-    if (key == "service") query.service = value;
-    if (key == "tag") {
-      const std::size_t equals = value.find('=');
-      if (equals == std::string::npos || equals == 0) {
-        return std::unexpected(
-            invalid_value("found '" + shown(value) + "'; allowed: KEY=VALUE", "tag"));
-      }
-      query.tags[value.substr(0, equals)] = value.substr(equals + 1);
-    }
-    if (key != "timeout") continue;
-    const auto timeout = parse_duration(value);
-    if (!timeout) {
-      return std::unexpected(invalid_value(
-          "found '" + shown(value) + "'; allowed: 100ms to 1h, written as 500ms, 30s or 10m",
-          "timeout"));
-    }
-    query.timeout = *timeout;
+Query query_for(Call& call, std::string_view name, std::string payload) {
+  Query query{.name = std::string(name), .payload = std::move(payload)};
+  query.members = call.all("member");
+  query.service = call.request.parameter("service").value_or("");
+  for (const auto& [key, value] : call.tags()) query.tags[key] = value;
+  if (const auto text = call.request.parameter("timeout")) {
+    const auto timeout = parse_duration(*text);
+    if (!timeout) call.refuse_value("timeout", *text, "100ms to 1h, written as 500ms, 30s or 10m");
+    query.timeout = timeout.value_or(Duration::zero());
   }
   return query;
 }
@@ -154,15 +136,16 @@ class AnswerEvents final : public http::StreamSource {
   std::size_t answered_ = 0;
 };
 
-void answer_query(const ApiContext& context, const Request& request, const std::string& name,
-                  const Responder& responder) {
-  const auto query = query_for(request, name, request.body);
-  if (!query) return responder.respond(http::error_response(query.error()));
-  const auto follows = switch_parameter(request, "follow", false);
-  if (!follows) return responder.respond(http::error_response(follows.error()));
+void post_query(Call& call) {
+  const ApiContext& context = call.context;
+  const http::Responder& responder = call.responder;
+  const std::string& name = call.path.front();
+  const Query query = query_for(call, name, call.request.body);
+  const bool follows = call.flag("follow");
+  if (call.is_refused) return;
   const auto news = std::make_shared<News>();
   const auto is_wanted = [news] { return news->has_reader(); };
-  if (!*follows) {
+  if (!follows) {
     const auto done = [=, later = context.run_later,
                        wake = context.wake_streams](const AskedCount& asked) {
       news->end(asked);
@@ -172,13 +155,13 @@ void answer_query(const ApiContext& context, const Request& request, const std::
         wake();
       });
     };
-    context.agent.query(*query, {.on_answer = [news](const auto& answer) { news->add(answer); },
-                                 .done = done,
-                                 .is_wanted = is_wanted});
+    context.agent.query(query, {.on_answer = [news](const auto& answer) { news->add(answer); },
+                                .done = done,
+                                .is_wanted = is_wanted});
     constexpr std::chrono::seconds writing_time_max{30};
     return responder.wait(
         {.answer = std::make_unique<WholeAnswer>(news),
-         .until = std::chrono::steady_clock::now() + query->timeout + writing_time_max});
+         .until = std::chrono::steady_clock::now() + query.timeout + writing_time_max});
   }
   const auto add = [news, wake = context.wake_streams](const auto& answer) {
     news->add(answer);
@@ -189,36 +172,30 @@ void answer_query(const ApiContext& context, const Request& request, const std::
   const auto begin = [news, is_begun, responder] {
     if (!std::exchange(*is_begun, true)) responder.stream(std::make_unique<AnswerEvents>(news));
   };
-  context.agent.query(*query, {.on_answer =
-                                   [add, begin](const QueryAnswer& answer) {
-                                     begin();
-                                     add(answer);
-                                   },
-                               .done =
-                                   [=, wake = context.wake_streams](const AskedCount& asked) {
-                                     if (!asked && !*is_begun) {
-                                       return responder.respond(failure_response(asked.error()));
-                                     }
-                                     news->end(asked);
-                                     begin();
-                                     wake();
-                                   },
-                               .is_wanted = is_wanted});
+  context.agent.query(query, {.on_answer =
+                                  [add, begin](const QueryAnswer& answer) {
+                                    begin();
+                                    add(answer);
+                                  },
+                              .done =
+                                  [=, wake = context.wake_streams](const AskedCount& asked) {
+                                    if (!asked && !*is_begun) {
+                                      return responder.respond(failure_response(asked.error()));
+                                    }
+                                    news->end(asked);
+                                    begin();
+                                    wake();
+                                  },
+                              .is_wanted = is_wanted});
 }
 
 }  // namespace
 
-void add_query_routes(http::Router& router, const ApiContext& context) {
-  router.add(
-      {.method = "POST",
-       .pattern = "/v1/queries/{name}",
-       .handler =
-           [context](const Request& request, const PathValues& values, const Responder& responder) {
-             answer_query(context, request, values.front(), responder);
-           },
-       .right = http::Right::write,
-       .parameters = {"member", "tag", "service", "timeout", "follow"},
-       .repeatable = {"member", "tag"}});
+void add_query_routes(Routes& routes) {
+  routes.add(api::send_query, post_query,
+             {.right = http::Right::write,
+              .parameters = {"member", "tag", "service", "timeout", "follow"},
+              .repeatable = {"member", "tag"}});
 }
 
 }  // namespace rollcall::agent

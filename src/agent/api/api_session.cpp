@@ -2,54 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <string_view>
 
-#include "agent/api/api.hpp"
+#include "agent/api/call.hpp"
 #include "agent/auth/sign_in.hpp"
 
 namespace rollcall::agent {
-namespace {
-
-using http::PathValues;
-using http::Request;
-using http::Responder;
-using http::Right;
-
-http::Response no_tokens_response() {
-  return http::error_response(
-      {.status = 409,
-       .code = "not-allowed",
-       .message = "this agent does not require a token, so there is no sign-in"});
-}
-
-}  // namespace
 
 /// Open to everybody: they are how somebody becomes known.
-void add_session_routes(http::Router& router, const ApiContext& context) {
-  using Answer = http::Response (*)(SignIn&, const Request&);
-  const auto add_session_route = [&](std::string_view method, Answer answer,
-                                     http::Response (*without_tokens)()) {
-    router.add({.method = method,
-                .pattern = "/v1/session",
-                .handler =
-                    [sign_in = context.sign_in, answer, without_tokens](
-                        const Request& request, const PathValues&, const Responder& responder) {
-                      responder.respond(sign_in != nullptr ? answer(*sign_in, request)
-                                                           : without_tokens());
-                    },
-                .right = Right::open});
+void add_session_routes(Routes& routes) {
+  const auto add = [&routes](std::string_view method, auto answer,
+                             const http::Response& without_tokens) {
+    const auto handler = [answer, without_tokens](Call& call) {
+      SignIn* const sign_in = call.context.sign_in;
+      if (sign_in == nullptr) return call.respond(without_tokens);
+      call.respond((sign_in->*answer)(call.request, TokenGate::Clock::now()));
+    };
+    routes.add(method, "/v1/session", handler, {.right = http::Right::open});
   };
-  using Clock = TokenGate::Clock;
-  add_session_route(
-      "GET",
-      [](SignIn& sign_in, const Request& request) { return sign_in.tell(request, Clock::now()); },
-      [] { return session_response(false, Right::operate); });
-  add_session_route(
-      "POST",
-      [](SignIn& sign_in, const Request& request) { return sign_in.begin(request, Clock::now()); },
-      no_tokens_response);
-  add_session_route(
-      "DELETE",
-      [](SignIn& sign_in, const Request& request) { return sign_in.end(request, Clock::now()); },
-      no_tokens_response);
+  const http::Response no_sign_in = http::error_response(
+      not_allowed("this agent does not require a token, so there is no sign-in"));
+  add("GET", &SignIn::tell, session_response(false, http::Right::operate));
+  add("POST", &SignIn::begin, no_sign_in);
+  add("DELETE", &SignIn::end, no_sign_in);
 }
 
 }  // namespace rollcall::agent

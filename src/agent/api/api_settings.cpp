@@ -16,15 +16,12 @@
 #include "agent/logs/whole_json.hpp"
 #include "api/types/status.hpp"
 #include "base/ids.hpp"
+#include "base/letters.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
 namespace {
 
-using http::PathValues;
-using http::Problem;
-using http::Request;
-using http::Responder;
 using Json = nlohmann::ordered_json;
 
 constexpr std::size_t mark_digits = 8;
@@ -39,8 +36,9 @@ std::string etag_of(const SettingsInForce& now) {
          (now.is_local ? "-local" : "");
 }
 
-std::string quoted(const std::string& etag) {
-  return "\"" + etag + "\"";
+http::Response with_etag(http::Response response, const SettingsInForce& now) {
+  response.headers.emplace_back("ETag", "\"" + etag_of(now) + "\"");
+  return response;
 }
 
 /// Reads "3-68eee7e9", "3-5cc1f6d2-local", or the number alone, each in quotes or without.
@@ -55,8 +53,8 @@ std::optional<ExpectedSettings> parse_etag(std::string_view text) {
   std::string_view rest(end, static_cast<std::size_t>(last - end));
   if (rest.empty()) return expected;
   if (rest.ends_with("-local")) rest.remove_suffix(std::string_view("-local").size());
-  const bool is_mark = rest.size() == 1 + mark_digits && rest.starts_with('-') &&
-                       rest.find_first_not_of("0123456789abcdef", 1) == std::string_view::npos;
+  const bool is_mark =
+      rest.size() == 1 + mark_digits && rest.starts_with('-') && is_lower_hex(rest.substr(1));
   if (!is_mark) return std::nullopt;
   expected.etag = text;
   return expected;
@@ -84,9 +82,7 @@ http::Response mismatch_response(const std::string& message, const std::string& 
                                  const SettingsInForce& now) {
   const api::Error error{.error = {.code = "version-mismatch", .message = message, .field = field},
                          .in_force = stamp_of(now)};
-  http::Response response = json_answer(error, 412);
-  response.headers.emplace_back("ETag", quoted(etag_of(now)));
-  return response;
+  return with_etag(json_answer(error, 412), now);
 }
 
 http::Response refusal(const Error& error, const ChangeRequest& request,
@@ -168,70 +164,58 @@ void read_protocol_field(const std::string& field, const Json& value, const std:
   }
 }
 
-void put_protocol(const ApiContext& context, const Request& request, const Responder& responder) {
-  const std::string profile = profile_of(*context.config());
-  const auto json = parse_object(request, "detector, suspicion or suspicion_time");
-  if (!json) return responder.respond(http::error_response(json.error()));
+void put_protocol(Call& call) {
+  const std::string profile = profile_of(*call.context.config());
+  const Json json = call.object("detector, suspicion or suspicion_time");
+  if (call.is_refused) return;
   ProtocolBody body;
-  for (const auto& [field, value] : json->items()) {
-    read_protocol_field(field, value, profile, body);
-  }
+  for (const auto& [field, value] : json.items()) read_protocol_field(field, value, profile, body);
   const auto& further = body.reader.problems();
   body.problems.insert(body.problems.end(), further.begin(), further.end());
-  if (!body.problems.empty()) return responder.respond(problems_response(body.problems));
-  ChangeRequest change{.change = body.reader.change(),
-                       .expected = body.etag ? body.etag : body.version,
-                       .names = FieldNames::protocol};
+  if (!body.problems.empty()) return call.respond(problems_response(body.problems));
+  const ChangeRequest change{.change = body.reader.change(),
+                             .expected = body.etag ? body.etag : body.version,
+                             .names = FieldNames::protocol};
   if (change.change == SettingsChange{}) {
-    return responder.respond(http::error_response(
-        invalid_value("name at least one of detector, suspicion, suspicion_time", "detector")));
+    call.refuse(
+        invalid_value("name at least one of detector, suspicion, suspicion_time", "detector"));
   }
-  if (const auto problem = read_terms(request, change)) {
-    return responder.respond(http::error_response(*problem));
-  }
-  change_and_answer(
-      context, change,
-      [profile](const SettingsInForce& now) { return protocol_json(now, profile); }, responder);
+  change_and_answer(call, change,
+                    [profile](const SettingsInForce& now) { return protocol_json(now, profile); });
+}
+
+void get_protocol(Call& call) {
+  const auto now = call.context.agent.settings();
+  call.respond(settings_response(protocol_json(*now, profile_of(*call.context.config())), *now));
 }
 
 // --- PATCH /v1/config ---------------------------------------------------------------------------
 
-void patch_config(const ApiContext& context, const Request& request, const Responder& responder) {
-  const auto json = parse_object(request, "keys of the cluster's settings");
-  if (!json) return responder.respond(http::error_response(json.error()));
+void patch_config(Call& call) {
+  const Json json = call.object("keys of the cluster's settings");
+  if (call.is_refused) return;
   ChangeReader reader;
-  for (const auto& [key, value] : json->items()) reader.read(key, value);
-  if (!reader.problems().empty()) return responder.respond(problems_response(reader.problems()));
-  ChangeRequest change{.change = reader.change()};
-  if (change.change == SettingsChange{}) {
-    return responder.respond(
-        http::error_response(invalid_value("name at least one key of the cluster's settings", {})));
-  }
-  if (const auto problem = read_terms(request, change)) {
-    return responder.respond(http::error_response(*problem));
-  }
-  change_and_answer(context, change, change_json, responder);
+  for (const auto& [key, value] : json.items()) reader.read(key, value);
+  if (!reader.problems().empty()) return call.respond(problems_response(reader.problems()));
+  const ChangeRequest change{.change = reader.change()};
+  if (change.change == SettingsChange{})
+    call.refuse(invalid_value("name at least one key of the cluster's settings"));
+  change_and_answer(call, change, change_json);
 }
 
 }  // namespace
 
-std::optional<Problem> read_terms(const Request& request, ChangeRequest& into) {
-  const std::string_view scope = request.parameter("scope").value_or("cluster");
-  if (scope != "cluster" && scope != "local") {
-    return invalid_value("found '" + shown(scope) + "'; allowed: cluster or local", "scope");
-  }
-  into.scope = scope == "local" ? SettingsScope::local : SettingsScope::cluster;
-  const auto match = request.header("If-Match");
-  if (!match || *match == "*") return std::nullopt;
+void read_terms(Call& call, ChangeRequest& into) {
+  if (call.chooses("scope", "cluster", "local")) into.scope = SettingsScope::local;
+  const auto match = call.request.header("If-Match");
+  if (!match || *match == "*") return;
   into.expected = parse_etag(*match);
   if (!into.expected) {
-    return invalid_value("found '" + shown(*match) +
-                             "'; allowed: an ETag from /v1/config, such as \"3-68eee7e9\", or a "
-                             "version number, or *",
-                         "If-Match");
+    return call.refuse_value(
+        "If-Match", *match,
+        "an ETag from /v1/config, such as \"3-68eee7e9\", or a version number, or *");
   }
   into.expected->field = "If-Match";
-  return std::nullopt;
 }
 
 std::optional<http::Response> objection(const std::optional<ExpectedSettings>& expected,
@@ -249,7 +233,7 @@ std::optional<http::Response> objection(const std::optional<ExpectedSettings>& e
 }
 
 void change_and_answer(const ApiContext& context, const ChangeRequest& request,
-                       const InForceAnswer& answer, const Responder& responder) {
+                       const InForceAnswer& answer, const http::Responder& responder) {
   const auto now = context.agent.settings();
   if (const auto refused = objection(request.expected, *now)) return responder.respond(*refused);
   std::optional<SettingsVersion> expected;
@@ -263,6 +247,11 @@ void change_and_answer(const ApiContext& context, const ChangeRequest& request,
         responder.respond(done ? settings_response(answer(*done), *done)
                                : refusal(done.error(), request, *agent.settings()));
       });
+}
+
+void change_and_answer(Call& call, ChangeRequest request, const InForceAnswer& answer) {
+  read_terms(call, request);
+  if (!call.is_refused) change_and_answer(call.context, request, answer, call.responder);
 }
 
 http::Response problems_response(const std::vector<FieldProblem>& problems) {
@@ -281,16 +270,14 @@ http::Response problems_response(const std::vector<FieldProblem>& problems) {
 }
 
 http::Response settings_response(const std::string& json, const SettingsInForce& now) {
-  http::Response response = http::json_response(200, json + "\n");
-  response.headers.emplace_back("ETag", quoted(etag_of(now)));
-  return response;
+  return with_etag(http::json_response(200, json + "\n"), now);
 }
 
-Config config_shown_to(const Request& request, const ApiContext& context,
-                       const SettingsInForce& now) {
-  Config config = config_in_force(context, now);
-  if (refuse_unless_operator(context, request)) redact(config.settings);
-  return config;
+void show_config(Call& call, Json (*show)(const Config&)) {
+  const auto now = call.context.agent.settings();
+  Config config = config_in_force(call.context, *now);
+  if (refuse_unless_operator(call.context, call.request)) redact(config.settings);
+  call.respond(settings_response(whole_json(show(config)), *now));
 }
 
 Config config_in_force(const ApiContext& context, const SettingsInForce& now) {
@@ -324,40 +311,15 @@ std::string suspicion_time_text(const ClusterSettings& settings) {
   return schema::value_text(schema::settings_with(settings), *schema::find_key("suspicion-time"));
 }
 
-void add_settings_routes(http::Router& router, const ApiContext& context) {
-  using Names = std::vector<std::string_view>;
-  const auto add = [&router](std::string_view method, std::string_view pattern, auto handler,
-                             const Names& heeded = {}) {
-    Names parameters;
-    if (method != "GET") parameters = {"scope"};
-    router.add({.method = method,
-                .pattern = pattern,
-                .handler = [handler = std::move(handler)](
-                               const Request& request, const PathValues&,
-                               const Responder& responder) { handler(request, responder); },
-                .parameters = std::move(parameters),
-                .heeded = heeded});
-  };
-  add("GET", "/v1/protocol", [context](const Request&, const Responder& responder) {
-    const auto now = context.agent.settings();
-    responder.respond(settings_response(protocol_json(*now, profile_of(*context.config())), *now));
-  });
-  add("GET", "/v1/config",
-      [context](const Request& request, const Responder& responder) {
-        const auto details = switch_parameter(request, "details", false);
-        if (!details) return responder.respond(http::error_response(details.error()));
-        const auto now = context.agent.settings();
-        const Config config = config_shown_to(request, context, *now);
-        responder.respond(settings_response(
-            *details ? whole_json(config_details_json(config)) : config_text(config), *now));
-      },
-      {"details"});
-  add("PUT", "/v1/protocol", [context](const Request& request, const Responder& responder) {
-    put_protocol(context, request, responder);
-  });
-  add("PATCH", "/v1/config", [context](const Request& request, const Responder& responder) {
-    patch_config(context, request, responder);
-  });
+void add_settings_routes(Routes& routes) {
+  routes.add(api::get_protocol, get_protocol);
+  routes.add(api::get_config,
+             [](Call& call) {
+               show_config(call, call.flag("details") ? config_details_json : config_json);
+             },
+             {.heeded = {"details"}});
+  routes.add(api::change_protocol, put_protocol, {.parameters = {"scope"}});
+  routes.add(api::change_config, patch_config, {.parameters = {"scope"}});
 }
 
 }  // namespace rollcall::agent

@@ -12,7 +12,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "agent/api/api.hpp"
+#include "agent/api/call.hpp"
 #include "agent/api/change_reader.hpp"
 #include "api/types/settings.hpp"
 #include "rollcall/settings.hpp"
@@ -46,7 +46,7 @@ struct ChangeRequest {
 };
 
 /// ?scope= and If-Match, into the change.
-std::optional<http::Problem> read_terms(const http::Request& request, ChangeRequest& into);
+void read_terms(Call& call, ChangeRequest& into);
 
 /// 412, if the change was decided on other settings than those in force.
 std::optional<http::Response> objection(const std::optional<ExpectedSettings>& expected,
@@ -57,6 +57,8 @@ std::optional<http::Response> objection(const std::optional<ExpectedSettings>& e
 using InForceAnswer = std::function<std::string(const SettingsInForce&)>;
 void change_and_answer(const ApiContext& context, const ChangeRequest& request,
                        const InForceAnswer& answer, const http::Responder& responder);
+/// The same on the terms that the call has, unless it is refused.
+void change_and_answer(Call& call, ChangeRequest request, const InForceAnswer& answer);
 
 /// 400 with the first problem as the error, and all of them in its "problems".
 http::Response problems_response(const std::vector<FieldProblem>& problems);
@@ -66,9 +68,9 @@ http::Response settings_response(const std::string& json, const SettingsInForce&
 
 /// The configuration with the cluster's settings that are in force.
 Config config_in_force(const ApiContext& context, const SettingsInForce& now);
-/// The same, with its handlers and checks redacted unless the client may operate this agent.
-Config config_shown_to(const http::Request& request, const ApiContext& context,
-                       const SettingsInForce& now);
+/// Answers with that, as `show` writes it. Handlers and checks are redacted unless the client may
+/// operate this agent.
+void show_config(Call& call, nlohmann::ordered_json (*show)(const Config&));
 
 /// Every one of the cluster's keys with its value.
 api::Entries<api::RawJson> settings_json(const ClusterSettings& in_force);

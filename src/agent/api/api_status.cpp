@@ -5,19 +5,15 @@
 
 #include <sys/resource.h>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
+#include "agent/api/call.hpp"
+#include "agent/telemetry/metrics.hpp"
+#include "agent/telemetry/metrics_text.hpp"
 #include "api/types/status.hpp"
-#include "base/text.hpp"
 #include "base/version.hpp"
 #include "member/readiness.hpp"
 
 namespace rollcall::agent {
 namespace {
-
-using http::PathValues;
-using http::Request;
-using http::Responder;
 
 /// How often each stage of looking for the cluster has begun.
 api::Entries<std::uint64_t> join_tries(const Status& status) {
@@ -94,62 +90,69 @@ api::Status status_of(const AgentPort& agent, const Settings& settings) {
 }
 
 /// Why this member is not ready; empty: it is.
-std::string what_is_missing(const Status& status, const Config& config, const Groups* groups) {
-  const AgreementOptions& agreement = config.settings.agreement;
+std::string reason_not_ready(const ApiContext& context, const Groups* groups) {
+  if (context.agent.faults().freeze) return "this member is frozen on purpose (/v1/faults)";
+  const Status status = context.agent.status();
+  const auto config = context.config();
+  const AgreementOptions& agreement = config->settings.agreement;
   const std::string why = member::why_not_in_cluster(
       status.phase, status.shut_out, agreement.is_introducer || agreement.bootstrap_expect > 0);
   return !why.empty() || groups == nullptr ? why : groups->status().unready;
 }
 
-std::string reason(const AgentPort& agent, const Config& config, const Groups* groups) {
-  if (agent.faults().freeze) return "this member is frozen on purpose (/v1/faults)";
-  return what_is_missing(agent.status(), config, groups);
-}
-
 /// What an orchestrator waits for before it goes on to the next member. ?for=membership leaves out
 /// what is agreed.
-http::Response readiness(const Request& request, AgentPort& agent, const Config& config) {
-  const auto what = request.parameter("for");
-  if (what && *what != "membership") {
-    return http::error_response(
-        invalid_value("found '" + shown(*what) + "'; allowed: membership", "for"));
-  }
+void get_readiness(Call& call) {
+  const AgentPort& agent = call.context.agent;
+  const auto what = call.request.parameter("for");
+  if (what && *what != "membership") return call.refuse_value("for", *what, "membership");
   const Phase phase = agent.status().phase;
-  const std::string missing = reason(agent, config, what ? nullptr : agent.groups());
-  if (missing.empty()) return json_answer(api::Ready{.status = "ready", .phase = phase});
-  return json_answer(api::Error{.error = {.code = "not-ready", .message = missing}, .phase = phase},
-                     503);
+  const std::string missing = reason_not_ready(call.context, what ? nullptr : agent.groups());
+  if (missing.empty())
+    return call.respond(json_answer(api::Ready{.status = "ready", .phase = phase}));
+  call.respond(json_answer(
+      api::Error{.error = {.code = "not-ready", .message = missing}, .phase = phase}, 503));
+}
+
+http::Response metrics_answer(const MetricsSample& sample) {
+  return {.content_type = std::string(MetricsText::content_type),
+          .body = std::make_shared<const std::string>(metrics_page(sample))};
+}
+
+/// What Prometheus reads.
+void get_metrics(Call& call) {
+  constexpr std::chrono::seconds groups_time_max{1};
+  const ApiContext& context = call.context;
+  Groups* const groups = context.agent.groups();
+  const auto sample = std::make_shared<MetricsSample>(
+      MetricsSample{.status = context.agent.status(),
+                    .members = context.agent.members(),
+                    .numbers = context.metrics->numbers(),
+                    .is_ready = reason_not_ready(context, groups).empty()});
+  if (groups == nullptr) return call.respond(metrics_answer(*sample));
+  sample->agreement = groups->status();
+  groups->list(Consistency::local, groups_time_max,
+               [sample, responder = call.responder](std::expected<std::vector<View>, Error> views) {
+                 if (views) sample->groups = std::move(*views);
+                 responder.respond(metrics_answer(*sample));
+               });
 }
 
 }  // namespace
 
-std::string reason_not_ready(const AgentPort& agent, const Config& config) {
-  return reason(agent, config, agent.groups());
-}
-
-void add_status_routes(http::Router& router, const ApiContext& context) {
-  AgentPort& agent = context.agent;
-  const auto config = context.config;
-  const auto add = [&router](std::string_view pattern, auto answer,
-                             const std::vector<std::string_view>& parameters = {}) {
-    // Whoever only asks whether all is well has no token.
-    const bool is_open = pattern != "/v1/status";
-    router.add({.method = "GET",
-                .pattern = pattern,
-                .handler = [answer = std::move(answer)](
-                               const Request& request, const PathValues&,
-                               const Responder& responder) { responder.respond(answer(request)); },
-                .right = is_open ? http::Right::open : http::Right::read,
-                .parameters = parameters});
-  };
-
-  add("/v1/status", [&agent, config](const Request&) {
-    return json_answer(status_of(agent, config()->settings));
+void add_status_routes(Routes& routes) {
+  routes.add(api::get_status, [](Call& call) {
+    call.respond(json_answer(status_of(call.context.agent, call.context.config()->settings)));
   });
-  add("/healthz", [](const Request&) { return json_answer(api::Ready{.status = "ok"}); });
-  add("/readyz",
-      [&agent, config](const Request& request) { return readiness(request, agent, *config()); },
-      {"for"});
+  // Whoever only asks whether all is well has no token.
+  constexpr auto open = http::Right::open;
+  routes.add(api::get_health,
+             [](Call& call) { call.respond(json_answer(api::Ready{.status = "ok"})); },
+             {.right = open});
+  routes.add(api::get_readiness, get_readiness, {.right = open, .parameters = {"for"}});
+  if (routes.context().metrics == nullptr) return;
+  const bool is_open = routes.context().config()->settings.open_metrics;
+  routes.add(api::get_metrics, get_metrics, {.right = is_open ? open : http::Right::read});
 }
 
 }  // namespace rollcall::agent

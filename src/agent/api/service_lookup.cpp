@@ -7,10 +7,7 @@
 #include <set>
 #include <string_view>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
 #include "base/address.hpp"
-#include "base/text.hpp"
 #include "discovery/distance.hpp"
 
 namespace rollcall::agent {
@@ -74,28 +71,6 @@ bool ServiceFilter::matches(const Service& service) const {
   if (service.health == Health::critical && !wants_critical) return false;
   return std::ranges::all_of(
       tags, [&](const std::string& tag) { return std::ranges::binary_search(service.tags, tag); });
-}
-
-std::expected<ServiceFilter, http::Problem> filter_of(const http::Request& request,
-                                                      const MemberList& members) {
-  ServiceFilter filter;
-  for (const auto& [name, value] : request.query) {
-    if (name == "tag") filter.tags.push_back(value);
-  }
-  const auto passing = switch_parameter(request, "passing", false);
-  if (!passing) return std::unexpected(passing.error());
-  const auto critical = switch_parameter(request, "critical", false);
-  if (!critical) return std::unexpected(critical.error());
-  if (const auto near = request.parameter("near")) {
-    filter.near = *near == "self" ? members.self().name : *near;
-    if (members.find(filter.near) == nullptr) {
-      return std::unexpected(invalid_value(
-          "found '" + shown(*near) + "'; allowed: self, or the name of a member", "near"));
-    }
-  }
-  filter.wants_passing = *passing;
-  filter.wants_critical = *critical;
-  return filter;
 }
 
 api::Instances look_up(const discovery::Catalog& catalog, const std::string& name,

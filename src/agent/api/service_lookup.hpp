@@ -2,13 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <expected>
 #include <string>
 #include <vector>
 
 #include "api/types/services.hpp"
 #include "discovery/catalog.hpp"
-#include "http/message.hpp"
 
 /// What is answered to programs that look for a service.
 namespace rollcall::agent {
@@ -22,9 +20,6 @@ struct ServiceFilter {
 
   [[nodiscard]] bool matches(const Service& service) const;
 };
-std::expected<ServiceFilter, http::Problem> filter_of(const http::Request& request,
-                                                      const MemberList& members);
-
 api::Instances look_up(const discovery::Catalog& catalog, const std::string& name,
                        const ServiceFilter& filter);
 api::ServiceList list_services(const discovery::Catalog& catalog);

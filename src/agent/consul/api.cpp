@@ -20,6 +20,7 @@
 namespace rollcall::consul {
 namespace {
 
+using discovery::has_check;
 using http::Request;
 using http::Responder;
 using http::Response;
@@ -65,10 +66,6 @@ std::string message_of(const Response& refusal) {
 Response unknown_check(const std::string& check_id) {
   return text_response(
       404, "Unknown check ID \"" + shown(check_id) + "\": it does not have associated TTL");
-}
-
-bool has_check(const Service& service) {
-  return service.check.type != CheckType::none || service.ttl > Duration::zero();
 }
 
 Response failure(const Error& error) {

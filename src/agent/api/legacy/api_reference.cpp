@@ -2,17 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <utility>
 
-#include "agent/api/api.hpp"
-#include "agent/api/api_json.hpp"
+#include "agent/api/call.hpp"
 #include "api/types/legacy.hpp"
 
 /// The paths of older systems, so that their users' scripts go on working.
 namespace rollcall::agent {
 namespace {
-
-using http::PathValues;
-using http::Request;
-using http::Responder;
 
 enum class Only : std::uint8_t { all, suspects };
 
@@ -33,69 +28,37 @@ std::vector<api::LegacyMember> reference_list(const MemberList& members, Only on
   return list;
 }
 
-http::Response list_mem(const AgentPort& agent) {
-  const MemberList members = agent.members();
-  return json_answer(api::LegacyMemberList{reference_list(members, Only::all), members.size()});
+void list_mem(Call& call) {
+  const MemberList members = call.context.agent.members();
+  call.respond(
+      json_answer(api::LegacyMemberList{reference_list(members, Only::all), members.size()}));
 }
 
-http::Response list_self(const AgentPort& agent) {
-  const MemberList members = agent.members();
-  return json_answer(api::LegacySelf{reference_id(members.self()), api::borrow(members.self())});
+void list_self(Call& call) {
+  const MemberList members = call.context.agent.members();
+  call.respond(
+      json_answer(api::LegacySelf{reference_id(members.self()), api::borrow(members.self())}));
 }
 
-http::Response display_suspects(const AgentPort& agent) {
-  return json_answer(reference_list(agent.members(), Only::suspects));
+void display_suspects(Call& call) {
+  call.respond(json_answer(reference_list(call.context.agent.members(), Only::suspects)));
 }
 
-void join_introducer(const ApiContext& context, const Request& request,
-                     const Responder& responder) {
-  const auto introducer = request.parameter("introducer");
-  if (!introducer) {
-    return responder.respond(
-        http::error_response({.code = "invalid-value",
-                              .message = "this parameter is missing; allowed: HOST:PORT",
-                              .field = "introducer"}));
-  }
-  join_and_answer(context, {std::string(*introducer)}, "introducer", responder);
+void join_introducer(Call& call) {
+  const std::vector<std::string> seeds = call.all("introducer");
+  if (seeds.empty())
+    call.refuse(invalid_value("this parameter is missing; allowed: HOST:PORT", "introducer"));
+  join_and_answer(call, seeds, "introducer");
 }
 
 }  // namespace
 
-void add_older_change(http::Router& router, const ApiContext& context, std::string_view pattern,
-                      const std::vector<std::string_view>& parameters,
-                      const http::RouteHandler& handler) {
-  router.add({.method = "POST", .pattern = pattern, .handler = handler, .parameters = parameters});
-  if (!context.config()->settings.http_allow_get_mutations) return;
-  router.add({.method = "GET",
-              .pattern = pattern,
-              .handler = handler,
-              .access = http::Access::changes,
-              .parameters = parameters});
-}
-
-void add_reference_routes(http::Router& router, const ApiContext& context) {
-  AgentPort& agent = context.agent;
-  const auto read = [&router](std::string_view pattern, auto answer) {
-    router.add({.method = "GET",
-                .pattern = pattern,
-                .handler = [answer = std::move(answer)](const Request&, const PathValues&,
-                                                        const Responder& responder) {
-                  responder.respond(answer());
-                }});
-  };
-  read("/list_mem", [&agent] { return list_mem(agent); });
-  read("/list_self", [&agent] { return list_self(agent); });
-  read("/display_suspects", [&agent] { return display_suspects(agent); });
-
-  add_older_change(
-      router, context, "/join", {"introducer"},
-      [context](const Request& request, const PathValues&, const Responder& responder) {
-        join_introducer(context, request, responder);
-      });
-  add_older_change(router, context, "/leave", {},
-                   [context](const Request&, const PathValues&, const Responder& responder) {
-                     leave_and_answer(context, responder);
-                   });
+void add_reference_routes(Routes& routes) {
+  routes.add("GET", "/list_mem", list_mem);
+  routes.add("GET", "/list_self", list_self);
+  routes.add("GET", "/display_suspects", display_suspects);
+  routes.add_older_change("/join", join_introducer, {.parameters = {"introducer"}});
+  routes.add_older_change("/leave", leave_and_answer);
 }
 
 }  // namespace rollcall::agent

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <utility>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "agent/api/api_json.hpp"
@@ -14,17 +15,7 @@
 namespace rollcall::agent {
 namespace {
 
-using http::PathValues;
-using http::Problem;
-using http::Request;
-using http::Responder;
 using Json = nlohmann::ordered_json;
-using WantedChange = std::expected<SettingsChange, Problem>;
-
-std::unexpected<Problem> refused(std::string message, std::string field) {
-  return std::unexpected(
-      Problem{.code = "invalid-value", .message = std::move(message), .field = std::move(field)});
-}
 
 // --- /switch ------------------------------------------------------------------------------------
 
@@ -41,64 +32,55 @@ std::string text_in(const Json& body, const char* field) {
 }
 
 /// The time of a suspicion that is to be on.
-std::expected<Duration, Problem> required_time(const std::string& text) {
-  if (text.empty()) {
-    return refused("suspicion_time is required when enabling suspicion: " + time_example(),
-                   "suspicion_time");
-  }
+Duration required_time(Call& call, const std::string& text) {
   schema::Settings settings;
-  const bool is_time = parse_duration(text).has_value();
-  if (is_time && schema::assign(settings, *schema::find_key("suspicion-time"), text)) {
-    return settings.suspicion_time;
+  if (text.empty()) {
+    call.refuse(invalid_value(
+        "suspicion_time is required when enabling suspicion: " + time_example(), "suspicion_time"));
+  } else if (!parse_duration(text) ||
+             !schema::assign(settings, *schema::find_key("suspicion-time"), text)) {
+    call.refuse(
+        invalid_value("invalid suspicion_time '" + shown(text) + "', must be " + time_example(),
+                      "suspicion_time"));
   }
-  return refused("invalid suspicion_time '" + shown(text) + "', must be " + time_example(),
-                 "suspicion_time");
+  return settings.suspicion_time;
 }
 
 /// {"protocol","suspicion","suspicion_time"}, all of them.
-WantedChange read_switch_body(const Json& body) {
+SettingsChange read_switch_body(Call& call) {
+  const Json body = call.object("protocol, suspicion and suspicion_time");
+  const auto is_first = [&](const char* field, std::string_view first, std::string_view second) {
+    const std::string word = text_in(body, field);
+    if (word != first && word != second) {
+      call.refuse(invalid_value(
+          fmt::format("found '{}'; {} must be one of: {}, {}", shown(word), field, first, second),
+          field));
+    }
+    return word == first;
+  };
   SettingsChange change;
-  const std::string protocol = text_in(body, "protocol");
-  if (protocol != "gossip" && protocol != "pingack") {
-    return refused("found '" + shown(protocol) + "'; protocol must be one of: gossip, pingack",
-                   "protocol");
-  }
-  change.detector = protocol == "gossip" ? Detector::gossip : Detector::pingack;
-  const std::string suspicion = text_in(body, "suspicion");
-  if (suspicion != "enabled" && suspicion != "disabled") {
-    return refused("found '" + shown(suspicion) + "'; suspicion must be one of: enabled, disabled",
-                   "suspicion");
-  }
-  change.suspicion = suspicion == "enabled";
+  change.detector =
+      is_first("protocol", "gossip", "pingack") ? Detector::gossip : Detector::pingack;
+  change.suspicion = is_first("suspicion", "enabled", "disabled");
   const std::string time = text_in(body, "suspicion_time");
   if (!*change.suspicion && (time.empty() || parse_duration(time))) return change;
-  const auto required = required_time(time);
-  if (!required) return std::unexpected(required.error());
-  change.suspicion_time = *required;
+  change.suspicion_time = required_time(call, time);
   return change;
 }
 
 /// ?mechanism=gossip|ping&suspicion=suspect|nosuspect
-WantedChange read_switch_query(const Request& request) {
-  const std::string_view mechanism = request.parameter("mechanism").value_or("");
-  if (mechanism != "gossip" && mechanism != "ping") {
-    return refused("mechanism must be 'gossip' or 'ping'", "mechanism");
-  }
-  const std::string_view suspicion = request.parameter("suspicion").value_or("");
-  if (suspicion != "suspect" && suspicion != "nosuspect") {
-    return refused("suspicion must be 'suspect' or 'nosuspect'", "suspicion");
-  }
+SettingsChange read_switch_query(Call& call) {
+  const auto is_first = [&call](const char* name, std::string_view first, std::string_view second) {
+    const std::string_view word = call.request.parameter(name).value_or("");
+    if (word != first && word != second) {
+      call.refuse(invalid_value(fmt::format("{} must be '{}' or '{}'", name, first, second), name));
+    }
+    return word == first;
+  };
   SettingsChange change;
-  change.detector = mechanism == "gossip" ? Detector::gossip : Detector::pingack;
-  change.suspicion = suspicion == "suspect";
+  change.detector = is_first("mechanism", "gossip", "ping") ? Detector::gossip : Detector::pingack;
+  change.suspicion = is_first("suspicion", "suspect", "nosuspect");
   return change;
-}
-
-WantedChange read_switch(const Request& request) {
-  if (request.body.empty() && request.parameter("mechanism")) return read_switch_query(request);
-  const auto body = parse_object(request, "protocol, suspicion and suspicion_time");
-  if (!body) return std::unexpected(body.error());
-  return read_switch_body(*body);
 }
 
 api::LegacyProtocol legacy_protocol(const ClusterSettings& settings) {
@@ -113,15 +95,10 @@ std::string switch_json(const SettingsInForce& now) {
       .effective = settings_json(now.settings)});
 }
 
-void switch_and_answer(const ApiContext& context, const Request& request,
-                       const Responder& responder) {
-  const WantedChange read = read_switch(request);
-  if (!read) return responder.respond(http::error_response(read.error()));
-  ChangeRequest change{.change = *read, .names = FieldNames::older};
-  if (const auto problem = read_terms(request, change)) {
-    return responder.respond(http::error_response(*problem));
-  }
-  change_and_answer(context, change, switch_json, responder);
+void switch_and_answer(Call& call) {
+  const bool is_query = call.request.body.empty() && call.request.parameter("mechanism");
+  const SettingsChange change = is_query ? read_switch_query(call) : read_switch_body(call);
+  change_and_answer(call, {.change = change, .names = FieldNames::older}, switch_json);
 }
 
 // --- /set ---------------------------------------------------------------------------------------
@@ -161,61 +138,42 @@ http::Response whole_config(const ApiContext& context) {
   return settings_response(config_text(config_in_force(context, *now)), *now);
 }
 
-void reload_and_answer(const ApiContext& context, const Request& request,
-                       const Responder& responder) {
-  const std::string file = context.config()->file;
+void reload_and_answer(Call& call) {
+  const std::string file = call.context.config()->file;
   if (file.empty()) {
-    return responder.respond(http::error_response(
-        {.status = 409,
-         .code = "not-allowed",
-         .message = "this agent was started without a configuration file, so there is nothing to "
-                    "reload; change settings with PATCH /v1/config"}));
+    call.refuse(
+        not_allowed("this agent was started without a configuration file, so there is nothing to "
+                    "reload; change settings with PATCH /v1/config"));
   }
   ChangeRequest change;
-  if (const auto problem = read_terms(request, change)) {
-    return responder.respond(http::error_response(*problem));
-  }
-  context.run_later([context, file, change, responder]() mutable {
-    const auto config = reread(file);
-    if (!config) return responder.respond(config.error());
-    change.change = change_in(*config, context.agent.settings()->settings);
-    if (change.change == SettingsChange{}) {
-      const auto refused = objection(change.expected, *context.agent.settings());
-      return responder.respond(refused ? *refused : whole_config(context));
-    }
-    const auto answer = [context](const SettingsInForce& now) {
-      return config_text(config_in_force(context, now));
-    };
-    change_and_answer(context, change, answer, responder);
-  });
+  read_terms(call, change);
+  if (call.is_refused) return;
+  call.context.run_later(
+      [context = call.context, file, change, responder = call.responder]() mutable {
+        const auto config = reread(file);
+        if (!config) return responder.respond(config.error());
+        change.change = change_in(*config, context.agent.settings()->settings);
+        if (change.change == SettingsChange{}) {
+          const auto refused = objection(change.expected, *context.agent.settings());
+          return responder.respond(refused ? *refused : whole_config(context));
+        }
+        const auto answer = [context](const SettingsInForce& now) {
+          return config_text(config_in_force(context, now));
+        };
+        change_and_answer(context, change, answer, responder);
+      });
 }
 
 }  // namespace
 
-void add_switch_routes(http::Router& router, const ApiContext& context) {
-  router.add({.method = "GET",
-              .pattern = "/display_protocol",
-              .handler = [context](const Request&, const PathValues&, const Responder& responder) {
-                responder.respond(json_answer(legacy_protocol(context.agent.settings()->settings)));
-              }});
-  router.add(
-      {.method = "GET",
-       .pattern = "/get",
-       .handler = [context](const Request& request, const PathValues&, const Responder& responder) {
-         const auto now = context.agent.settings();
-         responder.respond(
-             settings_response(config_text(config_shown_to(request, context, *now)), *now));
-       }});
-  add_older_change(
-      router, context, "/switch", {"mechanism", "suspicion", "scope"},
-      [context](const Request& request, const PathValues&, const Responder& responder) {
-        switch_and_answer(context, request, responder);
-      });
-  add_older_change(
-      router, context, "/set", {"scope"},
-      [context](const Request& request, const PathValues&, const Responder& responder) {
-        reload_and_answer(context, request, responder);
-      });
+void add_switch_routes(Routes& routes) {
+  routes.add("GET", "/display_protocol", [](Call& call) {
+    call.respond(json_answer(legacy_protocol(call.context.agent.settings()->settings)));
+  });
+  routes.add("GET", "/get", [](Call& call) { show_config(call, config_json); });
+  routes.add_older_change("/switch", switch_and_answer,
+                          {.parameters = {"mechanism", "suspicion", "scope"}});
+  routes.add_older_change("/set", reload_and_answer, {.parameters = {"scope"}});
 }
 
 }  // namespace rollcall::agent

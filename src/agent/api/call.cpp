@@ -1,0 +1,143 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/api/call.hpp"
+
+#include <charconv>
+#include <chrono>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+
+namespace rollcall::agent {
+
+void Call::respond(http::Response response) const {
+  if (!is_refused) responder.respond(std::move(response));
+}
+
+void Call::refuse_with(http::Response response) {
+  respond(std::move(response));
+  is_refused = true;
+}
+
+void Call::refuse_value(std::string_view field, std::string_view found, std::string_view allowed) {
+  refuse(invalid_value(fmt::format("found '{}'; allowed: {}", shown(found), allowed),
+                       std::string(field)));
+}
+
+Groups* Call::groups() {
+  Groups* const agreed = context.agent.groups();
+  if (agreed == nullptr) {
+    refuse(not_allowed(
+        "this member does not take part in agreed views and groups (agreement: off); ask "
+        "another member, or start this one with agreement: on"));
+  }
+  return agreed;
+}
+
+bool Call::flag(std::string_view name, bool otherwise) {
+  return request.parameter(name) ? !chooses(name, "true", "false") : otherwise;
+}
+
+bool Call::chooses(std::string_view name, std::string_view usual, std::string_view other) {
+  const std::string_view word = request.parameter(name).value_or(usual);
+  if (word != usual && word != other)
+    refuse_value(name, word, fmt::format("{} or {}", usual, other));
+  return word == other;
+}
+
+std::vector<std::string> Call::all(std::string_view name) const {
+  std::vector<std::string> values;
+  for (const auto& [key, value] : request.query) {
+    if (key == name) values.push_back(value);
+  }
+  return values;
+}
+
+http::Pairs Call::tags() {
+  http::Pairs pairs;
+  for (const std::string& tag : all("tag")) {
+    const std::size_t equals = tag.find('=');
+    if (equals == std::string::npos || equals == 0) refuse_value("tag", tag, "KEY=VALUE");
+    if (!is_refused) pairs.emplace_back(tag.substr(0, equals), tag.substr(equals + 1));
+  }
+  return pairs;
+}
+
+Groups::Timeout Call::timeout() {
+  constexpr Groups::Timeout shortest = std::chrono::milliseconds(100);
+  constexpr Groups::Timeout longest = std::chrono::seconds(60);
+  const auto text = request.parameter("timeout");
+  if (!text) return Groups::default_timeout;
+  const auto given = parse_duration(*text);
+  if (given && *given >= shortest && *given <= longest) return *given;
+  refuse_value("timeout", *text, duration_text(shortest) + " to " + duration_text(longest));
+  return {};
+}
+
+std::optional<std::uint64_t> Call::since(std::string_view allowed) {
+  // The header wins: a browser that reconnects repeats the URL, with what it said at first.
+  const std::string_view last_seen = request.header("Last-Event-ID").value_or("");
+  if (!last_seen.empty()) return number("Last-Event-ID", last_seen, allowed);
+  if (const auto text = request.parameter("since")) return number("since", *text, allowed);
+  return std::nullopt;
+}
+
+std::uint64_t Call::number(std::string_view field, std::string_view text,
+                           std::string_view allowed) {
+  std::uint64_t value = 0;
+  const char* const end = text.data() + text.size();
+  const auto [stopped, error] = std::from_chars(text.data(), end, value);
+  if (error != std::errc() || stopped != end) refuse_value(field, text, allowed);
+  return value;
+}
+
+nlohmann::ordered_json Call::json(std::string_view wanted) {
+  auto body = json_in(request.body, wanted);
+  if (body) return *std::move(body);
+  refuse(body.error());
+  return nullptr;
+}
+
+nlohmann::ordered_json Call::object(std::string_view meant) {
+  const std::string wanted = fmt::format("send a JSON object with {}", meant);
+  if (request.body.empty()) refuse(invalid_value("there is no body; " + wanted));
+  nlohmann::ordered_json body = json(wanted);
+  if (!body.is_object()) refuse(invalid_value("the body is not a JSON object; " + wanted));
+  return body;
+}
+
+void Call::expect_no_body() {
+  if (request.body.empty()) return;
+  const nlohmann::ordered_json body = json("this path takes no body");
+  if (body.is_object() && body.empty()) return;
+  refuse(invalid_value("this path takes no body; allowed: nothing, or {}"));
+}
+
+void Call::expect_no_command(const GroupCheck& check) {
+  if (check.type != CheckType::command) return;
+  const std::string_view allowed = api::annotation<&GroupCheck::type>.allowed;
+  refuse(invalid_value(fmt::format(R"(found "command"; allowed: {})", allowed), "check.type"));
+}
+
+void Routes::add(std::string_view method, std::string_view pattern, Handler handler,
+                 http::Route terms) {
+  terms.method = method;
+  terms.pattern = pattern;
+  terms.handler = [context = context_, handler = std::move(handler)](
+                      const http::Request& request, const http::PathValues& path,
+                      const http::Responder& responder) {
+    Call call{*context, request, path, responder};
+    handler(call);
+  };
+  router_.add(std::move(terms));
+}
+
+void Routes::add_older_change(std::string_view pattern, const Handler& handler, http::Route terms) {
+  terms.access = http::Access::changes;
+  if (context_->config()->settings.http_allow_get_mutations) add("GET", pattern, handler, terms);
+  add("POST", pattern, handler, std::move(terms));
+}
+
+}  // namespace rollcall::agent
