@@ -26,23 +26,6 @@ class GatedStream final : public StreamSource {
   Recheck recheck_;
 };
 
-class GatedAnswer final : public LateAnswer {
- public:
-  GatedAnswer(std::unique_ptr<LateAnswer> answer, Recheck recheck)
-      : answer_(std::move(answer)),
-        recheck_(std::move(recheck)) {}
-
-  std::optional<Response> look(Time time) override {
-    std::optional<Response> response = answer_->look(time);
-    if (!response) return std::nullopt;
-    return recheck_().value_or(*std::move(response));
-  }
-
- private:
-  std::unique_ptr<LateAnswer> answer_;
-  Recheck recheck_;
-};
-
 class GatedTicket final : public Responder::Ticket {
  public:
   GatedTicket(Responder responder, Recheck recheck)
@@ -54,7 +37,12 @@ class GatedTicket final : public Responder::Ticket {
     responder_.stream(std::make_unique<GatedStream>(std::move(source), std::move(recheck_)));
   }
   void wait(WaitingAnswer answer) override {
-    answer.answer = std::make_unique<GatedAnswer>(std::move(answer.answer), std::move(recheck_));
+    answer.answer = late_answer(
+        [inner = std::move(answer.answer), recheck = std::move(recheck_)](LateAnswer::Time time) {
+          std::optional<Response> response = inner->look(time);
+          if (response) response = recheck().value_or(*std::move(response));
+          return response;
+        });
     responder_.wait(std::move(answer));
   }
 

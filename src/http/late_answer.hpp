@@ -4,8 +4,10 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <utility>
 
 #include "http/message.hpp"
 
@@ -26,6 +28,21 @@ class LateAnswer {
   /// must be an answer.
   virtual std::optional<Response> look(Time time) = 0;
 };
+
+using Look = std::move_only_function<std::optional<Response>(LateAnswer::Time)>;
+
+/// One whose look() is this function.
+inline std::unique_ptr<LateAnswer> late_answer(Look function) {
+  class FunctionAnswer final : public LateAnswer {
+   public:
+    explicit FunctionAnswer(Look given) : look_(std::move(given)) {}
+    std::optional<Response> look(Time time) override { return look_(time); }
+
+   private:
+    Look look_;
+  };
+  return std::make_unique<FunctionAnswer>(std::move(function));
+}
 
 struct WaitingAnswer {
   std::unique_ptr<LateAnswer> answer;

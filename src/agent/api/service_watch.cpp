@@ -86,26 +86,17 @@ class ServiceDirectory::Source final : public http::StreamSource {
 };
 
 void ServiceDirectory::answer(const http::Responder& responder, MakeResponse make) {
-  class Complete final : public http::LateAnswer {
-   public:
-    Complete(ServiceDirectory& directory, MakeResponse make)
-        : directory_(directory),
-          make_(std::move(make)) {}
-    std::optional<http::Response> look(Time time) override {
-      if (directory_.is_complete()) return make_(directory_.now());
-      if (time == Time::left) return std::nullopt;
-      return http::error_response({.status = 503,
-                                   .code = "not-ready",
-                                   .message = "this agent does not know the services of others, "
-                                              "because it is not in its cluster"});
-    }
-
-   private:
-    ServiceDirectory& directory_;
-    MakeResponse make_;
-  };
   if (is_complete()) return responder.respond(make(now()));
-  responder.wait({.answer = std::make_unique<Complete>(*this, std::move(make)),
+  auto look =
+      [this, make = std::move(make)](http::LateAnswer::Time time) -> std::optional<http::Response> {
+    if (is_complete()) return make(now());
+    if (time == http::LateAnswer::Time::left) return std::nullopt;
+    return http::error_response({.status = 503,
+                                 .code = "not-ready",
+                                 .message = "this agent does not know the services of others, "
+                                            "because it is not in its cluster"});
+  };
+  responder.wait({.answer = http::late_answer(std::move(look)),
                   .until = Arrival::Clock::now() + member::lookup_delay_max});
 }
 

@@ -207,35 +207,6 @@ std::expected<std::optional<Wait>, std::string> wait_in(const http::Request& req
   return wait.after == 0 ? std::nullopt : std::optional(wait);
 }
 
-class BlockingQuery final : public http::LateAnswer {
- public:
-  BlockingQuery(Read read, Wanted wanted, Source source, std::uint64_t after)
-      : read_(std::move(read)),
-        wanted_(std::move(wanted)),
-        source_(std::move(source)),
-        after_(after) {}
-
-  std::optional<http::Response> look(Time time) override {
-    const Catalog& catalog = source_.catalog();
-    if (!source_.is_complete() || !catalog.is_inside()) {
-      if (time == Time::left) return std::nullopt;
-      return text_response(
-          500, "this agent does not know the services of others, because it is not in its cluster");
-    }
-    const std::uint64_t index = read_.index(catalog);
-    // An index that was never given here is another agent's, or of before a restart.
-    const bool is_foreign = after_ > catalog.index();
-    if (index <= after_ && !is_foreign && time == Time::left) return std::nullopt;
-    return json_response(read_.body(catalog, wanted_), index);
-  }
-
- private:
-  Read read_;
-  Wanted wanted_;
-  Source source_;
-  std::uint64_t after_;
-};
-
 }  // namespace
 
 std::expected<Wanted, std::string> wanted_in(const http::Request& request, Fields fields) {
@@ -284,15 +255,25 @@ void answer_read(const http::Request& request, Read read, Source source,
   if (!wanted) return responder.respond(text_response(400, wanted.error()));
   const auto wait = wait_in(request);
   if (!wait) return responder.respond(text_response(400, wait.error()));
-  if (!*wait && source.is_complete() && source.catalog().is_inside()) {
-    const Catalog& now = source.catalog();
-    return responder.respond(json_response(read.body(now, *wanted), read.index(now)));
-  }
   const Wait patience = wait->value_or(Wait{.after = 0, .time = complete_wait});
-  const auto until = std::chrono::steady_clock::now() + patience.time;
-  responder.wait({.answer = std::make_unique<BlockingQuery>(std::move(read), std::move(*wanted),
-                                                            std::move(source), patience.after),
-                  .until = until});
+  using Time = http::LateAnswer::Time;
+  auto look = [read = std::move(read), wanted = std::move(*wanted), source = std::move(source),
+               after = patience.after](Time time) -> std::optional<http::Response> {
+    const Catalog& catalog = source.catalog();
+    if (!source.is_complete() || !catalog.is_inside()) {
+      if (time == Time::left) return std::nullopt;
+      return text_response(
+          500, "this agent does not know the services of others, because it is not in its cluster");
+    }
+    const std::uint64_t index = read.index(catalog);
+    // An index that was never given here is another agent's, or of before a restart.
+    const bool is_foreign = after > catalog.index();
+    if (index <= after && !is_foreign && time == Time::left) return std::nullopt;
+    return json_response(read.body(catalog, wanted), index);
+  };
+  if (auto now = *wait ? std::nullopt : look(Time::left)) return responder.respond(*std::move(now));
+  responder.wait({.answer = http::late_answer(std::move(look)),
+                  .until = std::chrono::steady_clock::now() + patience.time});
 }
 
 http::Response text_response(unsigned status, std::string text) {

@@ -209,29 +209,16 @@ class Metrics::Ticket final : public http::Responder::Ticket {
     next_.stream(std::move(source));
   }
   void wait(http::WaitingAnswer answer) override {
-    answer.answer = std::make_unique<Late>(metrics_, std::move(answer.answer), begun_);
+    answer.answer = http::late_answer([&metrics = metrics_, inner = std::move(answer.answer),
+                                       begun = begun_](http::LateAnswer::Time time) {
+      auto response = inner->look(time);
+      if (response) metrics.on_answer(response->status, Clock::now() - begun);
+      return response;
+    });
     next_.wait(std::move(answer));
   }
 
  private:
-  class Late final : public http::LateAnswer {
-   public:
-    Late(Metrics& metrics, std::unique_ptr<http::LateAnswer> next, Clock::time_point begun)
-        : metrics_(metrics),
-          next_(std::move(next)),
-          begun_(begun) {}
-    std::optional<http::Response> look(Time time) override {
-      auto response = next_->look(time);
-      if (response) metrics_.on_answer(response->status, Clock::now() - begun_);
-      return response;
-    }
-
-   private:
-    Metrics& metrics_;
-    std::unique_ptr<http::LateAnswer> next_;
-    Clock::time_point begun_;
-  };
-
   Metrics& metrics_;
   http::Responder next_;
   Clock::time_point begun_ = Clock::now();
