@@ -8,12 +8,15 @@
 #include <string>
 #include <utility>
 
+#include <nlohmann/json.hpp>
+
 #include "agent/api/call.hpp"
+#include "agent/api/query_news.hpp"
 #include "agent/logs/line_matcher.hpp"
-#include "agent/logs/log_news.hpp"
 #include "agent/logs/log_order.hpp"
 #include "agent/logs/log_question.hpp"
 #include "base/text.hpp"
+#include "http/event_stream.hpp"
 
 /// Searches in the logs of several members.
 namespace rollcall::agent {
@@ -63,36 +66,36 @@ LogQuestion question_in(Call& call) {
   return question;
 }
 
-/// Asks the members, and passes on what they send as a stream of events.
-void ask_members(const ApiContext& context, const Query& query, const http::Responder& responder) {
-  const auto news = std::make_shared<LogNews>();
-  // What cannot be asked is refused as ever; the stream begins with the first word.
-  const auto is_begun = std::make_shared<bool>(false);
-  const auto begin = [news, is_begun, responder] {
-    if (!std::exchange(*is_begun, true)) responder.stream(std::make_unique<LogSource>(news));
-  };
-  QueryHooks hooks;
-  hooks.on_answer = [news, begin, wake = context.wake_streams](const QueryAnswer& answer) {
-    begin();
-    if (answer.state == AnswerState::heard) return;
-    news->add({.answer = answer});
-    wake();
-  };
-  hooks.on_part = [news, wake = context.wake_streams](const std::string& member,
-                                                      const std::string& text, const auto& next) {
-    news->add({.answer = {.member = member, .state = AnswerState::heard, .text = text},
-               .is_part = true,
-               .next = next});
-    wake();
-  };
-  hooks.done = [=, wake = context.wake_streams](const std::expected<std::size_t, Error>& asked) {
-    if (!asked && !*is_begun) return responder.respond(failure_response(asked.error()));
-    news->end(asked);
-    begin();
-    wake();
-  };
-  hooks.is_wanted = [news] { return news->has_reader(); };
-  context.agent.query(query, std::move(hooks));
+/// What a member sent, if it is an object: it becomes a part of the answer as it is.
+bool is_object(const std::string& text) {
+  return text.size() > 2 && text.starts_with('{') && nlohmann::ordered_json::accept(text);
+}
+
+/// {"member":"db1","lines":[…]}
+std::string with_member(const std::string& member, const std::string& part) {
+  return "{\"member\":" + api::to_json(member) + "," + part.substr(1);
+}
+
+std::string answer_text(const QueryAnswer& answer) {
+  api::LogAnswer shown{.member = answer.member, .state = answer.state};
+  if (answer.state == AnswerState::answered) {
+    shown.result = api::RawJson{is_object(answer.text) ? answer.text : "{}"};
+  } else {
+    shown.reason = answer.text;
+  }
+  return api::to_json(shown);
+}
+
+/// The events of a search:
+///   found   {"member", and a part as the member sent it}
+///   answer  {"member","state","result"}, or with "reason" in place of the result; the last of a
+///           member
+void write_log_item(std::string& out, const QueryNews::Item& item) {
+  const QueryAnswer& answer = item.answer;
+  if (!item.is_part)
+    return http::append_frame(out, {.event = "answer", .data = answer_text(answer)});
+  if (!is_object(answer.text)) return;
+  http::append_frame(out, {.event = "found", .data = with_member(answer.member, answer.text)});
 }
 
 /// The members will take at least `time_needed`.
@@ -106,7 +109,7 @@ void ask_about_logs(Call& call, std::string_view name, std::string payload, Dura
                           duration_text(time_needed) + ", and at most 1h",
                       "timeout"));
   }
-  if (!call.is_refused) ask_members(call.context, query, call.responder);
+  if (!call.is_refused) stream_answers(call, query, write_log_item, AnswerParts::streamed);
 }
 
 void get_log_search(Call& call) {

@@ -3,26 +3,26 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <deque>
 #include <expected>
 #include <functional>
-#include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
 
-#include "http/event_stream.hpp"
+#include "agent/api/call.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/query.hpp"
 
 namespace rollcall::agent {
 
-/// The answers of members to one search, on their way to the client that asked for it.
+/// The answers of members to one query, on their way to the client that asked for it.
 ///
 /// Limits:  ahead_max parts are fetched before the client wants them. When as many wait, a member
 ///          sends its next one only after the client has taken its last.
 /// Threads: the agent's protocol writes and the server reads.
-class LogNews {
+class QueryNews {
  public:
   static constexpr std::size_t ahead_max = 32;
 
@@ -49,21 +49,14 @@ class LogNews {
   bool has_reader_ = true;
 };
 
-/// Writes them as events:
-///   found   {"member", and a part as the member sent it}
-///   answer  {"member","state","result"}, or with "reason" in place of the result; the last of a
-///           member
-///   end     {"asked","answered"}, with "error" if the agent stopped before
-class LogSource final : public http::StreamSource {
- public:
-  explicit LogSource(std::shared_ptr<LogNews> news) : news_(std::move(news)) {}
-  ~LogSource() override { news_->leave(); }
+/// Appends the event for an item, if it has one.
+using WriteItem = void (*)(std::string& out, const QueryNews::Item& item);
 
-  http::StreamState fill(std::string& out, std::size_t bytes) override;
+enum class AnswerParts : std::uint8_t { joined, streamed };
 
- private:
-  std::shared_ptr<LogNews> news_;
-  std::size_t answered_ = 0;
-};
+/// Asks the members, and answers with a stream: an event for each item, and then "end" with
+/// {"asked","answered"}, and "error" if the agent stopped before. A query that cannot be asked is
+/// refused instead.
+void stream_answers(const Call& call, const Query& query, WriteItem write, AnswerParts parts);
 
 }  // namespace rollcall::agent
