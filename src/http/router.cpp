@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 #include <utility>
 
+#include "base/phrases.hpp"
 #include "base/suggest.hpp"
 #include "http/gated_stream.hpp"
 #include "http/target.hpp"
@@ -63,36 +65,21 @@ Router::Pattern& Router::pattern_of(std::string_view text) {
 
 void Router::add(Route route) {
   if (route.method != "GET") route.access = Access::changes;
-  const Right usual = route.access == Access::changes ? Right::operate : Right::read;
-  const bool is_fixed = route.pattern.find('{') == std::string_view::npos;
+  if (!route.right) route.right = route.access == Access::changes ? Right::operate : Right::read;
   Actions& actions =
-      is_fixed ? fixed_[std::string(route.pattern)] : pattern_of(route.pattern).actions;
-  actions.insert_or_assign(
-      std::string(route.method),
-      Action{std::move(route.handler), route.access, route.right.value_or(usual),
-             std::move(route.parameters), std::move(route.repeatable), std::move(route.heeded)});
+      route.pattern.contains('{') ? pattern_of(route.pattern).actions : fixed_[route.pattern];
+  Route& place = actions[route.method];
+  place = std::move(route);
 }
 
-std::vector<Router::RouteInfo> Router::routes() const {
-  std::vector<RouteInfo> list;
-  const auto add = [&list](const std::string& pattern, const Actions& actions) {
-    for (const auto& [method, action] : actions) {
-      RouteInfo info{.method = method,
-                     .pattern = pattern,
-                     .right = action.right,
-                     .parameters = action.parameters,
-                     .repeatable = action.repeatable};
-      info.parameters.insert(info.parameters.end(), action.heeded.begin(), action.heeded.end());
-      list.push_back(std::move(info));
-    }
+std::vector<Route> Router::routes() const {
+  std::vector<Route> list;
+  const auto add = [&list](const Actions& actions) {
+    for (const auto& [method, route] : actions) list.emplace_back(route).handler = nullptr;
   };
-  for (const auto& [path, actions] : fixed_) add(path, actions);
-  for (const Pattern& pattern : patterns_) {
-    std::string path;
-    for (const std::string& segment : pattern.segments) path += "/" + segment;
-    add(path, pattern.actions);
-  }
-  std::ranges::sort(list, {}, [](const auto& one) { return std::pair(one.pattern, one.method); });
+  for (const auto& [path, actions] : fixed_) add(actions);
+  for (const Pattern& pattern : patterns_) add(pattern.actions);
+  std::ranges::sort(list, {}, [](const Route& one) { return std::tie(one.pattern, one.method); });
   return list;
 }
 
@@ -110,15 +97,6 @@ Router::Match Router::find(const std::string& raw_path) const {
 
 namespace {
 
-std::string listed(const std::vector<std::string_view>& names) {
-  std::string text;
-  for (const std::string_view name : names) {
-    if (!text.empty()) text += ", ";
-    text += name;
-  }
-  return text.empty() ? "none" : text;
-}
-
 /// What is wrong with the query of a request that takes certain parameters only.
 std::optional<Problem> objection_to_query(const Pairs& query,
                                           const std::vector<std::string_view>& allowed,
@@ -131,9 +109,9 @@ std::optional<Problem> objection_to_query(const Pairs& query,
         std::ranges::find(repeatable, name) != repeatable.end() ||
         std::find_if(query.begin(), at, [&](const auto& one) { return one.first == name; }) == at;
     if (is_known && is_new) continue;
-    const std::string message =
-        is_known ? "given twice; allowed: once"
-                 : "this path takes no such parameter; allowed: " + listed(allowed);
+    const std::string message = is_known ? "given twice; allowed: once"
+                                         : "this path takes no such parameter; allowed: " +
+                                               (allowed.empty() ? "none" : joined(allowed));
     return Problem{.code = "invalid-value", .message = message, .field = name.substr(0, shown_max)};
   }
   return std::nullopt;
@@ -156,11 +134,8 @@ std::optional<Problem> slip_in_query(const Pairs& query,
 
 template <class Actions>
 Response wrong_method(const Request& request, const Actions& actions) {
-  std::string allowed;
-  for (const auto& [method, action] : actions) {
-    if (!allowed.empty()) allowed += ", ";
-    allowed += method == "GET" ? "GET, HEAD" : method;
-  }
+  std::string allowed = joined(
+      actions, ", ", [](const auto& one) { return one.first == "GET" ? "GET, HEAD" : one.first; });
   std::string message =
       request.method + " is not allowed on " + request.raw_path + "; allowed: " + allowed;
   const bool is_reading = request.method == "GET" || request.method == "HEAD";
@@ -190,32 +165,30 @@ void Router::handle(const Request& request, const Responder& responder) const {
   if (action == match.actions->end()) {
     return responder.respond(wrong_method(request, *match.actions));
   }
-  if (const auto problem = guard_.objection(request, action->second.access)) {
+  const Route& route = action->second;
+  if (const auto problem = guard_.objection(request, route.access)) {
     return responder.respond(error_response(*problem));
   }
   if (gate_) {
-    if (const auto refusal = gate_(request, action->second.right)) {
+    if (const auto refusal = gate_(request, *route.right)) {
       return responder.respond(*refusal);
     }
   }
-  if (action->second.access == Access::changes || !action->second.parameters.empty()) {
-    if (const auto problem = objection_to_query(request.query, action->second.parameters,
-                                                action->second.repeatable)) {
+  if (route.access == Access::changes || !route.parameters.empty()) {
+    if (const auto problem =
+            objection_to_query(request.query, route.parameters, route.repeatable)) {
       return responder.respond(error_response(*problem));
     }
   }
-  if (const auto problem = slip_in_query(request.query, action->second.heeded)) {
+  if (const auto problem = slip_in_query(request.query, route.heeded)) {
     return responder.respond(error_response(*problem));
   }
-  if (!gate_) return action->second.handler(request, match.values, responder);
-  const auto recheck = [this, needed = action->second.right, method = request.method,
+  if (!gate_) return route.handler(request, match.values, responder);
+  const auto recheck = [this, needed = *route.right, method = request.method,
                         headers = request.headers] {
-    Request again;
-    again.method = method;
-    again.headers = headers;
-    return gate_(again, needed);
+    return gate_({.method = method, .headers = headers}, needed);
   };
-  action->second.handler(request, match.values, with_recheck(responder, recheck));
+  route.handler(request, match.values, with_recheck(responder, recheck));
 }
 
 }  // namespace rollcall::http

@@ -25,9 +25,9 @@ using RouteHandler =
 enum class Right : std::uint8_t { open, read, write, operate };
 
 struct Route {
-  std::string_view method;
+  std::string method;
   /// "/v1/members/{name}": a segment in braces matches any one segment that is not empty.
-  std::string_view pattern;
+  std::string pattern;
   RouteHandler handler;
   /// GET reads and everything else changes, unless said otherwise.
   Access access = Access::reads;
@@ -60,30 +60,15 @@ class Router {
   using Gate = std::function<std::optional<Response>(const Request& request, Right needed)>;
   void set_gate(Gate gate) { gate_ = std::move(gate); }
 
-  /// What has been added, for a description of it.
-  struct RouteInfo {
-    std::string method;
-    std::string pattern;
-    Right right{};
-    std::vector<std::string_view> parameters;  // those heeded, too
-    std::vector<std::string_view> repeatable;
-  };
-  [[nodiscard]] std::vector<RouteInfo> routes() const;
+  /// What has been added, for a description of it: with the rights filled in, and no handlers.
+  [[nodiscard]] std::vector<Route> routes() const;
 
   /// Answers 403 to what the guard objects to, 404 to an unknown path, 405 to a known path with
   /// another method, 400 to parameters that a change does not take; HEAD is answered as GET.
   void handle(const Request& request, const Responder& responder) const;
 
  private:
-  struct Action {
-    RouteHandler handler;
-    Access access{};
-    Right right{};
-    std::vector<std::string_view> parameters;
-    std::vector<std::string_view> repeatable;
-    std::vector<std::string_view> heeded;
-  };
-  using Actions = std::map<std::string, Action, std::less<>>;  // by method
+  using Actions = std::map<std::string, Route, std::less<>>;  // by method
   struct Pattern {
     std::vector<std::string> segments;
     Actions actions;

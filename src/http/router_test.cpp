@@ -42,7 +42,7 @@ class RouterTest : public testing::Test {
       responder.respond(json_response(200, values.empty() ? text : text + " " + values.front()));
     };
   }
-  void add(std::string_view method, std::string_view pattern, std::string text) {
+  void add(const std::string& method, const std::string& pattern, std::string text) {
     router_.add({.method = method, .pattern = pattern, .handler = answer(std::move(text))});
   }
 

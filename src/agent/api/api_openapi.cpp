@@ -23,7 +23,7 @@ namespace rollcall::agent {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using RouteList = std::vector<http::Router::RouteInfo>;
+using RouteList = std::vector<http::Route>;
 
 /// Writes schemas, and collects those that have a name.
 class Schemas {
@@ -97,7 +97,7 @@ Json config_schema() {
 }
 
 /// Those in the path, then those behind it.
-Json parameters_of(const http::Router::RouteInfo& route) {
+Json parameters_of(const http::Route& route) {
   Json list = Json::array();
   const std::string& path = route.pattern;
   for (std::size_t at = path.find('{'); at != std::string::npos; at = path.find('{', at + 1)) {
@@ -106,7 +106,9 @@ Json parameters_of(const http::Router::RouteInfo& route) {
                     {"required", true},
                     {"schema", {{"type", "string"}}}});
   }
-  for (const std::string_view name : route.parameters) {
+  std::vector<std::string_view> names = route.parameters;
+  names.insert(names.end(), route.heeded.begin(), route.heeded.end());
+  for (const std::string_view name : names) {
     const bool is_list = std::ranges::find(route.repeatable, name) != route.repeatable.end();
     Json schema = {{"type", "string"}};
     if (is_list) schema = {{"type", "array"}, {"items", {{"type", "string"}}}};
@@ -115,8 +117,7 @@ Json parameters_of(const http::Router::RouteInfo& route) {
   return list;
 }
 
-Json describe(const http::Router::RouteInfo& route, const api::OperationSchema& known,
-              Schemas& schemas) {
+Json describe(const http::Route& route, const api::OperationSchema& known, Schemas& schemas) {
   using Use = Schemas::Use;
   Json json = {{"operationId", known.operation.id},
                {"summary", known.operation.summary},
@@ -129,7 +130,7 @@ Json describe(const http::Router::RouteInfo& route, const api::OperationSchema& 
   if (route.right == http::Right::open) {
     json["security"] = Json::array();
   } else {
-    json["x-role"] = TokenGate::role_text(route.right);
+    json["x-role"] = TokenGate::role_text(*route.right);
   }
   return json;
 }
