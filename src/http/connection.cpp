@@ -37,15 +37,6 @@ SteadyTime now() {
   return std::chrono::steady_clock::now();
 }
 
-std::string remote_text(const Connection::Socket& socket) {
-  boost::system::error_code error;
-  const auto endpoint = socket.remote_endpoint(error);
-  if (error) return {};
-  const std::string host = endpoint.address().to_string();
-  const std::string port = std::to_string(endpoint.port());
-  return endpoint.address().is_v6() ? "[" + host + "]:" + port : host + ":" + port;
-}
-
 std::string_view view(boost::beast::string_view text) {
   return {text.data(), text.size()};
 }
@@ -73,8 +64,7 @@ Connection::Connection(ConnectionId id, Socket socket, ConnectionHost& host)
     : id_(id),
       socket_(std::move(socket)),
       stream_(runtime::make_plain_stream(socket_)),
-      host_(host),
-      remote_(remote_text(socket_)) {}
+      host_(host) {}
 
 void Connection::enter(State state, SteadyTime deadline) {
   state_ = state;
@@ -252,7 +242,6 @@ void Connection::dispatch() {
     request.headers.emplace_back(view(field.name_string()), view(field.value()));
   }
   request.body = std::move(message.body());
-  request.remote = remote_;
   enter(State::handling, SteadyTime::max());
   host_.on_request(id_, std::move(request));
 }

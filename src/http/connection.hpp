@@ -133,7 +133,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Socket socket_;
   std::unique_ptr<runtime::ByteStream> stream_;
   ConnectionHost& host_;
-  std::string remote_;
 
   State state_ = State::idle;
   std::optional<Problem> refusal_;

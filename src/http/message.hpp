@@ -24,8 +24,6 @@ struct Request {
   Pairs query;
   Pairs headers;
   std::string body;
-  /// The peer, "127.0.0.1:50412".
-  std::string remote;
 
   /// The value of the first header of that name, whatever its case.
   [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const;

@@ -116,7 +116,6 @@ TEST_F(ServerTest, GivesTheHandlerTheDecodedQueryTheHeadersAndThePeer) {
   EXPECT_EQ(seen.raw_path, "/x%2Fy");
   EXPECT_EQ(seen.query, (Pairs{{"tag", "k=v"}, {"tag", "b c"}, {"flag", ""}}));
   EXPECT_EQ(seen.header("x-y"), "1");
-  EXPECT_THAT(seen.remote, testing::StartsWith("127.0.0.1:"));
 }
 
 TEST_F(ServerTest, KeepsAConnectionForTheNextRequest) {

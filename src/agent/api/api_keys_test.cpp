@@ -37,8 +37,7 @@ class KeysApiTest : public testing::Test {
                               .raw_path = path,
                               .query = std::move(query),
                               .headers = {},
-                              .body = body,
-                              .remote = {}});
+                              .body = body});
   }
   json get(const std::string& path) { return json::parse(ask("GET", path)->body); }
 

@@ -104,8 +104,7 @@ class ApiSettingsTest : public testing::Test {
                               .raw_path = path,
                               .query = std::move(query),
                               .headers = std::move(headers),
-                              .body = body,
-                              .remote = {}});
+                              .body = body});
   }
   json get(const std::string& path, http::Pairs query = {}) {
     const auto answer = ask("GET", path, {}, std::move(query));

@@ -80,8 +80,7 @@ class GroupsApi {
                                .raw_path = path,
                                .query = std::move(query),
                                .headers = std::move(headers),
-                               .body = body,
-                               .remote = {}});
+                               .body = body});
   }
 
   FakeGroups groups;

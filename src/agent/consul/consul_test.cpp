@@ -223,8 +223,7 @@ class ConsulApiTest : public testing::Test {
                  .raw_path = path,
                  .query = std::move(query),
                  .headers = std::move(headers),
-                 .body = body,
-                 .remote = {}},
+                 .body = body},
                 http::record_into(answer));
     return answer;
   }
@@ -407,8 +406,7 @@ TEST_F(ConsulApiTest, TakesTokensWhereTheseClientsPutThem) {
                     .raw_path = "/v1/agent/self",
                     .query = std::move(query),
                     .headers = std::move(headers),
-                    .body = {},
-                    .remote = {}},
+                    .body = {}},
                    http::record_into(answer));
     return answer->status;
   };
