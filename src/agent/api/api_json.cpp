@@ -86,8 +86,12 @@ std::expected<Json, http::Problem> json_in(const std::string& body, std::string_
   return json;
 }
 
+std::string whole_json(const Json& value) {
+  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
+
 std::string shown_json(const Json& value) {
-  return shown(value.dump(-1, ' ', false, Json::error_handler_t::replace));
+  return shown(whole_json(value));
 }
 
 api::Event to_api(const Event& event) {

@@ -29,6 +29,8 @@ std::string reference_time_text(WallTime time);
 std::expected<nlohmann::ordered_json, http::Problem> json_in(const std::string& body,
                                                              std::string_view wanted);
 
+/// In one line. Bytes that are not UTF-8 become U+FFFD.
+std::string whole_json(const nlohmann::ordered_json& value);
 /// What was found, for a message: cut where it is long.
 std::string shown_json(const nlohmann::ordered_json& value);
 

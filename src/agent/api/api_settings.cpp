@@ -13,7 +13,6 @@
 #include "agent/api/api_json.hpp"
 #include "agent/api/value_json.hpp"
 #include "agent/auth/redaction.hpp"
-#include "agent/logs/whole_json.hpp"
 #include "api/types/status.hpp"
 #include "base/ids.hpp"
 #include "base/letters.hpp"

@@ -12,6 +12,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "agent/api/api_json.hpp"
 #include "agent/consul/duration.hpp"
 #include "agent/consul/filter_fields.hpp"
 #include "base/text.hpp"
@@ -284,8 +285,7 @@ http::Response text_response(unsigned status, std::string text) {
 }
 
 http::Response json_response(const Json& json, std::uint64_t index) {
-  http::Response response =
-      http::json_response(200, json.dump(-1, ' ', false, Json::error_handler_t::replace));
+  http::Response response = http::json_response(200, agent::whole_json(json));
   response.headers = {
       {"X-Consul-Index", std::to_string(std::clamp<std::uint64_t>(index, 1, exact_max))},
       {"X-Consul-LastContact", "0"},

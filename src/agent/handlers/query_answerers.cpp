@@ -10,6 +10,7 @@
 #include <poll.h>
 #include <sys/eventfd.h>
 
+#include "agent/api/api_json.hpp"
 #include "agent/handlers/handler_hook.hpp"
 #include "agent/handlers/handler_trigger.hpp"
 #include "runtime/node/query_handlers.hpp"
@@ -26,8 +27,7 @@ using Answer = std::expected<std::string, std::string>;
 std::string input_of(const ReceivedQuery& query) {
   const nlohmann::ordered_json json = {
       {"type", "query"}, {"name", query.name}, {"payload", query.payload}, {"from", query.from}};
-  using Handler = nlohmann::ordered_json::error_handler_t;
-  return json.dump(-1, ' ', false, Handler::replace) + "\n";
+  return whole_json(json) + "\n";
 }
 
 /// As a shell takes the output of a command: without the line breaks at its end.

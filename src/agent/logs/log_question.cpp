@@ -4,7 +4,7 @@
 
 #include <nlohmann/json.hpp>
 
-#include "agent/logs/whole_json.hpp"
+#include "agent/api/api_json.hpp"
 
 namespace rollcall::agent {
 namespace {

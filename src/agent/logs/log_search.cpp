@@ -10,12 +10,12 @@
 #include <nlohmann/json.hpp>
 #include <sys/stat.h>
 
+#include "agent/api/api_json.hpp"
 #include "agent/logs/allowed_logs.hpp"
 #include "agent/logs/found_lines.hpp"
 #include "agent/logs/log_generator.hpp"
 #include "agent/logs/log_reader.hpp"
 #include "agent/logs/log_scan.hpp"
-#include "agent/logs/whole_json.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {

@@ -56,10 +56,6 @@ std::string_view level_name(LogLevel level) {
   return "info";
 }
 
-std::string dump(const LogFields& json) {
-  return json.dump(-1, ' ', false, LogFields::error_handler_t::replace);
-}
-
 bool is_bare(const std::string& text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) {
     return c > ' ' && c <= '~' && c != '"' && c != '=' && c != '\\';
@@ -78,7 +74,7 @@ std::string json_line(LogLevel level, std::string_view message, const LogFields&
                     {"level", level_name(level)},
                     {"message", message}};
   if (fields.is_object()) line.update(fields);
-  return dump(line);
+  return whole_json(line);
 }
 
 constexpr const char* record_logger = "record";
@@ -107,7 +103,7 @@ std::string fields_text(const LogFields& fields) {
     if (!text.empty()) text += ' ';
     text.append(name).append("=");
     const bool is_word = value.is_string() && is_bare(value.get<std::string>());
-    text += is_word ? value.get<std::string>() : dump(value);
+    text += is_word ? value.get<std::string>() : whole_json(value);
   }
   return text;
 }
@@ -168,7 +164,7 @@ class Log::Impl {
   void record(LogLevel level, LogFields fields) {
     const auto severity = spd_level(level);
     fields["time"] = time_text(std::chrono::system_clock::now());
-    records_.log(severity, spdlog::string_view_t(dump(fields)));
+    records_.log(severity, spdlog::string_view_t(whole_json(fields)));
   }
 
  private:
