@@ -98,7 +98,7 @@ void stream_answers(const Call& call, const Query& query, WriteItem write, Answe
   QueryHooks hooks;
   hooks.on_answer = [news, begin, wake, parts](const QueryAnswer& answer) {
     begin();
-    // Parts show by themselves that a member has heard, and must not wait behind such items.
+    // Where parts are streamed, that a member has heard makes no event.
     if (parts == AnswerParts::streamed && answer.state == AnswerState::heard) return;
     news->add({.answer = answer});
     wake();

@@ -74,32 +74,38 @@ Response failure(const Error& error) {
                        (error.field.empty() ? "" : error.field + ": ") + error.message);
 }
 
-std::expected<Json, std::string> body_of(const Request& request) {
-  auto json = agent::json_in(request.body, "send a JSON object");
-  if (!json) return std::unexpected("Request decode failed: " + json.error().message);
-  return *json;
+Agent::DoneCallback confirm(const Responder& responder) {
+  return [responder](const std::expected<void, Error>& done) {
+    responder.respond(done ? text_response(200, "") : failure(done.error()));
+  };
 }
 
 }  // namespace
 
 ConsulApi::ConsulApi(agent::AgentPort& agent, Setup setup)
     : agent_(agent),
-      place_(std::move(setup.place)),
-      guard_(std::move(setup.guard)),
-      gate_(std::move(setup.gate)),
-      knows_services_(std::move(setup.knows_services)),
+      setup_(std::move(setup)),
       catalog_(discovery::start_index()) {}
+
+void ConsulApi::Change::refuse(std::string why) const {
+  responder.respond(text_response(400, std::move(why)));
+}
+
+template <Health health>
+void ConsulApi::report_as(const Change& change) {
+  report(change, health, std::string(change.request.parameter("note").value_or("")));
+}
 
 const std::vector<ConsulApi::ChangePath>& ConsulApi::change_paths() {
   static const std::vector<ChangePath> paths = {
-      {"/v1/agent/service/register", &ConsulApi::register_service},
+      {"/v1/agent/service/register", &ConsulApi::register_service, /*has_body=*/true},
       {"/v1/agent/service/deregister/", &ConsulApi::deregister_service},
-      {"/v1/agent/check/register", &ConsulApi::register_check},
+      {"/v1/agent/check/register", &ConsulApi::register_check, /*has_body=*/true},
       {"/v1/agent/check/deregister/", &ConsulApi::deregister_check},
-      {"/v1/agent/check/pass/", &ConsulApi::pass},
-      {"/v1/agent/check/warn/", &ConsulApi::warn},
-      {"/v1/agent/check/fail/", &ConsulApi::fail},
-      {"/v1/agent/check/update/", &ConsulApi::update}};
+      {"/v1/agent/check/pass/", &ConsulApi::report_as<Health::passing>},
+      {"/v1/agent/check/warn/", &ConsulApi::report_as<Health::warning>},
+      {"/v1/agent/check/fail/", &ConsulApi::report_as<Health::critical>},
+      {"/v1/agent/check/update/", &ConsulApi::update, /*has_body=*/true}};
   return paths;
 }
 
@@ -111,10 +117,10 @@ const discovery::Catalog& ConsulApi::catalog() {
 std::optional<Response> ConsulApi::objection(const Request& request, http::Right right) const {
   const bool is_change = right == http::Right::write;
   const auto access = is_change ? http::Access::changes : http::Access::reads;
-  if (const auto problem = guard_.objection(request, access)) {
+  if (const auto problem = setup_.guard.objection(request, access)) {
     return text_response(problem->status, problem->message);
   }
-  const auto refusal = gate_ ? gate_(with_token(request), right) : std::nullopt;
+  const auto refusal = setup_.gate ? setup_.gate(with_token(request), right) : std::nullopt;
   if (!refusal) return std::nullopt;
   return text_response(403, "Permission denied: " + message_of(*refusal));
 }
@@ -126,26 +132,36 @@ void ConsulApi::handle(const Request& request, const Responder& responder) {
           objection(request, change == nullptr ? http::Right::read : http::Right::write)) {
     return responder.respond(std::move(*refusal));
   }
-  const bool is_get = request.method == "GET" || request.method == "HEAD";
-  if (change != nullptr) {
-    if (is_get || request.method == "PUT" || request.method == "POST") {
-      return (this->*change->change)(request, name, responder);
-    }
+  if (change == nullptr) return answer_question(request, responder);
+  if (request.changes_something() && request.method != "PUT" && request.method != "POST") {
     Response refusal = text_response(405, "method " + shown(request.method) + " not allowed");
     refusal.headers.emplace_back("Allow", "PUT, GET");
     return responder.respond(std::move(refusal));
   }
+  std::expected<Json, http::Problem> body;
+  if (change->has_body) body = agent::json_in(request.body, "send a JSON object");
+  if (body) return (this->*change->change)({request, name, *body, responder});
+  responder.respond(text_response(400, "Request decode failed: " + body.error().message));
+}
+
+void ConsulApi::answer_question(const Request& request, const Responder& responder) {
+  const bool is_get = !request.changes_something();
+  std::string name;
   const auto datacenter = request.parameter("dc");
-  if (datacenter && !datacenter->empty() && *datacenter != place_.datacenter) {
+  if (datacenter && !datacenter->empty() && *datacenter != setup_.place.datacenter) {
     return responder.respond(text_response(
-        500, "No path to datacenter; this cluster is called '" + place_.datacenter + "'"));
+        500, "No path to datacenter; this cluster is called '" + setup_.place.datacenter + "'"));
   }
   if (const auto* const read = find_path(read_paths(), request.raw_path, name); read && is_get) {
+    auto wanted = wanted_in(request, read->fields);
+    if (!wanted) return responder.respond(text_response(400, wanted.error()));
+    wanted->name = name;
+    wanted->place = setup_.place;
     const auto recheck = [this, request] { return objection(request, http::Right::read); };
-    return answer_read(request, read->make(name, place_),
+    return answer_read(request, *read, std::move(*wanted),
                        {.catalog = [this]() -> const discovery::Catalog& { return catalog(); },
-                        .is_complete = knows_services_},
-                       gate_ ? http::with_recheck(responder, recheck) : responder);
+                        .is_complete = setup_.knows_services},
+                       setup_.gate ? http::with_recheck(responder, recheck) : responder);
   }
   if (auto answer = is_get ? about_agent(request) : std::nullopt) {
     return responder.respond(std::move(*answer));
@@ -179,14 +195,14 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
   const Member& self = now.members().self();
   const auto answer = [&now](const Json& json) { return json_response(json, now.index()); };
   if (path == "/v1/agent/self") {
-    const Json config = {{"Datacenter", place_.datacenter},
+    const Json config = {{"Datacenter", setup_.place.datacenter},
                          {"NodeName", self.name},
-                         {"NodeID", node_json(self, place_)["ID"]},
+                         {"NodeID", node_json(self, setup_.place)["ID"]},
                          {"Server", true},
                          {"Version", version()}};
     return answer({{"Config", config},
                    {"Member", agent_member_json(self)},
-                   {"Meta", node_json(self, place_)["Meta"]}});
+                   {"Meta", node_json(self, setup_.place)["Meta"]}});
   }
   if (path == "/v1/agent/members") {
     Json list = Json::array();
@@ -201,7 +217,7 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
     if (!service) return text_response(404, "unknown service ID: " + shown(id.value_or(path)));
     return answer(service_json(*service, now.index_of(service->name)));
   }
-  if (path == "/v1/catalog/datacenters") return answer(Json::array({place_.datacenter}));
+  if (path == "/v1/catalog/datacenters") return answer(Json::array({setup_.place.datacenter}));
   const auto deciding = about_log(path);
   return deciding ? std::optional(answer(*deciding)) : std::nullopt;
 }
@@ -226,51 +242,43 @@ std::optional<Json> ConsulApi::about_log(const std::string& path) const {
 // --- Registering ---------------------------------------------------------------------------------
 
 /// Checks that were registered before stay, unless the client says otherwise.
-void ConsulApi::register_service(const Request& request, const std::string&,
-                                 const Responder& responder) {
-  const auto body = body_of(request);
-  if (!body) return responder.respond(text_response(400, body.error()));
-  auto made = service_in(*body);
-  if (!made) return responder.respond(text_response(400, made.error()));
+void ConsulApi::register_service(const Change& change) {
+  auto made = service_in(change.body);
+  if (!made) return change.refuse(made.error());
   const auto present = offered(made->service.id);
   if (present && present->check.type == CheckType::command) {
     // Taken over, it would go on after its owner has removed it from the configuration.
-    return responder.respond(text_response(
-        400, "the agent's own configuration has the service '" + shown(present->id) +
-                 "', with a command that checks it; change it there, or choose another ID"));
+    return change.refuse("the agent's own configuration has the service '" + shown(present->id) +
+                         "', with a command that checks it; change it there, or choose another ID");
   }
   const bool is_checked = present && has_check(*present);
-  if (is_checked && made->check_id.empty() && !request.parameter("replace-existing-checks")) {
+  if (is_checked && made->check_id.empty() &&
+      !change.request.parameter("replace-existing-checks")) {
     made->check_id = check_id_of(*present);
     made->service.check = present->check;
     made->service.ttl = present->ttl;
     made->service.remove_after = present->remove_after;
   }
-  take(std::move(*made), responder);
+  take(std::move(*made), change.responder);
 }
 
-void ConsulApi::register_check(const Request& request, const std::string&,
-                               const Responder& responder) {
-  const auto body = body_of(request);
-  if (!body) return responder.respond(text_response(400, body.error()));
-  const std::string id = service_id_in(*body);
+void ConsulApi::register_check(const Change& change) {
+  const std::string id = service_id_in(change.body);
   if (id.empty()) {
-    return responder.respond(text_response(
-        400, "a check of the whole node is not available; allowed: one with a ServiceID"));
+    return change.refuse(
+        "a check of the whole node is not available; allowed: one with a ServiceID");
   }
   const auto service = offered(id);
   if (!service) {
-    return responder.respond(text_response(
-        400, "ServiceID \"" + shown(id) + "\" does not exist; register it here first"));
+    return change.refuse("ServiceID \"" + shown(id) + "\" does not exist; register it here first");
   }
-  auto made = check_in(*body, *service);
-  if (!made) return responder.respond(text_response(400, made.error()));
+  auto made = check_in(change.body, *service);
+  if (!made) return change.refuse(made.error());
   if (has_check(*service) && check_id_of(*service) != made->check_id) {
-    return responder.respond(text_response(400, "the service has the check '" +
-                                                    shown(check_id_of(*service)) +
-                                                    "' already; allowed: one for each service"));
+    return change.refuse("the service has the check '" + shown(check_id_of(*service)) +
+                         "' already; allowed: one for each service");
   }
-  take(std::move(*made), responder);
+  take(std::move(*made), change.responder);
 }
 
 /// A client may register every few seconds: what the same check has found goes on to count. The
@@ -286,67 +294,47 @@ void ConsulApi::take(Registration made, const Responder& responder) {
       service.note = present->note;
     }
   }
-  agent_.register_service(service, [responder](const std::expected<void, Error>& done) {
-    responder.respond(done ? text_response(200, "") : failure(done.error()));
-  });
+  agent_.register_service(service, confirm(responder));
 }
 
-void ConsulApi::deregister_service(const Request&, const std::string& name,
-                                   const Responder& responder) {
-  agent_.deregister_service(name, [responder](const std::expected<void, Error>& done) {
-    // One that is not there is gone already.
-    const bool is_gone = done || done.error().code == ErrorCode::invalid_option;
-    responder.respond(is_gone ? text_response(200, "") : failure(done.error()));
-  });
+void ConsulApi::deregister_service(const Change& change) {
+  agent_.deregister_service(
+      change.name, [responder = change.responder](const std::expected<void, Error>& done) {
+        // One that is not there is gone already.
+        const bool is_gone = done || done.error().code == ErrorCode::invalid_option;
+        responder.respond(is_gone ? text_response(200, "") : failure(done.error()));
+      });
 }
 
-void ConsulApi::deregister_check(const Request&, const std::string& name,
-                                 const Responder& responder) {
-  auto service = offered(service_of_check(name));
-  if (!service || !has_check(*service)) return responder.respond(unknown_check(name));
+void ConsulApi::deregister_check(const Change& change) {
+  auto service = offered(service_of_check(change.name));
+  if (!service || !has_check(*service)) return change.responder.respond(unknown_check(change.name));
   service->check = {};
   service->ttl = Duration::zero();
   service->health = Health::passing;
   service->note.clear();
   remember_check(*service, "");
-  agent_.register_service(*service, [responder](const std::expected<void, Error>& done) {
-    responder.respond(done ? text_response(200, "") : failure(done.error()));
-  });
+  agent_.register_service(*service, confirm(change.responder));
 }
 
 // --- Services that say how they are --------------------------------------------------------------
 
-void ConsulApi::pass(const Request& request, const std::string& name, const Responder& responder) {
-  report(name, Health::passing, std::string(request.parameter("note").value_or("")), responder);
-}
-void ConsulApi::warn(const Request& request, const std::string& name, const Responder& responder) {
-  report(name, Health::warning, std::string(request.parameter("note").value_or("")), responder);
-}
-void ConsulApi::fail(const Request& request, const std::string& name, const Responder& responder) {
-  report(name, Health::critical, std::string(request.parameter("note").value_or("")), responder);
-}
-
-void ConsulApi::update(const Request& request, const std::string& name,
-                       const Responder& responder) {
-  const auto body = body_of(request);
-  if (!body) return responder.respond(text_response(400, body.error()));
-  const auto text = [&body](const char* key) {
-    const auto found = body->is_object() ? body->find(key) : body->end();
-    return found != body->end() && found->is_string() ? found->get<std::string>() : std::string();
+void ConsulApi::update(const Change& change) {
+  const auto text = [&body = change.body](const char* key) {
+    const auto found = body.is_object() ? body.find(key) : body.end();
+    return found != body.end() && found->is_string() ? found->get<std::string>() : std::string();
   };
   const std::string status = text("Status");
-  for (const Health health : {Health::passing, Health::warning, Health::critical}) {
-    if (status == to_text(health)) return report(name, health, text("Output"), responder);
-  }
-  responder.respond(text_response(
-      400, "Invalid check status: '" + shown(status) + "'; allowed: passing, warning, critical"));
+  if (const auto health = parse_status(status)) return report(change, *health, text("Output"));
+  change.refuse("Invalid check status: '" + shown(status) +
+                "'; allowed: passing, warning, critical");
 }
 
-void ConsulApi::report(const std::string& check_id, Health health, const std::string& note,
-                       const Responder& responder) {
+void ConsulApi::report(const Change& change, Health health, const std::string& note) {
   agent_.report_service(
-      service_of_check(check_id), health, note,
-      [responder, check_id](const std::expected<void, Error>& done) {
+      service_of_check(change.name), health, note,
+      [responder = change.responder,
+       check_id = change.name](const std::expected<void, Error>& done) {
         if (done) return responder.respond(text_response(200, ""));
         const bool is_unknown = done.error().code == ErrorCode::invalid_option ||
                                 done.error().code == ErrorCode::not_allowed;

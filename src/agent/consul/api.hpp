@@ -38,49 +38,46 @@ class ConsulApi {
   void handle(const http::Request& request, const http::Responder& responder);
 
  private:
-  using Change = void (ConsulApi::*)(const http::Request& request, const std::string& name,
-                                     const http::Responder& responder);
+  /// A request that changes something.
+  struct Change {
+    const http::Request& request;
+    std::string name;  // behind the path
+    const nlohmann::ordered_json& body;
+    const http::Responder& responder;
+
+    /// Answers 400.
+    void refuse(std::string why) const;
+  };
   struct ChangePath {
     std::string_view path;
-    Change change;
+    void (ConsulApi::*change)(const Change&);
+    bool has_body = false;
   };
   static const std::vector<ChangePath>& change_paths();
 
   [[nodiscard]] std::optional<http::Response> objection(const http::Request& request,
                                                         http::Right right) const;
   const discovery::Catalog& catalog();
+  void answer_question(const http::Request& request, const http::Responder& responder);
   [[nodiscard]] std::optional<http::Response> about_agent(const http::Request& request);
   [[nodiscard]] http::Response own(const http::Request& request, bool wants_checks) const;
   [[nodiscard]] std::optional<nlohmann::ordered_json> about_log(const std::string& path) const;
 
-  void register_service(const http::Request& request, const std::string& name,
-                        const http::Responder& responder);
-  void register_check(const http::Request& request, const std::string& name,
-                      const http::Responder& responder);
-  void deregister_service(const http::Request& request, const std::string& name,
-                          const http::Responder& responder);
-  void deregister_check(const http::Request& request, const std::string& name,
-                        const http::Responder& responder);
-  void pass(const http::Request& request, const std::string& name,
-            const http::Responder& responder);
-  void warn(const http::Request& request, const std::string& name,
-            const http::Responder& responder);
-  void fail(const http::Request& request, const std::string& name,
-            const http::Responder& responder);
-  void update(const http::Request& request, const std::string& name,
-              const http::Responder& responder);
+  void register_service(const Change& change);
+  void register_check(const Change& change);
+  void deregister_service(const Change& change);
+  void deregister_check(const Change& change);
+  template <Health health>
+  void report_as(const Change& change);
+  void update(const Change& change);
 
   void take(Registration made, const http::Responder& responder);
-  void report(const std::string& check_id, Health health, const std::string& note,
-              const http::Responder& responder);
+  void report(const Change& change, Health health, const std::string& note);
   [[nodiscard]] std::string service_of_check(const std::string& check_id) const;
   [[nodiscard]] std::optional<Service> offered(const std::string& service_id) const;
 
   agent::AgentPort& agent_;
-  Place place_;
-  http::Guard guard_;
-  http::Router::Gate gate_;
-  std::function<bool()> knows_services_;
+  Setup setup_;
   discovery::Catalog catalog_;
 };
 

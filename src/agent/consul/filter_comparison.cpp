@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 #include <re2/re2.h>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::consul {
@@ -52,12 +53,10 @@ bool is_list_of_texts(const Json& like) {
 }
 
 std::string names_in(const Json& like, const std::string& prefix) {
-  std::string names;
   if (!like.is_object()) return prefix + " alone";
-  for (const auto& [name, value] : like.items()) {
-    names.append(names.empty() ? "" : ", ").append(prefix.empty() ? "" : prefix + ".").append(name);
-  }
-  return names;
+  return joined(like.get_ref<const Json::object_t&>(), ", ", [&prefix](const auto& one) {
+    return prefix.empty() ? one.first : prefix + "." + one.first;
+  });
 }
 
 /// The example of the field that the path names.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -49,17 +50,13 @@ bool is_wanted(const Instance& instance, const Wanted& wanted) {
 }
 
 Json filtered(Json list, const Wanted& wanted) {
-  if (!wanted.filter) return list;
-  Json kept = Json::array();
-  for (Json& one : list) {
-    if (wanted.filter(one)) kept.push_back(std::move(one));
-  }
-  return kept;
+  if (wanted.filter)
+    std::erase_if(list.get_ref<Json::array_t&>(), std::not_fn(std::cref(wanted.filter)));
+  return list;
 }
 
-std::vector<Instance> instances_of(const Catalog& catalog, const std::string& name,
-                                   const Wanted& wanted) {
-  std::vector<Instance> found = catalog.instances_of(name);
+std::vector<Instance> instances_of(const Catalog& catalog, const Wanted& wanted) {
+  std::vector<Instance> found = catalog.instances_of(wanted.name);
   std::erase_if(found, [&wanted](const Instance& one) { return !is_wanted(one, wanted); });
   if (!wanted.near.empty()) {
     const bool is_self = wanted.near == "_agent" || wanted.near == "_ip";
@@ -71,73 +68,54 @@ std::vector<Instance> instances_of(const Catalog& catalog, const std::string& na
 
 using ToJson = Json (*)(const Instance& instance, const Place& place, std::uint64_t index);
 
-Read read_service(const std::string& name, const Place& place, ToJson to_json, Fields fields) {
-  return {.index = [name](const Catalog& catalog) { return catalog.index_of(name); },
-          .body =
-              [name, place, to_json](const Catalog& catalog, const Wanted& wanted) {
-                Json list = Json::array();
-                for (const Instance& one : instances_of(catalog, name, wanted)) {
-                  list.push_back(to_json(one, place, catalog.index_of(name)));
-                }
-                return filtered(std::move(list), wanted);
-              },
-          .fields = fields};
+template <ToJson to_json>
+Json read_service(const Catalog& catalog, const Wanted& wanted) {
+  Json list = Json::array();
+  for (const Instance& one : instances_of(catalog, wanted)) {
+    list.push_back(to_json(one, wanted.place, catalog.index_of(wanted.name)));
+  }
+  return filtered(std::move(list), wanted);
 }
 
-Read read_services(const std::string&, const Place& place) {
-  return {.index = [](const Catalog& catalog) { return catalog.names_index(); },
-          .body =
-              [place](const Catalog& catalog, const Wanted& wanted) {
-                Json json = Json::object();
-                for (const auto& [name, offer] : catalog.offers()) {
-                  std::set<std::string> tags;
-                  bool is_offered = false;
-                  for (const Instance& one : offer.instances) {
-                    if (!has_meta(*one.member, wanted.node_meta)) continue;
-                    if (wanted.filter && !wanted.filter(catalog_json(one, place, 0))) continue;
-                    is_offered = true;
-                    tags.insert(one.service->tags.begin(), one.service->tags.end());
-                  }
-                  if (!is_offered) continue;
-                  // Each name comes once, so nobody has to look for it.
-                  json.get_ref<Json::object_t&>().emplace_back(name, tags);
-                }
-                return json;
-              },
-          .fields = catalog_fields};
+Json read_services(const Catalog& catalog, const Wanted& wanted) {
+  Json json = Json::object();
+  for (const auto& [name, offer] : catalog.offers()) {
+    std::set<std::string> tags;
+    bool is_offered = false;
+    for (const Instance& one : offer.instances) {
+      if (!has_meta(*one.member, wanted.node_meta)) continue;
+      if (wanted.filter && !wanted.filter(catalog_json(one, wanted.place, 0))) continue;
+      is_offered = true;
+      tags.insert(one.service->tags.begin(), one.service->tags.end());
+    }
+    // Each name comes once, so nobody has to look for it.
+    if (is_offered) json.get_ref<Json::object_t&>().emplace_back(name, tags);
+  }
+  return json;
 }
 
-Read read_nodes(const std::string&, const Place& place) {
-  return {.index = [](const Catalog& catalog) { return catalog.members_index(); },
-          .body =
-              [place](const Catalog& catalog, const Wanted& wanted) {
-                Json list = Json::array();
-                for (const Member& member : catalog.members()) {
-                  if (member.state == MemberState::left || !has_meta(member, wanted.node_meta)) {
-                    continue;
-                  }
-                  list.push_back(node_json(member, place));
-                }
-                return filtered(std::move(list), wanted);
-              },
-          .fields = node_fields};
+bool is_listed(const Member& member, const Wanted& wanted) {
+  return member.state != MemberState::left && has_meta(member, wanted.node_meta);
+}
+
+Json read_nodes(const Catalog& catalog, const Wanted& wanted) {
+  Json list = Json::array();
+  for (const Member& member : catalog.members()) {
+    if (is_listed(member, wanted)) list.push_back(node_json(member, wanted.place));
+  }
+  return filtered(std::move(list), wanted);
 }
 
 /// Consul answers null for a node that it does not know.
-Read read_node(const std::string& name, const Place& place) {
-  return {.index = [](const Catalog& catalog) { return catalog.index(); },
-          .body =
-              [name, place](const Catalog& catalog, const Wanted& wanted) {
-                const Member* const member = catalog.members().find(name);
-                if (member == nullptr) return Json();
-                Json services = Json::object();
-                for (const Service& service : member->services) {
-                  Json one = service_json(service, catalog.index_of(service.name));
-                  if (!wanted.filter || wanted.filter(one)) services[service.id] = std::move(one);
-                }
-                return Json{{"Node", node_json(*member, place)}, {"Services", services}};
-              },
-          .fields = service_fields};
+Json read_node(const Catalog& catalog, const Wanted& wanted) {
+  const Member* const member = catalog.members().find(wanted.name);
+  if (member == nullptr) return nullptr;
+  Json services = Json::object();
+  for (const Service& service : member->services) {
+    Json one = service_json(service, catalog.index_of(service.name));
+    if (!wanted.filter || wanted.filter(one)) services[service.id] = std::move(one);
+  }
+  return {{"Node", node_json(*member, wanted.place)}, {"Services", services}};
 }
 
 void add_checks(Json& list, const Member& member) {
@@ -147,36 +125,22 @@ void add_checks(Json& list, const Member& member) {
   }
 }
 
-Read read_node_checks(const std::string& name, const Place&) {
-  return {.index = [](const Catalog& catalog) { return catalog.index(); },
-          .body =
-              [name](const Catalog& catalog, const Wanted& wanted) {
-                Json list = Json::array();
-                const Member* const member = catalog.members().find(name);
-                if (member != nullptr) add_checks(list, *member);
-                return filtered(std::move(list), wanted);
-              },
-          .fields = check_fields};
+Json read_node_checks(const Catalog& catalog, const Wanted& wanted) {
+  Json list = Json::array();
+  if (const Member* const member = catalog.members().find(wanted.name)) add_checks(list, *member);
+  return filtered(std::move(list), wanted);
 }
 
-/// `state` is passing, warning, critical or any.
-Read read_state(const std::string& state, const Place&) {
-  return {.index = [](const Catalog& catalog) { return catalog.index(); },
-          .body =
-              [state](const Catalog& catalog, const Wanted& wanted) {
-                Json list = Json::array();
-                for (const Member& member : catalog.members()) {
-                  if (member.state != MemberState::left && has_meta(member, wanted.node_meta)) {
-                    add_checks(list, member);
-                  }
-                }
-                Json kept = Json::array();
-                for (Json& check : list) {
-                  if (state == "any" || check["Status"] == state) kept.push_back(std::move(check));
-                }
-                return filtered(std::move(kept), wanted);
-              },
-          .fields = check_fields};
+/// The name is passing, warning, critical or any.
+Json read_state(const Catalog& catalog, const Wanted& wanted) {
+  Json list = Json::array();
+  for (const Member& member : catalog.members()) {
+    if (is_listed(member, wanted)) add_checks(list, member);
+  }
+  std::erase_if(list.get_ref<Json::array_t&>(), [&wanted](const Json& check) {
+    return wanted.name != "any" && check.at("Status") != wanted.name;
+  });
+  return filtered(std::move(list), wanted);
 }
 
 Json check_of_instance(const Instance& instance, const Place&, std::uint64_t) {
@@ -230,43 +194,34 @@ std::expected<Wanted, std::string> wanted_in(const http::Request& request, Field
 
 const std::vector<ReadPath>& read_paths() {
   static const std::vector<ReadPath> paths = {
-      {"/v1/catalog/services", read_services},
-      {"/v1/catalog/nodes", read_nodes},
-      {"/v1/catalog/node/", read_node},
-      {"/v1/catalog/service/",
-       [](const std::string& name, const Place& place) {
-         return read_service(name, place, catalog_json, catalog_fields);
-       }},
-      {"/v1/health/service/",
-       [](const std::string& name, const Place& place) {
-         return read_service(name, place, health_json, health_fields);
-       }},
-      {"/v1/health/checks/",
-       [](const std::string& name, const Place& place) {
-         return read_service(name, place, check_of_instance, check_fields);
-       }},
-      {"/v1/health/node/", read_node_checks},
-      {"/v1/health/state/", read_state}};
+      {"/v1/catalog/services", &Catalog::names_index, read_services, catalog_fields},
+      {"/v1/catalog/nodes", &Catalog::members_index, read_nodes, node_fields},
+      {"/v1/catalog/node/", &Catalog::index, read_node, service_fields},
+      {"/v1/catalog/service/", nullptr, read_service<catalog_json>, catalog_fields},
+      {"/v1/health/service/", nullptr, read_service<health_json>, health_fields},
+      {"/v1/health/checks/", nullptr, read_service<check_of_instance>, check_fields},
+      {"/v1/health/node/", &Catalog::index, read_node_checks, check_fields},
+      {"/v1/health/state/", &Catalog::index, read_state, check_fields}};
   return paths;
 }
 
-void answer_read(const http::Request& request, Read read, Source source,
+void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted, Source source,
                  const http::Responder& responder) {
-  auto wanted = wanted_in(request, read.fields);
-  if (!wanted) return responder.respond(text_response(400, wanted.error()));
   const auto wait = wait_in(request);
   if (!wait) return responder.respond(text_response(400, wait.error()));
   const Wait patience = wait->value_or(Wait{.after = 0, .time = complete_wait});
   using Time = http::LateAnswer::Time;
-  auto look = [read = std::move(read), wanted = std::move(*wanted), source = std::move(source),
+  auto look = [read, wanted = std::move(wanted), source = std::move(source),
                after = patience.after](Time time) -> std::optional<http::Response> {
+    const bool is_complete = source.is_complete();
     const Catalog& catalog = source.catalog();
-    if (!source.is_complete() || !catalog.is_inside()) {
+    if (!is_complete || !catalog.is_inside()) {
       if (time == Time::left) return std::nullopt;
       return text_response(
           500, "this agent does not know the services of others, because it is not in its cluster");
     }
-    const std::uint64_t index = read.index(catalog);
+    const std::uint64_t index =
+        read.index == nullptr ? catalog.index_of(wanted.name) : (catalog.*read.index)();
     // An index that was never given here is another agent's, or of before a restart.
     const bool is_foreign = after > catalog.index();
     if (index <= after && !is_foreign && time == Time::left) return std::nullopt;

@@ -24,8 +24,10 @@ namespace rollcall::consul {
 
 using discovery::Catalog;
 
-/// What narrows an answer.
+/// What is asked for, and what narrows the answer.
 struct Wanted {
+  std::string name;  // behind the path
+  Place place;
   bool is_passing = false;
   std::string near;               // those near that node first; "_agent": near this agent
   std::vector<std::string> tags;  // all of these
@@ -40,16 +42,12 @@ using Fields = const nlohmann::ordered_json& (*)();
 std::expected<Wanted, std::string> wanted_in(const http::Request& request, Fields fields);
 
 /// One thing that can be asked for. Its index and body are taken from one moment.
-struct Read {
-  std::function<std::uint64_t(const Catalog&)> index;
-  std::function<nlohmann::ordered_json(const Catalog&, const Wanted&)> body;
-  Fields fields;
-};
-/// Null if there is no such path. `name` is the part after the path.
-using MakeRead = Read (*)(const std::string& name, const Place& place);
 struct ReadPath {
   std::string_view path;
-  MakeRead make;
+  /// Null: the index of the service that is named.
+  std::uint64_t (Catalog::*index)() const;
+  nlohmann::ordered_json (*body)(const Catalog&, const Wanted&);
+  Fields fields;
 };
 /// The paths that read, the longest first; those that end with '/' have a name behind them.
 const std::vector<ReadPath>& read_paths();
@@ -64,7 +62,7 @@ struct Source {
   /// Whether that is all; there is no answer before.
   std::function<bool()> is_complete;
 };
-void answer_read(const http::Request& request, Read read, Source source,
+void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted, Source source,
                  const http::Responder& responder);
 
 http::Response text_response(unsigned status, std::string text);

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <expected>
+#include <optional>
 #include <string>
+#include <string_view>
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -27,6 +29,9 @@ std::expected<Registration, std::string> service_in(const nlohmann::ordered_json
 /// The body of agent/check/register for a service that is there: the same service with that check.
 std::expected<Registration, std::string> check_in(const nlohmann::ordered_json& body,
                                                   Service service);
+/// "passing", "warning" or "critical".
+std::optional<Health> parse_status(std::string_view text);
+
 /// Which service the check is of; empty: of the node.
 std::string service_id_in(const nlohmann::ordered_json& check);
 
