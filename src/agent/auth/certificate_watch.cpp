@@ -35,25 +35,25 @@ bool is_for_everybody(const std::string& file) {
   return ::stat(file.c_str(), &status) == 0 && (status.st_mode & S_IROTH) != 0;
 }
 
-std::optional<KeyProblem> problem_of_files(const Settings& settings) {
+std::optional<FieldProblem> problem_of_files(const Settings& settings) {
   for (const auto& [key, file] : {std::pair{"http-cert-file", &settings.http_cert_file},
                                   {"http-key-file", &settings.http_key_file},
                                   {"http-client-ca-file", &settings.http_client_ca_file}}) {
     if (file->empty()) continue;
     if (std::string problem = problem_of_file(*file); !problem.empty()) {
-      return KeyProblem{key, std::move(problem)};
+      return FieldProblem{key, std::move(problem)};
     }
   }
   if (is_for_everybody(settings.http_key_file)) {
-    return KeyProblem{"http-key-file",
-                      settings.http_key_file +
-                          " can be read by every user of this host; run chmod 600 " +
-                          settings.http_key_file};
+    return FieldProblem{"http-key-file",
+                        settings.http_key_file +
+                            " can be read by every user of this host; run chmod 600 " +
+                            settings.http_key_file};
   }
   return std::nullopt;
 }
 
-KeyProblem problem_of_content(const Settings& settings, const runtime::TlsProblem& problem) {
+FieldProblem problem_of_content(const Settings& settings, const runtime::TlsProblem& problem) {
   using About = runtime::TlsProblem::About;
   const std::string why = " (" + problem.what + ")";
   switch (problem.about) {
@@ -76,29 +76,29 @@ KeyProblem problem_of_content(const Settings& settings, const runtime::TlsProble
                                 "; install OpenSSL 3 (Debian's package libssl3)"};
 }
 
-std::optional<KeyProblem> problem_of_dates(const Settings& settings,
-                                           const runtime::TlsIdentity& identity,
-                                           std::chrono::system_clock::time_point now) {
+std::optional<FieldProblem> problem_of_dates(const Settings& settings,
+                                             const runtime::TlsIdentity& identity,
+                                             std::chrono::system_clock::time_point now) {
   const std::string clock =
       "this machine's clock says " + time_text(now) + ", so correct it if that is wrong";
   if (now < identity.valid_from) {
-    return KeyProblem{"http-cert-file", settings.http_cert_file + " is only valid from " +
-                                            time_text(identity.valid_from) + "; " + clock};
+    return FieldProblem{"http-cert-file", settings.http_cert_file + " is only valid from " +
+                                              time_text(identity.valid_from) + "; " + clock};
   }
   if (now >= identity.valid_until) {
-    return KeyProblem{"http-cert-file", settings.http_cert_file + " expired on " +
-                                            time_text(identity.valid_until) + "; renew it; " +
-                                            clock};
+    return FieldProblem{"http-cert-file", settings.http_cert_file + " expired on " +
+                                              time_text(identity.valid_until) + "; renew it; " +
+                                              clock};
   }
   return std::nullopt;
 }
 
 }  // namespace
 
-std::vector<KeyProblem> problems_of_certificate(const Settings& settings) {
+std::vector<FieldProblem> problems_of_certificate(const Settings& settings) {
   const bool has_certificate = !settings.http_cert_file.empty();
   const bool has_key = !settings.http_key_file.empty();
-  std::vector<KeyProblem> problems;
+  std::vector<FieldProblem> problems;
   if (has_certificate && !has_key) {
     problems.push_back({"http-cert-file", "found without http-key-file; allowed: both, or none"});
   }
@@ -113,7 +113,7 @@ std::vector<KeyProblem> problems_of_certificate(const Settings& settings) {
   return problems;
 }
 
-std::expected<runtime::TlsIdentity, KeyProblem> read_certificate(
+std::expected<runtime::TlsIdentity, FieldProblem> read_certificate(
     const Settings& settings, std::chrono::system_clock::time_point now) {
   if (auto problem = problem_of_files(settings)) return std::unexpected(*std::move(problem));
   auto identity = runtime::make_server_identity({.certificate = settings.http_cert_file,
@@ -160,7 +160,7 @@ void CertificateWatch::read_again(WallTime wall_now, bool is_new) {
   is_refused_ = !identity;
   if (!identity) {
     if (!is_new) return;
-    return say_(LogLevel::error, identity.error().key + ": " + identity.error().message +
+    return say_(LogLevel::error, identity.error().field + ": " + identity.error().message +
                                      "; the previous certificate stays in use");
   }
   const bool has_new_authorities = std::exchange(in_use_, read_).back() != read_.back();

@@ -13,18 +13,18 @@
 #include <vector>
 
 #include "agent/auth/file_version.hpp"
-#include "agent/config/config_agreement.hpp"
 #include "agent/telemetry/log.hpp"
+#include "rollcall/error.hpp"
 #include "runtime/tls/tls_context.hpp"
 #include "schema/settings.hpp"
 
 namespace rollcall::agent {
 
 /// What is wrong with the names of the files for TLS: one is missing that another needs.
-std::vector<KeyProblem> problems_of_certificate(const schema::Settings& settings);
+std::vector<FieldProblem> problems_of_certificate(const schema::Settings& settings);
 
 /// The files themselves, read and checked.
-std::expected<runtime::TlsIdentity, KeyProblem> read_certificate(
+std::expected<runtime::TlsIdentity, FieldProblem> read_certificate(
     const schema::Settings& settings, std::chrono::system_clock::time_point now);
 
 /// Reloads the certificate of the HTTP API when its files change. If the new files are invalid, the

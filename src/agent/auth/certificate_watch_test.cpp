@@ -32,7 +32,7 @@ class CertificateWatchTest : public testing::Test {
   }
   [[nodiscard]] std::string problem_at(WallClock::time_point now) const {
     const auto read = read_certificate(settings_, now);
-    return read ? "" : read.error().key + ": " + read.error().message;
+    return read ? "" : read.error().field + ": " + read.error().message;
   }
   [[nodiscard]] std::string problem() const { return problem_at(WallClock::now()); }
 
@@ -109,11 +109,11 @@ TEST_F(CertificateWatchTest, WantsBothFilesOrNone) {
   EXPECT_THAT(problems_of_certificate(settings_), IsEmpty());
   schema::Settings lone;
   lone.http_client_ca_file = authority_.certificate();
-  EXPECT_EQ(problems_of_certificate(lone).at(0).key, "http-client-ca-file");
+  EXPECT_EQ(problems_of_certificate(lone).at(0).field, "http-client-ca-file");
   lone.http_key_file = "a";
-  EXPECT_EQ(problems_of_certificate(lone).at(0).key, "http-key-file");
+  EXPECT_EQ(problems_of_certificate(lone).at(0).field, "http-key-file");
   std::swap(lone.http_key_file, lone.http_cert_file);
-  EXPECT_EQ(problems_of_certificate(lone).at(0).key, "http-cert-file");
+  EXPECT_EQ(problems_of_certificate(lone).at(0).field, "http-cert-file");
 }
 
 /// A certificate and its key are replaced one after the other.

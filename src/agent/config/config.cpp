@@ -37,12 +37,14 @@ std::string unknown_key_message(const std::string& key) {
   return "no such key; 'rollcall agent --help' lists them all";
 }
 
-/// Collects the layers of one configuration.
-bool is_dns_domain(const std::string& text) {
+std::vector<FieldProblem> problems_of_domain(const std::string& text) {
   const auto domain = discovery::parse_dns_name(text);
-  return domain && std::ranges::all_of(*domain, is_valid_label);
+  if (domain && std::ranges::all_of(*domain, is_valid_label)) return {};
+  return {{"dns-domain",
+           "found '" + shown(text) + "'; allowed: a domain, such as rollcall or svc.example.com"}};
 }
 
+/// Collects the layers of one configuration.
 class Resolver {
  public:
   void add(const RawConfig& layer) {
@@ -92,23 +94,13 @@ class Resolver {
   }
 
   void check_whole() {
-    for (const FieldProblem& problem : runtime::problems_of(config_.settings)) {
-      report(problem.field, problem.message);
-    }
-    const std::string& domain = config_.settings.dns_domain;
-    if (!is_dns_domain(domain)) {
-      report("dns-domain", "found '" + shown(domain) +
-                               "'; allowed: a domain, such as rollcall or svc.example.com");
-    }
+    const Settings& settings = config_.settings;
     for (const auto& problems :
-         {problems_of_agreement(config_.settings), problems_of_certificate(config_.settings),
-          problems_of_handlers(config_.settings)}) {
-      for (const KeyProblem& problem : problems) report(problem.key, problem.message);
+         {runtime::problems_of(settings), problems_of_domain(settings.dns_domain),
+          problems_of_agreement(settings), problems_of_certificate(settings),
+          problems_of_handlers(settings)}) {
+      for (const FieldProblem& problem : problems) problems_.push_back(config_.placed(problem));
     }
-  }
-
-  void report(const std::string& key, std::string message) {
-    problems_.push_back({config_.origin_of(key), key, std::move(message)});
   }
 
   Config config_;
@@ -296,7 +288,7 @@ ConfigProblems problems_at_start(const Config& config) {
     const auto problem = http::Server::problem_of(*address);
     if (!problem) continue;
     const bool may_pass = problem->kind != http::BindError::Kind::bad_address;
-    problems.push_back({config.origin_of(key), key, problem->message, may_pass});
+    problems.push_back(config.placed({key, problem->message}, may_pass));
   }
   if (const auto seeds = seeds_of(config); !seeds) problems.push_back(seeds.error());
   if (const auto password = registry_password_of(config); !password) {
@@ -304,22 +296,18 @@ ConfigProblems problems_at_start(const Config& config) {
   }
   if (const std::string& file = config.settings.token_file; !file.empty()) {
     if (const auto tokens = read_token_file(file); !tokens) {
-      problems.push_back({config.origin_of("token-file"), "token-file", tokens.error()});
+      problems.push_back(config.placed({"token-file", tokens.error()}));
     }
   }
   if (!config.settings.http_cert_file.empty()) {
     const auto read = read_certificate(config.settings, std::chrono::system_clock::now());
-    if (!read) {
-      const KeyProblem& problem = read.error();
-      problems.push_back({config.origin_of(problem.key), problem.key, problem.message});
-    }
+    if (!read) problems.push_back(config.placed(read.error()));
   }
   if (!problems.empty()) return problems;
   const auto checked = runtime::check_options(static_cast<const Options&>(config.settings));
   if (checked) return {};
   const Error& error = checked.error();
-  const bool may_pass = error.code == ErrorCode::cannot_bind;
-  return {{config.origin_of(error.field), error.field, error.message, may_pass}};
+  return {config.placed({error.field, error.message}, error.code == ErrorCode::cannot_bind)};
 }
 
 std::string reference_markdown() {

@@ -10,6 +10,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "agent/config/config_sources.hpp"
+#include "rollcall/error.hpp"
 
 namespace rollcall::agent {
 
@@ -24,6 +25,10 @@ struct Config {
   std::vector<std::string> warnings;
 
   [[nodiscard]] Origin origin_of(std::string_view key) const;
+  /// The problem, at the place where its key was given.
+  [[nodiscard]] ConfigProblem placed(const FieldProblem& problem, bool may_pass = false) const {
+    return {origin_of(problem.field), problem.field, problem.message, may_pass};
+  }
 };
 
 using ConfigProblems = std::vector<ConfigProblem>;

@@ -21,10 +21,6 @@ constexpr std::uint16_t etcd_port = 2379;
 constexpr std::string_view plain_scheme = "etcd://";
 constexpr std::string_view tls_scheme = "etcds://";
 
-std::string wrong_text(std::string_view found, std::string_view allowed) {
-  return "found '" + shown(found) + "'; allowed: " + std::string(allowed);
-}
-
 bool is_tls(const std::string& registry) {
   return registry.starts_with(tls_scheme);
 }
@@ -45,77 +41,51 @@ bool is_registry(const std::string& text) {
   return endpoints <= endpoints_max;
 }
 
-/// Collects what is wrong.
-class Check {
- public:
-  explicit Check(const Settings& settings) : settings_(settings) {}
-
-  std::vector<KeyProblem> run() {
-    check_log();
-    check_registry();
-    return std::move(problems_);
-  }
-
- private:
-  void report(std::string key, std::string message) {
-    problems_.push_back({std::move(key), std::move(message)});
-  }
-  void check_log() {
-    if (settings_.agreement.bootstrap_expect > 0 && settings_.agreement.is_introducer) {
-      report(
-          "bootstrap-expect",
-          "found together with is-introducer, which begins the log alone; allowed: one of the two");
-    }
-  }
-
-  void check_registry() {
-    const std::string& registry = settings_.agreement.registry;
-    if (!registry.empty() && !is_registry(registry)) {
-      report("registry",
-             wrong_text(registry, "etcd://HOST:PORT[,HOST:PORT...], or etcds:// with TLS"));
-    }
-    if (!registry.empty() && !settings_.agreement.enabled) {
-      report("registry", "found together with agreement: off; allowed: with agreement: on");
-    }
-    need(settings_.agreement.registry_user, "registry-user", registry.empty(), "registry");
-    need(settings_.registry_password_file, "registry-password-file",
-         settings_.agreement.registry_user.empty(), "registry-user");
-    need(settings_.agreement.registry_user, "registry-user",
-         settings_.registry_password_file.empty(), "registry-password-file");
-    for (const auto& [file, key] :
-         {std::pair{&settings_.agreement.registry_ca_file, "registry-ca-file"},
-          {&settings_.agreement.registry_cert_file, "registry-cert-file"},
-          {&settings_.agreement.registry_key_file, "registry-key-file"}}) {
-      need(*file, key, !is_tls(registry), "a registry of etcds://");
-    }
-    need(settings_.agreement.registry_cert_file, "registry-cert-file",
-         settings_.agreement.registry_key_file.empty(), "registry-key-file");
-    need(settings_.agreement.registry_key_file, "registry-key-file",
-         settings_.agreement.registry_cert_file.empty(), "registry-cert-file");
-  }
-
-  /// A key that means nothing without another.
-  void need(const std::string& value, const char* key, bool is_other_missing, const char* other) {
-    if (value.empty() || !is_other_missing) return;
-    report(key, "found '" + shown(value) + "'; allowed: only together with " + other);
-  }
-
-  const Settings& settings_;
-  std::vector<KeyProblem> problems_;
-};
-
 }  // namespace
 
-std::vector<KeyProblem> problems_of_agreement(const Settings& settings) {
-  return Check(settings).run();
+std::vector<FieldProblem> problems_of_agreement(const Settings& settings) {
+  const AgreementOptions& given = settings.agreement;
+  std::vector<FieldProblem> problems;
+  if (given.bootstrap_expect > 0 && given.is_introducer) {
+    problems.push_back(
+        {"bootstrap-expect",
+         "found together with is-introducer, which begins the log alone; allowed: one of the two"});
+  }
+  if (!given.registry.empty() && !is_registry(given.registry)) {
+    problems.push_back(
+        {"registry", "found '" + shown(given.registry) +
+                         "'; allowed: etcd://HOST:PORT[,HOST:PORT...], or etcds:// with TLS"});
+  }
+  if (!given.registry.empty() && !given.enabled) {
+    problems.push_back(
+        {"registry", "found together with agreement: off; allowed: with agreement: on"});
+  }
+  // A key that means nothing without another.
+  const auto need = [&problems](const std::string& value, const char* key, bool lacks_other,
+                                const char* other) {
+    if (value.empty() || !lacks_other) return;
+    problems.push_back({key, "found '" + shown(value) + "'; allowed: only together with " + other});
+  };
+  const std::string& password = settings.registry_password_file;
+  const std::string& certificate = given.registry_cert_file;
+  const std::string& secret = given.registry_key_file;
+  const bool is_plain = !is_tls(given.registry);
+  need(given.registry_user, "registry-user", given.registry.empty(), "registry");
+  need(password, "registry-password-file", given.registry_user.empty(), "registry-user");
+  need(given.registry_user, "registry-user", password.empty(), "registry-password-file");
+  need(given.registry_ca_file, "registry-ca-file", is_plain, "a registry of etcds://");
+  need(certificate, "registry-cert-file", is_plain, "a registry of etcds://");
+  need(secret, "registry-key-file", is_plain, "a registry of etcds://");
+  need(certificate, "registry-cert-file", secret.empty(), "registry-key-file");
+  need(secret, "registry-key-file", certificate.empty(), "registry-cert-file");
+  return problems;
 }
 
 std::expected<std::string, ConfigProblem> registry_password_of(const Config& config) {
   const std::string& file = config.settings.registry_password_file;
   if (file.empty()) return std::string();
   const auto problem = [&](const std::string& why) {
-    return std::unexpected(ConfigProblem{config.origin_of("registry-password-file"),
-                                         "registry-password-file", file + " " + why});
+    return std::unexpected(config.placed({"registry-password-file", file + " " + why}));
   };
   constexpr std::size_t file_bytes_max = 65'536;
   const auto text = documents::read_text(file, file_bytes_max);

@@ -10,6 +10,7 @@
 #include "agent/config/config_protections.hpp"
 #include "agent/config/config_services.hpp"
 #include "documents/documents.hpp"
+#include "documents/map_reader.hpp"
 #include "documents/yaml.hpp"
 
 namespace rollcall::agent {
@@ -18,6 +19,10 @@ namespace {
 constexpr std::size_t file_bytes_max = std::size_t{1} << 20U;
 /// "http.allow_get_mutations" is the deepest there is.
 constexpr int depth_max = 4;
+
+Origin file_origin(const std::string& file, documents::Place place) {
+  return {.source = Origin::Source::file, .name = file, .line = place.line, .column = place.column};
+}
 
 /// Walks through a parsed file and notes every key with its place.
 class Flattener {
@@ -38,11 +43,7 @@ class Flattener {
 
  private:
   [[nodiscard]] Origin origin(const YAML::Mark& mark) const {
-    if (mark.is_null()) return {.source = Origin::Source::file, .name = file_};
-    return {.source = Origin::Source::file,
-            .name = file_,
-            .line = mark.line + 1,
-            .column = mark.column + 1};
+    return file_origin(file_, documents::place_of(mark));
   }
 
   void add_map(const YAML::Node& map, const std::string& prefix, int depth) {
@@ -154,11 +155,7 @@ class Flattener {
 };
 
 RawConfig unreadable(const std::string& file, std::string message, documents::Place place = {}) {
-  const Origin origin{
-      .source = Origin::Source::file, .name = file, .line = place.line, .column = place.column};
-  RawConfig raw;
-  raw.problems.push_back({origin, "", std::move(message)});
-  return raw;
+  return {.problems = {{file_origin(file, place), "", std::move(message)}}};
 }
 
 }  // namespace

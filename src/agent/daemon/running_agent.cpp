@@ -58,27 +58,19 @@ StartFailure http_failure(const Config& config, const http::BindError& error) {
                   (surprise.empty() ? "" : "; " + surprise)};
 }
 
+StartFailure usage_failure(const Config& config, const FieldProblem& problem) {
+  return {.exit_code = 2, .text = to_text(config.placed(problem))};
+}
+
 StartFailure port_failure(const Config& config, const DiscoveryPorts::Problem& problem) {
-  if (problem.is_usage) {
-    return {2, to_text(ConfigProblem{config.origin_of(problem.key), problem.key, problem.message})};
-  }
+  if (problem.is_usage) return usage_failure(config, {problem.key, problem.message});
   return {1, "agent: " + problem.message + "; choose another --" + problem.key +
                  " HOST:PORT, or --" + problem.key + " off"};
 }
 
-StartFailure certificate_failure(const Config& config, const KeyProblem& problem) {
-  return {
-      .exit_code = 2,
-      .text = to_text(ConfigProblem{config.origin_of(problem.key), problem.key, problem.message})};
-}
-
 StartFailure agent_failure(const Config& config, const Error& error) {
-  if (error.code != ErrorCode::invalid_option) {
-    return {.exit_code = 1, .text = "agent: " + error.message};
-  }
-  return {
-      .exit_code = 2,
-      .text = to_text(ConfigProblem{config.origin_of(error.field), error.field, error.message})};
+  if (error.code != ErrorCode::invalid_option) return {1, "agent: " + error.message};
+  return usage_failure(config, {error.field, error.message});
 }
 
 /// The configuration with what was found at the start.
@@ -188,7 +180,7 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
   std::optional<runtime::TlsIdentity> identity;
   if (!config.settings.http_cert_file.empty()) {
     auto read = read_certificate(config.settings, std::chrono::system_clock::now());
-    if (!read) return std::unexpected(certificate_failure(config, read.error()));
+    if (!read) return std::unexpected(usage_failure(config, read.error()));
     identity = std::move(*read);
   }
   Options options = static_cast<const Options&>(config.settings);

@@ -38,8 +38,8 @@ constexpr std::size_t handlers_max = 64;
 
 }  // namespace
 
-std::vector<KeyProblem> problems_of_handlers(const schema::Settings& settings) {
-  std::vector<KeyProblem> problems;
+std::vector<FieldProblem> problems_of_handlers(const schema::Settings& settings) {
+  std::vector<FieldProblem> problems;
   if (settings.handlers.size() > handlers_max) {
     problems.push_back({"handler", "found " + std::to_string(settings.handlers.size()) +
                                        "; allowed: at most " + std::to_string(handlers_max)});

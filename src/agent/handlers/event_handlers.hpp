@@ -8,14 +8,14 @@
 #include <vector>
 
 #include "agent/api/agent_port.hpp"
-#include "agent/config/config_agreement.hpp"
+#include "rollcall/error.hpp"
 #include "runtime/system/unique_fd.hpp"
 #include "schema/settings.hpp"
 
 namespace rollcall::agent {
 
 /// What is wrong with Settings::handlers.
-std::vector<KeyProblem> problems_of_handlers(const schema::Settings& settings);
+std::vector<FieldProblem> problems_of_handlers(const schema::Settings& settings);
 
 /// Runs a command, or posts to a URL, after the events that its configuration names.
 ///
