@@ -3,6 +3,7 @@
 #include "agent/telemetry/log.hpp"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <chrono>
 #include <utility>
@@ -24,36 +25,9 @@ constexpr const char* bare_pattern = "%v";  // the whole line is made here
 /// "error" and a space.
 constexpr std::size_t level_columns = 6;
 
-spdlog::level::level_enum spd_level(LogLevel level) {
-  switch (level) {
-    case LogLevel::trace:
-      return spdlog::level::trace;
-    case LogLevel::debug:
-      return spdlog::level::debug;
-    case LogLevel::info:
-      return spdlog::level::info;
-    case LogLevel::warn:
-      return spdlog::level::warn;
-    case LogLevel::error:
-      return spdlog::level::err;
-  }
-  return spdlog::level::info;
-}
-
 std::string_view level_name(LogLevel level) {
-  switch (level) {
-    case LogLevel::trace:
-      return "trace";
-    case LogLevel::debug:
-      return "debug";
-    case LogLevel::info:
-      return "info";
-    case LogLevel::warn:
-      return "warn";
-    case LogLevel::error:
-      return "error";
-  }
-  return "info";
+  constexpr std::array names = {"trace", "debug", "info", "warn", "error"};
+  return names.at(std::to_underlying(level));
 }
 
 bool is_bare(const std::string& text) {
@@ -66,6 +40,14 @@ bool is_bare(const std::string& text) {
 std::string one_line(std::string_view text) {
   std::string line(text);
   std::ranges::replace_if(line, [](char c) { return c >= 0 && c < ' '; }, ' ');
+  return line;
+}
+
+std::string text_line(LogLevel level, std::string_view message, const LogFields& fields) {
+  std::string line(level_name(level));
+  line.resize(level_columns, ' ');
+  line += one_line(message);
+  if (!fields.empty()) line += " " + fields_text(fields);
   return line;
 }
 
@@ -108,72 +90,32 @@ std::string fields_text(const LogFields& fields) {
   return text;
 }
 
-class Log::Impl {
- public:
-  Impl(std::string file, bool is_json, LogLevel level)
-      : file_(std::move(file)),
-        is_json_(is_json),
-        sink_(std::make_shared<spdlog::sinks::dist_sink_mt>()),
-        logger_("rollcall", sink_),
-        records_(record_logger, sink_),
-        least_(spd_level(level)) {
-    for (spdlog::logger* logger : {&logger_, &records_}) {
-      logger->set_level(spdlog::level::trace);
-      logger->flush_on(spdlog::level::trace);
+/// The library only stamps lines and writes them; levels are filtered and named here.
+struct Log::Impl {
+  explicit Impl(const schema::Settings& settings)
+      : file(settings.log_file),
+        is_json(settings.log_format == schema::LogFormat::json),
+        least(settings.log_level) {
+    for (spdlog::logger* logger : {&lines, &records}) {
+      logger->flush_on(spdlog::level::info);
       // The library's own words about a line that it could not write go nowhere: there is nowhere.
       logger->set_error_handler([](const std::string&) {});
     }
   }
 
-  std::expected<void, std::string> open_sink() {
-    try {
-      spdlog::sink_ptr sink;
-      if (file_.empty()) {
-        sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
-      } else {
-        sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(file_);
-      }
-      if (is_json_) {
-        sink->set_pattern(bare_pattern);
-      } else {
-        sink->set_formatter(std::make_unique<LineFormatter>());
-      }
-      sink_->set_sinks({std::move(sink)});
-      return {};
-    } catch (const spdlog::spdlog_ex& error) {
-      return std::unexpected(error.what());
-    }
-  }
-
-  void set_level(LogLevel level) { least_ = spd_level(level); }
-  [[nodiscard]] bool is_enabled(LogLevel level) const { return spd_level(level) >= least_; }
-
   void write(LogLevel level, std::string_view message, const LogFields& fields) {
-    const auto severity = spd_level(level);
-    if (is_json_) {
-      logger_.log(severity, spdlog::string_view_t(json_line(level, message, fields)));
-      return;
-    }
-    std::string line(level_name(level));
-    line.resize(level_columns, ' ');
-    line += one_line(message);
-    if (!fields.empty()) line += " " + fields_text(fields);
-    logger_.log(severity, spdlog::string_view_t(line));
+    const std::string line =
+        is_json ? json_line(level, message, fields) : text_line(level, message, fields);
+    (is_json ? records : lines).log(spdlog::level::info, spdlog::string_view_t(line));
   }
 
-  void record(LogLevel level, LogFields fields) {
-    const auto severity = spd_level(level);
-    fields["time"] = time_text(std::chrono::system_clock::now());
-    records_.log(severity, spdlog::string_view_t(whole_json(fields)));
-  }
-
- private:
-  std::string file_;
-  bool is_json_;
-  std::shared_ptr<spdlog::sinks::dist_sink_mt> sink_;
-  spdlog::logger logger_;
-  spdlog::logger records_;
-  std::atomic<spdlog::level::level_enum> least_;
+  std::string file;
+  bool is_json;
+  std::atomic<LogLevel> least;
+  std::shared_ptr<spdlog::sinks::dist_sink_mt> sinks =
+      std::make_shared<spdlog::sinks::dist_sink_mt>();
+  spdlog::logger lines{"rollcall", sinks};
+  spdlog::logger records{record_logger, sinks};
 };
 
 Log::Log(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -182,14 +124,13 @@ Log& Log::operator=(Log&&) noexcept = default;
 Log::~Log() = default;
 
 std::expected<Log, std::string> Log::open(const schema::Settings& settings) {
-  Log log(std::make_unique<Impl>(settings.log_file, settings.log_format == schema::LogFormat::json,
-                                 settings.log_level));
+  Log log(std::make_unique<Impl>(settings));
   if (auto opened = log.reopen(); !opened) return std::unexpected(std::move(opened).error());
   return log;
 }
 
 void Log::write(LogLevel level, std::string_view message, const LogFields& fields) const {
-  if (impl_->is_enabled(level)) impl_->write(level, message, fields);
+  if (level >= impl_->least) impl_->write(level, message, fields);
 }
 
 void Log::warn_always(std::string_view message, const LogFields& fields) const {
@@ -197,14 +138,26 @@ void Log::warn_always(std::string_view message, const LogFields& fields) const {
 }
 
 void Log::record(LogLevel level, LogFields fields) const {
-  if (impl_->is_enabled(level)) impl_->record(level, std::move(fields));
+  if (level < impl_->least) return;
+  fields["time"] = time_text(std::chrono::system_clock::now());
+  impl_->records.log(spdlog::level::info, spdlog::string_view_t(whole_json(fields)));
 }
 
-std::expected<void, std::string> Log::reopen() {
-  return impl_->open_sink();
+std::expected<void, std::string> Log::reopen() try {
+  spdlog::sink_ptr sink;
+  if (impl_->file.empty()) {
+    sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
+  } else {
+    sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(impl_->file);
+  }
+  sink->set_formatter(std::make_unique<LineFormatter>());
+  impl_->sinks->set_sinks({std::move(sink)});
+  return {};
+} catch (const spdlog::spdlog_ex& error) {
+  return std::unexpected(error.what());
 }
 void Log::set_level(LogLevel level) {
-  impl_->set_level(level);
+  impl_->least = level;
 }
 
 }  // namespace rollcall::agent

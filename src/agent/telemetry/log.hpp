@@ -43,7 +43,7 @@ class Log {
   void set_level(LogLevel level);
 
  private:
-  class Impl;
+  struct Impl;
   explicit Log(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;
 };
