@@ -9,6 +9,7 @@
 #include <arpa/nameser.h>
 
 #include "base/check.hpp"
+#include "base/phrases.hpp"
 
 namespace rollcall::discovery {
 namespace {
@@ -89,9 +90,7 @@ void read_options(ns_msg& message, DnsQuery& query) {
 }  // namespace
 
 std::string to_text(const DnsName& name) {
-  std::string text;
-  for (const std::string& label : name) text.append(text.empty() ? "" : ".").append(label);
-  return text;
+  return joined(name, ".");
 }
 
 std::optional<DnsName> parse_dns_name(std::string_view text) {

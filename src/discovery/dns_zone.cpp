@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/letters.hpp"
+#include "base/phrases.hpp"
 
 namespace rollcall::discovery {
 namespace {
@@ -18,12 +19,6 @@ constexpr std::size_t v4_digits = 8;
 constexpr std::size_t v6_digits = 32;
 constexpr int decimal = 10;
 constexpr int hexadecimal = 16;
-
-std::string joined_labels(std::span<const std::string> labels) {
-  std::string text;
-  for (const std::string& label : labels) text.append(text.empty() ? "" : ".").append(label);
-  return text;
-}
 
 bool ends_with(const DnsName& name, const DnsName& end) {
   return name.size() >= end.size() &&
@@ -63,12 +58,11 @@ std::optional<Address> parse_digits(std::string_view digits) {
 }
 
 std::string digits_of(const Address& address) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   for (std::size_t i = address.is_v4() ? Address::v4_prefix.size() : 0; i < address.ip.size();
        ++i) {
-    text += digits[address.ip.at(i) >> 4U];
-    text += digits[address.ip.at(i) & 0xFU];
+    text += hex_digits[address.ip.at(i) >> 4U];
+    text += hex_digits[address.ip.at(i) & 0xFU];
   }
   return text;
 }
@@ -214,7 +208,7 @@ DnsZone::Found DnsZone::answer_service(const DnsQuery& query, Labels labels, Dns
   if (labels.empty()) return Found::name;
   std::string_view last = labels.back();
   std::string name(last);
-  std::string tag = joined_labels(labels.first(labels.size() - 1));
+  std::string tag = joined(labels.first(labels.size() - 1), ".");
   if (takes_underscore(last)) {
     if (labels.size() == 1) return Found::name;  // as in _web._tcp: there may be something below
     std::string_view first = labels.front();
@@ -232,7 +226,7 @@ DnsZone::Found DnsZone::answer_service(const DnsQuery& query, Labels labels, Dns
 
 DnsZone::Found DnsZone::answer_node(const DnsQuery& query, Labels labels, DnsWriter& writer) {
   if (labels.empty()) return Found::name;
-  const std::string name = lower_case(joined_labels(labels));
+  const std::string name = lower_case(joined(labels, "."));
   const Nodes& known = nodes();
   const auto at = known.by_name.find(name);
   if (at == known.by_name.end()) return known.above.contains(name) ? Found::name : Found::no_name;
@@ -255,7 +249,7 @@ DnsZone::Found DnsZone::answer_node(const DnsQuery& query, Labels labels, DnsWri
 DnsZone::Found DnsZone::answer_group(const DnsQuery& query, Labels labels, DnsWriter& writer) {
   if (labels.empty()) return Found::name;
   const bool wants_leader = labels.size() > 1 && equals_ignoring_case(labels.front(), "leader");
-  const std::string group = joined_labels(wants_leader ? labels.subspan(1) : labels);
+  const std::string group = joined(wants_leader ? labels.subspan(1) : labels, ".");
   if (!setup_.leader) return Found::no_name;
   const auto address = setup_.leader(group);
   if (!address) {

@@ -11,9 +11,7 @@ constexpr std::uint16_t http_port = 80;
 
 bool is_loopback(const std::string& host) {
   const auto address = parse_address(to_text(HostPort{host, 1}));
-  if (!address) return false;
-  if (address->is_v4()) return address->ip[12] == 127;
-  return ip_text(*address) == "::1";
+  return address && address->is_loopback();
 }
 
 bool is_local_name(std::string_view host) {

@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include <nlohmann/json.hpp>
@@ -34,10 +35,8 @@ void post_keys(Call& call) {
 
 std::vector<std::string> names_in(std::string_view text) {
   std::vector<std::string> names;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(','), text.size());
-    if (end > 0) names.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
+  for (const auto name : std::views::split(text, ',')) {
+    if (!name.empty()) names.emplace_back(name.begin(), name.end());
   }
   return names;
 }

@@ -72,10 +72,7 @@ http::Response suspects_answer(const std::vector<Steadiness>& unsteady, api::Sus
 class ListCache {
  public:
   std::shared_ptr<const std::string> text(const MemberList& members, const std::string& cluster) {
-    // The list that is kept keeps its storage, so no other list can have the same one.
-    const bool is_same =
-        text_ && members.size() == members_.size() && members.begin() == members_.begin();
-    if (!is_same) {
+    if (!text_ || !members.is_same_as(members_)) {
       text_ = members_answer(members, cluster, {}).body;
       members_ = members;
     }

@@ -16,6 +16,7 @@
 #include "api/types/status.hpp"
 #include "base/ids.hpp"
 #include "base/letters.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
@@ -254,13 +255,10 @@ void change_and_answer(Call& call, ChangeRequest request, const InForceAnswer& a
 }
 
 http::Response problems_response(const std::vector<FieldProblem>& problems) {
-  std::string message;
-  for (const FieldProblem& problem : problems) {
-    if (!message.empty()) message += "; ";
+  std::string message = joined(problems, "; ", [&problems](const FieldProblem& one) {
     // Where there is one, its field is beside it.
-    if (problems.size() > 1 && !problem.field.empty()) message += problem.field + ": ";
-    message += problem.message;
-  }
+    return problems.size() > 1 && !one.field.empty() ? one.field + ": " + one.message : one.message;
+  });
   const api::Error error{.error = {.code = "invalid-value",
                                    .message = std::move(message),
                                    .field = problems.front().field,

@@ -6,14 +6,14 @@
 #include <array>
 #include <cerrno>
 #include <cstring>
-#include <fstream>
 #include <sstream>
 #include <utility>
 
 #include <sys/stat.h>
 
+#include "base/letters.hpp"
 #include "base/text.hpp"
-#include "base/written_text.hpp"
+#include "documents/documents.hpp"
 #include "seal/token.hpp"
 
 namespace rollcall::agent {
@@ -25,11 +25,6 @@ constexpr std::size_t token_file_bytes_max = std::size_t{1} << 20U;
 constexpr std::size_t hash_digits = 64;
 constexpr std::array<std::pair<std::string_view, Right>, 3> roles = {
     {{"read", Right::read}, {"write", Right::write}, {"operate", Right::operate}}};
-
-bool is_hash(std::string_view text) {
-  return text.size() == hash_digits &&
-         text.find_first_not_of("0123456789abcdef") == std::string_view::npos;
-}
 
 http::Response refusal(const http::Problem& problem) {
   const bool is_stranger = problem.status == 401;
@@ -62,7 +57,7 @@ std::expected<TokenRights, std::string> parse_tokens(std::string_view text) {
     const auto* const known =
         std::ranges::find(roles, role, &std::pair<std::string_view, Right>::first);
     // A token written here by mistake must not be shown.
-    if (known == roles.end() || !is_hash(hash)) {
+    if (known == roles.end() || hash.size() != hash_digits || !is_lower_hex(hash)) {
       return std::unexpected(
           "line " + std::to_string(number) +
           ": malformed line; allowed: read, write or operate, the 64 digits of the token's hash, "
@@ -81,15 +76,9 @@ std::expected<TokenRights, std::string> read_token_file(const std::string& path)
     return std::unexpected(path + " cannot be read: " + std::strerror(errno));
   }
   if (!S_ISREG(status.st_mode)) return std::unexpected(path + " is not a regular file");
-  if (static_cast<std::size_t>(status.st_size) > token_file_bytes_max) {
-    return std::unexpected(path + " is longer than " + std::to_string(token_file_bytes_max) +
-                           " bytes");
-  }
-  const std::ifstream file(path, std::ios::binary);
-  std::ostringstream text;
-  if (status.st_size > 0) text << file.rdbuf();
-  if (!file || !text) return std::unexpected(path + " cannot be read: " + std::strerror(errno));
-  auto rights = parse_tokens(written_text(std::move(text).str()));
+  const auto text = documents::read_text(path, token_file_bytes_max);
+  if (!text) return std::unexpected(path + " " + text.error());
+  auto rights = parse_tokens(*text);
   if (!rights) return std::unexpected(path + ": " + rights.error());
   return rights;
 }

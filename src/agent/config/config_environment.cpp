@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -73,12 +74,9 @@ bool is_url(const std::string& text) {
 void split_tags(RawValue& value) {
   const std::string text = std::move(value.items.front());
   value.items.clear();
-  std::size_t begin = 0;
-  while (begin < text.size()) {
-    const std::size_t end = std::min(text.find(',', begin), text.size());
-    std::string item = trimmed_value(text.substr(begin, end - begin));
+  for (const auto part : std::views::split(text, ',')) {
+    std::string item = trimmed_value(std::string(part.begin(), part.end()));
     if (!item.empty()) value.items.push_back(std::move(item));
-    begin = end + 1;
   }
 }
 

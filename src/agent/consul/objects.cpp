@@ -58,7 +58,7 @@ int status_of(MemberState state) {
 
 std::string check_id_of(const Service& service) {
   const auto own = service.meta.find(check_id_key);
-  return own == service.meta.end() ? "service:" + service.id : own->second;
+  return own == service.meta.end() ? usual_check_id(service.id) : own->second;
 }
 
 void remember_check(Service& service, const std::string& check_id) {

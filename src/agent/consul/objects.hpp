@@ -34,7 +34,11 @@ nlohmann::ordered_json catalog_json(const discovery::Instance& instance, const P
 /// {"Name","Addr","Port","Tags","Status"}
 nlohmann::ordered_json agent_member_json(const Member& member);
 
-/// What its client called its check, or "service:web" for the service with the id "web".
+/// "service:web" for the service with the id "web".
+inline std::string usual_check_id(const std::string& service_id) {
+  return "service:" + service_id;
+}
+/// What its client called its check, or the usual id.
 std::string check_id_of(const Service& service);
 /// Keeps the id with the service, where it is not the usual one: clients go on after a restart.
 void remember_check(Service& service, const std::string& check_id);

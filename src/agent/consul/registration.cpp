@@ -13,6 +13,7 @@
 
 #include "agent/api/api_json.hpp"
 #include "agent/consul/duration.hpp"
+#include "agent/consul/objects.hpp"
 #include "base/letters.hpp"
 #include "base/text.hpp"
 
@@ -32,10 +33,6 @@ std::string folded(std::string_view name) {
     if (c != '_') text += lower_case(c);
   }
   return text;
-}
-
-std::string usual_check_id(const std::string& service_id) {
-  return "service:" + service_id;
 }
 
 bool is_text(const Json& value) {

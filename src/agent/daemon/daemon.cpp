@@ -51,10 +51,6 @@ void redirect_to_null() {
   }
 }
 
-std::string error_text() {
-  return std::strerror(errno);
-}
-
 std::string holder_text(int file) {
   std::array<char, 32> text{};
   const ssize_t size = ::pread(file, text.data(), text.size() - 1, 0);
@@ -102,12 +98,12 @@ void Daemon::report_failure(int exit_code) {
 std::expected<PidFile, std::string> PidFile::create(const std::string& path) {
   runtime::UniqueFd file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644));
   if (!file.is_open()) {
-    return std::unexpected("cannot open " + path + ": " + error_text() +
+    return std::unexpected("cannot open " + path + ": " + std::strerror(errno) +
                            "; choose another --pid-file");
   }
   if (::flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) {
-      return std::unexpected("cannot lock " + path + ": " + error_text() +
+      return std::unexpected("cannot lock " + path + ": " + std::strerror(errno) +
                              "; choose a --pid-file on a disk of this host");
     }
     return std::unexpected(path + " belongs to " + holder_text(file.get()) +
@@ -118,7 +114,7 @@ std::expected<PidFile, std::string> PidFile::create(const std::string& path) {
       ::ftruncate(file.get(), 0) == 0 &&
       ::write(file.get(), text.data(), text.size()) == static_cast<ssize_t>(text.size());
   if (!is_written) {
-    return std::unexpected("cannot write " + path + ": " + error_text() +
+    return std::unexpected("cannot write " + path + ": " + std::strerror(errno) +
                            "; choose another --pid-file");
   }
   return PidFile(path, std::move(file));

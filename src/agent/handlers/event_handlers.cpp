@@ -60,12 +60,10 @@ std::vector<FieldProblem> problems_of_handlers(const schema::Settings& settings)
 
 class EventHandlers::Handler {
  public:
-  Handler(std::string on, std::string action, const Host& host, int stop)
+  Handler(std::string on, std::string action, Host host, int stop)
       : on_(std::move(on)),
         action_(std::move(action)),
-        agent_(host.agent),
-        knows_services_(host.knows_services),
-        complain_(host.complain),
+        host_(std::move(host)),
         stop_(stop),
         trigger_(parse_trigger(on_).value_or(Trigger())),
         catalog_(discovery::start_index()),
@@ -115,9 +113,9 @@ class EventHandlers::Handler {
   /// Those that are wanted, a line each.
   std::string take_events() {
     std::string lines;
-    const EventBatch batch = agent_.events_since(since_, events_at_once);
+    const EventBatch batch = host_.agent.events_since(since_, events_at_once);
     if (batch.gap) {
-      complain_("handler " + on_ + ": some events were lost before it could be called");
+      host_.complain("handler " + on_ + ": some events were lost before it could be called");
     }
     for (const auto& event : batch.events) {
       since_ = event->index;
@@ -130,8 +128,8 @@ class EventHandlers::Handler {
 
   /// The answer of a look-up, if it is not the one that was told.
   std::string take_service() {
-    if (!knows_services_()) return {};
-    catalog_.update(agent_.members());
+    if (!host_.knows_services()) return {};
+    catalog_.update(host_.agent.members());
     index_ = catalog_.index_of(trigger_.service);
     if (index_ == told_ || !catalog_.is_inside()) return {};
     const auto found = look_up(catalog_, trigger_.service, {});
@@ -201,8 +199,8 @@ class EventHandlers::Handler {
       return;
     }
     const bool is_state = !trigger_.service.empty();
-    complain_("handler " + on_ + ": '" + shown(redacted_action(action_)) + "' failed" +
-              (is_state ? ", retrying: " : ": ") + member::fitting_note(trouble));
+    host_.complain("handler " + on_ + ": '" + shown(redacted_action(action_)) + "' failed" +
+                   (is_state ? ", retrying: " : ": ") + member::fitting_note(trouble));
     if (!is_state) return;
     // Nobody knows how far it came, so that even what was told before is to be told again.
     told_ = 0;
@@ -214,9 +212,7 @@ class EventHandlers::Handler {
 
   std::string on_;
   std::string action_;
-  AgentPort& agent_;
-  std::function<bool()> knows_services_;
-  Complain complain_;
+  Host host_;
   int stop_;
   Trigger trigger_;
 

@@ -9,6 +9,7 @@
 
 #include "agent/telemetry/metrics_text.hpp"
 #include "base/version.hpp"
+#include "discovery/catalog.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -124,8 +125,7 @@ void write_agreement(MetricsText& out, const MetricsSample& sample) {
   // One that has failed keeps its seat while nobody can take its place.
   const auto votes = [&sample](const std::string& name) {
     const Member* const member = sample.members.find(name);
-    return member != nullptr &&
-           (member->state == MemberState::alive || member->state == MemberState::suspect);
+    return member != nullptr && discovery::is_there(*member);
   };
   out.gauge("agreement_voters", "Members that vote, without those that have failed.",
             number(std::ranges::count_if(now.voters, votes)));
