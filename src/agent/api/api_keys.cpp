@@ -27,7 +27,7 @@ http::Response keys_answer(const KeyReport& report) {
 
 /// Errors show nothing of what was sent: wherever a value stands, it may be a key.
 void post_keys(Call& call) {
-  const auto body = call.json(change_rule);
+  const auto body = call.json("expected " + std::string(change_rule));
   if (!body.is_object()) call.refuse(invalid_value("allowed: " + std::string(change_rule)));
   const auto change = call.read<KeyChange>(body, {}, api::Source::secret);
   if (!call.is_refused) call.context.agent.change_keys(change, call.then(keys_answer));

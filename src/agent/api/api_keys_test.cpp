@@ -86,5 +86,10 @@ TEST_F(KeysApiTest, NoRefusalShowsAKey) {
   EXPECT_FALSE(agent_.key_change);
 }
 
+TEST_F(KeysApiTest, SaysWhatWasExpectedOfABodyThatIsNotJson) {
+  EXPECT_THAT(ask("POST", "/v1/keys", {}, "{")->body,
+              HasSubstr("the body is not JSON; expected {"));
+}
+
 }  // namespace
 }  // namespace rollcall::agent

@@ -79,7 +79,7 @@ void keep_health(const AgentPort& agent, Service& service) {
 Service read_service(Call& call, const std::string& id) {
   Service usual{.id = id, .name = id};
   if (call.request.body.empty()) return usual;
-  const auto body = call.json(R"({"name":"web","port":80}, and optional fields)");
+  const auto body = call.json(R"(expected {"name":"web","port":80}, and optional fields)");
   Service service = call.read(body, std::move(usual));
   call.expect_no_command(service.check);
   if (service.id != id)
@@ -98,7 +98,7 @@ void put_service(Call& call) {
 void put_health(Call& call) {
   const std::string& id = call.path.front();
   const auto report =
-      call.read<api::Report>(call.json(R"({"health":"passing"}, and optionally "note")"));
+      call.read<api::Report>(call.json(R"(expected {"health":"passing"}, and optionally "note")"));
   if (call.is_refused) return;
   call.context.agent.report_service(id, report.health, report.note,
                                     call.confirm(api::Reported{id, report.health}));
