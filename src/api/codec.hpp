@@ -235,6 +235,21 @@ struct Codec<std::vector<T>> {
   }
 };
 
+template <class T>
+struct Codec<LazyList<T>> : Codec<std::vector<T>> {
+  static void write(std::string& out, const LazyList<T>& list, const Field& field) {
+    if (list.count == 0) return Codec<std::vector<T>>::write(out, list, field);
+    const std::size_t begin = out.size();
+    T item{};
+    for (std::size_t index = 0; index < list.count; ++index) {
+      list.make(index, item);
+      out += ',';
+      Codec<T>::write(out, item, element_field);
+    }
+    enclose(out, begin, '[', ']');
+  }
+};
+
 template <class Map, class T>
 struct MapCodec {
   static void write(std::string& out, const Map& values, const Field&) {

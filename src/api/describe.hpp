@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -91,6 +92,14 @@ constexpr void for_each_field(Visit visit) {
 /// A JSON object that keeps the order of its names.
 template <class T>
 using Entries = std::vector<std::pair<std::string, T>>;
+
+/// A list that is read as a vector, but need not be built to be written: `make` then fills in each
+/// of `count` items. It is always given the same object, whose strings keep their memory.
+template <class T>
+struct LazyList : std::vector<T> {
+  std::size_t count = 0;
+  std::function<void(std::size_t index, T& item)> make = {};
+};
 
 /// Any JSON value, as text.
 struct RawJson {

@@ -8,24 +8,26 @@
 namespace rollcall::agent {
 namespace {
 
-std::vector<api::GroupMember> shown_members(const std::vector<GroupMember>& members) {
-  std::vector<api::GroupMember> shown;
-  shown.reserve(members.size());
-  for (const auto& [spec, since, responsible] : members) {
-    shown.push_back({.id = spec.id,
-                     .address = spec.address,
-                     .meta = api::borrow(spec.meta),
-                     .since = since,
-                     .ttl = spec.ttl,
-                     .responsible = responsible});
-    if (spec.check.type == CheckType::none) continue;
-    shown.back().check = {.type = spec.check.type,
-                          .target = redacted_target(spec.check.target),
-                          .interval = spec.check.interval,
-                          .timeout = spec.check.timeout,
-                          .misses = spec.check.misses};
-  }
-  return shown;
+api::LazyList<api::GroupMember> shown_members(const std::vector<GroupMember>& members) {
+  api::LazyList<api::GroupMember> list;
+  list.count = members.size();
+  list.make = [&members](std::size_t index, api::GroupMember& item) {
+    const auto& [spec, since, responsible] = members[index];
+    item.id = spec.id;
+    item.address = spec.address;
+    item.meta = api::borrow(spec.meta);
+    item.since = since;
+    item.ttl = spec.ttl;
+    item.responsible = responsible;
+    item.check.reset();
+    if (spec.check.type == CheckType::none) return;
+    item.check = {.type = spec.check.type,
+                  .target = redacted_target(spec.check.target),
+                  .interval = spec.check.interval,
+                  .timeout = spec.check.timeout,
+                  .misses = spec.check.misses};
+  };
+  return list;
 }
 
 }  // namespace

@@ -107,7 +107,7 @@ struct Group {
   std::uint64_t index = 0;
   std::string cause = {};
   std::uint64_t count = 0;
-  std::vector<GroupMember> members = {};
+  LazyList<GroupMember> members = {};
   std::optional<Freshness> freshness = {};
 };
 BOOST_DESCRIBE_STRUCT(Group, (),
@@ -117,9 +117,9 @@ ROLLCALL_API_FIELD(Group::freshness, .is_flat = true);
 /// A view, and how it differs from the one before.
 struct ViewChange {
   Ref<View> view = {};
-  std::vector<GroupMember> joined = {};
+  LazyList<GroupMember> joined = {};
   std::vector<rollcall::ViewChange::Departure> left = {};
-  std::vector<GroupMember> updated = {};
+  LazyList<GroupMember> updated = {};
 };
 BOOST_DESCRIBE_STRUCT(ViewChange, (), (view, joined, left, updated));
 ROLLCALL_API_FIELD(ViewChange::view, .is_flat = true);
