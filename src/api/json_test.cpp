@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/operations.hpp"
+#include "base/sample_names_test.hpp"
 
 namespace rollcall::api {
 namespace {
@@ -25,7 +26,7 @@ std::string problem_in(const char* text, Source source = Source::request) {
 }
 
 TEST(ApiJson, WritesAndReadsAMember) {
-  const Member member{.name = "db1",
+  const Member member{.name = "db1"_host,
                       .id = "0f",
                       .address = "[fd00::1]:7420",
                       .state = MemberState::suspect,
@@ -37,9 +38,9 @@ TEST(ApiJson, WritesAndReadsAMember) {
 
   const std::string text = to_json(member);
 
-  EXPECT_EQ(text, R"({"name":"db1","id":"0f","address":"[fd00::1]:7420","state":"suspect",)"
+  EXPECT_EQ(text, R"({"name":"<db1>","id":"0f","address":"[fd00::1]:7420","state":"suspect",)"
                   R"("incarnation":3,"since":"2024-02-29T23:59:59.123Z",)"
-                  R"("tags":{"note":"a \"b\"\n"},"rtt_ms":1.050,"version":"0.2.0"})");
+                  R"("tags":{"note":"a \"b\"\n"},"rtt_ms":1.050,"version":"0.2.0"})"_named);
   EXPECT_EQ(to_json(answer_or_default<Member>(text)), text);
 }
 
@@ -54,16 +55,16 @@ TEST(ApiJson, WritesEmptyListsAndObjects) {
 }
 
 TEST(ApiJson, OmitsTheMembersOfAViewThatDoesNotListThem) {
-  EXPECT_EQ(to_json(View{.group = "g", .number = 2, .leader = "a"}),
-            R"({"group":"g","view":2,"leader":"a","cause":"","term":0,"index":0})");
+  EXPECT_EQ(to_json(View{.group = "g", .number = 2, .leader = "a"_host}),
+            R"({"group":"g","view":2,"leader":"<a>","cause":"","term":0,"index":0})"_named);
   EXPECT_EQ(to_json(View{.group = "g", .number = 3}),
             R"({"group":"g","view":3,"leader":"","members":[],"cause":"","term":0,"index":0})");
 }
 
 TEST(ApiJson, GivesDefaultsToWhatAnOlderAgentDoesNotSend) {
-  const auto status = answer_or_default<Status>(R"({"name":"db1","probes":7,"later":[1]})");
+  const auto status = answer_or_default<Status>(R"({"name":"<db1>","probes":7,"later":[1]})"_named);
 
-  EXPECT_EQ(status.name, "db1");
+  EXPECT_EQ(status.name, "db1"_host);
   EXPECT_EQ(status.counters.probes, 7U);
   EXPECT_EQ(status.counters.unproven, 0U);
   EXPECT_EQ(status.agreement.engine, "off");
@@ -72,13 +73,13 @@ TEST(ApiJson, GivesDefaultsToWhatAnOlderAgentDoesNotSend) {
 
 TEST(ApiJson, ReadsWhatItCanOfAMalformedAnswer) {
   const auto list = answer_or_default<MemberList>(
-      R"({"count":-1,"members":[7,{"name":"db1","state":"asleep","rtt_ms":1e300,)"
-      R"("since":"9999-01-01T00:00:00Z","incarnation":4294967296,"tags":[]}]})");
+      R"({"count":-1,"members":[7,{"name":"<db1>","state":"asleep","rtt_ms":1e300,)"
+      R"("since":"9999-01-01T00:00:00Z","incarnation":4294967296,"tags":[]}]})"_named);
 
   ASSERT_EQ(list.members.size(), 2U);
   EXPECT_EQ(list.count, 0U);
   EXPECT_EQ(list.members[0]->name, "");
-  EXPECT_EQ(list.members[1]->name, "db1");
+  EXPECT_EQ(list.members[1]->name, "db1"_host);
   EXPECT_EQ(to_text(list.members[1]->state), "unknown");
   EXPECT_EQ(list.members[1]->since, WallTime());
   EXPECT_EQ(list.members[1]->incarnation, 0U);
