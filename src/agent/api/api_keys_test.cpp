@@ -15,7 +15,6 @@ using testing::HasSubstr;
 /// Notes what is asked of it, and answers as told.
 class KeysAgent final : public GroupsAgent {
  public:
-  KeysAgent() : GroupsAgent(nullptr) {}
   void keys(Agent::KeysCallback done) const override { done(key_result); }
   void change_keys(const KeyChange& change, Agent::KeysCallback done) override {
     key_change = change;
@@ -26,23 +25,7 @@ class KeysAgent final : public GroupsAgent {
   std::expected<KeyReport, Error> key_result;
 };
 
-class KeysApiTest : public testing::Test {
- protected:
-  std::shared_ptr<http::RecordedAnswer> ask(const std::string& method, const std::string& path,
-                                            http::Pairs query = {}, const std::string& body = {}) {
-    const http::Router router =
-        make_api({.agent = agent_, .config = [] { return std::make_shared<const Config>(); }},
-                 http::Guard("0.0.0.0:7480"));
-    return http::ask(router, {.method = method,
-                              .raw_path = path,
-                              .query = std::move(query),
-                              .headers = {},
-                              .body = body});
-  }
-  json get(const std::string& path) { return json::parse(ask("GET", path)->body); }
-
-  KeysAgent agent_;
-};
+using KeysApiTest = ApiFixture<KeysAgent>;
 
 TEST_F(KeysApiTest, ShowsAndChangesKeysByTheirIds) {
   agent_.key_result = KeyReport{.keys = {"0a0b0c0d", "open"},

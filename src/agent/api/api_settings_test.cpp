@@ -10,8 +10,8 @@
 #include <nlohmann/json.hpp>
 #include <unistd.h>
 
-#include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "agent/api/fake_agent_test.hpp"
 #include "base/sample_names_test.hpp"
 #include "http/recording_responder_test.hpp"
 #include "runtime/embedding/checked_options.hpp"
@@ -26,32 +26,8 @@ using nlohmann::json;
 using testing::HasSubstr;
 
 /// A member that has nothing but settings, and changes them as a real one does.
-class SettingsAgent final : public AgentPort {
+class SettingsAgent final : public GroupsAgent {
  public:
-  [[nodiscard]] MemberList members() const override { return {}; }
-  [[nodiscard]] Status status() const override { return {}; }
-  void unsteady(Agent::UnsteadyCallback done) const override { done({}); }
-  [[nodiscard]] EventBatch events_since(std::uint64_t, std::size_t) const override { return {}; }
-  void join(const std::vector<std::string>&, Agent::JoinCallback) override {}
-  void cancel_join() override {}
-  void leave(Agent::DoneCallback) override {}
-  void force_leave(const std::string&, Agent::DoneCallback) override {}
-  void change_tags(const TagChanges&, TagsCallback) override {}
-  void keys(Agent::KeysCallback) const override {}
-  void change_keys(const KeyChange&, Agent::KeysCallback) override {}
-  void register_service(const Service&, Agent::DoneCallback done) override { done({}); }
-  void deregister_service(const std::string&, Agent::DoneCallback done) override { done({}); }
-  void send_event(const std::string&, const std::string&, Agent::DoneCallback done) override {
-    done({});
-  }
-  void query(const Query&, QueryHooks hooks) override { hooks.done(0U); }
-  void report_service(const std::string&, Health, const std::string&,
-                      Agent::DoneCallback done) override {
-    done({});
-  }
-  void set_faults(const FaultPlan&, Agent::DoneCallback) override {}
-  [[nodiscard]] FaultsInForce faults() const override { return {}; }
-
   [[nodiscard]] std::shared_ptr<const SettingsInForce> settings() const override {
     return std::make_shared<const SettingsInForce>(now);
   }
@@ -90,26 +66,15 @@ class SettingsAgent final : public AgentPort {
   std::function<void()> just_before;
 };
 
-class ApiSettingsTest : public testing::Test {
+class ApiSettingsTest : public ApiFixture<SettingsAgent> {
  protected:
   ~ApiSettingsTest() override { std::remove(file_.c_str()); }
 
+  /// With the body before the query, since most of these requests have only a body.
   std::shared_ptr<RecordedAnswer> ask(const std::string& method, const std::string& path,
                                       const std::string& body = {}, http::Pairs query = {},
                                       http::Pairs headers = {}) {
-    const ApiContext context{.agent = agent_,
-                             .config = [this] { return std::make_shared<const Config>(config_); }};
-    const http::Router router = make_api(context, http::Guard("0.0.0.0:7480"));
-    return http::ask(router, {.method = method,
-                              .raw_path = path,
-                              .query = std::move(query),
-                              .headers = std::move(headers),
-                              .body = body});
-  }
-  json get(const std::string& path, http::Pairs query = {}) {
-    const auto answer = ask("GET", path, {}, std::move(query));
-    EXPECT_EQ(answer->status, 200U) << answer->body;
-    return json::parse(answer->body);
+    return ApiFixture::ask(method, path, std::move(query), body, std::move(headers));
   }
   /// The error of an answer that must be one, and must have changed nothing.
   json refusal(const std::string& method, const std::string& path, const std::string& body,
@@ -126,8 +91,6 @@ class ApiSettingsTest : public testing::Test {
   }
   void write(const std::string& text) const { std::ofstream(file_) << text; }
 
-  SettingsAgent agent_;
-  Config config_;
   std::string file_ =
       testing::TempDir() + "rollcall_api_settings_test." + std::to_string(::getpid());
 };

@@ -6,6 +6,9 @@
 #include <string>
 #include <utility>
 
+#include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
+
 #include "agent/api/api.hpp"
 #include "agent/api/fake_groups_test.hpp"
 #include "base/sample_names_test.hpp"
@@ -13,10 +16,11 @@
 
 namespace rollcall::agent {
 
-/// A member that has an agreed side, and nothing else to tell.
+/// A member that may have an agreed side, and has nothing else to tell. Other fakes override what
+/// their tests need.
 class GroupsAgent : public AgentPort {
  public:
-  explicit GroupsAgent(Groups* groups) : groups_(groups) {}
+  explicit GroupsAgent(Groups* groups = nullptr) : groups_(groups) {}
 
   [[nodiscard]] MemberList members() const override {
     auto storage = std::make_shared<MemberList::Storage>();
@@ -64,6 +68,29 @@ class GroupsAgent : public AgentPort {
   Groups* groups_;
 };
 
+/// The whole API over a fake agent. It is made anew for each request, so a test can change config_.
+template <class Fake>
+class ApiFixture : public testing::Test {
+ protected:
+  ApiContext context() {
+    return {agent_, [this] { return std::make_shared<const Config>(config_); }};
+  }
+  std::shared_ptr<http::RecordedAnswer> ask(const std::string& method, const std::string& path,
+                                            http::Pairs query = {}, const std::string& body = {},
+                                            http::Pairs headers = {}) {
+    const http::Router router = make_api(context(), http::Guard("0.0.0.0:7480"));
+    return http::ask(router, {method, path, std::move(query), std::move(headers), body});
+  }
+  nlohmann::json get(const std::string& path, http::Pairs query = {}) {
+    const auto answer = ask("GET", path, std::move(query));
+    EXPECT_EQ(answer->status, 200U) << answer->body;
+    return nlohmann::json::parse(answer->body);
+  }
+
+  Fake agent_;
+  Config config_;
+};
+
 /// The whole API over groups that a test tells what to say.
 class GroupsApi {
  public:
@@ -76,11 +103,7 @@ class GroupsApi {
   std::shared_ptr<http::RecordedAnswer> ask(const std::string& method, const std::string& path,
                                             http::Pairs query = {}, const std::string& body = {},
                                             http::Pairs headers = {}) {
-    return http::ask(router_, {.method = method,
-                               .raw_path = path,
-                               .query = std::move(query),
-                               .headers = std::move(headers),
-                               .body = body});
+    return http::ask(router_, {method, path, std::move(query), std::move(headers), body});
   }
 
   FakeGroups groups;

@@ -184,8 +184,6 @@ TEST(ConsulRegistration, SaysWhatIsWrong) {
 /// An agent with members that a test gives it.
 class KnowingAgent final : public agent::GroupsAgent {
  public:
-  KnowingAgent() : GroupsAgent(nullptr) {}
-
   discovery::MembersForTest known;
   std::string reported;
 
