@@ -20,118 +20,83 @@ using TagChanges = std::map<std::string, std::optional<std::string>, std::less<>
 
 /// What the HTTP API needs of a member. Nothing here waits; answers come by callback, on any
 /// thread, exactly once.
-class AgentPort {
- public:
-  AgentPort() = default;
-  AgentPort(const AgentPort&) = delete;
-  AgentPort& operator=(const AgentPort&) = delete;
-  virtual ~AgentPort() = default;
-
-  [[nodiscard]] virtual MemberList members() const = 0;
-  [[nodiscard]] virtual Status status() const = 0;
-  virtual void unsteady(Agent::UnsteadyCallback done) const = 0;
-  [[nodiscard]] virtual EventBatch events_since(std::uint64_t since, std::size_t max) const = 0;
-
-  [[nodiscard]] virtual std::shared_ptr<const SettingsInForce> settings() const = 0;
-
-  virtual void join(const std::vector<std::string>& seeds, Agent::JoinCallback done) = 0;
-  virtual void cancel_join() = 0;
-  /// It is not expected back (Agent::leave_for_good()).
-  virtual void leave(Agent::DoneCallback done) = 0;
-  virtual void force_leave(const std::string& name, Agent::DoneCallback done) = 0;
-
-  virtual void change_settings(const SettingsChange& change, SettingsScope scope,
-                               const std::optional<SettingsVersion>& expected,
-                               Agent::SettingsCallback done) = 0;
-
-  virtual void keys(Agent::KeysCallback done) const = 0;
-  virtual void change_keys(const KeyChange& change, Agent::KeysCallback done) = 0;
-
-  virtual void register_service(const Service& service, Agent::DoneCallback done) = 0;
-  virtual void deregister_service(const std::string& id, Agent::DoneCallback done) = 0;
-  virtual void send_event(const std::string& name, const std::string& payload,
-                          Agent::DoneCallback done) = 0;
-  virtual void query(const Query& query, QueryHooks hooks) = 0;
-  virtual void report_service(const std::string& id, Health health, const std::string& note,
-                              Agent::DoneCallback done) = 0;
-
-  virtual void set_faults(const FaultPlan& plan, Agent::DoneCallback done) = 0;
-  [[nodiscard]] virtual FaultsInForce faults() const = 0;
-
-  /// Views, leaders and groups; null if agreement is off. Stays the same for the lifetime of the
-  /// port.
-  [[nodiscard]] virtual Groups* groups() const { return nullptr; }
-
-  using TagsCallback = std::function<void(std::expected<Tags, Error>)>;
-  /// Gives back all tags as they are afterwards.
-  virtual void change_tags(const TagChanges& changes, TagsCallback done) = 0;
-};
-
-/// The port of a running agent.
 ///
 /// Threads: the agent's functions are called by the caller's thread, except those that wait:
 ///          they are given to `run_later`, which must run them one after the other on a thread
 ///          that may wait.
-class LiveAgentPort final : public AgentPort {
+class AgentPort {
  public:
   using Executor = std::function<void(std::function<void()>)>;
-  LiveAgentPort(Agent& agent, Executor run_later)
-      : agent_(agent),
+  using TagsCallback = std::function<void(std::expected<Tags, Error>)>;
+
+  AgentPort(Agent& agent, Executor run_later)
+      : agent_(&agent),
         run_later_(std::move(run_later)),
         tags_(agent.options().tags) {}
+  AgentPort(const AgentPort&) = delete;
+  AgentPort& operator=(const AgentPort&) = delete;
+  virtual ~AgentPort() = default;
 
-  [[nodiscard]] MemberList members() const override { return agent_.members(); }
-  [[nodiscard]] Status status() const override { return agent_.status(); }
-  void unsteady(Agent::UnsteadyCallback done) const override { agent_.unsteady(std::move(done)); }
-  [[nodiscard]] EventBatch events_since(std::uint64_t since, std::size_t max) const override {
-    return agent_.events_since(since, max);
+  [[nodiscard]] virtual MemberList members() const { return agent_->members(); }
+  [[nodiscard]] virtual Status status() const { return agent_->status(); }
+  virtual void unsteady(Agent::UnsteadyCallback done) const { agent_->unsteady(std::move(done)); }
+  [[nodiscard]] virtual EventBatch events_since(std::uint64_t since, std::size_t max) const {
+    return agent_->events_since(since, max);
   }
-  [[nodiscard]] std::shared_ptr<const SettingsInForce> settings() const override {
-    return agent_.settings();
+  [[nodiscard]] virtual std::shared_ptr<const SettingsInForce> settings() const {
+    return agent_->settings();
   }
-  void join(const std::vector<std::string>& seeds, Agent::JoinCallback done) override {
-    agent_.join(seeds, std::move(done));
+  virtual void join(const std::vector<std::string>& seeds, Agent::JoinCallback done) {
+    agent_->join(seeds, std::move(done));
   }
-  void cancel_join() override { agent_.cancel_join(); }
-  void leave(Agent::DoneCallback done) override { agent_.leave_for_good(std::move(done)); }
-  void force_leave(const std::string& name, Agent::DoneCallback done) override {
-    agent_.force_leave(name, std::move(done));
+  virtual void cancel_join() { agent_->cancel_join(); }
+  /// It is not expected back.
+  virtual void leave(Agent::DoneCallback done) { agent_->leave_for_good(std::move(done)); }
+  virtual void force_leave(const std::string& name, Agent::DoneCallback done) {
+    agent_->force_leave(name, std::move(done));
   }
-  void change_settings(const SettingsChange& change, SettingsScope scope,
-                       const std::optional<SettingsVersion>& expected,
-                       Agent::SettingsCallback done) override {
-    agent_.change_settings(change, scope, expected, std::move(done));
+  virtual void change_settings(const SettingsChange& change, SettingsScope scope,
+                               const std::optional<SettingsVersion>& expected,
+                               Agent::SettingsCallback done) {
+    agent_->change_settings(change, scope, expected, std::move(done));
   }
-  void keys(Agent::KeysCallback done) const override { agent_.keys(std::move(done)); }
-  void change_keys(const KeyChange& change, Agent::KeysCallback done) override {
-    agent_.change_keys(change, std::move(done));
+  virtual void keys(Agent::KeysCallback done) const { agent_->keys(std::move(done)); }
+  virtual void change_keys(const KeyChange& change, Agent::KeysCallback done) {
+    agent_->change_keys(change, std::move(done));
   }
-  void register_service(const Service& service, Agent::DoneCallback done) override {
-    agent_.register_service(service, std::move(done));
+  virtual void register_service(const Service& service, Agent::DoneCallback done) {
+    agent_->register_service(service, std::move(done));
   }
-  void deregister_service(const std::string& id, Agent::DoneCallback done) override {
-    agent_.deregister_service(id, std::move(done));
+  virtual void deregister_service(const std::string& id, Agent::DoneCallback done) {
+    agent_->deregister_service(id, std::move(done));
   }
-  void send_event(const std::string& name, const std::string& payload,
-                  Agent::DoneCallback done) override {
-    agent_.send_event(name, payload, std::move(done));
+  virtual void send_event(const std::string& name, const std::string& payload,
+                          Agent::DoneCallback done) {
+    agent_->send_event(name, payload, std::move(done));
   }
-  void query(const Query& query, QueryHooks hooks) override {
-    agent_.query(query, std::move(hooks));
+  virtual void query(const Query& query, QueryHooks hooks) {
+    agent_->query(query, std::move(hooks));
   }
-  void report_service(const std::string& id, Health health, const std::string& note,
-                      Agent::DoneCallback done) override {
-    agent_.report_service(id, health, note, std::move(done));
+  virtual void report_service(const std::string& id, Health health, const std::string& note,
+                              Agent::DoneCallback done) {
+    agent_->report_service(id, health, note, std::move(done));
   }
-  void set_faults(const FaultPlan& plan, Agent::DoneCallback done) override {
-    agent_.set_faults(plan, std::move(done));
+  virtual void set_faults(const FaultPlan& plan, Agent::DoneCallback done) {
+    agent_->set_faults(plan, std::move(done));
   }
-  [[nodiscard]] FaultsInForce faults() const override { return agent_.faults(); }
-  [[nodiscard]] Groups* groups() const override { return agent_.groups(); }
-  void change_tags(const TagChanges& changes, TagsCallback done) override;
+  [[nodiscard]] virtual FaultsInForce faults() const { return agent_->faults(); }
+  /// Views, leaders and groups; null if agreement is off. Stays the same for the lifetime of the
+  /// port.
+  [[nodiscard]] virtual Groups* groups() const { return agent_->groups(); }
+  /// Gives back all tags as they are afterwards.
+  virtual void change_tags(const TagChanges& changes, TagsCallback done);
+
+ protected:
+  /// For a fake, which must override every function.
+  AgentPort() = default;
 
  private:
-  Agent& agent_;
+  Agent* agent_ = nullptr;
   Executor run_later_;
   Tags tags_;  // only touched by what run_later_ runs
 };

@@ -117,7 +117,7 @@ class RunningAgent {
   std::vector<std::string> seeds_;
   Agent agent_;
   SharedConfig config_;
-  LiveAgentPort port_;
+  AgentPort port_;
   Arrival arrival_;
   Metrics metrics_;
   std::optional<http::Router> router_;
