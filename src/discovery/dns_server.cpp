@@ -30,23 +30,16 @@ using namespace std::chrono_literals;
 constexpr auto accept_pause = 100ms;
 constexpr int port_tries = 16;
 
-std::string dns_endpoint_text(const tcp::endpoint& endpoint) {
-  return to_text(HostPort{endpoint.address().to_string(), endpoint.port()});
-}
-
 }  // namespace
 
-class DnsServer::Core {
+class DnsServer::Core final : public DnsServer {
  public:
-  ~Core() { stop(); }
-  Core() = default;
-  Core(const Core&) = delete;
-  Core& operator=(const Core&) = delete;
+  ~Core() override { stop(); }
 
-  error_code bind(const tcp::endpoint& endpoint);
-  void start(DnsZone::Setup setup);
-  void stop();
-  [[nodiscard]] const std::string& address() const { return address_; }
+  error_code listen(const tcp::endpoint& endpoint);
+  void start(DnsZone::Setup setup) override;
+  void stop() override;
+  [[nodiscard]] const std::string& address() const override { return address_; }
 
  private:
   void wait_for_datagrams();
@@ -65,7 +58,7 @@ class DnsServer::Core {
 };
 
 /// One port for both; where any will do, one that is free for both.
-error_code DnsServer::Core::bind(const tcp::endpoint& endpoint) {
+error_code DnsServer::Core::listen(const tcp::endpoint& endpoint) {
   error_code error;
   for (int i = 0; i < port_tries; ++i) {
     acceptor_ = tcp::acceptor(io_);
@@ -79,7 +72,7 @@ error_code DnsServer::Core::bind(const tcp::endpoint& endpoint) {
     const udp::endpoint same(bound.address(), bound.port());
     udp_.open(same.protocol(), error);
     if (!error) udp_.bind(same, error);
-    address_ = dns_endpoint_text(bound);
+    address_ = to_text(HostPort{bound.address().to_string(), bound.port()});
     if (!error || endpoint.port() != 0) break;
   }
   return error;
@@ -149,28 +142,12 @@ std::expected<std::unique_ptr<DnsServer>, std::string> DnsServer::bind(const std
     return std::unexpected("'" + host_port->host + "' has no address: " + error.message());
   }
   auto core = std::make_unique<Core>();
-  error = core->bind(found.begin()->endpoint());
+  error = core->listen(found.begin()->endpoint());
   if (error == asio::error::address_in_use) {
     return std::unexpected("cannot listen on " + address + ": another process is listening there");
   }
   if (error) return std::unexpected("cannot listen on " + address + ": " + error.message());
-  return std::unique_ptr<DnsServer>(new DnsServer(std::move(core)));
-}
-
-DnsServer::DnsServer(std::unique_ptr<Core> core) : core_(std::move(core)) {}
-
-DnsServer::~DnsServer() = default;
-
-void DnsServer::start(DnsZone::Setup setup) {
-  core_->start(std::move(setup));
-}
-
-void DnsServer::stop() {
-  core_->stop();
-}
-
-const std::string& DnsServer::address() const {
-  return core_->address();
+  return core;
 }
 
 }  // namespace rollcall::discovery

@@ -23,20 +23,19 @@ class DnsServer {
 
   /// Takes the address, "HOST:PORT"; port 0 takes a free one. The error is a sentence.
   static std::expected<std::unique_ptr<DnsServer>, std::string> bind(const std::string& address);
-  ~DnsServer();
+  virtual ~DnsServer() = default;
   DnsServer(const DnsServer&) = delete;
   DnsServer& operator=(const DnsServer&) = delete;
 
-  void start(DnsZone::Setup setup);
-  void stop();
+  virtual void start(DnsZone::Setup setup) = 0;
+  virtual void stop() = 0;
 
   /// With the real port.
-  [[nodiscard]] const std::string& address() const;
+  [[nodiscard]] virtual const std::string& address() const = 0;
 
  private:
   class Core;
-  explicit DnsServer(std::unique_ptr<Core> core);
-  std::unique_ptr<Core> core_;
+  DnsServer() = default;
 };
 
 }  // namespace rollcall::discovery

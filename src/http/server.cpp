@@ -50,21 +50,23 @@ std::chrono::milliseconds tick_interval(const Limits& limits) {
 
 // --- Server -------------------------------------------------------------------------------------
 
-class Server::Core final : public ConnectionHost, public AnswerSink {
+class Server::Core final : public Server, public ConnectionHost, public AnswerSink {
  public:
   explicit Core(const Limits& limits) : limits_(limits), tick_interval_(tick_interval(limits)) {}
-  ~Core() { inbox_->close(); }
-  Core(const Core&) = delete;
-  Core& operator=(const Core&) = delete;
+  ~Core() override {
+    stop(0ms);
+    inbox_->close();
+  }
 
-  std::expected<std::string, BindError> bind(const std::string& address);
-  void start(Handler handler);
-  void stop(std::chrono::milliseconds grace);
-  void wake_streams() { inbox_->wake_streams(); }
-  void use_tls(std::shared_ptr<runtime::TlsContext> tls) {
+  std::expected<void, BindError> listen(const std::string& address);
+  void start(Handler handler) override;
+  void stop(std::chrono::milliseconds grace) override;
+  void wake_streams() override { inbox_->wake_streams(); }
+  void use_tls(std::shared_ptr<runtime::TlsContext> tls) override {
     asio::post(io_, [this, tls = std::move(tls)]() mutable { tls_ = std::move(tls); });
   }
-  void disconnect_clients();
+  void disconnect_clients() override;
+  [[nodiscard]] const std::string& address() const override { return address_; }
 
  private:
   void run();
@@ -92,6 +94,7 @@ class Server::Core final : public ConnectionHost, public AnswerSink {
   void for_each_connection(Visit visit);
 
   Limits limits_;
+  std::string address_;
   std::chrono::milliseconds tick_interval_;
   Handler handler_;
   std::shared_ptr<runtime::TlsContext> tls_;
@@ -118,10 +121,6 @@ std::unexpected<BindError> cannot_bind(const std::string& address, const SystemE
   const auto kind = in_use ? BindError::Kind::in_use : BindError::Kind::cannot_bind;
   const std::string why = in_use ? "another process is listening there" : error.message();
   return std::unexpected(BindError{kind, "cannot listen on " + address + ": " + why});
-}
-
-std::string endpoint_text(const Tcp::endpoint& endpoint) {
-  return to_text(HostPort{endpoint.address().to_string(), endpoint.port()});
 }
 
 std::expected<Tcp::endpoint, BindError> find_endpoint(asio::io_context& io,
@@ -152,7 +151,7 @@ std::optional<BindError> Server::problem_of(const std::string& address) {
   return endpoint ? std::nullopt : std::optional(endpoint.error());
 }
 
-std::expected<std::string, BindError> Server::Core::bind(const std::string& address) {
+std::expected<void, BindError> Server::Core::listen(const std::string& address) {
   const auto endpoint = find_endpoint(io_, address);
   if (!endpoint) return std::unexpected(endpoint.error());
   SystemError error;
@@ -161,7 +160,9 @@ std::expected<std::string, BindError> Server::Core::bind(const std::string& addr
   if (!error) acceptor_.bind(*endpoint, error);
   if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
   if (error) return cannot_bind(address, error);
-  return endpoint_text(acceptor_.local_endpoint());
+  const Tcp::endpoint bound = acceptor_.local_endpoint();
+  address_ = to_text(HostPort{bound.address().to_string(), bound.port()});
+  return {};
 }
 
 void Server::Core::start(Handler handler) {
@@ -374,36 +375,11 @@ void Server::Core::end_if_done() {
   tick_timer_.cancel();
 }
 
-Server::Server(std::unique_ptr<Core> core, std::string address)
-    : core_(std::move(core)),
-      address_(std::move(address)) {}
-
-Server::~Server() {
-  stop(0ms);
-}
-
 std::expected<std::unique_ptr<Server>, BindError> Server::bind(const std::string& address,
                                                                const Limits& limits) {
   auto core = std::make_unique<Core>(limits);
-  auto bound = core->bind(address);
-  if (!bound) return std::unexpected(std::move(bound).error());
-  return std::unique_ptr<Server>(new Server(std::move(core), std::move(*bound)));
-}
-
-void Server::start(Handler handler) {
-  core_->start(std::move(handler));
-}
-void Server::stop(std::chrono::milliseconds grace) {
-  core_->stop(grace);
-}
-void Server::use_tls(std::shared_ptr<runtime::TlsContext> tls) {
-  core_->use_tls(std::move(tls));
-}
-void Server::disconnect_clients() {
-  core_->disconnect_clients();
-}
-void Server::wake_streams() {
-  core_->wake_streams();
+  if (auto bound = core->listen(address); !bound) return std::unexpected(std::move(bound).error());
+  return core;
 }
 
 }  // namespace rollcall::http

@@ -107,33 +107,30 @@ class Server {
                                                                 const Limits& limits);
   /// What bind() would refuse before it tries. Looks names up.
   static std::optional<BindError> problem_of(const std::string& address);
-  ~Server();
+  virtual ~Server() = default;
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
-  void start(Handler handler);
+  virtual void start(Handler handler) = 0;
 
   /// Connections that come from now on speak TLS, and are shown this.
-  void use_tls(std::shared_ptr<runtime::TlsContext> tls);
+  virtual void use_tls(std::shared_ptr<runtime::TlsContext> tls) = 0;
   /// Ends all connections, so that clients are verified again. Answers under way are still sent.
-  void disconnect_clients();
+  virtual void disconnect_clients() = 0;
 
   /// Stops accepting connections, closes event streams with a final frame, gives pending answers at
   /// most `grace` to finish, and stops the thread.
-  void stop(std::chrono::milliseconds grace);
+  virtual void stop(std::chrono::milliseconds grace) = 0;
 
   /// The sources and late answers that were waiting may have more to give.
-  void wake_streams();
+  virtual void wake_streams() = 0;
 
   /// "127.0.0.1:7480", with the real port.
-  [[nodiscard]] const std::string& address() const { return address_; }
+  [[nodiscard]] virtual const std::string& address() const = 0;
 
  private:
   class Core;
-  Server(std::unique_ptr<Core> core, std::string address);
-
-  std::unique_ptr<Core> core_;
-  std::string address_;
+  Server() = default;
 };
 
 }  // namespace rollcall::http

@@ -85,18 +85,6 @@ void DiscoveryPorts::start_consul(const Host& host, const schema::Settings& sett
       });
 }
 
-void DiscoveryPorts::wake() {
-  if (consul_server_) consul_server_->wake_streams();
-}
-
-void DiscoveryPorts::use_tls(const std::shared_ptr<runtime::TlsContext>& tls) {
-  if (consul_server_) consul_server_->use_tls(tls);
-}
-
-void DiscoveryPorts::disconnect_clients() {
-  if (consul_server_) consul_server_->disconnect_clients();
-}
-
 void DiscoveryPorts::stop(std::chrono::milliseconds grace) {
   if (consul_server_) consul_server_->stop(grace);
   if (dns_) dns_->stop();

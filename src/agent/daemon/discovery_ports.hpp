@@ -22,7 +22,7 @@ namespace rollcall::agent {
 /// Where programs find services that do not speak rollcall's own API: DNS, and Consul's API.
 ///
 /// Order:   the addresses are taken at first and answer from start() on.
-/// Threads: wake(), use_tls() and disconnect_clients() any; the others by one thread.
+/// Threads: consul_server() any; the others by one thread.
 class DiscoveryPorts {
  public:
   /// A setting that cannot be had, and why.
@@ -43,10 +43,8 @@ class DiscoveryPorts {
     TokenGate::Complain complain;
   };
   void start(const Host& host, const schema::Settings& settings);
-  /// There may be news for those who wait for them.
-  void wake();
-  void use_tls(const std::shared_ptr<runtime::TlsContext>& tls);
-  void disconnect_clients();
+  /// Null if Consul's API is off.
+  [[nodiscard]] http::Server* consul_server() const { return consul_server_.get(); }
   void stop(std::chrono::milliseconds grace);
 
  private:

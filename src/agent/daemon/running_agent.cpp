@@ -270,11 +270,11 @@ void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
   certificate_.emplace(
       config_.get()->settings, identity,
       [this](const auto& context, CertificateWatch::Authorities authorities) {
-        if (server_) server_->use_tls(context);
-        ports_.use_tls(context);
-        if (authorities == CertificateWatch::Authorities::same) return;
-        if (server_) server_->disconnect_clients();
-        ports_.disconnect_clients();
+        for (http::Server* const server : {server_.get(), ports_.consul_server()}) {
+          if (server == nullptr) continue;
+          server->use_tls(context);
+          if (authorities == CertificateWatch::Authorities::changed) server->disconnect_clients();
+        }
       },
       [this](LogLevel level, const std::string& text) { log_.write(level, text); });
 }
@@ -305,7 +305,7 @@ void RunningAgent::begin_to_answer() {
 
 void RunningAgent::wake_readers() {
   if (server_) server_->wake_streams();
-  ports_.wake();
+  if (http::Server* const consul = ports_.consul_server()) consul->wake_streams();
   if (handlers_) handlers_->wake();
 }
 
