@@ -80,12 +80,27 @@ Agent::DoneCallback confirm(const Responder& responder) {
   };
 }
 
+/// This agent's services or their checks, by id.
+Response own(const discovery::Catalog& catalog, const Request& request, bool wants_checks) {
+  const Member& self = catalog.members().self();
+  const auto wanted = wanted_in(request, wants_checks ? check_fields : service_fields);
+  if (!wanted) return text_response(400, wanted.error());
+  Json json = Json::object();
+  for (const Service& service : self.services) {
+    Json one = wants_checks ? service_check_json(self, service)
+                            : service_json(service, catalog.index_of(service.name));
+    if (wanted->filter && !wanted->filter(one)) continue;
+    json[wants_checks ? check_id_of(service) : service.id] = std::move(one);
+  }
+  return json_response(json, catalog.index());
+}
+
 }  // namespace
 
 ConsulApi::ConsulApi(agent::AgentPort& agent, Setup setup)
     : agent_(agent),
       setup_(std::move(setup)),
-      catalog_(discovery::start_index()) {}
+      directory_(agent, setup_.knows_services) {}
 
 void ConsulApi::Change::refuse(std::string why) const {
   responder.respond(text_response(400, std::move(why)));
@@ -107,11 +122,6 @@ const std::vector<ConsulApi::ChangePath>& ConsulApi::change_paths() {
       {"/v1/agent/check/fail/", &ConsulApi::report_as<Health::critical>},
       {"/v1/agent/check/update/", &ConsulApi::update, /*has_body=*/true}};
   return paths;
-}
-
-const discovery::Catalog& ConsulApi::catalog() {
-  catalog_.update(agent_.members());
-  return catalog_;
 }
 
 std::optional<Response> ConsulApi::objection(const Request& request, http::Right right) const {
@@ -158,9 +168,7 @@ void ConsulApi::answer_question(const Request& request, const Responder& respond
     wanted->name = name;
     wanted->place = setup_.place;
     const auto recheck = [this, request] { return objection(request, http::Right::read); };
-    return answer_read(request, *read, std::move(*wanted),
-                       {.catalog = [this]() -> const discovery::Catalog& { return catalog(); },
-                        .is_complete = setup_.knows_services},
+    return answer_read(request, *read, std::move(*wanted), directory_,
                        setup_.gate ? http::with_recheck(responder, recheck) : responder);
   }
   if (auto answer = is_get ? about_agent(request) : std::nullopt) {
@@ -172,26 +180,11 @@ void ConsulApi::answer_question(const Request& request, const Responder& respond
                              "supports services, their checks, and the members of the cluster"));
 }
 
-/// This agent's services or their checks, by id.
-Response ConsulApi::own(const Request& request, bool wants_checks) const {
-  const Member& self = catalog_.members().self();
-  const auto wanted = wanted_in(request, wants_checks ? check_fields : service_fields);
-  if (!wanted) return text_response(400, wanted.error());
-  Json json = Json::object();
-  for (const Service& service : self.services) {
-    Json one = wants_checks ? service_check_json(self, service)
-                            : service_json(service, catalog_.index_of(service.name));
-    if (wanted->filter && !wanted->filter(one)) continue;
-    json[wants_checks ? check_id_of(service) : service.id] = std::move(one);
-  }
-  return json_response(json, catalog_.index());
-}
-
 /// What does not block.
 std::optional<Response> ConsulApi::about_agent(const Request& request) {
   constexpr std::string_view one_service = "/v1/agent/service/";
   const std::string& path = request.raw_path;
-  const discovery::Catalog& now = catalog();
+  const discovery::Catalog& now = directory_.now();
   const Member& self = now.members().self();
   const auto answer = [&now](const Json& json) { return json_response(json, now.index()); };
   if (path == "/v1/agent/self") {
@@ -209,8 +202,8 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
     for (const Member& member : now.members()) list.push_back(agent_member_json(member));
     return answer(list);
   }
-  if (path == "/v1/agent/services") return own(request, false);
-  if (path == "/v1/agent/checks") return own(request, true);
+  if (path == "/v1/agent/services") return own(now, request, false);
+  if (path == "/v1/agent/checks") return own(now, request, true);
   if (path.starts_with(one_service)) {
     const auto id = http::percent_decode(path.substr(one_service.size()), http::Plus::literal);
     const auto service = offered(id.value_or(""));
@@ -218,12 +211,12 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
     return answer(service_json(*service, now.index_of(service->name)));
   }
   if (path == "/v1/catalog/datacenters") return answer(Json::array({setup_.place.datacenter}));
-  const auto deciding = about_log(path);
+  const auto deciding = about_log(path, now.members());
   return deciding ? std::optional(answer(*deciding)) : std::nullopt;
 }
 
 /// Who leads the cluster, and who votes.
-std::optional<Json> ConsulApi::about_log(const std::string& path) const {
+std::optional<Json> ConsulApi::about_log(const std::string& path, const MemberList& members) const {
   const Groups* const groups = agent_.groups();
   if (path == "/v1/status/leader") {
     const auto leader = groups == nullptr ? std::nullopt : std::optional(groups->leader());
@@ -233,7 +226,7 @@ std::optional<Json> ConsulApi::about_log(const std::string& path) const {
   Json peers = Json::array();
   if (groups == nullptr) return peers;
   for (const std::string& voter : groups->status().voters) {
-    const Member* const member = catalog_.members().find(voter);
+    const Member* const member = members.find(voter);
     if (member != nullptr) peers.push_back(member->address);
   }
   return peers;

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/api/agent_port.hpp"
+#include "agent/api/service_watch.hpp"
 #include "agent/consul/objects.hpp"
 #include "agent/consul/registration.hpp"
 #include "discovery/catalog.hpp"
@@ -57,11 +58,10 @@ class ConsulApi {
 
   [[nodiscard]] std::optional<http::Response> objection(const http::Request& request,
                                                         http::Right right) const;
-  const discovery::Catalog& catalog();
   void answer_question(const http::Request& request, const http::Responder& responder);
   [[nodiscard]] std::optional<http::Response> about_agent(const http::Request& request);
-  [[nodiscard]] http::Response own(const http::Request& request, bool wants_checks) const;
-  [[nodiscard]] std::optional<nlohmann::ordered_json> about_log(const std::string& path) const;
+  [[nodiscard]] std::optional<nlohmann::ordered_json> about_log(const std::string& path,
+                                                                const MemberList& members) const;
 
   void register_service(const Change& change);
   void register_check(const Change& change);
@@ -78,7 +78,7 @@ class ConsulApi {
 
   agent::AgentPort& agent_;
   Setup setup_;
-  discovery::Catalog catalog_;
+  agent::ServiceDirectory directory_;
 };
 
 }  // namespace rollcall::consul

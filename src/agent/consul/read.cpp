@@ -205,21 +205,20 @@ const std::vector<ReadPath>& read_paths() {
   return paths;
 }
 
-void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted, Source source,
-                 const http::Responder& responder) {
+void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted,
+                 agent::ServiceDirectory& directory, const http::Responder& responder) {
   const auto wait = wait_in(request);
   if (!wait) return responder.respond(text_response(400, wait.error()));
   const Wait patience = wait->value_or(Wait{.after = 0, .time = complete_wait});
   using Time = http::LateAnswer::Time;
-  auto look = [read, wanted = std::move(wanted), source = std::move(source),
+  auto look = [read, wanted = std::move(wanted), &directory,
                after = patience.after](Time time) -> std::optional<http::Response> {
-    const bool is_complete = source.is_complete();
-    const Catalog& catalog = source.catalog();
-    if (!is_complete || !catalog.is_inside()) {
+    if (!directory.is_complete()) {
       if (time == Time::left) return std::nullopt;
       return text_response(
           500, "this agent does not know the services of others, because it is not in its cluster");
     }
+    const Catalog& catalog = directory.now();
     const std::uint64_t index =
         read.index == nullptr ? catalog.index_of(wanted.name) : (catalog.*read.index)();
     // An index that was never given here is another agent's, or of before a restart.

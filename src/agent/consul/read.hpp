@@ -4,13 +4,13 @@
 
 #include <cstdint>
 #include <expected>
-#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "agent/api/service_watch.hpp"
 #include "agent/consul/filter.hpp"
 #include "agent/consul/objects.hpp"
 #include "discovery/catalog.hpp"
@@ -55,15 +55,9 @@ const std::vector<ReadPath>& read_paths();
 /// Answers now, or, where the request has ?index=, as soon as there is a later one, at the latest
 /// after ?wait=.
 ///
-/// Threads: the server's. The source outlives the server.
-struct Source {
-  /// What is known at that moment.
-  std::function<const Catalog&()> catalog;
-  /// Whether that is all; there is no answer before.
-  std::function<bool()> is_complete;
-};
-void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted, Source source,
-                 const http::Responder& responder);
+/// Threads: the server's. The directory outlives the server.
+void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted,
+                 agent::ServiceDirectory& directory, const http::Responder& responder);
 
 http::Response text_response(unsigned status, std::string text);
 http::Response json_response(const nlohmann::ordered_json& json, std::uint64_t index);
