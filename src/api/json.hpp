@@ -110,7 +110,8 @@ struct Fields {
       return Fields<Value<Descriptor>>::read(in, value);
     } else {
       const std::optional<Reader> found = in.find(field);
-      constexpr bool null_is_default = is_sparse<T> || field.if_default == Default::null;
+      constexpr bool null_is_default =
+          !field.is_required && (is_sparse<T> || field.if_default == Default::null);
       if (found && !(null_is_default && found->is_null())) {
         Codec<Value<Descriptor>>::read(*found, value, field);
       }

@@ -103,6 +103,8 @@ TEST(ApiJson, NamesWhatIsWrongInARequest) {
   EXPECT_EQ(problem_in<Service>(R"({"check":{"type":"http","target":"a","url":"b"}})"),
             "check.url: both target and url are given; allowed: one of them");
   EXPECT_EQ(problem_in<Report>(R"({"note":""})"), "health: the field is missing");
+  EXPECT_TRUE(
+      problem_in<Report>(R"({"health":null})").starts_with("health: found null; allowed: "));
   EXPECT_EQ(problem_in<Report>(R"({"health":"passing","port":1})"),
             "port: unknown field 'port'; allowed: health, note");
   EXPECT_EQ(problem_in<Service>(R"({"port":null,"check":null})"), "none");
