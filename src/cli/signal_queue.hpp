@@ -21,7 +21,7 @@ class SignalQueue {
   /// What becomes of signals that still wait at the end.
   enum class Unread : std::uint8_t { delivered, dropped };
 
-  explicit SignalQueue(std::initializer_list<int> signals, Unread unread = Unread::delivered);
+  SignalQueue(std::initializer_list<int> signals, Unread unread = Unread::delivered);
   ~SignalQueue();
   SignalQueue(const SignalQueue&) = delete;
   SignalQueue& operator=(const SignalQueue&) = delete;

@@ -30,7 +30,8 @@ std::string anchor_fields(const Row& row) {
   const Anchor& anchor = *row.anchor;
   const std::optional<bool> within = row.is_within();
   const std::string tolerance = anchor.rule == Rule::about ? exact(anchor.tolerance) : "";
-  const char* const verdict = !within ? "" : *within ? "yes" : "no";
+  std::string verdict;
+  if (within) verdict = *within ? "yes" : "no";
   return exact(anchor.value) + "," + std::string(rule_word(anchor.rule)) + "," + tolerance + "," +
          field(anchor.source) + "," + verdict;
 }

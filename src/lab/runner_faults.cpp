@@ -233,6 +233,7 @@ FaultDriver::Hosts FaultDriver::fresh(std::size_t count) {
 std::vector<HostPort> FaultDriver::seeds() const {
   std::vector<HostPort> all;
   const std::size_t count = std::min(scenario_.cluster.seeds, scenario_.cluster.members);
+  all.reserve(count);
   for (std::uint32_t i = 0; i < count; ++i) all.push_back(world_.seed_of(HostId{i}));
   return all;
 }
@@ -313,6 +314,7 @@ void FaultDriver::join(HostId host) {
 
 void FaultDriver::divide(const Fault& fault) {
   std::vector<Hosts> groups;
+  groups.reserve(fault.groups.size());
   for (const Targets& group : fault.groups) groups.push_back(resolve(fault, group, 0));
   deaths_.on_partition();
   world_.partition(groups);

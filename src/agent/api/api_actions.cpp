@@ -30,8 +30,9 @@ T single_field_body(Call& call) {
 /// Empty if nothing is wrong with them.
 std::string problem_of_seeds(const std::vector<std::string>& seeds) {
   if (seeds.empty()) return "give the HOST:PORT of at least one member";
-  if (seeds.size() > seeds_max)
+  if (seeds.size() > seeds_max) {
     return fmt::format("more than {} addresses; allowed: fewer", seeds_max);
+  }
   for (const std::string& seed : seeds) {
     if (parse_peer_address(seed, default_member_port)) continue;
     return fmt::format("'{}' is not the HOST:PORT of a member; allowed: {}", shown(seed),
@@ -47,8 +48,9 @@ http::Response joined_answer(const JoinReport& report) {
 
 /// The seeds are those of ?address=HOST:PORT, or of {"addresses":["HOST:PORT",…]}.
 void post_join(Call& call) {
-  if (call.request.parameter("address"))
+  if (call.request.parameter("address")) {
     return join_and_answer(call, call.all("address"), "address");
+  }
   join_and_answer(call, single_field_body<api::JoinRequest>(call).addresses, "addresses");
 }
 
@@ -92,8 +94,9 @@ void post_leave(Call& call) {
 
 void post_force_leave(Call& call) {
   call.expect_no_body();
-  if (!call.is_refused)
+  if (!call.is_refused) {
     call.context.agent.force_leave(call.path.front(), call.confirm(api::Left()));
+  }
 }
 
 void patch_self(Call& call) {

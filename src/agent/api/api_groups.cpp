@@ -110,8 +110,9 @@ void delete_member(Groups& groups, Call& call) {
   if (call.is_refused) return;
   if (asked.group == cluster_group) {
     // It can depose the cluster's leader.
-    if (auto refused = refuse_unless_operator(call.context, call.request))
+    if (auto refused = refuse_unless_operator(call.context, call.request)) {
       return call.respond(*refused);
+    }
   }
   const auto answer = [responder = call.responder, asked](const Outcome& done) {
     responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));

@@ -92,8 +92,9 @@ std::string answer_text(const QueryAnswer& answer) {
 ///           member
 void write_log_item(std::string& out, const QueryNews::Item& item) {
   const QueryAnswer& answer = item.answer;
-  if (!item.is_part)
+  if (!item.is_part) {
     return http::append_frame(out, {.event = "answer", .data = answer_text(answer)});
+  }
   if (!is_object(answer.text)) return;
   http::append_frame(out, {.event = "found", .data = with_member(answer.member, answer.text)});
 }

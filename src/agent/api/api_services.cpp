@@ -41,8 +41,9 @@ ServiceFilter service_filter_in(Call& call) {
   if (const auto near = call.request.parameter("near")) {
     const MemberList members = call.context.agent.members();
     filter.near = *near == "self" ? members.self().name : *near;
-    if (members.find(filter.near) == nullptr)
+    if (members.find(filter.near) == nullptr) {
       call.refuse_value("near", *near, "self, or the name of a member");
+    }
   }
   return filter;
 }
@@ -82,8 +83,9 @@ Service read_service(Call& call, const std::string& id) {
   const auto body = call.json(R"(expected {"name":"web","port":80}, and optional fields)");
   Service service = call.read(body, std::move(usual));
   call.expect_no_command(service.check);
-  if (service.id != id)
+  if (service.id != id) {
     call.refuse(invalid_value("it differs from the id in the path, '" + shown(id) + "'", "id"));
+  }
   const bool is_silent = !body.contains("health") && !discovery::has_check(service);
   if (is_silent && !call.is_refused) keep_health(call.context.agent, service);
   return service;

@@ -198,8 +198,9 @@ void patch_config(Call& call) {
   for (const auto& [key, value] : json.items()) reader.read(key, value);
   if (!reader.problems().empty()) return call.respond(problems_response(reader.problems()));
   const ChangeRequest change{.change = reader.change()};
-  if (change.change == SettingsChange{})
+  if (change.change == SettingsChange{}) {
     call.refuse(invalid_value("name at least one key of the cluster's settings"));
+  }
   change_and_answer(call, change, change_json);
 }
 

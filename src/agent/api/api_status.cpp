@@ -108,8 +108,9 @@ void get_readiness(Call& call) {
   if (what && *what != "membership") return call.refuse_value("for", *what, "membership");
   const Phase phase = agent.status().phase;
   const std::string missing = reason_not_ready(call.context, what ? nullptr : agent.groups());
-  if (missing.empty())
+  if (missing.empty()) {
     return call.respond(json_answer(api::Ready{.status = "ready", .phase = phase}));
+  }
   call.respond(json_answer(
       api::Error{.error = {.code = "not-ready", .message = missing}, .phase = phase}, 503));
 }

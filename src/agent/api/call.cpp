@@ -42,8 +42,9 @@ bool Call::flag(std::string_view name, bool otherwise) {
 
 bool Call::chooses(std::string_view name, std::string_view usual, std::string_view other) {
   const std::string_view word = request.parameter(name).value_or(usual);
-  if (word != usual && word != other)
+  if (word != usual && word != other) {
     refuse_value(name, word, fmt::format("{} or {}", usual, other));
+  }
   return word == other;
 }
 

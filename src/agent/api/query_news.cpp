@@ -92,8 +92,9 @@ void stream_answers(const Call& call, const Query& query, WriteItem write, Answe
   // What cannot be asked is refused as ever; the stream begins with the first word.
   const auto is_begun = std::make_shared<bool>(false);
   const auto begin = [news, is_begun, write, responder = call.responder] {
-    if (!std::exchange(*is_begun, true))
+    if (!std::exchange(*is_begun, true)) {
       responder.stream(std::make_unique<NewsSource>(news, write));
+    }
   };
   QueryHooks hooks;
   hooks.on_answer = [news, begin, wake, parts](const QueryAnswer& answer) {

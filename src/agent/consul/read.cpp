@@ -50,8 +50,9 @@ bool is_wanted(const Instance& instance, const Wanted& wanted) {
 }
 
 Json filtered(Json list, const Wanted& wanted) {
-  if (wanted.filter)
+  if (wanted.filter) {
     std::erase_if(list.get_ref<Json::array_t&>(), std::not_fn(std::cref(wanted.filter)));
+  }
   return list;
 }
 

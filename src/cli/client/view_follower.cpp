@@ -78,8 +78,9 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   Clock::time_point well_at = Clock::now();
   for (bool is_first = true;; is_first = false) {
     std::string target = plan.target;
-    if (plan.since)
+    if (plan.since) {
       target += fmt::format("{}since={}", target.contains('?') ? '&' : '?', *plan.since);
+    }
     bool has_opened = false;
     const auto end = http::follow(
         *server, {.target = target, .token = agent.token}, {},
@@ -94,8 +95,9 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
     if (!end && (is_hopeless || !is_passing(end.error()))) {
       return std::unexpected(failure_of(end.error(), agent, plan.what));
     }
-    if (has_opened)
+    if (has_opened) {
       remark_on(plan, "the agent at " + agent.http + " stopped answering; trying again");
+    }
     // An agent that ends every stream at once is not asked in a tight circle.
     std::this_thread::sleep_for(pause);
     pause = std::min(pause * 2, retry_pause_max);

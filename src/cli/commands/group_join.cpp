@@ -55,7 +55,7 @@ Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
     return ExitCode::done;
   }
   const SignalQueue signals({SIGTERM, SIGINT, SIGHUP});
-  GroupLease lease(options.agent, *place);
+  GroupLease lease(options.agent, *place, [] {});
   const auto answer = lease.join();
   if (!answer) return std::unexpected(answer.error());
   print_joined(*answer, options.agent);

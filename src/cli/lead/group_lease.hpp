@@ -49,7 +49,7 @@ class GroupLease {
   using Keeper = LeaseKeeper<LeaseClock::time_point>;
 
   /// `on_change`: keeper() may have changed.
-  GroupLease(AgentOptions agent, GroupPlace place, std::function<void()> on_change = [] {});
+  GroupLease(AgentOptions agent, GroupPlace place, std::function<void()> on_change);
   ~GroupLease();
   GroupLease(const GroupLease&) = delete;
   GroupLease& operator=(const GroupLease&) = delete;

@@ -148,6 +148,7 @@ Summary measure_gaps(std::size_t members, std::uint64_t seed) {
 /// Synchronous rounds are counted, not timed: the first round after the loss is one.
 std::vector<double> in_rounds(const std::vector<double>& periods) {
   std::vector<double> rounds;
+  rounds.reserve(periods.size());
   for (const double value : periods) rounds.push_back(std::floor(value) + 1);
   return rounds;
 }

@@ -37,6 +37,15 @@ constexpr FileAdvice store_advice = {
     .if_damaged = "move it away to start with an empty one",
     .otherwise = "check the disk, and whether this process may write files of that size"};
 
+Error other_owner(const std::filesystem::path& directory, std::string_view key,
+                  const std::string& found, std::string_view wanted) {
+  // Hosts are renamed, and a new container has a new host name unless it is given one.
+  const std::string same = key == "name" ? ", or, if this is the same member, --name " + found : "";
+  return storage_error("the data directory " + directory.string() + " belongs to " +
+                       std::string(key) + " '" + found + "', not '" + std::string(wanted) +
+                       "'; give each member a --data-dir of its own" + same);
+}
+
 /// Who holds the lock, as he wrote into it; a guess if he is just starting.
 std::string holder_text(int fd) {
   std::array<char, 32> text{};
@@ -146,13 +155,7 @@ std::expected<void, Error> Store::check_owner(const Owner& owner) {
     if (found.empty()) {
       if (auto done = database_.set_fact(key, value); !done) return done;
     } else if (found != value) {
-      // Hosts are renamed, and a new container has a new host name unless it is given one.
-      const std::string same =
-          key == "name" ? ", or, if this is the same member, --name " + found : "";
-      return std::unexpected(storage_error("the data directory " + directory_.string() +
-                                           " belongs to " + std::string(key) + " '" + found +
-                                           "', not '" + std::string(value) +
-                                           "'; give each member a --data-dir of its own" + same));
+      return std::unexpected(other_owner(directory_, key, found, value));
     }
   }
   return {};
@@ -169,8 +172,9 @@ Store::Done Store::load() {
   if (!done) return done;
   done = database_.query("SELECT address FROM peer ORDER BY address", {},
                          [this](const DatabaseRow& row) {
-                           if (const auto address = parse_address(row.text(0)))
+                           if (const auto address = parse_address(row.text(0))) {
                              peers_.push_back(*address);
+                           }
                            return Done();
                          });
   if (done) done = load_settings();
@@ -230,9 +234,10 @@ std::expected<void, Error> Store::save_services(const ServiceRows& services) {
   return replace_rows("service", [&] {
     Done done;
     for (const auto& [id, value] : services) {
-      if (done)
+      if (done) {
         done =
             database_.query("INSERT INTO service (id, value) VALUES (?, ?)", {id, as_bytes(value)});
+      }
     }
     return done;
   });
@@ -242,8 +247,9 @@ std::expected<void, Error> Store::save_peers(const std::vector<Address>& peers) 
   return replace_rows("peer", [&] {
     Done done;
     for (const Address& peer : std::span(peers).first(std::min(peers.size(), peers_max))) {
-      if (done)
+      if (done) {
         done = database_.query("INSERT OR IGNORE INTO peer (address) VALUES (?)", {to_text(peer)});
+      }
     }
     return done;
   });
@@ -253,8 +259,9 @@ std::expected<void, Error> Store::save_settings(const core::VersionedSettings& s
   return replace_rows("setting", [&] {
     Done done;
     for (const auto& [name, value] : to_rows(settings)) {
-      if (done)
+      if (done) {
         done = database_.query("INSERT INTO setting (name, value) VALUES (?, ?)", {name, value});
+      }
     }
     return done;
   });

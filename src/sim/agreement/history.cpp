@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/agreement/history.hpp"
 
+#include <array>
 #include <map>
 #include <utility>
 
@@ -42,8 +43,8 @@ struct Describe {
     return "read" + told(answer);
   }
   std::string operator()(const HeartbeatOperation& beat) const {
-    constexpr const char* words[] = {"renewed", "not leading", "no such lease", "expiring"};
-    const char* const word = outcome ? words[static_cast<std::size_t>(outcome->heartbeat)] : "";
+    constexpr std::array words = {"renewed", "not leading", "no such lease", "expiring"};
+    const char* const word = outcome ? words.at(static_cast<std::size_t>(outcome->heartbeat)) : "";
     return "heartbeat " + beat.id + told(word);
   }
   std::string operator()(const EvictOperation& evict) const {

@@ -46,8 +46,9 @@ void display_suspects(Call& call) {
 
 void join_introducer(Call& call) {
   const std::vector<std::string> seeds = call.all("introducer");
-  if (seeds.empty())
+  if (seeds.empty()) {
     call.refuse(invalid_value("this parameter is missing; allowed: HOST:PORT", "introducer"));
+  }
   join_and_answer(call, seeds, "introducer");
 }
 
