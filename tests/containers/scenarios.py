@@ -14,12 +14,18 @@ def views(project: Project, service: str) -> list[list[str]]:
     found = project.json(service, "views")["views"]
     expect([view["view"] for view in found] == list(range(1, len(found) + 1)),
            f"{service} has views with other numbers than 1, 2, 3, …: {found}")
+    expect(bool(found), f"{service} has no view yet")
     return [view["members"] for view in found]
 
 
 def expect_views(project: Project, services: list[str], wanted: list[list[str]]) -> None:
-    eventually(f"the views {wanted} at {', '.join(services)}",
-               lambda: all(views(project, service) == wanted for service in services))
+    def all_have_them() -> bool:
+        for service in services:
+            seen = views(project, service)
+            expect(seen == wanted, f"{service} has {seen}")
+        return True
+
+    eventually(f"the views {wanted} at {', '.join(services)}", all_have_them)
 
 
 def joins(project: Project) -> None:
