@@ -7,6 +7,7 @@ from box import SOURCE, Failed, Project, eventually, expect, run
 
 NAMES = ["one", "two", "three", "four", "five"]
 JOINS = [NAMES[:count] for count in range(1, 6)]
+LATE = SOURCE / "tests/containers/late.yaml"
 
 
 def views(project: Project, service: str) -> list[list[str]]:
@@ -66,9 +67,11 @@ CHECKS = {"joins": joins, "one-failure": one_failure, "several-failures": severa
 
 def play(name: str) -> None:
     project = Project(SOURCE / "deploy/compose" / name)
+    # The other scenarios begin with the same joins, on time.
+    files = ["-f", "compose.yaml", "-f", str(LATE)] if name == "joins" else []
     # podman-compose starts each container when it has made it. On a busy machine, that takes longer
     # than the time between two crashes.
-    project.compose("up", "--no-start")
+    project.compose(*files, "up", "--no-start")
     director = ["director"] if name == "leader-crash" else []
     run("podman", "start", *(project.container(service) for service in [*NAMES, *director]))
     try:

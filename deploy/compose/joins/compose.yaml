@@ -9,6 +9,23 @@ x-member: &member
     context: ../../..
     dockerfile: deploy/docker/Dockerfile
 
+x-environment: &environment
+  # Podman's DNS server can lose a query while a container starts. By default, that costs five seconds.
+  RES_OPTIONS: timeout:1
+
+# A delay alone does not keep the order on a busy machine. So these members also wait until the one before
+# them is in a view. They sleep first: with Podman 4.3, a container that uses DNS while others are still
+# starting can lose it for 40 seconds.
+x-in-turn: &in-turn
+  <<: *member
+  entrypoint:
+    - sh
+    - -c
+    - |
+      sleep $$DELAY
+      until rollcall views --http one:7480 | grep -qw $$AFTER; do sleep 0.5; done
+      exec rollcall agent
+
 services:
   one:
     <<: *member
@@ -17,27 +34,36 @@ services:
       ROLLCALL_IS_INTRODUCER: "true"
       # It looks for no others first, so view 1 has it alone.
       ROLLCALL_BEGIN_AFTER: 0s
+    # The other containers ask it for its views. The port is not published.
+    command: [agent, --http, "0.0.0.0:7480"]
   two:
     <<: *member
     environment:
+      <<: *environment
       ROLLCALL_NAME: two
       ROLLCALL_JOIN: one,three,four,five
       ROLLCALL_START_DELAY: 2s
   three:
-    <<: *member
+    <<: *in-turn
     environment:
+      <<: *environment
       ROLLCALL_NAME: three
       ROLLCALL_JOIN: one,two,four,five
-      ROLLCALL_START_DELAY: 4s
+      DELAY: 4s
+      AFTER: two
   four:
-    <<: *member
+    <<: *in-turn
     environment:
+      <<: *environment
       ROLLCALL_NAME: four
       ROLLCALL_JOIN: one,two,three,five
-      ROLLCALL_START_DELAY: 6s
+      DELAY: 6s
+      AFTER: three
   five:
-    <<: *member
+    <<: *in-turn
     environment:
+      <<: *environment
       ROLLCALL_NAME: five
       ROLLCALL_JOIN: one,two,three,four
-      ROLLCALL_START_DELAY: 8s
+      DELAY: 8s
+      AFTER: four
