@@ -31,6 +31,10 @@ def expect_views(project: Project, services: list[str], wanted: list[list[str]])
 
 def joins(project: Project) -> None:
     expect_views(project, NAMES, JOINS)
+    project.compose("stop", "one", "three")
+    project.compose("start", "three")
+    eventually("the third is back without the first",
+               lambda: project.states("three").get("two") == "alive")
 
 
 def one_failure(project: Project) -> None:

@@ -13,17 +13,20 @@ x-environment: &environment
   # Podman's DNS server can lose a query while a container starts. By default, that costs five seconds.
   RES_OPTIONS: timeout:1
 
-# A delay alone does not keep the order on a busy machine. So these members also wait until the one before
-# them is in a view. They sleep first: with Podman 4.3, a container that uses DNS while others are still
-# starting can lose it for 40 seconds.
+# A delay alone does not keep the order on a busy machine. So at their first start, these members also
+# wait until the one before them is in a view. They sleep first: with Podman 4.3, a container that uses DNS
+# while others are still starting can lose it for 40 seconds.
 x-in-turn: &in-turn
   <<: *member
   entrypoint:
     - sh
     - -c
     - |
-      sleep $$DELAY
-      until rollcall views --http one:7480 | grep -qw $$AFTER; do sleep 0.5; done
+      trap 'exit 0' TERM
+      if [ ! -e $$ROLLCALL_DATA_DIR/rollcall.db ]; then
+        sleep $$DELAY & wait
+        until rollcall views --http one:7480 | grep -qw $$AFTER; do sleep 0.5; done
+      fi
       exec rollcall agent
 
 services:
