@@ -107,8 +107,9 @@ using Effect =
 
 /// The node's effects and the member's own.
 ///
-/// Order: the member's are performed first, so that datagrams leave under the new keys. Of the
-///        node's, the member has already handled FactsTold, CommandDone and those that persist.
+/// Order: the member's are performed first, so that datagrams leave under the new keys; Persist and
+///        PublishPeers may come last. Of the node's, the member has already handled FactsTold,
+///        CommandDone and those that persist.
 class Effects : public core::Effects {
  public:
   std::vector<Effect> own;

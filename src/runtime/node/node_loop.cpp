@@ -27,6 +27,12 @@ constexpr bool is_handled =
     is_one_of<Effect, core::Publish, member::DeliverEvent, core::FactsTold, core::CommandDone,
               core::PersistBoot, core::PersistPeers, core::PersistSettings>;
 
+/// On a busy host that thread takes this one's core, so the datagrams leave first.
+bool wakes_a_thread(const member::Effect& effect) {
+  return std::holds_alternative<member::PublishPeers>(effect) ||
+         std::holds_alternative<member::Persist>(effect);
+}
+
 }  // namespace
 
 NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, const std::shared_ptr<NoticeBoard>& board)
@@ -170,9 +176,14 @@ void NodeLoop::perform_effects() {
       perform(effect);
     }
   };
-  for (member::Effect& effect : effects_.own) std::visit(perform_one, effect);
+  for (member::Effect& effect : effects_.own) {
+    if (!wakes_a_thread(effect)) std::visit(perform_one, effect);
+  }
   for (const core::Effect& effect : effects_.list()) std::visit(perform_one, effect);
   datagrams_.flush();
+  for (member::Effect& effect : effects_.own) {
+    if (wakes_a_thread(effect)) std::visit(perform_one, effect);
+  }
   effects_.clear();
   effects_.own.clear();
   effects_seen_ = {};
