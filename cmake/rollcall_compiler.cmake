@@ -83,6 +83,11 @@ endif()
 if(ROLLCALL_UNITY)
   set(CMAKE_UNITY_BUILD ON)
   set(CMAKE_UNITY_BUILD_BATCH_SIZE ${ROLLCALL_BATCH_SIZE})
+  # g++ collects its garbage when its heap has doubled from this size, in KB. With the default of 128 MB
+  # that is an eighth of a batch's time. The code is the same.
+  if(PROJECT_IS_TOP_LEVEL AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    add_compile_options(--param=ggc-min-heapsize=1000000)
+  endif()
 endif()
 
 # --- precompiled headers -----------------------------------------------------------------------
