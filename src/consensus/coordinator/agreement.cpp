@@ -55,7 +55,13 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
 
 void Agreement::State::set_now(Instant now) {
   ROLLCALL_CHECK(now >= now_);
-  now_ = now;
+  const Instant before = std::exchange(now_, now);
+  // A missed deadline means that the process was paused, and that heartbeats may be unread. The
+  // pause may have begun right after the last input.
+  constexpr Duration lateness_min = registry::LeaseKeeper::lateness_min;
+  if (now - before > lateness_min && next_deadline() < now - lateness_min) {
+    evictions_.on_paused(now - before, now);
+  }
 }
 
 void Agreement::State::on_peers(const Peers& peers, AgreementEffects& effects) {
@@ -226,10 +232,6 @@ void Agreement::on_check_failed(const registry::LeaseName& lease, Instant now,
                                 AgreementEffects& effects) {
   state_->set_now(now);
   state_->on_check_failed(lease, effects);
-}
-void Agreement::on_paused(Duration pause, Instant now) {
-  state_->set_now(now);
-  state_->on_paused(pause);
 }
 
 void Agreement::submit(RequestToken token, registry::Join join, Instant until, Instant now,

@@ -147,8 +147,6 @@ class Agreement {
                 AgreementEffects& effects);
   /// The responsible member (this one) has missed all the checks it may.
   void on_check_failed(const registry::LeaseName& lease, Instant now, AgreementEffects& effects);
-  /// The process was paused for this long; that time does not count against any lease.
-  void on_paused(Duration pause, Instant now);
 
   /// Each answered exactly once, at the latest when `until` has come. What no rule allows
   /// (registry/rules.hpp, to be asked before) is answered Status::malformed.

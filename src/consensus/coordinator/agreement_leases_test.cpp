@@ -148,10 +148,23 @@ TEST_F(LeasesTest, EvictsNobodyWhoseHeartbeatCameWhileTheLeaderSlept) {
 
 TEST_F(LeasesTest, GivesEveryLeaseItsWholeTimeAfterAPause) {
   world.run(1500ms);
-  world.hosts.at("m00"_host).agreement->on_paused(2s, world.now);
+  world.doze("m00"_host);
+  world.run(2s);
+  world.wake("m00"_host);
   world.run(1900ms);
   EXPECT_TRUE(holds());
   world.run(300ms);
+  EXPECT_FALSE(holds());
+}
+
+TEST_F(LeasesTest, CountsNoPartOfAPauseAgainstALease) {
+  world.run(1500ms);  // 400 ms are left
+  world.doze("m00"_host);
+  world.run(700ms);
+  world.wake("m00"_host);
+  world.run(400ms);
+  EXPECT_TRUE(holds());
+  world.run(1800ms);
   EXPECT_FALSE(holds());
 }
 

@@ -49,11 +49,10 @@ class Agreement::State {
   void heartbeat(RequestToken token, registry::MemberName member, Instant until,
                  AgreementEffects& effects);
 
-  void on_paused(Duration pause) { evictions_.on_paused(pause, now_); }
   void on_deadline(AgreementEffects& effects);
   [[nodiscard]] Instant next_deadline() const;
 
-  /// With every input; must not decrease.
+  /// With every input; must not decrease. A pause that it shows does not count against any lease.
   void set_now(Instant now);
   [[nodiscard]] const registry::Registry& registry() const { return registry_; }
   [[nodiscard]] std::size_t leases() const { return evictions_.keeper().size(); }

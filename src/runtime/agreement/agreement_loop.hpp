@@ -163,7 +163,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void post_turn();
   template <class Input>
   void drive(Input input);
-  void note_pause(Instant now);
   void take_turn();
   void take_round();
   void run_jobs();
@@ -263,7 +262,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Instant looked_{};
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
-  Instant awake_at_{};  // when the thread last began to do anything
 
   Thread thread_;
 };

@@ -36,7 +36,7 @@ void LogProcess::start() {
 // --- One input, and all that follows from it ---------------------------------------------------
 
 void LogProcess::give(Input input, From from) {
-  if (paused_since_ != never) {
+  if (is_paused_) {
     held_.emplace_back(from, std::move(input));
     return;
   }
@@ -102,7 +102,7 @@ void LogProcess::arm_timer() {
 void LogProcess::on_timer() {
   constexpr std::size_t in_a_row_max = 1000;
   const Instant moment = around_.world.now();
-  if (paused_since_ != never || moment < timer_at_) return;
+  if (is_paused_ || moment < timer_at_) return;
   timers_in_a_row_ = std::exchange(last_timer_, moment) == moment ? timers_in_a_row_ + 1 : 0;
   if (timers_in_a_row_ > in_a_row_max) return broken("its deadline is always now");
   timer_at_ = never;
@@ -118,7 +118,7 @@ void LogProcess::on_timer() {
 
 void LogProcess::search_voters() {
   around_.world.after(member::voter_search_interval, later([this] { search_voters(); }));
-  if (paused_since_ != never || std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
+  if (is_paused_ || std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
   std::vector<std::string> missed = member::missed_voters(status(), peers_);
   if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
 }
@@ -167,14 +167,12 @@ void LogProcess::want_voters(std::uint8_t wanted) {
 }
 
 void LogProcess::pause() {
-  paused_since_ = std::min(paused_since_, around_.world.now());
+  is_paused_ = true;
 }
 
 void LogProcess::resume() {
-  if (paused_since_ == never) return;
-  const Duration pause = around_.world.now() - std::exchange(paused_since_, never);
+  if (!std::exchange(is_paused_, false)) return;
   timer_at_ = never;
-  if (pause > registry::LeaseKeeper::lateness_min) agreement_.on_paused(pause, local());
   // Streams of members and of clients are read side by side: either may come first.
   const From first = around_.prng.chance(0.5) ? From::client : From::world;
   auto held = std::exchange(held_, {});

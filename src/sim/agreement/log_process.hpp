@@ -160,7 +160,7 @@ class LogProcess {
   Waiting<const registry::Registry*> reads_;
   Waiting<registry::Heartbeat> heartbeats_;
 
-  Instant paused_since_ = never;
+  bool is_paused_ = false;
   std::vector<std::pair<From, Input>> held_;  // what came while it was paused
   Instant timer_at_ = never;
   Instant last_timer_{};
