@@ -45,22 +45,6 @@ TEST_P(EitherEngineTest, AnyAgentTakesWritesAndAnswersReads) {
   EXPECT_EQ(without_data.get("/v1/leader")["name"], view_members(*agents[0]).front());
 }
 
-TEST_P(EitherEngineTest, LeasesRunOutUnlessRenewed) {
-  const Agents agents = start_voters(3);
-  const Json leased{{"address", "10.0.0.1:1"}, {"ttl", "5s"}};
-  ASSERT_TRUE(is_done(join(*agents[0], "leased", "kept", leased)));
-  ASSERT_TRUE(is_done(join(*agents[1], "leased", "lost", leased)));
-
-  EXPECT_TRUE(eventually([&] {
-    EXPECT_TRUE(is_done(ask(*agents[2], "POST", member_path("leased", "kept") + "/heartbeat")));
-    return ids(group(*agents[2], "leased", "linearizable")) == std::vector<std::string>{"kept"};
-  }));
-
-  const Answer late = ask(*agents[0], "POST", member_path("leased", "lost") + "/heartbeat");
-  EXPECT_EQ(late.status, 404U);
-  EXPECT_EQ(group(*agents[0], "leased")["leader"], "kept");
-}
-
 TEST_F(AgreementTest, WithoutAQuorumReadsGoOnAndWritesAreRefusedWithTheReason) {
   const Agents agents = start_voters(3);
   ASSERT_TRUE(is_done(join(*agents[0], "g", client_a)));

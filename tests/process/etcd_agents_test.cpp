@@ -4,7 +4,7 @@
 
 #include "process/agreement_cluster.hpp"
 
-/// Agents whose log is in etcd: what they do when that is away. All else is EitherEngineTest's.
+/// Agents whose log is in etcd. What both engines share is in EitherEngineTest.
 namespace rollcall::test {
 namespace {
 
@@ -19,6 +19,23 @@ class EtcdAgentsTest : public AgreementTest {
   }
   EtcdCluster etcd_;
 };
+
+/// The simulator has no etcd.
+TEST_F(EtcdAgentsTest, LeasesRunOutUnlessRenewed) {
+  const Agents agents = start_voters(3);
+  const Json leased{{"address", "10.0.0.1:1"}, {"ttl", "5s"}};
+  ASSERT_TRUE(is_done(join(*agents[0], "leased", "kept", leased)));
+  ASSERT_TRUE(is_done(join(*agents[1], "leased", "lost", leased)));
+
+  EXPECT_TRUE(eventually([&] {
+    EXPECT_TRUE(is_done(ask(*agents[2], "POST", member_path("leased", "kept") + "/heartbeat")));
+    return ids(group(*agents[2], "leased", "linearizable")) == std::vector<std::string>{"kept"};
+  }));
+
+  const Answer late = ask(*agents[0], "POST", member_path("leased", "lost") + "/heartbeat");
+  EXPECT_EQ(late.status, 404U);
+  EXPECT_EQ(group(*agents[0], "leased")["leader"], "kept");
+}
 
 TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithTheReason) {
   const Agents agents = start_voters(3);

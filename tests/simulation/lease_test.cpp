@@ -3,6 +3,7 @@
 //
 // Leases from end to end: the clients' LeaseKeeper, as `group lead` and Candidate use it, with
 // whole members whose clocks drift.
+#include <memory>
 #include <optional>
 #include <string>
 
@@ -19,28 +20,19 @@ namespace {
 constexpr Duration lease_time = 10s;
 constexpr std::string_view leased_group = "nightly-backup";
 
-/// A client that joins through one member, and wants to lead.
+/// A client that joins through one member as soon as its id is free, and wants to lead.
 class LeaseClient {
  public:
   LeaseClient(WholeCluster& world, std::size_t agent, std::string id)
       : world_(world),
         agent_(agent),
-        id_(std::move(id)) {
-    registry::MemberSpec spec{.id = id_, .address = "10.20.0.7:8443", .ttl = lease_time};
-    const auto on_joined = [this, sent = world.now()](const auto& result) {
-      ASSERT_TRUE(result.has_value());
-      const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
-      keeper_.on_granted(sent, world_.now());
-      EXPECT_TRUE(keeper_.claim(
-          {.view = result->number, .changed = true, .leads = group.leader()->spec.id == id_},
-          group.find(id_)->since));
-    };
-    world.log(agent)->join({.group = std::string(leased_group), .member = spec}, 5s, on_joined);
-  }
+        id_(std::move(id)) {}
 
-  /// Looks at its member's view, and sends a heartbeat if one is due.
+  /// Looks at its member's view, and sends a request if one is due.
   void step() {
-    if (!keeper_.is_held() || !world_.is_running(agent_)) return;
+    if (!world_.is_running(agent_)) return;
+    if (keeper_.state() == LeaseState::none) return claim();
+    if (!keeper_.is_held()) return;
     if (!world_.is_paused(agent_)) see_view();
     if (is_asking_ || world_.now() < keeper_.next_heartbeat()) return;
     is_asking_ = true;
@@ -63,6 +55,31 @@ class LeaseClient {
     return answer == registry::Heartbeat::renewed ? HeartbeatResult::renewed
                                                   : HeartbeatResult::unknown_member;
   }
+  void claim() {
+    if (world_.now() < claim_at_) return;
+    claim_at_ = never;
+    world_.log(agent_)->read(5s, [this](const auto& registry) {
+      ASSERT_TRUE(registry.has_value());
+      const registry::Group* const group = (*registry)->find(leased_group);
+      if (group == nullptr || group->find(id_) == nullptr) {
+        world_.after({}, [this] { join(); });
+      } else {
+        claim_at_ = world_.now() + LeaseTerms::claim_pause;
+      }
+    });
+  }
+  void join() {
+    registry::MemberSpec spec{.id = id_, .address = "10.20.0.7:8443", .ttl = lease_time};
+    const auto on_joined = [this, sent = world_.now()](const auto& result) {
+      ASSERT_TRUE(result.has_value());
+      const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
+      keeper_.on_granted(sent, world_.now());
+      EXPECT_TRUE(keeper_.claim(
+          {.view = result->number, .changed = true, .leads = group.leader()->spec.id == id_},
+          group.find(id_)->since));
+    };
+    world_.log(agent_)->join({.group = std::string(leased_group), .member = spec}, 5s, on_joined);
+  }
   void see_view() {
     const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
     const registry::Member* const self = group.find(id_);
@@ -76,6 +93,7 @@ class LeaseClient {
   std::size_t agent_;
   std::string id_;
   LeaseKeeper<Instant> keeper_{lease_time};
+  Instant claim_at_{};
   bool is_asking_ = false;
 };
 
@@ -88,10 +106,14 @@ class Leases : public testing::TestWithParam<std::uint64_t> {
     ASSERT_TRUE(script_.gets_voters({0, 1, 2}) && script_.converges());
     const std::size_t first = (world_.leader().value() + 1 + GetParam() % 2 * 2) % 3;
     holder_.emplace(world_, first, "a"_id);
-    ASSERT_TRUE(script_.soon([&] { return holder_->token() != 0; }));
-    successor_.emplace(world_, (first + 1) % 3, "b"_id);
-    ASSERT_TRUE(script_.soon([&] { return successor_->is_held(); }));
+    ASSERT_TRUE(script_.soon([&] {
+      holder_->step();
+      return holder_->token() != 0;
+    }));
     token_ = holder_->token();
+    successor_.emplace(world_, (first + 1) % 3, successor_id_);
+    const bool can_join = successor_id_ != holder_->id();
+    ASSERT_EQ(run_until([&] { return successor_->is_held(); }, 1s), can_join);
     // So that each seed meets another moment between two heartbeats.
     run_for(1ms * Prng(GetParam()).below(5000));
   }
@@ -119,10 +141,21 @@ class Leases : public testing::TestWithParam<std::uint64_t> {
     return *world_.log(successor_->agent())->registry().find(leased_group);
   }
 
+  [[nodiscard]] std::optional<registry::Heartbeat> heartbeat(std::size_t agent,
+                                                             const std::string& id) {
+    const auto result = std::make_shared<std::optional<registry::Heartbeat>>();
+    world_.log(agent)->heartbeat({std::string(leased_group), id}, 1s, [result](const auto& answer) {
+      if (answer) *result = *answer;
+    });
+    run_until([&] { return result->has_value(); }, 1s);
+    return *result;
+  }
+
   LogScript script_{{.seed = GetParam(), .voter_replace_after = 60s, .drift_ppm_max = 10'000}};
   WholeCluster& world_ = script_.world;
   std::optional<LeaseClient> holder_;
   std::optional<LeaseClient> successor_;
+  std::string successor_id_ = "b"_id;
   bool holder_runs_ = true;
   std::uint64_t token_ = 0;
 };
@@ -144,6 +177,18 @@ TEST_P(Leases, RunOutSoonAfterTheHolderHasStoppedLeading) {
 
   EXPECT_EQ(group().cause(), registry::Cause::expired);
   EXPECT_EQ(group().find(holder_->id()), nullptr);
+  EXPECT_EQ(heartbeat(holder_->agent(), holder_->id()), registry::Heartbeat::no_such_lease);
+}
+
+TEST_P(Leases, AreRenewedThroughAnyMember) {
+  holder_runs_ = false;
+
+  for (std::size_t round = 0; round < 12; ++round) {
+    EXPECT_EQ(heartbeat(round % 3, holder_->id()), registry::Heartbeat::renewed);
+    run_for(lease_time * 3 / 4);
+  }
+
+  EXPECT_EQ(group().size(), 2U);
 }
 
 TEST_P(Leases, OutliveACrashOfTheThirdVoter) {
@@ -174,7 +219,64 @@ TEST_P(Leases, AreNotRenewedByAMemberThatWakesFromAPause) {
   EXPECT_GT(successor_->token(), token_);
 }
 
+TEST_P(Leases, DoNotRunOutWhileAllVotersArePaused) {
+  const std::uint64_t view = group().number();
+  for (std::size_t member = 0; member < 3; ++member) world_.pause(member);
+  world_.run_for(lease_time * 3 / 2);
+
+  for (std::size_t member = 0; member < 3; ++member) world_.resume(member);
+  world_.run_for(lease_time / 2);
+
+  EXPECT_EQ(heartbeat(holder_->agent(), holder_->id()), registry::Heartbeat::renewed);
+  EXPECT_EQ(group().number(), view);
+}
+
+/// The successor is a second run of the holder's program.
+class LeasesOfOneId : public Leases {
+ protected:
+  LeasesOfOneId() { successor_id_ = "a"_id; }
+};
+
+TEST_P(LeasesOfOneId, AreWaitedForWhileTheFirstRunLives) {
+  EXPECT_FALSE(run_until([&] { return successor_->is_held(); }, 3 * lease_time));
+
+  EXPECT_EQ(holder_->token(), token_);
+}
+
+TEST_P(LeasesOfOneId, PassOnWhenThatOfTheFirstRunHasExpired) {
+  holder_runs_ = false;
+
+  expect_succession();
+
+  EXPECT_EQ(successor_->token(), token_ + 2) << "one view for the expiry, one for the join";
+}
+
+class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {};
+
+/// No election gives the leases their time again here.
+TEST_P(LeasesOfOneVoter, DoNotRunOutWhileItIsPaused) {
+  LogScript script({.seed = GetParam()});
+  script.start({.begins_alone = true});
+  ASSERT_TRUE(script.gets_voters({0}) && script.converges());
+  LeaseClient client(script.world, 0, "a"_id);
+  ASSERT_TRUE(script.soon([&] {
+    client.step();
+    return client.token() != 0;
+  }));
+  const auto size = [&] { return script.world.log(0)->registry().find(leased_group)->size(); };
+
+  script.world.pause(0);
+  script.world.run_for(lease_time * 3 / 2);
+  script.world.resume(0);
+
+  EXPECT_FALSE(script.soon([&] { return size() == 0; }, lease_time - 10ms));
+  EXPECT_TRUE(script.soon([&] { return size() == 0; }, 100ms));
+  EXPECT_EQ(script.checkers.text(), "");
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, Leases, testing::ValuesIn(seeds(10)), seed_name);
+INSTANTIATE_TEST_SUITE_P(Seeds, LeasesOfOneId, testing::ValuesIn(seeds(10)), seed_name);
+INSTANTIATE_TEST_SUITE_P(Seeds, LeasesOfOneVoter, testing::ValuesIn(seeds(10)), seed_name);
 
 }  // namespace
 }  // namespace rollcall::sim::agreement

@@ -48,13 +48,17 @@ TEST_F(CandidateTest, LeadsUntilItLeavesAndTheNextOneHasAHigherToken) {
   EXPECT_EQ(members(a_, "jobs"), Names{"y"_id});
 }
 
-TEST_F(CandidateTest, WaitsForTheLeaseOfAnEarlierRun) {
-  ASSERT_TRUE(a_.groups()->join("jobs", client("x"_id, 2s)));
+/// How long that takes is tested in virtual time (tests/simulation/lease_test.cpp).
+TEST_F(CandidateTest, WaitsForTheLeaseOfAnEarlierRunAndDoesNotRenewIt) {
+  ASSERT_TRUE(a_.groups()->join("jobs", client("x"_id, 1h)));
 
   const Candidate again = stand("x"_id);
 
   EXPECT_TRUE(eventually([&] { return again.trouble().contains("in jobs already"); }))
       << again.trouble();
+  EXPECT_EQ(token(again), 0U);
+  EXPECT_EQ(a_.groups()->get("jobs", Consistency::linearizable)->members.front().spec.ttl, 1h);
+  ASSERT_TRUE(a_.groups()->leave("jobs", "x"_id));
   EXPECT_TRUE(eventually([&] { return token(again) == 3; })) << again.trouble();
   EXPECT_EQ(again.trouble(), "");
 }

@@ -149,19 +149,6 @@ TEST_F(OneVoterTest, FrozenItRefusesAndThawedItGoesOn) {
   EXPECT_TRUE(joined) << joined.error().message;
 }
 
-TEST_F(OneVoterTest, ALeaderThatStoodStillLetsNoLeaseRunOutForIt) {
-  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id, 1s)));
-  FaultPlan frozen;
-  frozen.freeze = Freeze{.lasts = 1500ms};
-
-  ASSERT_TRUE(a_.set_faults(frozen));
-  ASSERT_TRUE(eventually([&] { return !a_.faults().freeze; }));
-
-  const auto renewed = a_.groups()->heartbeat("workers", "w1"_id);
-  EXPECT_TRUE(renewed) << renewed.error().message;
-  EXPECT_EQ(a_.groups()->get("workers")->view.number, 1U);
-}
-
 TEST_F(OneVoterTest, GivesALargeGroupWholeWhileItChanges) {
   constexpr std::size_t count = 6000;  // three slices
   std::atomic<std::size_t> answered = 0;

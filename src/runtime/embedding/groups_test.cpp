@@ -90,24 +90,19 @@ TEST_F(ThreeVotersTest, AMemberThatShowsTheLatestViewDoesNotSayThatItIsBehind) {
   }
 }
 
-TEST_F(ThreeVotersTest, ALeaseLastsWhileItIsRenewedAndNoLonger) {
-  constexpr auto ttl = 5s;
-  ASSERT_TRUE(a_.groups()->join("workers", client("steady", ttl)));
-  ASSERT_TRUE(a_.groups()->join("workers", client("silent", ttl)));
-
-  const bool is_silent_gone = eventually([&] {
-    const auto renewed = b_.groups()->heartbeat("workers", "steady");
+/// When a lease expires is tested in virtual time (tests/simulation/lease_test.cpp).
+TEST_F(ThreeVotersTest, AnyOfThemRenewsALeaseUntilItsHolderIsGone) {
+  ASSERT_TRUE(a_.groups()->join("workers", client("w1"_id, 1h)));
+  for (const Agent* agent : {&a_, &b_, &c_}) {
+    const auto renewed = agent->groups()->heartbeat("workers", "w1"_id);
     EXPECT_TRUE(renewed) << renewed.error().message;
-    return members(c_, "workers") == Names{"steady"};
-  });
-  const auto late = b_.groups()->heartbeat("workers", "silent");
-  const auto group = b_.groups()->get("workers", Consistency::linearizable);
+  }
 
-  EXPECT_TRUE(is_silent_gone);
+  ASSERT_TRUE(a_.groups()->leave("workers", "w1"_id));
+  const auto late = b_.groups()->heartbeat("workers", "w1"_id);
+
   ASSERT_FALSE(late);
   EXPECT_EQ(late.error().code, ErrorCode::unknown_member);
-  ASSERT_TRUE(group);
-  EXPECT_EQ(group->view.cause, "expired");
 }
 
 TEST_F(ThreeVotersTest, AWatcherHearsOfEveryViewOnceAndInOrder) {
