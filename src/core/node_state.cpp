@@ -60,8 +60,9 @@ void Node::State::enter(Instant now, Effects& effects) {
 
 void Node::State::note_lateness(Instant now) {
   const Instant due = next_deadline_;
-  if (now <= due || due == lateness_noted_for_) return;
-  lateness_noted_for_ = due;
+  // One pause may have passed several deadlines.
+  if (now <= due || due < lateness_noted_at_) return;
+  lateness_noted_at_ = now;
   const Duration late = now - due;
   context.health.on_lateness(late);
   if (late >= UpdateQueue::news_time) reads_backlog_ = true;

@@ -175,7 +175,7 @@ class Node::State final : private Registrar,
   /// The heartbeats that came with it, which are answered alike.
   std::optional<wire::Heartbeats> heartbeats_;
   std::vector<CommandId> leave_commands_;
-  Instant lateness_noted_for_ = never;
+  Instant lateness_noted_at_ = Instant::min();
   /// This node was paused, or received nothing, for so long that waiting updates may be outdated:
   /// anything that arrives before its next deadline has an unknown age.
   bool reads_backlog_ = false;
