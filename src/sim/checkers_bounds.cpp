@@ -86,8 +86,10 @@ void BoundsChecker::check_queues(HostId host) {
 void BoundsChecker::check_drains(HostId host) {
   const core::Node& node = world_.node(host);
   Instant& drained_at = drained_at_[index_of(host)];
-  const bool can_tell = node.members().live_count() > 1 && world_.sound_since(host);
-  const Instant since = std::max(drained_at, troubles_.still_since());
+  const std::optional<Instant> sound_since = world_.sound_since(host);
+  const bool can_tell = node.members().live_count() > 1 && sound_since;
+  const Instant since =
+      std::max({drained_at, troubles_.still_since(), sound_since.value_or(drained_at)});
   const bool is_overdue = world_.now() - since > settle_time && can_tell;
   const std::size_t waiting = node.queue_sizes().updates;
   if (waiting > 0 && is_overdue) {
