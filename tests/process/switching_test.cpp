@@ -40,17 +40,10 @@ class SwitchingTest : public ProcessTest {
            std::ranges::all_of(
                cluster, [&](const AgentProcess* agent) { return protocol(*agent) == first; });
   }
-  static std::size_t failures(const std::vector<AgentProcess*>& cluster) {
-    std::size_t count = 0;
-    for (const AgentProcess* agent : cluster) {
-      count += static_cast<std::size_t>(std::ranges::count_if(
-          agent->events(), [](const Json& event) { return event["type"] == "member-failed"; }));
-    }
-    return count;
-  }
 };
 
-TEST_F(SwitchingTest, FailsNobodyUnderLossAndEndsInOneVersion) {
+/// That nobody fails meanwhile is tested in virtual time (tests/simulation/switching_test.cpp).
+TEST_F(SwitchingTest, EndsInOneVersionUnderLoss) {
   constexpr std::size_t rounds = 12;
   constexpr std::size_t round_with_two = 5;
   const auto cluster = start_cluster(10, {"--drop-rate", "0.05"});
@@ -71,12 +64,9 @@ TEST_F(SwitchingTest, FailsNobodyUnderLossAndEndsInOneVersion) {
     }
     ASSERT_TRUE(eventually([&] { return all_agree(cluster, version + 1); })) << "round " << round;
     version = protocol(asked)["version"].get<std::uint64_t>();
-    // Long enough for a wrong timer of the kind before to do harm.
-    std::this_thread::sleep_for(400ms);
   }
 
   EXPECT_GE(version, rounds);
-  EXPECT_EQ(failures(cluster), 0U);
   EXPECT_TRUE(await_all_see_all(cluster));
 }
 

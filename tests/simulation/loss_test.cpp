@@ -134,6 +134,25 @@ TEST_P(Loss, DuplicatesAndReorderingDoNoHarm) {
   EXPECT_EQ(cluster_->converge(5s), "");
 }
 
+TEST_P(Loss, WithDelaysDuplicatesAndReorderingFailsNobodyUnderQuickProbes) {
+  // A tenth is lost at each end.
+  ClusterOptions options{.size = 4,
+                         .world = {.link = {.delay_min = 10ms,
+                                            .delay_max = 30ms,
+                                            .loss = 0.19,
+                                            .duplicate = 0.19,
+                                            .reorder = 0.19}}};
+  options.config.probe_interval = 100ms;
+  options.config.probe_timeout = 50ms;
+  options.config.suspicion_time = 1s;
+  make_joined(options);
+
+  world().run_for(1min);
+
+  EXPECT_EQ(failures(), 0U);
+  EXPECT_EQ(cluster_->converge(5s), "");
+}
+
 TEST_P(Loss, OfOneLinkInOneDirectionFailsNobody) {
   make_joined(10);
   world().run_for(5s);

@@ -113,6 +113,46 @@ TEST_P(Pause, AccusesNobodyOnWaking) {
   EXPECT_EQ(accusations, 0U);
 }
 
+TEST_P(Pause, OfFourSuspicionTimesIsCountedAndMakesNoAccuser) {
+  ClusterOptions options{.size = 3};
+  options.config.probe_interval = 500ms;
+  options.config.probe_timeout = 250ms;
+  options.config.suspicion_time = 500ms;
+  make_joined(options);
+  world().run_for(std::chrono::milliseconds(2000 + draw(500)));
+  const HostId host = draw_host();
+
+  world().freeze(host);
+  world().run_for(2s);
+  world().thaw(host);
+  world().run_for(10s);
+
+  const auto& counters = world().node(host).counters();
+  EXPECT_EQ(counters.suspicions, 0U);
+  EXPECT_EQ(counters.failures, 0U);
+  EXPECT_EQ(counters.pauses, 1U);
+  EXPECT_EQ(cluster_->converge(1s), "");
+}
+
+TEST_P(Pause, OfTheAccusersDoesNotCountAgainstASuspect) {
+  make_joined(4);
+  world().run_for(5s);
+  const HostId suspect{3};
+  world().freeze(suspect);
+  ASSERT_TRUE(
+      world().run_until([&] { return verdicts().count(core::EventKind::member_suspect) > 0; }, 5s));
+
+  for (const HostId host : range(0, 3)) world().freeze(host);
+  world().run_for(1min);
+  for (const HostId host : range(0, 3)) world().thaw(host);
+  world().run_for(1s);
+  world().thaw(suspect);
+  world().run_for(20s);
+
+  EXPECT_EQ(failures(), 0U);
+  EXPECT_EQ(cluster_->converge(1s), "");
+}
+
 TEST_P(Pause, OfManyAtOnceFailsNobody) {
   make_joined(20);
   world().run_for(5s);

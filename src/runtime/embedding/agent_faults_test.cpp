@@ -51,11 +51,6 @@ class AgentFaultsTest : public testing::Test {
       return event->type == type && event->message.find(text) != std::string::npos;
     }));
   }
-  [[nodiscard]] std::size_t failures() const {
-    std::size_t total = 0;
-    for (const Agent& agent : agents_) total += count(agent, EventType::member_failed);
-    return total;
-  }
   static void set(Agent& agent, const FaultPlan& plan) {
     const auto done = agent.set_faults(plan);
     EXPECT_TRUE(done) << done.error().message;
@@ -125,26 +120,6 @@ TEST_F(AgentFaultsTest, EveryChangeIsAWarning) {
   EXPECT_EQ(count(agents_[0], EventType::protocol_warning, "injected faults have ended"), 1U);
 }
 
-/// The bound itself is tested in virtual time (tests/simulation/pause_test.cpp).
-TEST_F(AgentFaultsTest, AFreezeIsNoticedAsAPauseAndFailsNobody) {
-  // A pause counts from an eighth of this.
-  ASSERT_TRUE(agents_[0].change_settings({.suspicion_time = 10s}));
-  ASSERT_TRUE(eventually([this] {
-    return std::ranges::all_of(
-        agents_, [](const Agent& agent) { return agent.settings()->version.number == 1; });
-  }));
-  const std::uint64_t pauses = agents_[2].status().pauses;
-
-  set(agents_[2], {.freeze = Freeze{}});
-  EXPECT_TRUE(agents_[2].status().faults == 1 && agents_[2].faults().freeze);
-  set(agents_[2], {.freeze = Freeze{2s}});
-
-  ASSERT_TRUE(eventually([&] { return agents_[2].status().faults == 0; }));
-  EXPECT_TRUE(eventually([&] { return agents_[2].status().pauses > pauses; }));
-  EXPECT_TRUE(eventually([this] { return all_see_all(); }));
-  EXPECT_EQ(failures(), 0U);
-}
-
 TEST_F(AgentFaultsTest, AFrozenMemberDoesNothingUntilItIsReleased) {
   set(agents_[2], {.freeze = Freeze{}});
   const std::uint64_t sent = agents_[2].status().datagrams_sent;
@@ -189,25 +164,16 @@ TEST_F(AgentFaultsTest, AFrozenMemberCanBeClosed) {
   EXPECT_EQ(agents_[2].set_faults({}).error().code, ErrorCode::closed);
 }
 
-TEST_F(AgentFaultsTest, ANuisanceOfATenthFailsNobody) {
-  for (Agent& agent : agents_) {
-    set(agent,
-        {.faults = {
-             {.drop = 0.1, .delay = 5ms, .jitter = 10ms, .duplicate = 0.1, .reorder = 0.1}}});
-  }
-  const std::uint64_t probes = agents_[0].status().probes;
+TEST_F(AgentFaultsTest, OneRuleDropsDelaysDuplicatesAndReorders) {
+  set(agents_[0],
+      {.faults = {{.drop = 0.3, .delay = 5ms, .jitter = 10ms, .duplicate = 0.3, .reorder = 0.3}}});
 
-  ASSERT_TRUE(eventually([&] { return agents_[0].status().probes > probes + 40; }));
-
-  EXPECT_EQ(failures(), 0U);
-  for (const Agent& agent : agents_) {
-    const FaultCounts counts = agent.faults().counts;
-    EXPECT_GT(counts.dropped, 0U);
-    EXPECT_GT(counts.delayed, 0U);
-    EXPECT_GT(counts.duplicated, 0U);
-    EXPECT_GT(counts.reordered, 0U);
-    EXPECT_EQ(counts.overflowed, 0U);
-  }
+  EXPECT_TRUE(eventually([&] {
+    const FaultCounts counts = agents_[0].faults().counts;
+    return counts.dropped > 0 && counts.delayed > 0 && counts.duplicated > 0 &&
+           counts.reordered > 0;
+  }));
+  EXPECT_EQ(agents_[0].faults().counts.overflowed, 0U);
 }
 
 }  // namespace

@@ -7,8 +7,6 @@
 #include <optional>
 #include <thread>
 
-#include <boost/asio/post.hpp>
-
 #include "base/sample_names_test.hpp"
 #include "base/samples.hpp"
 #include "runtime/network/loop.hpp"
@@ -431,33 +429,6 @@ TEST_F(AgentTest, ManyShareOneLoop) {
     EXPECT_TRUE(eventually([&] { return agent.members().count(MemberState::alive) == 20; }))
         << agent.status().name << " lists " << agent.members().size();
   }
-}
-
-TEST_F(AgentTest, AccusesNobodyAfterItSlept) {
-  Options impatient = options("a"_host);
-  impatient.probe_interval = 500ms;
-  impatient.probe_timeout = 250ms;
-  impatient.suspicion_time = 500ms;
-  impatient.loop = std::make_shared<Loop>();
-  const Agent a = start(impatient);
-  const Agent b = start("b"_host, a.address());
-  const Agent c = start("c"_host, a.address());
-  ASSERT_TRUE(eventually([&] { return a.members().count(MemberState::alive) == 3; }));
-  ASSERT_TRUE(eventually([&] { return a.status().probes >= 4; }));
-
-  std::promise<void> never_set;
-  std::promise<void> awake;
-  boost::asio::post(impatient.loop->impl().io(), [&] {
-    never_set.get_future().wait_for(2s);
-    awake.set_value();
-  });
-  awake.get_future().wait();
-  const auto probes = a.status().probes;
-  ASSERT_TRUE(eventually([&] { return a.status().probes >= probes + 6; }));
-
-  EXPECT_EQ(a.status().suspicions, 0U);
-  EXPECT_EQ(a.status().failures, 0U);
-  EXPECT_GE(a.status().pauses, 1U) << "it noticed";
 }
 
 TEST_F(AgentTest, CountsWhatItRefuses) {
