@@ -94,6 +94,7 @@ struct Refusal {
   std::string message;
 };
 
+/// The base64 of `seal` runs in constant time, for keys. That would slow down snapshots.
 std::string base64(std::string_view bytes);
 std::optional<std::string> from_base64(std::string_view text);
 
