@@ -3,6 +3,7 @@
 #include "registry/lease_keeper.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/check.hpp"
 #include "registry/mutants.hpp"
@@ -50,19 +51,21 @@ Heartbeat LeaseKeeper::on_heartbeat(std::string_view group, std::string_view id,
   const auto at = leases->second.find(id);
   if (at == leases->second.end()) return Heartbeat::no_such_lease;
   if (at->second.is_expiring) return Heartbeat::expiring;
+  at->second.was_restarted = false;
   schedule(leases->first, at->first, at->second, now);
   return Heartbeat::renewed;
 }
 
 void LeaseKeeper::on_paused(Duration pause, Instant now) {
-  if (pause > lateness_max) return begin_anew(now);
   extend_all(pause + std::min(pause, reading_time), now);
+  if (pause > lateness_max) begin_anew(now);
 }
 
 void LeaseKeeper::begin_anew(Instant now) {
   for (auto& [group, leases] : groups_) {
     for (auto& [id, lease] : leases) {
-      if (!lease.is_expiring) schedule(group, id, lease, now);
+      if (lease.is_expiring || std::exchange(lease.was_restarted, true)) continue;
+      schedule(group, id, lease, now);
     }
   }
 }

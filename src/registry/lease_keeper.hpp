@@ -49,11 +49,11 @@ class LeaseKeeper {
   /// Later than this after a deadline, the caller was asleep, and what came meanwhile may be
   /// unread.
   static constexpr Duration lateness_min = std::chrono::milliseconds(50);
-  /// After a longer sleep every lease begins anew.
+  /// After a longer sleep every lease begins anew, but only once between two of its heartbeats.
   static constexpr Duration lateness_max = std::chrono::seconds(1);
   /// To read what has come meanwhile, leases get as long again, and so much at most.
   static constexpr Duration reading_time = std::chrono::milliseconds(100);
-  /// For shorter sleeps leases get so much more in a row, and then half of the time that passes:
+  /// For other sleeps leases get so much more in a row, and then half of the time that passes:
   /// they end even where the caller is late each time.
   static constexpr Duration credit_max = std::chrono::seconds(10);
 
@@ -83,6 +83,7 @@ class LeaseKeeper {
     Instant deadline{};  // less credit_, as all of them
     std::uint64_t granted = 0;
     bool is_expiring = false;
+    bool was_restarted = false;  // after a pause, and not renewed since
   };
   /// Of one group, by id; the addresses of the keys stay.
   using Leases = std::map<std::string, Lease, std::less<>>;

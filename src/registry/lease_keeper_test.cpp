@@ -150,6 +150,20 @@ TEST(LeaseKeeperTest, EndsLeasesAlthoughTheCallerIsAlwaysLate) {
   EXPECT_LE(leader.now - begun, 2 * (1s + LeaseKeeper::credit_max) + 1s);
 }
 
+TEST(LeaseKeeperTest, EndsOnlyTheSilentLeaseAlthoughTheCallerSleepsAgainAndAgain) {
+  Leader leader;
+  leader.apply(Join{"jobs", client("a"_id, 3s)});
+  leader.apply(Join{"jobs", client("b"_id, 3s)});
+  std::string gone;
+  for (int round = 0; round < 8; ++round) {
+    leader.now += 4s;
+    leader.keeper.on_paused(4s, leader.now);
+    gone += leader.wait(1s);
+    EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "b"_id, leader.now), Heartbeat::renewed);
+  }
+  EXPECT_EQ(gone, "<#a> "_named);
+}
+
 TEST(LeaseKeeperTest, StartsAgainWhatCouldNotBeEvicted) {
   Leader leader;
   leader.apply(Join{"jobs", client("a"_id, 2s)});

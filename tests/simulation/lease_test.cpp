@@ -251,27 +251,48 @@ TEST_P(LeasesOfOneId, PassOnWhenThatOfTheFirstRunHasExpired) {
   EXPECT_EQ(successor_->token(), token_ + 2) << "one view for the expiry, one for the join";
 }
 
-class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {};
+/// No election gives the leases their time again here. The client joins, and falls silent.
+class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {
+ protected:
+  void SetUp() override {
+    script_.start({.begins_alone = true});
+    ASSERT_TRUE(script_.gets_voters({0}) && script_.converges());
+    ASSERT_TRUE(script_.soon([&] {
+      client_.step();
+      return client_.token() != 0;
+    }));
+  }
+  void TearDown() override { EXPECT_EQ(script_.checkers.text(), ""); }
 
-/// No election gives the leases their time again here.
+  void pause_for(Duration time) {
+    script_.world.pause(0);
+    script_.world.run_for(time);
+    script_.world.resume(0);
+  }
+  bool expires_within(Duration limit) {
+    return script_.soon(
+        [&] { return script_.world.log(0)->registry().find(leased_group)->size() == 0; }, limit);
+  }
+
+  LogScript script_{{.seed = GetParam()}};
+  LeaseClient client_{script_.world, 0, "a"_id};
+};
+
 TEST_P(LeasesOfOneVoter, DoNotRunOutWhileItIsPaused) {
-  LogScript script({.seed = GetParam()});
-  script.start({.begins_alone = true});
-  ASSERT_TRUE(script.gets_voters({0}) && script.converges());
-  LeaseClient client(script.world, 0, "a"_id);
-  ASSERT_TRUE(script.soon([&] {
-    client.step();
-    return client.token() != 0;
-  }));
-  const auto size = [&] { return script.world.log(0)->registry().find(leased_group)->size(); };
+  pause_for(lease_time * 3 / 2);
 
-  script.world.pause(0);
-  script.world.run_for(lease_time * 3 / 2);
-  script.world.resume(0);
+  EXPECT_FALSE(expires_within(lease_time - 10ms));
+  EXPECT_TRUE(expires_within(100ms));
+}
 
-  EXPECT_FALSE(script.soon([&] { return size() == 0; }, lease_time - 10ms));
-  EXPECT_TRUE(script.soon([&] { return size() == 0; }, 100ms));
-  EXPECT_EQ(script.checkers.text(), "");
+TEST_P(LeasesOfOneVoter, RunOutAlthoughItIsPausedAgainAndAgain) {
+  Prng prng(GetParam());
+  const Duration paused = 300ms + 1ms * prng.below(4000);
+  const Instant limit = script_.world.now() + 4 * lease_time + 20s + 2 * paused;
+
+  while (!expires_within(20ms) && script_.world.now() < limit) pause_for(paused);
+
+  EXPECT_LT(script_.world.now(), limit);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Leases, testing::ValuesIn(seeds(10)), seed_name);
