@@ -28,9 +28,8 @@ constexpr std::string_view parcel_fact = "parcel";  // that change, if it was ma
 constexpr std::string_view unsaved_fact = "unsaved";
 constexpr std::string_view expelled_fact = "expelled";  // their public keys, one after the other
 constexpr std::string_view removed_fact = "removed";    // ids, with commas between
-// Only in the data directory: the name of its maker, and his life.
+// Only in the data directory: the name of its maker.
 constexpr std::string_view maker_fact = "maker";
-constexpr std::string_view life_fact = "life";
 
 /// What a member may tell, and the name of the maker.
 constexpr std::size_t keyring_bytes_max = std::size_t{80} << 10U;
@@ -325,7 +324,7 @@ std::uint64_t KeyKeeper::latest_number(const core::MemberTable& members) const {
 }
 
 std::expected<void, Error> KeyKeeper::change(const KeyChange& wanted,
-                                             const core::MemberTable& members, const LifeId& self,
+                                             const core::MemberTable& members,
                                              std::uint64_t unix_milliseconds) {
   const SharedKeys before = keys_;
   const bool has_key = before->keys().size() > 1 || !before->accepts_open();
@@ -351,8 +350,7 @@ std::expected<void, Error> KeyKeeper::change(const KeyChange& wanted,
   if (!expelled_.empty()) lids = lids_for_members(wanted, members);
   if (!lids) return refuse(lids.error());
   // By the clock, so that it is later than a change of which this member has not heard yet.
-  latest_ = {.number = std::max(latest_number(members) + 1, unix_milliseconds), .maker = self};
-  made_at_ = name_;
+  latest_ = {.number = std::max(latest_number(members) + 1, unix_milliseconds), .maker = name_};
   parcel_ = seal::pack_keys(latest_.number, *changed, *lids);
   note_removal(wanted, *changed);
   keys_ = std::make_shared<const KeyRing>(std::move(*changed));
@@ -389,10 +387,8 @@ bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) 
   const auto slot = members.find(name);
   if (!slot) return false;
   const auto parcel = fact(members, *slot, parcel_fact);
-  const Change told{.number = change_number(members, *slot), .maker = members.at(*slot).life.id};
-  // A maker that was restarted tells its change again, under its new life.
-  const bool is_known = told.number == latest_.number && name == made_at_;
-  if (!parcel || is_known || told <= latest_ || is_expelled(members.at(*slot))) return false;
+  const Change told{.number = change_number(members, *slot), .maker = std::string(name)};
+  if (!parcel || told <= latest_ || is_expelled(members.at(*slot))) return false;
   const SharedKeys own = keys_;
   std::vector<seal::Lid> lids = seal::lids_of(*own);
   const auto maker = identity_ ? public_key_of(members.at(*slot)) : std::nullopt;
@@ -406,7 +402,6 @@ bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) 
   removed_ = id_set(fact(members, *slot, removed_fact).value_or(""));
   const bool is_kept_here = is_kept(*keys);
   latest_ = told;
-  made_at_ = name;
   parcel_.clear();
   if (is_kept_here || ids_of(*keys) == ids_of(*own)) return false;
   keys_ = std::make_shared<const KeyRing>(std::move(*keys));
@@ -414,7 +409,7 @@ bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) 
 }
 
 std::string KeyKeeper::text() const {
-  return "the cluster's keys were changed at " + made_at_ + ": " + joined(ids_of(*keys_)) +
+  return "the cluster's keys were changed at " + latest_.maker + ": " + joined(ids_of(*keys_)) +
          "; members seal with the first";
 }
 
@@ -438,8 +433,7 @@ core::FactMap KeyKeeper::facts() const {
 std::string KeyKeeper::kept() const {
   core::FactMap facts = this->facts();
   facts.erase(std::string(unsaved_fact));
-  facts.emplace(maker_fact, made_at_);
-  facts.emplace(life_fact, to_text(latest_.maker));
+  facts.emplace(maker_fact, latest_.maker);
   const auto encoded = wire::encode_tags(facts, keyring_bytes_max);
   return encoded ? std::string(as_text(*encoded)) : std::string();
 }
@@ -476,9 +470,7 @@ bool KeyKeeper::restore(std::string_view kept) {
           KeyRing(std::move(keys)).led_by(*seal::parse_key_id(before.front())));
     }
   }
-  latest_ = {.number = number_in(fact(change_fact)),
-             .maker = parse_life_id(fact(life_fact)).value_or(LifeId{})};
-  made_at_ = fact(maker_fact);
+  latest_ = {.number = number_in(fact(change_fact)), .maker = std::string(fact(maker_fact))};
   const auto in_force = ids_of(*keys_);
   if (in_force == before) parcel_ = fact(parcel_fact);
   return in_force != now;

@@ -12,7 +12,6 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.hpp"
 #include "core/facts/fact_list.hpp"
 #include "core/membership/member_table.hpp"
 #include "rollcall/error.hpp"
@@ -28,7 +27,7 @@ namespace rollcall::member {
 /// member was expelled, a separate parcel is sealed for each of the others with its identity
 /// instead.
 ///
-/// Order:   changes by (number, life of their maker); each member follows the latest.
+/// Order:   changes by (number, name of their maker); each member follows the latest.
 /// Errors:  a step that would cut off a member is refused, and the message names it.
 /// Threads: none.
 /// Source:  PROTOCOL.md, "Changing keys".
@@ -44,7 +43,7 @@ class KeyKeeper {
 
   /// Makes the change here. The facts to tell are others then.
   std::expected<void, Error> change(const KeyChange& wanted, const core::MemberTable& members,
-                                    const LifeId& self, std::uint64_t unix_milliseconds);
+                                    std::uint64_t unix_milliseconds);
   /// Looks at what that member tells. Returns whether its keys were taken over.
   [[nodiscard]] bool follow(const core::MemberTable& members, std::string_view name);
   /// The keys in force, and where they were changed: what readers are told.
@@ -72,7 +71,7 @@ class KeyKeeper {
  private:
   struct Change {
     std::uint64_t number = 0;
-    LifeId maker;
+    std::string maker;  // not its life, which a restart changes
     auto operator<=>(const Change&) const = default;
   };
 
@@ -105,7 +104,6 @@ class KeyKeeper {
   std::string name_;
   seal::SharedIdentity identity_;
   Change latest_;
-  std::string made_at_;  // the name of its maker
   /// Their keys: a machine that takes the name of one of them has another.
   std::set<seal::PublicKey> expelled_;
   /// Ids of keys that a change removed. A member that still has one did not get it by hand.

@@ -58,7 +58,7 @@ class KeyKeeperTest : public testing::Test {
   /// The error's message; "" if it was done.
   std::string change(const std::string& name, const KeyChange& wanted) {
     Host& host = hosts_.at(name);
-    const auto done = host.keeper.change(wanted, members_, host.life, now_);
+    const auto done = host.keeper.change(wanted, members_, now_);
     tell(name);
     return done ? "" : done.error().message;
   }
@@ -212,6 +212,25 @@ TEST_F(KeyKeeperTest, OfTwoChangesMadeAtOnceAllFollowTheSame) {
   for (const std::string& name : {"a"_host, "b"_host, "c"_host}) start(name, seal::key_one);
   EXPECT_EQ(change("a"_host, {.step = KeyStep::add, .key = seal::key_two}), "");
   EXPECT_EQ(change("b"_host, {.step = KeyStep::add, .key = "open"}), "");
+  spread();
+  spread();
+
+  EXPECT_EQ(keys("a"_host), keys("b"_host));
+  EXPECT_EQ(keys("a"_host), keys("c"_host));
+}
+
+TEST_F(KeyKeeperTest, OfTwoChangesMadeAtOnceAllFollowTheSameAlthoughAMakerRestarts) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) start(name, seal::key_one);
+  KeyKeeper& unaware = hosts_.at("b"_host).keeper;
+  ASSERT_TRUE(unaware.change({.step = KeyStep::add, .key = "open"}, members_, now_));
+  EXPECT_EQ(change("a"_host, {.step = KeyStep::add, .key = seal::key_two}), "");
+  tell("b"_host);
+  ASSERT_EQ(unaware.latest(), hosts_.at("a"_host).keeper.latest());
+
+  restart("a"_host, std::string(seal::key_one) + "\n" + seal::key_two);
+  // Their news cross on the way.
+  static_cast<void>(unaware.follow(members_, "a"_host));
+  static_cast<void>(hosts_.at("a"_host).keeper.follow(members_, "b"_host));
   spread();
   spread();
 

@@ -60,8 +60,7 @@ std::expected<void, Error> KeyRotation::change(const KeyChange& wanted) {
                                  {}});
   }
   const auto unix_ms = context_.wall_time().time_since_epoch() / std::chrono::milliseconds(1);
-  return keeper_->change(wanted, context_.members(), context_.node().life().id,
-                         static_cast<std::uint64_t>(unix_ms));
+  return keeper_->change(wanted, context_.members(), static_cast<std::uint64_t>(unix_ms));
 }
 
 void KeyRotation::answer_when_stored(CommandId id) {
