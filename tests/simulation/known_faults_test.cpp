@@ -78,6 +78,14 @@ TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoServ
   EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
 }
 
+TEST(KnownFaultSeed, LookupsStayIncompleteForLongAfterManyJointRestarts) {
+  EXPECT_THAT(run_drawn_trial(48'858'407).violations, HasSubstr("lookups: "));
+}
+
+TEST(KnownFaultSeed, TheOnlyVotePassesToAMemberWithoutADiskAndTheLogEndsWithIt) {
+  EXPECT_THAT(run_drawn_trial(48'858'947).violations, HasSubstr("does not know any voter yet"));
+}
+
 TEST_F(KnownFault, AFirewallThatRejectsDatagramsProvesARunningMemberDead) {
   world_.reject_udp(4);
 
