@@ -175,7 +175,7 @@ TEST_P(Leases, RunOutSoonAfterTheHolderHasStoppedLeading) {
   const Duration limit = LeaseTerms{lease_time}.margin() + lease_time / 100 + 50ms;
   EXPECT_TRUE(run_until([&] { return successor_->token() > token_; }, limit));
 
-  EXPECT_EQ(group().cause(), registry::Cause::expired);
+  EXPECT_EQ(registry::to_text(group().cause()), "expired");
   EXPECT_EQ(group().find(holder_->id()), nullptr);
   EXPECT_EQ(heartbeat(holder_->agent(), holder_->id()), registry::Heartbeat::no_such_lease);
 }
