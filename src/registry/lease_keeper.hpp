@@ -33,7 +33,7 @@ enum class Heartbeat : std::uint8_t {
 /// A new leader does not know the deadlines and gives every lease its full time again. So by the
 /// leader's clock, a lease may last longer than its ttl, but never shorter. The same applies after
 /// a pause: a leader that was asleep cannot know which heartbeats are waiting unread. So time that
-/// it slept does not count against any lease, and after a long sleep every lease starts again.
+/// it slept does not count against any lease, within the bounds of lateness_max and credit_max.
 ///
 /// Before it answers `renewed`, the caller must be sure that it still leads (a confirmed read later
 /// than the heartbeat, or a quorum heard within the election timeout): a heartbeat that a deposed
