@@ -30,6 +30,7 @@ struct Progress {
   std::uint64_t round = 0;  // the last one it echoed
   /// Since when it has refused what it had confirmed, and accepted nothing.
   std::optional<Instant> refuses_since;
+  std::optional<Instant> stuck_since;  // as in PeerStatus; set by a heartbeat
 
   SnapshotMeta sending;
   std::uint64_t offset = 0;
@@ -58,6 +59,7 @@ struct Progress {
   void matched(Index index) {
     if (index <= match) return;
     match = index;
+    stuck_since.reset();
     if (next <= match) next = raft::next(match);
     while (!in_flight.empty() && in_flight.front() <= match) in_flight.pop_front();
   }

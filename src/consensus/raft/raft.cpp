@@ -192,6 +192,12 @@ const Membership& Raft::membership() const {
 const HardState& Raft::stored_hard() const {
   return state_->stored_hard;
 }
+Index Raft::known_commit() const {
+  return std::max(state_->commit, state_->leader_commit);
+}
+std::optional<Instant> Raft::storing_since() const {
+  return state_->storing_since();
+}
 bool Raft::store_failing() const {
   return state_->store_failing;
 }

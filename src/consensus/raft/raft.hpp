@@ -86,6 +86,8 @@ struct PeerStatus {
   bool receives_snapshot = false;
   /// A learner that could be promoted now.
   bool has_caught_up = false;
+  /// Since when it lacks entries that the leader has stored, and has stored nothing more.
+  std::optional<Instant> stuck_since = {};
 };
 
 /// One replica of the log: elections, replication, membership, reads and snapshots of Raft.
@@ -165,6 +167,8 @@ class Raft {
   [[nodiscard]] Term term() const;
   [[nodiscard]] VoterId leader() const;
   [[nodiscard]] Index commit() const;
+  /// The highest index that any leader has called committed; this log may not reach it yet.
+  [[nodiscard]] Index known_commit() const;
   [[nodiscard]] Index applied() const;
   [[nodiscard]] Position last() const;
   /// Up to where the disk has what the log has.
@@ -179,6 +183,8 @@ class Raft {
   [[nodiscard]] const HardState& stored_hard() const;
   /// Whether the disk refused the last store.
   [[nodiscard]] bool store_failing() const;
+  /// When the store began that the disk has not answered yet.
+  [[nodiscard]] std::optional<Instant> storing_since() const;
   [[nodiscard]] const Counters& counters() const;
   /// Empty unless leader; by id.
   [[nodiscard]] std::vector<PeerStatus> peers() const;

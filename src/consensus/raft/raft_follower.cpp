@@ -56,6 +56,7 @@ void Raft::State::on(VoterId from, Append& append) {
     return;
   }
   if (!follow(from, append.term)) return;
+  leader_commit = std::max(leader_commit, append.commit);
   // The log is about to be replaced whole; the leader will ask again.
   if (installing()) return;
   reply_round_ = std::max(reply_round_, append.round);

@@ -57,6 +57,7 @@ void Raft::State::heartbeat() {
   if (hangs || !has_quorum_contact()) return step_down();
   if (transfer_) transfer_->asked = false;
   for (auto& [id, peer] : peers_) {
+    if (peer.match < stored && !peer.stuck_since) peer.stuck_since = now_;
     switch (peer.mode) {
       case Progress::Mode::probe:
         peer.waiting = false;  // the probe may be lost: settle_leader() sends it again

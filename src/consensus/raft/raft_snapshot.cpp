@@ -109,6 +109,7 @@ void Raft::State::on(VoterId from, InstallReply& reply) {
   if (reply.snapshot != sender->sending.last || reply.next_offset > sender->sending.size) return;
   // A doubled answer: the piece that it asks for is on its way already.
   if (sender->waiting && reply.next_offset == sender->offset && sender->offset > 0) return;
+  if (reply.next_offset > sender->offset) sender->stuck_since.reset();
   sender->offset = reply.next_offset;
   sender->waiting = false;
 }
@@ -126,6 +127,7 @@ void Raft::State::on(VoterId from, InstallChunk& chunk) {
     return;
   }
   if (!follow(from, chunk.term) || installing()) return;
+  leader_commit = std::max(leader_commit, meta.last.index);
   reply_round_ = std::max(reply_round_, chunk.round);
   if (meta.last.index <= applied) {
     return reply_install(InstallResult::installed, meta.last, meta.size);

@@ -132,7 +132,8 @@ std::vector<PeerStatus> Raft::State::peers() const {
                     .match = peer.match,
                     .heard = peer.heard,
                     .receives_snapshot = peer.mode == Progress::Mode::snapshot,
-                    .has_caught_up = has_caught_up(id)});
+                    .has_caught_up = has_caught_up(id),
+                    .stuck_since = peer.stuck_since});
   }
   return list;
 }

@@ -54,6 +54,7 @@ class Raft::State {
   HardState stored_hard;  // as it is there
   Index stored{};         // the disk has the log's entries up to here
   Index commit{};
+  Index leader_commit{};  // the highest that a leader has named
   Index applied{};
   std::optional<SnapshotMeta> snapshot;
   Role role = Role::follower;
@@ -62,6 +63,9 @@ class Raft::State {
 
   [[nodiscard]] const Membership& membership() const { return memberships_.back().membership; }
   [[nodiscard]] bool is_new() const;
+  [[nodiscard]] std::optional<Instant> storing_since() const {
+    return store_ ? std::optional(store_->since) : std::nullopt;
+  }
 
  private:
   struct MembershipAt {
