@@ -38,7 +38,8 @@ bool Raft::State::has_caught_up(VoterId id) const {
   const auto found = peers_.find(id);
   if (found == peers_.end()) return false;
   const Progress& learner = found->second;
-  return learner.mode == Progress::Mode::replicate &&
+  // A disk that hangs is only a few entries behind in a quiet log, but lacks the latest change.
+  return learner.mode == Progress::Mode::replicate && learner.match >= memberships_.back().index &&
          distance(learner.match, log.last().index) <= config.promote_gap_max &&
          now_ - learner.heard < config.election_timeout;
 }

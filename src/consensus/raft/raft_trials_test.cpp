@@ -209,6 +209,7 @@ std::string two_changes(std::uint64_t seed) {
   world.run_for(50ms);
   world.partition({leader, 4, 5});
   (void)world.change(leader, ChangeKind::promote, 4);
+  world.run_for(50ms);  // a learner is promoted only once it has stored the change before
   (void)world.change(leader, ChangeKind::promote, 5);
   world.run_for(3s);
   return world.take_objection();
