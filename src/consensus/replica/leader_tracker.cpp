@@ -18,7 +18,7 @@ void LeaderTracker::track_freshness() {
   const raft::Raft& raft = *log_.raft();
   if (checkpoint_ && raft.applied() < checkpoint_->commit) return;
   if (checkpoint_) fresh_at_ = checkpoint_->known_at;
-  checkpoint_ = {.commit = raft.commit(), .known_at = context_.now};
+  checkpoint_ = {.commit = raft.known_commit(), .known_at = context_.now};
   if (raft.applied() >= checkpoint_->commit) fresh_at_ = context_.now;
 }
 
