@@ -3,6 +3,7 @@
 #include "consensus/replica/fetcher.hpp"
 
 #include <functional>
+#include <iterator>
 
 #include "base/check.hpp"
 #include "registry/limits.hpp"
@@ -73,10 +74,10 @@ bool Fetcher::can_serve(const Peer& peer) const {
   return peer.is_live() && same_log && peer.voter != 0 && peer.name != context_.config.self;
 }
 
-/// First the voters that the last reply named, then the members that advertise the log; the next
-/// one after each failure. If none advertises it, any may have it already. And a member of another
-/// log may know what became of this one.
-std::string Fetcher::choose_source() const {
+/// First the voters that the last reply named, then the members that advertise the log. If none
+/// advertises it, any may have it already. And a member of another log may know what became of this
+/// one.
+std::vector<const Peer*> Fetcher::sources() const {
   struct Choice {
     std::uint64_t order = 0;
     const Peer* peer = nullptr;
@@ -95,7 +96,36 @@ std::string Fetcher::choose_source() const {
   if (std::ranges::any_of(others, has_log)) std::erase_if(others, std::not_fn(has_log));
   std::ranges::sort(others, {}, &Choice::order);
   named.insert(named.end(), others.begin(), others.end());
-  return named.empty() ? std::string() : named[failures_ % named.size()].peer->name;
+  std::vector<const Peer*> all;
+  std::ranges::transform(named, std::back_inserter(all), &Choice::peer);
+  return all;
+}
+
+/// The next one after each failure.
+std::string Fetcher::choose_source() const {
+  const auto all = sources();
+  return all.empty() ? std::string() : all[failures_ % all.size()]->name;
+}
+
+/// A source without a leader gets time for an election: it tells the result at once, and the next
+/// source may be the leader that has just died.
+bool Fetcher::is_from_stale_source(const FetchReply& reply) const {
+  const auto* const fetched = std::get_if<FetchedEntries>(&reply.what);
+  if (fetched == nullptr || fetched->upto > log_.delivered() || reply.stale_ms == 0) return false;
+  return !reply.leader.empty() ||
+         std::chrono::milliseconds(reply.stale_ms) >= context_.config.fetch_patience;
+}
+
+/// Only among the voters, and without a back-off: while all are stale, one still holds a fetch.
+void Fetcher::take_next_source() {
+  auto voters = sources();
+  std::erase_if(voters, [this](const Peer* peer) {
+    return std::ranges::count(leader_.hint().voters, peer->name) == 0;
+  });
+  if (voters.empty()) return;
+  auto next = std::ranges::find(voters, source_, &Peer::name);
+  if (next != voters.end()) ++next;
+  source_ = (next == voters.end() ? voters.front() : *next)->name;
 }
 
 void Fetcher::send_fetch() {
@@ -124,8 +154,10 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
     if (log_.id().is_nobody()) log_.adopt(reply.log);
     if (!log_.accepts(reply.log)) return fail_source();
   }
+  const bool is_stale = is_from_stale_source(reply);
   leader_.on_fetch_reply(reply);
   std::visit([this](auto& what) { on_fetched(what); }, reply.what);
+  if (is_stale) take_next_source();
 }
 
 void Fetcher::on_fetched(FetchedEntries& fetched) {

@@ -8,6 +8,7 @@ namespace rollcall::consensus {
 
 /// Follows the log without a vote: one fetch at a time from one voter, which replies when it has
 /// something. Each member orders the voters by a hash with its own name, so they share the work.
+/// It leaves a voter that answers but is itself not up to date.
 ///
 /// Source: KIP-595, "A Raft protocol for the metadata quorum", 2020: followers fetch.
 class Fetcher {
@@ -31,7 +32,10 @@ class Fetcher {
  private:
   [[nodiscard]] Instant needed_from() const;
   [[nodiscard]] bool can_serve(const Peer& peer) const;
+  [[nodiscard]] std::vector<const Peer*> sources() const;
   [[nodiscard]] std::string choose_source() const;
+  [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
+  void take_next_source();
   void stop();
   void fail_source();
   void send_fetch();
