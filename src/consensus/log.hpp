@@ -98,6 +98,15 @@ struct Ended {
 using LogEvent = std::variant<Committed, Restored, ReadReady, ReadFailed, ProposalRefused,
                               Leadership, MetLog, Ended>;
 
+/// A member that has not been known to be up to date for this long is not ready, and names no
+/// leader of the cluster. An election takes less.
+inline constexpr Duration stale_max = std::chrono::seconds(3);
+inline bool may_name_leader(Duration stale_for) {
+  return stale_for < stale_max;
+}
+/// A disk that has stored nothing for this long, although it was asked to, counts as failing.
+inline constexpr Duration store_time_max = std::chrono::seconds(2);
+
 /// How the log is doing, for people.
 struct LogStatus {
   std::string engine;  // "raft", "etcd"

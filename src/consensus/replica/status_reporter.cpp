@@ -11,8 +11,9 @@ namespace {
 
 constexpr Duration election_grace = std::chrono::seconds(3);
 
-constexpr std::string_view disk_text =
-    "the data directory cannot be written to: check whether its disk is full or read-only";
+constexpr std::string_view behind_text =
+    "this member has fallen behind the replicated log, and cannot confirm writes: run "
+    "'rollcall doctor' to check its network";
 
 }  // namespace
 
@@ -59,7 +60,7 @@ LogStatus StatusReporter::status(Instant now) const {
                    .learners = {},
                    .voters_wanted = leader_.hint().voters_wanted,
                    .stale_for = leader_.stale_for(now),
-                   .trouble = trouble(),
+                   .trouble = trouble(now),
                    .unready = unready(now),
                    .voters_lack = voters_lack()};
   for (const std::string& name : status.voters) {
@@ -104,9 +105,9 @@ std::string StatusReporter::voter_text(raft::VoterId id) const {
 /// Elections come and go; a cluster that cannot decide stays so.
 std::string StatusReporter::unready(Instant now) const {
   constexpr Duration arrival = std::chrono::seconds(1);
-  if (log_.is_ending()) return trouble();
+  if (log_.is_ending()) return trouble(now);
   // Its voice is missing as if it were stopped: to stop another one could be one too many.
-  if (is_store_failing()) return std::string(disk_text);
+  if (std::string disk = disk_trouble(now); !disk.empty()) return disk;
   if (log_.id().is_nobody() && !context_.others_have_a_log()) {
     // It finds a log soon, or begins one.
     if (context_.config.begins_alone && log_.raft() != nullptr) return no_log_text();
@@ -117,7 +118,8 @@ std::string StatusReporter::unready(Instant now) const {
   const Voters voters = known_voters();
   const bool is_soon_led = was_whole_ && voters.have_quorum();
   const auto leaderless = leader_.leaderless_since();
-  if (leaderless && (!is_soon_led || now - *leaderless >= election_grace)) return trouble();
+  if (leaderless && (!is_soon_led || now - *leaderless >= election_grace)) return trouble(now);
+  if (has_fallen_behind(now)) return trouble(now);
   if (was_whole_) return {};
   if (!leader_.has_caught_up()) return "this member has not caught up with the replicated log yet";
   if (log_.leads()) return autopilot_.shortfall();
@@ -128,11 +130,21 @@ std::string StatusReporter::unready(Instant now) const {
                     (voters.missing.size() == 1 ? " is missing" : " are missing"));
 }
 
-std::string StatusReporter::trouble() const {
+std::string StatusReporter::disk_trouble(Instant now) const {
+  if (log_.raft() == nullptr) return {};
+  if (log_.raft()->store_failing()) {
+    return "the data directory cannot be written to: check whether its disk is full or read-only";
+  }
+  const auto since = log_.raft()->storing_since();
+  if (!since || now - *since < store_time_max) return {};
+  return "a write to the data directory has been pending for seconds: check whether its disk hangs";
+}
+
+std::string StatusReporter::trouble(Instant now) const {
   std::string other = other_log_text();
-  if (!leader().empty()) return other;
-  if (is_store_failing()) return std::string(disk_text);
+  if (std::string disk = disk_trouble(now); !disk.empty()) return disk;
   if (!other.empty()) return other;
+  if (!leader().empty()) return has_fallen_behind(now) ? std::string(behind_text) : std::string();
   return log_.id().is_nobody() ? no_log_text() : no_leader_text();
 }
 

@@ -34,9 +34,6 @@ class StatusReporter {
   };
 
   [[nodiscard]] const std::string& leader() const { return leader_.published().leader; }
-  [[nodiscard]] bool is_store_failing() const {
-    return log_.raft() != nullptr && log_.raft()->store_failing();
-  }
   [[nodiscard]] bool has_stale_seat() const;
   [[nodiscard]] bool do_enough_vote() const;
   [[nodiscard]] Voters known_voters() const;
@@ -44,7 +41,11 @@ class StatusReporter {
   [[nodiscard]] std::string voter_text(raft::VoterId id) const;
   [[nodiscard]] std::string voters_lack() const;
   [[nodiscard]] std::string unready(Instant now) const;
-  [[nodiscard]] std::string trouble() const;
+  [[nodiscard]] std::string trouble(Instant now) const;
+  [[nodiscard]] std::string disk_trouble(Instant now) const;
+  [[nodiscard]] bool has_fallen_behind(Instant now) const {
+    return leader_.has_caught_up() && leader_.stale_for(now) >= stale_max;
+  }
   [[nodiscard]] std::string other_log_text() const;
   [[nodiscard]] std::string no_log_text() const;
   [[nodiscard]] std::string no_leader_text() const;
