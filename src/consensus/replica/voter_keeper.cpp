@@ -23,6 +23,11 @@ bool has(const std::vector<VoterId>& ids, VoterId id) {
   return std::ranges::find(ids, id) != ids.end();
 }
 
+bool is_stuck(const raft::PeerStatus& peer, const VotersNow& voters) {
+  return peer.stuck_since &&
+         voters.now - std::max(*peer.stuck_since, voters.listens_since) >= store_time_max;
+}
+
 /// Takes the best out of those that are left, by the zones of those that were taken before.
 template <class Candidate>
 class Chooser {
@@ -117,10 +122,10 @@ VoterKeeper::Standing VoterKeeper::standing(VoterId id, const VotersNow& voters)
   if (!peer->is_live()) return standing_since(away_since_.at(id), voters.now);
   // It lives, but its part in the log may not.
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);
-  const bool silent =
-      heard != voters.progress.end() &&
-      voters.now - std::max(heard->heard, voters.listens_since) >= config_.replace_after;
-  return silent ? Standing::lost : Standing::live;
+  if (heard == voters.progress.end()) return Standing::live;
+  const Instant worked = std::min(heard->heard, heard->stuck_since.value_or(never));
+  const bool is_idle = voters.now - std::max(worked, voters.listens_since) >= config_.replace_after;
+  return is_idle ? Standing::lost : Standing::live;
 }
 
 std::size_t VoterKeeper::live_voters(const VotersNow& voters) const {
@@ -129,10 +134,12 @@ std::size_t VoterKeeper::live_voters(const VotersNow& voters) const {
 }
 
 bool VoterKeeper::is_heard(VoterId id, const VotersNow& voters) const {
-  if (standing(id, voters) != Standing::live) return false;
+  const Standing is = standing(id, voters);
+  if (is != Standing::live) return false;
   if (id == voters.self) return true;
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);
-  return heard != voters.progress.end() && voters.now - heard->heard < config_.heard_within;
+  return heard != voters.progress.end() && voters.now - heard->heard < config_.heard_within &&
+         !is_stuck(*heard, voters);
 }
 
 /// Everybody who could vote, and the voters that may come back.
@@ -207,6 +214,7 @@ class VoterKeeper::Plan {
     for (const VoterId id : membership().voters) {
       if (is(id, Standing::live) && keeper_.is_heard(id, voters_)) continue;
       missing += (missing.empty() ? "" : ", ") + name_of(id);
+      if (answers_but_is_stuck(id)) missing += " (runs, but stores nothing: check its disk)";
     }
     const std::string seats = std::to_string(goal_);
     if (!missing.empty()) return "of " + seats + " voters, these do not answer: " + missing;
@@ -220,6 +228,11 @@ class VoterKeeper::Plan {
   [[nodiscard]] const raft::Membership& membership() const { return voters_.membership; }
   [[nodiscard]] bool is(VoterId id, Standing wanted) const {
     return keeper_.standing(id, voters_) == wanted;
+  }
+  [[nodiscard]] bool answers_but_is_stuck(VoterId id) const {
+    const auto at = std::ranges::find(voters_.progress, id, &raft::PeerStatus::id);
+    return at != voters_.progress.end() && is_stuck(*at, voters_) &&
+           voters_.now - at->heard < keeper_.config_.heard_within;
   }
   void add(ChangeKind kind, VoterId id) {
     steps_.emplace_back(raft::MembershipChange{.kind = kind, .member = id});
