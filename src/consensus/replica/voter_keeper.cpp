@@ -135,7 +135,7 @@ std::size_t VoterKeeper::live_voters(const VotersNow& voters) const {
 
 bool VoterKeeper::is_heard(VoterId id, const VotersNow& voters) const {
   const Standing is = standing(id, voters);
-  if (is != Standing::live) return false;
+  if (is != Standing::live && is != Standing::leaving) return false;
   if (id == voters.self) return true;
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);
   return heard != voters.progress.end() && voters.now - heard->heard < config_.heard_within &&

@@ -55,9 +55,8 @@ using VoterStep = std::variant<raft::MembershipChange, HandOver>;
 /// to present voters, then to present learners, and last to the lowest name.
 ///
 /// How soon a voter is replaced:
-/// - It stopped, failed or is silent: after replace_after, because it may come back with its disk.
-/// The
-///   newcomer learns, is promoted, and only then the old one goes.
+/// - It stopped, failed, is silent or stores nothing: after replace_after, because it may come back
+///   with its disk. The newcomer learns, is promoted, and only then the old one goes.
 /// - It is about to leave for good, or did: immediately, in the same order.
 /// - Its name is back with another voter id, so its disk is lost: immediately. The newcomer learns,
 /// the old one goes, and then the newcomer is promoted, so that the quorum never exceeds the voters
@@ -114,7 +113,7 @@ class VoterKeeper {
   [[nodiscard]] bool has_lost_disk(raft::VoterId id, const raft::Membership& membership) const;
   [[nodiscard]] Standing standing(raft::VoterId id, const VotersNow& voters) const;
   [[nodiscard]] std::size_t live_voters(const VotersNow& voters) const;
-  /// It lives, and answered just now.
+  /// It answered just now and stores what it is sent. One that gives its vote up still has it.
   [[nodiscard]] bool is_heard(raft::VoterId id, const VotersNow& voters) const;
   [[nodiscard]] Standing standing_since(Instant since, Instant now) const;
   void note_missing(const VotersNow& voters);
