@@ -28,8 +28,16 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
     leader = leader_;
     published = status_;
   }
-  if (leader) return *leader;
+  const auto stale_for = staleness(published->status.stale_for, current_instant() - published->at);
   const std::string& trouble = published->status.trouble;
+  if (leader && consensus::may_name_leader(stale_for.value_or(Duration::zero()))) return *leader;
+  if (leader) {
+    return std::unexpected(Error{ErrorCode::no_quorum,
+                                 (trouble.empty() ? "this member is not up to date" : trouble) +
+                                     "; the last leader known here is " + leader->name +
+                                     ", of view " + std::to_string(leader->view),
+                                 {}});
+  }
   return std::unexpected(Error{
       ErrorCode::no_quorum,
       "the cluster has no leader: " + (trouble.empty() ? "nothing was agreed on yet" : trouble),

@@ -88,8 +88,9 @@ void Promises::look_at_leaders() {
     if (world_.log(member) == nullptr || world_.is_paused(member)) continue;
     const registry::Member* const leader = world_.log(member)->registry().cluster().leader();
     Instant& since = asked_[member].leading_since;
-    since =
-        leader != nullptr && leader->spec.id == world_.name(member) ? std::min(since, now) : never;
+    const bool names_itself = leader != nullptr && leader->spec.id == world_.name(member) &&
+                              consensus::may_name_leader(world_.log(member)->status().stale_for);
+    since = names_itself ? std::min(since, now) : never;
     if (since == never || now - since < overlap_max) continue;
     leaders += (count++ == 0 ? "" : " and ") + world_.name(member);
   }
