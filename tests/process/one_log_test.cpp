@@ -19,6 +19,34 @@ TEST_F(OneLogTest, TheSameLineOnEveryMachineBeginsOneLog) {
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
 }
 
+TEST_F(OneLogTest, ARestartedLeaderAnnouncesOnlyItsSuccessor) {
+  const Agents machines = start_voters(3);
+  const auto leader_at = [](const AgentProcess& at) {
+    return at.get("/v1/leader").value("name", "");
+  };
+  AgentProcess& first = *machines[0];
+  ASSERT_TRUE(eventually([&] { return are_whole(machines) && leader_at(first) == first.name(); }));
+  first.signal(SIGKILL);
+  first.wait();
+  std::string successor;
+  ASSERT_TRUE(eventually([&] {
+    successor = leader_at(*machines[1]);
+    return !successor.empty() && successor != first.name();
+  }));
+
+  first.start();
+
+  std::vector<std::string> announced;
+  ASSERT_TRUE(eventually([&] {
+    announced.clear();
+    for (const Json& event : first.events()) {
+      if (event["type"] == "leader-changed") announced.push_back(event.dump());
+    }
+    return !announced.empty() && are_whole(machines);
+  }));
+  EXPECT_THAT(announced, testing::ElementsAre(testing::HasSubstr(successor + " leads")));
+}
+
 TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
   // It must be found while the others only suspect its old life.
   AgentProcess& first =

@@ -60,6 +60,11 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta) {
 
 void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {
   news_.push_back({EventType::view, view_text(*view), view});
+  // The leaders of stored views may have been replaced long ago; publish() tells the present one.
+  if (has_told_caught_up_) note_leader(view);
+}
+
+void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {
   std::optional<ClusterLeader> leader;
   if (!view->leader.empty()) {
     leader = {.name = view->leader,
@@ -115,6 +120,9 @@ void AgreementLoop::publish(Instant now) {
   consensus::LogStatus current = status();
   publish_due_ = now + refresh_after(current);
   look_for_voters(current, now);
+  if (const registry::Group& cluster = registry().cluster(); catches_up && cluster.number() > 0) {
+    note_leader(std::make_shared<const View>(to_public(cluster.view())));
+  }
   board_.set_status(std::move(current), now);
   publish_standing();
 }

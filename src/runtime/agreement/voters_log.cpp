@@ -226,6 +226,9 @@ void VotersLogImpl::deliver() {
     if (is_known(event)) continue;
     host_.on_log(std::move(event));
   }
+  if (!has_told_present_ && !is_reading_) {
+    has_told_present_ = replica_.status(current_instant()).stale_for < stale_forever;
+  }
 }
 
 /// A snapshot that was read in place of an earlier one has more than was asked for.
@@ -300,6 +303,8 @@ void VotersLogImpl::follow_no_more(const std::string& why) {
 
 consensus::LogStatus VotersLogImpl::status() const {
   consensus::LogStatus status = replica_.status(current_instant());
+  // The replica may have caught up while the host still waits for what it caught up with.
+  if (!has_told_present_ && (is_reading_ || !pending_.empty())) status.stale_for = stale_forever;
   // A disk that refuses is why the rest goes wrong; a directory without a vote need not be.
   const std::string& of_disk = disk_ ? disk_->trouble() : trouble_;
   if (disk_ && !of_disk.empty()) {

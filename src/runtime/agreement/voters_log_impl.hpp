@@ -107,6 +107,8 @@ class VotersLogImpl final : public VotersLog {
   std::size_t pending_bytes_max_;
   bool is_too_much_ = false;  // came after the snapshot could not be read
   bool is_reading_ = false;   // the snapshot that comes next
+  /// The replica has caught up, and the host has been given all that it caught up with.
+  bool has_told_present_ = false;
   std::size_t reads_failed_ = 0;
   std::size_t reads_failed_max_;
   std::string read_trouble_;      // why it cannot be read
