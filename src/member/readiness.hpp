@@ -23,6 +23,19 @@ inline std::string why_not_in_cluster(Phase phase, bool is_shut_out, bool may_bo
   return "this member is not in the cluster: its phase is " + std::string(to_text(phase));
 }
 
+/// Why a load balancer should send this member no writes now; empty if it may. Other voters may be
+/// missing, as long as the rest decide.
+inline std::string why_not_serving(const std::string& trouble, bool has_caught_up) {
+  if (!trouble.empty() || has_caught_up) return trouble;
+  return "this member has not caught up with the replicated log yet";
+}
+
+/// Why no member should be stopped now; empty if one may. Unlike plain readiness, this also counts
+/// a voter that was lost after this member's start.
+inline std::string why_not_to_restart(const std::string& unready, const std::string& voters_lack) {
+  return unready.empty() ? voters_lack : unready;
+}
+
 /// After its start an agent answers lookups at the latest, whatever has come of joining: it may be
 /// the first, or alone.
 inline constexpr std::chrono::seconds lookup_delay_max{3};

@@ -392,6 +392,24 @@ TEST_F(ApiGroupsTest, IsReadyOnceAnUpdateMayGoOn) {
   EXPECT_EQ(api_.ask("GET", "/readyz")->status, 200U);
 }
 
+TEST_F(ApiGroupsTest, ServesWhileAVoterIsMissingButLetsNoOtherBeStopped) {
+  const auto ask = [this](const std::string& purpose) {
+    return api_.ask("GET", "/readyz", {{"for", purpose}});
+  };
+  groups().state = {.stale_for = std::chrono::nanoseconds::zero()};
+  EXPECT_EQ(ask("restart")->status, 200U);
+
+  groups().state.voters_lack = "of 3 voters, these do not answer: <b>"_named;
+  EXPECT_EQ(ask("serving")->status, 200U);
+  EXPECT_EQ(ask("restart")->status, 503U);
+  EXPECT_EQ(json::parse(ask("restart")->body)["error"]["message"], groups().state.voters_lack);
+
+  groups().state.trouble = "no leader";
+  EXPECT_EQ(ask("serving")->status, 503U);
+  groups().state = {};
+  EXPECT_THAT(ask("serving")->body, HasSubstr("has not caught up"));
+}
+
 TEST_F(ApiGroupsTest, AnOperatorSaysHowManyShallVote) {
   const auto answer = api_.ask("PUT", "/v1/voters", {}, R"({"voters":5})");
 

@@ -89,25 +89,31 @@ api::Status status_of(const AgentPort& agent, const Settings& settings) {
           .counters = counters_of(status)};
 }
 
-/// Why this member is not ready; empty: it is.
-std::string reason_not_ready(const ApiContext& context, const Groups* groups) {
+/// Why this member is not ready; empty: it is. `purpose` is a value of ?for=, or empty.
+std::string reason_not_ready(const ApiContext& context, std::string_view purpose = {}) {
   if (context.agent.faults().freeze) return "this member is frozen on purpose (/v1/faults)";
   const Status status = context.agent.status();
   const auto config = context.config();
   const AgreementOptions& agreement = config->settings.agreement;
-  const std::string why = member::why_not_in_cluster(
+  std::string why = member::why_not_in_cluster(
       status.phase, status.shut_out, agreement.is_introducer || agreement.bootstrap_expect > 0);
-  return !why.empty() || groups == nullptr ? why : groups->status().unready;
+  const Groups* const groups = context.agent.groups();
+  if (!why.empty() || groups == nullptr || purpose == "membership") return why;
+  const AgreementStatus log = groups->status();
+  if (purpose == "serving") return member::why_not_serving(log.trouble, log.stale_for.has_value());
+  if (purpose == "restart") return member::why_not_to_restart(log.unready, log.voters_lack);
+  return log.unready;
 }
 
-/// What an orchestrator waits for before it goes on to the next member. ?for=membership leaves out
-/// what is agreed.
+/// Without ?for=, what an orchestrator waits for before it goes on to the next member.
 void get_readiness(Call& call) {
   const AgentPort& agent = call.context.agent;
   const auto what = call.request.parameter("for");
-  if (what && *what != "membership") return call.refuse_value("for", *what, "membership");
+  if (what && *what != "membership" && *what != "serving" && *what != "restart") {
+    return call.refuse_value("for", *what, "membership, serving, restart");
+  }
   const Phase phase = agent.status().phase;
-  const std::string missing = reason_not_ready(call.context, what ? nullptr : agent.groups());
+  const std::string missing = reason_not_ready(call.context, what.value_or(""));
   if (missing.empty()) {
     return call.respond(json_answer(api::Ready{.status = "ready", .phase = phase}));
   }
@@ -125,11 +131,11 @@ void get_metrics(Call& call) {
   constexpr std::chrono::seconds groups_time_max{1};
   const ApiContext& context = call.context;
   Groups* const groups = context.agent.groups();
-  const auto sample = std::make_shared<MetricsSample>(
-      MetricsSample{.status = context.agent.status(),
-                    .members = context.agent.members(),
-                    .numbers = context.metrics->numbers(),
-                    .is_ready = reason_not_ready(context, groups).empty()});
+  const auto sample =
+      std::make_shared<MetricsSample>(MetricsSample{.status = context.agent.status(),
+                                                    .members = context.agent.members(),
+                                                    .numbers = context.metrics->numbers(),
+                                                    .is_ready = reason_not_ready(context).empty()});
   if (groups == nullptr) return call.respond(metrics_answer(*sample));
   sample->agreement = groups->status();
   groups->list(Consistency::local, groups_time_max,
