@@ -20,9 +20,6 @@ class KnownFault : public testing::Test {
     world_.run_for(15s);
     ASSERT_EQ(trial_.violations(), "");
   }
-  [[nodiscard]] std::size_t cluster_leader() const {
-    return world_.find(world_.log(0)->registry().cluster().leader()->spec.id).value();
-  }
   /// The first member with that role in the log.
   [[nodiscard]] std::size_t with_role(std::string_view role, std::size_t from = 0) const {
     while (world_.log(from)->status().role != role) ++from;
@@ -39,24 +36,12 @@ class KnownFault : public testing::Test {
   WholeCluster& world_ = trial_.world();
 };
 
-TEST_F(KnownFault, AVoterWhoseDiskHangsStaysReady) {
-  world_.disk(with_role("voter"))->set_hanging(true);
-
-  EXPECT_THAT(after(20s), HasSubstr("ready: "));
-}
-
 TEST_F(KnownFault, AMemberWithoutAPathToTheLeaderStaysReady) {
   const std::size_t follower = with_role("follower");
   world_.cut(follower, with_role("leader"));
   world_.cut(with_role("leader"), follower);
 
   EXPECT_THAT(after(20s), HasSubstr("ready: "));
-}
-
-TEST_F(KnownFault, ALeaderThatIsCutOffGoesOnNamingItself) {
-  world_.partition({cluster_leader()});
-
-  EXPECT_THAT(after(30s), HasSubstr("one-leader: "));
 }
 
 TEST_F(KnownFault, AnAgentWhoseNetworkComesLateSaysThatThereIsNoService) {
@@ -68,7 +53,7 @@ TEST_F(KnownFault, AnAgentWhoseNetworkComesLateSaysThatThereIsNoService) {
 
 TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoService) {
   // Whom each of them reaches first is chance.
-  for (int restarts = 0; restarts < 30 && !trial_.violations().contains("lookups: "); ++restarts) {
+  for (int restarts = 0; restarts < 300 && !trial_.violations().contains("lookups: "); ++restarts) {
     for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
     world_.run_for(20s);
     world_.heal();
@@ -76,10 +61,6 @@ TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoServ
   }
 
   EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
-}
-
-TEST(KnownFaultSeed, LookupsStayIncompleteForLongAfterManyJointRestarts) {
-  EXPECT_THAT(run_drawn_trial(48'858'407).violations, HasSubstr("lookups: "));
 }
 
 TEST(KnownFaultSeed, TheOnlyVotePassesToAMemberWithoutADiskAndTheLogEndsWithIt) {

@@ -1,0 +1,156 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+//
+// Voters that answer but do not work, and voters that leave together (docs/guarantees.md).
+#include <gmock/gmock.h>
+
+#include "log_script_test.hpp"
+#include "sim/agreement/trial.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+using testing::HasSubstr;
+
+/// Nine members, of which the first three vote. The parameter is the seed.
+class HalfFailure : public testing::TestWithParam<std::uint64_t>, public LogScript {
+ protected:
+  static constexpr std::size_t size = 9;
+
+  HalfFailure() : LogScript({.seed = GetParam(), .voter_replace_after = 10s}) {}
+  void SetUp() override {
+    start({.begins_alone = true, .zone = "eu-central-1a"});
+    start({.zone = "eu-central-1b"});
+    start({.zone = "eu-central-1c"});
+    ASSERT_TRUE(gets_voters({0, 1, 2}));
+    while (world.size() < size) start({.zone = "eu-central-1a"});
+    world.run_for(10s);
+    ASSERT_TRUE(converges());
+    ASSERT_EQ(voters(), (Members{0, 1, 2}));
+  }
+  void TearDown() override { EXPECT_EQ(checkers.text(), ""); }
+
+  [[nodiscard]] std::size_t leader() const { return world.leader().value(); }
+  [[nodiscard]] std::size_t other_voter(std::size_t which = 1) const {
+    return (leader() + which) % 3;
+  }
+  /// Until one write through each of the others is answered.
+  Duration time_to_write_without(std::size_t faulty) {
+    const Instant began = world.now();
+    for (std::size_t member = 0; member < size; ++member) {
+      EXPECT_TRUE(member == faulty || write(member)) << world.name(member);
+    }
+    return world.now() - began;
+  }
+  void write_for(Duration time, const std::function<void()>& look) {
+    for (const Instant end = world.now() + time; world.now() < end; world.run_for(200ms)) {
+      ASSERT_TRUE(write(size - 1));
+      look();
+    }
+  }
+};
+
+TEST_P(HalfFailure, AVoterWhoseDiskHangsIsUnreadyAndHoldsNobodyUp) {
+  const std::size_t faulty = other_voter();
+  const Instant began = world.now();
+  world.disk(faulty)->set_hanging(true);
+
+  EXPECT_LT(time_to_write_without(faulty), 2s);
+  world.run_for(began + 3s - world.now());
+  EXPECT_THAT(world.why_not_ready(faulty), HasSubstr("disk hangs"));
+  EXPECT_THAT(status(faulty).trouble, HasSubstr("disk hangs"));
+  world.run_for(1s);
+  EXPECT_THAT(status(leader()).voters_lack, HasSubstr(world.name(faulty) + " (runs, but stores"));
+
+  world.disk(faulty)->set_hanging(false);
+  EXPECT_TRUE(soon([&] { return is_ready(faulty) && status(leader()).voters_lack.empty(); }, 3s));
+  EXPECT_EQ(voters(), (Members{0, 1, 2}));
+}
+
+TEST_P(HalfFailure, ALeaderWhoseDiskHangsIsUnreadyAndTheOthersGoOn) {
+  const std::size_t faulty = leader();
+  world.disk(faulty)->set_hanging(true);
+
+  EXPECT_LT(time_to_write_without(faulty), 3s);
+  EXPECT_TRUE(soon([&] { return !is_ready(faulty); }, 2s));
+}
+
+TEST_P(HalfFailure, FollowersLeaveAVoterThatIsCutOffFromTheOtherVoters) {
+  const std::size_t faulty = other_voter();
+  for (const std::size_t other : {leader(), other_voter(2)}) {
+    world.cut(faulty, other);
+    world.cut(other, faulty);
+  }
+
+  EXPECT_LT(time_to_write_without(faulty), 2s);
+  EXPECT_TRUE(soon([&] { return !is_ready(faulty); }, 3s));
+}
+
+/// It is the only member of its zone, and so the best candidate for its own seat.
+TEST_P(HalfFailure, AVoterWhoseDiskHangsIsReplacedOnceAndStaysOut) {
+  const std::size_t faulty = leader() == 2 ? 1 : 2;
+  world.disk(faulty)->set_hanging(true);
+  write_for(15s, [] {});
+  const Members replaced = voters();
+
+  EXPECT_EQ(replaced.size(), 3U);
+  EXPECT_FALSE(replaced.contains(faulty));
+  write_for(40s, [&] { ASSERT_EQ(voters(), replaced); });
+}
+
+TEST_P(HalfFailure, SlowDisksEverywhereReplaceNoVoter) {
+  world.set_disk_delay(500ms);
+
+  write_for(40s, [&] {
+    if (world.leader()) {
+      ASSERT_EQ(voters(), (Members{0, 1, 2}));
+    }
+  });
+}
+
+TEST_P(HalfFailure, TwoVotersThatLeaveTogetherAreBothReplaced) {
+  const Members leavers{other_voter(1), other_voter(2)};
+  for (const std::size_t one : leavers) world.leave(one, consensus::Departure::leave);
+
+  ASSERT_TRUE(soon([&] {
+    return std::ranges::none_of(leavers, [&](std::size_t one) { return world.is_running(one); });
+  }));
+  EXPECT_TRUE(write(size - 1, 1, 3s));
+  for (const std::size_t one : leavers) EXPECT_FALSE(voters().contains(one));
+}
+
+TEST_P(HalfFailure, AVoterThatReturnsIsNotUpToDateBeforeItHasWhatItMissed) {
+  const std::size_t absent = other_voter();
+  world.crash(absent);
+  ASSERT_TRUE(write(leader(), 300));
+  const std::uint64_t committed = status(leader()).commit;
+  world.degrade_network(20ms, 0);
+  world.restart(absent);
+
+  ASSERT_TRUE(soon([&] {
+    return world.log(absent) != nullptr && consensus::may_name_leader(status(absent).stale_for);
+  }));
+  EXPECT_GE(status(absent).applied, committed);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));
+
+TEST(HalfFailureTrial, ALeaderOfTheClusterThatIsCutOffStopsNamingItself) {
+  Trial trial({.members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1},
+              {.excuses_known_faults = false});
+  WholeCluster& world = trial.world();
+  trial.begin();
+  ASSERT_TRUE(world.run_until([&] { return trial.missing().empty(); }, 20s));
+  world.run_for(15s);
+  const std::size_t leader =
+      world.find(world.log(0)->registry().cluster().leader()->spec.id).value();
+
+  world.partition({leader});
+  world.run_for(30s);
+
+  EXPECT_FALSE(consensus::may_name_leader(world.log(leader)->status().stale_for));
+  EXPECT_THAT(trial.violations(), testing::Not(HasSubstr("one-leader: ")));
+}
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
