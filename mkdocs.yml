@@ -35,6 +35,7 @@ nav:
       - Getting started: getting-started.md
       - Installing: packages.md
       - Concepts: concepts.md
+      - Guarantees and limits: guarantees.md
       - Coming from another system: coming-from.md
   - Operate:
       - Operations: operations.md
