@@ -36,7 +36,7 @@ void Raft::State::refuse_old_leader(VoterId from) {
   send(from, AppendReply{.term = hard.term, .result = AppendResult::mismatch});
 }
 
-bool Raft::State::is_well_formed(const Append& append) const {
+bool Raft::State::is_well_formed(const Append& append) {
   Position before = append.previous;
   if (before.term > append.term) return false;
   return std::ranges::all_of(append.entries, [&](const Entry& entry) {

@@ -130,7 +130,7 @@ class Raft::State {
 
   // raft_follower.cpp
   void on(VoterId from, Append& append);
-  [[nodiscard]] bool is_well_formed(const Append& append) const;
+  [[nodiscard]] static bool is_well_formed(const Append& append);
   [[nodiscard]] bool follow(VoterId from, Term of);
   void refuse_old_leader(VoterId from);
   [[nodiscard]] bool is_beside_base(const Append& append) const;

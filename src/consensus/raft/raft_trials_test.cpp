@@ -3,6 +3,7 @@
 #include "consensus/raft/raft_trials_test.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include "base/check.hpp"
 #include "consensus/raft/raft_history_test.hpp"
@@ -249,7 +250,7 @@ std::string read_after_restart(std::uint64_t seed) {
   return world.take_objection();
 }
 
-constexpr RaftTrial all[] = {
+constexpr auto all = std::to_array<RaftTrial>({
     {"random_history", random_history},
     {"figure_8", figure_8},
     {"vote_then_restart", vote_then_restart},
@@ -261,7 +262,7 @@ constexpr RaftTrial all[] = {
     {"two_changes", two_changes},
     {"sleeping_leader", sleeping_leader},
     {"read_after_restart", read_after_restart},
-};
+});
 
 }  // namespace
 
