@@ -165,6 +165,8 @@ struct Peer {
   /// It follows a log of which it keeps nothing, so others cannot follow it; but nobody may begin
   /// another one.
   bool knows_a_log = false;
+  /// It is about to stop, or has, and may come back.
+  bool is_stopping = false;
   std::string zone;     // of its tag "zone"
   std::string address;  // "host:port"
 

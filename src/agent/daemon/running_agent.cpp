@@ -35,7 +35,7 @@ constexpr auto look_interval = 1s;
 constexpr auto same_signal = 100ms;
 /// A leave ends by itself after its own timeout, and may begin a second late, for what programs
 /// have told the others; this much later something is wrong.
-constexpr auto leave_margin = 2s;
+constexpr auto leave_margin = 4s;  // a vote is handed over first, within 3 s
 constexpr std::size_t sessions_bytes_max = std::size_t{1} << 20U;
 
 /// ROLLCALL_HTTP says where an agent listens, and to commands which agent they ask: whoever exports

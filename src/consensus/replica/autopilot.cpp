@@ -7,6 +7,8 @@ namespace {
 
 /// How often the leader plans when nothing calls for it: voters may fall silent, too.
 constexpr Duration plan_interval = std::chrono::seconds(1);
+/// Voters that are stopped together have heard of each other after this time.
+constexpr Duration notice_time = std::chrono::milliseconds(250);
 constexpr std::string_view still_listening = "a new leader listens for the voters";
 
 }  // namespace
@@ -54,7 +56,9 @@ VotersNow Autopilot::voters_now(const std::vector<raft::PeerStatus>& progress) c
   return {.membership = log_.raft()->membership(),
           .progress = progress,
           .self = context_.config.raft.self,
-          .self_leaves = departure_ && !has_passed_lead_,
+          .self_leaves =
+              departure_ && (!has_passed_lead_ || succession() == VoterKeeper::Succession::needed),
+          .self_may_return = departure_ == Departure::stop,
           .log = log_.id(),
           .listens_since = listens_since_,
           .now = context_.now};
@@ -120,12 +124,31 @@ void Autopilot::want_voters(std::uint8_t wanted) {
 
 void Autopilot::prepare_to_leave(Departure departure) {
   departure_ = departure;
+  noticed_at_ = context_.now + notice_time;
   has_passed_lead_ = false;
   if (log_.leads()) wake();
 }
 
+Instant Autopilot::next_deadline() const {
+  return departure_ && context_.now < noticed_at_ ? std::min(plan_at_, noticed_at_) : plan_at_;
+}
+
+VoterKeeper::Succession Autopilot::succession() const {
+  return keeper_.succession(log_.raft()->membership(), context_.config.raft.self);
+}
+
+/// Whether the majority may still depend on this member, and waiting can change that.
+bool Autopilot::must_stay() const {
+  if (!log_.leads() && !log_.is_member()) return false;
+  const VoterKeeper::Succession is = succession();
+  if (is == VoterKeeper::Succession::impossible) return false;
+  if (!log_.is_membership_committed()) return true;
+  return log_.raft()->membership().is_voter(context_.config.raft.self) &&
+         (is == VoterKeeper::Succession::needed || context_.now < noticed_at_);
+}
+
 bool Autopilot::has_handed_over() const {
-  if (!departure_) return false;
+  if (!departure_ || must_stay()) return false;
   if (log_.leads()) return has_passed_lead_ || !keeper_.has_heir(voters_now(log_.raft()->peers()));
   if (!gives_up_vote() || !log_.participates()) return true;
   const raft::Membership& membership = log_.raft()->membership();

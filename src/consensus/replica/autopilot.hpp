@@ -23,10 +23,13 @@ class Autopilot {
   void want_voters(std::uint8_t wanted);
   void prepare_to_leave(Departure departure);
   void tick();
-  [[nodiscard]] Instant next_deadline() const { return plan_at_; }
+  [[nodiscard]] Instant next_deadline() const;
 
   [[nodiscard]] bool has_handed_over() const;
   [[nodiscard]] bool gives_up_vote() const { return departure_ == Departure::leave; }
+  [[nodiscard]] bool is_stopping() const {
+    return departure_ == Departure::stop && log_.is_member();
+  }
   [[nodiscard]] bool finds_voters_whole() const { return log_.leads() && shortfall_.empty(); }
   /// On the leader: what the voters lack, as a sentence.
   [[nodiscard]] const std::string& shortfall() const { return shortfall_; }
@@ -34,6 +37,8 @@ class Autopilot {
  private:
   [[nodiscard]] VotersNow voters_now(const std::vector<raft::PeerStatus>& progress) const;
   [[nodiscard]] std::optional<raft::MembershipChange> due_note() const;
+  [[nodiscard]] VoterKeeper::Succession succession() const;
+  [[nodiscard]] bool must_stay() const;
   [[nodiscard]] bool take(VoterStep step);
 
   ReplicaContext& context_;
@@ -45,6 +50,7 @@ class Autopilot {
   std::string shortfall_;               // as of the latest plan
   std::uint8_t voters_asked_ = 0;       // by an operator in this term; 0: by none
   std::optional<Departure> departure_;  // set from prepare_to_leave() until this member is back
+  Instant noticed_at_{};                // by then the other voters know of the departure
   /// It leaves, and another member has led since. If leadership returns, it stays: otherwise
   /// members that stop together would pass it round without end.
   bool has_passed_lead_ = false;

@@ -263,6 +263,10 @@ bool Replica::has_handed_over() const {
 bool Replica::gives_up_vote() const {
   return state_->autopilot.gives_up_vote();
 }
+bool Replica::is_stopping() const {
+  return state_->autopilot.is_stopping();
+}
+
 bool Replica::finds_voters_whole() const {
   return state_->autopilot.finds_voters_whole();
 }

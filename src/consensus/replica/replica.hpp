@@ -162,7 +162,7 @@ class Replica {
                          ReplicaEffects& effects);
   void read(ReadToken token, Instant now, ReplicaEffects& effects);
   /// This member is about to leave: hands leadership to another voter if it leads; and its vote to
-  /// another member, if it leaves for good and there is one.
+  /// another member, if there is one and this member leaves for good or would end the majority.
   /// has_handed_over() tells when that is done or was not needed.
   void prepare_to_leave(Instant now, ReplicaEffects& effects,
                         Departure departure = Departure::stop);
@@ -179,6 +179,7 @@ class Replica {
   [[nodiscard]] LogStatus status(Instant now) const;
   /// What to tell the others of this member's vote (Peer's).
   [[nodiscard]] bool gives_up_vote() const;
+  [[nodiscard]] bool is_stopping() const;
   [[nodiscard]] bool finds_voters_whole() const;
   [[nodiscard]] const LogId& log() const;
   /// What others may hear of it: not yet a log that a crash would take back.

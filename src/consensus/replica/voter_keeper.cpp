@@ -112,6 +112,46 @@ VoterKeeper::Standing VoterKeeper::standing_since(Instant since, Instant now) co
   return now - since >= config_.replace_after ? Standing::lost : Standing::lapsing;
 }
 
+bool VoterKeeper::has_voter_in_memory(const raft::Membership& membership) const {
+  return std::ranges::any_of(membership.voters, [this](VoterId id) {
+    const Peer* const peer = find(id);
+    return peer != nullptr && peer->votes_from_memory;
+  });
+}
+
+/// A member without a disk is no spare for a log on disks: the whole cluster may be stopping.
+VoterKeeper::Succession VoterKeeper::succession(const raft::Membership& membership,
+                                                VoterId leaver) const {
+  const bool needs_disk = std::ranges::any_of(membership.voters, [this](VoterId id) {
+    const Peer* const peer = find(id);
+    return peer == nullptr || !peer->votes_from_memory;
+  });
+  std::size_t running = 0;
+  std::size_t staying = 0;
+  std::size_t spares = 0;
+  for (const auto& [id, peer] : peers_) {
+    if (!peer.is_live()) continue;
+    const bool stays = id != leaver && !peer.is_stopping && !peer.gives_up_vote;
+    if (membership.is_voter(id)) {
+      ++running;
+      if (stays) ++staying;
+    } else if (stays && !(needs_disk && peer.votes_from_memory)) {
+      ++spares;
+    }
+  }
+  const std::size_t seats = std::min(odd_at_most(membership.voters.size()), wanted(membership));
+  const bool can_change = spares > 0 || membership.voters.size() > seats;
+  if (!can_change || running < membership.quorum() || staying + spares <= seats / 2) {
+    return Succession::impossible;
+  }
+  return staying < membership.quorum() ? Succession::needed : Succession::possible;
+}
+
+bool VoterKeeper::replaces_stopping(const VotersNow& voters) const {
+  const VoterId leaver = voters.self_leaves ? voters.self : VoterId::nobody;
+  return succession(voters.membership, leaver) == Succession::needed;
+}
+
 VoterKeeper::Standing VoterKeeper::standing(VoterId id, const VotersNow& voters) const {
   if (id == voters.self) return Standing::live;
   if (has_lost_disk(id, voters.membership)) return Standing::gone;
@@ -119,7 +159,11 @@ VoterKeeper::Standing VoterKeeper::standing(VoterId id, const VotersNow& voters)
   if (peer == nullptr) return standing_since(missing_since_.at(id), voters.now);
   if (!peer->log.is_nobody() && peer->log != voters.log) return Standing::lost;
   if (peer->gives_up_vote) return Standing::leaving;
+  if (peer->is_stopping && voters.membership.is_voter(id) && replaces_stopping(voters)) {
+    return Standing::leaving;
+  }
   if (!peer->is_live()) return standing_since(away_since_.at(id), voters.now);
+  if (peer->is_stopping) return Standing::lapsing;
   // It lives, but its part in the log may not.
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);
   if (heard == voters.progress.end()) return Standing::live;
@@ -137,6 +181,7 @@ bool VoterKeeper::is_heard(VoterId id, const VotersNow& voters) const {
   const Standing is = standing(id, voters);
   if (is != Standing::live && is != Standing::leaving) return false;
   if (id == voters.self) return true;
+  if (!find(id)->is_live()) return false;
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);
   return heard != voters.progress.end() && voters.now - heard->heard < config_.heard_within &&
          !is_stuck(*heard, voters);
@@ -145,9 +190,12 @@ bool VoterKeeper::is_heard(VoterId id, const VotersNow& voters) const {
 /// Everybody who could vote, and the voters that may come back.
 std::vector<VoterKeeper::Candidate> VoterKeeper::roster(const VotersNow& voters) const {
   std::vector<Candidate> list;
+  // A log that waits on a stopped member's disk is safer than one that ends with a process.
+  const bool needs_disk = voters.self_may_return && !has_voter_in_memory(voters.membership);
   const auto add = [&](VoterId id, const Peer& peer) {
     if (id == voters.self && voters.self_leaves) return;
     const bool votes = voters.membership.is_voter(id);
+    if (needs_disk && peer.votes_from_memory) return;
     const Standing is = standing(id, voters);
     if (is != Standing::live && (is != Standing::lapsing || !votes)) return;
     std::uint8_t rank = votes ? 0 : 2;

@@ -32,6 +32,7 @@ struct VotersNow {
   const std::vector<raft::PeerStatus>& progress;
   raft::VoterId self{};
   bool self_leaves = false;
+  bool self_may_return = false;  // it only stops
   LogId log;
   /// Since when it has led and was not stopped: for what was before, nobody can be blamed.
   Instant listens_since{};
@@ -58,6 +59,7 @@ using VoterStep = std::variant<raft::MembershipChange, HandOver>;
 /// - It stopped, failed, is silent or stores nothing: after replace_after, because it may come back
 ///   with its disk. The newcomer learns, is promoted, and only then the old one goes.
 /// - It is about to leave for good, or did: immediately, in the same order.
+/// - It is about to stop, and those that stay are no majority: the same, if there are spares.
 /// - Its name is back with another voter id, so its disk is lost: immediately. The newcomer learns,
 /// the old one goes, and then the newcomer is promoted, so that the quorum never exceeds the voters
 /// that exist.
@@ -89,6 +91,16 @@ class VoterKeeper {
   /// Why the voters are not as they should be, as a sentence; empty: they are, and all answer.
   [[nodiscard]] std::string what_is_missing(const VotersNow& voters);
 
+  /// Whether spares take the place of the voters that are stopping.
+  enum class Succession : std::uint8_t {
+    impossible,  // there are too few spares, or too few voters are left to appoint them
+    possible,    // but the voters that stay are a majority
+    needed
+  };
+  /// On any member. `leaver` counts as stopping, whatever its record says so far.
+  [[nodiscard]] Succession succession(const raft::Membership& membership,
+                                      raft::VoterId leaver) const;
+
  private:
   enum class Standing : std::uint8_t {
     live,
@@ -112,6 +124,8 @@ class VoterKeeper {
   /// Whether the member that had this vote is back without it.
   [[nodiscard]] bool has_lost_disk(raft::VoterId id, const raft::Membership& membership) const;
   [[nodiscard]] Standing standing(raft::VoterId id, const VotersNow& voters) const;
+  [[nodiscard]] bool has_voter_in_memory(const raft::Membership& membership) const;
+  [[nodiscard]] bool replaces_stopping(const VotersNow& voters) const;
   [[nodiscard]] std::size_t live_voters(const VotersNow& voters) const;
   /// It answered just now and stores what it is sent. One that gives its vote up still has it.
   [[nodiscard]] bool is_heard(raft::VoterId id, const VotersNow& voters) const;

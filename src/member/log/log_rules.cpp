@@ -46,7 +46,8 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .votes_from_memory = votes_from_memory,
           .gives_up_vote = replica.gives_up_vote(),
           .finds_voters_whole = replica.finds_voters_whole(),
-          .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log)};
+          .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log),
+          .is_stopping = replica.is_stopping()};
 }
 
 bool is_for_agreement(const consensus::Frame& frame) {

@@ -42,11 +42,8 @@ bool is_for_agreement(const consensus::Frame& frame);
 /// that only a later version of rollcall can read would stop all members of this one.
 std::optional<consensus::ProposeRefused> refusal_of(const consensus::Frame& frame);
 
-/// How long a member that leaves waits for another to lead or, if it leaves for good, to vote in
-/// its place.
-constexpr Duration hand_over_time(consensus::Departure departure) {
-  return std::chrono::seconds(departure == consensus::Departure::leave ? 3 : 1);
-}
+/// How long a member that leaves waits at most for others to lead and to vote in its place.
+inline constexpr Duration hand_over_time = std::chrono::seconds(3);
 
 /// How often a voter pings missed_voters(). One that lost its disk knows nobody, and must be found
 /// before it bootstraps a log of its own.

@@ -50,6 +50,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.gives_up_vote) text += 'g';
   if (vote.finds_voters_whole) text += 'w';
   if (vote.knows_a_log) text += 'k';
+  if (vote.is_stopping) text += 's';
   return text;
 }
 
@@ -72,7 +73,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .votes_from_memory = flags.contains('m'),
                        .gives_up_vote = flags.contains('g'),
                        .finds_voters_whole = flags.contains('w'),
-                       .knows_a_log = flags.contains('k')};
+                       .knows_a_log = flags.contains('k'),
+                       .is_stopping = flags.contains('s')};
 }
 
 }  // namespace rollcall::member

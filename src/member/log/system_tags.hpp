@@ -25,6 +25,7 @@ struct Advertisement {
   bool gives_up_vote = false;
   bool finds_voters_whole = false;
   bool knows_a_log = false;
+  bool is_stopping = false;
 
   bool operator==(const Advertisement&) const = default;
 };

@@ -67,8 +67,8 @@ class LogEngine {
   virtual void propose_as_leader(consensus::ProposalToken token, ByteVector command,
                                  std::uint64_t term) = 0;
   virtual void read(consensus::ReadToken token) = 0;
-  /// This member leaves the cluster: hands over what it leads, and calls back, within a second; if
-  /// it leaves for good, its vote too, within three.
+  /// This member leaves the cluster: hands over what it leads, and its vote if it leaves for good
+  /// or the majority needs that. Calls back within member::hand_over_time.
   virtual void prepare_to_leave(consensus::Departure departure, std::function<void()> done) = 0;
   /// Sets the wanted number of voters: 1, 3 or 5. The request may be lost; status() shows the
   /// actual value.

@@ -128,7 +128,7 @@ void VotersLogImpl::read(consensus::ReadToken token) {
 
 void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::function<void()> done) {
   when_left_ = std::move(done);
-  leaves_at_ = current_instant() + member::hand_over_time(departure);
+  leaves_at_ = current_instant() + member::hand_over_time;
   drive([&](Instant now) { replica_.prepare_to_leave(now, effects_, departure); });
 }
 
