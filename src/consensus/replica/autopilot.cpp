@@ -19,6 +19,7 @@ Autopilot::Autopilot(ReplicaContext& context, LocalLog& log, const LeaderTracker
       leader_(leader),
       keeper_({.voters_wanted = context.config.voters_wanted,
                .replace_after = context.config.voter_replace_after,
+               .age_min = context.config.voter_age_min,
                .heard_within = context.config.raft.election_timeout}) {}
 
 void Autopilot::before_input(Instant now) {

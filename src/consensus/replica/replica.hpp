@@ -45,6 +45,7 @@ struct ReplicaConfig {
   // --- what the leader does ---
   std::size_t voters_wanted = 3;                            // 1, 3 or 5; where the log does not say
   Duration voter_replace_after = std::chrono::seconds(30);  // a failed voter is replaced then
+  Duration voter_age_min = std::chrono::minutes(5);         // before it displaces a voter
 
   // --- following without a vote ---
   Duration fetch_patience = std::chrono::seconds(1);

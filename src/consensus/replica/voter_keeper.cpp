@@ -32,7 +32,9 @@ bool is_stuck(const raft::PeerStatus& peer, const VotersNow& voters) {
 template <class Candidate>
 class Chooser {
  public:
-  explicit Chooser(std::vector<Candidate> from) : left_(std::move(from)) {}
+  Chooser(std::vector<Candidate> from, std::size_t vacancies)
+      : left_(std::move(from)),
+        vacancies_(vacancies) {}
 
   void take(VoterId id) {
     const auto found = std::ranges::find(left_, id, &Candidate::id);
@@ -41,7 +43,8 @@ class Chooser {
   void take_best() {
     take_at(std::ranges::min_element(left_, {}, [this](const Candidate& one) {
       const std::size_t zone = zones_.contains(one.zone) ? zones_.at(one.zone) : 0;
-      return std::tuple(one.votes_from_memory, zone, one.rank, one.name);
+      return std::tuple(one.is_newcomer && vacancies_ == 0, one.votes_from_memory, zone, one.rank,
+                        one.name);
     }));
   }
   [[nodiscard]] std::size_t left() const { return left_.size(); }
@@ -50,11 +53,13 @@ class Chooser {
  private:
   void take_at(typename std::vector<Candidate>::iterator at) {
     ++zones_[at->zone];
+    if (at->is_newcomer && vacancies_ > 0) --vacancies_;
     taken_.push_back(at->id);
     left_.erase(at);
   }
 
   std::vector<Candidate> left_;
+  std::size_t vacancies_;  // seats that newcomers may still take
   std::vector<VoterId> taken_;
   std::map<std::string_view, std::size_t> zones_;
 };
@@ -71,12 +76,14 @@ void VoterKeeper::on_peers(const Peers& peers, Instant now) {
     const auto [known, fresh] = peers_.try_emplace(VoterId{peer.voter}, peer);
     if (!fresh && !known->second.is_live()) known->second = peer;
   }
+  std::map<VoterId, Instant> live;
   std::map<VoterId, Instant> away;
   for (const auto& [id, peer] : peers_) {
-    if (peer.is_live()) continue;
-    const auto known = away_since_.find(id);
-    away.emplace(id, known == away_since_.end() ? now : known->second);
+    const auto& before = peer.is_live() ? live_since_ : away_since_;
+    const auto known = before.find(id);
+    (peer.is_live() ? live : away).emplace(id, known == before.end() ? now : known->second);
   }
+  live_since_ = std::move(live);
   away_since_ = std::move(away);
 }
 
@@ -187,6 +194,13 @@ bool VoterKeeper::is_heard(VoterId id, const VotersNow& voters) const {
          !is_stuck(*heard, voters);
 }
 
+/// A vote that is kept in memory moves to a disk without delay.
+bool VoterKeeper::is_newcomer(const Peer& peer, const VotersNow& voters) const {
+  if (!peer.votes_from_memory && has_voter_in_memory(voters.membership)) return false;
+  const auto since = live_since_.find(VoterId{peer.voter});
+  return since != live_since_.end() && voters.now - since->second < config_.age_min;
+}
+
 /// Everybody who could vote, and the voters that may come back.
 std::vector<VoterKeeper::Candidate> VoterKeeper::roster(const VotersNow& voters) const {
   std::vector<Candidate> list;
@@ -205,6 +219,7 @@ std::vector<VoterKeeper::Candidate> VoterKeeper::roster(const VotersNow& voters)
                     .name = peer.name,
                     .zone = peer.zone,
                     .votes_from_memory = peer.votes_from_memory,
+                    .is_newcomer = !votes && is_newcomer(peer, voters),
                     .rank = rank});
   };
   static const Peer nobody;
@@ -224,8 +239,10 @@ class VoterKeeper::Plan {
                                                     odd_at_most(voters.membership.voters.size()));
     goal_ = std::max(odd_at_most(able), std::min(seats, wanted));
     if (is_mutant(LifeMutant::drops_voters)) goal_ = odd_at_most(keeper.live_voters(voters));
-    Chooser<Candidate> chooser(std::move(roster));
     const std::size_t chosen = std::min(goal_, able);
+    const auto seated = static_cast<std::size_t>(std::ranges::count_if(
+        roster, [&](const Candidate& one) { return voters.membership.is_voter(one.id); }));
+    Chooser<Candidate> chooser(std::move(roster), chosen - std::min(chosen, seated));
     if (chosen > 0) chooser.take(voters.self);
     while (chooser.taken().size() < chosen) chooser.take_best();
     chosen_ = chooser.taken();

@@ -22,6 +22,8 @@ namespace rollcall::consensus {
 struct VoterKeeperConfig {
   std::size_t voters_wanted = 3;  // where the log does not say
   Duration replace_after = std::chrono::seconds(30);
+  /// A member that has been live for less takes only a vacant seat.
+  Duration age_min{};
   /// Who has not answered within this is not counted on (raft::Config::election_timeout).
   Duration heard_within = std::chrono::milliseconds(300);
 };
@@ -114,6 +116,7 @@ class VoterKeeper {
     std::string_view name;
     std::string_view zone;
     bool votes_from_memory = false;
+    bool is_newcomer = false;
     std::uint8_t rank = 0;
   };
   using Ids = std::vector<raft::VoterId>;
@@ -125,6 +128,7 @@ class VoterKeeper {
   [[nodiscard]] bool has_lost_disk(raft::VoterId id, const raft::Membership& membership) const;
   [[nodiscard]] Standing standing(raft::VoterId id, const VotersNow& voters) const;
   [[nodiscard]] bool has_voter_in_memory(const raft::Membership& membership) const;
+  [[nodiscard]] bool is_newcomer(const Peer& peer, const VotersNow& voters) const;
   [[nodiscard]] bool replaces_stopping(const VotersNow& voters) const;
   [[nodiscard]] std::size_t live_voters(const VotersNow& voters) const;
   /// It answered just now and stores what it is sent. One that gives its vote up still has it.
@@ -136,6 +140,7 @@ class VoterKeeper {
   VoterKeeperConfig config_;
   std::map<raft::VoterId, Peer> peers_;                    // with a voter's id
   std::map<std::string, raft::VoterId, std::less<>> ids_;  // by name, of those who live
+  std::map<raft::VoterId, Instant> live_since_;
   std::map<raft::VoterId, Instant> away_since_;
   std::map<raft::VoterId, Instant> missing_since_;  // of the membership, and nobody's
 };

@@ -214,6 +214,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.seed = prng_.next();
   config.voters_wanted = options_.voters_wanted;
   config.voter_replace_after = options_.voter_replace_after;
+  config.voter_age_min = options_.voter_age_min;
 
   setup.directory = {.voter = own.directory.raft_db.voter(),
                      .stored_log = own.directory.raft_db.log(),

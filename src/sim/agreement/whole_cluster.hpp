@@ -42,6 +42,7 @@ struct WholeOptions {
   /// Members are spread over so many at random; 0: they have none.
   std::size_t zones = 0;
   Duration voter_replace_after = std::chrono::seconds(2);
+  Duration voter_age_min = std::chrono::seconds(2);
   /// Small, so that snapshots and pieces of them happen all the time.
   std::uint64_t snapshot_entries = 40;
   std::uint64_t trailing_entries = 10;
