@@ -23,6 +23,13 @@ enum class Profile : std::uint8_t {
   swim       // the published parameters of SWIM with Lifeguard, for comparison
 };
 
+/// Whether a member may become a voter of the replicated log.
+enum class VotePolicy : std::uint8_t {
+  never,      // for short-lived members; it still reads and writes
+  automatic,  // if the leader chooses it
+  prefer      // before members with `automatic`
+};
+
 /// Whether and how this member takes part in agreed views, leaders and groups.
 struct AgreementOptions {
   /// Enables Agent::groups(), which runs on its own thread.
@@ -52,6 +59,8 @@ struct AgreementOptions {
   std::string registry_ca_file = {};
   std::string registry_cert_file = {};
   std::string registry_key_file = {};
+  /// A member with `never` cannot begin the log.
+  VotePolicy vote = VotePolicy::automatic;
 };
 
 /// How to run one member. The defaults suit a data centre. Fields that ClusterSettings also has are

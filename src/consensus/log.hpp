@@ -158,7 +158,7 @@ struct Peer {
   std::uint16_t expects = 0;
   /// Its vote, and its part of the log, end with the process: it has no data directory.
   bool votes_from_memory = false;
-  /// It is to leave for good (`rollcall leave`), or has: its vote is another's to take.
+  /// It leaves for good (`rollcall leave`), or has `vote: never`: its vote is another's to take.
   bool gives_up_vote = false;
   /// It leads the log, and all wanted voters are voting.
   bool finds_voters_whole = false;
@@ -167,6 +167,8 @@ struct Peer {
   bool knows_a_log = false;
   /// It is about to stop, or has, and may come back.
   bool is_stopping = false;
+  /// An operator wants it to vote (`vote: prefer`).
+  bool is_preferred = false;
   std::string zone;     // of its tag "zone"
   std::string address;  // "host:port"
 

@@ -77,6 +77,7 @@ constexpr std::array<std::string_view, 2> profiles = {"rollcall", "swim"};
 constexpr std::array<std::string_view, 5> log_levels = {"trace", "debug", "info", "warn", "error"};
 constexpr std::array<Synonym, 1> log_level_synonyms = {{{"warning", "warn"}}};
 constexpr std::array<std::string_view, 2> log_formats = {"text", "json"};
+constexpr std::array<std::string_view, 3> vote_policies = {"never", "auto", "prefer"};
 constexpr std::array<std::size_t, 3> voters_allowed = {1, 3, 5};
 
 constexpr std::array<std::string_view, 1> tag_aliases = {"tags"};
@@ -180,6 +181,8 @@ constexpr auto keys = std::to_array<Key>({
      "How long a member with is-introducer looks for others that have a log, or could begin one, "
      "before it begins its own.",
      Scope::cluster},
+    {"vote", of<&O::agreement, &A::vote>(ChoiceField{.words = vote_policies}),
+     "Whether this member may become a voter: never for short-lived members, prefer for servers."},
     {"voters",
      of<&O::agreement, &A::voters>(CountField{.low = 1, .high = 5, .only = voters_allowed}),
      "How many members vote when the replicated log begins. To change it later, use 'rollcall "

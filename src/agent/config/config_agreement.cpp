@@ -51,6 +51,12 @@ std::vector<FieldProblem> problems_of_agreement(const Settings& settings) {
         {"bootstrap-expect",
          "found together with is-introducer, which begins the log alone; allowed: one of the two"});
   }
+  if (given.vote == VotePolicy::never && (given.is_introducer || given.bootstrap_expect > 0)) {
+    problems.push_back(
+        {"vote",
+         "found 'never' together with is-introducer or bootstrap-expect, which can make this "
+         "member the first voter; allowed: auto or prefer, or neither of those settings"});
+  }
   if (!given.registry.empty() && !is_registry(given.registry)) {
     problems.push_back(
         {"registry", "found '" + shown(given.registry) +

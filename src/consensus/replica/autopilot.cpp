@@ -54,11 +54,12 @@ void Autopilot::on_not_leader() {
 }
 
 VotersNow Autopilot::voters_now(const std::vector<raft::PeerStatus>& progress) const {
+  const bool departs =
+      departure_ && (!has_passed_lead_ || succession() == VoterKeeper::Succession::needed);
   return {.membership = log_.raft()->membership(),
           .progress = progress,
           .self = context_.config.raft.self,
-          .self_leaves =
-              departure_ && (!has_passed_lead_ || succession() == VoterKeeper::Succession::needed),
+          .self_leaves = departs || context_.config.never_votes,
           .self_may_return = departure_ == Departure::stop,
           .log = log_.id(),
           .listens_since = listens_since_,

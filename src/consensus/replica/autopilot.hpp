@@ -26,7 +26,9 @@ class Autopilot {
   [[nodiscard]] Instant next_deadline() const;
 
   [[nodiscard]] bool has_handed_over() const;
-  [[nodiscard]] bool gives_up_vote() const { return departure_ == Departure::leave; }
+  [[nodiscard]] bool gives_up_vote() const {
+    return departure_ == Departure::leave || context_.config.never_votes;
+  }
   [[nodiscard]] bool is_stopping() const {
     return departure_ == Departure::stop && log_.is_member();
   }

@@ -270,6 +270,10 @@ bool Replica::is_stopping() const {
 bool Replica::finds_voters_whole() const {
   return state_->autopilot.finds_voters_whole();
 }
+const ReplicaConfig& Replica::config() const {
+  return state_->context.config;
+}
+
 const LogId& Replica::log() const {
   return state_->log.id();
 }

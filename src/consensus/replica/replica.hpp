@@ -32,6 +32,10 @@ struct ReplicaConfig {
   Duration begin_silence{};
   /// Begins a log together with this many members that have the same value; 0 disables this.
   std::uint16_t bootstrap_expect = 0;
+  /// `vote: never`. A vote that it has from before is kept until another member can take it.
+  bool never_votes = false;
+  /// `vote: prefer`.
+  bool is_preferred = false;
   /// The log that the data directory had a part in and holds no more. The others may still have it:
   /// this member begins no other, and lets nobody begin one.
   LogId lost_log;
@@ -182,6 +186,7 @@ class Replica {
   [[nodiscard]] bool gives_up_vote() const;
   [[nodiscard]] bool is_stopping() const;
   [[nodiscard]] bool finds_voters_whole() const;
+  [[nodiscard]] const ReplicaConfig& config() const;
   [[nodiscard]] const LogId& log() const;
   /// What others may hear of it: not yet a log that a crash would take back.
   [[nodiscard]] LogId announced_log() const;

@@ -43,8 +43,8 @@ class Chooser {
   void take_best() {
     take_at(std::ranges::min_element(left_, {}, [this](const Candidate& one) {
       const std::size_t zone = zones_.contains(one.zone) ? zones_.at(one.zone) : 0;
-      return std::tuple(one.is_newcomer && vacancies_ == 0, one.votes_from_memory, zone, one.rank,
-                        one.name);
+      return std::tuple(one.is_newcomer && vacancies_ == 0, one.votes_from_memory,
+                        !one.is_preferred, zone, one.rank, one.name);
     }));
   }
   [[nodiscard]] std::size_t left() const { return left_.size(); }
@@ -219,7 +219,8 @@ std::vector<VoterKeeper::Candidate> VoterKeeper::roster(const VotersNow& voters)
                     .name = peer.name,
                     .zone = peer.zone,
                     .votes_from_memory = peer.votes_from_memory,
-                    .is_newcomer = !votes && is_newcomer(peer, voters),
+                    .is_preferred = peer.is_preferred,
+                    .is_newcomer = !votes && !peer.is_preferred && is_newcomer(peer, voters),
                     .rank = rank});
   };
   static const Peer nobody;
@@ -263,6 +264,7 @@ class VoterKeeper::Plan {
       demote_surplus();
     }
     tend_learners();
+    if (steps_.empty()) yield_to_preferred();
     return std::move(steps_);
   }
 
@@ -279,6 +281,9 @@ class VoterKeeper::Plan {
     for (const VoterId id : membership().voters) {
       if (is(id, Standing::live) && keeper_.is_heard(id, voters_)) continue;
       missing += (missing.empty() ? "" : ", ") + name_of(id);
+      if (is(id, Standing::leaving) && keeper_.is_heard(id, voters_)) {
+        missing += " (runs, but waits for another member to take its vote)";
+      }
       if (answers_but_is_stuck(id)) missing += " (runs, but stores nothing: check its disk)";
     }
     const std::string seats = std::to_string(goal_);
@@ -358,6 +363,20 @@ class VoterKeeper::Plan {
       most = match;
     }
     return best;
+  }
+
+  /// A leader always chooses itself, so another must lead to give its seat to a preferred member.
+  void yield_to_preferred() {
+    const auto is_preferred = [this](VoterId id) {
+      const Peer* const peer = keeper_.find(id);
+      return peer != nullptr && peer->is_preferred && !peer->votes_from_memory &&
+             is(id, Standing::live);
+    };
+    if (is_preferred(voters_.self) || !is_preferred(heir()) || !what_is_missing().empty()) return;
+    const bool does_one_wait = std::ranges::any_of(keeper_.peers_, [&](const auto& one) {
+      return !membership().is_voter(one.first) && is_preferred(one.first);
+    });
+    if (does_one_wait) steps_.emplace_back(HandOver{heir()});
   }
 
   /// More vote than have seats: somebody was replaced.

@@ -54,8 +54,9 @@ using VoterStep = std::variant<raft::MembershipChange, HandOver>;
 /// Once there have been three voters, there are always three (Membership::seats), whatever stops or
 /// fails: from then on voters are only replaced. So an answered request survives the loss of any
 /// one voter, at any time. A candidate has a voter's id, is alive, and has no other log. Preference
-/// goes first to those that keep their vote on a disk, then to zones with the fewest voters, then
-/// to present voters, then to present learners, and last to the lowest name.
+/// goes first to those that keep their vote on a disk, then to those with `vote: prefer`, then to
+/// zones with the fewest voters, then to present voters, then to present learners, and last to the
+/// lowest name.
 ///
 /// How soon a voter is replaced:
 /// - It stopped, failed, is silent or stores nothing: after replace_after, because it may come back
@@ -116,6 +117,7 @@ class VoterKeeper {
     std::string_view name;
     std::string_view zone;
     bool votes_from_memory = false;
+    bool is_preferred = false;
     bool is_newcomer = false;
     std::uint8_t rank = 0;
   };

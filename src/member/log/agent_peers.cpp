@@ -27,6 +27,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.finds_voters_whole = vote->finds_voters_whole;
   peer.knows_a_log = vote->knows_a_log;
   peer.is_stopping = vote->is_stopping;
+  peer.is_preferred = vote->is_preferred;
 }
 
 consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {

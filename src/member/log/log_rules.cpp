@@ -47,7 +47,8 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .gives_up_vote = replica.gives_up_vote(),
           .finds_voters_whole = replica.finds_voters_whole(),
           .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log),
-          .is_stopping = replica.is_stopping()};
+          .is_stopping = replica.is_stopping(),
+          .is_preferred = replica.config().is_preferred};
 }
 
 bool is_for_agreement(const consensus::Frame& frame) {

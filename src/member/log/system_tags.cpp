@@ -51,6 +51,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.finds_voters_whole) text += 'w';
   if (vote.knows_a_log) text += 'k';
   if (vote.is_stopping) text += 's';
+  if (vote.is_preferred) text += 'p';
   return text;
 }
 
@@ -74,7 +75,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .gives_up_vote = flags.contains('g'),
                        .finds_voters_whole = flags.contains('w'),
                        .knows_a_log = flags.contains('k'),
-                       .is_stopping = flags.contains('s')};
+                       .is_stopping = flags.contains('s'),
+                       .is_preferred = flags.contains('p')};
 }
 
 }  // namespace rollcall::member

@@ -26,6 +26,7 @@ struct Advertisement {
   bool finds_voters_whole = false;
   bool knows_a_log = false;
   bool is_stopping = false;
+  bool is_preferred = false;
 
   bool operator==(const Advertisement&) const = default;
 };

@@ -29,6 +29,8 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.begins_alone = agreement.is_introducer;
   setup.config.begin_silence = agreement.begin_after;
   setup.config.bootstrap_expect = agreement.bootstrap_expect;
+  setup.config.never_votes = agreement.vote == VotePolicy::never;
+  setup.config.is_preferred = agreement.vote == VotePolicy::prefer;
   setup.config.seed = random_seed();
   setup.config.unix_seconds = unix_seconds();
   setup.config.voters_wanted = agreement.voters;
@@ -85,6 +87,12 @@ std::optional<Error> check_agreement(const AgreementOptions& options) {
   if (!options.registry.empty()) {
     const auto config = etcd::read_options(options);
     if (!config) return config.error();
+  }
+  if (options.vote == VotePolicy::never &&
+      (options.is_introducer || options.bootstrap_expect > 0)) {
+    return invalid_option("vote",
+                          "a member that never votes cannot begin the log; remove is-introducer "
+                          "and bootstrap-expect");
   }
   if (options.is_introducer && options.bootstrap_expect > 0) {
     return invalid_option("bootstrap-expect",

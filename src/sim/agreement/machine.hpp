@@ -61,6 +61,8 @@ struct MachineOptions {
   bool begins_alone = false;
   Duration begin_silence{};
   std::uint16_t bootstrap_expect = 0;
+  bool never_votes = false;
+  bool is_preferred = false;
   std::string zone = {};
   /// All other machines; false: none.
   bool has_seeds = true;

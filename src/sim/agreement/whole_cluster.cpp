@@ -209,6 +209,8 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.begins_alone = own.options.begins_alone;
   config.begin_silence = own.options.begin_silence;
   config.bootstrap_expect = own.options.bootstrap_expect;
+  config.never_votes = own.options.never_votes;
+  config.is_preferred = own.options.is_preferred;
   config.unix_seconds =
       static_cast<std::uint64_t>(world_.wall_clock(host(member)).time_since_epoch() / 1s);
   config.seed = prng_.next();
