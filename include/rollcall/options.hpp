@@ -61,6 +61,9 @@ struct AgreementOptions {
   std::string registry_key_file = {};
   /// A member with `never` cannot begin the log.
   VotePolicy vote = VotePolicy::automatic;
+  /// An introducer begins no log while it is alone and most of its seeds are silent. A begin_after
+  /// other than the default also turns this off.
+  bool wait_for_seeds = true;
 };
 
 /// How to run one member. The defaults suit a data centre. Fields that ClusterSettings also has are

@@ -100,6 +100,8 @@ struct JoinTrouble {
   /// Counts such tries; 0 before the first.
   std::uint64_t number = 0;
   std::vector<JoinAttempt> attempts;
+  /// More than half of the other seeds neither answered nor refused the connection.
+  bool were_most_silent = false;
 };
 
 /// Counters since the start; each only grows.

@@ -179,7 +179,8 @@ constexpr auto keys = std::to_array<Key>({
      Scope::cluster},
     {"begin-after", of<&O::agreement, &A::begin_after>(DurationField{.high = 10min}),
      "How long a member with is-introducer looks for others that have a log, or could begin one, "
-     "before it begins its own.",
+     "before it begins its own. If this is not given, it also waits while most members to join are "
+     "silent.",
      Scope::cluster},
     {"vote", of<&O::agreement, &A::vote>(ChoiceField{.words = vote_policies}),
      "Whether this member may become a voter: never for short-lived members, prefer for servers."},

@@ -237,7 +237,9 @@ std::string dump_yaml(const Config& config) {
   for (const Key& key : schema::all_keys()) {
     const Json value = value_json(config.settings, key);
     // A key without a value, such as a name that is the host's, cannot be written as one.
-    if (has_no_value(value)) yaml += "# ";
+    // To write the default of begin-after would turn the wait for silent seeds off.
+    const bool is_implied = key.name == "begin-after" && !config.origins.contains(key.name);
+    if (has_no_value(value) || is_implied) yaml += "# ";
     yaml += std::string(key.name) + ": " + yaml_value(value);
     const Origin origin = config.origin_of(key.name);
     if (origin.source != Origin::Source::built_in) yaml += "  # " + agent::to_text(origin);

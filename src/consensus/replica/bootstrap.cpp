@@ -20,6 +20,12 @@ bool Bootstrap::was_interrupted() const {
   return is_store_new() && !log_.id().is_nobody() && log_.was_drawn_here();
 }
 
+bool Bootstrap::awaits_seeds() const {
+  const ReplicaConfig& config = context_.config;
+  const Peer* const own = context_.peer(config.self);
+  return config.begins_alone && config.waits_for_seeds && own != nullptr && own->is_cut_off;
+}
+
 void Bootstrap::tick() {
   const ReplicaConfig& config = context_.config;
   if (context_.peers.empty()) return;
@@ -28,6 +34,10 @@ void Bootstrap::tick() {
   if (gap <= listen_gap_max) listened_for_ += gap;
   if (!is_blank() && !was_interrupted()) return round_.reset();
 
+  if (awaits_seeds()) {
+    listened_for_ = {};
+    return end_round();
+  }
   const bool is_taken = context_.others_have_a_log();
   const bool may_begin =
       (listened_for_ >= config.begin_silence && !is_taken) || is_mutant(LifeMutant::begins_unheard);

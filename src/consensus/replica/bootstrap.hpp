@@ -27,6 +27,8 @@ class Bootstrap {
 
   /// The other members without a log that wait for so many (Peer::expects).
   [[nodiscard]] std::vector<const Peer*> candidates(std::uint16_t expects) const;
+  /// It would begin a log, but the silent seeds may have one.
+  [[nodiscard]] bool awaits_seeds() const;
   /// When the first member list arrived.
   [[nodiscard]] std::optional<Instant> listens_since() const { return first_peers_at_; }
 

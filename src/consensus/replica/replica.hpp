@@ -30,6 +30,8 @@ struct ReplicaConfig {
   bool begins_alone = false;
   /// How long it first looks for a member that has a log, or would begin one.
   Duration begin_silence{};
+  /// That time does not run while most of its seeds are silent (Peer::is_cut_off).
+  bool waits_for_seeds = false;
   /// Begins a log together with this many members that have the same value; 0 disables this.
   std::uint16_t bootstrap_expect = 0;
   /// `vote: never`. A vote that it has from before is kept until another member can take it.

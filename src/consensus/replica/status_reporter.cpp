@@ -188,6 +188,10 @@ std::string StatusReporter::no_log_text() const {
            " are needed, and " +
            std::to_string(bootstrap_.candidates(config.bootstrap_expect).size() + 1) + " are here";
   }
+  if (bootstrap_.awaits_seeds()) {
+    return "no log was begun: most of the members to join are silent, and may have one. Check the "
+           "network, or start one of them; to begin a new cluster without them, set begin-after";
+  }
   if (config.begins_alone && log_.raft() != nullptr) {
     return "no log was begun yet: this member first looks for others that have one, or could begin "
            "one";

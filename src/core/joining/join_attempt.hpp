@@ -44,6 +44,11 @@ struct JoinSeed {
   std::vector<AskedAddress> asked = {};
   bool settled = false;
   bool joined = false;
+  /// Its host replied, if only to refuse the connection.
+  bool has_answered = false;
+  bool is_self = false;
+  /// By `join` or the hosts file; it may be a saved peer as well.
+  bool is_named = false;
   std::string outcome = "not needed";
 
   [[nodiscard]] bool has_more() const { return next_address < addresses.size(); }
@@ -74,6 +79,14 @@ struct JoinTry {
   bool name_in_use = false;
 
   [[nodiscard]] bool has_joined() const { return std::ranges::any_of(seeds, &JoinSeed::joined); }
+  /// Of the others that the configuration names.
+  [[nodiscard]] bool were_most_silent() const {
+    int margin = 0;
+    for (const JoinSeed& seed : seeds) {
+      if (seed.is_named && !seed.is_self) margin += seed.has_answered ? -1 : 1;
+    }
+    return margin > 0;
+  }
   [[nodiscard]] bool is_settled() const {
     return !awaits_hosts && std::ranges::all_of(seeds, &JoinSeed::settled);
   }

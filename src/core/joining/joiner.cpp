@@ -60,8 +60,12 @@ void Joiner::begin(JoinTry attempt) {
 }
 
 void Joiner::add_name(JoinTry& attempt, const HostPort& name, JoinStage stage) {
-  JoinSeed seed{.text = peer_text(name), .stage = stage};
-  if (std::ranges::find(attempt.seeds, seed.text, &JoinSeed::text) != attempt.seeds.end()) return;
+  JoinSeed seed{.text = peer_text(name), .stage = stage, .is_named = true};
+  const auto known = std::ranges::find(attempt.seeds, seed.text, &JoinSeed::text);
+  if (known != attempt.seeds.end()) {
+    known->is_named = true;
+    return;
+  }
   if (const auto numeric = parse_address(seed.text)) {
     seed.addresses = {*numeric};
   } else {
@@ -264,6 +268,7 @@ void Joiner::finish(JoinTry& attempt) {
   if (attempt.purpose == JoinPurpose::merge) return;
   if (attempt.purpose == JoinPurpose::home) {
     ++trouble_.number;
+    trouble_.were_most_silent = attempt.were_most_silent();
     trouble_.attempts = outcomes(attempt);
   }
   listener_.on_not_joined();

@@ -44,6 +44,7 @@ void Joiner::ask_next(JoinSeed& seed) {
     AskedAddress one{.address = seed.addresses[seed.next_address]};
     if (std::string reason = why_not(one.address); !reason.empty()) {
       seed.outcome = std::move(reason);
+      if (one.address == context_.config.advertise) seed.is_self = true;
       ++seed.next_address;
       continue;
     }
@@ -105,6 +106,8 @@ std::optional<Joiner::Place> Joiner::find(ExchangeId id) {
 
 void Joiner::on_failed(ExchangeId id, ExchangeError error) {
   if (const auto place = find(id)) {
+    const bool is_silence = error == ExchangeError::timeout || error == ExchangeError::unreachable;
+    if (!is_silence) place->its_seed().has_answered = true;
     if (error == ExchangeError::foreign_key) note_shut_out(*place);
     give_up(*place, std::string(to_text(error)));
   }
@@ -118,6 +121,7 @@ void Joiner::on_reply(ExchangeId id, const wire::Envelope& envelope,
   exchanges_.end(id);
   if (const auto place = find(id)) {
     place->its_address().exchange.reset();
+    place->its_seed().has_answered = true;
     handle_reply(*place, envelope, reply);
   }
   finish_settled();
@@ -126,6 +130,7 @@ void Joiner::on_reply(ExchangeId id, const wire::Envelope& envelope,
 void Joiner::handle_reply(const Place& place, const wire::Envelope& envelope,
                           const wire::StreamMessage& reply) {
   if (envelope.sender == context_.self_record().life.id) {
+    place.its_seed().is_self = true;
     return give_up(place, "is this member itself");
   }
   if (const auto* answer = std::get_if<wire::JoinReply>(&reply)) {

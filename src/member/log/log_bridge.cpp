@@ -50,6 +50,8 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   if (!has_log_) return;
   const core::Node& node = context_.node();
   if (!changed.empty() && peers_.update(node.members(), changed)) are_peers_new_ = true;
+  const bool is_cut_off = node.join_trouble().were_most_silent && node.members().live_count() <= 1;
+  if (std::exchange(is_cut_off_, is_cut_off) != is_cut_off) are_peers_new_ = true;
   if (!are_peers_new_) return;
   const Phase phase = node.phase();
   has_looked_ = has_looked_ || (phase != Phase::starting && phase != Phase::joining &&
@@ -60,7 +62,11 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   published_ = context_.now;
   due_ = never;
   are_peers_new_ = false;
-  context_.add(PublishPeers{peers_.list()});
+  consensus::Peers peers = peers_.list();
+  for (consensus::Peer& peer : peers) {
+    peer.is_cut_off = is_cut_off && peer.name == node.config().name;
+  }
+  context_.add(PublishPeers{std::move(peers)});
 }
 
 }  // namespace rollcall::member

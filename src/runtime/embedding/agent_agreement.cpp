@@ -28,6 +28,8 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.raft.heartbeat_interval = agreement.election_timeout / 5;
   setup.config.begins_alone = agreement.is_introducer;
   setup.config.begin_silence = agreement.begin_after;
+  setup.config.waits_for_seeds =
+      agreement.wait_for_seeds && agreement.begin_after == AgreementOptions().begin_after;
   setup.config.bootstrap_expect = agreement.bootstrap_expect;
   setup.config.never_votes = agreement.vote == VotePolicy::never;
   setup.config.is_preferred = agreement.vote == VotePolicy::prefer;

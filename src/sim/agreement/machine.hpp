@@ -60,6 +60,7 @@ struct MachineOptions {
   /// consensus::ReplicaConfig's.
   bool begins_alone = false;
   Duration begin_silence{};
+  bool waits_for_seeds = false;
   std::uint16_t bootstrap_expect = 0;
   bool never_votes = false;
   bool is_preferred = false;

@@ -208,6 +208,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.fetch_bytes_max = 2000;
   config.begins_alone = own.options.begins_alone;
   config.begin_silence = own.options.begin_silence;
+  config.waits_for_seeds = own.options.waits_for_seeds;
   config.bootstrap_expect = own.options.bootstrap_expect;
   config.never_votes = own.options.never_votes;
   config.is_preferred = own.options.is_preferred;
