@@ -221,6 +221,10 @@ class Groups {
   using OnLeader = std::function<void(const std::optional<ClusterLeader>&)>;
   [[nodiscard]] virtual Subscription on_leader(OnLeader callback) = 0;
 
+  /// Like backup(), but of this member's copy, which needs no majority and may lack the latest
+  /// writes. The file is dated to when the copy was last known to be up to date.
+  virtual void backup_local(Callback<std::string> done);
+
   // --- for callers that may wait ---------------------------------------------------------------
   std::expected<GroupOutcome, Error> join(const std::string& group, const GroupMemberSpec& member,
                                           Timeout timeout = default_timeout);

@@ -79,12 +79,14 @@ void put_voters(Call& call) {
 void get_backup(Call& call) {
   Groups* const groups = call.groups();
   const Groups::Timeout timeout = call.timeout();
+  const bool is_local = call.chooses("consistency", "linearizable", "local");
   if (call.is_refused) return;
-  groups->backup(timeout, [responder = call.responder](std::expected<std::string, Error> backup) {
+  const auto answer = [responder = call.responder](std::expected<std::string, Error> backup) {
     if (!backup) return responder.respond(failure_response(backup.error()));
     responder.respond({.content_type = "application/octet-stream",
                        .body = std::make_shared<const std::string>(std::move(*backup))});
-  });
+  };
+  is_local ? groups->backup_local(answer) : groups->backup(timeout, answer);
 }
 
 void post_leave(Call& call) {
@@ -131,7 +133,7 @@ void add_action_routes(Routes& routes) {
   routes.add(api::cancel_join, delete_join);
   routes.add(api::set_voters, put_voters, {.parameters = {"timeout"}});
   routes.add(api::get_backup, get_backup,
-             {.right = http::Right::operate, .parameters = {"timeout"}});
+             {.right = http::Right::operate, .parameters = {"consistency", "timeout"}});
   routes.add(api::leave_cluster, post_leave);
   routes.add(api::force_leave, post_force_leave);
   routes.add(api::change_tags, patch_self, {.right = http::Right::write});

@@ -44,6 +44,7 @@ struct BackupOptions {
   AgentOptions agent;
   std::string file;
   bool show = false;
+  bool local = false;
 };
 
 Outcome<ExitCode> show_backup(const BackupOptions& options) {
@@ -65,7 +66,13 @@ Outcome<ExitCode> show_backup(const BackupOptions& options) {
 Outcome<ExitCode> run_backup(const BackupOptions& options) {
   if (options.show) return show_backup(options);
   constexpr std::chrono::minutes timeout{2};
-  const auto answer = ask(options.agent, "backup", api::get_backup, {.timeout = timeout});
+  client::Parameters query;
+  if (options.local) query = {{"consistency", "local"}};
+  auto answer = ask(options.agent, "backup", api::get_backup, {.query = query, .timeout = timeout});
+  if (!answer && !options.local &&
+      (answer.error().agent_code == "no-quorum" || answer.error().agent_code == "timeout")) {
+    answer.error().todo = "add --local to save this member's copy, which may be old";
+  }
   if (!answer) return std::unexpected(answer.error());
   const auto facts = agent::save_backup(options.file, answer->body);
   if (!facts) return refused("backup", facts.error().message);
@@ -74,10 +81,14 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
                 {"cluster", facts->cluster},
                 {"log", facts->log},
                 {"groups", facts->groups},
-                {"members", facts->clients}});
+                {"members", facts->clients},
+                {"possibly_old", options.local}});
   } else {
     std::cout << printable(options.file) << " contains the replicated state of cluster "
               << printable(facts->cluster) << ": " << amount_text(*facts) << '\n';
+    if (options.local) {
+      std::cout << "It is this member's copy, and possibly old: it may lack the latest writes.\n";
+    }
   }
   return ExitCode::done;
 }
@@ -88,6 +99,8 @@ void add_backup(CLI::App& program, Invocation& invocation) {
   command.add_option("file", options.file, "The file; an existing one is replaced")
       ->required()
       ->type_name("FILE");
+  command.add_flag("--local", options.local,
+                   "Save this member's copy, which needs no majority and may be old");
   command.add_flag("--show", options.show, "List what the file contains, without asking an agent");
   add_agent_flags(command, options.agent);
 }

@@ -127,7 +127,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void want_voters(std::uint8_t wanted, Instant until, std::function<void(bool)> done);
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
   /// As `rollcall restore` takes it.
-  [[nodiscard]] std::string backup() const;
+  [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Whether what is here was up to date since the start; before, much may be missing.
   [[nodiscard]] bool has_caught_up() const;
   /// Why nothing can be decided now; empty: it can.

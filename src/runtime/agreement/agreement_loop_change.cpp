@@ -45,8 +45,14 @@ void AgreementLoop::leave_log(const consensus::Ended& ended) {
   });
 }
 
-std::string AgreementLoop::backup() const {
-  return std::string(as_text(backup_now(setup_.cluster, engine_->status().log, registry())));
+std::string AgreementLoop::backup(Consistency consistency) const {
+  const consensus::LogStatus current = engine_->status();
+  BackupHead head{
+      .cluster = setup_.cluster, .log = current.log, .taken = std::chrono::seconds(unix_seconds())};
+  if (consistency == Consistency::local) {
+    head.taken -= std::chrono::ceil<std::chrono::seconds>(current.stale_for);
+  }
+  return std::string(as_text(encode_backup(head, registry())));
 }
 
 void AgreementLoop::put_aside(const consensus::Ended& ended,

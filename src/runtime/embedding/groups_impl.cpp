@@ -23,6 +23,10 @@ void Groups::backup(Timeout, Callback<std::string> done) {
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nothing is kept here", ""}));
 }
 
+void Groups::backup_local(Callback<std::string> done) {
+  backup(default_timeout, std::move(done));
+}
+
 }  // namespace rollcall
 
 namespace rollcall::runtime {
@@ -206,7 +210,21 @@ void GroupsImpl::backup(Timeout timeout, Callback<std::string> done) {
               {}}));
   }
   run_read(loop_, Consistency::linearizable, timeout, std::move(done),
-           [](AgreementLoop& loop, const auto& answer) { answer(loop.backup()); });
+           [](AgreementLoop& loop, const auto& answer) {
+             answer(loop.backup(Consistency::linearizable));
+           });
+}
+
+void GroupsImpl::backup_local(Callback<std::string> done) {
+  if (loop_->board().status().engine == "etcd") return backup(default_timeout, std::move(done));
+  run(loop_, std::move(done), [](AgreementLoop& loop, const auto& answer) {
+    if (loop.has_caught_up()) return answer(loop.backup(Consistency::local));
+    answer(std::unexpected(Error{
+        ErrorCode::no_quorum,
+        "this member has not caught up with the replicated log since it started, so it has no copy "
+        "to save: ask a member that has run for longer, or use 'rollcall recover' on a voter",
+        {}}));
+  });
 }
 
 // --- Reads -----------------------------------------------------------------------------------

@@ -39,6 +39,7 @@ class GroupsImpl final : public Groups {
                  Callback<void> done) override;
   void set_voters(std::size_t voters, Timeout timeout, Callback<void> done) override;
   void backup(Timeout timeout, Callback<std::string> done) override;
+  void backup_local(Callback<std::string> done) override;
   void list(Consistency consistency, Timeout timeout, Callback<std::vector<View>> done) override;
   void get(const std::string& group, Consistency consistency, Timeout timeout,
            Callback<Group> done) override;
