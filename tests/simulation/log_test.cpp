@@ -156,7 +156,7 @@ TEST_F(LogTest, AFollowerThatLostTheVotersSaysForHowLong) {
 
   EXPECT_THAT(status(3).stale_for, testing::AllOf(testing::Ge(19s), testing::Le(21s)));
   EXPECT_EQ(status(3).leader, "");
-  EXPECT_THAT(status(3).trouble, HasSubstr(names({0, 1, 2}) + " none is known to lead"));
+  EXPECT_THAT(status(3).trouble, HasSubstr(names({0, 1, 2}) + ", these are missing"));
   EXPECT_THAT(status(3).trouble, HasSubstr("may be cut off"));
 }
 

@@ -199,6 +199,11 @@ std::string StatusReporter::no_log_text() const {
   return "no log was begun: start members with --is-introducer, or all with --bootstrap-expect N";
 }
 
+bool StatusReporter::is_election_overdue() const {
+  const auto since = leader_.leaderless_since();
+  return since && context_.now - *since >= election_grace;
+}
+
 StatusReporter::Voters StatusReporter::known_voters() const {
   Voters voters;
   const auto note = [&](std::string name, std::string_view of, std::uint64_t id) {
@@ -207,6 +212,12 @@ StatusReporter::Voters StatusReporter::known_voters() const {
     const bool is_another = here && known != nullptr && id != 0 && known->voter != 0 &&
                             known->voter != id && of != context_.config.self;
     if (!here) voters.missing.push_back(name);
+    // The last survivor cannot declare anybody failed.
+    if (here && !is_another && known != nullptr && known->state == Peer::State::suspect &&
+        is_election_overdue()) {
+      voters.missing.push_back(name + " (suspect)");
+      voters.are_suspect = true;
+    }
     if (is_another) voters.missing.push_back(name + " (runs without its data)");
     voters.have_lost_data = voters.have_lost_data || is_another;
     voters.all.push_back(std::move(name));
@@ -229,20 +240,28 @@ std::string StatusReporter::no_leader_text() const {
   const std::string of = "of the voters " + joined(voters.all);
   if (voters.missing.empty()) {
     // A member that is cut off blames its own network, and goes on listing the others.
-    const auto since = leader_.leaderless_since();
-    if (!since || context_.now - *since < election_grace) {
+    if (!is_election_overdue()) {
       return "no leader: " + of + " one is about to be elected";
     }
     return "no leader: " + of +
            " none is known to lead, although all are listed; this member or they may be cut off: "
            "run 'rollcall doctor'";
   }
-  return "no leader: " + of + ", these are missing: " + joined(voters.missing) +
-         (voters.have_quorum() ? "; the others are about to elect one"
-                               : "; more than half of them are needed") +
-         (voters.have_lost_data && !voters.have_quorum()
-              ? "; if that data is gone for good, 'rollcall recover' goes on with what is left"
-              : "");
+  std::string text = "no leader: " + of + ", these are missing: " + joined(voters.missing);
+  if (voters.have_quorum()) return text + "; the others are about to elect one";
+  text += "; more than half of them are needed";
+  if (voters.are_suspect) {
+    text += "; this member or they may be cut off, so run 'rollcall doctor' first";
+  }
+  if (!log_.is_member()) {
+    return text +
+           "; start them, or if all are lost, keep this agent running and save its copy with "
+           "'rollcall backup --local FILE'";
+  }
+  return text +
+         (voters.have_lost_data ? "; if that data is gone for good"
+                                : "; start them, or if they are lost") +
+         ", 'rollcall recover' goes on with what is left";
 }
 
 }  // namespace rollcall::consensus

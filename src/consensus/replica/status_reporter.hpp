@@ -28,6 +28,7 @@ class StatusReporter {
     std::vector<std::string> all;
     std::vector<std::string> missing;  // not live, or live without their data
     bool have_lost_data = false;       // some of the missing
+    bool are_suspect = false;          // likewise
     [[nodiscard]] bool have_quorum() const {
       return 2 * (all.size() - missing.size()) > all.size();
     }
@@ -36,6 +37,7 @@ class StatusReporter {
   [[nodiscard]] const std::string& leader() const { return leader_.published().leader; }
   [[nodiscard]] bool has_stale_seat() const;
   [[nodiscard]] bool do_enough_vote() const;
+  [[nodiscard]] bool is_election_overdue() const;
   [[nodiscard]] Voters known_voters() const;
   [[nodiscard]] std::string role_text() const;
   [[nodiscard]] std::string voter_text(raft::VoterId id) const;
