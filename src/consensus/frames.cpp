@@ -34,7 +34,8 @@ enum class Kind : std::uint8_t {
   check_failed = 13,
   want_voters = 14,
   meet = 15,
-  log_over = 16
+  log_over = 16,
+  relay = 17
 };
 enum class Fetched : std::uint8_t { entries = 1, piece = 2, elsewhere = 3 };
 
@@ -363,6 +364,23 @@ Frame read_check_failed(Reader& in) {
   return frame;
 }
 
+void write(Writer& out, const Relay& frame) {
+  out.choice(Kind::relay);
+  out.text(frame.member, frame_text_bytes_max);
+  out.flag(frame.is_passed_on);
+  out.count(frame.frame.size());
+  out.bytes(frame.frame);
+}
+
+Frame read_relay(Reader& in) {
+  Relay frame;
+  frame.member = read_name(in);
+  frame.is_passed_on = in.flag();
+  const Bytes inner = in.bytes(in.word<std::uint32_t>());
+  frame.frame.assign(inner.begin(), inner.end());
+  return frame;
+}
+
 std::optional<Frame> read(Kind kind, Reader& in) {
   switch (kind) {
     case Kind::raft:
@@ -397,6 +415,8 @@ std::optional<Frame> read(Kind kind, Reader& in) {
       return read_meet(in);
     case Kind::log_over:
       return read_log_over(in);
+    case Kind::relay:
+      return read_relay(in);
   }
   return std::nullopt;
 }

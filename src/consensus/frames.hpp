@@ -176,10 +176,18 @@ struct CheckFailed {
   bool operator==(const CheckFailed&) const = default;
 };
 
-/// For the log (replica.hpp) up to LogOver; the others for the agreement above it.
+/// Another frame, on its way round a cut path (member/log/detour.hpp).
+struct Relay {
+  std::string member;  // whom it is for; once it is passed on, whom it is from
+  bool is_passed_on = false;
+  ByteVector frame;
+  bool operator==(const Relay&) const = default;
+};
+
+/// For the log (replica.hpp) up to LogOver; from there to CheckFailed for the agreement above it.
 using Frame = std::variant<RaftFrame, BeginAsk, BeginReply, ProposeFrame, ProposeRefused, ReadFrame,
                            ReadReply, Fetch, FetchReply, WantVoters, Meet, LogOver, Renew,
-                           RenewReply, CutReport, CheckFailed>;
+                           RenewReply, CutReport, CheckFailed, Relay>;
 
 enum class FrameError : std::uint8_t {
   unknown_kind,  // of a later version, or nonsense

@@ -101,6 +101,7 @@ std::vector<std::pair<std::string, Frame>> samples() {
       {"cut-report",
        CutReport{.failed = {{.name = "n3", .life = {.boot = 2, .id = {.high = 3, .low = 4}}}}}},
       {"check-failed", CheckFailed{.lease = {.group = "web", .id = "w1", .granted = 10}}},
+      {"relay", Relay{.member = "n3", .is_passed_on = true, .frame = bytes_of("frame")}},
   };
 }
 
@@ -134,6 +135,7 @@ TEST(FramesGolden, EveryKind) {
       "0b080000000000000002",
       "0c0100" + std::string("02006e33") + "0200000000000000" + "03000000000000000400000000000000",
       "0d030077656202007731" + std::string("0a00000000000000"),
+      "1102006e330105000000" + hex(bytes_of("frame")),
   };
   const auto all = samples();
   ASSERT_EQ(all.size(), expected.size());
@@ -182,7 +184,7 @@ TEST(Frames, CutOffOrTooLongAreRefused) {
 }
 
 TEST(Frames, OfALaterVersionAreTold) {
-  for (const unsigned kind : {0U, 17U, 255U}) {
+  for (const unsigned kind : {0U, 18U, 255U}) {
     EXPECT_EQ(decode_frame(ByteVector{std::byte(kind)}).error(), FrameError::unknown_kind);
   }
   EXPECT_EQ(decode_frame({}).error(), FrameError::malformed);

@@ -169,6 +169,8 @@ struct Peer {
   bool is_stopping = false;
   /// An operator wants it to vote (`vote: prefer`).
   bool is_preferred = false;
+  /// It knows the frame Relay.
+  bool relays = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
   std::string zone;     // of its tag "zone"

@@ -127,7 +127,8 @@ class Replica::State final : public LocalLog::Listener {
     context.emit(ProposalRefused{.token = frame.token, .why = frame.why});
   }
   template <class Other>
-    requires std::constructible_from<std::variant<Renew, RenewReply, CutReport, CheckFailed>, Other>
+    requires std::constructible_from<std::variant<Renew, RenewReply, CutReport, CheckFailed, Relay>,
+                                     Other>
   void handle(From, Other&) {
     ++context.counters.frames_misdirected;
   }

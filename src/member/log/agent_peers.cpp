@@ -28,6 +28,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.knows_a_log = vote->knows_a_log;
   peer.is_stopping = vote->is_stopping;
   peer.is_preferred = vote->is_preferred;
+  peer.relays = vote->relays;
 }
 
 consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {

@@ -48,7 +48,8 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .finds_voters_whole = replica.finds_voters_whole(),
           .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log),
           .is_stopping = replica.is_stopping(),
-          .is_preferred = replica.config().is_preferred};
+          .is_preferred = replica.config().is_preferred,
+          .relays = true};
 }
 
 bool is_for_agreement(const consensus::Frame& frame) {

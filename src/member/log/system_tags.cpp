@@ -52,6 +52,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.knows_a_log) text += 'k';
   if (vote.is_stopping) text += 's';
   if (vote.is_preferred) text += 'p';
+  if (vote.relays) text += 'r';
   return text;
 }
 
@@ -76,7 +77,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .finds_voters_whole = flags.contains('w'),
                        .knows_a_log = flags.contains('k'),
                        .is_stopping = flags.contains('s'),
-                       .is_preferred = flags.contains('p')};
+                       .is_preferred = flags.contains('p'),
+                       .relays = flags.contains('r')};
 }
 
 }  // namespace rollcall::member

@@ -27,6 +27,7 @@ struct Advertisement {
   bool knows_a_log = false;
   bool is_stopping = false;
   bool is_preferred = false;
+  bool relays = false;
 
   bool operator==(const Advertisement&) const = default;
 };

@@ -172,6 +172,7 @@ void AgreementLoop::take_peers() {
   const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
   if (self != peers_.end()) links_.set_life(self->life.id);
   links_.on_peers(peers_);
+  detour_.on_peers(peers_);
   engine_->on_peers(peers_);
   drive([this](Instant now) { agreement_.on_peers(peers_, now, effects_); });
 }
@@ -291,7 +292,11 @@ void AgreementLoop::on_log(consensus::LogEvent event) {
 }
 
 void AgreementLoop::send(const std::string& to, consensus::Frame frame) {
-  if (!is_stopped_) links_.send(to, frame);
+  if (is_stopped_) return;
+  links_.send(to, frame);
+  if (const auto copy = detour_.copy_of(to, frame, current_instant())) {
+    links_.send(copy->to, copy->frame);
+  }
 }
 
 void AgreementLoop::warn(std::string message) {
@@ -301,12 +306,22 @@ void AgreementLoop::warn(std::string message) {
 
 void AgreementLoop::on_peer_frame(const std::string& from, consensus::Frame frame) {
   if (is_stopped_) return;
-  if (const auto refusal = member::refusal_of(frame)) return links_.send(from, *refusal);
+  auto verdict = detour_.on_frame(from, std::move(frame), current_instant());
+  if (auto* const here = std::get_if<member::Detour::Arrived>(&verdict)) {
+    take_frame(here->from, std::move(here->frame));
+  } else if (const auto* const onward = std::get_if<consensus::SendFrame>(&verdict)) {
+    links_.send(onward->to, onward->frame);
+  }
+}
+
+void AgreementLoop::take_frame(const std::string& from, consensus::Frame frame) {
+  if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
   if (!member::is_for_agreement(frame)) return engine_->on_frame(from, std::move(frame));
   drive([&](Instant now) { agreement_.on_frame(from, frame, now, effects_); });
 }
 
 void AgreementLoop::on_peer_unreachable(const std::string& peer) {
+  detour_.on_unreachable(peer, current_instant());
   if (!is_stopped_) engine_->on_unreachable(peer);
 }
 

@@ -22,6 +22,7 @@
 
 #include "consensus/coordinator/agreement.hpp"
 #include "member/commands.hpp"
+#include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
 #include "runtime/agreement/agreement_news.hpp"
 #include "runtime/agreement/client_checks.hpp"
@@ -167,6 +168,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_round();
   void run_jobs();
   void take_peers();
+  void take_frame(const std::string& from, consensus::Frame frame);
   void stop(std::function<void()> done);
   void refuse_all();
   void tell_leavers();
@@ -229,6 +231,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   consensus::AgreementEffects effects_;
   std::size_t noted_ = 0;  // effects already looked through for changes
   PeerLinks links_;
+  member::Detour detour_{self_};
   Resolver resolver_;
   ClientChecks checks_;
   std::unique_ptr<LogEngine> engine_;

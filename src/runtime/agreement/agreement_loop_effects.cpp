@@ -153,7 +153,7 @@ void AgreementLoop::perform(consensus::ReadFromLog& effect) {
 }
 
 void AgreementLoop::perform(consensus::SendToMember& effect) {
-  links_.send(effect.to, effect.frame);
+  send(effect.to, std::move(effect.frame));
 }
 
 template <class Answer, class Result>

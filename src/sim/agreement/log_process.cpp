@@ -128,6 +128,7 @@ void LogProcess::search_voters() {
 void LogProcess::on_peers(const consensus::Peers& peers) {
   give([this, peers] {
     peers_ = peers;
+    detour_.on_peers(peers_);
     to_replica([this](auto now, auto& effects) { replica_.on_peers(peers_, now, effects); });
     to_agreement([this](auto now, auto& effects) { agreement_.on_peers(peers_, now, effects); });
   });
@@ -135,20 +136,28 @@ void LogProcess::on_peers(const consensus::Peers& peers) {
 
 void LogProcess::on_frame(const std::string& from, consensus::Frame frame) {
   give([this, from, frame = std::move(frame)]() mutable {
-    if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
-    if (member::is_for_agreement(frame)) {
-      to_agreement(
-          [&](auto now, auto& effects) { agreement_.on_frame(from, frame, now, effects); });
-    } else {
-      to_replica([&](auto now, auto& effects) {
-        replica_.on_frame(from, std::move(frame), now, effects);
-      });
+    auto verdict = detour_.on_frame(from, std::move(frame), local());
+    if (auto* const here = std::get_if<member::Detour::Arrived>(&verdict)) {
+      take_frame(here->from, std::move(here->frame));
+    } else if (const auto* const onward = std::get_if<consensus::SendFrame>(&verdict)) {
+      send(onward->to, onward->frame);
     }
   });
 }
 
+void LogProcess::take_frame(const std::string& from, consensus::Frame frame) {
+  if (const auto refusal = member::refusal_of(frame)) return send(from, *refusal);
+  if (member::is_for_agreement(frame)) {
+    to_agreement([&](auto now, auto& effects) { agreement_.on_frame(from, frame, now, effects); });
+  } else {
+    to_replica(
+        [&](auto now, auto& effects) { replica_.on_frame(from, std::move(frame), now, effects); });
+  }
+}
+
 void LogProcess::on_unreachable(const std::string& peer) {
   give([this, peer] {
+    detour_.on_unreachable(peer, local());
     to_replica([&](auto now, auto& effects) { replica_.on_unreachable(peer, now, effects); });
   });
 }

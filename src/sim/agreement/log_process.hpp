@@ -14,6 +14,7 @@
 
 #include "consensus/coordinator/agreement.hpp"
 #include "member/commands.hpp"
+#include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
 #include "sim/agreement/disk.hpp"
 #include "sim/agreement/observer.hpp"
@@ -101,6 +102,7 @@ class LogProcess {
   void ask(Waiting<Value>& waiting, Duration timeout, Answer<Value> answer, Ask asked);
   template <class Value, class Result>
   void answer(Waiting<Value>& waiting, consensus::RequestToken token, const Result& result);
+  void take_frame(const std::string& from, consensus::Frame frame);
   void settle();
   void give_events();
   void arm_timer();
@@ -151,6 +153,7 @@ class LogProcess {
   /// What the log has delivered and the agreement was not given yet.
   std::deque<consensus::LogEvent> events_;
   consensus::Peers peers_;
+  member::Detour detour_{setup_.replica.self};
   std::optional<member::Advertisement> advertised_;
   std::set<registry::LeaseName> checks_;
   std::set<consensus::LogId> met_logs_;

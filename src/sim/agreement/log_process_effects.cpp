@@ -25,6 +25,7 @@ void LogProcess::send(const std::string& to, const consensus::Frame& frame) cons
     broken("sends a frame of " + std::to_string(bytes.size()) + " bytes");
   }
   around_.send(to, std::move(bytes));
+  if (const auto copy = detour_.copy_of(to, frame, local())) send(copy->to, copy->frame);
 }
 
 void LogProcess::perform(consensus::SendRaftChunk& one) {

@@ -1,0 +1,85 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/log/detour.hpp"
+
+#include <utility>
+
+namespace rollcall::member {
+namespace {
+
+bool is_relayed_request(const consensus::Frame& frame) {
+  return std::holds_alternative<consensus::ProposeFrame>(frame) ||
+         std::holds_alternative<consensus::ReadFrame>(frame) ||
+         std::holds_alternative<consensus::Renew>(frame);
+}
+
+bool is_relayed_reply(const consensus::Frame& frame) {
+  return std::holds_alternative<consensus::ProposeRefused>(frame) ||
+         std::holds_alternative<consensus::ReadReply>(frame) ||
+         std::holds_alternative<consensus::RenewReply>(frame);
+}
+
+}  // namespace
+
+void Detour::on_peers(const consensus::Peers& peers) {
+  auto before = std::exchange(paths_, {});
+  for (const consensus::Peer& peer : peers) {
+    if (!peer.relays || !peer.is_live() || peer.name == self_) continue;
+    if (auto known = before.extract(peer.name)) {
+      paths_.insert(paths_.end(), std::move(known));
+    } else {
+      paths_.try_emplace(paths_.end(), peer.name);
+    }
+  }
+}
+
+void Detour::on_unreachable(const std::string& peer, Instant now) {
+  if (const auto path = paths_.find(peer); path != paths_.end()) {
+    path->second.cut_until = now + lifetime;
+  }
+}
+
+Detour::Verdict Detour::on_frame(const std::string& from, consensus::Frame frame, Instant now) {
+  if (auto* const relay = std::get_if<consensus::Relay>(&frame)) {
+    return on_relay(from, std::move(*relay), now);
+  }
+  if (const auto path = paths_.find(from); path != paths_.end()) path->second = {};
+  const auto* const reply = std::get_if<consensus::FetchReply>(&frame);
+  if (reply != nullptr && reply->stale_ms == 0 &&
+      std::holds_alternative<consensus::FetchedEntries>(reply->what)) {
+    source_ = from;
+  }
+  return Arrived{from, std::move(frame)};
+}
+
+Detour::Verdict Detour::on_relay(const std::string& from, consensus::Relay relay, Instant now) {
+  const auto path = paths_.find(relay.member);
+  auto frame = consensus::decode_frame(relay.frame);
+  if (path == paths_.end() || !frame) return {};
+  const bool is_request = is_relayed_request(*frame);
+  if (!is_request && !is_relayed_reply(*frame)) return {};
+  if (!relay.is_passed_on) {
+    return consensus::SendFrame{
+        path->first,
+        consensus::Relay{.member = from, .is_passed_on = true, .frame = std::move(relay.frame)}};
+  }
+  if (!is_request && from != source_) return {};
+  if (is_request) path->second = {.cut_until = now + lifetime, .asks_through = from};
+  return Arrived{path->first, std::move(*frame)};
+}
+
+std::optional<consensus::SendFrame> Detour::copy_of(const std::string& to,
+                                                    const consensus::Frame& frame,
+                                                    Instant now) const {
+  const bool is_request = is_relayed_request(frame);
+  if (!is_request && !is_relayed_reply(frame)) return std::nullopt;
+  const auto path = paths_.find(to);
+  if (path == paths_.end() || now >= path->second.cut_until) return std::nullopt;
+  const std::string& through = is_request ? source_ : path->second.asks_through;
+  if (through == to || !paths_.contains(through)) return std::nullopt;
+  consensus::Relay relay{.member = to, .frame = {}};
+  consensus::encode_frame(frame, relay.frame);
+  return consensus::SendFrame{through, std::move(relay)};
+}
+
+}  // namespace rollcall::member

@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "consensus/frames.hpp"
+#include "consensus/replica/replica.hpp"
+
+namespace rollcall::member {
+
+/// Takes writes, reads and heartbeats round a cut path to the log's leader, through the voter that
+/// this member reads the log from. Each still goes the direct way too: frames may be duplicated.
+///
+/// Only frames whose sender does not matter are relayed, and their replies. So no member can vote,
+/// or report a failure, in another's name.
+///
+/// Limits:  one hop; one entry for each member.
+/// Threads: none; the caller serialises calls.
+class Detour {
+ public:
+  /// A detour ends with a direct frame, or this long after the last sign that it is needed.
+  static constexpr Duration lifetime = std::chrono::seconds(30);
+
+  struct Arrived {
+    std::string from;
+    consensus::Frame frame;
+  };
+  /// Drop it, take it here, or pass it on.
+  using Verdict = std::variant<std::monostate, Arrived, consensus::SendFrame>;
+
+  explicit Detour(std::string self) : self_(std::move(self)) {}
+
+  void on_peers(const consensus::Peers& peers);
+  void on_unreachable(const std::string& peer, Instant now);
+  [[nodiscard]] Verdict on_frame(const std::string& from, consensus::Frame frame, Instant now);
+  /// What to send beside that frame.
+  [[nodiscard]] std::optional<consensus::SendFrame> copy_of(const std::string& to,
+                                                            const consensus::Frame& frame,
+                                                            Instant now) const;
+
+ private:
+  struct Path {
+    Instant cut_until = Instant::min();
+    std::string asks_through;  // the relay of that member's latest request
+  };
+
+  [[nodiscard]] Verdict on_relay(const std::string& from, consensus::Relay relay, Instant now);
+
+  std::string self_;
+  std::map<std::string, Path> paths_;  // to the other live members that know Relay
+  std::string source_;                 // the latest voter that gave the log and was up to date
+};
+
+}  // namespace rollcall::member
