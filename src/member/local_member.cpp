@@ -88,6 +88,7 @@ void LocalMember::finish_input() {
   warn_of_failed_joins();
   std::vector<core::Slot> changed = node_.take_changed_members();
   for (Extension* const extension : extensions_) extension->after_input(changed);
+  for (const core::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
   if (services_.take_changed()) {
     if (const auto self = node_.members().find(node_.config().name)) changed.push_back(*self);
   }

@@ -20,6 +20,7 @@
 #include "member/queries/query_client.hpp"
 #include "member/queries/query_server.hpp"
 #include "member/services/local_services.hpp"
+#include "member/services/long_suspects.hpp"
 #include "seal/stream_identity.hpp"
 
 namespace rollcall::member {
@@ -94,6 +95,8 @@ class LocalMember {
   /// Slots whose record, facts or own services changed since the last call, each once.
   [[nodiscard]] std::vector<core::Slot> take_changed_members();
   [[nodiscard]] const Services& services() const { return services_.all(); }
+  /// The members whose services count as critical here.
+  [[nodiscard]] const std::set<core::Slot>& long_suspects() const { return long_suspects_.all(); }
   [[nodiscard]] std::expected<KeyReport, Error> key_report() const { return keys_.report(); }
   /// The first frame of an exchange for which is_query() holds.
   [[nodiscard]] ByteVector question(core::ExchangeId id, Bytes handshake, Instant now) const {
@@ -126,8 +129,10 @@ class LocalMember {
   QueryServer query_server_;
   QueryClient query_client_;
   LogBridge log_bridge_;
-  std::array<Extension*, 7> extensions_{&keys_,         &services_,     &events_,    &coordinates_,
-                                        &query_server_, &query_client_, &log_bridge_};
+  LongSuspects long_suspects_{context_};
+  std::array<Extension*, 8> extensions_{&keys_,        &services_,     &events_,
+                                        &coordinates_, &query_server_, &query_client_,
+                                        &log_bridge_,  &long_suspects_};
 
   Bytes handshake_;
   /// The latest change of the cluster's settings; local ones are not stored.

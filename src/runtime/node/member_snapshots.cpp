@@ -87,6 +87,12 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
 Member MemberSnapshots::make(const core::MemberTable& table, core::Slot slot,
                              std::chrono::system_clock::time_point since) const {
   Member member = to_member(table, slot, since);
+  if (long_suspects_ != nullptr && long_suspects_->contains(slot)) {
+    for (Service& service : member.services) {
+      service.health = Health::critical;
+      service.note = "its member has not answered this agent for a long time";
+    }
+  }
   if (member.name != self_) return member;
   for (Service& service : member.services) {
     const auto own = own_services_.find(service.id);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -34,10 +35,13 @@ struct Clocks {
 /// Threads: none; the loop's thread. The lists it gives belong to anybody.
 class MemberSnapshots {
  public:
-  /// `own_services` outlives this: how they are checked only this member knows.
-  MemberSnapshots(std::string self, const member::Services& own_services)
+  /// `own_services` outlives this: how they are checked only this member knows. So do
+  /// `long_suspects`, whose services are shown as critical.
+  MemberSnapshots(std::string self, const member::Services& own_services,
+                  const std::set<core::Slot>* long_suspects = nullptr)
       : self_(std::move(self)),
-        own_services_(own_services) {}
+        own_services_(own_services),
+        long_suspects_(long_suspects) {}
 
   /// Takes over the records in the given slots.
   void update(const core::MemberTable& table, std::span<const core::Slot> changed, Clocks clocks);
@@ -70,6 +74,7 @@ class MemberSnapshots {
 
   std::string self_;
   const member::Services& own_services_;
+  const std::set<core::Slot>* long_suspects_;
   std::vector<Entry> entries_;     // by slot
   std::vector<core::Slot> order_;  // the slots in use, by name
 };

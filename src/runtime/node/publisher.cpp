@@ -15,7 +15,7 @@ Clocks read_clocks() {
 Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> board)
     : local_(local),
       board_(std::move(board)),
-      snapshots_(local.node().config().name, local.services()) {}
+      snapshots_(local.node().config().name, local.services(), &local.long_suspects()) {}
 
 void Publisher::add(const core::Publish& news) {
   if (news.kind == EventType::protocol_warning) hurry();
