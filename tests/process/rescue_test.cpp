@@ -117,6 +117,30 @@ TEST_F(RescueTest, RestoreDoesNotTakeMembersThatDropItForStopped) {
   EXPECT_FALSE(std::filesystem::exists(path("new")));
 }
 
+TEST_F(RescueTest, AMemberThatNeverVotesSavesItsCopyAfterAllVotersAreLost) {
+  AgentProcess& server = *start_voters(1)[0];
+  AgentProcess& worker =
+      start({.name = host_name(2), .join = {server.bind()}, .flags = {"--vote", "never"}});
+  ASSERT_TRUE(eventually([&] { return is_done(join(worker, "kept", client_a)); }));
+  ASSERT_TRUE(eventually([&] { return are_whole({&server, &worker}, 1); }));
+  stop({&server});
+
+  const RunResult plain = rollcall({"backup", path("rescue"), "--http", worker.http()});
+  const RunResult local = rollcall({"backup", path("rescue"), "--local", "--http", worker.http()});
+
+  EXPECT_EQ(plain.status, 1);
+  EXPECT_THAT(plain.err, HasSubstr("--local"));
+  EXPECT_THAT(local.out, HasSubstr("possibly old")) << local.err;
+  stop({&worker});
+  replace_disk(server);
+  ASSERT_EQ(
+      rescue({"restore", path("rescue"), "--data-dir", server.data_directory().string()}).status,
+      0);
+  server.start();
+  ASSERT_TRUE(eventually([&] { return is_done(join(server, "kept", client_b)); }));
+  EXPECT_EQ(ids(group(server, "kept")), (std::vector<std::string>{client_a, client_b}));
+}
+
 TEST_F(RescueTest, ABackupBeginsAnotherCluster) {
   const Agents machines = start_voters(3);
   for (const std::string& id : {client_a, client_b})

@@ -133,7 +133,70 @@ TEST_P(HalfFailure, AVoterThatReturnsIsNotUpToDateBeforeItHasWhatItMissed) {
   EXPECT_GE(status(absent).applied, committed);
 }
 
+TEST_P(HalfFailure, WritesAndReadsGoRoundACutPathToTheLeader) {
+  const std::size_t first = leader();
+  for (const std::size_t member : {other_voter(), size - 1}) {
+    world.cut(member, first);
+    world.cut(first, member);
+    ASSERT_TRUE(write(first));
+    EXPECT_TRUE(write(member, 1, 8s));
+    for (int round = 0; round < 20; ++round) {
+      world.run_for(2s);
+      ASSERT_TRUE(write(member, 1, 500ms)) << world.name(member) << " in round " << round;
+    }
+    const auto is_read = std::make_shared<bool>(false);
+    world.log(member)->read(1s, [is_read](const auto& result) { *is_read = result.has_value(); });
+    EXPECT_TRUE(soon([&] { return *is_read; }, 1s));
+    world.mend_network();
+    world.run_for(5s);
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));
+
+TEST(LateNetwork, AnIntroducerWithAnEmptyDiskBeginsNoSecondLog) {
+  LogScript script;
+  for (int i = 0; i < 3; ++i) {
+    script.world.add({.begins_alone = true, .begin_silence = 3s, .waits_for_seeds = true});
+  }
+  script.world.start(0);
+  ASSERT_TRUE(script.gets_voters({0}, 4s)) << "hosts that refuse the connection have answered";
+  script.world.heal();
+  ASSERT_TRUE(script.gets_voters({0, 1, 2}));
+  const consensus::LogId log = script.status(0).log;
+
+  script.world.partition({0});
+  script.world.restart(0, Directory::lost);
+  script.world.run_for(1min);
+
+  EXPECT_TRUE(script.status(0).log.is_nobody());
+  EXPECT_THAT(script.world.why_not_ready(0), HasSubstr("members to join are silent"));
+  script.world.mend_network();
+  EXPECT_TRUE(script.converges());
+  EXPECT_EQ(script.status(0).log, log);
+  EXPECT_EQ(script.checkers.text(), "");
+}
+
+TEST(LastSurvivor, NamesTheMissingVotersAndStopsOfferingTheirServices) {
+  LogScript script;
+  script.start({.begins_alone = true});
+  script.start();
+  script.start();
+  ASSERT_TRUE(script.gets_voters({0, 1, 2}));
+  script.world.run_for(10s);
+  const auto& long_suspects = script.world.local(0).long_suspects();
+
+  for (const std::size_t one : {1U, 2U}) script.world.crash(one, Death::host);
+  script.world.run_for(15s);
+  EXPECT_THAT(long_suspects, testing::IsEmpty());
+  script.world.run_for(15s);
+
+  EXPECT_EQ(long_suspects.size(), 2U);
+  EXPECT_THAT(script.status(0).trouble, HasSubstr(script.world.name(2) + " (suspect)"));
+  EXPECT_THAT(script.status(0).trouble, HasSubstr("rollcall recover"));
+  script.world.heal();
+  EXPECT_TRUE(script.soon([&] { return long_suspects.empty(); }, 5s));
+}
 
 TEST(HalfFailureTrial, ALeaderOfTheClusterThatIsCutOffStopsNamingItself) {
   Trial trial({.members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1},

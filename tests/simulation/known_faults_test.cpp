@@ -36,14 +36,6 @@ class KnownFault : public testing::Test {
   WholeCluster& world_ = trial_.world();
 };
 
-TEST_F(KnownFault, AMemberWithoutAPathToTheLeaderStaysReady) {
-  const std::size_t follower = with_role("follower");
-  world_.cut(follower, with_role("leader"));
-  world_.cut(with_role("leader"), follower);
-
-  EXPECT_THAT(after(20s), HasSubstr("ready: "));
-}
-
 TEST_F(KnownFault, AnAgentWhoseNetworkComesLateSaysThatThereIsNoService) {
   world_.partition({4});
   world_.restart(4);
@@ -61,10 +53,6 @@ TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoServ
   }
 
   EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
-}
-
-TEST(KnownFaultSeed, TheOnlyVotePassesToAMemberWithoutADiskAndTheLogEndsWithIt) {
-  EXPECT_THAT(run_drawn_trial(48'858'947).violations, HasSubstr("does not know any voter yet"));
 }
 
 TEST_F(KnownFault, AFirewallThatRejectsDatagramsProvesARunningMemberDead) {

@@ -30,7 +30,10 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
                               .votes_from_memory = true,
                               .gives_up_vote = true,
                               .finds_voters_whole = true,
-                              .knows_a_log = true};
+                              .knows_a_log = true,
+                              .is_stopping = true,
+                              .is_preferred = true,
+                              .relays = true};
   EXPECT_EQ(parse_advertisement(advertisement_text(leaving)), leaving);
   EXPECT_EQ(parse_advertisement("0000000000000007..0"), Advertisement{.voter = 7})
       << "of version 0.1";
