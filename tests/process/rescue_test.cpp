@@ -65,6 +65,7 @@ TEST_F(RescueTest, OneSurvivorOfThreeGoesOnWithAllThatWasAnswered) {
             (std::vector<std::string>{client_a, client_b, client_c}));
   EXPECT_GT(view_of(survivor, "kept"), before + (1U << 20U)) << "no token is given twice";
   EXPECT_NE(agreement(survivor)["log"], old_log);
+  EXPECT_TRUE(eventually([&] { return survivor.status_of("/readyz?for=membership") == 200; }));
   // Nobody is named to the first one, and its disk is empty: the others look for it.
   for (AgentProcess* lost : {machines[0], machines[2]}) lost->start();
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);

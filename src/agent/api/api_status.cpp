@@ -95,9 +95,13 @@ std::string reason_not_ready(const ApiContext& context, std::string_view purpose
   const Status status = context.agent.status();
   const auto config = context.config();
   const AgreementOptions& agreement = config->settings.agreement;
-  std::string why = member::why_not_in_cluster(
-      status.phase, status.shut_out, agreement.is_introducer || agreement.bootstrap_expect > 0);
   const Groups* const groups = context.agent.groups();
+  // As after `recover` or `restore`: there is nobody else whom it could join.
+  const bool is_only_voter = status.phase == Phase::alone && groups != nullptr &&
+                             groups->status().voters == std::vector{status.name};
+  std::string why = member::why_not_in_cluster(
+      status.phase, status.shut_out,
+      agreement.is_introducer || agreement.bootstrap_expect > 0 || is_only_voter);
   if (!why.empty() || groups == nullptr || purpose == "membership") return why;
   const AgreementStatus log = groups->status();
   if (purpose == "serving") return member::why_not_serving(log.trouble, log.stale_for.has_value());
