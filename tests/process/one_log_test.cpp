@@ -179,5 +179,17 @@ TEST_F(OneLogTest, WhoLeavesForGoodGivesItsVoteToAnother) {
   EXPECT_TRUE(eventually([&] { return is_done(join(*others[1], "kept", client_a)); }));
 }
 
+TEST_F(OneLogTest, AVoterThatIsToldNeverToVoteIsReadyAndVotesUntilThereIsASpare) {
+  const Agents machines = start_voters(3);
+  machines[2]->kill();
+  machines[2]->add_flags({"--vote", "never"});
+  machines[2]->start();
+  EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
+
+  start({.name = host_name(4), .join = {machines[0]->bind()}});
+
+  EXPECT_TRUE(eventually([&] { return agreement(*machines[2])["role"] == "follower"; }));
+}
+
 }  // namespace
 }  // namespace rollcall::test

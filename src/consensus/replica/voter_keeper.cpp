@@ -279,7 +279,9 @@ class VoterKeeper::Plan {
   [[nodiscard]] std::string what_is_missing() const {
     std::string missing;
     for (const VoterId id : membership().voters) {
-      if (is(id, Standing::live) && keeper_.is_heard(id, voters_)) continue;
+      if ((is(id, Standing::live) || keeps_unwanted_vote(id)) && keeper_.is_heard(id, voters_)) {
+        continue;
+      }
       missing += (missing.empty() ? "" : ", ") + name_of(id);
       if (is(id, Standing::leaving) && keeper_.is_heard(id, voters_)) {
         missing += " (runs, but waits for another member to take its vote)";
@@ -298,6 +300,12 @@ class VoterKeeper::Plan {
   [[nodiscard]] const raft::Membership& membership() const { return voters_.membership; }
   [[nodiscard]] bool is(VoterId id, Standing wanted) const {
     return keeper_.standing(id, voters_) == wanted;
+  }
+  /// With `vote: never` and nobody to take over, it is as good a voter as any.
+  [[nodiscard]] bool keeps_unwanted_vote(VoterId id) const {
+    const Peer* const peer = keeper_.find(id);
+    return peer != nullptr && peer->is_live() && peer->gives_up_vote && !peer->is_stopping &&
+           std::ranges::all_of(chosen_, [this](VoterId one) { return membership().is_voter(one); });
   }
   [[nodiscard]] bool answers_but_is_stuck(VoterId id) const {
     const auto at = std::ranges::find(voters_.progress, id, &raft::PeerStatus::id);
