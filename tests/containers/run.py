@@ -41,7 +41,8 @@ def arguments() -> argparse.Namespace:
 def inside(options: argparse.Namespace) -> int:
     """In network, process and mount namespaces of its own, as their first process."""
     # Where podman keeps its locks and networks.
-    subprocess.run(["mount", "-t", "tmpfs", "tmpfs", "/run"], check=True)
+    for place in ("/run", "/dev/shm"):
+        subprocess.run(["mount", "-t", "tmpfs", "tmpfs", place], check=True)
     pathlib.Path("/run/lock").mkdir()
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     started = time.monotonic()
