@@ -133,6 +133,26 @@ TEST_P(HalfFailure, AVoterThatReturnsIsNotUpToDateBeforeItHasWhatItMissed) {
   EXPECT_GE(status(absent).applied, committed);
 }
 
+/// The commit index is not stored, so the first leader after that names too low a one.
+TEST_P(HalfFailure, AfterAPowerCutNobodyIsUpToDateBeforeItHasWhatWasCommitted) {
+  ASSERT_TRUE(write(leader(), 10));
+  const std::uint64_t committed = status(leader()).commit;
+  for (std::size_t member = 0; member < size; ++member) world.crash(member);
+  world.set_disk_delay(50ms);
+  for (std::size_t member = 0; member < size; ++member) world.restart(member);
+
+  Members up_to_date;
+  EXPECT_TRUE(soon([&] {
+    for (std::size_t member = 0; member < size; ++member) {
+      if (world.log(member) != nullptr && consensus::may_name_leader(status(member).stale_for) &&
+          up_to_date.insert(member).second) {
+        EXPECT_GE(status(member).applied, committed) << world.name(member);
+      }
+    }
+    return up_to_date.size() == size;
+  }));
+}
+
 TEST_P(HalfFailure, WritesAndReadsGoRoundACutPathToTheLeader) {
   const std::size_t first = leader();
   for (const std::size_t member : {other_voter(), size - 1}) {

@@ -168,6 +168,9 @@ VoterId Raft::leader() const {
 Index Raft::commit() const {
   return state_->commit;
 }
+bool Raft::has_commit_in_term() const {
+  return state_->log.term_at(state_->commit) == term();
+}
 Index Raft::applied() const {
   return state_->applied;
 }

@@ -169,6 +169,8 @@ class Raft {
   [[nodiscard]] Index commit() const;
   /// The highest index that any leader has called committed; this log may not reach it yet.
   [[nodiscard]] Index known_commit() const;
+  /// Until an entry of the present term is committed, even the leader may know too low an index.
+  [[nodiscard]] bool has_commit_in_term() const;
   [[nodiscard]] Index applied() const;
   [[nodiscard]] Position last() const;
   /// Up to where the disk has what the log has.

@@ -16,6 +16,7 @@ void LeaderTracker::tick() {
 /// To hear the leader is not enough: a disk that refuses writes keeps entries from being applied.
 void LeaderTracker::track_freshness() {
   const raft::Raft& raft = *log_.raft();
+  if (!has_caught_up() && !raft.has_commit_in_term()) return;
   if (checkpoint_ && raft.applied() < checkpoint_->commit) return;
   if (checkpoint_) fresh_at_ = checkpoint_->known_at;
   checkpoint_ = {.commit = raft.known_commit(), .known_at = context_.now};
