@@ -47,6 +47,29 @@ TEST_F(OneLogTest, ARestartedLeaderAnnouncesOnlyItsSuccessor) {
   EXPECT_THAT(announced, testing::ElementsAre(testing::HasSubstr(successor + " leads")));
 }
 
+/// Nobody else can have replaced it, so it catches up with a view that its dead process leads.
+TEST_F(OneLogTest, TheOnlyMemberAnnouncesNoViewFromBeforeItsCrash) {
+  AgentProcess& only = *start_voters(1).front();
+  int before = 0;
+  ASSERT_TRUE(eventually([&] {
+    before = only.get("/v1/leader").value("view", 0);
+    return before > 0;
+  }));
+  only.signal(SIGKILL);
+  only.wait();
+
+  only.start();
+
+  std::vector<int> announced;
+  ASSERT_TRUE(eventually([&] {
+    for (const Json& event : only.events()) {
+      if (event["type"] == "leader-changed") announced.push_back(event["view"].value("view", 0));
+    }
+    return !announced.empty();
+  }));
+  EXPECT_THAT(announced, testing::ElementsAre(testing::Gt(before)));
+}
+
 TEST_F(OneLogTest, AFounderWithANewDiskTakesItsOldPlaceAndBeginsNoSecondLog) {
   // It must be found while the others only suspect its old life.
   AgentProcess& first =

@@ -174,6 +174,19 @@ TEST_P(HalfFailure, WritesAndReadsGoRoundACutPathToTheLeader) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));
 
+TEST(RestartedLeader, IsNotReadyWhileItsDeadProcessLeadsTheView) {
+  LogScript script;
+  script.start({.begins_alone = true});
+  script.world.run_for(5s);
+  const std::uint64_t before = script.world.log(0)->registry().cluster().number();
+  ASSERT_GT(before, 0U);
+
+  script.world.restart(0);
+
+  ASSERT_TRUE(script.soon([&] { return script.is_ready(0); }, 1s));
+  EXPECT_GT(script.world.log(0)->registry().cluster().number(), before);
+}
+
 TEST(LateNetwork, AnIntroducerWithAnEmptyDiskBeginsNoSecondLog) {
   LogScript script;
   for (int i = 0; i < 3; ++i) {

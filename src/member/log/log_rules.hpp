@@ -9,6 +9,7 @@
 #include "consensus/frames.hpp"
 #include "consensus/replica/replica.hpp"
 #include "member/log/system_tags.hpp"
+#include "registry/group.hpp"
 
 /// The decisions around Replica and Agreement. The agreement thread and the simulator both make
 /// them here.
@@ -41,6 +42,12 @@ bool is_for_agreement(const consensus::Frame& frame);
 /// The refusal of a proposal that must not reach the log; nothing for any other frame. A command
 /// that only a later version of rollcall can read would stop all members of this one.
 std::optional<consensus::ProposeRefused> refusal_of(const consensus::Frame& frame);
+
+/// Why this member knows that the leader of its view is gone; empty if it does not. A member can
+/// catch up with such a view: the others may not have noticed its restart yet, or their first
+/// frames were queued before they did.
+std::string why_leader_is_outdated(const registry::Group& cluster, const std::string& self,
+                                   const LifeId& own_life);
 
 /// How long a member that leaves waits at most for others to lead and to vote in its place.
 inline constexpr Duration hand_over_time = std::chrono::seconds(3);

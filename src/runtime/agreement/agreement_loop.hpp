@@ -192,6 +192,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void note_changes();
   void note_change(const registry::ViewDelta& delta);
   void note_view(const std::shared_ptr<const View>& view);
+  [[nodiscard]] std::string why_leader_is_outdated() const;
   void note_leader(const std::shared_ptr<const View>& view);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);

@@ -64,7 +64,14 @@ void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {
   if (has_told_caught_up_) note_leader(view);
 }
 
+std::string AgreementLoop::why_leader_is_outdated() const {
+  const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
+  return member::why_leader_is_outdated(registry().cluster(), self_,
+                                        self == peers_.end() ? LifeId{} : self->life.id);
+}
+
 void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {
+  if (!leader_ && !why_leader_is_outdated().empty()) return;
   std::optional<ClusterLeader> leader;
   if (!view->leader.empty()) {
     leader = {.name = view->leader,
@@ -85,6 +92,7 @@ void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {
 consensus::LogStatus AgreementLoop::status() const {
   consensus::LogStatus status = engine_->status();
   status.leases = agreement_.leases();
+  if (status.unready.empty()) status.unready = why_leader_is_outdated();
   const std::string trouble = agreement_.trouble();
   if (!trouble.empty()) status.trouble += (status.trouble.empty() ? "" : "; ") + trouble;
   return status;
@@ -120,7 +128,8 @@ void AgreementLoop::publish(Instant now) {
   consensus::LogStatus current = status();
   publish_due_ = now + refresh_after(current);
   look_for_voters(current, now);
-  if (const registry::Group& cluster = registry().cluster(); catches_up && cluster.number() > 0) {
+  const registry::Group& cluster = registry().cluster();
+  if (has_told_caught_up_ && (catches_up || !leader_) && cluster.number() > 0) {
     note_leader(std::make_shared<const View>(to_public(cluster.view())));
   }
   board_.set_status(std::move(current), now);

@@ -38,6 +38,9 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
                                      ", of view " + std::to_string(leader->view),
                                  {}});
   }
+  if (const std::string& unready = published->status.unready; trouble.empty() && !unready.empty()) {
+    return std::unexpected(Error{ErrorCode::no_quorum, "no leader is known yet: " + unready, {}});
+  }
   return std::unexpected(Error{
       ErrorCode::no_quorum,
       "the cluster has no leader: " + (trouble.empty() ? "nothing was agreed on yet" : trouble),

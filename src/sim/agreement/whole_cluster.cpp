@@ -351,9 +351,11 @@ std::string WholeCluster::why_not_ready(std::size_t member) const {
   const core::Node& node = local(member).node();
   const MachineOptions& options = machine(member).options;
   const bool may_bootstrap = options.begins_alone || options.bootstrap_expect > 0;
-  const std::string why =
-      member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
-  return why.empty() ? log(member)->status().unready : why;
+  std::string why = member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
+  if (why.empty()) why = log(member)->status().unready;
+  if (!why.empty()) return why;
+  return member::why_leader_is_outdated(log(member)->registry().cluster(), name(member),
+                                        node.life().id);
 }
 
 bool WholeCluster::answers_lookups(std::size_t member) const {
