@@ -98,6 +98,15 @@ TEST_P(HalfFailure, AVoterWhoseDiskHangsIsReplacedOnceAndStaysOut) {
   write_for(40s, [&] { ASSERT_EQ(voters(), replaced); });
 }
 
+TEST_P(HalfFailure, VotersThatRunButCannotElectAreNotCalledMissing) {
+  for (const std::size_t voter : voters()) world.disk(voter)->set_hanging(true);
+
+  ASSERT_FALSE(write(size - 1, 1, 15s));
+
+  EXPECT_THAT(status(size - 1).trouble,
+              HasSubstr("none is known to lead, although all are listed"));
+}
+
 TEST_P(HalfFailure, SlowDisksEverywhereReplaceNoVoter) {
   world.set_disk_delay(500ms);
 
