@@ -14,6 +14,7 @@ enum class Mutant : std::uint8_t {
   followers_hide_the_log,  // a member without a vote does not advertise that there is a log
   key_changes_forgotten,   // a restart forgets the latest change of the keys
   answers_before_writing,  // a command is acknowledged when its write is queued
+  takes_no_detour,         // requests do not go round a cut path to the leader
 };
 
 }  // namespace rollcall::member

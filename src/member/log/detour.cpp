@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "member/mutants.hpp"
+
 namespace rollcall::member {
 namespace {
 
@@ -34,6 +36,7 @@ void Detour::on_peers(const consensus::Peers& peers) {
 }
 
 void Detour::on_unreachable(const std::string& peer, Instant now) {
+  if (is_mutant(Mutant::takes_no_detour)) return;
   if (const auto path = paths_.find(peer); path != paths_.end()) {
     path->second.cut_until = now + lifetime;
   }

@@ -48,6 +48,21 @@ void PrintTo(const KnownBad& known, std::ostream* out) {
 
 namespace {
 
+std::string cut_a_follower_from_the_leader(std::uint64_t seed) {
+  Trial trial({.seed = seed, .members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1},
+              {.excuses_known_faults = false});
+  WholeCluster& world = trial.world();
+  trial.begin();
+  world.run_for(20s);
+  const std::size_t leader = world.leader().value();
+  std::size_t follower = 0;
+  while (world.log(follower)->status().role != "follower") ++follower;
+  world.cut(follower, leader);
+  world.cut(leader, follower);
+  world.run_for(20s);
+  return trial.violations();
+}
+
 constexpr KnownBad known_bad[] = {
     {.state = State::retries_done_again, .checker = "linearizability"},
     {.state = State::sessions_lost_in_snapshot, .checker = "views"},
@@ -70,6 +85,7 @@ constexpr KnownBad known_bad[] = {
      .script = lose_the_founder_while_all_voters_are_away},
     {.whole = Whole::key_changes_forgotten, .checker = "liveness"},
     {.whole = Whole::answers_before_writing, .checker = "durability"},
+    {.whole = Whole::takes_no_detour, .checker = "ready", .script = cut_a_follower_from_the_leader},
 };
 constexpr std::size_t own_mutants = mutant_count<State> + mutant_count<Above> + mutant_count<Whole>;
 constexpr std::size_t raft_mutants = 2;
@@ -126,6 +142,7 @@ INSTANTIATE_TEST_SUITE_P(KnownBad, AgreementMutants, testing::ValuesIn(known_bad
 TEST(RightAgreement, IsObjectedToByNoChecker) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     EXPECT_EQ(run_drawn_trial(seed).violations, "") << "seed " << seed;
+    EXPECT_EQ(cut_a_follower_from_the_leader(seed), "") << "seed " << seed;
   }
 }
 
