@@ -186,14 +186,17 @@ INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));
 TEST(RestartedLeader, IsNotReadyWhileItsDeadProcessLeadsTheView) {
   LogScript script;
   script.start({.begins_alone = true});
-  script.world.run_for(5s);
-  const std::uint64_t before = script.world.log(0)->registry().cluster().number();
-  ASSERT_GT(before, 0U);
+  script.world.set_disk_delay(200ms);
+  for (int round = 0; round < 10; ++round) {
+    script.world.run_for(5s);
+    const std::uint64_t before = script.world.log(0)->registry().cluster().number();
+    ASSERT_GT(before, 0U);
 
-  script.world.restart(0);
+    script.world.restart(0);
 
-  ASSERT_TRUE(script.soon([&] { return script.is_ready(0); }, 1s));
-  EXPECT_GT(script.world.log(0)->registry().cluster().number(), before);
+    ASSERT_TRUE(script.soon([&] { return script.is_ready(0); }, 3s));
+    EXPECT_GT(script.world.log(0)->registry().cluster().number(), before) << "round " << round;
+  }
 }
 
 TEST(LateNetwork, AnIntroducerWithAnEmptyDiskBeginsNoSecondLog) {
