@@ -19,6 +19,11 @@ constexpr std::uint8_t version_of(Kind kind) {
   return kind == Kind::renumber ? 2 : 1;
 }
 
+/// Version 3 has a second form of some kinds.
+constexpr bool has_version(Kind kind, std::uint8_t version) {
+  return version == version_of(kind) || (version == 3 && kind == Kind::change_cluster);
+}
+
 constexpr std::size_t lease_bytes_min = 14;
 constexpr std::size_t removal_bytes_min = 28;
 
@@ -78,6 +83,7 @@ void write_fields(Writer& out, const ChangeCluster& change) {
   }
   out.count(change.joined.size());
   for (const MemberSpec& spec : change.joined) write(out, spec);
+  if (!change.leader.empty()) out.text(change.leader);
 }
 void write_fields(Writer& out, const Renumber& renumber) {
   out.word(renumber.floor);
@@ -122,7 +128,7 @@ ClusterRemoval read_removal(Reader& in) {
   in.require(is_removal(removal.cause) && !removal.life.id.is_nobody());
   return removal;
 }
-ChangeCluster read_change(Reader& in) {
+ChangeCluster read_change(Reader& in, std::uint8_t version) {
   ChangeCluster change;
   const std::size_t removed = in.count(batch_entries_max, removal_bytes_min);
   for (std::size_t i = 0; i < removed && in.is_good(); ++i) {
@@ -133,7 +139,8 @@ ChangeCluster read_change(Reader& in) {
     change.joined.push_back(read_spec(in));
     in.require(is_cluster_member(change.joined.back()));
   }
-  in.require(removed + joined > 0 && removed + joined <= batch_entries_max);
+  if (version == 3) change.leader = read_name(in);
+  in.require((removed + joined > 0 || version == 3) && removed + joined <= batch_entries_max);
   in.require(is_each_once(change.removed) && is_each_once(change.joined));
   return change;
 }
@@ -151,6 +158,12 @@ Kind kind_of(const Command& command) {
   return static_cast<Kind>(command.action.index());
 }
 
+std::uint8_t version_of(const Command& command) {
+  const auto* const change = std::get_if<ChangeCluster>(&command.action);
+  if (change != nullptr && !change->leader.empty()) return 3;
+  return version_of(kind_of(command));
+}
+
 RequestId read_request(Reader& in) {
   RequestId request;
   request.client = in.life_id();
@@ -162,7 +175,7 @@ RequestId read_request(Reader& in) {
 
 Command read_command(Reader& in, std::uint8_t version) {
   const Kind kind = in.choice(Kind::renumber);
-  in.require(version_of(kind) == version);
+  in.require(has_version(kind, version));
   Command command;
   command.request = read_request(in);
   switch (kind) {
@@ -176,7 +189,7 @@ Command read_command(Reader& in, std::uint8_t version) {
       command.action = read_evict(in);
       break;
     case Kind::change_cluster:
-      command.action = read_change(in);
+      command.action = read_change(in, version);
       break;
     case Kind::renumber:
       command.action = read_renumber(in);
@@ -220,7 +233,7 @@ std::expected<Command, CommandError> decode_command(Bytes bytes) {
 std::optional<RequestId> peek_request(Bytes bytes) {
   Reader in(bytes);
   const auto version = in.word<std::uint8_t>();
-  in.require(version_of(in.choice(Kind::renumber)) == version);
+  in.require(has_version(in.choice(Kind::renumber), version));
   const RequestId request = read_request(in);
   if (!in.is_good()) return std::nullopt;
   return request;
@@ -229,7 +242,7 @@ std::optional<RequestId> peek_request(Bytes bytes) {
 ByteVector encode(const Command& command) {
   ByteVector bytes;
   Writer out(bytes);
-  out.word(version_of(kind_of(command)));
+  out.word(version_of(command));
   out.choice(kind_of(command));
   out.life_id(command.request.client);
   out.word(command.request.sequence);

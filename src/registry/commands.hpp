@@ -25,7 +25,7 @@ namespace rollcall::registry {
 /// The latest version of the layout, of the limits and of what the commands do. A command carries
 /// the first version that has it. A replica that meets a later one must not guess; see
 /// Registry::apply().
-inline constexpr std::uint8_t command_version = 2;
+inline constexpr std::uint8_t command_version = 3;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
 ///
@@ -93,6 +93,8 @@ struct ClusterRemoval {
 struct ChangeCluster {
   std::vector<ClusterRemoval> removed;
   std::vector<MemberSpec> joined;  // each with a life, and without a lease or a check
+  /// Since version 3. After the changes above, this member swaps places with the first, and leads.
+  std::string leader = {};
 
   auto operator<=>(const ChangeCluster&) const = default;
 };

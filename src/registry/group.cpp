@@ -70,8 +70,20 @@ void Group::remove(const Member& member, Cause cause, ViewDelta& draft) {
   members_.erase(standing);
 }
 
+void Group::promote(const Member& member, ViewDelta& draft) {
+  if (&member == leader()) return;
+  draft.promoted = member.standing;
+  // The nodes keep their addresses, which the index holds.
+  auto first = members_.extract(members_.begin());
+  auto other = members_.extract(draft.promoted);
+  std::swap(first.key(), other.key());
+  std::swap(first.mapped().standing, other.mapped().standing);
+  members_.insert(std::move(first));
+  members_.insert(std::move(other));
+}
+
 void Group::commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index) {
-  ROLLCALL_CHECK(!draft.left.empty() || !draft.joined.empty() || !draft.updated.empty());
+  ROLLCALL_CHECK(!draft.is_empty());
   cause_ = draft.joined.empty() ? Cause::updated : Cause::joined;
   for (const Departure& one : draft.left) cause_ = std::max(cause_, one.cause);
   ++number_;

@@ -57,6 +57,8 @@ class Group {
   void grant(const Member& member, std::uint64_t index);
   void remove(const Member& member, Cause cause, ViewDelta& draft);
 
+  /// The member swaps places with the leader. It must be the draft's last change.
+  void promote(const Member& member, ViewDelta& draft);
   /// Makes the draft the next view. Checked: it changes something.
   void commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index);
 

@@ -9,6 +9,9 @@
 namespace rollcall::registry {
 namespace {
 
+/// In the byte of a view's cause: ViewDelta::promoted follows.
+constexpr unsigned promoted_bit = 0x80;
+
 constexpr std::size_t name_bytes_max = 128;
 constexpr std::size_t meta_entry_bytes_min = 5;
 
@@ -81,7 +84,9 @@ void write(Writer& out, const Departure& departure) {
 void write(Writer& out, const ViewDelta& delta) {
   out.text(delta.group);
   out.word(delta.number);
-  out.choice(delta.cause);
+  const unsigned mark = delta.promoted == 0 ? 0 : promoted_bit;
+  out.word(static_cast<std::uint8_t>(static_cast<unsigned>(delta.cause) | mark));
+  if (mark != 0) out.word(delta.promoted);
   out.word(delta.term);
   out.word(delta.index);
   out.text(delta.leader);
@@ -134,7 +139,13 @@ ViewDelta read_delta(Reader& in) {
   ViewDelta delta;
   delta.group = read_name(in);
   delta.number = in.word<std::uint64_t>();
-  delta.cause = in.choice(Cause::removed);
+  const unsigned cause = in.word<std::uint8_t>();
+  delta.cause = static_cast<Cause>(cause & ~promoted_bit);
+  in.require(delta.cause <= Cause::removed);
+  if ((cause & promoted_bit) != 0) {
+    delta.promoted = in.word<std::uint64_t>();
+    in.require(delta.promoted != 0 && delta.group == cluster_group);
+  }
   delta.term = in.word<std::uint64_t>();
   delta.index = in.word<std::uint64_t>();
   delta.leader = in.text(name_bytes_max);

@@ -17,10 +17,6 @@ constexpr History::Limits cluster_history_limits = {.views_max = cluster_history
 constexpr History::Limits history_limits = {.views_max = history_views_max,
                                             .bytes_max = history_bytes_max};
 
-bool is_empty(const ViewDelta& draft) {
-  return draft.left.empty() && draft.joined.empty() && draft.updated.empty();
-}
-
 Result result_of(Status status, std::uint64_t number = 0) {
   Result result;
   result.status = status;
@@ -204,7 +200,12 @@ Result Registry::run(const ChangeCluster& change, Applied& applied) {
     const Status joined = join_cluster(group, spec, draft);
     if (joined != Status::done && joined != Status::unchanged) status = joined;
   }
-  const bool is_changed = !is_empty(draft);
+  if (const Member* const leader = group.find(change.leader)) {
+    group.promote(*leader, draft);
+  } else if (!change.leader.empty()) {
+    status = Status::no_such_member;
+  }
+  const bool is_changed = !draft.is_empty();
   commit(group, draft, applied);
   if (is_changed) responsibility_.set_members(group);
   return result_of(is_changed ? Status::done : status, group.number());
@@ -243,7 +244,7 @@ Status Registry::join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta&
 }
 
 void Registry::commit(Group& group, ViewDelta& draft, Applied& applied) {
-  if (is_empty(draft)) return;
+  if (draft.is_empty()) return;
   group.commit(draft, term_, index_);
   history_of(group.name()).append(draft);
   applied.changes.push_back(std::move(draft));

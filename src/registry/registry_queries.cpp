@@ -13,6 +13,9 @@ namespace {
 using Ids = std::map<std::uint64_t, std::string_view>;
 
 void undo(const ViewDelta& delta, Ids& ids) {
+  if (const auto at = ids.find(delta.promoted); at != ids.end()) {
+    std::swap(at->second, ids.begin()->second);
+  }
   for (const Member& one : delta.joined) ids.erase(one.standing);
   for (const Departure& one : delta.left) ids.emplace(one.standing, one.id);
 }

@@ -339,5 +339,24 @@ TEST_F(RegistryTest, KeepsTheViewsOfTheClusterWhateverClientsDo) {
   EXPECT_EQ(registry_.deltas_since("jobs", history_views_max)->size(), 10U);
 }
 
+TEST_F(RegistryTest, ANamedLeaderSwapsPlacesWithTheFirstInTheSameView) {
+  const std::string a = sample::host_name(1);
+  const std::string b = sample::host_name(2);
+  const std::string c = sample::host_name(3);
+  change({}, {server(a, 1), server(b, 1)});
+  EXPECT_EQ(apply(ChangeCluster{{}, {}, a}).result.status, Status::unchanged);
+  EXPECT_EQ(apply(ChangeCluster{{}, {}, c}).result.status, Status::no_such_member);
+  EXPECT_EQ(registry_.snapshot()[8], std::byte{2}) << "the release before can still read it";
+
+  apply(ChangeCluster{{}, {}, b});
+  apply(ChangeCluster{{{b, life(1), Cause::failed}}, {server(c, 1)}, c});
+
+  const ByteVector snapshot = registry_.snapshot();
+  EXPECT_EQ(snapshot[8], std::byte{3});
+  registry_ = Registry::restore(snapshot, registry_.cluster_id()).value();
+  EXPECT_EQ(views("cluster"), "1 joined: " + a + " " + b + "\n2 updated: " + b + " " + a +
+                                  "\n3 failed: " + c + " " + a + "\n");
+}
+
 }  // namespace
 }  // namespace rollcall::registry

@@ -18,8 +18,8 @@ namespace rollcall::registry {
 namespace {
 
 constexpr std::string_view magic = "rcregist";
-/// Version 1 ends before the logs that were met.
-constexpr std::uint8_t snapshot_version = 2;
+/// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
+constexpr std::uint8_t snapshot_version = 3;
 constexpr std::size_t checksum_bytes = 8;
 constexpr std::size_t head_bytes = magic.size() + 1;
 
@@ -32,6 +32,14 @@ constexpr std::size_t removed_life_bytes_min = 35;
 constexpr std::size_t met_log_bytes = 17;
 constexpr std::size_t name_bytes_min = 3;
 constexpr std::size_t group_name_bytes_max = 128;
+
+/// As low as possible, so that members of the release before can read it.
+std::uint8_t version_for(const History& of_cluster) {
+  for (std::size_t i = 0; i < of_cluster.size(); ++i) {
+    if (of_cluster.at(i).promoted != 0) return 3;
+  }
+  return 2;
+}
 
 void write_group(Writer& out, const Group& group) {
   const Group::Heading heading = group.heading();
@@ -135,7 +143,7 @@ ByteVector Registry::snapshot() const {
                 sessions_.results() * 2 * result_bytes_min);
   Writer out(bytes);
   out.bytes(as_bytes(magic));
-  out.word(snapshot_version);
+  out.word(version_for(cluster_history_));
   out.life_id(cluster_id_);
   out.word(term_);
   out.word(index_);
@@ -267,7 +275,7 @@ struct Registry::SnapshotReader {
     for (std::size_t i = 0; i < lives && in.is_good(); ++i) read_removed_life();
     if (version > 1) read_met_logs();
     if (version > 1) read_reserved_groups();
-    in.require(in.left() == 0);
+    in.require(in.left() == 0 && (version == 3) == (version_for(registry.cluster_history_) == 3));
   }
 };
 

@@ -69,7 +69,7 @@ struct Member {
 
 /// Why a view followed its predecessor, the gravest last: of a batch, the gravest is the view's.
 enum class Cause : std::uint8_t {
-  updated,       // address, ttl, meta or check of a member changed
+  updated,       // address, ttl, meta or check of a member changed, or only the leader
   joined,        //
   rejoined,      // a new life took the place of an old one, at the end of the order
   left,          // by its own word
@@ -103,6 +103,12 @@ struct ViewDelta {
   std::vector<Departure> left;
   std::vector<Member> joined;
   std::vector<Member> updated;
+  /// Last of all, the member of this standing swapped places with the first; 0: none did.
+  std::uint64_t promoted = 0;
+
+  [[nodiscard]] bool is_empty() const {
+    return left.empty() && joined.empty() && updated.empty() && promoted == 0;
+  }
 
   auto operator<=>(const ViewDelta&) const = default;
 };

@@ -86,6 +86,7 @@ bool GroupCopy::catch_up(const registry::Registry& registry) {
   const auto deltas = registry.deltas_since(name, number);
   if (!deltas) return false;
   for (const registry::ViewDelta* delta : *deltas) {
+    if (delta->promoted != 0) return false;
     for (const registry::Departure& one : delta->left) undo(one.standing);
     for (const registry::Member& one : delta->updated) replace(one, registry);
   }
