@@ -51,9 +51,9 @@ struct View {
   /// Increases by one with each view and never decreases, so it can serve as a fencing token. It
   /// jumps ahead where the numbers in between may have been used elsewhere: see "renumbered".
   std::uint64_t number = 0;
-  /// The member that joined first; empty if no members are left.
+  /// The first of `members`; empty if no members are left.
   std::string leader = {};
-  /// In the order of joining.
+  /// In the order of joining; in `cluster`, a leader that was chosen has swapped places.
   std::vector<std::string> members = {};
   /// "joined", "rejoined", "updated", "left", "expired", "check-failed", "failed", "removed", or
   /// "renumbered": two logs met, or an operator recovered this one; no member joined or left.

@@ -171,6 +171,10 @@ struct Peer {
   bool is_preferred = false;
   /// It knows the frame Relay.
   bool relays = false;
+  /// It can apply version 3 of the registry's commands.
+  bool applies_version_3 = false;
+  /// It leads the cluster only if no other member can (`vote: never`).
+  bool avoids_leading = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
   std::string zone;     // of its tag "zone"

@@ -7,6 +7,7 @@
 
 #include "base/check.hpp"
 #include "consensus/coordinator/agreement_state.hpp"
+#include "consensus/coordinator/leader_choice.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -154,6 +155,7 @@ void Agreement::State::submit_removal(RequestToken token, const registry::Member
   }
   registry::ChangeCluster change;
   change.removed.push_back({name.id, member->spec.life, registry::Cause::removed});
+  change.leader = leader_after(change, *found, picture_);
   submit(token, std::move(change), until, effects);
 }
 

@@ -26,6 +26,8 @@ struct AgreementConfig {
   LifeId cluster;
   /// This member's session for exactly-once requests: random, new at each start.
   LifeId session;
+  /// Peer::avoids_leading, of this member.
+  bool avoids_leading = false;
   registry::CutConfig cut;
   /// How many observers report one failed member, chosen by rendezvous among the live ones.
   std::size_t observers = 16;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "consensus/coordinator/leader_choice.hpp"
 #include "registry/commands.hpp"
 #include "registry/limits.hpp"
 
@@ -156,7 +157,8 @@ void ClusterKeeper::act(const ClusterPicture& picture, const Moment& moment) {
     hear(picture, moment.now);
   }
   registry::ChangeCluster change = next_change(picture, moment);
-  if (!change.removed.empty() || !change.joined.empty()) {
+  change.leader = leader_after(change, moment.registry.cluster(), picture);
+  if (!change.removed.empty() || !change.joined.empty() || !change.leader.empty()) {
     return propose(std::move(change), moment);
   }
   act_at_ = cut_.next_deadline();

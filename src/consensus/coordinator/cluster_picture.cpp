@@ -148,6 +148,23 @@ void ClusterPicture::on_absent(const InView& member, Instant now) {
   }
 }
 
+const Peer* ClusterPicture::peer(std::string_view name) const {
+  const auto at = std::ranges::lower_bound(
+      peers_, name, {}, [](const Known& one) -> std::string_view { return one.peer.name; });
+  return at == peers_.end() || at->peer.name != name ? nullptr : &at->peer;
+}
+
+std::string_view ClusterPicture::outdated_member() const {
+  for (const Known& one : peers_) {
+    const bool is_gone = one.peer.state == Peer::State::left && one.peer.gives_up_vote;
+    if (one.peer.takes_part && !one.peer.applies_version_3 && !is_gone) return one.peer.name;
+  }
+  for (const auto& [name, since] : absent_since_) {
+    if (!std::ranges::binary_search(failed_, name, {}, &Named::name)) return name;
+  }
+  return {};
+}
+
 void ClusterPicture::check_invariants() const {
   ROLLCALL_CHECK(alive_.size() == alive_hashes_.size());
   ROLLCALL_CHECK(failed_.size() + left_.size() + alive_.size() <= view_.size());

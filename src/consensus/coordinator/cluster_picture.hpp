@@ -49,6 +49,12 @@ class ClusterPicture {
   /// Alive or suspect, and not in the view with this life, address and zone.
   [[nodiscard]] const std::vector<registry::MemberSpec>& joining() const { return joining_; }
 
+  /// Null if the failure detector does not know it.
+  [[nodiscard]] const Peer* peer(std::string_view name) const;
+  /// A member that may be unable to apply version 3 of the commands; empty if all can. One that is
+  /// stopped counts, because it may come back as it was.
+  [[nodiscard]] std::string_view outdated_member() const;
+
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }
   /// Sentences that name the members whose details keep them out of the view; empty if there are

@@ -29,6 +29,8 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.is_stopping = vote->is_stopping;
   peer.is_preferred = vote->is_preferred;
   peer.relays = vote->relays;
+  peer.applies_version_3 = vote->applies_version_3;
+  peer.avoids_leading = vote->avoids_leading;
 }
 
 consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {

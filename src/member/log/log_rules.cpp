@@ -52,6 +52,12 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .relays = true};
 }
 
+Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config) {
+  of_log.applies_version_3 = true;
+  of_log.avoids_leading = config.avoids_leading;
+  return of_log;
+}
+
 bool is_for_agreement(const consensus::Frame& frame) {
   return std::holds_alternative<consensus::Renew>(frame) ||
          std::holds_alternative<consensus::RenewReply>(frame) ||

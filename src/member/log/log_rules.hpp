@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "consensus/coordinator/agreement.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/replica/replica.hpp"
 #include "member/log/system_tags.hpp"
@@ -36,6 +37,8 @@ consensus::ReplicaConfig replica_config(consensus::ReplicaConfig wanted,
 std::uint16_t members_expected(const consensus::ReplicaConfig& config);
 Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t expects,
                                bool votes_from_memory);
+/// Adds what holds with either engine of the log.
+Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config);
 
 /// False: the frame is for the log.
 bool is_for_agreement(const consensus::Frame& frame);

@@ -53,6 +53,8 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.is_stopping) text += 's';
   if (vote.is_preferred) text += 'p';
   if (vote.relays) text += 'r';
+  if (vote.applies_version_3) text += '3';
+  if (vote.avoids_leading) text += 'n';
   return text;
 }
 
@@ -78,7 +80,9 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .knows_a_log = flags.contains('k'),
                        .is_stopping = flags.contains('s'),
                        .is_preferred = flags.contains('p'),
-                       .relays = flags.contains('r')};
+                       .relays = flags.contains('r'),
+                       .applies_version_3 = flags.contains('3'),
+                       .avoids_leading = flags.contains('n')};
 }
 
 }  // namespace rollcall::member

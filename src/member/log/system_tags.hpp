@@ -28,6 +28,8 @@ struct Advertisement {
   bool is_stopping = false;
   bool is_preferred = false;
   bool relays = false;
+  bool applies_version_3 = false;
+  bool avoids_leading = false;
 
   bool operator==(const Advertisement&) const = default;
 };

@@ -144,7 +144,7 @@ void AgreementLoop::look_for_voters(const consensus::LogStatus& current, Instant
 }
 
 void AgreementLoop::publish_standing() {
-  const LogEngine::Standing standing = engine_->standing();
+  const LogEngine::Standing standing = member::with_agreement(engine_->standing(), setup_.config);
   if (standing == standing_) return;
   standing_ = standing;
   hooks_.command(standing);

@@ -49,6 +49,7 @@ AgreementSetup agreement_setup(const Options& options, const LocalEnd& from, Prn
   AgreementSetup setup;
   setup.config.self = options.name;
   setup.config.cluster = agreed_cluster_id(options.cluster);
+  setup.config.avoids_leading = options.agreement.vote == VotePolicy::never;
   setup.config.session = prng.life_id();
   setup.cluster = options.cluster;
   setup.directory = options.data_dir;

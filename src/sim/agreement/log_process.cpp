@@ -61,8 +61,10 @@ void LogProcess::settle() {
   give_events();
   replica_.check_invariants();
   agreement_.check_invariants();
-  const member::Advertisement now = member::advertisement_of(
-      replica_, member::members_expected(setup_.replica), setup_.votes_from_memory);
+  const member::Advertisement now = member::with_agreement(
+      member::advertisement_of(replica_, member::members_expected(setup_.replica),
+                               setup_.votes_from_memory),
+      setup_.agreement);
   if (std::exchange(advertised_, now) != now) around_.command(now);
   around_.observers.tell(&Observer::on_settled, around_.run);
   arm_timer();

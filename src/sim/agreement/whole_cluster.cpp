@@ -225,6 +225,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
                      .ended = own.directory.ended,
                      .has_left_a_log = own.process->has_left_a_log};
   setup.agreement.self = name(member);
+  setup.agreement.avoids_leading = own.options.never_votes;
   setup.agreement.cluster = cluster_;
   setup.agreement.session = prng_.life_id();
   setup.votes_from_memory = !own.options.has_directory;

@@ -1,0 +1,43 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/coordinator/leader_choice.hpp"
+
+#include <set>
+#include <vector>
+
+namespace rollcall::consensus {
+namespace {
+
+std::vector<const registry::MemberSpec*> order_after(const registry::ChangeCluster& change,
+                                                     const registry::Group& cluster) {
+  std::set<std::string_view> gone;
+  for (const registry::ClusterRemoval& removal : change.removed) gone.insert(removal.id);
+  for (const registry::MemberSpec& spec : change.joined) {
+    const registry::Member* const before = cluster.find(spec.id);
+    if (before != nullptr && before->spec.life != spec.life) gone.insert(spec.id);
+  }
+  std::vector<const registry::MemberSpec*> order;
+  for (const auto& [standing, member] : cluster.members()) {
+    if (!gone.contains(member.spec.id)) order.push_back(&member.spec);
+  }
+  for (const registry::MemberSpec& spec : change.joined) order.push_back(&spec);
+  return order;
+}
+
+}  // namespace
+
+std::string leader_after(const registry::ChangeCluster& change, const registry::Group& cluster,
+                         const ClusterPicture& picture) {
+  const auto order = order_after(change, cluster);
+  const Peer* const first = order.empty() ? nullptr : picture.peer(order.front()->id);
+  if (first == nullptr || !first->avoids_leading || !picture.outdated_member().empty()) return {};
+  for (const registry::MemberSpec* const spec : order) {
+    const Peer* const peer = picture.peer(spec->id);
+    if (peer != nullptr && peer->is_live() && peer->life == spec->life && !peer->avoids_leading) {
+      return spec->id;
+    }
+  }
+  return {};
+}
+
+}  // namespace rollcall::consensus

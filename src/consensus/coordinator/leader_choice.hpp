@@ -1,0 +1,18 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string>
+
+#include "consensus/coordinator/cluster_picture.hpp"
+#include "registry/commands.hpp"
+
+/// Who leads the cluster, where the order of joining does not decide it.
+namespace rollcall::consensus {
+
+/// The leader that the change should name, because a member that avoids leading would come first.
+/// Empty if none is needed, or possible.
+std::string leader_after(const registry::ChangeCluster& change, const registry::Group& cluster,
+                         const ClusterPicture& picture);
+
+}  // namespace rollcall::consensus

@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "consensus/coordinator/leader_choice.hpp"
+
+#include <gmock/gmock.h>
+
+#include "base/samples.hpp"
+
+namespace rollcall::consensus {
+namespace {
+
+/// A view of three, of which the first avoids leading.
+class LeaderChoiceTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    registry::ViewDelta draft;
+    for (std::size_t i = 0; i < 3; ++i) {
+      Peer& peer = peers_.emplace_back();
+      registry::MemberSpec spec;
+      spec.id = peer.name = sample::host_name(i);
+      spec.life = peer.life = {1, {7, i}};
+      peer.applies_version_3 = true;
+      peer.avoids_leading = i == 0;
+      cluster_.add(spec, 1, draft);
+    }
+  }
+  [[nodiscard]] ClusterPicture picture() const {
+    ClusterPicture made(peers_[1].name, std::chrono::seconds(5));
+    made.set_peers(peers_, {});
+    made.set_view(cluster_, {});
+    return made;
+  }
+  [[nodiscard]] std::string chosen() const { return leader_after({}, cluster_, picture()); }
+
+  Peers peers_;
+  registry::Group cluster_{"cluster", 0};
+};
+
+TEST_F(LeaderChoiceTest, TakesTheFirstLiveMemberThatIsWilling) {
+  EXPECT_EQ(chosen(), peers_[1].name);
+  peers_[1].state = Peer::State::failed;
+  EXPECT_EQ(chosen(), peers_[2].name);
+  peers_[2].avoids_leading = true;
+  EXPECT_EQ(chosen(), "");
+}
+
+TEST_F(LeaderChoiceTest, NamesNobodyWhileAnOlderVersionMayHaveToApplyIt) {
+  peers_[2].applies_version_3 = false;
+  EXPECT_EQ(chosen(), "");
+  peers_[2].state = Peer::State::left;
+  EXPECT_EQ(chosen(), "") << "it is only stopped";
+  peers_[2].gives_up_vote = true;
+  EXPECT_EQ(chosen(), peers_[1].name);
+  peers_.pop_back();
+  EXPECT_EQ(chosen(), "") << "it is in the view, and its version is not known";
+}
+
+}  // namespace
+}  // namespace rollcall::consensus
