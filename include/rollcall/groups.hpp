@@ -224,6 +224,9 @@ class Groups {
   /// Like backup(), but of this member's copy, which needs no majority and may lack the latest
   /// writes. The file is dated to when the copy was last known to be up to date.
   virtual void backup_local(Callback<std::string> done);
+  /// Makes that member the cluster's leader. Errors: unknown_member; not_allowed, if it is not
+  /// alive or has `vote: never`, or if any member runs too old a version.
+  virtual void set_leader(const std::string& name, Timeout timeout, Callback<void> done);
 
   // --- for callers that may wait ---------------------------------------------------------------
   std::expected<GroupOutcome, Error> join(const std::string& group, const GroupMemberSpec& member,

@@ -89,6 +89,8 @@ inline constexpr Operation<Left> leave_cluster{"leaveCluster", "POST", "/v1/leav
                                                "Leave the cluster, but keep the agent running"};
 inline constexpr Operation<Voters, Voters> set_voters{"setVoters", "PUT", "/v1/voters",
                                                       "Set the number of voters"};
+inline constexpr Operation<NewLeader, NewLeader> set_leader{"setLeader", "PUT", "/v1/leader",
+                                                            "Make a member the cluster's leader"};
 inline constexpr Operation<Binary> get_backup{"getBackup", "GET", "/v1/backup",
                                               "The replicated state, to save in a file"};
 inline constexpr Operation<ClusterLeader> get_leader{"getLeader", "GET", "/v1/leader",
@@ -143,16 +145,16 @@ inline constexpr Operation<OpenApi> get_openapi{"getOpenapi", "GET", "/openapi.j
                                                 "This description"};
 
 inline constexpr std::tuple all_operations{
-    list_members,       get_member,      get_round_trip, force_leave,      get_self,
-    change_tags,        list_suspects,   get_status,     get_protocol,     change_protocol,
-    get_config,         change_config,   follow_events,  get_metrics,      get_health,
-    get_readiness,      join_cluster,    cancel_join,    leave_cluster,    set_voters,
-    get_backup,         get_leader,      list_views,     get_current_view, list_groups,
-    get_group,          watch_group,     join_group,     leave_group,      renew_lease,
-    list_services,      look_up_service, watch_service,  register_service, report_service,
-    deregister_service, send_event,      send_query,     search_logs,      generate_logs,
-    list_keys,          change_keys,     remove_key,     get_faults,       set_faults,
-    clear_faults,       get_openapi};
+    list_members,   get_member,         get_round_trip,  force_leave,   get_self,
+    change_tags,    list_suspects,      get_status,      get_protocol,  change_protocol,
+    get_config,     change_config,      follow_events,   get_metrics,   get_health,
+    get_readiness,  join_cluster,       cancel_join,     leave_cluster, set_voters,
+    get_backup,     get_leader,         set_leader,      list_views,    get_current_view,
+    list_groups,    get_group,          watch_group,     join_group,    leave_group,
+    renew_lease,    list_services,      look_up_service, watch_service, register_service,
+    report_service, deregister_service, send_event,      send_query,    search_logs,
+    generate_logs,  list_keys,          change_keys,     remove_key,    get_faults,
+    set_faults,     clear_faults,       get_openapi};
 
 /// One form of an answer or a body.
 struct Content {

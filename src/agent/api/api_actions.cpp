@@ -75,6 +75,13 @@ void put_voters(Call& call) {
   if (!call.is_refused) groups->set_voters(wanted.voters, timeout, call.confirm(wanted));
 }
 
+void put_leader(Call& call) {
+  Groups* const groups = call.groups();
+  const Groups::Timeout timeout = call.timeout();
+  const auto wanted = single_field_body<api::NewLeader>(call);
+  if (!call.is_refused) groups->set_leader(wanted.name, timeout, call.confirm(wanted));
+}
+
 /// The bytes of a file for 'rollcall restore'.
 void get_backup(Call& call) {
   Groups* const groups = call.groups();
@@ -132,6 +139,7 @@ void add_action_routes(Routes& routes) {
   routes.add(api::join_cluster, post_join, {.parameters = {"address"}});
   routes.add(api::cancel_join, delete_join);
   routes.add(api::set_voters, put_voters, {.parameters = {"timeout"}});
+  routes.add(api::set_leader, put_leader, {.parameters = {"timeout"}});
   routes.add(api::get_backup, get_backup,
              {.right = http::Right::operate, .parameters = {"consistency", "timeout"}});
   routes.add(api::leave_cluster, post_leave);

@@ -149,6 +149,13 @@ BOOST_DESCRIBE_STRUCT(Voters, (), (voters));
 ROLLCALL_API_FIELD(Voters::voters, .help = "1, 3 or 5.", .allowed = "1, 3 or 5 voters",
                    .is_required = true);
 
+struct NewLeader {
+  std::string name = {};
+};
+BOOST_DESCRIBE_STRUCT(NewLeader, (), (name));
+ROLLCALL_API_FIELD(NewLeader::name, .help = "A live member.", .allowed = "the name of a member",
+                   .is_required = true);
+
 /// What `rollcall backup --show` prints.
 struct BackupContents {
   std::string cluster = {};

@@ -48,7 +48,15 @@ Outcome<ExitCode> run_views(const ViewsOptions& options) {
   return present(options.agent, ask(options.agent, "views", api::list_views, request), print_views);
 }
 
-Outcome<ExitCode> run_leader(const AgentOptions& options) {
+struct LeaderOptions : AgentOptions {
+  std::string successor;
+};
+
+Outcome<ExitCode> run_leader(const LeaderOptions& options) {
+  if (!options.successor.empty()) {
+    const auto answer = ask(options, "leader", api::set_leader, {.body = {options.successor}});
+    return present_line(options, answer, options.successor + " leads the cluster");
+  }
   return present_properties(options, ask(options, "leader", api::get_leader));
 }
 
@@ -64,8 +72,13 @@ void add_view_commands(CLI::App& program, Invocation& invocation) {
                  "Keep following new views, starting from --since or from the current one");
   add_agent_flags(views, options.agent);
 
-  auto& leader = add_command(program, "leader", "Show which member leads the cluster");
-  add_agent_flags(leader, on_run<AgentOptions>(leader, invocation, run_leader));
+  auto& leader = add_command(program, "leader",
+                             "Show which member leads the cluster, or hand leadership over");
+  auto& leader_options = on_run<LeaderOptions>(leader, invocation, run_leader);
+  leader.add_option("--transfer-to", leader_options.successor, "Make this member the leader")
+      ->check(check_name)
+      ->type_name("NAME");
+  add_agent_flags(leader, leader_options);
 }
 
 }  // namespace rollcall::cli

@@ -251,6 +251,18 @@ void Agreement::submit_removal(RequestToken token, const registry::MemberName& m
   state_->set_now(now);
   state_->submit_removal(token, member, until, effects);
 }
+void Agreement::submit_leader(RequestToken token, const std::string& name, Instant until,
+                              Instant now, AgreementEffects& effects) {
+  ROLLCALL_CHECK(why_not_leader(name).empty());
+  state_->set_now(now);
+  state_->submit(token, registry::ChangeCluster{.removed = {}, .joined = {}, .leader = name}, until,
+                 effects);
+}
+
+std::string Agreement::why_not_leader(const std::string& name) const {
+  return consensus::why_not_leader(name, state_->picture());
+}
+
 void Agreement::read(RequestToken token, Instant until, Instant now, AgreementEffects& effects) {
   state_->set_now(now);
   state_->read(token, until, effects);

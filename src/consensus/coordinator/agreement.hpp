@@ -160,6 +160,10 @@ class Agreement {
   /// is not in the registry here is answered no_such_member: read() before, to be sure.
   void submit_removal(RequestToken token, const registry::MemberName& member, Instant until,
                       Instant now, AgreementEffects& effects);
+  /// Makes a member of the view the cluster's leader. Checked: why_not_leader() is empty.
+  void submit_leader(RequestToken token, const std::string& name, Instant until, Instant now,
+                     AgreementEffects& effects);
+  [[nodiscard]] std::string why_not_leader(const std::string& name) const;
   void read(RequestToken token, Instant until, Instant now, AgreementEffects& effects);
   void heartbeat(RequestToken token, registry::MemberName member, Instant until, Instant now,
                  AgreementEffects& effects);

@@ -58,6 +58,7 @@ class Agreement::State {
   [[nodiscard]] std::size_t leases() const { return evictions_.keeper().size(); }
   [[nodiscard]] const Leadership& leadership() const { return leadership_; }
   [[nodiscard]] std::string trouble() const;
+  [[nodiscard]] const ClusterPicture& picture() const { return picture_; }
   void check_invariants() const;
 
  private:

@@ -40,4 +40,14 @@ std::string leader_after(const registry::ChangeCluster& change, const registry::
   return {};
 }
 
+std::string why_not_leader(const std::string& name, const ClusterPicture& picture) {
+  const Peer* const peer = picture.peer(name);
+  if (peer == nullptr || peer->state != Peer::State::alive) return name + " is not alive";
+  if (peer->avoids_leading) return name + " has 'vote: never', so it does not lead";
+  const std::string outdated(picture.outdated_member());
+  if (outdated.empty()) return {};
+  return "the version of " + outdated +
+         " is unknown, or too old to follow a change of the leader; start or upgrade it first";
+}
+
 }  // namespace rollcall::consensus

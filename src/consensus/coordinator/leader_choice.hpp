@@ -15,4 +15,7 @@ namespace rollcall::consensus {
 std::string leader_after(const registry::ChangeCluster& change, const registry::Group& cluster,
                          const ClusterPicture& picture);
 
+/// Why an operator cannot make that member the leader, as a sentence; empty if they can.
+std::string why_not_leader(const std::string& name, const ClusterPicture& picture);
+
 }  // namespace rollcall::consensus

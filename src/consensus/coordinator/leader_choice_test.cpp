@@ -55,5 +55,15 @@ TEST_F(LeaderChoiceTest, NamesNobodyWhileAnOlderVersionMayHaveToApplyIt) {
   EXPECT_EQ(chosen(), "") << "it is in the view, and its version is not known";
 }
 
+TEST_F(LeaderChoiceTest, TellsAnOperatorWhatStandsInTheWay) {
+  using testing::HasSubstr;
+  EXPECT_EQ(why_not_leader(peers_[1].name, picture()), "");
+  EXPECT_THAT(why_not_leader(peers_[0].name, picture()), HasSubstr("vote: never"));
+  peers_[2].state = Peer::State::suspect;
+  EXPECT_THAT(why_not_leader(peers_[2].name, picture()), HasSubstr("not alive"));
+  peers_[2].applies_version_3 = false;
+  EXPECT_THAT(why_not_leader(peers_[1].name, picture()), HasSubstr("version of " + peers_[2].name));
+}
+
 }  // namespace
 }  // namespace rollcall::consensus

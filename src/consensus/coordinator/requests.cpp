@@ -29,7 +29,7 @@ bool is_allowed(const registry::Evict& evict) {
   return !evict.leases.empty();
 }
 bool is_allowed(const registry::ChangeCluster& change) {
-  return !change.removed.empty();
+  return !change.removed.empty() || !change.leader.empty();
 }
 
 /// The leader's alone.

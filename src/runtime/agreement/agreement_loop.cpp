@@ -366,6 +366,14 @@ void AgreementLoop::submit_removal(std::string group, std::string id, Duration t
   });
 }
 
+void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnResult done) {
+  const consensus::RequestToken token = next_token();
+  results_.emplace(token, timed(std::move(done)));
+  drive([&](Instant now) {
+    agreement_.submit_leader(token, name, until(timeout, now), now, effects_);
+  });
+}
+
 void AgreementLoop::read(Duration timeout, OnRead done) {
   const consensus::RequestToken token = next_token();
   reads_.emplace(token, std::move(done));

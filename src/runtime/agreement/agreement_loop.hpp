@@ -121,6 +121,10 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void submit(registry::Join join, Duration timeout, OnResult done);
   void submit(registry::Leave leave, Duration timeout, OnResult done);
   void submit_removal(std::string group, std::string id, Duration timeout, OnResult done);
+  void submit_leader(const std::string& name, Duration timeout, OnResult done);
+  [[nodiscard]] std::string why_not_leader(const std::string& name) const {
+    return agreement_.why_not_leader(name);
+  }
   void read(Duration timeout, OnRead done);
   void heartbeat(std::string group, std::string id, Duration timeout, OnHeartbeat done);
   /// Calls back when the log contains this number of voters; with false, if it did not within the

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "registry/registry.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_copies.hpp"
@@ -16,6 +17,11 @@ namespace rollcall {
 void Groups::set_voters(std::size_t, Timeout, Callback<void> done) {
   const auto answer = std::move(done);
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody votes here", "voters"}));
+}
+
+void Groups::set_leader(const std::string&, Timeout, Callback<void> done) {
+  const auto answer = std::move(done);
+  answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody leads here", "name"}));
 }
 
 void Groups::backup(Timeout, Callback<std::string> done) {
@@ -178,6 +184,27 @@ void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Time
                      answer(to_heartbeat_answer(*result, loop.registry(), group, id));
                    });
   });
+}
+
+void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<void> done) {
+  if (!is_valid_name(name)) {
+    return done(std::unexpected(
+        Error{ErrorCode::invalid_option, "a member's name is " + std::string(name_rule), "name"}));
+  }
+  const auto submit = [name, timeout](AgreementLoop& loop, const Callback<void>& answer) {
+    const Error unknown{ErrorCode::unknown_member,
+                        "the cluster's view has no member '" + name + "'", "name"};
+    if (loop.registry().cluster().find(name) == nullptr) return answer(std::unexpected(unknown));
+    if (std::string why = loop.why_not_leader(name); !why.empty()) {
+      return answer(std::unexpected(Error{ErrorCode::not_allowed, std::move(why), "name"}));
+    }
+    loop.submit_leader(name, timeout,
+                       outcome_of(loop, std::string(registry::cluster_group), name,
+                                  [answer](const std::expected<GroupOutcome, Error>& outcome) {
+                                    outcome ? answer({}) : answer(std::unexpected(outcome.error()));
+                                  }));
+  };
+  run_read(loop_, Consistency::linearizable, timeout, std::move(done), submit);
 }
 
 void GroupsImpl::set_voters(std::size_t voters, Timeout timeout, Callback<void> done) {
