@@ -38,8 +38,8 @@ struct GroupMemberSpec {
 
 struct GroupMember {
   GroupMemberSpec spec = {};
-  /// The number of the view in which it joined: its own fencing token. After a "renumbered" view,
-  /// the number of that view.
+  /// The number of the view in which it joined: its own fencing token. A "renumbered" view can
+  /// raise it to its own number, as after a recovery.
   std::uint64_t since = 0;
   /// The member of the cluster that checks it; empty if no check is needed.
   std::string responsible = {};

@@ -53,7 +53,7 @@ class GroupStanding {
     bool has_left = false;
     /// The view that the member of the client's id joined with, where that is told.
     std::optional<std::uint64_t> joined = {};
-    /// All members count as joined with this view.
+    /// The numbers were raised. Unless `joined` says otherwise, all count as joined with this view.
     bool is_renumbered = false;
   };
 
@@ -66,11 +66,12 @@ class GroupStanding {
   }
   void see(const News& news) {
     if (news.view <= seen_) return;
-    if (news.is_renumbered && !is_out()) joined_ = news.view;
+    const bool is_rejoined = news.is_renumbered && news.joined.value_or(news.view) == news.view;
+    if (is_rejoined && !is_out()) joined_ = news.view;
     // Who is there now, if anybody, is another of this id.
     if (news.has_left || (news.joined && *news.joined != joined_)) out_with_ = news.view;
     // Of views that were left out nothing is known: another of this id may have come since.
-    if (news.is_renumbered || (news.view != seen_ + 1 && news.joined != joined_)) since_ = 0;
+    if (is_rejoined || (news.view != seen_ + 1 && news.joined != joined_)) since_ = 0;
     seen_ = news.view;
     if (news.leads && since_ == 0) since_ = news.view;
     if (!news.leads) since_ = 0;

@@ -58,5 +58,13 @@ TEST(GroupStandingTest, StaysInWhenAllNumbersAreRaised) {
   EXPECT_EQ(standing.leads_since(), 1000U);
 }
 
+TEST(GroupStandingTest, KeepsItsTokenWhenTheNumbersAreRaisedAroundIt) {
+  GroupStanding standing = leading_since_5();
+  standing.see({.view = 1000, .leads = true, .joined = 5, .is_renumbered = true});
+  EXPECT_EQ(standing.leads_since(), 5U);
+  standing.see({.view = 2000, .leads = true, .joined = 1002, .is_renumbered = true});
+  EXPECT_TRUE(standing.is_out()) << "another of its name";
+}
+
 }  // namespace
 }  // namespace rollcall

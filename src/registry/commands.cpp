@@ -21,7 +21,7 @@ constexpr std::uint8_t version_of(Kind kind) {
 
 /// Version 3 has a second form of some kinds.
 constexpr bool has_version(Kind kind, std::uint8_t version) {
-  return version == version_of(kind) || (version == 3 && kind == Kind::change_cluster);
+  return version == version_of(kind) || (version == 3 && kind >= Kind::change_cluster);
 }
 
 constexpr std::size_t lease_bytes_min = 14;
@@ -145,8 +145,9 @@ ChangeCluster read_change(Reader& in, std::uint8_t version) {
   return change;
 }
 
-Renumber read_renumber(Reader& in) {
+Renumber read_renumber(Reader& in, std::uint8_t version) {
   Renumber renumber;
+  renumber.keeps_holders = version == 3;
   renumber.floor = in.word<std::uint64_t>();
   renumber.log = in.life_id();
   renumber.is_led = in.flag();
@@ -161,6 +162,8 @@ Kind kind_of(const Command& command) {
 std::uint8_t version_of(const Command& command) {
   const auto* const change = std::get_if<ChangeCluster>(&command.action);
   if (change != nullptr && !change->leader.empty()) return 3;
+  const auto* const renumber = std::get_if<Renumber>(&command.action);
+  if (renumber != nullptr && renumber->keeps_holders) return 3;
   return version_of(kind_of(command));
 }
 
@@ -192,7 +195,7 @@ Command read_command(Reader& in, std::uint8_t version) {
       command.action = read_change(in, version);
       break;
     case Kind::renumber:
-      command.action = read_renumber(in);
+      command.action = read_renumber(in, version);
       break;
   }
   return command;

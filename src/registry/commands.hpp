@@ -108,6 +108,8 @@ struct Renumber {
   std::uint64_t floor = 0;  // by the clock: seconds since 1970, times renumber_step
   LifeId log;               // the other log, or the one that was lost
   bool is_led = false;      // it gives numbers now
+  /// Since version 3. Members keep the view that they joined with, and so leaders their tokens.
+  bool keeps_holders = false;
 
   auto operator<=>(const Renumber&) const = default;
 };

@@ -106,7 +106,10 @@ void Group::renumber(std::uint64_t number, std::uint64_t term, std::uint64_t ind
   cause_ = Cause::renumbered;
   term_ = term;
   index_ = index;
-  for (auto& [standing, member] : members_) member.since = number;
+}
+
+void Group::rejoin_all() {
+  for (auto& [standing, member] : members_) member.since = number_;
 }
 
 void Group::restore(const Heading& heading) {

@@ -62,9 +62,10 @@ class Group {
   /// Makes the draft the next view. Checked: it changes something.
   void commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index);
 
-  /// The present members, if there are any, by a view of this number, as if they had joined with
-  /// it.
+  /// The present members, if there are any, by a view of this number.
   void renumber(std::uint64_t number, std::uint64_t term, std::uint64_t index);
+  /// All members count as joined with the present view.
+  void rejoin_all();
 
   /// For a snapshot: everything beside the members, which are put in one after the other.
   struct Heading {

@@ -224,7 +224,10 @@ Result Registry::run(const Renumber& renumber, Applied& applied) {
   const auto lifted = [&](std::uint64_t number) {
     return std::max(number + renumber_step, renumber.floor);
   };
-  for (auto& [name, group] : groups_) group.renumber(lifted(group.number()), term_, index_);
+  for (auto& [name, group] : groups_) {
+    group.renumber(lifted(group.number()), term_, index_);
+    if (!renumber.keeps_holders) group.rejoin_all();
+  }
   forgotten_number_ = lifted(forgotten_number_);
   cluster_history_.clear();
   history_.clear();

@@ -129,5 +129,14 @@ TEST_F(LogMeeting, ALeaderThatIsCutOffWhileItsLogEndsComesAfterTheOthers) {
   EXPECT_TRUE(follow({3}, old_, 30s));
 }
 
+TEST_F(LogMeeting, HoldersInTheLogThatGoesOnKeepTheirTokens) {
+  const auto jobs = [this] { return world.log(0)->registry().find("jobs"); };
+  const registry::Member holder = *jobs()->leader();
+  join(3, 0);
+  ASSERT_TRUE(follow({3, 4, 5}, old_) && converges());
+  EXPECT_EQ(jobs()->cause(), registry::Cause::renumbered);
+  EXPECT_EQ(*jobs()->leader(), holder);
+}
+
 }  // namespace
 }  // namespace rollcall::sim::agreement

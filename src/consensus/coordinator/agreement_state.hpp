@@ -32,7 +32,9 @@ class Agreement::State {
   void on(const ReadFailed& failed, AgreementEffects& effects);
   void on(const ProposalRefused& refused, AgreementEffects& effects);
   void on(Leadership& next, AgreementEffects& effects);
-  void on(const MetLog& met, AgreementEffects& effects) { numbers_.on_met(met, at(effects)); }
+  void on(const MetLog& met, AgreementEffects& effects) {
+    numbers_.on_met(met, picture_, at(effects));
+  }
   void on(const Ended& ended, AgreementEffects& effects);
 
   // --- the other members' ---

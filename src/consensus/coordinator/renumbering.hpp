@@ -4,6 +4,7 @@
 
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
+#include "consensus/coordinator/cluster_picture.hpp"
 #include "consensus/coordinator/proposals.hpp"
 
 namespace rollcall::consensus {
@@ -18,7 +19,7 @@ class Renumbering {
   explicit Renumbering(const AgreementConfig& config)
       : proposals_(ProposalOwner::numbers, config) {}
 
-  void on_met(const MetLog& met, const Moment& moment);
+  void on_met(const MetLog& met, const ClusterPicture& picture, const Moment& moment);
   void on_following() { proposals_.clear(); }
   /// A command of nobody's session was seen committed.
   void on_committed(Bytes command);
