@@ -19,6 +19,8 @@
 
 namespace rollcall::core {
 
+class Lineage;
+
 using rollcall::Profile;
 
 /// Which of the published rules profile swim follows. The defaults are those that SWIM's
@@ -94,6 +96,8 @@ struct Config : ClusterSettings {
   const Notary* notary = nullptr;
   /// Members without an identity count, too: for a cluster that is being given them.
   bool accepts_unsigned = false;
+  /// Outlives the node; null: all members with the cluster's name belong to it.
+  Lineage* lineage = nullptr;
 
   Profile profile = Profile::rollcall;
   /// Profile swim only.

@@ -7,6 +7,9 @@
 namespace rollcall::core {
 namespace {
 
+/// Above a round trip, so that two clusters do not answer each other without end.
+constexpr Duration foreign_answer_gap = std::chrono::seconds(1);
+
 /// Whether only members that speak a later version than the first can read it.
 bool is_of_later_version(const wire::Message& message) {
   return std::holds_alternative<wire::Facts>(message) ||
@@ -160,7 +163,16 @@ void Node::State::handle(const wire::Report& report, const Address& from, const 
   }
 }
 
-void Node::State::handle(const wire::Update& update, const Address&, const LifeId&) {
+void Node::State::handle(const wire::Update& update, const Address& from, const LifeId& sender) {
+  // Without tags, a record does not say which cluster it is of.
+  if (!update.has_tags && membership_.may_be_foreign(sender) && !context.table.find(update.name))
+    return;
+  // The sender may know this member's name, or may have taken it for one of its own.
+  if (update.life.id == sender && context.now >= next_foreign_answer_ &&
+      !membership_.admit(update)) {
+    next_foreign_answer_ = context.now + foreign_answer_gap;
+    outbox_.send_record(from, compose_update(context.self_record()));
+  }
   wire::Update dated = update;
   if (reads_backlog_ && !is_mutant(Mutant::old_news_believed)) dated.age = wire::Age::history;
   learn(dated, Provenance::datagram);
@@ -171,8 +183,9 @@ void Node::State::handle(const wire::Heartbeats& heartbeats, const Address&, con
   detector_->on_heartbeats(sender, heartbeats);
 }
 
-void Node::State::handle(const wire::Settings& settings, const Address& from, const LifeId&) {
-  settings_.on_told(settings, from);
+void Node::State::handle(const wire::Settings& settings, const Address& from,
+                         const LifeId& sender) {
+  if (!membership_.may_be_foreign(sender)) settings_.on_told(settings, from);
 }
 
 void Node::State::handle(const wire::Facts& facts, const Address&, const LifeId& sender) {

@@ -82,6 +82,7 @@ class Node::State final : private Registrar,
   void on_failed_elsewhere(Slot slot) override;
   void on_found_unfit() override;
   void on_rival(const wire::Update& rival) override;
+  void on_welcomed(const wire::JoinReply& reply) override { settings_.on_welcomed(reply.settings); }
   void on_joined() override;
   void on_not_joined() override;
   void on_name_in_use(const Address& holder) override;
@@ -179,6 +180,7 @@ class Node::State final : private Registrar,
   /// This node was paused, or received nothing, for so long that waiting updates may be outdated:
   /// anything that arrives before its next deadline has an unknown age.
   bool reads_backlog_ = false;
+  Instant next_foreign_answer_{};
   /// As of the end of the last input, for nothing but input changes it.
   Instant next_deadline_ = never;
 };

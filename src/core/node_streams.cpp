@@ -119,14 +119,17 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
   }
   wire::Update newcomer = request.self;
   newcomer.age = wire::Age::news;
+  // A member of another cluster with this name is not learned, and sees that from the reply.
   learn(newcomer, Provenance::datagram);
   reply(id, welcome_reply(), AfterReply::close);
 }
 
 void Node::State::answer(StreamId id, const wire::SyncOpen& request, const LifeId& sender) {
-  settings_.on_compared(request.settings);
   wire::SyncEntries entries = anti_entropy_.answer(request);
-  entries.settings = context.settings;
+  if (!membership_.may_be_foreign(sender)) {
+    settings_.on_compared(request.settings);
+    entries.settings = context.settings;
+  }
   const auto asker = context.table.find(sender);
   if (asker && context.tells_facts(*asker)) entries.facts = context.table.facts().digest();
   reply(id, entries, AfterReply::keep_open);
@@ -177,9 +180,6 @@ void Node::State::on_exchange_reply(ExchangeId id, Bytes frame) {
   if (!message) return on_exchange_failed(id, ExchangeError::malformed);
   switch (exchange.purpose) {
     case ExchangePurpose::join:
-      if (const auto* reply = std::get_if<wire::JoinReply>(&*message)) {
-        if (reply->status == wire::JoinStatus::welcome) settings_.on_welcomed(reply->settings);
-      }
       return joiner_.on_reply(id, head->envelope, *message);
     case ExchangePurpose::stream_ping:
       exchanges_.end(id);

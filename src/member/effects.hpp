@@ -36,9 +36,14 @@ struct PersistLog {
   consensus::LogId log;
 };
 
+/// core::Lineage::encoded().
+struct PersistLineage {
+  std::string encoded;
+};
 /// Replace the stored value of this kind, durably, and call LocalMember::on_stored() once.
-using Persist = std::variant<core::PersistBoot, core::PersistPeers, core::PersistSettings,
-                             PersistServices, PersistKeyFile, PersistKeyChanges, PersistLog>;
+using Persist =
+    std::variant<core::PersistBoot, core::PersistPeers, core::PersistSettings, PersistServices,
+                 PersistKeyFile, PersistKeyChanges, PersistLog, PersistLineage>;
 using WriteResult = std::expected<void, Error>;
 
 struct Done {

@@ -24,6 +24,12 @@ core::Publish warning_of(const core::Node& node, std::string message) {
           .message = std::move(message)};
 }
 
+void Context::set_system_tag(std::string_view key, std::string value) {
+  Tags tags = node_.config().tags;
+  tags.insert_or_assign(std::string(key), std::move(value));
+  give_node(core::SetTagsCommand{std::move(tags)});
+}
+
 void Context::warn(std::string message) const {
   effects->add(warning_of(node_, std::move(message)));
 }

@@ -35,6 +35,7 @@ class Context {
   void set_facts(core::Topic topic, core::FactMap facts) {
     give_node(core::SetFactsCommand{topic, std::move(facts)});
   }
+  void set_system_tag(std::string_view key, std::string value);
   void warn(std::string message) const;
 
   void answer(CommandId id, Outcome outcome = {}) const;

@@ -12,7 +12,10 @@ namespace {
 
 constexpr Duration disk_warning_interval = std::chrono::minutes(1);
 
-core::Config with_notary(core::Config config, const std::optional<IdentityNotary>& notary) {
+core::Config node_config(core::Config config, const std::optional<IdentityNotary>& notary,
+                         core::Lineage& lineage) {
+  config.lineage = &lineage;
+  if (lineage.is_established()) config.tags.emplace(core::Lineage::tag, lineage.tag_text());
   if (notary) config.notary = &*notary;
   return config;
 }
@@ -22,7 +25,8 @@ core::Config with_notary(core::Config config, const std::optional<IdentityNotary
 LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
     : identity_(setup.identity),
       notary_(identity_.own ? std::optional<IdentityNotary>(identity_.own) : std::nullopt),
-      node_(with_notary(std::move(setup.config), notary_), setup.boot, setup.seed, now),
+      lineage_(setup.config.name, setup.saved_lineage),
+      node_(node_config(std::move(setup.config), notary_, lineage_), setup.boot, setup.seed, now),
       context_(node_, setup.has_directory),
       keys_(context_, setup.keys, identity_.own),
       services_(context_, std::move(setup.services), setup.saved_services),

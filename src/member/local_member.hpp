@@ -16,6 +16,7 @@
 #include "member/join_news.hpp"
 #include "member/keys/identity_notary.hpp"
 #include "member/keys/key_rotation.hpp"
+#include "member/log/lineage_keeper.hpp"
 #include "member/log/log_bridge.hpp"
 #include "member/queries/query_client.hpp"
 #include "member/queries/query_server.hpp"
@@ -43,6 +44,7 @@ struct Setup {
   /// They must have passed core::validate().
   std::optional<core::VersionedSettings> saved_settings = {};
   ServiceRows saved_services = {};
+  std::string saved_lineage = {};
 };
 
 /// The member that this process is: core::Node with its extensions, and what it stores.
@@ -119,6 +121,7 @@ class LocalMember {
 
   seal::StreamIdentity identity_;
   std::optional<IdentityNotary> notary_;
+  core::Lineage lineage_;
   core::Node node_;
   Context context_;
 
@@ -128,11 +131,12 @@ class LocalMember {
   CoordinateUpdater coordinates_;
   QueryServer query_server_;
   QueryClient query_client_;
+  LineageKeeper lineage_keeper_{context_, lineage_};
   LogBridge log_bridge_;
   LongSuspects long_suspects_{context_};
-  std::array<Extension*, 8> extensions_{&keys_,        &services_,     &events_,
-                                        &coordinates_, &query_server_, &query_client_,
-                                        &log_bridge_,  &long_suspects_};
+  std::array<Extension*, 9> extensions_{&keys_,           &services_,     &events_,
+                                        &coordinates_,    &query_server_, &query_client_,
+                                        &lineage_keeper_, &log_bridge_,   &long_suspects_};
 
   Bytes handshake_;
   /// The latest change of the cluster's settings; local ones are not stored.

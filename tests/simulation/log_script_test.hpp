@@ -22,6 +22,9 @@ class LogScript {
   explicit LogScript(WholeOptions options = {.seed = 7, .voter_replace_after = 5s})
       : world(without_members(options), checkers) {
     checkers.watch(world, options);
+    world.world().observe([this](const Observation& seen) {
+      if (seen.event.kind == EventType::protocol_warning) warnings += seen.event.message + "\n";
+    });
   }
 
   std::size_t start(const MachineOptions& options = {}) {
@@ -85,6 +88,8 @@ class LogScript {
     return soon([&] { return voters() == members; }, limit);
   }
 
+  /// Of all members, a line each.
+  std::string warnings;
   Checkers checkers;
   WholeCluster world;
 

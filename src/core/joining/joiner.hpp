@@ -23,6 +23,8 @@ namespace rollcall::core {
 class JoinListener {
  public:
   virtual ~JoinListener() = default;
+  /// Before the records of the reply are learned.
+  virtual void on_welcomed(const wire::JoinReply& reply) = 0;
   virtual void on_joined() = 0;
   /// No seed could be joined; it will be tried again if there is somewhere to go back to.
   virtual void on_not_joined() = 0;
@@ -129,6 +131,7 @@ class Joiner {
   void handle_reply(const Place& place, const wire::Envelope& envelope,
                     const wire::StreamMessage& reply);
   void handle_join_reply(const Place& place, const wire::JoinReply& reply);
+  bool is_own_cluster(const wire::JoinReply& reply, JoinPurpose purpose);
   void welcome(const Place& place, const wire::JoinReply& reply);
   void raise_boot(const Place& place, const wire::Update& known);
   void look_for_rival(const Place& place, const wire::Update& rival);

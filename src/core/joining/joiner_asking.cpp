@@ -6,6 +6,7 @@
 
 #include "base/peer_address.hpp"
 #include "core/joining/joiner.hpp"
+#include "core/membership/lineage.hpp"
 
 namespace rollcall::core {
 namespace {
@@ -165,6 +166,16 @@ void Joiner::handle_join_reply(const Place& place, const wire::JoinReply& reply)
   }
 }
 
+bool Joiner::is_own_cluster(const wire::JoinReply& reply, JoinPurpose purpose) {
+  if (reply.records.empty()) return true;
+  const wire::Update& answerer = reply.records.front();
+  // Any of them may have a name that this cluster has had.
+  for (const wire::Update& record : reply.records) membership_.admit(record);
+  if (membership_.admit(answerer, purpose == JoinPurpose::command)) return true;
+  membership_.keep_out(answerer);
+  return false;
+}
+
 void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {
   // The first record is that of the member that answers.
   const std::string why =
@@ -174,7 +185,11 @@ void Joiner::welcome(const Place& place, const wire::JoinReply& reply) {
     return give_up(place, "its claim to be '" + std::string(reply.records.front().name) +
                               "' was rejected: " + why);
   }
+  if (!is_own_cluster(reply, place.attempt->purpose)) {
+    return give_up(place, foreign_cluster_text(context_.config.cluster));
+  }
   is_shut_out_ = false;
+  listener_.on_welcomed(reply);
   for (const wire::Update& record : reply.records) {
     membership_.learn(record, Provenance::join);
   }

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/facts/tags.hpp"
+#include "core/membership/lineage.hpp"
 #include "core/membership/own_word.hpp"
 #include "core/mutants.hpp"
 #include "wire/versions.hpp"
@@ -162,7 +163,40 @@ void Membership::learn_about_self(const wire::Update& update) {
 
 // --- Others ----------------------------------------------------------------------------------
 
+bool Membership::admit(const wire::Update& record, bool insists) {
+  Lineage* const lineage = context_.config.lineage;
+  if (lineage == nullptr || !lineage->differs(record)) return true;
+  if (!insists && !lineage->is_related(record)) return false;
+  if (objection_to(record).empty()) lineage->merge(record);
+  foreign_since_.reset();
+  return true;
+}
+
+bool Membership::may_be_foreign(const LifeId& life) const {
+  const Lineage* const lineage = context_.config.lineage;
+  return lineage != nullptr && lineage->is_established() && !context_.table.find(life);
+}
+
+/// The warning waits a moment: the other side may yet find a name in common.
+void Membership::keep_out(const wire::Update& foreign) {
+  constexpr Duration patience = std::chrono::seconds(3);
+  constexpr Duration again_after = std::chrono::minutes(10);
+  ++context_.counters.wrong_cluster;
+  // It was let in while it was new, and has chosen the other cluster since.
+  const auto slot = context_.table.find(foreign.life.id);
+  if (slot && !context_.is_self(*slot) && is_live(context_.table.at(*slot).state) &&
+      objection_to(foreign).empty()) {
+    force_out(*slot);
+  }
+  if (!foreign_since_) foreign_since_ = context_.now;
+  if (context_.now < std::max(*foreign_since_ + patience, next_foreign_warning_)) return;
+  next_foreign_warning_ = context_.now + again_after;
+  context_.warn(std::string(foreign.name) + " at " + to_text(foreign.address) + " " +
+                foreign_cluster_text(context_.config.cluster));
+}
+
 void Membership::learn(const wire::Update& update, Provenance provenance) {
+  if (!admit(update)) return keep_out(update);
   if (update.name == context_.config.name) return learn_about_self(update);
   const auto known = context_.table.find(update.name);
   if (known) {

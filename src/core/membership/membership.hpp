@@ -57,6 +57,13 @@ class Membership {
   void forget_living();
 
   void learn(const wire::Update& update, Provenance provenance);
+  /// False for a member of another cluster with this name (lineage.hpp), unless an operator
+  /// `insists`.
+  bool admit(const wire::Update& record, bool insists = false);
+  /// For a record that was not admitted.
+  void keep_out(const wire::Update& foreign);
+  /// Whether that life is unknown, and so may be of such a cluster.
+  [[nodiscard]] bool may_be_foreign(const LifeId& life) const;
   /// Why that member cannot be let in; empty: it can.
   [[nodiscard]] std::string objection_to(const wire::Update& newcomer) const;
 
@@ -93,6 +100,8 @@ class Membership {
   Gossip& gossip_;
   MembershipListener& listener_;
   Instant next_warning_{};
+  std::optional<Instant> foreign_since_;  // of the refusals that were not reported yet
+  Instant next_foreign_warning_{};
   Instant next_reap_ = never;
 };
 

@@ -14,11 +14,7 @@ Duration copy_interval(Duration time_per_member, const core::Node& node) {
   return std::min(time_per_member * members * (1 + node.lag() / usual_lag), longest);
 }
 
-LogBridge::LogBridge(Context& context, bool has_log) : Extension(context), has_log_(has_log) {
-  for (const auto& [key, value] : context.node().config().tags) {
-    if (is_system_tag(key)) system_tags_.emplace(key, value);
-  }
-}
+LogBridge::LogBridge(Context& context, bool has_log) : Extension(context), has_log_(has_log) {}
 
 bool LogBridge::on_command(CommandId id, const Command& command) {
   if (const auto* const advertisement = std::get_if<Advertisement>(&command)) {
@@ -35,12 +31,13 @@ void LogBridge::advertise(const Advertisement& advertisement) {
   if (!log.is_nobody() && std::exchange(persisted_log_, log) != log) {
     context_.persister.put(PersistLog{log});
   }
-  system_tags_.insert_or_assign(std::string(advertisement_tag), advertisement_text(advertisement));
-  set_tags(unanswered, user_tags(context_.node().config().tags));
+  context_.set_system_tag(advertisement_tag, advertisement_text(advertisement));
 }
 
 void LogBridge::set_tags(CommandId id, Tags tags) {
-  tags.insert(system_tags_.begin(), system_tags_.end());
+  for (const auto& tag : context_.node().config().tags) {
+    if (is_system_tag(tag.first)) tags.insert(tag);
+  }
   context_.give_node(core::SetTagsCommand{std::move(tags)}, id);
 }
 

@@ -29,7 +29,6 @@ class LogBridge final : public Extension {
   void set_tags(CommandId id, Tags tags);
 
   bool has_log_;
-  Tags system_tags_;
   consensus::LogId persisted_log_;
   AgentPeers peers_;
   bool are_peers_new_ = false;

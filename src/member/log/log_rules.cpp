@@ -52,9 +52,11 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .relays = true};
 }
 
-Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config) {
+Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
+                             const consensus::LogId& log, const registry::Registry& registry) {
   of_log.applies_version_3 = true;
   of_log.avoids_leading = config.avoids_leading;
+  if (registry.groups().size() > 1) of_log.written_log = log;
   return of_log;
 }
 

@@ -38,7 +38,8 @@ std::uint16_t members_expected(const consensus::ReplicaConfig& config);
 Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t expects,
                                bool votes_from_memory);
 /// Adds what holds with either engine of the log.
-Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config);
+Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
+                             const consensus::LogId& log, const registry::Registry& registry);
 
 /// False: the frame is for the log.
 bool is_for_agreement(const consensus::Frame& frame);

@@ -30,6 +30,8 @@ struct Advertisement {
   bool relays = false;
   bool applies_version_3 = false;
   bool avoids_leading = false;
+  /// Not in the tag: the log that it follows, once clients have written to it.
+  consensus::LogId written_log = {};
 
   bool operator==(const Advertisement&) const = default;
 };

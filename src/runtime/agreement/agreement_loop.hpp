@@ -201,7 +201,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
   [[nodiscard]] Duration refresh_after(const consensus::LogStatus& current);
-  void publish_standing();
+  void publish_standing(const consensus::LogId& log);
   void look_for_voters(const consensus::LogStatus& current, Instant now);
 
   void perform(consensus::ProposeToLog& effect);

@@ -132,8 +132,9 @@ void AgreementLoop::publish(Instant now) {
   if (has_told_caught_up_ && (catches_up || !leader_) && cluster.number() > 0) {
     note_leader(std::make_shared<const View>(to_public(cluster.view())));
   }
+  const consensus::LogId log = current.log;
   board_.set_status(std::move(current), now);
-  publish_standing();
+  publish_standing(log);
 }
 
 void AgreementLoop::look_for_voters(const consensus::LogStatus& current, Instant now) {
@@ -143,8 +144,9 @@ void AgreementLoop::look_for_voters(const consensus::LogStatus& current, Instant
   if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
 }
 
-void AgreementLoop::publish_standing() {
-  const LogEngine::Standing standing = member::with_agreement(engine_->standing(), setup_.config);
+void AgreementLoop::publish_standing(const consensus::LogId& log) {
+  const LogEngine::Standing standing =
+      member::with_agreement(engine_->standing(), setup_.config, log, registry());
   if (standing == standing_) return;
   standing_ = standing;
   hooks_.command(standing);

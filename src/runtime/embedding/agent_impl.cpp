@@ -94,6 +94,7 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
     setup.member.boot = store->boot();
     setup.member.saved_peers = store->peers();
     setup.member.saved_services = store->services();
+    setup.member.saved_lineage = store->lineage();
     setup.member.keys.changes = store->key_changes();
     take_kept_settings(*store, checked->options.data_dir, setup);
     kept_log = store->log();

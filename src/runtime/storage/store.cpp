@@ -166,6 +166,7 @@ Store::Done Store::load() {
     const std::string key = row.text(0);
     if (key == "boot") boot_ = parse_boot(row.text(1));
     if (key == "log") log_ = parse_life_id(row.text(1)).value_or(consensus::LogId{});
+    if (key == "lineage") lineage_ = row.text(1);
     if (key == "key-changes") key_changes_ = row.text(1);
     return Done();
   });
@@ -212,6 +213,10 @@ std::expected<void, Error> Store::save_key_changes(const std::string& changes) {
   Done done = database_.set_fact("key-changes", changes);
   if (done) key_changes_ = changes;
   return done;
+}
+
+std::expected<void, Error> Store::save_lineage(const std::string& lineage) {
+  return database_.set_fact("lineage", lineage);
 }
 
 std::expected<void, Error> Store::save_log(const consensus::LogId& log) {

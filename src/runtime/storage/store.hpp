@@ -68,6 +68,8 @@ class Store {
   /// What KeyKeeper knows of changes of the cluster's keys, encoded; empty: nothing.
   [[nodiscard]] const std::string& key_changes() const { return key_changes_; }
 
+  /// core::Lineage::encoded(); empty: none.
+  [[nodiscard]] const std::string& lineage() const { return lineage_; }
   /// The log that this directory last took part in; `nobody` if there was none. If this is set but
   /// there is no log, the log (raft.db) was lost.
   [[nodiscard]] const consensus::LogId& log() const { return log_; }
@@ -78,6 +80,7 @@ class Store {
   std::expected<void, Error> save_settings(const core::VersionedSettings& settings);
   std::expected<void, Error> save_services(const ServiceRows& services);
   std::expected<void, Error> save_key_changes(const std::string& changes);
+  std::expected<void, Error> save_lineage(const std::string& lineage);
   std::expected<void, Error> save_log(const consensus::LogId& log);
 
  private:
@@ -101,6 +104,7 @@ class Store {
   std::string settings_trouble_;
   ServiceRows services_;
   std::string key_changes_;
+  std::string lineage_;
   consensus::LogId log_;
   Owner owner_;
 };

@@ -28,6 +28,9 @@ struct PersistVisitor {
   WriteResult operator()(const member::PersistKeyChanges& value) {
     return store->save_key_changes(value.encoded);
   }
+  WriteResult operator()(const member::PersistLineage& value) {
+    return store->save_lineage(value.encoded);
+  }
   WriteResult operator()(const member::PersistLog& value) { return store->save_log(value.log); }
   /// The comments of the file stay.
   WriteResult operator()(const member::PersistKeyFile& value) const {

@@ -64,7 +64,7 @@ void LogProcess::settle() {
   const member::Advertisement now = member::with_agreement(
       member::advertisement_of(replica_, member::members_expected(setup_.replica),
                                setup_.votes_from_memory),
-      setup_.agreement);
+      setup_.agreement, replica_.log(), registry());
   if (std::exchange(advertised_, now) != now) around_.command(now);
   around_.observers.tell(&Observer::on_settled, around_.run);
   arm_timer();

@@ -25,6 +25,7 @@ struct DataDirectory {
   std::optional<core::VersionedSettings> settings;
   member::ServiceRows services;
   std::string key_changes;
+  std::string lineage;
   consensus::LogId log;
 
   /// Its faults are those of the whole disk.
@@ -67,6 +68,8 @@ struct MachineOptions {
   std::string zone = {};
   /// All other machines; false: none.
   bool has_seeds = true;
+  /// Without has_seeds: only these machines.
+  std::vector<std::size_t> seeds = {};
 };
 
 /// A whole member's machine, with what outlives its processes.

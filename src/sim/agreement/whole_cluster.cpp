@@ -98,6 +98,7 @@ void WholeCluster::complete(HostId host, member::Setup& setup) {
   setup.services = {{id, {.id = id, .name = id, .port = 9100}}};
   setup.has_log = true;
   setup.has_directory = machine.options.has_directory;
+  setup.saved_lineage = directory.lineage;
   setup.saved_peers = directory.peers;
   setup.saved_settings = directory.settings;
   setup.saved_services = directory.services;
@@ -188,6 +189,7 @@ void WholeCluster::store(std::size_t member, const member::Persist& value) {
             [&](const member::PersistServices& one) { to.services = one.rows; },
             [&](const member::PersistKeyFile& one) { machines_[member].key_file = one.keys; },
             [&](const member::PersistKeyChanges& one) { to.key_changes = one.encoded; },
+            [&](const member::PersistLineage& one) { to.lineage = one.encoded; },
             [&](const member::PersistLog& one) { to.log = one.log; }},
       value);
 }

@@ -17,6 +17,9 @@ void WholeCluster::start(std::size_t member) {
       seeds.push_back(world_.seed_of(other));
     }
   }
+  for (const std::size_t seed : machine(member).options.seeds) {
+    seeds.push_back(world_.seed_of(host(seed)));
+  }
   world_.start(host(member), std::move(seeds));
   start_log(member);
   observers_.tell(&Observer::on_member_start, member);

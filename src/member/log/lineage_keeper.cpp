@@ -1,0 +1,33 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/log/lineage_keeper.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace rollcall::member {
+
+bool LineageKeeper::on_command(CommandId, const Command& command) {
+  const auto* const own = std::get_if<Advertisement>(&command);
+  if (own != nullptr && !own->written_log.is_nobody()) lineage_.establish(own->written_log);
+  return false;
+}
+
+void LineageKeeper::after_input(std::span<const core::Slot> changed) {
+  for (const core::Slot slot : changed) {
+    if (!context_.members().is_used(slot)) continue;
+    const core::Record& record = context_.members().at(slot);
+    if (lineage_.remember(record.name, record.tags) && lineage_.is_established()) {
+      store_at_ = std::min(store_at_, context_.now + store_delay);
+    }
+  }
+  if (std::exchange(advertised_, lineage_.ids()) != lineage_.ids()) {
+    context_.set_system_tag(core::Lineage::tag, lineage_.tag_text());
+    store_at_ = context_.now;
+  }
+  if (context_.now < store_at_) return;
+  store_at_ = never;
+  context_.persister.put(PersistLineage{lineage_.encoded()});
+}
+
+}  // namespace rollcall::member

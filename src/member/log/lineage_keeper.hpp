@@ -1,0 +1,31 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "core/membership/lineage.hpp"
+#include "member/extension.hpp"
+
+namespace rollcall::member {
+
+/// Establishes the node's core::Lineage, feeds it the members' names, advertises it and stores it.
+class LineageKeeper final : public Extension {
+ public:
+  /// New names wait this long, so that many joins cost one write.
+  static constexpr Duration store_delay = std::chrono::seconds(10);
+
+  LineageKeeper(Context& context, core::Lineage& lineage)
+      : Extension(context),
+        lineage_(lineage),
+        advertised_(lineage.ids()) {}
+
+  bool on_command(CommandId id, const Command& command) override;
+  void after_input(std::span<const core::Slot> changed) override;
+  [[nodiscard]] Instant next_deadline() const override { return store_at_; }
+
+ private:
+  core::Lineage& lineage_;
+  core::Lineage::Ids advertised_;
+  Instant store_at_ = never;
+};
+
+}  // namespace rollcall::member
