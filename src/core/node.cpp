@@ -156,6 +156,9 @@ std::vector<Steadiness> Node::unsteady() const {
 JoinStage Node::join_stage() const {
   return state_->joiner().stage();
 }
+Bytes Node::name_holder_tags() const {
+  return state_->name_holder_tags();
+}
 bool Node::is_shut_out() const {
   return state_->joiner().is_shut_out();
 }

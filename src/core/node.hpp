@@ -229,6 +229,8 @@ class Node {
   [[nodiscard]] const JoinTrouble& join_trouble() const;
   /// Joiner::is_shut_out().
   [[nodiscard]] bool is_shut_out() const;
+  /// In the phase conflict: the tags of the running member that has this node's name.
+  [[nodiscard]] Bytes name_holder_tags() const;
 
  private:
   class State;

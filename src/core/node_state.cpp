@@ -178,16 +178,18 @@ void Node::State::on_not_joined() {
   if (was_trying && context.others() == 0 && joiner_.has_homes()) set_phase(Phase::alone);
 }
 
-void Node::State::on_name_in_use(const Address& holder) {
+void Node::State::on_name_in_use(const NameClaim::Rival& holder) {
   // One that has not been let in gives way; one that is in met its rival by gossip.
   if (context.phase != Phase::joined) stand_down(holder);
 }
 
-void Node::State::stand_down(const Address& holder) {
+void Node::State::stand_down(const NameClaim::Rival& holder) {
+  name_holder_tags_ = holder.tags;
   if (context.phase == Phase::conflict) return;
   context.publish(EventKind::name_conflict, context.self_record(), {},
                   "the name '" + context.config.name + "' is held by the member at " +
-                      to_text(holder) + "; this member (" + to_text(context.config.advertise) +
+                      to_text(holder.address) + "; this member (" +
+                      to_text(context.config.advertise) +
                       ") stays out until the name is free or it gets another one");
   stop_all();
   membership_.forget_living();
@@ -288,7 +290,8 @@ void Node::State::on_failed_elsewhere(Slot slot) {
 }
 
 void Node::State::on_rival(const wire::Update& rival) {
-  if (context.is_taking_part()) name_claim_.look_at({rival.life, rival.address});
+  if (!context.is_taking_part()) return;
+  name_claim_.look_at({rival.life, rival.address, {rival.tags.begin(), rival.tags.end()}});
 }
 
 void Node::State::settle_claim() {
@@ -300,7 +303,7 @@ void Node::State::settle_claim() {
     if (outcome == NameClaim::Outcome::rival_is_gone) {
       membership_.renew_life(rival.life.boot);
     } else if (rival.life > context.self_record().life) {
-      stand_down(rival.address);
+      stand_down(rival);
     }
   }
   joiner_.on_claim_settled(rival, outcome);

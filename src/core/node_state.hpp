@@ -69,6 +69,7 @@ class Node::State final : private Registrar,
   [[nodiscard]] std::vector<Steadiness> unsteady() const;
 
   Context context;
+  [[nodiscard]] Bytes name_holder_tags() const { return name_holder_tags_; }
   Joiner& joiner() { return joiner_; }
   SettingsKeeper& settings() { return settings_; }
 
@@ -85,7 +86,7 @@ class Node::State final : private Registrar,
   void on_welcomed(const wire::JoinReply& reply) override { settings_.on_welcomed(reply.settings); }
   void on_joined() override;
   void on_not_joined() override;
-  void on_name_in_use(const Address& holder) override;
+  void on_name_in_use(const NameClaim::Rival& holder) override;
   void on_settings_changed(const ClusterSettings& before) override;
 
   // Datagrams, one handler a message.
@@ -142,7 +143,7 @@ class Node::State final : private Registrar,
 
   void take_part();
   void set_phase(Phase phase);
-  void stand_down(const Address& holder);
+  void stand_down(const NameClaim::Rival& holder);
   void step_aside(const std::string& why);
   void come_back();
   void finish_leaving();
@@ -181,6 +182,7 @@ class Node::State final : private Registrar,
   /// anything that arrives before its next deadline has an unknown age.
   bool reads_backlog_ = false;
   Instant next_foreign_answer_{};
+  ByteVector name_holder_tags_;
   /// As of the end of the last input, for nothing but input changes it.
   Instant next_deadline_ = never;
 };

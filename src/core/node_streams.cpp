@@ -105,7 +105,13 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
                          (record.address == request.self.address && !context.is_self(*known)) ||
                          record.life.id == request.looked_for ||
                          is_mutant(Mutant::name_rule_ignored);
-    if (!is_over) return reply_in_the_way(id, wire::JoinStatus::name_in_use, record);
+    if (!is_over) {
+      membership_.warn_now_and_then("a process at " + to_text(request.self.address) +
+                                    " asks to join as " + record.name + ", which is listed at " +
+                                    to_text(record.address) +
+                                    ": the member has moved, or its machine was cloned");
+      return reply_in_the_way(id, wire::JoinStatus::name_in_use, record);
+    }
     if (request.self.life.boot <= record.life.boot) {
       return reply_in_the_way(id, wire::JoinStatus::raise_boot, record);
     }

@@ -40,10 +40,12 @@ struct PersistLog {
 struct PersistLineage {
   std::string encoded;
 };
+/// The data directory is a copy of a running member's; no agent may start with it again.
+struct PersistClone {};
 /// Replace the stored value of this kind, durably, and call LocalMember::on_stored() once.
 using Persist =
     std::variant<core::PersistBoot, core::PersistPeers, core::PersistSettings, PersistServices,
-                 PersistKeyFile, PersistKeyChanges, PersistLog, PersistLineage>;
+                 PersistKeyFile, PersistKeyChanges, PersistLog, PersistLineage, PersistClone>;
 using WriteResult = std::expected<void, Error>;
 
 struct Done {

@@ -54,7 +54,7 @@ void LocalMember::handle(Instant now, Effects& effects, Input input) {
   std::size_t next = effects.list().size();
   input();
   while (next < effects.list().size()) on_node_effect(effects.list()[next++]);
-  finish_input();
+  finish_input(next);
 }
 
 /// The effect may move when an extension adds another, so what is needed of it is copied.
@@ -87,11 +87,13 @@ void LocalMember::on_node_answer(const core::CommandDone& done) {
   context_.answer(done.id, done);
 }
 
-void LocalMember::finish_input() {
+void LocalMember::finish_input(std::size_t next_effect) {
   handshake_ = {};
   warn_of_failed_joins();
   std::vector<core::Slot> changed = node_.take_changed_members();
   for (Extension* const extension : extensions_) extension->after_input(changed);
+  const auto& effects = *context_.effects;
+  while (next_effect < effects.list().size()) on_node_effect(effects.list()[next_effect++]);
   for (const core::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
   if (services_.take_changed()) {
     if (const auto self = node_.members().find(node_.config().name)) changed.push_back(*self);

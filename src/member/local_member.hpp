@@ -16,6 +16,7 @@
 #include "member/join_news.hpp"
 #include "member/keys/identity_notary.hpp"
 #include "member/keys/key_rotation.hpp"
+#include "member/log/clone_guard.hpp"
 #include "member/log/lineage_keeper.hpp"
 #include "member/log/log_bridge.hpp"
 #include "member/queries/query_client.hpp"
@@ -117,7 +118,7 @@ class LocalMember {
   void on_node_effect(const core::Effect& effect);
   void on_node_answer(const core::CommandDone& done);
   void warn_of_failed_joins();
-  void finish_input();
+  void finish_input(std::size_t next_effect);
 
   seal::StreamIdentity identity_;
   std::optional<IdentityNotary> notary_;
@@ -131,12 +132,13 @@ class LocalMember {
   CoordinateUpdater coordinates_;
   QueryServer query_server_;
   QueryClient query_client_;
+  CloneGuard clone_guard_{context_};
   LineageKeeper lineage_keeper_{context_, lineage_};
   LogBridge log_bridge_;
   LongSuspects long_suspects_{context_};
-  std::array<Extension*, 9> extensions_{&keys_,           &services_,     &events_,
-                                        &coordinates_,    &query_server_, &query_client_,
-                                        &lineage_keeper_, &log_bridge_,   &long_suspects_};
+  std::array<Extension*, 10> extensions_{
+      &keys_,         &services_,    &events_,         &coordinates_, &query_server_,
+      &query_client_, &clone_guard_, &lineage_keeper_, &log_bridge_,  &long_suspects_};
 
   Bytes handshake_;
   /// The latest change of the cluster's settings; local ones are not stored.

@@ -181,6 +181,21 @@ TEST_P(HalfFailure, WritesAndReadsGoRoundACutPathToTheLeader) {
   }
 }
 
+TEST_P(HalfFailure, ARefusedCloneStaysOutWhileTheOriginalRestarts) {
+  const std::size_t original = other_voter();
+  const std::size_t clone = world.add({.name = world.name(original)});
+  world.restart(clone, world.machine(original).directory);
+  world.run_for(5s);
+  EXPECT_TRUE(world.machine(clone).directory.is_clone);
+  EXPECT_THAT(warnings, HasSubstr("its machine was cloned"));
+
+  world.crash(original);
+  world.run_for(1min);
+  EXPECT_EQ(world.local(clone).node().phase(), Phase::conflict);
+  world.start(original);
+  EXPECT_TRUE(soon([&] { return is_ready(original); }));
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));
 
 TEST(RestartedLeader, IsNotReadyWhileItsDeadProcessLeadsTheView) {

@@ -122,7 +122,7 @@ std::uint64_t Survivor::last_entry() const {
   return consensus::raft::number(impl_->log.last().index);
 }
 bool Survivor::votes() const {
-  return impl_->log.votes();
+  return impl_->log.votes() && !impl_->log.is_clone();
 }
 
 std::expected<std::vector<Survivor::OtherVoter>, Error> Survivor::find_others(

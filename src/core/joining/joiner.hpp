@@ -29,7 +29,7 @@ class JoinListener {
   /// No seed could be joined; it will be tried again if there is somewhere to go back to.
   virtual void on_not_joined() = 0;
   /// A live process elsewhere has this node's name.
-  virtual void on_name_in_use(const Address& holder) = 0;
+  virtual void on_name_in_use(const NameClaim::Rival& holder) = 0;
 };
 
 /// Joins a cluster through any of its members, and rejoins whenever this node finds itself alone.

@@ -211,7 +211,7 @@ void Joiner::raise_boot(const Place& place, const wire::Update& known) {
 }
 
 void Joiner::look_for_rival(const Place& place, const wire::Update& rival) {
-  const NameClaim::Rival claim{rival.life, rival.address};
+  const NameClaim::Rival claim{rival.life, rival.address, {rival.tags.begin(), rival.tags.end()}};
   const bool begun = claim_.look_at(claim);
   if (!begun && claim_.rival()->life != rival.life) {
     return give_up(place, "the name is being claimed");
@@ -230,7 +230,7 @@ void Joiner::on_claim_settled(const NameClaim::Rival& rival, NameClaim::Outcome 
       }
     }
   }
-  if (outcome == NameClaim::Outcome::rival_lives) listener_.on_name_in_use(rival.address);
+  if (outcome == NameClaim::Outcome::rival_lives) listener_.on_name_in_use(rival);
   finish_settled();
 }
 

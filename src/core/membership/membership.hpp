@@ -75,6 +75,9 @@ class Membership {
   /// Turns a suspected or failed member into one that left.
   void force_out(Slot slot);
 
+  /// At most once per warn_interval.
+  void warn_now_and_then(std::string message);
+
   /// Forgets failed and left members whose time is over.
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_reap_; }
@@ -94,7 +97,6 @@ class Membership {
   void refute(std::uint32_t accused_incarnation);
   Slot put_own(Record record);
   bool is_plausible(const Record& known, const wire::Update& update);
-  void warn_now_and_then(std::string message);
 
   Context& context_;
   Gossip& gossip_;

@@ -26,6 +26,7 @@ class NameClaim {
   struct Rival {
     Life life;
     Address address;
+    ByteVector tags = {};
   };
 
   NameClaim(Context& context, PingLog& pings, Exchanges& exchanges)

@@ -144,6 +144,7 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
                                          consensus::KeepLog{draw_log(self, since_1970)}};
   if (auto written = raft_store_.write(writes); !written) return std::unexpected(written.error());
   if (auto kept = store_.save_log(log()); !kept) return std::unexpected(kept.error());
+  if (auto kept = store_.save_clone(false); !kept) return std::unexpected(kept.error());
   // Who comes back with the old log is told, also where it is alone and could never end it.
   auto ended = raft_store_.ended();
   if (!ended) return std::unexpected(ended.error());

@@ -40,6 +40,8 @@ class StoppedLog {
   [[nodiscard]] const registry::Registry& registry() const { return whole_.registry; }
   [[nodiscard]] bool votes() const { return whole_.membership.is_voter(raft_store_.voter()); }
 
+  [[nodiscard]] bool is_clone() const { return store_.is_clone(); }
+
   struct OtherVoter {
     std::string name;      // empty: not known
     bool answers = false;  // as this very voter

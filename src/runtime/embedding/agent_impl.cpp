@@ -37,6 +37,10 @@ std::expected<runtime::Store, Error> open_member_store(const Options& options) {
   auto store =
       runtime::Store::open(options.data_dir, {.cluster = options.cluster, .name = options.name});
   if (!store) return store;
+  if (store->is_clone()) {
+    return std::unexpected(storage_error(std::filesystem::path(options.data_dir).string() + ": " +
+                                         std::string(member::clone_text)));
+  }
   if (auto saved = store->save_boot(store->boot() + 1); !saved) {
     return std::unexpected(saved.error());
   }

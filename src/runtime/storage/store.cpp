@@ -167,6 +167,7 @@ Store::Done Store::load() {
     if (key == "boot") boot_ = parse_boot(row.text(1));
     if (key == "log") log_ = parse_life_id(row.text(1)).value_or(consensus::LogId{});
     if (key == "lineage") lineage_ = row.text(1);
+    if (key == "clone") is_clone_ = row.text(1) == "1";
     if (key == "key-changes") key_changes_ = row.text(1);
     return Done();
   });
@@ -217,6 +218,10 @@ std::expected<void, Error> Store::save_key_changes(const std::string& changes) {
 
 std::expected<void, Error> Store::save_lineage(const std::string& lineage) {
   return database_.set_fact("lineage", lineage);
+}
+
+std::expected<void, Error> Store::save_clone(bool is_clone) {
+  return database_.set_fact("clone", is_clone ? "1" : "0");
 }
 
 std::expected<void, Error> Store::save_log(const consensus::LogId& log) {

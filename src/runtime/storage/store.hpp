@@ -68,6 +68,8 @@ class Store {
   /// What KeyKeeper knows of changes of the cluster's keys, encoded; empty: nothing.
   [[nodiscard]] const std::string& key_changes() const { return key_changes_; }
 
+  /// member::PersistClone.
+  [[nodiscard]] bool is_clone() const { return is_clone_; }
   /// core::Lineage::encoded(); empty: none.
   [[nodiscard]] const std::string& lineage() const { return lineage_; }
   /// The log that this directory last took part in; `nobody` if there was none. If this is set but
@@ -81,6 +83,7 @@ class Store {
   std::expected<void, Error> save_services(const ServiceRows& services);
   std::expected<void, Error> save_key_changes(const std::string& changes);
   std::expected<void, Error> save_lineage(const std::string& lineage);
+  std::expected<void, Error> save_clone(bool is_clone);
   std::expected<void, Error> save_log(const consensus::LogId& log);
 
  private:
@@ -105,6 +108,7 @@ class Store {
   ServiceRows services_;
   std::string key_changes_;
   std::string lineage_;
+  bool is_clone_ = false;
   consensus::LogId log_;
   Owner owner_;
 };

@@ -31,6 +31,7 @@ struct PersistVisitor {
   WriteResult operator()(const member::PersistLineage& value) {
     return store->save_lineage(value.encoded);
   }
+  WriteResult operator()(const member::PersistClone&) { return store->save_clone(true); }
   WriteResult operator()(const member::PersistLog& value) { return store->save_log(value.log); }
   /// The comments of the file stay.
   WriteResult operator()(const member::PersistKeyFile& value) const {

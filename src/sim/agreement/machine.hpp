@@ -26,6 +26,7 @@ struct DataDirectory {
   member::ServiceRows services;
   std::string key_changes;
   std::string lineage;
+  bool is_clone = false;
   consensus::LogId log;
 
   /// Its faults are those of the whole disk.
@@ -70,6 +71,8 @@ struct MachineOptions {
   bool has_seeds = true;
   /// Without has_seeds: only these machines.
   std::vector<std::size_t> seeds = {};
+  /// Empty: one of its own.
+  std::string name = {};
 };
 
 /// A whole member's machine, with what outlives its processes.

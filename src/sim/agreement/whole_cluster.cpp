@@ -64,7 +64,7 @@ MachineOptions WholeCluster::options_of(std::size_t member) {
 std::size_t WholeCluster::add(const MachineOptions& options) {
   const std::size_t member = size();
   core::Config config;
-  config.name = sample::host_name(member);
+  config.name = options.name.empty() ? sample::host_name(member) : options.name;
   config.tags = {{"app.kubernetes.io/name", "rollcall"}};
   if (!options.zone.empty()) config.tags.emplace("zone", options.zone);
   member::add_version_tag(config.tags);
@@ -190,6 +190,7 @@ void WholeCluster::store(std::size_t member, const member::Persist& value) {
             [&](const member::PersistKeyFile& one) { machines_[member].key_file = one.keys; },
             [&](const member::PersistKeyChanges& one) { to.key_changes = one.encoded; },
             [&](const member::PersistLineage& one) { to.lineage = one.encoded; },
+            [&](const member::PersistClone&) { to.is_clone = true; },
             [&](const member::PersistLog& one) { to.log = one.log; }},
       value);
 }
