@@ -59,6 +59,7 @@ TEST_P(HalfFailure, AVoterWhoseDiskHangsIsUnreadyAndHoldsNobodyUp) {
   world.run_for(began + 3s - world.now());
   EXPECT_THAT(world.why_not_ready(faulty), HasSubstr("disk hangs"));
   EXPECT_THAT(status(faulty).trouble, HasSubstr("disk hangs"));
+  EXPECT_THAT(world.log(faulty)->warnings(), testing::ElementsAre(HasSubstr("disk hangs")));
   world.run_for(1s);
   EXPECT_THAT(status(leader()).voters_lack, HasSubstr(world.name(faulty) + " (runs, but stores"));
 
@@ -194,6 +195,21 @@ TEST_P(HalfFailure, ARefusedCloneStaysOutWhileTheOriginalRestarts) {
   EXPECT_EQ(world.local(clone).node().phase(), Phase::conflict);
   world.start(original);
   EXPECT_TRUE(soon([&] { return is_ready(original); }));
+}
+
+TEST_P(HalfFailure, TheLeaderReportsAVoterThatWentBackToACopyButNotOneThatRestarted) {
+  const std::size_t voter = other_voter();
+  const DataDirectory copy = world.machine(voter).directory;
+  ASSERT_TRUE(write(leader(), 5));
+  world.restart(voter);
+  world.run_for(5s);
+  EXPECT_THAT(world.log(leader())->warnings(), testing::IsEmpty());
+
+  world.restart(voter, copy);
+  world.run_for(5s);
+  EXPECT_THAT(world.log(leader())->warnings(),
+              testing::ElementsAre(HasSubstr(world.name(voter) + " has lost log entries")));
+  EXPECT_TRUE(converges());
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));

@@ -30,6 +30,7 @@ struct Progress {
   std::uint64_t round = 0;  // the last one it echoed
   /// Since when it has refused what it had confirmed, and accepted nothing.
   std::optional<Instant> refuses_since;
+  std::uint64_t setbacks = 0;          // as in PeerStatus
   std::optional<Instant> stuck_since;  // as in PeerStatus; set by a heartbeat
 
   SnapshotMeta sending;

@@ -88,6 +88,8 @@ struct PeerStatus {
   bool has_caught_up = false;
   /// Since when it lacks entries that the leader has stored, and has stored nothing more.
   std::optional<Instant> stuck_since = {};
+  /// How often, in this term, it was found to lack entries that it had confirmed.
+  std::uint64_t setbacks = 0;
 };
 
 /// One replica of the log: elections, replication, membership, reads and snapshots of Raft.

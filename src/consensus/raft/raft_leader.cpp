@@ -161,6 +161,7 @@ void Raft::State::on_mismatch(Progress& peer, const AppendReply& reply) {
   if (peer.mode == Progress::Mode::snapshot) return;
   if (reply.refused <= peer.match) {
     if (!has_lost_entries(peer)) return;
+    if (peer.match != Index::none) ++peer.setbacks;
     peer.match = Index::none;
   }
   // A late answer, if it was not the last thing asked.

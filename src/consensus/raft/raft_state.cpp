@@ -133,7 +133,8 @@ std::vector<PeerStatus> Raft::State::peers() const {
                     .heard = peer.heard,
                     .receives_snapshot = peer.mode == Progress::Mode::snapshot,
                     .has_caught_up = has_caught_up(id),
-                    .stuck_since = peer.stuck_since});
+                    .stuck_since = peer.stuck_since,
+                    .setbacks = peer.setbacks});
   }
   return list;
 }

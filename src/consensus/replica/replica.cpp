@@ -5,6 +5,7 @@
 #include <concepts>
 
 #include "base/check.hpp"
+#include "consensus/replica/disk_warnings.hpp"
 #include "consensus/replica/fetch_server.hpp"
 #include "consensus/replica/fetcher.hpp"
 #include "consensus/replica/read_index.hpp"
@@ -34,6 +35,7 @@ class Replica::State final : public LocalLog::Listener {
   ReadIndex reads{context, log, leader};
   Autopilot autopilot{context, log, leader};
   StatusReporter reporter{context, log, leader, bootstrap, autopilot};
+  DiskWarnings warnings{context, log};
 
   template <class Handler>
   void input(Instant now, ReplicaEffects& effects, Handler handler) {
@@ -101,6 +103,7 @@ class Replica::State final : public LocalLog::Listener {
       server.on_leadership_changed();
     }
     reporter.tick();
+    warnings.tick();
     reads.tick();
     server.tick();
     check_invariants();

@@ -107,9 +107,14 @@ struct SendRaftChunk {
   std::uint64_t size = 0;
 };
 
+/// For the agent's log.
+struct Warn {
+  std::string message;
+};
+
 using ReplicaEffect = std::variant<SendFrame, KeepLog, raft::Store, raft::StoreChunk, SendRaftChunk,
                                    raft::Apply, raft::RestoreSnapshot, raft::TakeSnapshot,
-                                   SendFetchedPiece, GiveUpSnapshot, LogEvent>;
+                                   SendFetchedPiece, GiveUpSnapshot, Warn, LogEvent>;
 using ReplicaEffects = std::vector<ReplicaEffect>;
 
 /// Since the start; each only grows.

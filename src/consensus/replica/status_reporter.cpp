@@ -5,6 +5,7 @@
 #include "base/ids.hpp"
 #include "base/phrases.hpp"
 #include "consensus/mutants.hpp"
+#include "consensus/replica/disk_warnings.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -139,7 +140,7 @@ std::string StatusReporter::disk_trouble(Instant now) const {
   }
   const auto since = log_.raft()->storing_since();
   if (!since || now - *since < store_time_max) return {};
-  return "a write to the data directory has been pending for seconds: check whether its disk hangs";
+  return std::string(hanging_disk_text);
 }
 
 std::string StatusReporter::trouble(Instant now) const {

@@ -89,6 +89,7 @@ class VotersLogImpl final : public VotersLog {
   void perform(consensus::GiveUpSnapshot& effect) {
     if (!follows_no_more_) pending_.emplace_back(GiveUp{effect.snapshot});
   }
+  void perform(consensus::Warn& effect) { warnings_.push_back(std::move(effect.message)); }
   void perform(consensus::LogEvent& effect) { tell_later(std::move(effect)); }
 
   boost::asio::io_context& io_;

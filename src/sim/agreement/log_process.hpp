@@ -65,6 +65,7 @@ class LogProcess {
   void on_unreachable(const std::string& peer);
   void prepare_to_leave(consensus::Departure departure);
   void want_voters(std::uint8_t wanted);
+  [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
   void pause();
   void resume();
 
@@ -125,6 +126,7 @@ class LogProcess {
   void perform(raft::TakeSnapshot& take);
   void perform(consensus::SendFetchedPiece& one);
   void perform(consensus::GiveUpSnapshot& give_up);
+  void perform(consensus::Warn& warn) { warnings_.push_back(std::move(warn.message)); }
   void perform(consensus::LogEvent& event) { events_.push_back(std::move(event)); }
   void perform(consensus::ProposeToLog& propose);
   void perform(consensus::ReadFromLog& read);
@@ -157,6 +159,7 @@ class LogProcess {
   std::optional<member::Advertisement> advertised_;
   std::set<registry::LeaseName> checks_;
   std::set<consensus::LogId> met_logs_;
+  std::vector<std::string> warnings_;
 
   std::uint64_t requests_ = 0;
   Waiting<registry::Result> writes_;
