@@ -36,6 +36,7 @@ LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
       query_client_(context_, identity_, query_server_),
       log_bridge_(context_, setup.has_log) {
   set_wall_clock(now, wall_time);
+  if (!setup.is_boot_stored) context_.persister.put(core::PersistBoot{setup.boot});
   node_.set_homes(std::move(setup.seeds), std::move(setup.saved_peers));
   if (setup.saved_settings) node_.set_settings(*setup.saved_settings);
 }

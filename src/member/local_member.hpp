@@ -46,6 +46,8 @@ struct Setup {
   std::optional<core::VersionedSettings> saved_settings = {};
   ServiceRows saved_services = {};
   std::string saved_lineage = {};
+  /// False: the disk was full. If the counter is used again, the cluster has it raised.
+  bool is_boot_stored = true;
 };
 
 /// The member that this process is: core::Node with its extensions, and what it stores.

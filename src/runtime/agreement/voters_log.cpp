@@ -37,27 +37,30 @@ namespace asio = boost::asio;
 using consensus::LogEvent;
 using consensus::Replica;
 
-VotersLogImpl::VotersLogImpl(asio::io_context& io, Replica replica, const VotersLogSetup& setup,
+VotersLogImpl::VotersLogImpl(asio::io_context& io, Replica replica, VotersLogSetup setup,
                              OpenedDirectory opened, LogHost& host)
     : io_(io),
       host_(host),
+      setup_(std::move(setup)),
       replica_(std::move(replica)),
-      expects_(member::members_expected(setup.config)),
-      votes_from_memory_(setup.directory.empty()),
-      trouble_(std::move(opened.trouble)),
-      pending_bytes_max_(setup.waiting_bytes_max),
-      reads_failed_max_(setup.read_tries_max),
+      open_timer_(io),
       read_timer_(io),
       timer_(io) {
+  use_directory(std::move(opened));
+}
+
+void VotersLogImpl::use_directory(OpenedDirectory opened) {
+  if (opened.is_full) open_again_later();
+  trouble_ = std::move(opened.trouble);
   if (!trouble_.empty()) warnings_.push_back(trouble_);
   for (const consensus::EndedLog& ended : opened.ended) {
-    const std::filesystem::path file = given_up_file(setup.directory, ended.log);
+    const std::filesystem::path file = given_up_file(setup_.directory, ended.log);
     std::error_code ignored;
     if (std::filesystem::exists(file, ignored)) given_up_.emplace_back(ended, file.string());
   }
   if (!opened.store) return;
   disk_ = std::make_unique<VotersLogDisk>(
-      io, std::move(*opened.store), setup,
+      io_, std::move(*opened.store), setup_,
       VotersLogDisk::Told{.have_result = [this] { host_.want_turn(); },
                           .warn =
                               [this](std::string message) {
@@ -96,6 +99,7 @@ void VotersLogImpl::take_turn() {
 }
 
 void VotersLogImpl::on_peers(const consensus::Peers& peers) {
+  if (!disk_) peers_ = peers;
   drive([&](Instant now) { replica_.on_peers(peers, now, effects_); });
 }
 
@@ -207,7 +211,7 @@ void VotersLogImpl::tell_later(LogEvent event) {
   }
   pending_bytes_ += bytes_of(event);
   pending_.emplace_back(std::move(event));
-  is_too_much_ = reads_failed_ > 0 && pending_bytes_ > pending_bytes_max_;
+  is_too_much_ = reads_failed_ > 0 && pending_bytes_ > setup_.waiting_bytes_max;
 }
 
 void VotersLogImpl::deliver() {
@@ -284,7 +288,7 @@ void VotersLogImpl::on_read_failed(const Error& error) {
       "this member cannot read its own snapshot, and does not see newer changes until it can: " +
       error.message;
   if (std::exchange(read_trouble_, why) != why) warnings_.push_back(why);
-  if (++reads_failed_ >= reads_failed_max_) follow_no_more("all retries failed");
+  if (++reads_failed_ >= setup_.read_tries_max) follow_no_more("all retries failed");
 }
 
 /// It must not lead either: a leader that knows nothing decides nothing, and holds up all others.
@@ -319,7 +323,8 @@ consensus::LogStatus VotersLogImpl::status() const {
 }
 
 LogEngine::Standing VotersLogImpl::standing() const {
-  return member::advertisement_of(replica_, expects_, votes_from_memory_);
+  return member::advertisement_of(replica_, member::members_expected(setup_.config),
+                                  setup_.directory.empty());
 }
 
 // --- Time, and the end -----------------------------------------------------------------------
@@ -356,6 +361,7 @@ void VotersLogImpl::on_due() {
 
 void VotersLogImpl::end() {
   *alive_ = false;
+  open_timer_.cancel();
   read_timer_.cancel();
   timer_.cancel();
 }

@@ -54,7 +54,7 @@ struct VotersLogSetup {
 /// Errors:  open() refuses a directory of another cluster or member. If the directory is damaged or
 ///          cannot be written, it is left as it is: the member continues without a vote, logs a
 ///          warning, and says so in status(). Turning into a new voter is a decision for the
-///          operator, not for a program.
+///          operator, not for a program. A full disk is tried again each second.
 /// Threads: the io_context's; besides, `rollcall-raft` waits for the disk and `rollcall-copy`
 ///          keeps the copy. open() waits for the disk.
 class VotersLog : public LogEngine {

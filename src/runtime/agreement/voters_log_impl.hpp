@@ -26,13 +26,14 @@ struct OpenedDirectory {
   std::optional<RaftStore> store;
   consensus::ReplicaStored stored;
   std::string trouble;
+  bool is_full = false;
   std::vector<consensus::EndedLog> ended;
 };
 
 class VotersLogImpl final : public VotersLog {
  public:
-  VotersLogImpl(boost::asio::io_context& io, consensus::Replica replica,
-                const VotersLogSetup& setup, OpenedDirectory opened, LogHost& host);
+  VotersLogImpl(boost::asio::io_context& io, consensus::Replica replica, VotersLogSetup setup,
+                OpenedDirectory opened, LogHost& host);
   ~VotersLogImpl() override { end(); }
 
   void start() override { on_due(); }
@@ -62,6 +63,9 @@ class VotersLogImpl final : public VotersLog {
 
   template <class Input>
   void drive(Input input);
+  void use_directory(OpenedDirectory opened);
+  void open_again_later();
+  void open_again();
   void on_result(const VotersLogDisk::Result& result);
   void tell_later(consensus::LogEvent event);
   void deliver();
@@ -94,10 +98,10 @@ class VotersLogImpl final : public VotersLog {
 
   boost::asio::io_context& io_;
   LogHost& host_;
+  VotersLogSetup setup_;
   consensus::Replica replica_;
-  std::uint16_t expects_;
-  bool votes_from_memory_;
-  std::string trouble_;  // of the directory, at the start
+  consensus::Peers peers_;  // only while there is no disk_
+  std::string trouble_;     // of the directory, at the start
   std::vector<std::pair<consensus::EndedLog, std::string>> given_up_;
   std::unique_ptr<VotersLogDisk> disk_;  // null without a vote
 
@@ -105,13 +109,11 @@ class VotersLogImpl final : public VotersLog {
   consensus::ReplicaEffects effects_;
   std::deque<Pending> pending_;
   std::size_t pending_bytes_ = 0;
-  std::size_t pending_bytes_max_;
   bool is_too_much_ = false;  // came after the snapshot could not be read
   bool is_reading_ = false;   // the snapshot that comes next
   /// The replica has caught up, and the host has been given all that it caught up with.
   bool has_told_present_ = false;
   std::size_t reads_failed_ = 0;
-  std::size_t reads_failed_max_;
   std::string read_trouble_;      // why it cannot be read
   bool follows_no_more_ = false;  // for that
   std::uint64_t told_ = 0;        // the host has all up to that index
@@ -119,6 +121,7 @@ class VotersLogImpl final : public VotersLog {
 
   std::function<void()> when_left_;
   Instant leaves_at_ = never;
+  boost::asio::steady_timer open_timer_;
   boost::asio::steady_timer read_timer_;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;

@@ -6,6 +6,7 @@
 #include "base/prng.hpp"
 #include "runtime/agreement/voters_log_impl.hpp"
 #include "runtime/system/clock.hpp"
+#include "schema/errors.hpp"
 
 /// What a data directory gives a member: a vote, none, or no start.
 namespace rollcall::runtime {
@@ -21,7 +22,9 @@ RaftStore::Owner owner_of(const VotersLogSetup& setup) {
 /// The directory's file stays as it is.
 OpenedDirectory without_a_vote(const Error& error) {
   OpenedDirectory opened;
-  opened.trouble = "this member follows without a vote until it is restarted: " + error.message;
+  opened.is_full = is_disk_full(error);
+  opened.trouble = std::string("this member follows without a vote until ") +
+                   (opened.is_full ? "its disk has room: " : "it is restarted: ") + error.message;
   return opened;
 }
 
@@ -85,6 +88,39 @@ std::expected<std::unique_ptr<VotersLog>, Error> VotersLog::open(boost::asio::io
                                  "agreement"});
   }
   return std::make_unique<VotersLogImpl>(io, std::move(*replica), setup, std::move(*opened), host);
+}
+
+void VotersLogImpl::open_again_later() {
+  open_timer_.expires_after(std::chrono::seconds(1));
+  open_timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {
+    if (!error && *alive) open_again();
+  });
+}
+
+/// The new replica begins with what the disk has; is_known() hides what the host was told already.
+void VotersLogImpl::open_again() {
+  if (when_left_) return open_again_later();
+  ++setup_.config.seed;  // replies to the old replica must not fit
+  auto opened = open_raft_store(setup_);
+  if (!opened) opened = without_a_vote(opened.error());
+  if (opened->is_full) return open_again_later();
+  host_.want_turn();
+  if (!opened->store) return use_directory(std::move(*opened));
+  const consensus::LogId stored = opened->stored.log;
+  if (!stored.is_nobody() && !replica_.log().is_nobody() && stored != replica_.log()) {
+    return use_directory(
+        without_a_vote(storage_error("its disk has another log than the cluster")));
+  }
+  auto replica = make_replica(setup_, *opened);
+  if (!replica) {
+    return use_directory(
+        without_a_vote(RaftStore::damage_of(setup_.directory, to_text(replica.error()))));
+  }
+  replica_ = std::move(*replica);
+  use_directory(std::move(*opened));
+  warnings_.emplace_back("the disk has room again, and this member can vote");
+  tell_later(consensus::Leadership{});
+  if (!peers_.empty()) on_peers(std::exchange(peers_, {}));
 }
 
 }  // namespace rollcall::runtime

@@ -23,7 +23,8 @@ namespace {
 using runtime::NodeLoop;
 
 /// Opens the data directory and begins a new life in it.
-std::expected<runtime::Store, Error> open_member_store(const Options& options) {
+std::expected<runtime::Store, Error> open_member_store(const Options& options,
+                                                       member::Setup& setup) {
   // A restored directory has only a log. A start under the wrong name must not claim the rest.
   if (options.agreement.enabled && !runtime::Store::is_in(options.data_dir)) {
     const std::string cluster = runtime::RaftStore::cluster_in(options.data_dir);
@@ -41,9 +42,10 @@ std::expected<runtime::Store, Error> open_member_store(const Options& options) {
     return std::unexpected(storage_error(std::filesystem::path(options.data_dir).string() + ": " +
                                          std::string(member::clone_text)));
   }
-  if (auto saved = store->save_boot(store->boot() + 1); !saved) {
-    return std::unexpected(saved.error());
-  }
+  setup.boot = store->boot() + 1;
+  const auto saved = store->save_boot(setup.boot);
+  if (!saved && !runtime::is_disk_full(saved.error())) return std::unexpected(saved.error());
+  setup.is_boot_stored = saved.has_value();
   return store;
 }
 
@@ -92,10 +94,9 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   setup.member.config = std::move(checked->config);
   consensus::LogId kept_log;
   if (!checked->options.data_dir.empty()) {
-    auto store = open_member_store(checked->options);
+    auto store = open_member_store(checked->options, setup.member);
     if (!store) return std::unexpected(store.error());
     setup.member.has_directory = true;
-    setup.member.boot = store->boot();
     setup.member.saved_peers = store->peers();
     setup.member.saved_services = store->services();
     setup.member.saved_lineage = store->lineage();

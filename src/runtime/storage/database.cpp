@@ -20,6 +20,8 @@ constexpr const char* setup =
     "PRAGMA wal_autocheckpoint = 64;";
 static_assert(Database::cache_kilobytes == 64, "as in the setup above");
 
+constexpr std::string_view disk_full_text = "no space left on the disk for ";
+
 Error database_error(const std::filesystem::path& path, int code, const std::string& message,
                      const FileAdvice& advice) {
   const std::string file = path.string();
@@ -37,7 +39,7 @@ Error database_error(const std::filesystem::path& path, int code, const std::str
       return storage_error("cannot write " + file + " (" + message +
                            "); make it writable or choose another --data-dir");
     case SQLITE_FULL:
-      return storage_error("no space left on the disk for " + file + "; free some space there");
+      return storage_error(std::string(disk_full_text) + file + "; free some space there");
     default:
       return storage_error("cannot use " + file + " (" + message + "); " +
                            std::string(advice.otherwise));
@@ -83,6 +85,10 @@ std::expected<void, Error> make_data_directory(const std::filesystem::path& dire
   return std::unexpected(storage_error("cannot create the data directory " + directory.string() +
                                        ": " + os_text(error.value()) +
                                        "; choose another --data-dir"));
+}
+
+bool is_disk_full(const Error& error) {
+  return error.message.starts_with(disk_full_text);
 }
 
 Error damage_error(const std::filesystem::path& path, std::string_view what,

@@ -102,4 +102,7 @@ class Database {
   std::unique_ptr<sqlite3, Close> database_;
 };
 
+/// For an error of a Database.
+bool is_disk_full(const Error& error);
+
 }  // namespace rollcall::runtime
