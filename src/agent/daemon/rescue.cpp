@@ -16,11 +16,6 @@ namespace {
 
 constexpr auto others_timeout = std::chrono::seconds(3);
 
-std::chrono::seconds since_1970() {
-  return std::chrono::duration_cast<std::chrono::seconds>(
-      std::chrono::system_clock::now().time_since_epoch());
-}
-
 AgreedFacts facts_of(const runtime::BackupHead& head, const registry::Registry& registry) {
   AgreedFacts facts{.cluster = head.cluster,
                     .log = to_text(head.log),
@@ -68,7 +63,8 @@ std::expected<std::string, Error> backup_json(const std::filesystem::path& file)
 std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& file,
                                                  const std::filesystem::path& directory,
                                                  const std::string& cluster,
-                                                 const seal::KeySource& keys) {
+                                                 const seal::KeySource& keys,
+                                                 std::uint64_t token_floor) {
   const auto backup = runtime::read_backup(file);
   if (!backup) return std::unexpected(backup.error());
   const std::string& name = cluster.empty() ? backup->head.cluster : cluster;
@@ -88,7 +84,8 @@ std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& fi
                                      "first, or choose another --cluster",
                                  {}});
   }
-  if (auto done = runtime::restore_log(*backup, directory, name, since_1970()); !done) {
+  if (auto done = runtime::restore_log(*backup, directory, name, runtime::time_above(token_floor));
+      !done) {
     return std::unexpected(done.error());
   }
   AgreedFacts facts = facts_of(backup->head, backup->registry);
@@ -137,8 +134,8 @@ std::expected<std::vector<Survivor::OtherVoter>, Error> Survivor::find_others(
   return others;
 }
 
-std::expected<std::filesystem::path, Error> Survivor::go_on_alone() {
-  return impl_->log.go_on_alone(since_1970());
+std::expected<std::filesystem::path, Error> Survivor::go_on_alone(std::uint64_t token_floor) {
+  return impl_->log.go_on_alone(runtime::time_above(token_floor));
 }
 
 }  // namespace rollcall::agent

@@ -21,6 +21,9 @@
 /// Threads: all of it waits for the disk.
 namespace rollcall::agent {
 
+/// It leaves room below 2^53, up to which JSON has exact numbers.
+inline constexpr std::uint64_t token_floor_max = 9'000'000'000'000'000;
+
 /// What a log has agreed.
 struct AgreedFacts {
   std::string cluster;
@@ -36,10 +39,12 @@ std::expected<AgreedFacts, Error> save_backup(const std::filesystem::path& file,
 /// {"cluster","log","taken","groups":[…]}: each group as GET /v1/groups/{group} gives it.
 std::expected<std::string, Error> backup_json(const std::filesystem::path& file);
 /// Begins a log with it in a data directory that has none. An empty cluster name: the backup's.
+/// New tokens are above `token_floor`, whatever the clock says.
 std::expected<AgreedFacts, Error> restore_backup(const std::filesystem::path& file,
                                                  const std::filesystem::path& directory,
                                                  const std::string& cluster,
-                                                 const seal::KeySource& keys);
+                                                 const seal::KeySource& keys,
+                                                 std::uint64_t token_floor);
 
 /// A voter whose agent does not run. The directory stays locked for as long as this lives.
 class Survivor {
@@ -62,7 +67,7 @@ class Survivor {
   [[nodiscard]] std::expected<std::vector<OtherVoter>, Error> find_others(
       const seal::KeySource& keys) const;
   /// Makes this member the only voter. Gives the copy of the file as it was.
-  std::expected<std::filesystem::path, Error> go_on_alone();
+  std::expected<std::filesystem::path, Error> go_on_alone(std::uint64_t token_floor);
 
  private:
   struct Impl;

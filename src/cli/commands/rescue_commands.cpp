@@ -115,17 +115,26 @@ void add_key_options(CLI::App& command, seal::KeySource& keys) {
   keys.text = agent::process_environment()("ROLLCALL_KEY").value_or("");
 }
 
+void add_floor_option(CLI::App& command, std::uint64_t& floor) {
+  command
+      .add_option("--token-floor", floor,
+                  "The highest fencing token given so far; needed if a clock was or is wrong")
+      ->check(whole_number(0, agent::token_floor_max))
+      ->type_name("TOKEN");
+}
+
 // --- restore -------------------------------------------------------------------------------------
 struct RestoreOptions {
   seal::KeySource keys;
   std::string file;
   std::string directory;
   std::string cluster;
+  std::uint64_t token_floor = 0;
 };
 
 Outcome<ExitCode> run_restore(const RestoreOptions& options) {
-  const auto facts =
-      agent::restore_backup(options.file, options.directory, options.cluster, options.keys);
+  const auto facts = agent::restore_backup(options.file, options.directory, options.cluster,
+                                           options.keys, options.token_floor);
   if (!facts) return refused("restore", facts.error().message);
   give_to_owner(options.directory);
   std::cout << printable(options.directory) << " has a new log with " << amount_text(*facts)
@@ -133,6 +142,11 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
             << ".\nStart an agent with this --data-dir"
             << (options.cluster.empty() ? "" : " and --cluster")
             << " first, then the others with empty data directories.\n";
+  if (options.token_floor == 0 && facts->taken > std::chrono::system_clock::now()) {
+    std::cerr << "rollcall: restore: warning: this machine's clock is earlier than the backup, so "
+                 "fencing tokens may go back. Empty the directory, and restore again with a right "
+                 "clock or with --token-floor\n";
+  }
   return ExitCode::done;
 }
 
@@ -147,6 +161,7 @@ void add_restore(CLI::App& program, Invocation& invocation) {
       ->required()
       ->type_name("DIR");
   add_key_options(command, options.keys);
+  add_floor_option(command, options.token_floor);
   command.add_option("--cluster", options.cluster, "A new name for the cluster")
       ->type_name("NAME")
       ->check(check_name);
@@ -157,6 +172,7 @@ struct RecoverOptions {
   seal::KeySource keys;
   std::string directory;
   bool yes = false;
+  std::uint64_t token_floor = 0;
 };
 
 bool confirm() {
@@ -230,7 +246,7 @@ Outcome<ExitCode> run_recover(const RecoverOptions& options) {
   if (!options.yes && (is_asked || has_input()) && !confirm()) {
     return refused("recover", "nothing was changed");
   }
-  const auto before = survivor->go_on_alone();
+  const auto before = survivor->go_on_alone(options.token_floor);
   if (!before) return refused("recover", before.error().message);
   give_to_owner(options.directory);
   std::cout << printable(survivor->member())
@@ -251,6 +267,7 @@ void add_recover(CLI::App& program, Invocation& invocation) {
       ->required()
       ->type_name("DIR");
   add_key_options(command, options.keys);
+  add_floor_option(command, options.token_floor);
   command.add_flag("--yes", options.yes, "Do not ask for confirmation");
 }
 

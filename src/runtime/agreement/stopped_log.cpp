@@ -8,7 +8,9 @@
 
 #include "consensus/replica/log_rank.hpp"
 #include "registry/commands.hpp"
+#include "registry/limits.hpp"
 #include "runtime/agreement/vote_probe.hpp"
+#include "runtime/system/clock.hpp"
 #include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
 
@@ -232,6 +234,10 @@ std::expected<void, Error> restore_log(const Backup& backup, const std::filesyst
         SaveSnapshotPiece{.snapshot = meta, .offset = at, .data = {piece.begin(), piece.end()}});
   }
   return store->write(writes);
+}
+
+std::chrono::seconds time_above(std::uint64_t token_floor) {
+  return std::chrono::seconds(std::max(unix_seconds(), token_floor / registry::renumber_step + 1));
 }
 
 }  // namespace rollcall::runtime

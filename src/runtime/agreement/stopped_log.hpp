@@ -76,4 +76,7 @@ std::expected<std::vector<std::string>, Error> running_members(const registry::R
 std::expected<void, Error> restore_log(const Backup& backup, const std::filesystem::path& directory,
                                        const std::string& cluster, std::chrono::seconds since_1970);
 
+/// The present time since 1970, or a later one whose tokens are above the floor.
+std::chrono::seconds time_above(std::uint64_t token_floor);
+
 }  // namespace rollcall::runtime
