@@ -19,7 +19,8 @@ constexpr auto others_timeout = std::chrono::seconds(3);
 AgreedFacts facts_of(const runtime::BackupHead& head, const registry::Registry& registry) {
   AgreedFacts facts{.cluster = head.cluster,
                     .log = to_text(head.log),
-                    .taken = std::chrono::system_clock::time_point(head.taken)};
+                    .taken = std::chrono::system_clock::time_point(head.taken),
+                    .is_possibly_old = head.is_possibly_old};
   for (const auto& [name, group] : registry.groups()) {
     if (name == registry::cluster_group || group.is_empty()) continue;
     ++facts.groups;
@@ -55,7 +56,8 @@ std::expected<std::string, Error> backup_json(const std::filesystem::path& file)
   }
   api::BackupContents contents{.cluster = backup->head.cluster,
                                .log = to_text(backup->head.log),
-                               .taken = backup->head.taken.count()};
+                               .taken = backup->head.taken.count(),
+                               .possibly_old = backup->head.is_possibly_old};
   for (const Group& group : groups) contents.groups.push_back(to_api(group));
   return api::to_json(contents);
 }

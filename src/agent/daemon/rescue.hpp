@@ -31,6 +31,7 @@ struct AgreedFacts {
   std::chrono::system_clock::time_point taken;  // of a backup
   std::size_t groups = 0;                       // of clients
   std::size_t clients = 0;
+  bool is_possibly_old = false;
 };
 
 /// Checks what an agent answered, and keeps it in a file, whole or not at all.

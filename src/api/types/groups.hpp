@@ -162,7 +162,8 @@ struct BackupContents {
   std::string log = {};
   std::int64_t taken = 0;
   std::vector<Group> groups = {};
+  bool possibly_old = false;
 };
-BOOST_DESCRIBE_STRUCT(BackupContents, (), (cluster, log, taken, groups));
+BOOST_DESCRIBE_STRUCT(BackupContents, (), (cluster, log, taken, groups, possibly_old));
 
 }  // namespace rollcall::api

@@ -25,6 +25,9 @@
 namespace rollcall::cli {
 namespace {
 
+constexpr std::string_view possibly_old_text =
+    "The backup is one member's copy, and possibly old: it may lack the latest writes.\n";
+
 std::string amount_text(const agent::AgreedFacts& facts) {
   return counted(facts.groups, "group") + " with " + counted(facts.clients, "member");
 }
@@ -55,11 +58,13 @@ Outcome<ExitCode> show_backup(const BackupOptions& options) {
     return ExitCode::done;
   }
   Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS"}});
-  for (const api::Group& group : api::answer_or_default<api::BackupContents>(*text).groups) {
+  const auto contents = api::answer_or_default<api::BackupContents>(*text);
+  for (const api::Group& group : contents.groups) {
     table.add({group.group, fmt::to_string(group.view), group.leader,
                joined(group.members, ", ", &api::GroupMember::id)});
   }
   std::cout << table.text(stdout_colours());
+  if (contents.possibly_old) std::cout << possibly_old_text;
   return ExitCode::done;
 }
 
@@ -87,7 +92,7 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
     std::cout << printable(options.file) << " contains the replicated state of cluster "
               << printable(facts->cluster) << ": " << amount_text(*facts) << '\n';
     if (options.local) {
-      std::cout << "It is this member's copy, and possibly old: it may lack the latest writes.\n";
+      std::cout << possibly_old_text;
     }
   }
   return ExitCode::done;
@@ -142,6 +147,7 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
             << ".\nStart an agent with this --data-dir"
             << (options.cluster.empty() ? "" : " and --cluster")
             << " first, then the others with empty data directories.\n";
+  if (facts->is_possibly_old) std::cout << possibly_old_text;
   if (options.token_floor == 0 && facts->taken > std::chrono::system_clock::now()) {
     std::cerr << "rollcall: restore: warning: this machine's clock is earlier than the backup, so "
                  "fencing tokens may go back. Empty the directory, and restore again with a right "

@@ -50,6 +50,7 @@ std::string AgreementLoop::backup(Consistency consistency) const {
   BackupHead head{
       .cluster = setup_.cluster, .log = current.log, .taken = std::chrono::seconds(unix_seconds())};
   if (consistency == Consistency::local) {
+    head.is_possibly_old = true;
     head.taken -= std::chrono::ceil<std::chrono::seconds>(current.stale_for);
   }
   return std::string(as_text(encode_backup(head, registry())));

@@ -14,6 +14,7 @@ namespace {
 
 constexpr std::string_view backup_magic = "rollcall-backup\n";
 constexpr std::uint8_t backup_version = 1;
+constexpr std::uint8_t local_backup_version = 2;
 constexpr std::size_t cluster_bytes_max = 255;
 constexpr std::size_t head_bytes_max = 512;
 
@@ -29,7 +30,7 @@ ByteVector encode_backup(const BackupHead& head, const registry::Registry& regis
   bytes.reserve(snapshot.size() + head_bytes_max);
   ByteWriter<std::endian::big> out(bytes);
   out.bytes(as_bytes(backup_magic));
-  out.word(backup_version);
+  out.word(head.is_possibly_old ? local_backup_version : backup_version);
   out.text(head.cluster, cluster_bytes_max);
   out.life_id(head.log);
   out.word(static_cast<std::uint64_t>(head.taken.count()));
@@ -50,7 +51,7 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
     return std::unexpected("is not a backup that rollcall wrote");
   }
   const auto version = in.word<std::uint8_t>();
-  if (version > backup_version) {
+  if (version > local_backup_version) {
     return std::unexpected("was written by a later version of rollcall");
   }
   std::string cluster(in.text(cluster_bytes_max));
@@ -60,9 +61,11 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
   if (!in.is_whole()) return std::unexpected("is truncated or damaged");
   auto registry = registry::Registry::restore(snapshot, agreed_cluster_id(cluster));
   if (!registry) return std::unexpected("is " + std::string(to_text(registry.error())));
-  return Backup{
-      .head = {.cluster = std::move(cluster), .log = log, .taken = std::chrono::seconds(taken)},
-      .registry = std::move(*registry)};
+  return Backup{.head = {.cluster = std::move(cluster),
+                         .log = log,
+                         .taken = std::chrono::seconds(taken),
+                         .is_possibly_old = version == local_backup_version},
+                .registry = std::move(*registry)};
 }
 
 std::expected<Backup, Error> read_backup(const std::filesystem::path& file) {

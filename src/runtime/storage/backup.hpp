@@ -24,6 +24,8 @@ struct BackupHead {
   std::string cluster;
   consensus::LogId log;
   std::chrono::seconds taken{};  // since 1970
+  /// One member's copy, which no majority has confirmed.
+  bool is_possibly_old = false;
 };
 struct Backup {
   BackupHead head;
@@ -31,7 +33,8 @@ struct Backup {
 };
 
 /// Layout (big-endian): "rollcall-backup\n", version (1 byte), cluster (text), log (16 bytes),
-/// taken (8), size (4), the registry's snapshot, which has a checksum of its own.
+/// taken (8), size (4), the registry's snapshot, which has a checksum of its own. Version 2 has
+/// the layout of version 1, and means is_possibly_old.
 ByteVector encode_backup(const BackupHead& head, const registry::Registry& registry);
 /// The same, taken now.
 ByteVector backup_now(const std::string& cluster, const consensus::LogId& log,
