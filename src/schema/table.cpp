@@ -168,7 +168,8 @@ constexpr auto keys = std::to_array<Key>({
      "other traffic, loopback included, is dropped unread. Default: accept all."},
     {"is-introducer", of<&O::agreement, &A::is_introducer>(SwitchField{}),
      "This member may start the cluster: it does not warn about being alone, and begins the "
-     "replicated log if there is none. Safe to set on every member: only one of them begins."},
+     "replicated log if there is none. Of several, only one begins. Remove it once the cluster "
+     "runs."},
     {"agreement", of<&O::agreement, &A::enabled>(SwitchField{.on = "on", .off = "off"}),
      "Whether this member takes part in agreed views, leaders and groups.", Scope::cluster},
     {"bootstrap-expect",

@@ -60,7 +60,7 @@ def with_init(hosts: Hosts) -> None:
 
 def same_line(hosts: Hosts) -> None:
     for machine in hosts.values():
-        start_agent(machine, block_with("--is-introducer"))
+        start_agent(machine, block_with("--bootstrap-expect"))
 
 
 WAYS: dict[str, Callable[[Hosts], None]] = {

@@ -12,6 +12,7 @@
 #include <sys/resource.h>
 
 #include "agent/api/api.hpp"
+#include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
 #include "base/address.hpp"
 #include "base/address_range.hpp"
@@ -356,8 +357,10 @@ void RunningAgent::log_start() const {
   }
   const bool looks_for_others =
       !seeds_.empty() || !settings.hosts_file.empty() || settings.broadcast;
-  const bool begins = settings.agreement.is_introducer || settings.agreement.bootstrap_expect > 0;
-  if (!looks_for_others && !begins) {
+  const bool begins = settings.agreement.is_introducer || settings.agreement.bootstrap_expect > 0 ||
+                      is_founder(settings);
+  const bool has_log = agent_.groups() != nullptr && !agent_.groups()->status().log.empty();
+  if (!looks_for_others && !begins && !has_log) {
     log_.write(LogLevel::warn,
                "no --join is given, so this member starts a cluster of its own; if that is "
                "intended, add --is-introducer");

@@ -9,6 +9,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config.hpp"
+#include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
 #include "agent/config/start_check.hpp"
 #include "cli/client/agent_client.hpp"
@@ -67,7 +68,8 @@ StartFacts look_at_start(const agent::Config& config) {
   facts.port_troubles = std::move(check.port_troubles);
   for (const auto& [seed, trouble] : check.seeds) facts.seeds.push_back({seed, trouble});
   const AgreementOptions& agreement = settings.agreement;
-  facts.begins_alone = agreement.is_introducer || agreement.bootstrap_expect > 0;
+  facts.begins_alone =
+      agreement.is_introducer || agreement.bootstrap_expect > 0 || agent::is_founder(settings);
   return facts;
 }
 

@@ -13,7 +13,9 @@
 #include <unistd.h>
 
 #include "agent/config/config.hpp"
+#include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
+#include "base/founding.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
@@ -199,6 +201,9 @@ std::vector<NewFile> files_of(const schema::Settings& settings, const MachinePat
       {.path = paths.config, .text = config_text(settings)},
       {.path = paths.operator_token, .text = token + "\n", .is_secret = true},
       {.path = paths.tokens, .text = "operate " + seal::token_hash(token) + " of rollcall init\n"}};
+  if (settings.seeds.empty() && !agent::is_founder(settings)) {
+    files.push_back({.path = std::filesystem::path(settings.data_dir) / founding_file, .text = {}});
+  }
   if (unit) files.push_back({.path = paths.unit, .text = *unit});
   files.push_back({.path = paths.key, .is_secret = true});
   return files;

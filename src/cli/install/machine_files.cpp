@@ -59,7 +59,10 @@ std::string config_text(const schema::Settings& settings) {
   if (!settings.advertise.empty()) add("advertise", settings.advertise);
   add("data-dir", settings.data_dir);
   if (settings.seeds.empty()) {
-    text += "\n# This member starts the cluster. Others join it.\nis-introducer: true\n";
+    text +=
+        "\n# This member begins the cluster at its first start. Name the others here once they "
+        "run.\n"
+        "# join: 10.0.0.2:7420,10.0.0.3:7420\n";
   } else {
     text += "\n# Members to join. The agent also remembers the addresses of the others.\n";
     add("join", joined(settings.seeds, ","));

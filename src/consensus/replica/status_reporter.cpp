@@ -197,7 +197,8 @@ std::string StatusReporter::no_log_text() const {
     return "no log was begun yet: this member first looks for others that have one, or could begin "
            "one";
   }
-  return "no log was begun: start members with --is-introducer, or all with --bootstrap-expect N";
+  return "no log was begun: start members with --is-introducer, or all with --bootstrap-expect N; "
+         "but if the cluster exists already, let this member join it";
 }
 
 bool StatusReporter::is_election_overdue() const {

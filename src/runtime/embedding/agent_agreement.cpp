@@ -11,6 +11,7 @@
 #include "runtime/agreement/voters_log.hpp"
 #include "runtime/etcd/etcd_log.hpp"
 #include "runtime/storage/backup.hpp"
+#include "runtime/storage/store.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
@@ -26,7 +27,9 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.self = options.name;
   setup.config.raft.election_timeout = agreement.election_timeout;
   setup.config.raft.heartbeat_interval = agreement.election_timeout / 5;
-  setup.config.begins_alone = agreement.is_introducer;
+  setup.config.begins_alone = agreement.is_introducer || (agreement.bootstrap_expect == 0 &&
+                                                          agreement.vote != VotePolicy::never &&
+                                                          Store::may_found(options.data_dir));
   setup.config.begin_silence = agreement.begin_after;
   setup.config.waits_for_seeds =
       agreement.wait_for_seeds && agreement.begin_after == AgreementOptions().begin_after;

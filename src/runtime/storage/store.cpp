@@ -14,6 +14,7 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
+#include "base/founding.hpp"
 #include "runtime/storage/kept_settings.hpp"
 #include "runtime/system/os_error.hpp"
 #include "schema/errors.hpp"
@@ -108,6 +109,11 @@ std::expected<Store, Error> Store::open_file(const std::filesystem::path& direct
   auto database = Database::open(directory / database_name, store_advice);
   if (!database) return std::unexpected(database.error());
   return Store(directory, std::move(*held), std::move(*database));
+}
+
+bool Store::may_found(const std::filesystem::path& directory) {
+  std::error_code ignored;
+  return !directory.empty() && std::filesystem::exists(directory / founding_file, ignored);
 }
 
 bool Store::is_in(const std::filesystem::path& directory) {
@@ -227,7 +233,10 @@ std::expected<void, Error> Store::save_clone(bool is_clone) {
 std::expected<void, Error> Store::save_log(const consensus::LogId& log) {
   if (log == log_) return {};
   Done done = database_.set_fact("log", to_text(log));
-  if (done) log_ = log;
+  if (!done) return done;
+  log_ = log;
+  std::error_code ignored;  // a directory that names a log begins no other anyway
+  std::filesystem::remove(directory_ / founding_file, ignored);
   return done;
 }
 

@@ -45,6 +45,8 @@ class Store {
   static std::expected<Store, Error> open_stopped(const std::filesystem::path& directory);
   /// Whether an agent has ever opened the directory.
   static bool is_in(const std::filesystem::path& directory);
+  /// Whether it has the founding_file, which save_log() removes.
+  static bool may_found(const std::filesystem::path& directory);
   /// Keeps a directory locked that no member has owned yet; made if it is missing.
   static std::expected<UniqueFd, Error> lock(const std::filesystem::path& directory);
 

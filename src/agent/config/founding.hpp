@@ -1,0 +1,12 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "agent/config/config.hpp"
+
+namespace rollcall::agent {
+
+/// Whether the data directory lets this member begin the log once (base/founding.hpp).
+bool is_founder(const schema::Settings& settings);
+
+}  // namespace rollcall::agent
