@@ -34,6 +34,7 @@ say package "$(dpkg-query -W -f '${db:Status-Status} ${Version}' rollcall 2>/dev
 if [ -e "$packaged_program" ]; then say packaged "$(hash_of "$packaged_program")"; fi
 if [ -e "$config" ]; then sed 's/^/config=/; $a\' "$config"; fi
 if [ -s "$directory/cluster.key" ]; then say key "$(hash_of "$directory/cluster.key")"; fi
+if [ -e "$data/rollcall.db" ] || [ -e "$data/raft.db" ]; then say data yes; fi
 if [ -e "$restart" ]; then say restart yes; fi
 if systemctl is-active --quiet rollcall 2>/dev/null; then
   say active yes
@@ -63,7 +64,7 @@ std::string agent_environment() {
   return std::string("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin\n") +
          "program=" + remote_path::program + "\npackaged_program=" + remote_path::packaged_program +
          "\nconfig=" + remote_path::config + "\ndirectory=" + remote_path::directory +
-         "\nrestart=" + remote_path::restart +
+         "\nrestart=" + remote_path::restart + "\ndata=" + remote_path::data +
          R"sh(
 ROLLCALL_TOKEN=$(cat "$directory/operator.token" 2>/dev/null)
 ROLLCALL_HTTP=$(sed -n 's/^http: *//p' "$config" 2>/dev/null | tr -d "'\"" | sed 's/ .*//')
@@ -90,7 +91,8 @@ std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
                   .config = config,
                   .key_hash = said["key"],
                   .is_active = said.contains("active"),
-                  .needs_restart = said.contains("restart")};
+                  .needs_restart = said.contains("restart"),
+                  .has_data = said.contains("data")};
   take_status(api::from_answer<api::Status>(said["status"]), facts);
   take_members(api::answer_or_default<api::MemberList>(said["members"]), facts);
   if (facts.machine.empty()) {

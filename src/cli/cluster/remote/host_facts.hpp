@@ -47,6 +47,8 @@ struct HostFacts {
   bool is_active = false;
   /// Whether the program or the settings are newer than the agent that runs.
   bool needs_restart = false;
+  /// Whether an agent has run there, or a backup was restored.
+  bool has_data = false;
 
   // --- what the agent says; empty if it does not answer
   std::string version;

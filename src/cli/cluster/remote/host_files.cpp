@@ -12,6 +12,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/config/config_file.hpp"
+#include "base/founding.hpp"
 #include "base/ids.hpp"
 #include "cli/cluster/remote/host_facts.hpp"
 #include "cli/cluster/remote/ssh.hpp"
@@ -141,7 +142,6 @@ std::expected<std::string, Problems> remote_config(const Inventory& inventory,
                 {"data-dir", remote_path::data},
                 {"http", "127.0.0.1:7480"},
                 {"join", join.c_str()}});
-  if (!lines.contains("bootstrap-expect")) lines.emplace("is-introducer", "true");
   if (!host.address.empty()) {
     const auto advertise = member_address(host, "");
     if (!advertise) return std::unexpected(advertise.error());
@@ -181,6 +181,9 @@ put() { printf '%s' "$3" >"$1.part" && chmod "$2" "$1.part" && mv "$1.part" "$1"
 mkdir -p )sh" + shell_word(remote_path::directory) +
                        " " + shell_word(remote_path::data) + "\nchmod 755 " +
                        shell_word(remote_path::directory) + "\n";
+  if (files.may_found) {
+    script += "touch " + shell_word(remote_path::data) + "/" + std::string(founding_file) + "\n";
+  }
   if (!files.key.empty()) {
     script += std::string("if [ ! -s ") + remote_path::key + " ]; then " +
               put(remote_path::key, "600", files.key) + "fi\n";

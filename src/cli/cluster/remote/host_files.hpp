@@ -42,6 +42,8 @@ struct NewHostFiles {
   bool keeps_unit = false;
   /// Whether an agent runs that does not know them before it is restarted.
   bool are_for_restart = false;
+  /// Whether it gets the founding_file.
+  bool may_found = false;
 };
 std::string install_script(const NewHostFiles& files);
 

@@ -27,14 +27,14 @@ std::string config_of(const std::string& settings) {
   return config ? *config : to_text(config.error().front(), "hosts.yaml");
 }
 
-TEST(RemoteConfig, IsOneThatAnyHostCanBeginWith) {
+TEST(RemoteConfig, NamesTheOthersAndFoundsNothing) {
   const std::string text = config_of("{log-level: debug}");
 
   EXPECT_THAT(text, HasSubstr("cluster: 'shop'\n"));
   EXPECT_THAT(text, HasSubstr("name: 'db1'\n"));
   EXPECT_THAT(text, HasSubstr("log-level: debug\n"));
-  EXPECT_THAT(text, HasSubstr("is-introducer: true\njoin: [10.0.0.1:7420]\n"));
-  EXPECT_THAT(config_of("{bootstrap-expect: 3}"), Not(HasSubstr("is-introducer")));
+  EXPECT_THAT(text, HasSubstr("join: [10.0.0.1:7420]\n"));
+  EXPECT_THAT(text, Not(HasSubstr("is-introducer")));
 }
 
 TEST(RemoteConfig, IsCheckedBeforeAHostIsTouched) {

@@ -93,7 +93,8 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
   return refused("cluster", "cannot read the cluster's key on " + owner->host->name + ": " + why);
 }
 
-RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key) {
+RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key,
+                                           bool is_new_cluster) {
   HostFacts& facts = *host.facts;
   if (!facts.has_systemd) return std::unexpected("it has no systemd");
   const bool is_new = facts.config.empty();
@@ -115,7 +116,8 @@ RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& ke
   const NewHostFiles files{.config = may_write ? host.config : "",
                            .key = key,
                            .keeps_unit = !is_own,
-                           .are_for_restart = may_write && is_other && facts.is_active};
+                           .are_for_restart = may_write && is_other && facts.is_active,
+                           .may_found = is_new_cluster && is_own};
   const auto result = ssh_to(*host.host).run(install_script(files));
   if (!result) return std::unexpected(result.error());
   if (result->status != 0) return std::unexpected("cannot be set up: " + last_words(*result));
@@ -134,7 +136,10 @@ Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
   if (auto chosen = choose_configs(hosts); !chosen) return chosen;
   const auto key = find_key(hosts);
   if (!key) return std::unexpected(key.error());
-  on_each(hosts, [&](SeenHost& host) { return install(host, *key); });
+  const bool is_new = std::ranges::all_of(hosts, [](const SeenHost& host) {
+    return host.facts && !host.facts->has_data && !host.facts->is_active;
+  });
+  on_each(hosts, [&](SeenHost& host) { return install(host, *key, is_new); });
   return {};
 }
 
