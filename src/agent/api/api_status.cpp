@@ -6,6 +6,7 @@
 #include <sys/resource.h>
 
 #include "agent/api/call.hpp"
+#include "agent/config/founding.hpp"
 #include "agent/telemetry/metrics.hpp"
 #include "agent/telemetry/metrics_text.hpp"
 #include "api/types/status.hpp"
@@ -60,7 +61,7 @@ api::Security security_of(const Status& status, const MemberList& members,
   return security;
 }
 
-api::Status status_of(const AgentPort& agent, const Settings& settings) {
+api::Status status_of(const AgentPort& agent, const Config& config) {
   const Status status = agent.status();
   const MemberList members = agent.members();
   const auto uptime = std::chrono::round<std::chrono::milliseconds>(status.uptime);
@@ -70,10 +71,11 @@ api::Status status_of(const AgentPort& agent, const Settings& settings) {
           .address = members.self().address,
           .version = std::string(version()),
           .protocol = {.speaks = status.protocol, .cluster = status.cluster_protocol},
-          .security = security_of(status, members, settings),
+          .security = security_of(status, members, config.settings),
           .phase = status.phase,
           .join_stage = status.join_stage,
           .shut_out = status.shut_out,
+          .risks_second_log = risks_second_log(config),
           .uptime_s = static_cast<double>(uptime.count()) / 1000,
           .health = status.health,
           .loop_lag_ms = status.loop_lag,
@@ -153,7 +155,7 @@ void get_metrics(Call& call) {
 
 void add_status_routes(Routes& routes) {
   routes.add(api::get_status, [](Call& call) {
-    call.respond(json_answer(status_of(call.context.agent, call.context.config()->settings)));
+    call.respond(json_answer(status_of(call.context.agent, *call.context.config())));
   });
   // Whoever only asks whether all is well has no token.
   constexpr auto open = http::Right::open;

@@ -10,4 +10,12 @@ bool is_founder(const schema::Settings& settings) {
   return runtime::Store::may_found(settings.data_dir);
 }
 
+bool risks_second_log(const Config& config) {
+  const schema::Settings& settings = config.settings;
+  const AgreementOptions& agreement = settings.agreement;
+  if (!agreement.enabled || !agreement.is_introducer || !agreement.registry.empty()) return false;
+  return config.origins.contains("begin-after") ||
+         (settings.seeds.empty() && settings.hosts_file.empty());
+}
+
 }  // namespace rollcall::agent

@@ -9,4 +9,7 @@ namespace rollcall::agent {
 /// Whether the data directory lets this member begin the log once (base/founding.hpp).
 bool is_founder(const schema::Settings& settings);
 
+/// Whether it would begin a log after losing its disk, without waiting for its network.
+bool risks_second_log(const Config& config);
+
 }  // namespace rollcall::agent

@@ -90,6 +90,7 @@ struct Status {
   Phase phase = {};
   JoinStage join_stage = {};
   bool shut_out = false;
+  bool risks_second_log = false;
   double uptime_s = 0;
   unsigned health = 0;
   Duration loop_lag_ms = {};
@@ -103,8 +104,8 @@ struct Status {
 };
 BOOST_DESCRIBE_STRUCT(Status, (),
                       (cluster, name, id, address, version, protocol, security, phase, join_stage,
-                       shut_out, uptime_s, health, loop_lag_ms, event_index, faults,
-                       descriptors_max, members, join_tries, agreement, counters));
+                       shut_out, risks_second_log, uptime_s, health, loop_lag_ms, event_index,
+                       faults, descriptors_max, members, join_tries, agreement, counters));
 ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
 ROLLCALL_API_FIELD(Status::counters, .is_flat = true);
 

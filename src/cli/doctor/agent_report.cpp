@@ -44,7 +44,8 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
                    .http_asks = status.security.tokens || !config.http_client_ca_file.empty(),
                    .protocol_speaks = status.protocol.speaks,
                    .protocol_cluster = status.protocol.cluster,
-                   .descriptors_max = status.descriptors_max};
+                   .descriptors_max = status.descriptors_max,
+                   .risks_second_log = status.risks_second_log};
   for (const auto& member : list.members) {
     facts.members.push_back({.name = member->name,
                              .address = member->address,

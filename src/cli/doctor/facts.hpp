@@ -78,6 +78,7 @@ struct AgentFacts {
   std::vector<OutlookFacts> outlooks = {};
   /// Why members could not be asked at all; empty: they were.
   std::string outlook_trouble = {};
+  bool risks_second_log = false;
 };
 
 struct DirectoryFacts {
@@ -112,6 +113,7 @@ struct StartFacts {
   std::string http = {};
   bool http_tls = false;
   bool http_asks = false;
+  bool risks_second_log = false;
 };
 
 struct DoctorFacts {

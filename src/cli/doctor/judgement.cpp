@@ -122,6 +122,14 @@ Finding judge_cluster(const AgentFacts& agent) {
   return finding;
 }
 
+Finding founding_risk() {
+  return {.check = "founding",
+          .verdict = Verdict::warning,
+          .text = "with an empty disk and a late network, this introducer would begin a second log",
+          .advice = {{"its writes would be lost; remove is-introducer once the cluster runs, or "
+                      "name the others in 'join' and leave begin-after unset"}}};
+}
+
 Finding judge_members(const AgentFacts& agent) {
   if (agent.phase == "aside") {
     return {.check = "members",
@@ -424,12 +432,14 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     findings.push_back(judge_members(agent));
     findings.push_back(judge_paths(agent));
     findings.push_back(judge_versions(agent));
+    if (agent.risks_second_log) findings.push_back(founding_risk());
     findings.push_back(
         judge_sealing(agent.address, agent.sealed, agent.accepts_open, agent.has_key_file));
     findings.push_back(judge_api(agent.http, agent.http_tls, agent.http_asks));
     if (agent.descriptors_max > 0) findings.push_back(judge_descriptors(agent));
   } else if (facts.start) {
     judge_start(*facts.start, findings);
+    if (facts.start->risks_second_log) findings.push_back(founding_risk());
   }
   if (facts.data) findings.push_back(judge_directory(*facts.data));
   if (facts.interface) findings.push_back(judge_interface(*facts.interface));
