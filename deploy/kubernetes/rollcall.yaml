@@ -96,6 +96,8 @@ spec:
             - {name: member-udp, containerPort: 7420, protocol: UDP}
             - {name: http, containerPort: 7480, protocol: TCP}
           # Whether the cluster can decide, and has all its voters again: an update waits for this.
+          # A hanging disk fails it too. ?for=serving would not hold an update back, and ?for=restart
+          # would take all pods out of service while one is missing.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             periodSeconds: 2

@@ -33,6 +33,20 @@ groups:
         annotations:
           summary: "Fewer members vote than should"
           runbook_url: docs/metrics.md#rollcallvotersmissing
+      - alert: RollcallUnsafeToRestart
+        expr: max by (job) (rollcall_ready_for_restart) == 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Not all voters work: stop no member"
+          runbook_url: docs/metrics.md#rollcallunsafetorestart
+      - alert: RollcallNotServing
+        expr: rollcall_ready_for_serving == 0 and on (job) max by (job) (rollcall_ready_for_serving) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The member at {{ $labels.instance }} accepts no writes, although others do"
+          runbook_url: docs/metrics.md#rollcallnotserving
       - alert: RollcallMembersDisagree
         expr: >-
           max by (job) (rollcall_members{state="alive"}) - min by (job) (rollcall_members{state="alive"} > 0) > 0

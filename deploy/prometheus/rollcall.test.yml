@@ -123,3 +123,26 @@ tests:
               summary: web at a is critical
               runbook_url: docs/metrics.md#rollcallservicecritical
       - {eval_time: 5m, alertname: RollcallServiceCritical}
+  - name: the disk of a voter hangs
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_ready_for_serving{job="rollcall",instance="a"}', values: "1 0x20"}
+      - {series: 'rollcall_ready_for_serving{job="rollcall",instance="b"}', values: "1x21"}
+      - {series: 'rollcall_ready_for_restart{job="rollcall",instance="b"}', values: "1 0x20"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RollcallNotServing}
+      - {eval_time: 1m, alertname: RollcallUnsafeToRestart}
+      - eval_time: 3m
+        alertname: RollcallNotServing
+        exp_alerts:
+          - exp_labels: {job: rollcall, instance: a, severity: warning}
+            exp_annotations:
+              summary: The member at a accepts no writes, although others do
+              runbook_url: docs/metrics.md#rollcallnotserving
+      - eval_time: 3m
+        alertname: RollcallUnsafeToRestart
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: warning}
+            exp_annotations:
+              summary: "Not all voters work: stop no member"
+              runbook_url: docs/metrics.md#rollcallunsafetorestart

@@ -137,11 +137,13 @@ void get_metrics(Call& call) {
   constexpr std::chrono::seconds groups_time_max{1};
   const ApiContext& context = call.context;
   Groups* const groups = context.agent.groups();
-  const auto sample =
-      std::make_shared<MetricsSample>(MetricsSample{.status = context.agent.status(),
-                                                    .members = context.agent.members(),
-                                                    .numbers = context.metrics->numbers(),
-                                                    .is_ready = reason_not_ready(context).empty()});
+  const auto sample = std::make_shared<MetricsSample>(
+      MetricsSample{.status = context.agent.status(),
+                    .members = context.agent.members(),
+                    .numbers = context.metrics->numbers(),
+                    .is_ready = reason_not_ready(context).empty(),
+                    .is_serving = reason_not_ready(context, "serving").empty(),
+                    .may_restart = reason_not_ready(context, "restart").empty()});
   if (groups == nullptr) return call.respond(metrics_answer(*sample));
   sample->agreement = groups->status();
   groups->list(Consistency::local, groups_time_max,

@@ -35,6 +35,12 @@ void write_member(MetricsText& out, const MetricsSample& sample) {
   out.gauge("uptime_seconds", "How long this agent has run.", Seconds(status.uptime).count());
   out.gauge("ready", "Whether this member is ready, as /readyz reports it.",
             sample.is_ready ? 1 : 0);
+  out.gauge("ready_for_serving",
+            "Whether this member accepts writes, as /readyz?for=serving reports it.",
+            sample.is_serving ? 1 : 0);
+  out.gauge("ready_for_restart",
+            "Whether one member may be stopped, as /readyz?for=restart reports it.",
+            sample.may_restart ? 1 : 0);
   out.gauge(
       "health_score",
       "How much this member extends its timeouts because it is slow itself: 0 (healthy) to 8.",

@@ -62,6 +62,8 @@ struct MetricsSample {
   std::optional<std::vector<View>> groups;
   Metrics::Numbers numbers;
   bool is_ready = false;
+  bool is_serving = false;
+  bool may_restart = false;
 };
 std::string metrics_page(const MetricsSample& sample);
 

@@ -28,6 +28,9 @@ struct HealthOptions {
 Outcome<client::Answer<api::Ready>> ask_for_health(const HealthOptions& options) {
   client::Request<> request{.timeout = answer_time_max};
   if (options.level == "member") request.query.emplace_back("for", "membership");
+  if (options.level == "serving" || options.level == "restart") {
+    request.query.emplace_back("for", options.level);
+  }
   return ask(options.agent, "health",
              options.level == "alive" ? api::get_health : api::get_readiness, request);
 }
@@ -58,9 +61,10 @@ void add_health_command(CLI::App& program, Invocation& invocation) {
   health
       .add_option("level", options.level,
                   "alive: the agent answers. member: it is in the cluster. ready: the cluster also "
-                  "accepts writes, and all its voters were there since this agent began")
-      ->check(one_of({"alive", "member", "ready"}))
-      ->type_name("alive|member|ready")
+                  "accepts writes, and all its voters were there since this agent began. serving: "
+                  "it accepts writes. restart: all voters work, so one member may be stopped")
+      ->check(one_of({"alive", "member", "ready", "serving", "restart"}))
+      ->type_name("alive|member|ready|serving|restart")
       ->capture_default_str();
   add_duration(health, "--wait", options.wait, "How long to wait until it is so")
       ->capture_default_str();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <thread>
 #include <vector>
 
 namespace rollcall::cli::doctor {
@@ -53,6 +54,18 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
                              .version = member->version});
   }
   return facts;
+}
+
+/// It waits a moment: a new leader needs that to hear all voters. An older agent does not know the
+/// question.
+std::string why_not_to_restart(const AgentOptions& options) {
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(2);
+  for (;;) {
+    const auto may = ask(options, "doctor", api::get_readiness, {.query = {{"for", "restart"}}});
+    if (may || may.error().agent_code != "not-ready") return {};
+    if (std::chrono::steady_clock::now() >= until) return may.error().why;
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
 }
 
 // --- Whom members reach --------------------------------------------------------------------------
@@ -108,6 +121,7 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
 
   AgentReport report{.facts = facts_in(*status, *config, *members),
                      .data_directory = config->data_dir};
+  report.facts.not_to_restart = why_not_to_restart(options);
   if (const auto ready = ask(options, "doctor", api::get_readiness); !ready) {
     report.facts.not_ready = ready.error().why;
   }

@@ -59,6 +59,8 @@ struct AgentFacts {
   bool shut_out = false;
   /// Why it is in, but not ready; empty: it is.
   std::string not_ready = {};
+  /// Why no member should be stopped now; empty: one may.
+  std::string not_to_restart = {};
   /// Why nothing can be decided; empty: it can.
   std::string undecided = {};
 

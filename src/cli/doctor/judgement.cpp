@@ -108,6 +108,9 @@ Finding judge_cluster(const AgentFacts& agent) {
   } else if (!agent.undecided.empty() || !agent.not_ready.empty()) {
     finding.text = agent.undecided.empty() ? agent.not_ready : agent.undecided;
     finding.advice.push_back({"check which voters are missing, and start them", "rollcall voters"});
+  } else if (!agent.not_to_restart.empty()) {
+    finding.text = "writes are accepted, but stop no member now: " + agent.not_to_restart;
+    finding.advice.push_back({"check which voter does not work", "rollcall voters"});
   } else if (const Names others = other_seeds(agent); agent.phase == "alone" && !others.empty()) {
     // The first of a new cluster, or shut out by a firewall.
     finding.verdict = Verdict::warning;
