@@ -45,6 +45,9 @@ TEST_F(OneLogTest, ARestartedLeaderAnnouncesOnlyItsSuccessor) {
     return !announced.empty() && are_whole(machines);
   }));
   EXPECT_THAT(announced, testing::ElementsAre(testing::HasSubstr(successor + " leads")));
+  for (const Json& event : first.events()) {
+    EXPECT_TRUE(event["type"] != "view" || event["view"]["leader"] == successor) << event;
+  }
 }
 
 /// Nobody else can have replaced it, so it catches up with a view that its dead process leads.

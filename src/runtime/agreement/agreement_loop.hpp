@@ -267,6 +267,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Instant publish_due_{};
   Duration refresh_ = refresh_interval;
   std::string complaint_;
+  std::uint64_t told_view_ = 0;
   bool has_told_caught_up_ = false;  // what was published last says so
   Instant looked_{};
   boost::asio::steady_timer timer_;

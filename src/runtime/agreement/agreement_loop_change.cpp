@@ -103,6 +103,7 @@ void AgreementLoop::forget_log() {
   setup_.config.session = {.high = random_seed(), .low = random_seed()};
   agreement_ = consensus::Agreement(setup_.config, current_instant());
   leader_.reset();
+  told_view_ = 0;
   board_.set_leader(std::nullopt);
   calls_.emplace_back([this] {
     board_.leaders.call(std::nullopt);

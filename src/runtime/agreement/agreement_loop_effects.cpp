@@ -59,9 +59,12 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta) {
 }
 
 void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {
-  news_.push_back({EventType::view, view_text(*view), view});
-  // The leaders of stored views may have been replaced long ago; publish() tells the present one.
-  if (has_told_caught_up_) note_leader(view);
+  // Stored views may have been replaced long ago; publish() tells the present one.
+  if (!has_told_caught_up_ || (!leader_ && !why_leader_is_outdated().empty())) return;
+  if (std::exchange(told_view_, view->number) != view->number) {
+    news_.push_back({EventType::view, view_text(*view), view});
+  }
+  note_leader(view);
 }
 
 std::string AgreementLoop::why_leader_is_outdated() const {
@@ -71,7 +74,6 @@ std::string AgreementLoop::why_leader_is_outdated() const {
 }
 
 void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {
-  if (!leader_ && !why_leader_is_outdated().empty()) return;
   std::optional<ClusterLeader> leader;
   if (!view->leader.empty()) {
     leader = {.name = view->leader,
@@ -130,7 +132,7 @@ void AgreementLoop::publish(Instant now) {
   look_for_voters(current, now);
   const registry::Group& cluster = registry().cluster();
   if (has_told_caught_up_ && (catches_up || !leader_) && cluster.number() > 0) {
-    note_leader(std::make_shared<const View>(to_public(cluster.view())));
+    note_view(std::make_shared<const View>(to_public(cluster.view())));
   }
   const consensus::LogId log = current.log;
   board_.set_status(std::move(current), now);
