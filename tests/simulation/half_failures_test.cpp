@@ -212,6 +212,14 @@ TEST_P(HalfFailure, TheLeaderReportsAVoterThatWentBackToACopyButNotOneThatRestar
   EXPECT_TRUE(converges());
 }
 
+TEST_P(HalfFailure, AVoterWritesRoundACutPathAlsoIfNobodyElseWrites) {
+  const std::size_t voter = other_voter();
+  world.cut(voter, leader());
+  world.cut(leader(), voter);
+  world.run_for(10s);
+  EXPECT_TRUE(write(voter, 1, 2s));
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, HalfFailure, testing::Values(1, 2, 3));
 
 TEST(RestartedLeader, IsNotReadyWhileItsDeadProcessLeadsTheView) {

@@ -36,6 +36,7 @@ void LeaderTracker::on_fetch_reply(FetchReply& reply) {
   hint_.leader = std::move(reply.leader);
   hint_.expires = context_.now + timeouts_a_hint * context_.config.fetch_timeout;
   const auto* entries = std::get_if<FetchedEntries>(&reply.what);
+  hint_.is_first_hand = entries != nullptr && reply.stale_ms == 0;
   const bool is_all = entries != nullptr && entries->upto >= entries->applied;
   if (!is_all || reply.stale_ms == UINT32_MAX || hint_.leader.empty()) return;
   const Instant fresh = context_.now - std::chrono::milliseconds(reply.stale_ms);
@@ -47,8 +48,10 @@ std::string_view LeaderTracker::name() const {
   if (log_.hears_leader()) return log_.name_of(log_.raft()->leader());
   // A hint that names this member is about a term that is over.
   if (!has_hint() || hint_.leader == context_.config.self) return {};
-  if (log_.participates() && hint_.term <= log_.raft()->term()) return {};
-  return hint_.leader;
+  if (!log_.participates() || hint_.term > log_.raft()->term()) return hint_.leader;
+  // Only the path to the leader is cut if another voter still hears it.
+  return hint_.term == log_.raft()->term() && hint_.is_first_hand ? hint_.leader
+                                                                  : std::string_view();
 }
 
 raft::Term LeaderTracker::term() const {

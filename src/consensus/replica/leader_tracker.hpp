@@ -16,6 +16,7 @@ class LeaderTracker {
     std::string leader;
     std::vector<std::string> voters;
     std::uint8_t voters_wanted = 0;
+    bool is_first_hand = false;  // the voter was up to date
     Instant expires{};  // of the term and the leader; the voters remain the best guess after it
   };
 
