@@ -54,9 +54,9 @@ void Promises::look_at_readiness(std::size_t member) {
       world_.why_not_ready(member).empty() ? std::min(asked.ready_since, now) : never;
   if (asked.ready_since == never) return;
   if (now >= asked.next_probe) probe(member);
-  const auto [then, committed] = commits_.front();
+  const std::uint64_t committed = commits_.front().second;
   const std::uint64_t applied = world_.log(member)->registry().index();
-  if (now - asked.ready_since >= write_time_max && applied < committed && counts_since(then)) {
+  if (now - asked.ready_since >= write_time_max && applied < committed) {
     checkers_.object("ready", world_.name(member) + " says that it is ready at index " +
                                   std::to_string(applied) + "; " + std::to_string(committed) +
                                   " was committed " + duration_text(write_time_max) + " ago");
@@ -70,7 +70,8 @@ void Promises::probe(std::size_t member) {
   spec.id = "probe";
   spec.address = "10.0.0.1:" + std::to_string(1 + ++probes_ % 60'000);
   const auto on_answer = [this, member, began](const auto& result) {
-    if (asked_[member].ready_since > began || !counts_since(began) || result) return;
+    ++checkers_.counts().promises_checked;
+    if (asked_[member].ready_since > began || result) return;
     const consensus::LogStatus status = world_.log(member)->status();
     checkers_.object("ready", world_.name(member) + " has said that it is ready for " +
                                   duration_text(write_time_max) + ", and cannot write; it is a " +
@@ -94,7 +95,7 @@ void Promises::look_at_leaders() {
     if (since == never || now - since < overlap_max) continue;
     leaders += (count++ == 0 ? "" : " and ") + world_.name(member);
   }
-  if (count < 2 || !counts_since(now - overlap_max)) return;
+  if (count < 2) return;
   checkers_.object("one-leader",
                    leaders + " have named themselves leader for " + duration_text(overlap_max));
 }
