@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include "sim/agreement/hard_life.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim::agreement {
@@ -25,6 +26,13 @@ TEST_P(LifeTrial, LosesNothingAndIsSoonReadyAgain) {
   EXPECT_EQ(result.trial.violations, "");
   EXPECT_EQ(result.trial.undecided, "");
   EXPECT_GT(result.trial.counts.acknowledged, 100U);
+}
+
+TEST_P(LifeTrial, LosesNothingAndGoesOnThroughHalfFailures) {
+  const HardLifeResult result = run_hard_life(GetParam(), 15min);
+  EXPECT_EQ(result.trial.violations, "");
+  EXPECT_GT(result.trial.counts.acknowledged, 10U);
+  EXPECT_GT(result.longest_gaps.size(), 1U);
 }
 
 TEST_P(LifeTrial, GivesNoNumberOfAViewAgainWhenTwoLogsMeet) {

@@ -53,6 +53,7 @@ MachineOptions WholeCluster::options_of(std::size_t member) {
     options.zone = "eu-west-" + std::to_string(1 + prng_.below(options_.zones));
   }
   if (options_.beginning == Beginning::each) options.begin_silence = 3s;
+  options.waits_for_seeds = options_.waits_for_seeds;
   if (options_.beginning != Beginning::together) {
     options.begins_alone = member == 0 || options_.beginning == Beginning::each;
   } else if (options.has_directory) {

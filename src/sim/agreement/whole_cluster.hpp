@@ -50,6 +50,7 @@ struct WholeOptions {
   std::int64_t drift_ppm_max = 0;
   Duration delay_max = std::chrono::milliseconds(1);
   Duration disk_delay_max = std::chrono::milliseconds(2);
+  bool waits_for_seeds = false;
 };
 
 /// Every member offers this service from its start.
