@@ -87,6 +87,15 @@ TEST_P(HalfFailure, FollowersLeaveAVoterThatIsCutOffFromTheOtherVoters) {
   EXPECT_TRUE(soon([&] { return !is_ready(faulty); }, 3s));
 }
 
+TEST_P(HalfFailure, FollowersDoNotWaitForAVoterThatHasFallenSilent) {
+  for (std::size_t faulty = 0; faulty < 3; ++faulty) {
+    world.partition({faulty});
+    EXPECT_LT(time_to_write_without(faulty), 2s) << world.name(faulty);
+    world.mend_network();
+    world.run_for(20s);
+  }
+}
+
 /// It is the only member of its zone, and so the best candidate for its own seat.
 TEST_P(HalfFailure, AVoterWhoseDiskHangsIsReplacedOnceAndStaysOut) {
   const std::size_t faulty = leader() == 2 ? 1 : 2;

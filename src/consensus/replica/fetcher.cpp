@@ -9,6 +9,12 @@
 #include "registry/limits.hpp"
 
 namespace rollcall::consensus {
+namespace {
+
+constexpr Duration hedge_gap = std::chrono::milliseconds(250);
+constexpr std::size_t hedges_max = 4;
+
+}  // namespace
 
 /// A participant fetches only when it has heard no leader for so long that the others may have gone
 /// on without it.
@@ -21,6 +27,7 @@ Instant Fetcher::needed_from() const {
 void Fetcher::tick() {
   if (context_.now < needed_from()) return stop();
   if (timeout_at_ != never) {
+    if (context_.now >= hedge_at_) send_hedge();
     if (context_.now < timeout_at_) return;
     fail_source();
   }
@@ -33,6 +40,7 @@ void Fetcher::tick() {
 
 Instant Fetcher::next_deadline() const {
   Instant at = std::min(send_at_, timeout_at_);
+  if (timeout_at_ != never) at = std::min(at, hedge_at_);
   if (leader_.has_hint()) at = std::min(at, leader_.hint().expires);
   const Instant needed = needed_from();
   return needed > context_.now ? std::min(at, needed) : at;
@@ -116,12 +124,17 @@ bool Fetcher::is_from_stale_source(const FetchReply& reply) const {
          std::chrono::milliseconds(reply.stale_ms) >= context_.config.fetch_patience;
 }
 
-/// Only among the voters, and without a back-off: while all are stale, one still holds a fetch.
-void Fetcher::take_next_source() {
+std::vector<const Peer*> Fetcher::voter_sources() const {
   auto voters = sources();
   std::erase_if(voters, [this](const Peer* peer) {
     return std::ranges::count(leader_.hint().voters, peer->name) == 0;
   });
+  return voters;
+}
+
+/// Only among the voters, and without a back-off: while all are stale, one still holds a fetch.
+void Fetcher::take_next_source() {
+  const auto voters = voter_sources();
   if (voters.empty()) return;
   auto next = std::ranges::find(voters, source_, &Peer::name);
   if (next != voters.end()) ++next;
@@ -134,6 +147,10 @@ void Fetcher::send_fetch() {
       std::chrono::ceil<std::chrono::milliseconds>(config.fetch_patience).count(), 0, UINT32_MAX);
   sent_at_ = context_.now;
   timeout_at_ = context_.now + config.fetch_patience + config.fetch_timeout;
+  hedges_ = 0;
+  hedge_at_ = is_level_
+                  ? context_.now + (has_turned_ ? Duration() : config.fetch_patience) + hedge_gap
+                  : never;
   send_at_ = never;
   context_.send(source_, Fetch{.log = log_.id(),
                                .token = ++token_,
@@ -143,21 +160,40 @@ void Fetcher::send_fetch() {
                                .offset = download_ ? download_->data.size() : 0});
 }
 
+/// The source keeps its chance: it may only be slow, and the other voter may be the one that is
+/// gone.
+void Fetcher::send_hedge() {
+  auto voters = voter_sources();
+  std::erase_if(voters, [this](const Peer* peer) { return peer->name == source_; });
+  hedge_at_ = ++hedges_ < hedges_max ? context_.now + hedge_gap : never;
+  if (voters.empty()) return;
+  context_.send(
+      voters[hedges_ % voters.size()]->name,
+      Fetch{.log = log_.id(), .token = token_, .after = log_.delivered(), .snapshot = {}});
+}
+
+bool Fetcher::answers_hedge(const FetchReply& reply) const {
+  return hedges_ > 0 && reply.stale_ms == 0 && !reply.leader.empty() &&
+         !std::holds_alternative<FetchElsewhere>(reply.what);
+}
+
 void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
-  if (timeout_at_ == never || from != source_ || reply.token != token_) {
+  if (timeout_at_ == never || (from != source_ && !answers_hedge(reply)) || reply.token != token_) {
     ++context_.counters.frames_late;
     return;
   }
   timeout_at_ = never;
+  source_ = from;
+  is_level_ = false;
   if (!reply.log.is_nobody()) {
     if (context_.ended(reply.log) != nullptr) return fail_source();
     if (log_.id().is_nobody()) log_.adopt(reply.log);
     if (!log_.accepts(reply.log)) return fail_source();
   }
-  const bool is_stale = is_from_stale_source(reply);
+  has_turned_ = is_from_stale_source(reply);
   leader_.on_fetch_reply(reply);
   std::visit([this](auto& what) { on_fetched(what); }, reply.what);
-  if (is_stale) take_next_source();
+  if (has_turned_) take_next_source();
 }
 
 void Fetcher::on_fetched(FetchedEntries& fetched) {
@@ -169,6 +205,7 @@ void Fetcher::on_fetched(FetchedEntries& fetched) {
   }
   const bool has_progress = fetched.upto > log_.delivered();
   log_.mark_delivered(fetched.upto);
+  is_level_ = fetched.upto >= fetched.applied;
   download_.reset();
   failures_ = 0;
   backoff_ = context_.config.fetch_retry_min;

@@ -39,6 +39,9 @@ class Fetcher {
   void stop();
   void fail_source();
   void send_fetch();
+  void send_hedge();
+  [[nodiscard]] std::vector<const Peer*> voter_sources() const;
+  [[nodiscard]] bool answers_hedge(const FetchReply& reply) const;
   void on_fetched(FetchedEntries& fetched);
   void on_fetched(FetchedPiece& fetched);
   void on_fetched(FetchElsewhere&) { fail_source(); }
@@ -47,6 +50,10 @@ class Fetcher {
   LocalLog& log_;
   LeaderTracker& leader_;
   const LogMerge& merge_;
+  Instant hedge_at_ = never;    // when another voter is asked too, while the source is silent
+  std::size_t hedges_ = 0;      // of the open fetch
+  bool is_level_ = false;       // the latest reply left nothing to fetch
+  bool has_turned_ = false;     // that reply was stale, and the new source has not been heard yet
   std::string source_;          // the member asked; empty: to be chosen, and no fetch is under way
   std::uint64_t token_;         // of the latest fetch; replies to others are late
   Instant sent_at_{};           // of the latest fetch
