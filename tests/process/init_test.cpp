@@ -229,5 +229,19 @@ TEST_F(InitTest, AWrongKeyOrValueLeavesNothingBehind) {
   EXPECT_FALSE(std::filesystem::exists(machine.etc()));
 }
 
+TEST_F(InitTest, TheFirstMachineFoundsNoSecondClusterAfterItHasLostItsDisk) {
+  Machine machine(1, directory());
+  ASSERT_EQ(init(machine.particulars()).status, 0);
+  machine.start();
+  ASSERT_EQ(machine.ask({"health", "serving", "--wait", "1m"}).status, 0) << machine.log();
+  machine.stop();
+  std::filesystem::remove_all(machine.etc().parent_path() / "data");
+
+  machine.start();
+
+  ASSERT_EQ(machine.ask({"health", "--wait", "1m"}).status, 0);
+  EXPECT_THAT(machine.ask({"health", "serving"}).err, HasSubstr("if the cluster exists already"));
+}
+
 }  // namespace
 }  // namespace rollcall::test

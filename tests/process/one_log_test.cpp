@@ -217,5 +217,45 @@ TEST_F(OneLogTest, AVoterThatIsToldNeverToVoteIsReadyAndVotesUntilThereIsASpare)
   EXPECT_TRUE(eventually([&] { return agreement(*machines[2])["role"] == "follower"; }));
 }
 
+TEST_F(OneLogTest, AnOperatorHandsLeadershipToAServerButNotToAWorker) {
+  Agents machines = start_voters(3);
+  machines.push_back(
+      &start({.name = host_name(4), .join = {machines[0]->bind()}, .flags = {"--vote", "never"}}));
+  ASSERT_TRUE(eventually([&] { return are_whole(machines) && agree(machines, 4); }));
+  const auto transfer = [&](const std::string& to) {
+    return rollcall({"leader", "--transfer-to", to, "--http", machines[3]->http()});
+  };
+
+  EXPECT_THAT(transfer(host_name(4)).err, testing::HasSubstr("vote: never"));
+  EXPECT_THAT(transfer(host_name(5)).err, testing::HasSubstr("has no member"));
+  const RunResult done = transfer(machines[2]->name());
+
+  EXPECT_EQ(done.status, 0) << done.err;
+  for (const AgentProcess* machine : machines) {
+    EXPECT_TRUE(eventually(
+        [&] { return machine->get("/v1/leader").value("name", "") == machines[2]->name(); }));
+  }
+}
+
+TEST_F(OneLogTest, ClustersWithTheSameNameStayApartAlsoAfterARestartUntilTheyAreJoined) {
+  AgentProcess& first = start({.name = host_name(1)});
+  AgentProcess& second = start({.name = host_name(2)});
+  for (const AgentProcess* one : {&first, &second}) {
+    ASSERT_TRUE(eventually([&] { return is_done(join(*one, "billing", client_id(1))); }));
+    ASSERT_TRUE(eventually(
+        [&] { return read_file(one->data_directory() / "rollcall.db-wal").contains("lineage"); }));
+  }
+  second.signal(SIGTERM);
+  second.wait();
+  second.add_flags({"--join", first.bind()});
+
+  second.start();
+
+  ASSERT_TRUE(eventually([&] { return Json(second.events()).dump().contains("stay apart"); }));
+  EXPECT_EQ(first.get("/v1/members")["count"], 1);
+  EXPECT_EQ(rollcall({"join", first.bind(), "--http", second.http()}).status, 0);
+  EXPECT_TRUE(eventually([&] { return are_whole({&first, &second}, 1); }));
+}
+
 }  // namespace
 }  // namespace rollcall::test

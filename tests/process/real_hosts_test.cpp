@@ -75,5 +75,40 @@ TEST_F(RealHostsTest, MembersShowsTheTagsThatAreAskedFor) {
   EXPECT_THAT(none.out, testing::AllOf(HasSubstr(agent.name()), testing::Not(HasSubstr("="))));
 }
 
+TEST_F(RealHostsTest, AVoterStartsWithAFullDiskAndVotesOnceItHasRoom) {
+  if (!can_isolate()) GTEST_SKIP() << "the kernel refuses namespaces";
+
+  const RunResult result = isolated(R"(
+    mkdir data; mount -t tmpfs -o size=4m none data; touch data/begin-cluster
+    up() { "$0" agent --bind 127.0.0.1:7420 --data-dir data --service web:80 2>>log & }
+    up; "$0" health serving --wait 60s; "$0" group join billing before-the-disk-was-full
+    kill $!; wait; cat /dev/zero >data/fill 2>/dev/null || true
+    up; "$0" health member --wait 60s; "$0" service lookup web
+    "$0" health serving || rm data/fill
+    "$0" health serving --wait 60s; "$0" group join billing afterwards; "$0" group members billing >list)");
+
+  EXPECT_EQ(result.status, 0) << result.err << read_file(directory() / "log");
+  EXPECT_THAT(result.out, HasSubstr("127.0.0.1:80"));
+  EXPECT_THAT(result.err, HasSubstr("until its disk has room"));
+  EXPECT_THAT(read_file(directory() / "list"), HasSubstr("before-the-disk-was-full"));
+}
+
+TEST_F(RealHostsTest, NoAgentStartsAgainWithTheDirectoryOfARefusedClone) {
+  if (!can_isolate()) GTEST_SKIP() << "the kernel refuses namespaces";
+
+  const RunResult result = isolated(R"(
+    up() { "$0" agent --bind 127.0.0.1:7420 --is-introducer --begin-after 0s --data-dir data 2>>log & }
+    up; "$0" health serving --wait 60s; kill $!; wait; cp -a data copy
+    up; "$0" health serving --wait 60s
+    clone='agent --bind 127.0.0.2:7420 --http off --join 127.0.0.1:7420 --data-dir copy'
+    "$0" $clone 2>clone.log &
+    until grep -qs 'is a copy' clone.log; do sleep 0.05; done
+    kill $!; wait $!
+    timeout 20 "$0" $clone || echo "exit $?")");
+
+  EXPECT_THAT(result.out, HasSubstr("exit 1\n"));
+  EXPECT_THAT(result.err, HasSubstr("this data directory is a copy"));
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -132,6 +132,7 @@ TEST_F(RescueTest, AMemberThatNeverVotesSavesItsCopyAfterAllVotersAreLost) {
   EXPECT_EQ(plain.status, 1);
   EXPECT_THAT(plain.err, HasSubstr("--local"));
   EXPECT_THAT(local.out, HasSubstr("possibly old")) << local.err;
+  EXPECT_THAT(rollcall({"backup", "--show", path("rescue")}).out, HasSubstr("possibly old"));
   stop({&worker});
   replace_disk(server);
   ASSERT_EQ(
@@ -140,6 +141,26 @@ TEST_F(RescueTest, AMemberThatNeverVotesSavesItsCopyAfterAllVotersAreLost) {
   server.start();
   ASSERT_TRUE(eventually([&] { return is_done(join(server, "kept", client_b)); }));
   EXPECT_EQ(ids(group(server, "kept")), (std::vector<std::string>{client_a, client_b}));
+}
+
+TEST_F(RescueTest, TokensAfterARestoreAreAboveAFloorThatTheClockHasNotReached) {
+  constexpr std::uint64_t floor = 5'000'000'000'000'000;
+  AgentProcess& server = *start_voters(1)[0];
+  ASSERT_TRUE(eventually([&] { return is_done(join(server, "kept", client_a)); }));
+  ASSERT_EQ(rollcall({"backup", path("night"), "--http", server.http()}).status, 0);
+  stop({&server});
+  replace_disk(server);
+
+  const RunResult restored =
+      rescue({"restore", path("night"), "--token-floor", std::to_string(floor), "--data-dir",
+              server.data_directory().string()});
+
+  ASSERT_EQ(restored.status, 0) << restored.err;
+  EXPECT_THAT(restored.out, testing::Not(HasSubstr("possibly old")));
+  server.start();
+  ASSERT_TRUE(eventually([&] { return is_done(join(server, "new", client_b)); }));
+  EXPECT_GT(view_of(server, "new"), floor);
+  EXPECT_GT(view_of(server, "kept"), floor);
 }
 
 TEST_F(RescueTest, ABackupBeginsAnotherCluster) {

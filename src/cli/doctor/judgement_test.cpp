@@ -64,6 +64,18 @@ TEST(DoctorJudgement, HasNothingToSayWhereAllIsWell) {
   EXPECT_EQ(complaints(healthy()), "");
 }
 
+TEST(DoctorJudgement, ObjectsToAVoterThatRunsButDoesNotWork) {
+  DoctorFacts facts = healthy();
+  facts.agent->not_to_restart = "db2 (runs, but stores nothing)";
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong cluster: "), HasSubstr("stores nothing")));
+}
+
+TEST(DoctorJudgement, WarnsOfAnIntroducerThatWouldNotWait) {
+  DoctorFacts facts = healthy();
+  facts.agent->risks_second_log = true;
+  EXPECT_THAT(complaints(facts), HasSubstr("warning founding: "));
+}
+
 TEST(DoctorJudgement, SaysWhatToStartWhereNoAgentAnswers) {
   const DoctorFacts facts{.http = "127.0.0.1:7480",
                           .agent_trouble = "no agent answers at 127.0.0.1:7480",
