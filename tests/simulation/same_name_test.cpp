@@ -61,6 +61,19 @@ TEST_P(SameName, AReusedAddressMergesNothingUntilAnOperatorJoinsThem) {
   EXPECT_TRUE(converges(15s));
 }
 
+TEST_P(SameName, AWorkerThatLeftOneForTheOtherIsNoNameInCommon) {
+  establish_second();
+  start({.never_votes = true, .has_seeds = false, .seeds = {0}});
+  world.run_for(5s);
+  leave(6, consensus::Departure::leave);
+  start({.never_votes = true, .has_seeds = false, .seeds = {3}, .name = world.name(6)});
+  world.run_for(5s);
+  reuse_address();
+  world.restart(1);
+  world.run_for(1min);
+  EXPECT_EQ(listed_at(1), (Members{0, 1, 2}));
+}
+
 TEST_P(SameName, AClusterWithoutWritesStillMerges) {
   reuse_address();
   EXPECT_TRUE(converges());

@@ -6,6 +6,7 @@
 #include <charconv>
 
 #include "base/ids.hpp"
+#include "core/membership/record.hpp"
 #include "wire/tags.hpp"
 
 namespace rollcall::core {
@@ -61,7 +62,8 @@ bool Lineage::is_related(const wire::Update& record) const {
   const auto is_ours = [this](std::uint32_t id) {
     return id != 0 && (id == ids_.own || id == ids_.absorbed);
   };
-  return !is_established() || is_ours(other.own) || is_ours(other.absorbed) || knows(record.name);
+  return !is_established() || is_ours(other.own) || is_ours(other.absorbed) ||
+         (is_live(record.state) && knows(record.name));
 }
 
 void Lineage::merge(const wire::Update& record) {
@@ -76,6 +78,10 @@ bool Lineage::remember(std::string_view name, Bytes tags) {
   if (names_.size() >= names_max) names_.erase(names_.begin());
   names_.push_back(hash_bytes(name));
   return true;
+}
+
+bool Lineage::forget(std::string_view name) {
+  return std::erase(names_, hash_bytes(name)) > 0;
 }
 
 std::string Lineage::tag_text() const {

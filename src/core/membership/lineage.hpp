@@ -47,6 +47,8 @@ class Lineage {
   void merge(const wire::Update& record);
   /// Notes a listed member, if it has shown that it belongs here; true if the name is new.
   bool remember(std::string_view name, Bytes tags);
+  /// For a member that has left for good, and may join another cluster; true if it was known.
+  bool forget(std::string_view name);
 
   [[nodiscard]] bool is_established() const { return ids_.own != 0; }
   [[nodiscard]] Ids ids() const { return ids_; }

@@ -5,7 +5,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "wire/tags.hpp"
+
 namespace rollcall::member {
+namespace {
+
+bool has_left_for_good(const core::Record& record) {
+  if (record.state != LifeState::left) return false;
+  const auto vote =
+      parse_advertisement(wire::find_tag(record.tags, advertisement_tag).value_or(""));
+  return vote && vote->gives_up_vote;
+}
+
+}  // namespace
 
 bool LineageKeeper::on_command(CommandId, const Command& command) {
   const auto* const own = std::get_if<Advertisement>(&command);
@@ -17,7 +29,9 @@ void LineageKeeper::after_input(std::span<const core::Slot> changed) {
   for (const core::Slot slot : changed) {
     if (!context_.members().is_used(slot)) continue;
     const core::Record& record = context_.members().at(slot);
-    if (lineage_.remember(record.name, record.tags) && lineage_.is_established()) {
+    const bool is_news = has_left_for_good(record) ? lineage_.forget(record.name)
+                                                   : lineage_.remember(record.name, record.tags);
+    if (is_news && lineage_.is_established()) {
       store_at_ = std::min(store_at_, context_.now + store_delay);
     }
   }
