@@ -149,6 +149,8 @@ struct AgreementStatus {
   /// Copies of all that is agreed which this member made of its own, and received, since its start.
   std::uint64_t snapshots_taken = 0;
   std::uint64_t snapshots_received = 0;
+  /// This member has left for good but still votes, and the voters that stay are no majority.
+  bool is_still_needed = false;
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.

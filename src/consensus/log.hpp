@@ -138,6 +138,8 @@ struct LogStatus {
   std::size_t leases = 0;
   std::uint64_t snapshots_taken = 0;
   std::uint64_t snapshots_received = 0;
+  /// It has left for good but still votes, and the voters that stay are no majority.
+  bool is_still_needed = false;
 };
 
 /// One member of the cluster, as this member's failure detector knows it.

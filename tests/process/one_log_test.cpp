@@ -257,5 +257,17 @@ TEST_F(OneLogTest, ClustersWithTheSameNameStayApartAlsoAfterARestartUntilTheyAre
   EXPECT_TRUE(eventually([&] { return are_whole({&first, &second}, 1); }));
 }
 
+TEST_F(OneLogTest, LeaveFailsIfTheVotersThatStayAreNoMajority) {
+  Agents machines = start_voters(3);
+  ASSERT_TRUE(eventually([&] { return are_whole(machines); }));
+  ASSERT_EQ(rollcall({"leave", "--http", machines[2]->http()}).status, 0);
+  ASSERT_TRUE(eventually([&] { return agree({machines[0], machines[1]}, 2); }));
+
+  const RunResult second = rollcall({"leave", "--http", machines[0]->http()});
+
+  EXPECT_EQ(second.status, 1);
+  EXPECT_THAT(second.err, testing::HasSubstr("no majority"));
+}
+
 }  // namespace
 }  // namespace rollcall::test

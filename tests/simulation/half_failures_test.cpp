@@ -270,6 +270,23 @@ TEST(LateNetwork, AnIntroducerWithAnEmptyDiskBeginsNoSecondLog) {
   EXPECT_EQ(script.checkers.text(), "");
 }
 
+TEST(TwoLeaveWithoutASpare, BothAreStillNeededAndTheThirdKnowsIt) {
+  LogScript script;
+  for (int i = 0; i < 3; ++i) script.start({.begins_alone = i == 0});
+  ASSERT_TRUE(script.gets_voters({0, 1, 2}));
+  script.world.run_for(5s);
+  for (const std::size_t one : {0U, 1U}) {
+    script.world.log(one)->prepare_to_leave(consensus::Departure::leave);
+  }
+  for (const std::size_t one : {0U, 1U}) {
+    ASSERT_TRUE(script.soon([&] { return script.world.log(one)->replica().has_handed_over(); }));
+    script.world.command(one, core::LeaveCommand{});
+  }
+  script.world.run_for(5s);
+  EXPECT_TRUE(script.status(0).is_still_needed && script.status(1).is_still_needed);
+  EXPECT_NE(script.status(2).unready + script.status(2).voters_lack, "");
+}
+
 TEST(LastSurvivor, NamesTheMissingVotersAndStopsOfferingTheirServices) {
   LogScript script;
   script.start({.begins_alone = true});

@@ -131,7 +131,9 @@ void leave_and_answer(Call& call) {
   AgentPort& agent = call.context.agent;
   agent.leave([responder = call.responder, &agent](const std::expected<void, Error>& done) {
     if (!done) return responder.respond(failure_response(done.error()));
-    responder.respond(json_answer(api::Left{.keeps_vote = keeps_vote(agent)}));
+    responder.respond(json_answer(api::Left{
+        .keeps_vote = keeps_vote(agent),
+        .still_needed = agent.groups() != nullptr && agent.groups()->status().is_still_needed}));
   });
 }
 

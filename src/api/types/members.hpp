@@ -88,8 +88,12 @@ BOOST_DESCRIBE_STRUCT(Cancelled, (), (cancelled));
 struct Left {
   bool left = true;
   std::optional<bool> keeps_vote = {};
+  bool still_needed = false;
 };
-BOOST_DESCRIBE_STRUCT(Left, (), (left, keeps_vote));
+BOOST_DESCRIBE_STRUCT(Left, (), (left, keeps_vote, still_needed));
+ROLLCALL_API_FIELD(Left::still_needed,
+                   .help = "Whether the voters that stay are no majority without it.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Left::keeps_vote, .help = "Whether no other member could take this one's vote.",
                    .if_default = Default::omitted);
 

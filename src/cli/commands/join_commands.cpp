@@ -59,12 +59,20 @@ void print_left(const api::Left& answer) {
                "brings it back\n";
   if (!answer.keeps_vote.value_or(false)) return;
   std::cout
-      << "it is still a voter, because no other member can replace it yet. Until one does, the "
+      << "it is still a voter, because no other member has replaced it yet. Until one does, the "
          "cluster tolerates one failure less; 'rollcall voters' reduces the number of voters\n";
 }
 
 Outcome<ExitCode> run_leave(const AgentOptions& options) {
   const auto answer = ask(options, "leave", api::leave_cluster, {.timeout = leave_timeout});
+  if (answer && answer->still_needed) {
+    if (options.json) print_body(answer->body);
+    return refused(
+        "leave",
+        "the agent has left, but it is still a voter, and the voters that stay are no majority",
+        "keep its data directory, and bring it back with 'rollcall join HOST:PORT'; add a member "
+        "or run 'rollcall voters 1' before it leaves again");
+  }
   return present(options, answer, print_left);
 }
 

@@ -66,7 +66,22 @@ VotersNow Autopilot::voters_now(const std::vector<raft::PeerStatus>& progress) c
           .now = context_.now};
 }
 
+bool Autopilot::leaves_no_majority() const {
+  if (departure_ != Departure::leave || !log_.is_member()) return false;
+  const raft::Membership& membership = log_.raft()->membership();
+  std::size_t others = 0;
+  std::size_t staying = 0;
+  for (const Peer& peer : context_.peers) {
+    if (!peer.is_live() || !peer.takes_part || peer.name == context_.config.self) continue;
+    ++others;
+    if (membership.is_voter(raft::VoterId{peer.voter}) && !peer.gives_up_vote) ++staying;
+  }
+  return membership.is_voter(context_.config.raft.self) && others > 0 &&
+         staying < membership.quorum();
+}
+
 void Autopilot::tick() {
+  if (!was_away_) is_still_needed_ = leaves_no_majority();
   if (!log_.leads() || context_.now < plan_at_) return;
   const raft::Config& config = context_.config.raft;
   const auto progress = log_.raft()->peers();
@@ -142,6 +157,8 @@ VoterKeeper::Succession Autopilot::succession() const {
 /// Whether the majority may still depend on this member, and waiting can change that.
 bool Autopilot::must_stay() const {
   if (!log_.leads() && !log_.is_member()) return false;
+  // It must hear of others that leave too, to know whether it is still needed.
+  if (departure_ == Departure::leave && context_.now < noticed_at_) return true;
   const VoterKeeper::Succession is = succession();
   if (is == VoterKeeper::Succession::impossible) return false;
   if (!log_.is_membership_committed()) return true;

@@ -25,6 +25,8 @@ class Autopilot {
   void tick();
   [[nodiscard]] Instant next_deadline() const;
 
+  /// As in LogStatus.
+  [[nodiscard]] bool is_still_needed() const { return is_still_needed_; }
   [[nodiscard]] bool has_handed_over() const;
   [[nodiscard]] bool gives_up_vote() const {
     return departure_ == Departure::leave || context_.config.never_votes;
@@ -40,6 +42,7 @@ class Autopilot {
   [[nodiscard]] VotersNow voters_now(const std::vector<raft::PeerStatus>& progress) const;
   [[nodiscard]] std::optional<raft::MembershipChange> due_note() const;
   [[nodiscard]] VoterKeeper::Succession succession() const;
+  [[nodiscard]] bool leaves_no_majority() const;
   [[nodiscard]] bool must_stay() const;
   [[nodiscard]] bool take(VoterStep step);
 
@@ -56,8 +59,9 @@ class Autopilot {
   /// It leaves, and another member has led since. If leadership returns, it stays: otherwise
   /// members that stop together would pass it round without end.
   bool has_passed_lead_ = false;
-  Life own_life_;          // in the latest member list
-  bool was_away_ = false;  // that list had this member as failed or left
+  bool is_still_needed_ = false;  // judged while it was live: afterwards it knows no members
+  Life own_life_;                 // in the latest member list
+  bool was_away_ = false;         // that list had this member as failed or left
 };
 
 }  // namespace rollcall::consensus

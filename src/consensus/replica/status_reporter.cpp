@@ -74,6 +74,7 @@ LogStatus StatusReporter::status(Instant now) const {
   const raft::Raft& raft = *log_.raft();
   status.commit = std::max(status.commit, raft::number(raft.commit()));
   status.voters_wanted = raft.membership().wanted;
+  status.is_still_needed = autopilot_.is_still_needed();
   status.snapshots_taken = raft.counters().snapshots_taken;
   status.snapshots_received = raft.counters().snapshots_installed;
   for (const raft::VoterId id : raft.membership().learners) {
@@ -87,7 +88,12 @@ LogStatus StatusReporter::status(Instant now) const {
 std::string StatusReporter::voters_lack() const {
   if (log_.leads()) return autopilot_.shortfall();
   const Peer* const peer = context_.peer(leader());
-  if (peer == nullptr || peer->finds_voters_whole) return {};
+  if (peer == nullptr) return {};
+  // A leader that has left goes on while nobody can take over, and its record stays as it was.
+  if (peer->state == Peer::State::left) {
+    return peer->name + " has left, but still leads the log: add a member that can take its vote";
+  }
+  if (peer->finds_voters_whole) return {};
   return peer->name +
          ", the log's leader, reports that the voters are not complete; run 'rollcall voters' "
          "there for details";

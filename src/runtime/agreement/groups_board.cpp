@@ -81,7 +81,8 @@ AgreementStatus GroupsBoard::status() const {
           .write_times = write_times,
           .leases = status.leases,
           .snapshots_taken = status.snapshots_taken,
-          .snapshots_received = status.snapshots_received};
+          .snapshots_received = status.snapshots_received,
+          .is_still_needed = status.is_still_needed};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {
