@@ -158,10 +158,12 @@ void LocalMember::on_stored(const WriteResult& result, Instant now, Effects& eff
     for (Extension* const extension : extensions_) extension->on_stored(value, result);
     // KeyRotation has its own words for the key file.
     const bool is_key_file = std::holds_alternative<PersistKeyFile>(value);
+    // A log id that is stored already is not written again.
+    const bool is_written = result && !std::holds_alternative<PersistLog>(value);
     if (!is_key_file && !result && now >= next_disk_warning_) {
       next_disk_warning_ = now + disk_warning_interval;
       context_.warn(result.error().message);
-    } else if (!is_key_file && result && next_disk_warning_ != Instant()) {
+    } else if (!is_key_file && is_written && next_disk_warning_ != Instant()) {
       next_disk_warning_ = Instant();
       context_.warn("the data directory accepts writes again");
     }

@@ -362,8 +362,8 @@ void RunningAgent::log_start() const {
   const bool has_log = agent_.groups() != nullptr && !agent_.groups()->status().log.empty();
   if (!looks_for_others && !begins && !has_log) {
     log_.write(LogLevel::warn,
-               "no --join is given, so this member starts a cluster of its own; if that is "
-               "intended, add --is-introducer");
+               "no --join is given, so this member waits for others to find it. If the cluster "
+               "exists, add --join; to begin a new one, add --is-introducer");
   }
   log_unreachable_address(settings);
 }
@@ -502,7 +502,7 @@ void RunningAgent::log_phase(Phase phase) const {
       fields["name"] = config_.get()->settings.name;
       return log_.write(LogLevel::error,
                         "another live member has this name, so this one stays out of the cluster; "
-                        "give it another --name, or stop the other member and join again",
+                        "give it another --name, and an empty data directory",
                         fields);
     case Phase::aside:
       return log_.write(LogLevel::error,

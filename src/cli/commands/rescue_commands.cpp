@@ -74,7 +74,7 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
   client::Parameters query;
   if (options.local) query = {{"consistency", "local"}};
   auto answer = ask(options.agent, "backup", api::get_backup, {.query = query, .timeout = timeout});
-  if (!answer && !options.local &&
+  if (!answer && !options.local && !answer.error().why.contains("--local") &&
       (answer.error().agent_code == "no-quorum" || answer.error().agent_code == "timeout")) {
     answer.error().todo = "add --local to save this member's copy, which may be old";
   }

@@ -203,8 +203,9 @@ std::string StatusReporter::no_log_text() const {
     return "no log was begun yet: this member first looks for others that have one, or could begin "
            "one";
   }
-  return "no log was begun: start members with --is-introducer, or all with --bootstrap-expect N; "
-         "but if the cluster exists already, let this member join it";
+  return "no log was begun: if the cluster exists already, start its other members, or name them "
+         "in --join; for a new cluster, start members with --is-introducer, or all with "
+         "--bootstrap-expect N";
 }
 
 bool StatusReporter::is_election_overdue() const {
