@@ -43,8 +43,9 @@ Lineage::Lineage(std::string_view self, std::string_view saved)
 }
 
 void Lineage::establish(const LifeId& log) {
-  if (!is_established())
+  if (!is_established()) {
     ids_.own = static_cast<std::uint32_t>(hash_combine(log.high, log.low)) | 1U;
+  }
 }
 
 bool Lineage::differs(const wire::Update& record) const {
