@@ -90,6 +90,7 @@ TEST_F(RealHostsTest, AVoterStartsWithAFullDiskAndVotesOnceItHasRoom) {
   EXPECT_EQ(result.status, 0) << result.err << read_file(directory() / "log");
   EXPECT_THAT(result.out, HasSubstr("127.0.0.1:80"));
   EXPECT_THAT(result.err, HasSubstr("until its disk has room"));
+  EXPECT_THAT(result.err, testing::Not(HasSubstr("remove the data directory")));
   EXPECT_THAT(read_file(directory() / "list"), HasSubstr("before-the-disk-was-full"));
 }
 

@@ -183,6 +183,8 @@ std::string StatusReporter::other_log_text() const {
 std::string StatusReporter::no_log_text() const {
   const ReplicaConfig& config = context_.config;
   if (!config.lost_log.is_nobody()) {
+    // A directory that could not be opened may well have the log.
+    if (log_.raft() == nullptr) return "no other voter has answered yet";
     return "the log " + to_text(config.lost_log) +
            " that this member took part in is missing from its data directory, and none of its "
            "voters has answered yet: start the others; if none of them has it either, remove the "
