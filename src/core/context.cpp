@@ -15,4 +15,15 @@ std::vector<Slot> Context::ring_judges_of(Slot slot) const {
   return judges;
 }
 
+std::vector<Slot> Context::around(Slot slot, std::size_t places) const {
+  const Ring& ring = table.ring();
+  const std::size_t place = table.ring_index(slot);
+  std::vector<Slot> near;
+  for (std::size_t step = 1; step <= places && 2 * step <= ring.size(); ++step) {
+    near.push_back(ring[(place + step) % ring.size()]);
+    if (2 * step < ring.size()) near.push_back(ring[(place + ring.size() - step) % ring.size()]);
+  }
+  return near;
+}
+
 }  // namespace rollcall::core

@@ -115,6 +115,8 @@ struct Context {
   /// Suspects do not judge, so that neighbours that die together still find judges.
   static constexpr std::size_t ring_judges = 4;
   [[nodiscard]] std::vector<Slot> ring_judges_of(Slot slot) const;
+  /// The members up to so many places before and after a live one on the ring, nearest first.
+  [[nodiscard]] std::vector<Slot> around(Slot slot, std::size_t places) const;
 
   /// Whether the slot still holds this very life, and it is live.
   [[nodiscard]] bool is_live_still(Slot slot, const LifeId& life) const {

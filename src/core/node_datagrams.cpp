@@ -207,13 +207,16 @@ void Node::State::handle(const wire::Here&, const Address& from, const LifeId& s
   if (looks) joiner_.on_here(from, sender);
 }
 
+bool Node::State::believes_refusal(Slot slot) const {
+  return !streams_.is_open(context.table.at(slot).life.id);
+}
+
 void Node::State::on_unreachable(const Address& to, Unreachable what) {
   if (what != Unreachable::port || is_mutant(Mutant::refusals_ignored)) return;
-  name_claim_.on_refused(to);
-  settle_claim();
   if (!context.is_taking_part()) return;
-  helper_desk_.on_refused(to);
   const auto slot = context.table.find_live_at(to);
+  if (slot && !believes_refusal(*slot)) return;
+  helper_desk_.on_refused(to);
   if (slot && !context.is_self(*slot)) detector_->on_refused(*slot);
 }
 

@@ -90,6 +90,7 @@ class Node::State final : private Registrar,
   void on_settings_changed(const ClusterSettings& before) override;
 
   // Datagrams, one handler a message.
+  [[nodiscard]] bool believes_refusal(Slot slot) const;
   void count_refusal(wire::DecodeError error);
   void handle(const wire::Ping& ping, const Address& from, const LifeId& sender);
   void handle(const wire::Ack& ack, const Address& from, const LifeId& sender);

@@ -21,6 +21,13 @@
 
 namespace rollcall::sim {
 
+/// What a host's firewall answers with "port unreachable". Each value includes those before it.
+enum class Rejects : std::uint8_t {
+  nothing,
+  datagrams,
+  all,  // new connections are refused; established ones lose their packets
+};
+
 /// What the world is made of before any process runs: virtual time, hosts with addresses and
 /// power, and the network between them.
 ///
@@ -53,6 +60,13 @@ class Fabric {
   void move_host(HostId host, const Address& address);
   void set_power(HostId host, bool on);
   [[nodiscard]] bool is_powered(HostId host) const { return at(host).powered; }
+  void set_firewall(HostId host, Rejects rejects) {
+    at(host).rejects = rejects;
+    has_firewalls_ = true;
+  }
+  [[nodiscard]] bool rejects(HostId host, Rejects what) const {
+    return has_firewalls_ && at(host).rejects >= what && at(host).powered;
+  }
   /// Which run of the host's process has its port open.
   void listen(HostId host, std::optional<std::uint32_t> run) { at(host).listening = run; }
 
@@ -85,6 +99,7 @@ class Fabric {
     Address address;
     bool powered = true;
     std::optional<std::uint32_t> listening;
+    Rejects rejects = Rejects::nothing;
   };
   static Address without_port(Address address) {
     address.port = 0;
@@ -116,6 +131,7 @@ class Fabric {
   SlotPool<Task> tasks_;
   Network network_;
   std::vector<Place> places_;
+  bool has_firewalls_ = false;
   std::size_t dark_count_ = 0;                 // hosts without power
   std::vector<HostId> by_number_;              // by number_of() an address
   std::unordered_map<Address, HostId> by_ip_;  // the others; looked up only, never iterated

@@ -117,7 +117,8 @@ void Streams::connect(ConnectionId id, unsigned attempt) {
   const auto to = fabric_.host_at(connection->to);
   Network& network = fabric_.network();
   const bool passes = to && fabric_.path_is_up(from, *to) && !network.loses_segment(from, *to) &&
-                      fabric_.path_is_up(*to, from) && !network.loses_segment(*to, from);
+                      fabric_.path_is_up(*to, from) && !network.loses_segment(*to, from) &&
+                      !fabric_.rejects(from, Rejects::all);
   if (!passes) {
     connect_again(id, attempt);
     return;
@@ -136,7 +137,7 @@ void Streams::finish_connect(ConnectionId id) {
   Connection* connection = find_open(id, Side::opener);
   if (connection == nullptr) return;
   const auto listener = fabric_.listener_at(connection->to);
-  if (!listener) {
+  if (!listener || fabric_.rejects(listener->host, Rejects::all)) {
     fail_later(id, Side::opener, CloseReason::refused);
     return;
   }
@@ -181,7 +182,8 @@ void Streams::transmit(ConnectionId id, Side from, std::uint64_t number, Item it
   if (connection == nullptr || connection->flow(from).is_dead) return;
   const HostId source = connection->end(from).process.host;
   const HostId target = connection->end(other(from)).process.host;
-  if (fabric_.path_is_up(source, target) && !fabric_.network().loses_segment(source, target)) {
+  if (fabric_.path_is_up(source, target) && !fabric_.network().loses_segment(source, target) &&
+      !fabric_.rejects(target, Rejects::all)) {
     const Duration delay = transit(source, target, item.bytes.size());
     fabric_.after(delay, [this, id, from, number, carried = std::move(item)]() mutable {
       come_in(id, from, number, std::move(carried));
@@ -339,6 +341,15 @@ void Streams::close_end(ConnectionId id, Side side) {
     connections_.erase(id);
   } else if (!connection.flow(side).is_dead) {
     send(id, side, {ItemKind::end, {}});
+  }
+}
+
+void Streams::reset_all(ProcessId process) {
+  const std::set<ConnectionId> ids = by_process_[process];
+  for (const ConnectionId id : ids) {
+    for (const Side side : {Side::opener, Side::acceptor}) {
+      if (find_open(id, side) != nullptr) fail_later(id, side, CloseReason::reset);
+    }
   }
 }
 

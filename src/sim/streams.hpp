@@ -57,6 +57,7 @@ class Streams {
   void close_watch(ProcessId by, core::WatchId id);
   void reply(ProcessId by, core::StreamId id, Bytes frame, core::AfterReply then);
 
+  void reset_all(ProcessId process);
   void end_process(ProcessId process, Death death);
   /// A path or a host has gone: looks, after keep_alive, at every stream over it.
   void check_later();

@@ -179,7 +179,7 @@ void World::handle(const Due& due) {
 void World::on_arrival(std::uint32_t slot) {
   if (waits_at_line(slot)) return;
   const Packet& packet = packets_.at(slot);
-  if (options_.machines != nullptr && at(packet.target).is_rejecting) {
+  if (fabric_.rejects(packet.target, Rejects::datagrams)) {
     return answer_unreachable(slot, packet.target);
   }
   // A process that runs listens; nearly always it is where it was when the packet was sent.

@@ -142,8 +142,9 @@ class World {
   void mend_all();
   void set_link(const LinkOptions& link);
   void set_loss(HostId host, const HostLoss& loss);
-  /// A firewall answers the datagrams for the host with "port unreachable".
-  void set_rejecting(HostId host, bool is_rejecting) { at(host).is_rejecting = is_rejecting; }
+  void set_firewall(HostId host, Rejects rejects) { fabric_.set_firewall(host, rejects); }
+  /// Both ends of each stream of the host's process get a reset.
+  void reset_streams(HostId host) { streams_.reset_all({host, run(host)}); }
   /// The host gets another address, whether or not its process runs.
   void move(HostId host, const Address& address);
   /// The zones of a host, and the links within a zone or between two, both ways.
@@ -254,7 +255,6 @@ class World {
     std::uint32_t runs = 0;
     bool is_lossy = false;
     bool is_starved = false;
-    bool is_rejecting = false;
     std::int64_t drift_ppm = 0;
     Duration wall_clock_step{};
     std::optional<Instant> sound_since;

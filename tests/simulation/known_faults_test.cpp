@@ -55,12 +55,6 @@ TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoServ
   EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
 }
 
-TEST_F(KnownFault, AFirewallThatRejectsDatagramsProvesARunningMemberDead) {
-  world_.reject_udp(4);
-
-  EXPECT_THAT(after(3s), HasSubstr("proven-dead: "));
-}
-
 TEST_F(KnownFault, AMemberWhoseAddressChangesWhileItRunsIsDeclaredDead) {
   world_.world().move(WholeCluster::host(with_role("follower")), Address::v4(10, 0, 9, 9, 7420));
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "core/detector/neighbour_streams.hpp"
+
 namespace rollcall::core {
 
 CrashChecks::Check* CrashChecks::find(Slot slot) {
@@ -28,13 +30,37 @@ void CrashChecks::look(Check& check) {
     pings_.ping(check.slot, PingPurpose::probe);
     return;
   }
-  const auto helpers = context_.pick_live(refusals_needed, [&](Slot slot) {
-    return slot != check.slot && context_.table.at(slot).state == State::alive &&
-           find(slot) == nullptr;
-  });
-  for (const Slot helper : helpers) pings_.ask(helper, check.slot, 4 * look_interval);
-  // Without helpers the second witness is the other protocol.
-  if (helpers.size() < refusals_needed) registrar_.stream_ping(check.slot, check_time / 2);
+  check.latest_asked = pick_helpers(check.slot);
+  for (const Slot helper : check.latest_asked) {
+    check.asked.push_back(context_.table.at(helper).address);
+    pings_.ask(helper, check.slot, 4 * look_interval);
+  }
+  if (!check.stream_refused) registrar_.stream_ping(check.slot, check_time / 2);
+}
+
+/// Members that keep a stream to the target can tell a firewall from a crash. If those are gone
+/// too, the next on the ring take their place.
+std::vector<Slot> CrashChecks::pick_helpers(Slot target) {
+  const auto cannot_help = [this](Slot slot) {
+    const Check* const check = find(slot);
+    return context_.is_self(slot) || context_.table.at(slot).state != State::alive ||
+           (check != nullptr && check->refused_here);
+  };
+  for (std::size_t places = NeighbourStreams::neighbours_max;; places *= 2) {
+    std::vector<Slot> helpers = context_.around(target, places);
+    std::erase_if(helpers, cannot_help);
+    if (helpers.size() < refusals_needed && 2 * places < context_.others()) continue;
+    if (places > NeighbourStreams::neighbours_max)
+      helpers.resize(std::min(helpers.size(), refusals_needed));
+    return helpers;
+  }
+}
+
+void CrashChecks::on_stream_ended(Slot slot) {
+  Check* const check = find(slot);
+  if (check == nullptr) return look_at(slot);
+  // A refusal did not count while this stream was open.
+  if (!check->refused_here) look(*check);
 }
 
 void CrashChecks::on_refused(Slot slot) {
@@ -44,6 +70,10 @@ void CrashChecks::on_refused(Slot slot) {
   if (!check->refused_here) {
     check->refused_here = true;
     look(*check);
+    for (Check& other : list_) {
+      const bool was_asked = std::erase(other.latest_asked, slot) > 0;
+      if (was_asked && other.latest_asked.size() < refusals_needed) other.next_look = context_.now;
+    }
   }
   judge(slot);
 }
@@ -57,7 +87,7 @@ void CrashChecks::on_stream_refused(Slot slot) {
 void CrashChecks::on_helper_refused(Slot slot, const Address& helper) {
   look_at(slot);
   Check* check = find(slot);
-  if (check == nullptr) return;
+  if (check == nullptr || std::ranges::count(check->asked, helper) == 0) return;
   auto& helpers = check->helpers_refused;
   if (std::ranges::find(helpers, helper) == helpers.end()) helpers.push_back(helper);
   judge(slot);
@@ -73,10 +103,8 @@ std::size_t CrashChecks::helpers_possible() const {
 }
 
 bool CrashChecks::is_proven(const Check& check) const {
-  if (!check.refused_here) return false;
-  const std::size_t possible = helpers_possible();
-  if (possible >= refusals_needed) return check.helpers_refused.size() >= refusals_needed;
-  return check.stream_refused && check.helpers_refused.size() >= possible;
+  return check.refused_here && check.stream_refused &&
+         check.helpers_refused.size() >= std::min(helpers_possible(), refusals_needed);
 }
 
 void CrashChecks::judge(Slot slot) {

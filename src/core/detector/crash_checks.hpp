@@ -13,13 +13,14 @@ namespace rollcall::core {
 
 /// Proof of death. A host whose process is gone says so itself: it refuses datagrams and
 /// connections to the port, or lets another life answer there. When one sign of that appears,
-/// this node looks itself; if it is refused it asks helpers to look now; if two of them are
-/// refused too, the member has failed, with no pause to wait out.
+/// this node looks itself; if it is refused it tries TCP, and asks the member's neighbours to look
+/// now; if TCP and two of them are refused too, the member has failed, with no pause to wait out.
+/// A firewall refuses as well, so no node counts a refusal while it has a stream to the member.
 ///
 /// A closed stream alone proves nothing (a proxy, a full table, an idle time-out): it only
 /// starts the look.
 ///
-/// Limits: one check a member; each lasts check_time at most and asks two helpers per
+/// Limits: one check a member; each lasts check_time at most and asks up to six helpers per
 ///         look_interval.
 /// Source: Leners et al., "Detecting failures in distributed systems with the Falcon spy
 ///         network", SOSP 2011, for evidence from the host; the confirmation is ours.
@@ -36,6 +37,7 @@ class CrashChecks {
 
   /// Something happened that a dead process would explain.
   void look_at(Slot slot);
+  void on_stream_ended(Slot slot);
   /// This node's own evidence: refused, or another life at the address.
   void on_refused(Slot slot);
   void on_stream_refused(Slot slot);
@@ -57,10 +59,14 @@ class CrashChecks {
     bool refused_here = false;
     bool stream_refused = false;
     std::vector<Address> helpers_refused{};
+    /// Only their reports count.
+    std::vector<Address> asked{};
+    std::vector<Slot> latest_asked{};
   };
 
   Check* find(Slot slot);
   void look(Check& check);
+  [[nodiscard]] std::vector<Slot> pick_helpers(Slot target);
   void judge(Slot slot);
   [[nodiscard]] std::size_t helpers_possible() const;
   [[nodiscard]] bool is_proven(const Check& check) const;

@@ -66,7 +66,8 @@ void NeighbourStreams::on_opened(WatchId id, Bytes frame) {
   if (stream == streams_.end()) return;
   const auto head =
       wire::decode_frame_head(frame.first(std::min(frame.size(), wire::frame_head_bytes)));
-  if (head && head->envelope.sender == stream->life) return;
+  stream->is_established = head && head->envelope.sender == stream->life;
+  if (stream->is_established) return;
   // Another life has the address; the regular probe will meet it too.
   context_.effects->add(CloseWatch{id});
   streams_.erase(stream);
@@ -90,6 +91,12 @@ std::optional<Slot> NeighbourStreams::on_watcher_closed(StreamId id) {
   watchers_.erase(watcher);
   const auto slot = context_.table.find(life);
   return slot && is_live(context_.table.at(*slot).state) ? slot : std::nullopt;
+}
+
+bool NeighbourStreams::is_open(const LifeId& life) const {
+  const auto own = std::ranges::find(streams_, life, &Stream::life);
+  return (own != streams_.end() && own->is_established) ||
+         std::ranges::any_of(watchers_, [&](const auto& one) { return one.second == life; });
 }
 
 }  // namespace rollcall::core

@@ -35,6 +35,9 @@ class NeighbourStreams {
   void on_watched_by(StreamId id, const LifeId& watcher) { watchers_[id] = watcher; }
   std::optional<Slot> on_watcher_closed(StreamId id);
 
+  /// Whether a stream to or from that life is established: its process has not ended.
+  [[nodiscard]] bool is_open(const LifeId& life) const;
+
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_refresh_; }
 
@@ -44,6 +47,7 @@ class NeighbourStreams {
     Slot slot{};
     LifeId life;
     bool wanted = true;
+    bool is_established = false;
   };
 
   void refresh();

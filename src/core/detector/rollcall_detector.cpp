@@ -101,7 +101,7 @@ void RollcallDetector::on_stream_ping(Slot slot, const LifeId& life, StreamPingR
 
 void RollcallDetector::on_stream_ended(Slot slot) {
   if (is_mutant(Mutant::closed_stream_is_death)) return declare_failed(slot);
-  crash_checks_.look_at(slot);
+  crash_checks_.on_stream_ended(slot);
 }
 
 void RollcallDetector::on_pause(Duration length) {

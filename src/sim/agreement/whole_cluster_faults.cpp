@@ -119,14 +119,14 @@ void WholeCluster::block_udp(std::size_t member) {
 
 void WholeCluster::reject_udp(std::size_t member) {
   rejecting_.insert(member);
-  world_.set_rejecting(host(member), true);
+  world_.set_firewall(host(member), Rejects::datagrams);
 }
 
 void WholeCluster::mend_network() {
   world_.mend_all();
   for (const std::size_t member : std::exchange(blocked_, {})) world_.set_loss(host(member), {});
   for (const std::size_t member : std::exchange(rejecting_, {})) {
-    world_.set_rejecting(host(member), false);
+    world_.set_firewall(host(member), Rejects::nothing);
   }
 }
 
