@@ -37,7 +37,9 @@
 
 /// A new counter goes at the end of this list.
 #define ROLLCALL_ADDED_COUNTERS(COUNTER) \
-  COUNTER(unproven, "", "Updates about members that were ignored because no identity proved them.")
+  COUNTER(unproven, "", "Updates about members that were ignored because no identity proved them.") \
+  COUNTER(wrong_proofs, "wrong_proofs_total", \
+          "Neighbours that were declared crashed and turned out to run.")
 // clang-format on
 
 /// Declares the field of a row.

@@ -17,6 +17,7 @@
 #include "core/detector/local_health.hpp"
 #include "core/detector/path_health.hpp"
 #include "core/detector/rtt_estimator.hpp"
+#include "core/detector/wrong_proofs.hpp"
 #include "core/effects.hpp"
 #include "core/membership/member_table.hpp"
 #include "core/node.hpp"
@@ -43,6 +44,7 @@ struct Context {
   LocalHealth health;
   PathHealth path;
   FlapDamping flaps;
+  WrongProofs wrong_proofs;
   RttEstimator rtt;
   Phase phase = Phase::starting;
   Slot self{};
@@ -94,6 +96,10 @@ struct Context {
   /// Whether this node and that member tell one another facts.
   [[nodiscard]] bool tells_facts(Slot slot) const {
     return std::min(config.protocol, table.at(slot).protocol) >= wire::protocol_with_facts;
+  }
+  /// Whether this node and that member both know links and notices.
+  [[nodiscard]] bool knows_links(Slot slot) const {
+    return std::min(config.protocol, table.at(slot).protocol) >= wire::protocol_with_links;
   }
   /// Whether this node takes part: answers, probes, spreads.
   [[nodiscard]] bool is_taking_part() const {

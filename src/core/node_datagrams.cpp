@@ -193,7 +193,14 @@ void Node::State::handle(const wire::Facts& facts, const Address&, const LifeId&
   facts_.on_told(facts, sender);
 }
 
-void Node::State::handle(const wire::Later&, const Address&, const LifeId&) {
+void Node::State::handle(const wire::Later& message, const Address&, const LifeId& sender) {
+  switch (wire::Notice{message.kind}) {
+    case wire::Notice::still_running:
+      if (context.wrong_proofs.on_still_running(hash_bytes(context.name_of(sender)), context.now)) {
+        ++context.counters.wrong_proofs;
+      }
+      return;
+  }
   ++context.counters.messages_passed_over;
 }
 
@@ -208,7 +215,8 @@ void Node::State::handle(const wire::Here&, const Address& from, const LifeId& s
 }
 
 bool Node::State::believes_refusal(Slot slot) const {
-  return !streams_.is_open(context.table.at(slot).life.id);
+  return !streams_.is_open(context.table.at(slot).life.id) &&
+         !context.wrong_proofs.contains(context.table.name_hash(slot), context.now);
 }
 
 void Node::State::on_unreachable(const Address& to, Unreachable what) {

@@ -37,7 +37,6 @@ class DatagramWriter {
   [[nodiscard]] bool add(const Seek& seek);
   [[nodiscard]] bool add(const Here& here);
   [[nodiscard]] bool add(const Facts& facts);
-  /// As a later version would, for tests of this one.
   [[nodiscard]] bool add(const Later& later);
   /// How many heartbeats of others would still fit.
   [[nodiscard]] std::size_t heartbeats_room() const;

@@ -26,8 +26,10 @@ inline constexpr std::uint8_t version = 1;
 /// The protocol version that a member supports, as it announces it. A member only uses the
 /// additions of a version while all live members support it. Version 2: unknown messages that
 /// contain their size are skipped; settings may have more values; a stream's body may continue
-/// after the known fields; members exchange facts.
-inline constexpr std::uint8_t protocol_latest = 2;
+/// after the known fields; members exchange facts. Version 3: notices, links, and
+/// probe-interval auto.
+inline constexpr std::uint8_t protocol_latest = 3;
+inline constexpr std::uint8_t protocol_with_links = 3;
 inline constexpr std::uint8_t protocol_with_facts = 2;
 inline constexpr std::uint8_t protocol_oldest = 1;
 /// A datagram that we send is never longer, so that it crosses an Ethernet link unfragmented,
@@ -204,12 +206,21 @@ struct Facts {
   bool operator==(const Facts& other) const;
 };
 
-/// A message that only a later version knows: it is passed over.
+/// Messages of version 3 that nothing depends on. They travel as Later, with these kinds.
+enum class Notice : std::uint8_t {
+  still_running = 34,  // the sender's process is the one that was declared failed; no body
+};
+
+/// A notice, or a message that only a later version knows and that is passed over.
 struct Later {
   std::uint8_t kind = 0;
   Bytes body;
   bool operator==(const Later& other) const;
 };
+
+inline Later notice(Notice kind, Bytes body = {}) {
+  return {.kind = static_cast<std::uint8_t>(kind), .body = body};
+}
 
 using Message = std::variant<Ping, Ack, PingRequest, Report, Update, Heartbeats, Settings, Seek,
                              Here, Facts, Later>;

@@ -126,13 +126,29 @@ void Membership::refute(std::uint32_t accused_incarnation) {
   announce_self();
 }
 
+/// Only a member's neighbours can prove it dead, and a new life has new ones.
+void Membership::tell_of_survival() {
+  if (context_.config.profile == Profile::swim) return;
+  wire::Update own = compose_update(context_.self_record());
+  own.age = wire::Age::news;
+  wire::DatagramWriter writer(context_.envelope());
+  const bool fits = writer.add(own) && writer.add(wire::notice(wire::Notice::still_running));
+  ROLLCALL_CHECK(fits);
+  for (const Slot slot : context_.around(context_.self, Context::ring_judges)) {
+    if (context_.knows_links(slot)) context_.send(context_.table.at(slot).address, writer);
+  }
+}
+
 void Membership::learn_about_self(const wire::Update& update) {
   const Record& self = context_.self_record();
   if (update.life == self.life) {
     if (is_final(update.state)) {
       if (is_mutant(Mutant::death_is_argued)) return refute(self.incarnation);
       if (update.unfit && context_.path.is_poor()) return listener_.on_found_unfit();
-      return renew_life(self.life.boot);
+      const bool was_failed = update.state == State::failed;
+      renew_life(self.life.boot);
+      if (was_failed) tell_of_survival();
+      return;
     }
     if (update.state != State::suspect) return;
     if (update.incarnation < self.incarnation) {
@@ -349,6 +365,9 @@ void Membership::note_flap(const Record& before, const Record& after) {
   const bool refuted =
       is_same_life && before.state == State::suspect && after.state == State::alive;
   const bool restarted = !is_same_life && is_live(before.state) && is_live(after.state);
+  const bool is_proven = is_same_life && before.state == State::alive && !before.failed_elsewhere &&
+                         after.state == State::failed && !after.unfit && context_.config.suspicion;
+  if (is_proven) context_.wrong_proofs.on_proven(hash_bytes(after.name), context_.now);
   if (!refuted && !restarted && after.state != State::failed) return;
   context_.flaps.on_flap(hash_bytes(after.name), context_.pause_budget(), context_.now);
 }
