@@ -132,6 +132,8 @@ struct Status {
   std::vector<MessageTraffic> messages = {};
   /// What checks of this member's own services have found, by the number of Health.
   std::array<std::uint64_t, 3> checks = {};
+  /// Open TCP and QUIC links that carry datagrams (Options::transport).
+  std::size_t links = 0;
 };
 
 /// Consecutive events. `gap` is true if some events before them are no longer kept.

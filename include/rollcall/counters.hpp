@@ -39,7 +39,13 @@
 #define ROLLCALL_ADDED_COUNTERS(COUNTER) \
   COUNTER(unproven, "", "Updates about members that were ignored because no identity proved them.") \
   COUNTER(wrong_proofs, "wrong_proofs_total", \
-          "Neighbours that were declared crashed and turned out to run.")
+          "Neighbours that were declared crashed and turned out to run.") \
+  COUNTER(links_opened, "links_opened_total", \
+          "TCP and QUIC links for datagrams that this member opened.") \
+  COUNTER(links_refused, "links_refused_total", \
+          "Links and handshakes that were ended: invalid, with a wrong key, or too many.") \
+  COUNTER(link_drops, "link_drops_total", \
+          "Datagrams dropped because a link was too slow, or there was no room for one.")
 // clang-format on
 
 /// Declares the field of a row.

@@ -12,6 +12,7 @@
 #include "rollcall/member.hpp"
 #include "rollcall/service.hpp"
 #include "rollcall/settings.hpp"
+#include "rollcall/transport.hpp"
 
 namespace rollcall {
 
@@ -145,6 +146,8 @@ struct Options {
   std::size_t events_kept = 4096;
   /// Runs this member on a shared loop; null gives it a thread of its own.
   std::shared_ptr<Loop> loop = {};
+  /// Members with different transports form one cluster.
+  Transport transport = Transport::automatic;
 };
 
 }  // namespace rollcall

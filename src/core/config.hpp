@@ -99,6 +99,7 @@ struct Config : ClusterSettings {
   /// Outlives the node; null: all members with the cluster's name belong to it.
   Lineage* lineage = nullptr;
 
+  Transport transport = Transport::automatic;
   Profile profile = Profile::rollcall;
   /// Profile swim only.
   SwimTuning swim{};

@@ -21,6 +21,7 @@
 #include "core/effects.hpp"
 #include "core/membership/member_table.hpp"
 #include "core/node.hpp"
+#include "core/transport/routes.hpp"
 #include "wire/datagram.hpp"
 
 namespace rollcall::core {
@@ -46,6 +47,9 @@ struct Context {
   FlapDamping flaps;
   WrongProofs wrong_proofs;
   RttEstimator rtt;
+  Routes routes{*this};
+  /// Whom pick_live() prefers while datagrams go over links. They may have ended since.
+  std::vector<Slot> partners;
   Phase phase = Phase::starting;
   Slot self{};
   const Record* own_record = nullptr;
@@ -154,9 +158,11 @@ struct Context {
     send(to, effects->keep(datagram.bytes()));
   }
   void send(const Address& to, Slice payload) {
+    const auto link = routes.choose(to);
+    if (!link) return;
     ++counters.datagrams_sent;
     counters.bytes_sent += payload.size;
-    effects->add(SendDatagram{to, payload});
+    effects->add(SendDatagram{to, payload, *link});
   }
 
   void publish(EventKind kind, const Record& record, std::string by = {},
@@ -190,6 +196,9 @@ struct Context {
   /// Up to count different live members, at random, of those that the filter lets pass. Never
   /// this node itself.
   template <class Filter>
+  std::vector<Slot> pick_any(std::size_t count, Filter allowed);
+  /// The same, to send to: only partners, unless none of them passes.
+  template <class Filter>
   std::vector<Slot> pick_live(std::size_t count, Filter allowed);
 
  private:
@@ -198,6 +207,18 @@ struct Context {
 
 template <class Filter>
 std::vector<Slot> Context::pick_live(std::size_t count, Filter allowed) {
+  std::vector<Slot> picked = partners;
+  std::erase_if(picked, [&](Slot slot) {
+    return !table.is_used(slot) || !is_live(table.at(slot).state) || !allowed(slot);
+  });
+  if (picked.empty()) return pick_any(count, allowed);
+  prng.shuffle(std::span(picked));
+  picked.resize(std::min(count, picked.size()));
+  return picked;
+}
+
+template <class Filter>
+std::vector<Slot> Context::pick_any(std::size_t count, Filter allowed) {
   const SlotList& live = table.live();
   std::vector<Slot> picked;
   if (count == 0 || live.empty()) return picked;

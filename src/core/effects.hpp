@@ -35,9 +35,31 @@ enum class WatchId : std::uint64_t {};     // a stream kept open to a neighbour
 enum class ResolveId : std::uint64_t {};
 enum class CommandId : std::uint64_t {};
 
+/// A connection that carries datagrams both ways. The node numbers those that it opens from 1, and
+/// the world those that it accepts from first_accepted.
+enum class LinkId : std::uint64_t { none = 0, first_accepted = std::uint64_t{1} << 63U };
+
+/// Never waits, and may lose the datagram. Without a link it goes by UDP.
 struct SendDatagram {
   Address to;
   Slice payload;
+  LinkId link = LinkId::none;
+};
+
+/// Datagrams may follow at once. on_link() says if the link ends or cannot be opened.
+struct OpenLink {
+  /// The world gives a link up that cannot deliver for this long: old verdicts must not arrive as
+  /// news.
+  static constexpr Duration delay_max = std::chrono::seconds(2);
+
+  LinkId id{};
+  Address to;
+  Transport transport = Transport::tcp;
+};
+
+/// Nothing is reported for it any more.
+struct CloseLink {
+  LinkId id{};
 };
 
 /// Send to everybody on the LAN who listens for such datagrams, by multicast or broadcast; nothing
@@ -174,8 +196,8 @@ struct CommandDone {
 
 using Effect =
     std::variant<SendDatagram, CastDatagram, StartExchange, ContinueExchange, EndExchange, Reply,
-                 OpenWatch, CloseWatch, Resolve, ReadHosts, PersistBoot, PersistPeers,
-                 PersistSettings, FactsTold, Publish, CommandDone>;
+                 OpenWatch, CloseWatch, OpenLink, CloseLink, Resolve, ReadHosts, PersistBoot,
+                 PersistPeers, PersistSettings, FactsTold, Publish, CommandDone>;
 
 /// The ordered list of effects of one input, and the bytes they carry. Reused from input to
 /// input, so that the steady path allocates nothing.

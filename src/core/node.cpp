@@ -32,9 +32,16 @@ void Node::start_among(const MemberTable& everybody, Instant now, Effects& effec
   state_->exit();
 }
 
-void Node::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects) {
+void Node::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
+                       LinkId link) {
   state_->enter(now, effects);
-  state_->on_datagram(from, datagram);
+  state_->on_datagram(from, datagram, link);
+  state_->exit();
+}
+
+void Node::on_link(const LinkNews& news, Instant now, Effects& effects) {
+  state_->enter(now, effects);
+  state_->on_link(news);
   state_->exit();
 }
 
@@ -143,6 +150,10 @@ const Counters& Node::counters() const {
 QueueSizes Node::queue_sizes() const {
   return state_->queue_sizes();
 }
+LinkId Node::link_to(const Address& address) const {
+  return state_->context.routes.links().newest_to(address);
+}
+
 bool Node::is_repeating_ping(const Address& address) const {
   return state_->pings().is_repeating(address);
 }

@@ -46,6 +46,18 @@ std::string_view to_text(ExchangeError error);
 /// How a stream ended.
 enum class CloseReason : std::uint8_t { end_of_stream, reset, refused, timeout, other };
 
+/// What became of a link.
+struct LinkNews {
+  enum class What : std::uint8_t { accepted, refused, ended };
+
+  LinkId id{};
+  What what = What::ended;
+  /// Of an accepted one: where the peer says that it is reached, and where it connected from.
+  Address peer = {};
+  Address source = {};
+  Transport transport = Transport::tcp;
+};
+
 enum class ResolveError : std::uint8_t { none, not_found, failed };
 
 /// What users ask of a node.
@@ -124,6 +136,7 @@ struct QueueSizes {
   std::size_t doubts = 0;        // one a member
   std::size_t exchanges = 0;     // Exchanges::open_max
   std::size_t helper_tasks = 0;  // HelperDesk::tasks_max
+  std::size_t links = 0;         // Links
 };
 
 /// How a live member has been lately, seen from here.
@@ -170,7 +183,9 @@ class Node {
   /// simulations, where ten thousand members cannot each keep ten thousand records.
   void start_among(const MemberTable& everybody, Instant now, Effects& effects);
 
-  void on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects);
+  void on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
+                   LinkId link = LinkId::none);
+  void on_link(const LinkNews& news, Instant now, Effects& effects);
   /// The operating system reported an error for datagrams sent to an address.
   void on_unreachable(const Address& to, Unreachable what, Instant now, Effects& effects);
 
@@ -218,6 +233,8 @@ class Node {
   [[nodiscard]] Duration lag() const;
   [[nodiscard]] const Counters& counters() const;
   [[nodiscard]] QueueSizes queue_sizes() const;
+  /// An open link to the address, if there is one.
+  [[nodiscard]] LinkId link_to(const Address& address) const;
   /// Whether the latest ping to the address repeats one that got no answer.
   [[nodiscard]] bool is_repeating_ping(const Address& address) const;
   /// The live members that are suspected, or whose flaps are not forgotten, by slot; as of the last

@@ -24,12 +24,17 @@ void Node::State::count_refusal(wire::DecodeError error) {
   if (error == wire::DecodeError::wrong_version) ++context.counters.wrong_version;
 }
 
-void Node::State::on_datagram(const Address& from, Bytes datagram) {
+void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) {
   ++context.counters.datagrams_received;
   context.counters.bytes_received += datagram.size();
   auto reader = wire::DatagramReader::create(datagram, context.cluster);
   if (!reader) return count_refusal(reader.error());
   const LifeId sender = reader->envelope().sender;
+  const Links::Link* const carrier = context.routes.links().find(link);
+  arrival_ = {.link = link, .is_first_on_link = carrier != nullptr && !carrier->is_heard()};
+  context.routes.links().on_heard(link, sender);
+  context.routes.pin(from, link);
+  if (carrier != nullptr && context.now < link_backlog_until_) reads_backlog_ = true;
   if (sender == context.self_record().life.id) {
     context.last_heard_itself = context.now;
     return;
@@ -123,7 +128,8 @@ void Node::State::on_answered(const SentPing& ping, const LifeId& sender) {
   const bool is_the_one = sender == ping.target;
   context.last_answered = context.now;
   context.path.on_answer(ping.sequence, context.now);
-  if (is_the_one && ping.slot && context.is_live_still(*ping.slot, ping.target)) {
+  if (is_the_one && !arrival_.is_first_on_link && ping.slot &&
+      context.is_live_still(*ping.slot, ping.target)) {
     const Duration rtt = context.now - ping.sent_at;
     context.rtt.on_sample(rtt);
     context.counters.round_trips.add(rtt);
@@ -214,8 +220,23 @@ void Node::State::handle(const wire::Here&, const Address& from, const LifeId& s
   if (looks) joiner_.on_here(from, sender);
 }
 
+void Node::State::on_link(const LinkNews& news) {
+  Links& links = context.routes.links();
+  if (news.what == LinkNews::What::accepted) return links.on_accepted(news);
+  const auto link = links.on_ended(news.id);
+  if (!link) return;
+  if (news.what == LinkNews::What::refused) return on_unreachable(link->peer, Unreachable::port);
+  // A ping went down with it.
+  const auto slot = context.table.find(link->life);
+  if (link->awaited != never && slot && context.is_taking_part()) detector_->on_stream_ended(*slot);
+}
+
 bool Node::State::believes_refusal(Slot slot) const {
-  return !streams_.is_open(context.table.at(slot).life.id) &&
+  const LifeId& life = context.table.at(slot).life.id;
+  const auto is_stream = [&](const Links::Link& link) {
+    return link.life == life && link.transport == Transport::tcp;
+  };
+  return !streams_.is_open(life) && std::ranges::none_of(context.routes.links().all(), is_stream) &&
          !context.wrong_proofs.contains(context.table.name_hash(slot), context.now);
 }
 

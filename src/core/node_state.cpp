@@ -45,6 +45,9 @@ Node::State::State(Config config, std::uint64_t boot, std::uint64_t seed, Instan
       joiner_(context, exchanges_, membership_, name_claim_, *this),
       leaver_(context, pings_),
       peer_saver_(context) {
+  if (context.routes.prefers_links()) {
+    context.config.tags.emplace(transport_tag, to_text(context.config.transport));
+  }
   membership_.begin(boot);
   facts_.set_own(Topic::tags, part_tags(context.config.tags, proof_room(context.config)).more);
 }
@@ -65,20 +68,26 @@ void Node::State::note_lateness(Instant now) {
   lateness_noted_at_ = now;
   const Duration late = now - due;
   context.health.on_lateness(late);
-  if (late >= UpdateQueue::news_time) reads_backlog_ = true;
+  if (late >= UpdateQueue::news_time) {
+    reads_backlog_ = true;
+    link_backlog_until_ = now + pause_min;
+  }
   if (late < std::max(pause_min, context.pause_budget() / 8)) return;
   ++context.counters.pauses;
   detector_->on_pause(late);
 }
 
 void Node::State::exit() {
+  context.routes.unpin();
   if (context.is_taking_part() || context.phase == Phase::leaving) gossip_.flush();
   if (context.is_taking_part()) facts_.flush();
+  partners_.schedule();
   context.effects = nullptr;
   next_deadline_ = earliest_deadline();
 }
 
 void Node::State::on_deadline() {
+  partners_.on_deadline();
   joiner_.on_deadline();
   name_claim_.on_deadline();
   settle_claim();
@@ -108,7 +117,7 @@ Instant Node::State::earliest_deadline() const {
        detector_->next_deadline(), lost_members_.next_deadline(), streams_.next_deadline(),
        anti_entropy_.next_deadline(), gossip_.next_deadline(), membership_.next_deadline(),
        peer_saver_.next_deadline(), leaver_.next_deadline(), context.path.next_deadline(),
-       standing_aside_.next_deadline(), log_removal_.next_deadline()});
+       standing_aside_.next_deadline(), log_removal_.next_deadline(), partners_.next_deadline()});
 }
 
 QueueSizes Node::State::queue_sizes() const {
@@ -118,7 +127,8 @@ QueueSizes Node::State::queue_sizes() const {
           .suspicions = detector_->suspicion_count(),
           .doubts = detector_->doubt_count(),
           .exchanges = exchanges_.size(),
-          .helper_tasks = helper_desk_.size()};
+          .helper_tasks = helper_desk_.size(),
+          .links = context.routes.links().all().size()};
 }
 
 std::vector<Steadiness> Node::State::unsteady() const {
@@ -270,6 +280,7 @@ void Node::State::stream_ping(Slot slot, Duration timeout) {
 
 void Node::State::on_member_changed(Slot slot) {
   peer_saver_.on_member_changed();
+  context.routes.on_member_changed(slot);
   if (context.is_self(slot)) facts_.on_own_life();
   if (!context.is_taking_part()) return;
   streams_.on_ring_changed();

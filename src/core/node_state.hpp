@@ -26,6 +26,7 @@
 #include "core/membership/membership.hpp"
 #include "core/membership/name_claim.hpp"
 #include "core/settings/settings_keeper.hpp"
+#include "core/transport/partners.hpp"
 
 namespace rollcall::core {
 
@@ -52,7 +53,8 @@ class Node::State final : private Registrar,
 
   void start();
   void start_among(const MemberTable& everybody);
-  void on_datagram(const Address& from, Bytes datagram);
+  void on_datagram(const Address& from, Bytes datagram, LinkId link);
+  void on_link(const LinkNews& news);
   void on_unreachable(const Address& to, Unreachable what);
   void on_request(StreamId id, const Address& from, Bytes frame);
   void on_stream_closed(StreamId id);
@@ -171,7 +173,14 @@ class Node::State final : private Registrar,
   Joiner joiner_;
   Leaver leaver_;
   PeerSaver peer_saver_;
+  Partners partners_{context, pings_};
 
+  /// How the datagram being read came.
+  struct Arrival {
+    LinkId link = LinkId::none;
+    /// Its round trip includes connecting.
+    bool is_first_on_link = false;
+  } arrival_;
   /// The first ping of the datagram being read; answered when all of it is, for it may change the
   /// answer. More would make this node send more than it is sent.
   std::optional<wire::Ping> unanswered_;
@@ -182,6 +191,8 @@ class Node::State final : private Registrar,
   /// This node was paused, or received nothing, for so long that waiting updates may be outdated:
   /// anything that arrives before its next deadline has an unknown age.
   bool reads_backlog_ = false;
+  /// Links are read piece by piece, so their backlog may come after that deadline.
+  Instant link_backlog_until_{};
   Instant next_foreign_answer_{};
   ByteVector name_holder_tags_;
   /// As of the end of the last input, for nothing but input changes it.

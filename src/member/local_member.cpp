@@ -179,8 +179,13 @@ void LocalMember::on_deadline(Instant now, Effects& effects) {
   });
 }
 
-void LocalMember::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects) {
-  handle(now, effects, [&] { node_.on_datagram(from, datagram, now, effects); });
+void LocalMember::on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
+                              core::LinkId link) {
+  handle(now, effects, [&] { node_.on_datagram(from, datagram, now, effects, link); });
+}
+
+void LocalMember::on_link(const core::LinkNews& news, Instant now, Effects& effects) {
+  handle(now, effects, [&] { node_.on_link(news, now, effects); });
 }
 
 void LocalMember::on_unreachable(const Address& to, core::Unreachable what, Instant now,

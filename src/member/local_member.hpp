@@ -71,7 +71,9 @@ class LocalMember {
   /// be, without an on_stored().
   void stop(Instant now, Effects& effects);
 
-  void on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects);
+  void on_datagram(const Address& from, Bytes datagram, Instant now, Effects& effects,
+                   core::LinkId link = core::LinkId::none);
+  void on_link(const core::LinkNews& news, Instant now, Effects& effects);
   void on_unreachable(const Address& to, core::Unreachable what, Instant now, Effects& effects);
   void on_request(core::StreamId id, const Address& from, Bytes frame, Instant now,
                   Effects& effects);

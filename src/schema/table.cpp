@@ -77,6 +77,7 @@ constexpr std::array<std::string_view, 2> profiles = {"rollcall", "swim"};
 constexpr std::array<std::string_view, 5> log_levels = {"trace", "debug", "info", "warn", "error"};
 constexpr std::array<Synonym, 1> log_level_synonyms = {{{"warning", "warn"}}};
 constexpr std::array<std::string_view, 2> log_formats = {"text", "json"};
+constexpr std::array<std::string_view, 4> transports = {"auto", "udp", "tcp", "quic"};
 constexpr std::array<std::string_view, 3> vote_policies = {"never", "auto", "prefer"};
 constexpr std::array<std::size_t, 3> voters_allowed = {1, 3, 5};
 
@@ -101,6 +102,9 @@ constexpr auto keys = std::to_array<Key>({
      "Address to listen on for other members, UDP and TCP; port 0 picks a free one."},
     {"advertise", of<&O::advertise>(AddressField{}),
      "Address that other members send to; default: the bind address, or this host's own."},
+    {"transport", of<&O::transport>(ChoiceField{.words = transports}),
+     "What carries probes and gossip. auto is UDP, and TCP to members that UDP does not reach; "
+     "quic needs a key."},
     {"http",
      of<&S::http>(AddressField{.default_port = http_port, .off = AddressField::Off::allowed}),
      "Address of the HTTP API, or off.", Scope::local, Reload::at_start, http_aliases},
@@ -388,6 +392,10 @@ namespace rollcall {
 
 std::string_view to_text(Detector detector) {
   return schema::detectors.at(detector == Detector::gossip ? 1 : 0);
+}
+
+std::string_view to_text(Transport transport) {
+  return schema::transports.at(static_cast<std::size_t>(transport));
 }
 
 std::string_view to_text(HeartbeatCast cast) {

@@ -187,6 +187,8 @@ std::string stream_message_text(const wire::StreamMessage& message, const Names&
               return "question " + std::string(question.name) + " of " +
                      std::string(question.asker);
             },
+            [&](const wire::LinkHello&) { return std::string("link-hello"); },
+            [&](const wire::LinkData&) { return std::string("link-data"); },
             [&](const wire::AnswerWanted&) { return std::string("answer-wanted"); },
             [&](const wire::Answer& answer) { return "answer " + std::string(answer.text); },
             [&](const wire::Refused& refused) {
@@ -250,7 +252,8 @@ std::string effect_text(const core::Effect& effect, const core::Effects& effects
   };
   return std::visit(
       Match{[&](const core::SendDatagram& send) {
-              return arrow + names.text(send.to) + "  " +
+              return arrow + names.text(send.to) +
+                     (send.link == core::LinkId::none ? "  " : " by link  ") +
                      datagram_text(effects.bytes(send.payload), cluster, names);
             },
             [&](const core::CastDatagram& cast) {
@@ -274,6 +277,10 @@ std::string effect_text(const core::Effect& effect, const core::Effects& effects
               return arrow + names.text(open.to) + "  watch " + tagged('W', open.id) + " " +
                      frame(open.frame) + ", within " + duration_text(open.timeout);
             },
+            [&](const core::OpenLink& open) {
+              return "open link " + tagged('L', open.id) + " to " + names.text(open.to);
+            },
+            [&](const core::CloseLink& close) { return "close link " + tagged('L', close.id); },
             [&](const core::CloseWatch& close) { return "close watch " + tagged('W', close.id); },
             [&](const core::Resolve& resolve) {
               return "resolve " + tagged('R', resolve.id) + " " + to_text(resolve.host_port);

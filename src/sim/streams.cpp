@@ -149,6 +149,11 @@ void Streams::finish_connect(ConnectionId id) {
     Connection* opened = find_open(id, Side::opener);
     if (opened == nullptr) return;
     send(id, Side::opener, {ItemKind::frame, std::move(opened->first_frame)});
+    if (opened->use != Use::link) return;
+    opened->is_awaited = false;
+    for (ByteVector& datagram : std::exchange(opened->queued, {})) {
+      send(id, Side::opener, {ItemKind::frame, std::move(datagram)});
+    }
   });
 }
 
@@ -189,6 +194,11 @@ void Streams::transmit(ConnectionId id, Side from, std::uint64_t number, Item it
       come_in(id, from, number, std::move(carried));
     });
     return;
+  }
+  if (connection->use == Use::link &&
+      retry_first * ((2 << attempt) - 1) > core::OpenLink::delay_max) {
+    connection->flow(from).is_dead = true;
+    return fail_later(id, from, CloseReason::timeout);
   }
   if (attempt == retry_count_max) {
     connection->flow(from).is_dead = true;
@@ -272,6 +282,7 @@ void Streams::hand_over(ConnectionId id, Side to, Item item) {
 
 void Streams::take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn) {
   Connection& connection = connections_.at(id);
+  if (connection.use == Use::link) return take_datagram(id, at, frame, turn);
   if (at == Side::acceptor) {
     Address from = fabric_.address(connection.end(Side::opener).process.host);
     from.port = static_cast<std::uint16_t>(first_ephemeral_port + id % ephemeral_port_count);
@@ -298,8 +309,13 @@ void Streams::take_end(ConnectionId id, Side at, CloseReason reason, const Turn&
   const Use use = connection.use;
   const bool was_awaited = connection.is_awaited;
   const std::uint64_t opener_id = connection.opener_id;
+  const core::LinkId link = link_at(id, at);
   close_end(id, at);
-  if (at == Side::acceptor) {
+  if (use == Use::link) {
+    using What = core::LinkNews::What;
+    const What what = reason == CloseReason::refused ? What::refused : What::ended;
+    turn.give([&](auto& to, auto now, auto& effects) { to.on_link({link, what}, now, effects); });
+  } else if (at == Side::acceptor) {
     turn.give([&](auto& to, auto now, auto& effects) {
       to.on_stream_closed(core::StreamId{id}, reason, now, effects);
     });

@@ -39,7 +39,9 @@ enum class Death : std::uint8_t {
 class Streams {
  public:
   using Deliver = std::function<void(ProcessId, Source, NodeInput)>;
-  enum class Use : std::uint8_t { exchange, watch };
+  enum class Use : std::uint8_t { exchange, watch, link };
+  /// Whether a datagram that has come over a link is given to the process.
+  using Admit = std::function<bool(HostId from, HostId to, Bytes)>;
 
   static constexpr Duration retry_first = 200ms;
   static constexpr Duration connect_retry_first = 1s;
@@ -47,7 +49,10 @@ class Streams {
   /// A stream whose path or peer is gone for this long is given up by the kernel.
   static constexpr Duration keep_alive = 30s;
 
-  Streams(Fabric& fabric, Deliver deliver) : fabric_(fabric), deliver_(std::move(deliver)) {}
+  Streams(Fabric& fabric, Deliver deliver, Admit admit)
+      : fabric_(fabric),
+        deliver_(std::move(deliver)),
+        admit_(std::move(admit)) {}
 
   void start_exchange(ProcessId by, core::ExchangeId id, const Address& to, Bytes frame,
                       Duration timeout);
@@ -56,6 +61,11 @@ class Streams {
   void open_watch(ProcessId by, core::WatchId id, const Address& to, Bytes frame, Duration timeout);
   void close_watch(ProcessId by, core::WatchId id);
   void reply(ProcessId by, core::StreamId id, Bytes frame, core::AfterReply then);
+
+  /// QUIC links are modelled as TCP links.
+  void open_link(ProcessId by, const core::OpenLink& link);
+  void send_on_link(ProcessId by, core::LinkId link, Bytes datagram);
+  void close_link(ProcessId by, core::LinkId link);
 
   void reset_all(ProcessId process);
   void end_process(ProcessId process, Death death);
@@ -87,7 +97,7 @@ class Streams {
   };
   struct Connection {
     Use use = Use::exchange;
-    std::uint64_t opener_id = 0;  // the ExchangeId or WatchId
+    std::uint64_t opener_id = 0;  // the ExchangeId, WatchId or LinkId
     Address to;
     std::array<End, 2> ends;
     std::array<Flow, 2> flows;  // by the sending side
@@ -95,6 +105,10 @@ class Streams {
     bool is_awaited = true;  // the opener is owed an answer
     std::uint64_t request_count = 1;
     ByteVector first_frame;
+    // Of a link.
+    Address from;
+    Transport transport{};
+    std::vector<ByteVector> queued;
 
     [[nodiscard]] End& end(Side side) { return ends[static_cast<std::size_t>(side)]; }
     [[nodiscard]] Flow& flow(Side side) { return flows[static_cast<std::size_t>(side)]; }
@@ -119,6 +133,9 @@ class Streams {
 
   void take_frame(ConnectionId id, Side at, Bytes frame, const Turn& turn);
   void take_end(ConnectionId id, Side at, core::CloseReason reason, const Turn& turn);
+  [[nodiscard]] std::pair<ConnectionId, Side> end_of(ProcessId by, core::LinkId link) const;
+  [[nodiscard]] core::LinkId link_at(ConnectionId id, Side side) const;
+  void take_datagram(ConnectionId id, Side at, Bytes datagram, const Turn& turn);
   void fail_later(ConnectionId id, Side side, core::CloseReason reason);
 
   void close_end(ConnectionId id, Side side);
@@ -130,6 +147,7 @@ class Streams {
 
   Fabric& fabric_;
   Deliver deliver_;
+  Admit admit_;
   ConnectionId next_id_ = 1;
   std::uint64_t bytes_sent_ = 0;
   std::map<ConnectionId, Connection> connections_;

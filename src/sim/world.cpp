@@ -37,9 +37,16 @@ bool are_equal(const Address& one, const Address& other) {
 World::World(const WorldOptions& options)
     : options_(options),
       fabric_(hash_combine(options.seed, 2), options.link),
-      streams_(fabric_, [this](ProcessId id, Source source, NodeInput input) {
-        deliver(id, source, std::move(input));
-      }) {}
+      streams_(
+          fabric_,
+          [this](ProcessId id, Source source, NodeInput input) {
+            deliver(id, source, std::move(input));
+          },
+          [this](HostId from, HostId to, Bytes datagram) {
+            const bool opens =
+                options_.machines == nullptr || options_.machines->share_key(from, to);
+            return opens && admit(from, *process_at(to), datagram);
+          }) {}
 
 World::~World() = default;
 
@@ -241,10 +248,7 @@ void World::give_packet(Process& process, std::uint32_t slot) {
         to.on_unreachable(packet.to, core::Unreachable::port, local, effects);
       });
     });
-  } else if (!is_dropped(process)) {
-    for (const DatagramSink& sink : datagram_sinks_) {
-      sink(packet.sender.host, process.id.host, packet.bytes);
-    }
+  } else if (admit(packet.sender.host, process, packet.bytes)) {
     drive(process, [&](const Turn& turn) {
       turn.give([&](auto& to, auto local, auto& effects) {
         to.on_datagram(packet.from, packet.bytes, local, effects);
@@ -254,10 +258,12 @@ void World::give_packet(Process& process, std::uint32_t slot) {
   packets_.give_back(slot);
 }
 
-/// The share that the settings in force at the process have it throw away.
-bool World::is_dropped(Process& process) {
+/// False for the share that the settings in force at the process have it throw away.
+bool World::admit(HostId from, Process& process, Bytes datagram) {
   const double rate = process.node().config().drop_rate;
-  return rate > 0 && process.chance.chance(rate);
+  if (rate > 0 && process.chance.chance(rate)) return false;
+  for (const DatagramSink& sink : datagram_sinks_) sink(from, process.id.host, datagram);
+  return true;
 }
 
 void World::deliver(ProcessId id, Source source, NodeInput input) {

@@ -282,7 +282,7 @@ class World {
   void enqueue(Process& process, std::uint32_t slot);
   void deliver(ProcessId id, Source source, NodeInput input);
   void give_packet(Process& process, std::uint32_t slot);
-  [[nodiscard]] static bool is_dropped(Process& process);
+  [[nodiscard]] bool admit(HostId from, Process& process, Bytes datagram);
   void drain(Process& process);
   template <class Input>
   void drive(Process& process, Input&& input);

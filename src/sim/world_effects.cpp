@@ -39,6 +39,8 @@ void World::perform(Process& process, const core::Effect& effect) {
               streams_.open_watch(id, open.id, open.to, bytes(open.frame), open.timeout);
             },
             [&](const core::CloseWatch& close) { streams_.close_watch(id, close.id); },
+            [&](const core::OpenLink& open) { streams_.open_link(id, open); },
+            [&](const core::CloseLink& close) { streams_.close_link(id, close.id); },
             [&](const core::CastDatagram& cast) { cast_datagram(process, cast); },
             [&](const core::Resolve& question) { resolve(process, question); },
             [&](const core::ReadHosts&) { read_hosts(process); },
@@ -70,6 +72,9 @@ void World::note_effect(const Process& process, const core::Effect& effect) {
 }
 
 void World::send_datagram(Process& process, const core::SendDatagram& effect) {
+  if (effect.link != core::LinkId::none) {
+    return streams_.send_on_link(process.id, effect.link, effects_.bytes(effect.payload));
+  }
   const auto target = fabric_.host_at(effect.to);
   if (!target) return;  // no machine has that IP: the packet is lost without a word
   const Bytes bytes = effects_.bytes(effect.payload);

@@ -176,6 +176,8 @@ TEST(FuzzSeedsTest, ForStreams) {
        {"agreement-welcome", frame(AgreementWelcome{"db2"})},
        {"question", frame(Question{.asker = "db1", .name = "up", .payload = "?"})},
        {"answer-wanted", frame(AnswerWanted{})},
+       {"link-hello", frame(LinkHello{"[fd00:10:244::17]:7420"})},
+       {"link-data", frame(LinkData{"RC\x01 and the rest of a datagram"})},
        {"answer", frame(Answer{AnswerState::failed, "no"})},
        {"agreement-hello-proof", frame(AgreementHello{.name = "db1", .proof = "I am"})},
        {"refused", frame(Refused{RefusalCode::wrong_cluster, "this is cluster 'default'"})}});

@@ -63,7 +63,9 @@ enum class Kind : std::uint8_t {
   // In frames, which say their size.
   question = 48,
   answer_wanted = 49,
-  answer = 50
+  answer = 50,
+  link_hello = 51,
+  link_data = 52
 };
 inline constexpr std::uint8_t kind_sized_min = 32;
 /// Kind and size.

@@ -421,6 +421,19 @@ struct Answer {
   bool operator==(const Answer&) const = default;
 };
 
+/// Begins a link: LinkData follows in both directions, without a reply to this.
+struct LinkHello {
+  /// Where the sender is reached, as text. The connection's source does not say that.
+  std::string_view address;
+  bool operator==(const LinkHello&) const = default;
+};
+
+/// One datagram, as UDP would carry it.
+struct LinkData {
+  std::string_view datagram;
+  bool operator==(const LinkData&) const = default;
+};
+
 /// Why a stream is about to be closed, for the other side's log and its operator.
 struct Refused {
   RefusalCode code = RefusalCode::malformed;
@@ -431,7 +444,7 @@ struct Refused {
 using StreamMessage =
     std::variant<JoinRequest, JoinReply, SyncOpen, SyncEntries, SyncRecords, StreamPing, StreamAck,
                  Watch, WatchAck, Refused, AgreementHello, AgreementWelcome, FactsOpen, FactsMarks,
-                 FactsExchange, Question, AnswerWanted, Answer>;
+                 FactsExchange, Question, AnswerWanted, Answer, LinkHello, LinkData>;
 
 /// Why bytes were not read. Every byte string decodes to a message or to one of these.
 enum class DecodeError : std::uint8_t {

@@ -239,6 +239,13 @@ void get(BodyReader& in, AgreementWelcome& welcome) {
   welcome.proof = get_proof(in);
 }
 
+void get(BodyReader& in, LinkHello& hello) {
+  hello.address = in.text(in.u8());
+}
+void get(BodyReader& in, LinkData& data) {
+  data.datagram = in.text(in.u16());
+}
+
 void get(BodyReader& in, Question& question) {
   question.asker = get_member_name(in);
   question.name = in.text(in.u8());
@@ -323,6 +330,10 @@ std::expected<StreamMessage, DecodeError> decode_frame_body(Bytes body) {
       return read<AnswerWanted>(in);
     case Kind::answer:
       return read<Answer>(in);
+    case Kind::link_hello:
+      return read<LinkHello>(in);
+    case Kind::link_data:
+      return read<LinkData>(in);
     default:
       return std::unexpected(DecodeError::unknown_kind);
   }

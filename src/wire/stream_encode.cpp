@@ -272,6 +272,20 @@ void put(Writer& out, const Question& question) {
 }
 
 template <class Writer>
+void put(Writer& out, const LinkHello& hello) {
+  put_kind(out, Kind::link_hello);
+  out.u8(static_cast<std::uint8_t>(hello.address.size()));
+  out.bytes(as_bytes(hello.address));
+}
+
+template <class Writer>
+void put(Writer& out, const LinkData& data) {
+  put_kind(out, Kind::link_data);
+  out.u16(static_cast<std::uint16_t>(data.datagram.size()));
+  out.bytes(as_bytes(data.datagram));
+}
+
+template <class Writer>
 void put(Writer& out, const AnswerWanted&) {
   put_kind(out, Kind::answer_wanted);
 }

@@ -79,6 +79,8 @@ api::Status status_of(const AgentPort& agent, const Config& config) {
           .uptime_s = static_cast<double>(uptime.count()) / 1000,
           .health = status.health,
           .loop_lag_ms = status.loop_lag,
+          .transport = std::string(to_text(config.settings.transport)),
+          .links = status.links,
           .event_index = status.event_index,
           .faults = status.faults,
           .descriptors_max = descriptors_max(),

@@ -63,6 +63,7 @@ std::uint32_t PingLog::ping(const LifeId& target, const Address& address, PingPu
   } else {
     outbox_.send(address, ping, std::nullopt);
   }
+  context_.routes.on_ping();
   return sequence;
 }
 

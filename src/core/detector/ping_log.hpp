@@ -60,6 +60,7 @@ class PingLog {
         wire::Ping{
             .sequence = sequence, .target = record.life.id, .digest = context_.digest_for(slot)},
         slot, add);
+    context_.routes.on_ping();
     return sequence;
   }
   /// Pings a known member, chosen at random, to see how this node's pings are answered; not if

@@ -48,7 +48,7 @@ class PeerSaver {
     const auto is_new = [&](Slot slot) {
       return !std::ranges::binary_search(kept, context_.table.at(slot).address);
     };
-    for (const Slot slot : context_.pick_live(peers_max - kept.size(), is_new)) {
+    for (const Slot slot : context_.pick_any(peers_max - kept.size(), is_new)) {
       peers.push_back(context_.table.at(slot).address);
     }
     std::ranges::sort(peers);

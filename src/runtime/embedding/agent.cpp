@@ -304,7 +304,8 @@ Status Agent::status() const {
                             .facts = numbers.queues.facts,
                             .streams = numbers.queues.exchanges},
                 .messages = {numbers.messages.begin(), numbers.messages.end()},
-                .checks = numbers.checks};
+                .checks = numbers.checks,
+                .links = numbers.queues.links};
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER

@@ -66,6 +66,7 @@ core::Config make_config(const Options& options) {
   member::add_version_tag(config.tags);
   config.protocol_untold = 1;  // rollcall 0.1 does not say it
   config.profile = options.profile;
+  config.transport = options.transport;
   config.leave_timeout = options.leave_timeout;
   config.broadcast = options.broadcast;
   config.reads_hosts = !options.hosts_file.empty();

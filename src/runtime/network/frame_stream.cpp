@@ -203,6 +203,9 @@ void FrameStream::read(OnFrame done, std::function<void(std::size_t)> on_head) {
         }
         self->sender_ = head->envelope.sender;
         const std::size_t frame_bytes = wire::frame_head_bytes + head->body_bytes;
+        if (frame_bytes > self->frame_bytes_max_) {
+          return self->give_frame(std::unexpected(StreamFailure::too_long), std::move(done));
+        }
         if (on_head) on_head(frame_bytes);
         self->filled_ = wire::frame_head_bytes;
         self->read_body(frame_bytes, std::move(done));
@@ -287,6 +290,12 @@ void FrameStream::on_timer() {
   if (lateness < Duration::zero() || !on_expired_) return;
   if (lateness > pause_noticed && std::exchange(has_grace_, false)) return arm(pause_grace);
   std::exchange(on_expired_, nullptr)();
+}
+
+void FrameStream::limit_backlog(std::size_t bytes, Duration time) {
+  const int fd = socket_.raw().native_handle();
+  set_socket_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, static_cast<int>(bytes));
+  set_socket_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(time / 1ms));
 }
 
 void FrameStream::detect_dead_host() {

@@ -97,6 +97,15 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   void expire_after(Duration duration, std::function<void()> on_expired);
   void no_deadline();
 
+  /// A frame that claims more bytes is too_long.
+  void limit_frames(std::size_t bytes) { frame_bytes_max_ = bytes; }
+  /// The kernel holds about that many unsent bytes, and gives up what it cannot deliver in time.
+  void limit_backlog(std::size_t bytes, Duration time);
+  /// For a new owner, between two reads.
+  void charge_to(ByteBudget& budget) {
+    release_frame();
+    budget_ = &budget;
+  }
   /// Notices within about half a minute when the other host is gone without a word.
   void detect_dead_host();
   /// Tells the other side that nothing more comes, hears it out for a moment, and calls back.
@@ -140,6 +149,7 @@ class FrameStream : public std::enable_shared_from_this<FrameStream> {
   bool has_grace_ = false;
   ByteBudget* budget_;  // null once closed
   std::size_t charged_ = 0;
+  std::size_t frame_bytes_max_ = SIZE_MAX;
   ByteVector outgoing_;
   ByteVector frame_;
   std::size_t filled_ = 0;

@@ -16,6 +16,8 @@ namespace {
 constexpr int accepts_per_turn = 64;
 /// Replies longer than this are no greeting of a watch.
 constexpr std::size_t watch_reply_bytes_max = wire::frame_head_bytes + 16;
+/// Of any version.
+constexpr std::size_t hello_bytes_max = wire::frame_head_bytes + 512;
 
 Duration time_for(std::size_t bytes) {
   return from_seconds(static_cast<double>(bytes) /
@@ -37,8 +39,7 @@ struct Hello {
 };
 /// A frame that is agreement-hello.
 std::optional<Hello> hello_in(Bytes frame) {
-  constexpr std::size_t longest = wire::frame_head_bytes + 512;  // of any version
-  if (frame.size() > longest) return std::nullopt;
+  if (frame.size() > hello_bytes_max) return std::nullopt;
   const auto message = wire::decode_frame_body(frame.subspan(wire::frame_head_bytes));
   const auto* const hello = message ? std::get_if<wire::AgreementHello>(&*message) : nullptr;
   if (hello == nullptr) return std::nullopt;
@@ -233,6 +234,7 @@ void InboundStreams::on_frame(core::StreamId id, Bytes frame) {
   // Kept alive: the core may end the stream while it reads the frame.
   const std::shared_ptr<FrameStream> stream = entry.stream;
   if (entry.standing == Standing::unproven) {
+    if (hand_over_link(id, frame)) return;
     if (auto hello = hello_in(frame)) {
       if (hello->common) {
         return hand_over(id, frame,
@@ -251,6 +253,21 @@ void InboundStreams::on_frame(core::StreamId id, Bytes frame) {
   }
   set_deadline(id, times_.idle_time_max);
   host_.on_request(id, entry.from, frame);
+}
+
+/// False unless the frame is a valid link-hello of this cluster. The core refuses other ones.
+bool InboundStreams::hand_over_link(core::StreamId id, Bytes frame) {
+  if (frame.size() > hello_bytes_max) return false;
+  const auto head = wire::decode_frame_head(frame.first(wire::frame_head_bytes));
+  const auto message = wire::decode_frame_body(frame.subspan(wire::frame_head_bytes));
+  const auto* const hello = message ? std::get_if<wire::LinkHello>(&*message) : nullptr;
+  const auto peer = hello == nullptr ? std::nullopt : parse_address(hello->address);
+  if (!peer || !head || head->envelope.cluster != host_.envelope().cluster) return false;
+  const Address source = streams_.at(id).from;
+  const std::shared_ptr<FrameStream> stream = take(id);
+  stream->no_deadline();
+  host_.on_link_stream({.stream = stream, .peer = *peer, .source = source});
+  return true;
 }
 
 void InboundStreams::hand_over(core::StreamId id, Bytes hello, AgreementAsker asker,
@@ -337,13 +354,11 @@ void InboundStreams::set_deadline(core::StreamId id, Duration duration) {
                                        [this, id] { end(id, core::CloseReason::timeout); });
 }
 
-void InboundStreams::forget(core::StreamId id) {
+std::shared_ptr<FrameStream> InboundStreams::take(core::StreamId id) {
   const auto at = streams_.find(id);
   const auto same_ip = count_by_ip_.find(at->second.from.ip);
   if (--same_ip->second == 0) count_by_ip_.erase(same_ip);
-  const std::shared_ptr<FrameStream> stream = std::move(at->second.stream);
-  streams_.erase(at);
-  stream->close();
+  return std::move(streams_.extract(at).mapped().stream);
 }
 
 void InboundStreams::close_all() {

@@ -23,7 +23,7 @@
 namespace rollcall::runtime {
 
 /// The streams that peers open to this member: accepted, read frame by frame, answered. One that
-/// begins with agreement-hello is handed over to the host, socket and all.
+/// begins with agreement-hello or link-hello is handed over to the host, socket and all.
 ///
 /// Errors:  a stream with invalid frames is refused with a reason, and closed.
 /// Limits:  the named constants below. When the limit is reached, a stream that has never sent a
@@ -97,13 +97,15 @@ class InboundStreams {
   void read(core::StreamId id);
   void on_frame(core::StreamId id, Bytes frame);
   void hand_over(core::StreamId id, Bytes hello, AgreementAsker asker, std::uint8_t version);
+  bool hand_over_link(core::StreamId id, Bytes frame);
   void on_failure(core::StreamId id, StreamFailure failure);
   void refuse(core::StreamId id, wire::RefusalCode code, std::string_view detail);
   [[nodiscard]] ByteVector refusal_frame(wire::RefusalCode code, std::string_view detail) const;
   void on_replied(core::StreamId id);
   void say_last(core::StreamId id, ByteVector frame);
   void end(core::StreamId id, core::CloseReason reason);
-  void forget(core::StreamId id);
+  std::shared_ptr<FrameStream> take(core::StreamId id);
+  void forget(core::StreamId id) { take(id)->close(); }
   void set_deadline(core::StreamId id, Duration duration);
 
   boost::asio::io_context& io_;

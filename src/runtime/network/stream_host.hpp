@@ -25,6 +25,15 @@ struct AgreementAsker {
   Bytes greetings;         // of the stream
 };
 
+class FrameStream;
+
+/// A stream that has begun with link-hello.
+struct LinkStream {
+  std::shared_ptr<FrameStream> stream;
+  Address peer;    // as the hello says
+  Address source;  // of the connection
+};
+
 /// Receives the results of exchanges.
 ///
 /// Order:   never called from inside a call that it made to the streams.
@@ -69,6 +78,8 @@ class StreamHost : public ExchangeHost {
   }
   /// It is the host's from now on; the welcome is not said yet.
   virtual void on_agreement_stream(AgreementStream) {}
+  /// It is the host's from now on.
+  virtual void on_link_stream(const LinkStream&) {}
 
   /// What precedes the frames that the runtime itself sends, to say why it refuses.
   [[nodiscard]] virtual wire::Envelope envelope() const = 0;

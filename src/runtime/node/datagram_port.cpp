@@ -20,6 +20,7 @@ DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup
             .allowed = allowed_,
             .prng = Prng(setup.seed)},
            loop.batch()),
+      tcp_(loop.io(), {setup.sockets.local_end(), node, setup.streams, setup.links, link_counts_}),
       messages_(wire::cluster_hash(node.config().cluster)) {
   if (keys_) sealed_.emplace(keys_, node);
   if (!setup.lan) return;
@@ -27,24 +28,38 @@ DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup
                                      setup.sockets.address);
 }
 
-void DatagramPort::send(const Address& to, Bytes datagram) {
-  if (!has_faults()) return enqueue(to, datagram);
+void DatagramPort::send(const Address& to, Bytes datagram, core::LinkId link) {
+  if (!has_faults()) return enqueue(to, datagram, link);
   // What was held back does not stay in place.
   faults_->pass(Way::out, to, datagram,
-                [this](const Address& peer, Bytes bytes) { send_now(peer, bytes); });
+                [this, link](const Address& peer, Bytes bytes) { send_now(peer, bytes, link); });
 }
 
-void DatagramPort::send_now(const Address& to, Bytes datagram) {
-  enqueue(to, datagram);
+void DatagramPort::send_now(const Address& to, Bytes datagram, core::LinkId link) {
+  enqueue(to, datagram, link);
   udp_.flush();
 }
 
-void DatagramPort::enqueue(const Address& to, Bytes datagram) {
+void DatagramPort::enqueue(const Address& to, Bytes datagram, core::LinkId link) {
   messages_.add(MessageTally::Way::out, datagram);
-  udp_.send(to, sealed_ ? sealed_->seal(to, datagram) : datagram);
+  transmit(to, sealed_ ? sealed_->seal(to, datagram) : datagram, link);
   if (const auto ping = sealed_ ? sealed_->ping_for_next_life(to, datagram) : std::nullopt) {
-    udp_.send(to, *ping);
+    transmit(to, *ping, link);
   }
+}
+
+void DatagramPort::transmit(const Address& to, Bytes sealed, core::LinkId link) {
+  if (link == core::LinkId::none) return udp_.send(to, sealed);
+  udp_.flush();  // or sealing for links could overwrite what waits in its batch
+  for (LinkTransport* const transport : transports_) transport->send(link, sealed);
+}
+
+void DatagramPort::open_link(const core::OpenLink& link) {
+  tcp_.open(link.id, link.to);
+}
+
+void DatagramPort::close_link(core::LinkId id) {
+  for (LinkTransport* const transport : transports_) transport->close(id);
 }
 
 bool DatagramPort::cast(Bytes datagram) {
@@ -65,6 +80,7 @@ void DatagramPort::use_keys(SharedKeys keys) {
 }
 
 void DatagramPort::close() {
+  for (LinkTransport* const transport : transports_) transport->close_all();
   if (lan_) lan_->close();
   udp_.close();
 }

@@ -10,13 +10,14 @@
 #include "runtime/network/fault_layer.hpp"
 #include "runtime/network/lan_socket.hpp"
 #include "runtime/network/loop.hpp"
+#include "runtime/network/tcp_links.hpp"
 #include "runtime/network/udp_socket.hpp"
 #include "runtime/node/message_tally.hpp"
 #include "runtime/node/sealed_datagrams.hpp"
 
 namespace rollcall::runtime {
 
-/// The way of datagrams between a member and its sockets: injected faults, counting, encryption.
+/// The way of datagrams between a member and its transports: faults, counting, encryption.
 ///
 /// Threads: none; the loop's thread.
 class DatagramPort {
@@ -30,14 +31,16 @@ class DatagramPort {
     /// Null unless faults are allowed.
     FaultLayer* faults = nullptr;
     std::uint64_t seed = 0;
+    StreamHost& streams;
+    LinkHost& links;
   };
 
   DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup);
 
   /// The bytes must stay in place until flush().
-  void send(const Address& to, Bytes datagram);
+  void send(const Address& to, Bytes datagram, core::LinkId link);
   /// Past the faults, and at once.
-  void send_now(const Address& to, Bytes datagram);
+  void send_now(const Address& to, Bytes datagram, core::LinkId link);
   /// To the LAN. False: it could not be sent, although the last one could.
   [[nodiscard]] bool cast(Bytes datagram);
   void flush();
@@ -54,6 +57,11 @@ class DatagramPort {
     has_faults() ? faults_->pass(Way::in, from, *plain, counted) : counted(from, *plain);
   }
 
+  void open_link(const core::OpenLink& link);
+  void accept_link(const LinkStream& stream) { tcp_.accept(stream); }
+  void close_link(core::LinkId id);
+  [[nodiscard]] const LinkCounts& link_counts() const { return link_counts_; }
+
   void use_keys(SharedKeys keys);
   void close();
 
@@ -68,7 +76,8 @@ class DatagramPort {
 
  private:
   [[nodiscard]] bool has_faults() const { return faults_ != nullptr && faults_->any(); }
-  void enqueue(const Address& to, Bytes datagram);
+  void enqueue(const Address& to, Bytes datagram, core::LinkId link);
+  void transmit(const Address& to, Bytes sealed, core::LinkId link);
 
   Family family_;
   FaultLayer* faults_;
@@ -76,6 +85,9 @@ class DatagramPort {
   std::optional<SealedDatagrams> sealed_;
   AllowList allowed_;
   UdpSocket udp_;
+  LinkCounts link_counts_;
+  TcpLinks tcp_;
+  std::vector<LinkTransport*> transports_{&tcp_};
   std::shared_ptr<LanSocket> lan_;
   bool could_cast_ = true;
   MessageTally messages_;

@@ -45,7 +45,9 @@ NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, const std::shared_ptr<Noti
                   .lan = std::move(setup.lan),
                   .keys = std::move(setup.keys),
                   .faults = faults_.get(),
-                  .seed = setup.member.seed + 1}),
+                  .seed = setup.member.seed + 1,
+                  .streams = *this,
+                  .links = *this}),
       exchanges_(loop.io(), setup.sockets.local_end(), *this),
       watches_(loop.io(), setup.sockets.local_end(), *this),
       inbound_(loop.io(), std::move(setup.sockets.tcp), *this, {}),
@@ -211,6 +213,8 @@ void NodeLoop::publish_numbers() {
   counters.datagrams_dropped += socket.dropped + fault_counts.dropped;
   counters.datagrams_foreign += datagrams_.foreign();
   counters.datagrams_not_allowed += socket.not_allowed;
+  counters.links_refused += datagrams_.link_counts().refused;
+  counters.link_drops += datagrams_.link_counts().drops;
   counters.streams_refused += streams_.refused;
   counters.streams_not_allowed += streams_.not_allowed;
   counters.wrong_version += streams_.wrong_version;
@@ -256,10 +260,10 @@ void NodeLoop::receive_all() {
   }
 }
 
-void NodeLoop::receive(const Address& from, Bytes datagram, Instant now) {
-  datagrams_.open(from, datagram, now, [this, now](const Address& peer, Bytes plain) {
+void NodeLoop::receive(const Address& from, Bytes datagram, Instant now, core::LinkId link) {
+  datagrams_.open(from, datagram, now, [this, now, link](const Address& peer, Bytes plain) {
     paths_->on_datagram(peer);
-    member_.on_datagram(peer, plain, now, effects_);
+    member_.on_datagram(peer, plain, now, effects_, link);
     add_events();
   });
 }
@@ -271,8 +275,19 @@ void NodeLoop::on_lan_datagram(const Address& from, Bytes datagram) {
   drive([&](Instant now) { receive(from, datagram, now); });
 }
 
+void NodeLoop::on_link(const core::LinkNews& news) {
+  when_thawed([this, news] { drive([&](Instant now) { member_.on_link(news, now, effects_); }); });
+}
+
+void NodeLoop::on_link_datagram(core::LinkId id, const Address& from, Bytes datagram) {
+  if (datagrams_.socket().drops_one()) return;
+  drive([&](Instant now) { receive(from, datagram, now, id); });
+}
+
 void NodeLoop::receive_late(const Address& from, Bytes datagram) {
-  drive([&](Instant now) { member_.on_datagram(from, datagram, now, effects_); });
+  drive([&](Instant now) {
+    member_.on_datagram(from, datagram, now, effects_, node().link_to(from));
+  });
 }
 
 /// Later, for it is an input: inputs are never given while effects are being performed.
@@ -330,7 +345,7 @@ void NodeLoop::on_deadline() {
 // --- Effects ---------------------------------------------------------------------------------
 
 void NodeLoop::perform(const core::SendDatagram& effect) {
-  datagrams_.send(effect.to, effects_.bytes(effect.payload));
+  datagrams_.send(effect.to, effects_.bytes(effect.payload), effect.link);
 }
 
 void NodeLoop::perform(const core::CastDatagram& effect) {

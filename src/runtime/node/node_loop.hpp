@@ -58,6 +58,7 @@ struct NodeSetup {
 /// Threads: the loop's thread, except where a call says otherwise.
 class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
                        private StreamHost,
+                       private LinkHost,
                        private FaultHost {
  public:
   static constexpr std::size_t batches_per_wake_max = 16;
@@ -125,7 +126,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
 
   void wait_for_datagrams();
   void receive_all();
-  void receive(const Address& from, Bytes datagram, Instant now);
+  void receive(const Address& from, Bytes datagram, Instant now,
+               core::LinkId link = core::LinkId::none);
   void on_lan_datagram(const Address& from, Bytes datagram);
   void report_unreachable();
   bool warn_not_allowed(const Address& from);
@@ -141,6 +143,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void perform(const core::Reply& effect);
   void perform(const core::OpenWatch& effect);
   void perform(const core::CloseWatch& effect) { watches_.close(effect.id); }
+  void perform(const core::OpenLink& effect) { datagrams_.open_link(effect); }
+  void perform(const core::CloseLink& effect) { datagrams_.close_link(effect.id); }
   void perform(const core::Resolve& effect);
   void perform(const core::ReadHosts& effect);
   void perform(member::Persist& effect);
@@ -164,12 +168,19 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   [[nodiscard]] std::expected<Address, wire::RefusalCode> admit_agreement(
       const AgreementAsker& asker) override;
   void on_agreement_stream(AgreementStream stream) override;
+  void on_link_stream(const LinkStream& stream) override { datagrams_.accept_link(stream); }
   [[nodiscard]] wire::Envelope envelope() const override { return member::envelope_of(node()); }
   [[nodiscard]] std::shared_ptr<KeysInForce> keys() const override { return datagrams_.keys(); }
   [[nodiscard]] FaultLayer* faults() override { return faults_.get(); }
 
+  // LinkHost
+  void on_link(const core::LinkNews& news) override;
+  void on_link_datagram(core::LinkId id, const Address& from, Bytes datagram) override;
+
   // FaultHost
-  void send_late(const Address& to, Bytes datagram) override { datagrams_.send_now(to, datagram); }
+  void send_late(const Address& to, Bytes datagram) override {
+    datagrams_.send_now(to, datagram, node().link_to(to));
+  }
   void receive_late(const Address& from, Bytes datagram) override;
   void on_faults_changed(std::string what) override;
   [[nodiscard]] std::optional<Address> address_of(const LifeId& life) const override;
