@@ -134,6 +134,8 @@ struct Status {
   std::array<std::uint64_t, 3> checks = {};
   /// Open TCP and QUIC links that carry datagrams (Options::transport).
   std::size_t links = 0;
+  /// Members that do not answer over UDP, so that transport auto uses TCP for them.
+  std::size_t udp_unreachable = 0;
 };
 
 /// Consecutive events. `gap` is true if some events before them are no longer kept.

@@ -137,6 +137,7 @@ struct QueueSizes {
   std::size_t exchanges = 0;     // Exchanges::open_max
   std::size_t helper_tasks = 0;  // HelperDesk::tasks_max
   std::size_t links = 0;         // Links
+  std::size_t detours = 0;       // members that UDP does not reach
 };
 
 /// How a live member has been lately, seen from here.

@@ -87,6 +87,7 @@ void Node::State::exit() {
 }
 
 void Node::State::on_deadline() {
+  fallback_.on_deadline();
   partners_.on_deadline();
   joiner_.on_deadline();
   name_claim_.on_deadline();
@@ -117,7 +118,8 @@ Instant Node::State::earliest_deadline() const {
        detector_->next_deadline(), lost_members_.next_deadline(), streams_.next_deadline(),
        anti_entropy_.next_deadline(), gossip_.next_deadline(), membership_.next_deadline(),
        peer_saver_.next_deadline(), leaver_.next_deadline(), context.path.next_deadline(),
-       standing_aside_.next_deadline(), log_removal_.next_deadline(), partners_.next_deadline()});
+       standing_aside_.next_deadline(), log_removal_.next_deadline(), partners_.next_deadline(),
+       fallback_.next_deadline()});
 }
 
 QueueSizes Node::State::queue_sizes() const {
@@ -128,7 +130,8 @@ QueueSizes Node::State::queue_sizes() const {
           .doubts = detector_->doubt_count(),
           .exchanges = exchanges_.size(),
           .helper_tasks = helper_desk_.size(),
-          .links = context.routes.links().all().size()};
+          .links = context.routes.links().all().size(),
+          .detours = context.routes.detours()};
 }
 
 std::vector<Steadiness> Node::State::unsteady() const {
@@ -271,11 +274,12 @@ void Node::State::confirm(Slot slot) {
 
 void Node::State::stream_ping(Slot slot, Duration timeout) {
   const Record& record = context.table.at(slot);
-  exchanges_.start({.purpose = ExchangePurpose::stream_ping,
-                    .to = record.address,
-                    .slot = slot,
-                    .life = record.life.id},
-                   wire::StreamPing{.target = record.life.id}, timeout);
+  const auto started = exchanges_.start({.purpose = ExchangePurpose::stream_ping,
+                                         .to = record.address,
+                                         .slot = slot,
+                                         .life = record.life.id},
+                                        wire::StreamPing{.target = record.life.id}, timeout);
+  if (started) fallback_.on_asked(slot);
 }
 
 void Node::State::on_member_changed(Slot slot) {

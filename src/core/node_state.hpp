@@ -27,6 +27,7 @@
 #include "core/membership/name_claim.hpp"
 #include "core/settings/settings_keeper.hpp"
 #include "core/transport/partners.hpp"
+#include "core/transport/udp_fallback.hpp"
 
 namespace rollcall::core {
 
@@ -174,6 +175,7 @@ class Node::State final : private Registrar,
   Leaver leaver_;
   PeerSaver peer_saver_;
   Partners partners_{context, pings_};
+  UdpFallback fallback_{context, pings_};
 
   /// How the datagram being read came.
   struct Arrival {

@@ -225,6 +225,8 @@ void Node::State::on_stream_ping_answer(const Exchange& exchange, const LifeId& 
     name_claim_.on_answer(sender);
     return settle_claim();
   }
+  sender == exchange.life ? fallback_.on_stream_answer(exchange.to)
+                          : fallback_.on_stream_failed(exchange.to);
   if (!context.is_taking_part()) return;
   detector_->on_stream_ping(
       *exchange.slot, exchange.life,
@@ -242,6 +244,7 @@ void Node::State::on_exchange_failed(ExchangeId id, ExchangeError error) {
     if (error == ExchangeError::refused) name_claim_.on_refused(exchange->to);
     return settle_claim();
   }
+  fallback_.on_stream_failed(exchange->to);
   if (!context.is_taking_part()) return;
   detector_->on_stream_ping(
       *exchange->slot, exchange->life,

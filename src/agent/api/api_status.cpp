@@ -81,6 +81,7 @@ api::Status status_of(const AgentPort& agent, const Config& config) {
           .loop_lag_ms = status.loop_lag,
           .transport = std::string(to_text(config.settings.transport)),
           .links = status.links,
+          .udp_unreachable = status.udp_unreachable,
           .event_index = status.event_index,
           .faults = status.faults,
           .descriptors_max = descriptors_max(),

@@ -48,6 +48,9 @@ void write_member(MetricsText& out, const MetricsSample& sample) {
   out.gauge("loop_lag_seconds", "How late the protocol's timers have fired recently.",
             Seconds(status.loop_lag).count());
   out.gauge("links", "Open TCP and QUIC links that carry datagrams.", number(status.links));
+  out.gauge("udp_unreachable_members",
+            "Members that do not answer over UDP, so that transport auto uses TCP for them.",
+            number(status.udp_unreachable));
   out.gauge("faults", "Injected faults that are active on this member.", number(status.faults));
   out.family("members", Type::gauge, "Members that this agent knows, by state.");
   for (const MemberState state : member_states) {

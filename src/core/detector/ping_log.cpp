@@ -90,6 +90,7 @@ std::optional<SentPing> PingLog::take(std::uint32_t sequence, const Address& fro
   if (found == log_.end() || found->address != from) return std::nullopt;
   const SentPing ping = *found;
   log_.erase(found);
+  answered_at_ = next_sequence_;
   return ping;
 }
 

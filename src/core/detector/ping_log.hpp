@@ -83,6 +83,8 @@ class PingLog {
   /// Whether the latest ping to the address repeats one that got no answer.
   [[nodiscard]] bool is_repeating(const Address& address) const;
 
+  /// How many pings were sent since the last answer to any.
+  [[nodiscard]] std::uint32_t since_last_answer() const { return next_sequence_ - answered_at_; }
   void clear();
 
  private:
@@ -92,6 +94,7 @@ class PingLog {
   Outbox& outbox_;
   std::vector<SentPing> log_;  // unanswered, in the order sent
   std::uint32_t next_sequence_ = 1;
+  std::uint32_t answered_at_ = 1;
 };
 
 }  // namespace rollcall::core

@@ -125,7 +125,19 @@ void RollcallDetector::declare_failed(Slot slot) {
   registrar_.learn(own_finding(context_, slot, State::failed), Provenance::own);
 }
 
+/// Unlike probes, heartbeats have no TCP ping that would show that only UDP is blocked.
+void RollcallDetector::try_tcp() {
+  constexpr std::uint32_t pings_missed = 3;
+  if (context_.config.transport != Transport::automatic || context_.now < next_tcp_try_) return;
+  if (pings_.since_last_answer() < pings_missed) return;
+  next_tcp_try_ = context_.now + context_.config.probe_timeout;
+  for (const Slot slot : context_.pick_any(1, [](Slot) { return true; })) {
+    registrar_.stream_ping(slot, context_.config.probe_timeout);
+  }
+}
+
 void RollcallDetector::on_deadline() {
+  if (heartbeats_.is_running()) try_tcp();
   for (const Slot slot : crash_checks_.on_deadline()) prober_.probe(slot);
   const std::vector<Slot> silent = prober_.on_deadline();
   for (const Slot slot : silent) accuse(slot);

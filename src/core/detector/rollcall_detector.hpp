@@ -18,6 +18,7 @@ class RollcallDetector final : public Detector {
  public:
   RollcallDetector(Context& context, PingLog& pings, Outbox& outbox, Registrar& registrar)
       : context_(context),
+        pings_(pings),
         registrar_(registrar),
         suspicions_(context, pings, registrar),
         prober_(context, pings, registrar, suspicions_),
@@ -59,15 +60,18 @@ class RollcallDetector final : public Detector {
 
  private:
   void on_sign_of_life(Slot slot);
+  void try_tcp();
   void accuse(Slot slot);
   void declare_failed(Slot slot);
 
   Context& context_;
+  PingLog& pings_;
   Registrar& registrar_;
   Suspicions suspicions_;
   Prober prober_;
   Heartbeats heartbeats_;
   CrashChecks crash_checks_;
+  Instant next_tcp_try_{};
 };
 
 }  // namespace rollcall::core

@@ -17,7 +17,7 @@ bool asks_for(const Record& record, Transport transport) {
 
 bool Routes::prefers_links() const {
   const Transport own = context_.config.transport;
-  return own == Transport::tcp || own == Transport::quic;
+  return own == Transport::tcp || own == Transport::quic || avoids_udp_;
 }
 
 std::optional<Slot> Routes::member_at(const Address& address) const {
@@ -43,12 +43,31 @@ Transport Routes::configured_for(const Address& to) const {
 }
 
 Transport Routes::transport_to(const Address& to) const {
-  return configured_for(to);
+  if (std::ranges::find(detours_, to) != detours_.end()) return Transport::tcp;
+  if (!avoids_udp_) return configured_for(to);
+  const auto slot = member_at(to);
+  return slot && !context_.knows_links(*slot) ? Transport::udp : Transport::tcp;
+}
+
+void Routes::set_detours(std::vector<Address> members, bool is_for_all) {
+  detours_ = std::move(members);
+  avoids_udp_ = is_for_all;
+  // The other end would go on using them.
+  for (std::size_t i = links_.all().size(); i-- > 0;) {
+    const Links::Link& link = links_.all()[i];
+    if (link.is_own() && transport_to(link.peer) == Transport::udp) links_.close(link.id);
+  }
+}
+
+std::size_t Routes::detours() const {
+  return avoids_udp_ ? context_.others() : detours_.size();
 }
 
 std::optional<LinkId> Routes::find_way(const Address& to) {
   if (pinned_ && pinned_->first == to) return pinned_->second;
-  const Transport transport = transport_to(to);
+  // Before it fails its only peer a node must hear itself, and a firewall may cover loopback too.
+  const bool is_echo = links_.has_carried() && to == context_.config.advertise;
+  const Transport transport = is_echo ? Transport::tcp : transport_to(to);
   // A member that opens a link where UDP is expected has found that UDP does not work.
   return transport == Transport::udp ? links_.offered_by(to) : links_.use(to, transport);
 }
@@ -57,6 +76,13 @@ std::optional<LinkId> Routes::choose(const Address& to) {
   const auto way = find_way(to);
   latest_ = way.value_or(LinkId::none);
   return way;
+}
+
+/// Under heavy loss TCP does worse than UDP, so the fallback must never take UDP's chance away.
+bool Routes::is_in_doubt(LinkId id) const {
+  const Links::Link* const link = links_.find(id);
+  return link != nullptr && (!link->is_heard() || link->awaited != never) &&
+         configured_for(link->peer) == Transport::udp;
 }
 
 void Routes::on_member_changed(Slot slot) {

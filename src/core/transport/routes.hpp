@@ -28,6 +28,13 @@ class Routes {
   /// Whether links carry the datagrams to all members that know links.
   [[nodiscard]] bool prefers_links() const;
 
+  /// UDP does not reach these members, or any. Links that are no longer needed are closed.
+  void set_detours(std::vector<Address> members, bool is_for_all);
+  [[nodiscard]] std::size_t detours() const;
+
+  /// Whether it stands in for UDP and owes an answer: datagrams then go both ways.
+  [[nodiscard]] bool is_in_doubt(LinkId id) const;
+
   /// Until unpin(), datagrams to that address take that way: an answer returns as its ping came.
   void pin(const Address& to, LinkId link) { pinned_ = {to, link}; }
   void unpin() { pinned_.reset(); }
@@ -45,6 +52,8 @@ class Routes {
   Context& context_;
   Links links_;
   std::optional<std::pair<Address, LinkId>> pinned_;
+  std::vector<Address> detours_;
+  bool avoids_udp_ = false;
   LinkId latest_ = LinkId::none;
   /// Some member has asked for TCP. Until then, UDP needs no look at the table.
   bool is_mixed_ = false;

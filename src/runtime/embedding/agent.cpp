@@ -305,7 +305,8 @@ Status Agent::status() const {
                             .streams = numbers.queues.exchanges},
                 .messages = {numbers.messages.begin(), numbers.messages.end()},
                 .checks = numbers.checks,
-                .links = numbers.queues.links};
+                .links = numbers.queues.links,
+                .udp_unreachable = numbers.queues.detours};
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER
