@@ -46,14 +46,17 @@ PartedTags part_tags(const wire::Tags& tags, std::size_t room_kept) {
   std::vector<const wire::Tags::value_type*> by_length;
   PartedTags parted;
   wire::Tags kept;
-  std::size_t room = wire::tags_bytes_max - system_tags_bytes_max - room_kept;
+  std::size_t system_bytes = 0;
   for (const auto& tag : tags) {
     if (tag.first.starts_with(wire::system_tag_prefix)) {
       kept.insert(tag);
+      system_bytes += bytes_in_record(tag);
     } else {
       by_length.push_back(&tag);
     }
   }
+  std::size_t room = wire::tags_bytes_max - room_kept;
+  room -= std::min(room, std::max(system_bytes, system_tags_bytes_max));
   std::ranges::stable_sort(by_length, {}, [](const auto* tag) { return bytes_in_record(*tag); });
   for (const auto* const tag : by_length) {
     if (bytes_in_record(*tag) > room) {
