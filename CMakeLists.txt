@@ -33,6 +33,10 @@ rollcall_room(member DEPENDS core consensus seal)
 rollcall_room(runtime DEPENDS member os PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     OpenSSL::SSL ${rollcall_nghttp2})
+if(NOT rollcall_has_quic)
+  set_source_files_properties(src/runtime/quic/without_quic.cpp PROPERTIES
+    COMPILE_DEFINITIONS ROLLCALL_WITHOUT_QUIC)
+endif()
 
 # What an embedding program links: the public headers, and the rooms behind them.
 add_library(rollcall_library INTERFACE)

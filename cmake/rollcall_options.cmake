@@ -10,6 +10,7 @@ option(ROLLCALL_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_BENCH "Build the benchmarks" OFF)
 option(ROLLCALL_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_FUZZ "Build libFuzzer targets (clang only) in place of their corpus replays" OFF)
+option(ROLLCALL_QUIC "Support transport quic, if the headers of ngtcp2 0.12 and GnuTLS are there" ON)
 option(ROLLCALL_IPO "Optimise across translation units" OFF)
 option(ROLLCALL_UNITY "Compile the sources of a target in batches, not each file alone" ON)
 set(ROLLCALL_BATCH_SIZE 60 CACHE STRING

@@ -30,8 +30,8 @@ set(CPACK_ROLLCALL_SOURCE "${PROJECT_SOURCE_DIR}")
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_NAME rollcall)
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SHLIBDEPS ON)
-# libssl is loaded by the agents that use TLS, so the program does not name it.
-set(CPACK_DEBIAN_ROLLCALL_PACKAGE_DEPENDS "adduser, libssl3")
+# Only agents that use TLS or QUIC load these libraries, so the program does not name them.
+set(CPACK_DEBIAN_ROLLCALL_PACKAGE_DEPENDS "adduser, libngtcp2-crypto-gnutls2, libssl3")
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SUGGESTS "rollcall-lab")
 set(CPACK_COMPONENT_ROLLCALL_DESCRIPTION
     "cluster membership, failure detection and agreement

@@ -19,6 +19,17 @@ endif()
 find_package(SQLite3 3.40 REQUIRED)
 find_package(nlohmann_json 3.11 REQUIRED)
 find_package(OpenSSL 3.0 REQUIRED)
+# Only headers: the libraries are loaded by the members that use QUIC.
+set(rollcall_has_quic OFF)
+if(ROLLCALL_QUIC)
+  try_compile(rollcall_has_quic SOURCE_FROM_CONTENT quic.cpp
+    "#include <ngtcp2/ngtcp2_crypto_gnutls.h>
+     static_assert(NGTCP2_VERSION_NUM >> 8 == 12, \"\");
+     int main() {}" NO_CACHE)
+  if(NOT rollcall_has_quic)
+    message(STATUS "rollcall: no transport quic, which needs libngtcp2-crypto-gnutls-dev 0.12")
+  endif()
+endif()
 if(ROLLCALL_PROGRAMS)
   find_package(yaml-cpp 0.7 REQUIRED)
   add_library(rollcall_yaml INTERFACE)

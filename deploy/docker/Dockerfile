@@ -6,7 +6,7 @@
 
 FROM debian:bookworm-slim AS system
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends ca-certificates libsodium23 libssl3 \
+ && apt-get install --yes --no-install-recommends ca-certificates libngtcp2-crypto-gnutls2 libsodium23 libssl3 \
  && rm -rf /var/lib/apt/lists/*
 
 FROM debian:bookworm-slim AS program

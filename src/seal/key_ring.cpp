@@ -81,10 +81,15 @@ Key::Key(const Secret& secret, std::string_view cluster)
       datagrams(derive<secret_bytes>(secret, "rollcall datagrams 1", cluster)),
       datagrams_aes(derive<secret_bytes>(secret, "rollcall datagrams aes 1", cluster)),
       streams(derive<secret_bytes>(secret, "rollcall streams 1", cluster)),
-      parcels(derive<secret_bytes>(secret, "rollcall parcels 1", cluster)) {}
+      parcels(derive<secret_bytes>(secret, "rollcall parcels 1", cluster)),
+      quic(derive<secret_bytes>(secret, "rollcall quic 1", cluster)) {}
+
+std::array<unsigned char, 16> Key::quic_mark(std::string_view nonce) const {
+  return derive<16>(itself, "rollcall quic mark 1", nonce);
+}
 
 Key::~Key() {
-  for (Secret* const secret : {&itself, &datagrams, &datagrams_aes, &streams, &parcels}) {
+  for (Secret* const secret : {&itself, &datagrams, &datagrams_aes, &streams, &parcels, &quic}) {
     sodium_memzero(secret->data(), secret->size());
   }
 }

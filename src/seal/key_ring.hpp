@@ -28,6 +28,7 @@ struct Key {
   Secret datagrams_aes{};
   Secret streams{};
   Secret parcels{};
+  Secret quic{};
 
   /// Stands for speaking in the open.
   Key() = default;
@@ -36,6 +37,8 @@ struct Key {
   Key(const Key&) = default;
   Key& operator=(const Key&) = default;
 
+  /// Shows that a QUIC connection id was made by a holder of this key.
+  [[nodiscard]] std::array<unsigned char, 16> quic_mark(std::string_view nonce) const;
   [[nodiscard]] bool is_open() const { return id == 0; }
 };
 

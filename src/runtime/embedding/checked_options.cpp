@@ -16,6 +16,7 @@
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/network/resolver.hpp"
 #include "runtime/node/hosts_file.hpp"
+#include "runtime/quic/quic.hpp"
 #include "runtime/system/key_file.hpp"
 #include "schema/cluster.hpp"
 #include "schema/errors.hpp"
@@ -84,6 +85,18 @@ std::optional<Error> fill_in_name(Options& options) {
                                     std::string(name_rule));
 }
 
+std::optional<Error> check_transport(Transport transport, const seal::SharedKeys& keys) {
+  if (transport != Transport::quic) return std::nullopt;
+  if (!keys || std::ranges::all_of(keys->keys(), &seal::Key::is_open)) {
+    return invalid_option("transport",
+                          "quic needs the cluster's key; give --key-file ('rollcall keygen' prints "
+                          "a new key), or choose auto, udp or tcp");
+  }
+  std::string trouble = load_quic();
+  if (trouble.empty()) return std::nullopt;
+  return invalid_option("transport", std::move(trouble));
+}
+
 /// The address at which others reach a host that listens on all of its own.
 Address outward_address(Family family, const std::vector<HostPort>& seeds) {
   if (const auto address = default_route_address(family)) return *address;
@@ -143,6 +156,7 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
   if (!keys) return std::unexpected(keys.error());
   checked.keys = std::move(*keys);
   seal::wipe(options.keys);
+  if (auto error = check_transport(options.transport, checked.keys)) return std::unexpected(*error);
   auto identity = read_identity(options.identity_file, options.cluster, options.name);
   if (!identity) return std::unexpected(identity.error());
   checked.identity = std::move(*identity);

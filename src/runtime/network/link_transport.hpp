@@ -27,6 +27,8 @@ struct LinkCounts {
   std::uint64_t accepted = 0;
   std::uint64_t refused = 0;
   std::uint64_t drops = 0;
+  /// Packets that belong to no link.
+  std::uint64_t strays = 0;
 
   core::LinkId accept() {
     return core::LinkId{std::to_underlying(core::LinkId::first_accepted) + accepted++};

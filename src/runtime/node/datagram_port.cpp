@@ -23,6 +23,10 @@ DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup
       tcp_(loop.io(), {setup.sockets.local_end(), node, setup.streams, setup.links, link_counts_}),
       messages_(wire::cluster_hash(node.config().cluster)) {
   if (keys_) sealed_.emplace(keys_, node);
+  if (node.config().transport == Transport::quic) {
+    quic_ = make_quic(loop.io(), {udp_, keys_, setup.links, link_counts_});
+    transports_.push_back(quic_.get());
+  }
   if (!setup.lan) return;
   lan_ = std::make_shared<LanSocket>(loop.io(), std::move(*setup.lan), udp_.native_handle(),
                                      setup.sockets.address);
@@ -55,6 +59,8 @@ void DatagramPort::transmit(const Address& to, Bytes sealed, core::LinkId link) 
 }
 
 void DatagramPort::open_link(const core::OpenLink& link) {
+  // If the last key has been removed, TCP stands in for QUIC.
+  if (link.transport == Transport::quic && quic_->open(link.id, link.to)) return;
   tcp_.open(link.id, link.to);
 }
 
@@ -77,6 +83,7 @@ void DatagramPort::flush() {
 void DatagramPort::use_keys(SharedKeys keys) {
   keys_->set(std::move(keys));
   sealed_->on_keys_changed();
+  if (quic_) quic_->on_keys_changed();
 }
 
 void DatagramPort::close() {

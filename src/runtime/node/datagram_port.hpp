@@ -14,6 +14,7 @@
 #include "runtime/network/udp_socket.hpp"
 #include "runtime/node/message_tally.hpp"
 #include "runtime/node/sealed_datagrams.hpp"
+#include "runtime/quic/quic.hpp"
 
 namespace rollcall::runtime {
 
@@ -59,6 +60,10 @@ class DatagramPort {
 
   void open_link(const core::OpenLink& link);
   void accept_link(const LinkStream& stream) { tcp_.accept(stream); }
+  /// True: what UDP has brought is a QUIC packet, and has been handled.
+  bool take_quic(const Address& from, Bytes packet) {
+    return quic_ && quic_->receive(from, packet);
+  }
   void close_link(core::LinkId id);
   [[nodiscard]] const LinkCounts& link_counts() const { return link_counts_; }
 
@@ -87,6 +92,7 @@ class DatagramPort {
   UdpSocket udp_;
   LinkCounts link_counts_;
   TcpLinks tcp_;
+  std::shared_ptr<QuicTransport> quic_;  // null with any other transport
   std::vector<LinkTransport*> transports_{&tcp_};
   std::shared_ptr<LanSocket> lan_;
   bool could_cast_ = true;

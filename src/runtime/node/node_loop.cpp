@@ -209,7 +209,8 @@ void NodeLoop::publish_numbers() {
   const auto& socket = datagrams_.socket().counters();
   core::Counters counters = node().counters();
   // Counted at the sockets, before anything reaches the core.
-  counters.datagrams_refused += socket.cut + datagrams_.foreign() + socket.not_allowed;
+  counters.datagrams_refused +=
+      socket.cut + datagrams_.foreign() + socket.not_allowed + datagrams_.link_counts().strays;
   counters.datagrams_dropped += socket.dropped + fault_counts.dropped;
   counters.datagrams_foreign += datagrams_.foreign();
   counters.datagrams_not_allowed += socket.not_allowed;
@@ -251,9 +252,11 @@ void NodeLoop::wait_for_datagrams() {
 void NodeLoop::receive_all() {
   UdpSocket& socket = datagrams_.socket();
   for (std::size_t batch = 0; batch < batches_per_wake_max && !is_stopped_; ++batch) {
-    const Instant now = current_instant();
-    const std::size_t count = socket.receive(
-        [this, now](const Address& from, Bytes datagram) { receive(from, datagram, now); });
+    Instant now = current_instant();
+    const std::size_t count = socket.receive([this, &now](const Address& from, Bytes datagram) {
+      if (!datagrams_.take_quic(from, datagram)) return receive(from, datagram, now);
+      now = current_instant();  // that was an input of its own
+    });
     if (const auto dropped = socket.take_not_allowed()) warn_not_allowed(*dropped);
     if (count > 0 || socket.has_reports()) perform_effects();
     if (count < DatagramBatch::size_max) return;
@@ -280,7 +283,8 @@ void NodeLoop::on_link(const core::LinkNews& news) {
 }
 
 void NodeLoop::on_link_datagram(core::LinkId id, const Address& from, Bytes datagram) {
-  if (datagrams_.socket().drops_one()) return;
+  // QUIC's packets have passed the drop rate already.
+  if (node().config().transport != Transport::quic && datagrams_.socket().drops_one()) return;
   drive([&](Instant now) { receive(from, datagram, now, id); });
 }
 
