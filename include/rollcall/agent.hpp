@@ -136,6 +136,8 @@ struct Status {
   std::size_t links = 0;
   /// Members that do not answer over UDP, so that transport auto uses TCP for them.
   std::size_t udp_unreachable = 0;
+  /// Why others cannot reach this member at its address; empty if nothing is known to be wrong.
+  std::string address_trouble = {};
 };
 
 /// Consecutive events. `gap` is true if some events before them are no longer kept.
@@ -270,7 +272,7 @@ class Agent {
   [[nodiscard]] std::expected<std::vector<Steadiness>, Error> unsteady() const;
   using UnsteadyCallback = std::function<void(std::expected<std::vector<Steadiness>, Error>)>;
   void unsteady(UnsteadyCallback done) const;
-  /// The advertised address, with the actual port.
+  /// The advertised address, with the actual port. One that the agent chose follows its host.
   [[nodiscard]] std::string address() const;
   /// The options that this member was started with, with defaults and detected values filled in.
   [[nodiscard]] const Options& options() const;

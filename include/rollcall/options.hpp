@@ -78,7 +78,7 @@ struct Options {
   /// The address that other members send to. If empty, it is the bind address. If that is
   /// unspecified, it is the address of the interface with the default route; without such a route,
   /// the address from which the seeds are reached; otherwise that of the first interface that is
-  /// up, or loopback.
+  /// up, or loopback. Such a choice is made again when it stops working.
   std::string advertise = {};
   /// The directory for the boot counter, known peers, the cluster's settings, services and the
   /// replicated log; if empty, nothing is kept.

@@ -170,6 +170,10 @@ JoinStage Node::join_stage() const {
 Bytes Node::name_holder_tags() const {
   return state_->name_holder_tags();
 }
+const std::string& Node::address_trouble() const {
+  return state_->own_address().trouble();
+}
+
 bool Node::is_shut_out() const {
   return state_->joiner().is_shut_out();
 }

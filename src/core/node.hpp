@@ -103,9 +103,20 @@ struct LookForCommand {
 struct PingCommand {
   std::vector<std::string> names;
 };
+/// What the host says of its addresses, at the start and after each change.
+struct HostNetwork {
+  enum class Own : std::uint8_t { up, down, missing };
+
+  /// Of the address that this member advertises.
+  Own own = Own::up;
+  std::string interface = {};
+  /// The address that it would choose now; nothing if it was given one, or there is none.
+  std::optional<Address> choice = {};
+};
+
 using Command = std::variant<JoinCommand, CancelJoinCommand, LeaveCommand, ForceLeaveCommand,
                              SetTagsCommand, SetFactsCommand, ChangeSettingsCommand,
-                             BeginLifeCommand, LookForCommand, PingCommand>;
+                             BeginLifeCommand, LookForCommand, PingCommand, HostNetwork>;
 
 /// What became of the homes when they were tried in the background and none could be joined.
 struct JoinTrouble {
@@ -245,6 +256,8 @@ class Node {
   [[nodiscard]] JoinStage join_stage() const;
   /// The last try to join in the background that failed.
   [[nodiscard]] const JoinTrouble& join_trouble() const;
+  /// Why others cannot reach this member at its address; empty if nothing is known.
+  [[nodiscard]] const std::string& address_trouble() const;
   /// Joiner::is_shut_out().
   [[nodiscard]] bool is_shut_out() const;
   /// In the phase conflict: the tags of the running member that has this node's name.

@@ -31,7 +31,9 @@ void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) 
   if (!reader) return count_refusal(reader.error());
   const LifeId sender = reader->envelope().sender;
   const Links::Link* const carrier = context.routes.links().find(link);
-  arrival_ = {.link = link, .is_first_on_link = carrier != nullptr && !carrier->is_heard()};
+  arrival_ = {.link = link,
+              .source = carrier == nullptr || carrier->is_own() ? from : carrier->source,
+              .is_first_on_link = carrier != nullptr && !carrier->is_heard()};
   context.routes.links().on_heard(link, sender);
   context.routes.pin(from, link);
   if (carrier != nullptr && context.now < link_backlog_until_) reads_backlog_ = true;
@@ -79,6 +81,14 @@ void Node::State::introduce_itself(wire::DatagramWriter& writer) const {
   static_cast<void>(writer.add(compose_update(context.self_record())));
 }
 
+void Node::State::add_notices(Slot asker, wire::DatagramWriter& writer) const {
+  if (!context.knows_links(asker)) return;
+  const Address& source = arrival_.source;
+  if (source.ip != context.table.at(asker).address.ip && !source.is_loopback()) {
+    static_cast<void>(writer.add(wire::notice(wire::Notice::seen_at, as_bytes(to_text(source)))));
+  }
+}
+
 void Node::State::respond(const wire::Ping& ping, const Address& from, const LifeId& sender) {
   if (context.is_taking_part()) {
     answer_ping(ping, from, sender);
@@ -100,6 +110,7 @@ void Node::State::answer_ping(const wire::Ping& ping, const Address& from, const
                       // A stranger may have forged where it asks from.
                       if (!asker) return;
                       if (ping.target != context.self_record().life.id) introduce_itself(writer);
+                      add_notices(*asker, writer);
                       if (heartbeats_) detector_->answer_heartbeats(*heartbeats_, writer);
                     });
   if (asker && is_live(context.table.at(*asker).state)) {
@@ -202,6 +213,10 @@ void Node::State::handle(const wire::Facts& facts, const Address&, const LifeId&
 
 void Node::State::handle(const wire::Later& message, const Address&, const LifeId& sender) {
   switch (wire::Notice{message.kind}) {
+    case wire::Notice::seen_at:
+      if (const auto address = parse_address(as_text(message.body)))
+        own_address_.on_seen_at(*address);
+      return;
     case wire::Notice::still_running:
       if (context.wrong_proofs.on_still_running(hash_bytes(context.name_of(sender)), context.now)) {
         ++context.counters.wrong_proofs;

@@ -87,6 +87,7 @@ void Node::State::exit() {
 }
 
 void Node::State::on_deadline() {
+  if (const auto address = own_address_.on_deadline()) move_to(*address);
   fallback_.on_deadline();
   partners_.on_deadline();
   joiner_.on_deadline();
@@ -119,7 +120,7 @@ Instant Node::State::earliest_deadline() const {
        anti_entropy_.next_deadline(), gossip_.next_deadline(), membership_.next_deadline(),
        peer_saver_.next_deadline(), leaver_.next_deadline(), context.path.next_deadline(),
        standing_aside_.next_deadline(), log_removal_.next_deadline(), partners_.next_deadline(),
-       fallback_.next_deadline()});
+       fallback_.next_deadline(), own_address_.next_deadline()});
 }
 
 QueueSizes Node::State::queue_sizes() const {
@@ -233,6 +234,25 @@ void Node::State::come_back() {
   pings_.clear();
   membership_.renew_life(context.self_record().life.boot);
   on_joined();
+}
+
+/// A new life, as after a restart: its connections are dead, and the others may have failed it.
+void Node::State::move_to(const Address& address) {
+  const Address before = std::exchange(context.config.advertise, address);
+  context.warn("this member moves from " + to_text(before) + " to " + to_text(address) +
+               ", because the addresses of its host have changed");
+  Links& links = context.routes.links();
+  while (!links.all().empty()) links.close(links.all().back().id);
+  if (context.phase == Phase::left) return;
+  if (context.phase == Phase::aside) return come_back();
+  streams_.stop();
+  membership_.renew_life(context.self_record().life.boot);
+  if (!context.is_taking_part()) return;
+  context.path = PathHealth();
+  detector_->on_pause(context.pause_budget());
+  // Two hosts may have swapped their addresses.
+  if (context.others() > 0) outbox_.send_record(before, compose_update(context.self_record()));
+  if (context.others() == 0 && joiner_.has_homes()) joiner_.go_home();
 }
 
 void Node::State::stop_all() {
@@ -428,6 +448,11 @@ void Node::State::execute(CommandId id, const LookForCommand& command) {
         context.is_taking_part() && slot && !is_live(context.table.at(*slot).state);
     if (is_missed) pings_.ping(*slot, PingPurpose::lost);
   }
+  done(id, CommandResult::done);
+}
+
+void Node::State::execute(CommandId id, const HostNetwork& host) {
+  own_address_.on_host(host);
   done(id, CommandResult::done);
 }
 

@@ -25,6 +25,7 @@
 #include "core/membership/log_removal.hpp"
 #include "core/membership/membership.hpp"
 #include "core/membership/name_claim.hpp"
+#include "core/membership/own_address.hpp"
 #include "core/settings/settings_keeper.hpp"
 #include "core/transport/partners.hpp"
 #include "core/transport/udp_fallback.hpp"
@@ -73,6 +74,7 @@ class Node::State final : private Registrar,
 
   Context context;
   [[nodiscard]] Bytes name_holder_tags() const { return name_holder_tags_; }
+  [[nodiscard]] const OwnAddress& own_address() const { return own_address_; }
   Joiner& joiner() { return joiner_; }
   SettingsKeeper& settings() { return settings_; }
 
@@ -108,6 +110,7 @@ class Node::State final : private Registrar,
   void handle(const wire::Later& message, const Address& from, const LifeId& sender);
   void respond(const wire::Ping& ping, const Address& from, const LifeId& sender);
   void answer_ping(const wire::Ping& ping, const Address& from, const LifeId& sender);
+  void add_notices(Slot asker, wire::DatagramWriter& writer) const;
   void introduce_itself(wire::DatagramWriter& writer) const;
   void on_answered(const SentPing& ping, const LifeId& sender);
 
@@ -143,6 +146,7 @@ class Node::State final : private Registrar,
   void execute(CommandId id, const BeginLifeCommand& command);
   void execute(CommandId id, const LookForCommand& command);
   void execute(CommandId id, const PingCommand& command);
+  void execute(CommandId id, const HostNetwork& host);
   void done(CommandId id, CommandResult result) const;
 
   void take_part();
@@ -150,6 +154,7 @@ class Node::State final : private Registrar,
   void stand_down(const NameClaim::Rival& holder);
   void step_aside(const std::string& why);
   void come_back();
+  void move_to(const Address& address);
   void finish_leaving();
   void settle_claim();
   void stop_all();
@@ -176,10 +181,12 @@ class Node::State final : private Registrar,
   PeerSaver peer_saver_;
   Partners partners_{context, pings_};
   UdpFallback fallback_{context, pings_};
+  OwnAddress own_address_{context, streams_};
 
   /// How the datagram being read came.
   struct Arrival {
     LinkId link = LinkId::none;
+    Address source = {};
     /// Its round trip includes connecting.
     bool is_first_on_link = false;
   } arrival_;

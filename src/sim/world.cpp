@@ -359,6 +359,18 @@ core::CommandId World::command(HostId host, core::Command command) {
   return id;
 }
 
+void World::renumber(HostId host, const Address& address) {
+  move(host, address);
+  process_at(host)->address = address;
+  const core::Command news =
+      core::HostNetwork{.own = core::HostNetwork::Own::missing, .choice = address};
+  give(host, [news](const Turn& turn) {
+    turn.give([&](auto& to, auto local, auto& effects) {
+      to.on_command(member::unanswered, news, local, effects);
+    });
+  });
+}
+
 void World::inject(const Address& from, HostId to, Bytes datagram) {
   const std::uint32_t slot = packets_.take();
   Packet& packet = packets_.at(slot);

@@ -147,6 +147,8 @@ class World {
   void reset_streams(HostId host) { streams_.reset_all({host, run(host)}); }
   /// The host gets another address, whether or not its process runs.
   void move(HostId host, const Address& address);
+  /// The same under a running member that chose its address itself, as DHCP does.
+  void renumber(HostId host, const Address& address);
   /// The zones of a host, and the links within a zone or between two, both ways.
   void set_zone(HostId host, ZoneId zone);
   void set_zone_link(ZoneId one, ZoneId other, const LinkOptions& link);

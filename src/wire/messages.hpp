@@ -209,6 +209,7 @@ struct Facts {
 /// Messages of version 3 that nothing depends on. They travel as Later, with these kinds.
 enum class Notice : std::uint8_t {
   still_running = 34,  // the sender's process is the one that was declared failed; no body
+  seen_at = 35,        // the receiver's ping came from this address, as text, and not from its own
 };
 
 /// A notice, or a message that only a later version knows and that is passed over.

@@ -55,12 +55,6 @@ TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoServ
   EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
 }
 
-TEST_F(KnownFault, AMemberWhoseAddressChangesWhileItRunsIsDeclaredDead) {
-  world_.world().move(WholeCluster::host(with_role("follower")), Address::v4(10, 0, 9, 9, 7420));
-
-  EXPECT_THAT(after(10s), HasSubstr("proven-dead: "));
-}
-
 /// No rule can win this one: the only other copy of the write is away.
 TEST_F(KnownFault, ADiskThatGoesBackToACopyLosesAWrite) {
   const std::size_t leader = with_role("leader");

@@ -82,6 +82,7 @@ api::Status status_of(const AgentPort& agent, const Config& config) {
           .transport = std::string(to_text(config.settings.transport)),
           .links = status.links,
           .udp_unreachable = status.udp_unreachable,
+          .address_trouble = status.address_trouble,
           .event_index = status.event_index,
           .faults = status.faults,
           .descriptors_max = descriptors_max(),

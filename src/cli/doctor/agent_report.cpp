@@ -46,7 +46,9 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
                    .protocol_speaks = status.protocol.speaks,
                    .protocol_cluster = status.protocol.cluster,
                    .descriptors_max = status.descriptors_max,
-                   .risks_second_log = status.risks_second_log};
+                   .risks_second_log = status.risks_second_log,
+                   .address_trouble = status.address_trouble,
+                   .transport = status.transport};
   for (const auto& member : list.members) {
     facts.members.push_back({.name = member->name,
                              .address = member->address,

@@ -81,6 +81,8 @@ struct AgentFacts {
   /// Why members could not be asked at all; empty: they were.
   std::string outlook_trouble = {};
   bool risks_second_log = false;
+  std::string address_trouble = {};
+  std::string transport = {};
 };
 
 struct DirectoryFacts {

@@ -431,6 +431,13 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
   std::vector<Finding> findings = {judge_agent(facts)};
   if (facts.agent) {
     const AgentFacts& agent = *facts.agent;
+    if (!agent.address_trouble.empty()) {
+      findings.push_back(
+          {.check = "address",
+           .verdict = Verdict::wrong,
+           .text = agent.address_trouble,
+           .advice = {{"mend this first; see what its host has", "ip -brief address"}}});
+    }
     findings.push_back(judge_cluster(agent));
     findings.push_back(judge_members(agent));
     findings.push_back(judge_paths(agent));

@@ -92,6 +92,11 @@ Finding judge_paths(const AgentFacts& agent) {
     finding.text = "not checked: " + agent.outlook_trouble;
     return finding;
   }
+  if (!agent.address_trouble.empty()) {
+    finding.verdict = Verdict::warning;
+    finding.text = "not checked: this member's address does not work";
+    return finding;
+  }
   if (agent.phase == "aside") {
     finding.verdict = Verdict::warning;
     finding.text = "not checked: this member stands aside";

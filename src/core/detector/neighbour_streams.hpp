@@ -37,6 +37,7 @@ class NeighbourStreams {
 
   /// Whether a stream to or from that life is established: its process has not ended.
   [[nodiscard]] bool is_open(const LifeId& life) const;
+  [[nodiscard]] bool is_watched() const { return !watchers_.empty(); }
 
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_refresh_; }

@@ -68,6 +68,7 @@ void Membership::renew_life(std::uint64_t boot_above) {
   Record record = context_.self_record();
   record.life = {std::max(record.life.boot, boot_above) + 1, context_.prng.life_id()};
   record.incarnation = 0;
+  record.address = context_.config.advertise;
   record.state = State::alive;
   record.witness = {};
   record.unfit = false;

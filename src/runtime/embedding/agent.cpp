@@ -306,7 +306,8 @@ Status Agent::status() const {
                 .messages = {numbers.messages.begin(), numbers.messages.end()},
                 .checks = numbers.checks,
                 .links = numbers.queues.links,
-                .udp_unreachable = numbers.queues.detours};
+                .udp_unreachable = numbers.queues.detours,
+                .address_trouble = numbers.address_trouble};
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER
@@ -341,7 +342,7 @@ MemberList Agent::members() const {
 }
 
 std::string Agent::address() const {
-  return impl_->options().advertise;
+  return impl_->board()->members().self().address;
 }
 const Options& Agent::options() const {
   return impl_->options();

@@ -80,12 +80,13 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   if (!advertise) return std::unexpected(advertise.error());
   checked->config.advertise = *advertise;
   checked->config.bound = sockets->address;
-  sockets->source = runtime::source_for(sockets->address, *advertise);
+  sockets->source.set(runtime::source_for(sockets->address, *advertise));
   sockets->allowed = std::move(checked->allowed);
   checked->options.bind = to_text(sockets->address);
   checked->options.advertise = to_text(*advertise);
 
   runtime::NodeSetup setup;
+  setup.chooses_address = !checked->advertise && sockets->address.is_unspecified();
   if (checked->options.broadcast) {
     auto lan = runtime::listen_on_lan(sockets->address, checked->options.broadcast_port);
     if (!lan) return std::unexpected(lan.error());

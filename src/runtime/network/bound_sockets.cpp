@@ -131,12 +131,17 @@ std::optional<Address> default_route_address(Family family) {
   return route_source(v4_outside);
 }
 
-Address routeless_address(Family family, std::span<const Address> peers) {
+std::optional<Address> address_towards(Family family, std::span<const Address> peers) {
   for (const Address& peer : peers) {
     // Towards itself a host sends from loopback, which says nothing of where others are.
     const auto source = can_reach(family, peer) ? route_source(peer) : std::nullopt;
-    if (source && !source->is_loopback()) return *source;
+    if (source && !source->is_loopback()) return source;
   }
+  return std::nullopt;
+}
+
+Address routeless_address(Family family, std::span<const Address> peers) {
+  if (const auto address = address_towards(family, peers)) return *address;
   if (const auto address = interface_address(family)) return *address;
   return family == Family::v6 ? *parse_address("[::1]:0") : Address::v4(127, 0, 0, 1, 0);
 }

@@ -22,7 +22,7 @@ struct BoundSockets {
   Address address;
   Family family = Family::v4;
   /// Where datagrams and streams leave from, if not from wherever the system thinks best.
-  std::optional<Address> source;
+  SourceAddress source;
   /// Whose datagrams and streams are heard on them.
   AllowList allowed = {};
 
@@ -37,6 +37,9 @@ std::expected<BoundSockets, Error> bind_sockets(const Address& wanted);
 /// The address that a datagram to the outside would be sent from: that of the interface with the
 /// default route. Nothing where there is no such route. Nothing is sent.
 std::optional<Address> default_route_address(Family family);
+
+/// The address from which the first of these peers is reached that is on another host. Port 0.
+std::optional<Address> address_towards(Family family, std::span<const Address> peers);
 
 /// The address to advertise on a host without a default route: the source address for the first
 /// reachable peer; otherwise that of the first interface that is up; otherwise loopback. Port 0.

@@ -40,19 +40,20 @@ sock_extended_err find_error(msghdr& head) {
 
 UdpSocket::UdpSocket(boost::asio::io_context& io, Setup setup, DatagramBatch& batch)
     : descriptor_(io, setup.fd.release()),
-      source_(make_source(setup)),
       family_(setup.family),
       allowed_(std::move(setup.allowed)),
       batch_(batch),
       drop_rate_(setup.drop_rate),
-      prng_(setup.prng) {}
+      prng_(setup.prng) {
+  set_source(setup.source);
+}
 
-UdpSocket::Source UdpSocket::make_source(const Setup& setup) {
-  Source source;
-  if (!setup.source || !can_reach(setup.family, *setup.source)) return source;
-  source.is_v4 = setup.source->is_v4();
-  source.size = write_packet_info(*setup.source, 0, setup.family, source.bytes.data());
-  return source;
+void UdpSocket::set_source(const std::optional<Address>& address) {
+  flush();
+  source_ = {};
+  if (!address || !can_reach(family_, *address)) return;
+  source_.is_v4 = address->is_v4();
+  source_.size = write_packet_info(*address, 0, family_, source_.bytes.data());
 }
 
 std::size_t UdpSocket::receive_batch() {

@@ -103,6 +103,8 @@ class UdpSocket {
   }
   /// Whether the drop rate takes a datagram that came another way; it is counted then.
   [[nodiscard]] bool drops_one();
+  /// As Setup::source, for the datagrams that are queued from now on.
+  void set_source(const std::optional<Address>& address);
   /// For sending otherwise than by send().
   [[nodiscard]] int native_handle() { return descriptor_.native_handle(); }
 
@@ -124,7 +126,6 @@ class UdpSocket {
     std::size_t size = 0;
     bool is_v4 = false;
   };
-  static Source make_source(const Setup& setup);
 
   boost::asio::posix::stream_descriptor descriptor_;
   Source source_;

@@ -16,7 +16,7 @@ DatagramPort::DatagramPort(Loop::Impl& loop, const core::Node& node, Setup setup
       udp_(loop.io(),
            {.fd = std::move(setup.sockets.udp),
             .family = family_,
-            .source = setup.sockets.source,
+            .source = setup.sockets.source.get(),
             .allowed = allowed_,
             .prng = Prng(setup.seed)},
            loop.batch()),

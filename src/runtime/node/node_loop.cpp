@@ -56,6 +56,13 @@ NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, const std::shared_ptr<Noti
       checks_(loop.io(), loop.resolver(), setup.member.seed + 3),
       publisher_(member_, board),
       queries_(loop.io(), [this](member::Command command) { submit(std::move(command)); }) {
+  addresses_ = std::make_shared<AddressWatch>(
+      loop.io(), node(),
+      AddressWatch::Setup{.local = setup.sockets.local_end(),
+                          .chooses = setup.chooses_address,
+                          .seeds = setup.member.seeds.empty() ? setup.hosts : setup.member.seeds,
+                          .saved_peers = setup.member.saved_peers,
+                          .tell = [this](core::HostNetwork host) { submit(std::move(host)); }});
   publish_settings();
   if (!setup.hosts_file.empty()) {
     hosts_file_.emplace(std::move(setup.hosts_file), std::move(setup.hosts));
@@ -88,6 +95,7 @@ void NodeLoop::start() {
     });
   }
   drive([this](Instant now) { member_.start(now, effects_); });
+  addresses_->start();
   wait_for_datagrams();
 }
 
@@ -100,6 +108,7 @@ void NodeLoop::stop(std::function<void()> done) {
   inbound_.close_all();
   queries_.close();
   paths_.reset();
+  addresses_->stop();
   checks_.stop();
   if (faults_) faults_->stop();
   timer_.timer.cancel();
@@ -150,8 +159,16 @@ void NodeLoop::drive(Input input) {
   const Clocks clocks = read_clocks();
   member_.set_wall_clock(clocks.steady, clocks.wall);
   input(clocks.steady);
+  follow_address();
   add_events();
   perform_effects();
+}
+
+void NodeLoop::follow_address() {
+  if (!addresses_->follow()) return;
+  datagrams_.socket().set_source(addresses_->source());
+  // A check without a target of its own goes to the member's address.
+  for (const auto& [id, service] : member_.services()) perform(member::StartCheck{service});
 }
 
 /// Makes events of what the last input published, while the members are as they were after it.
@@ -229,7 +246,8 @@ void NodeLoop::publish_numbers() {
                                   .faults = faults_ ? faults_->size() : 0,
                                   .fault_counts = fault_counts,
                                   .messages = datagrams_.traffic(),
-                                  .checks = checks_.counts()});
+                                  .checks = checks_.counts(),
+                                  .address_trouble = node().address_trouble()});
 }
 
 /// Readers see it with the next publish().

@@ -22,6 +22,7 @@
 #include "runtime/network/loop.hpp"
 #include "runtime/network/stream_host.hpp"
 #include "runtime/network/watches.hpp"
+#include "runtime/node/address_watch.hpp"
 #include "runtime/node/datagram_port.hpp"
 #include "runtime/node/hosts_file.hpp"
 #include "runtime/node/path_probe.hpp"
@@ -48,6 +49,8 @@ struct NodeSetup {
   /// What readers are to be warned of once it runs; empty is nothing.
   std::string warning;
   bool allow_faults = false;
+  /// Neither advertise nor bind names an address.
+  bool chooses_address = false;
 };
 
 /// The main loop of one member: it gives member::LocalMember every input and performs its effects.
@@ -118,6 +121,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void execute(member::CommandId id, const member::Command& command, OnDone done);
   void add_events();
   void perform_effects();
+  void follow_address();
   void publish();
   void publish_numbers();
   void publish_settings();
@@ -214,6 +218,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
 
   QueryRunner queries_;
   std::shared_ptr<PathProbe> paths_;
+  std::shared_ptr<AddressWatch> addresses_;
   std::vector<Subscription> answerers_;
   std::uint64_t last_command_ = 0;
   std::map<member::CommandId, OnDone> commands_;

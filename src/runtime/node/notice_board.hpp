@@ -31,6 +31,7 @@ struct StatusNumbers {
   FaultCounts fault_counts;
   MessageTally::Traffic messages;
   HealthChecks::Counts checks{};
+  std::string address_trouble = {};
 };
 
 /// Everything that readers see of a running member: who is there, how it goes, what it is tuned

@@ -4,6 +4,8 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <span>
 
@@ -53,21 +55,42 @@ inline bool is_link_local(const Address& address) {
   return address.ip[0] == 0xFE && (address.ip[1] & 0xC0U) == 0x80;
 }
 
+/// An address that may change while the member runs. Copies share it, on any thread.
+class SourceAddress {
+ public:
+  [[nodiscard]] std::optional<Address> get() const {
+    const std::lock_guard lock(shared_->mutex);
+    return shared_->address;
+  }
+  void set(const std::optional<Address>& address) {
+    const std::lock_guard lock(shared_->mutex);
+    shared_->address = address;
+  }
+
+ private:
+  struct Shared {
+    std::mutex mutex;
+    std::optional<Address> address;
+  };
+  std::shared_ptr<Shared> shared_ = std::make_shared<Shared>();
+};
+
 /// This host's end of the streams that a member opens.
 struct LocalEnd {
   /// What the member listens on. Its family says which peers can be reached.
   Address bound;
   /// The address that the member advertises, if `bound` is unspecified and this host has it.
-  std::optional<Address> source = {};
+  SourceAddress source = {};
 
   [[nodiscard]] bool reaches(const Address& to) const { return can_reach(family_of(bound), to); }
 
   /// The address that a stream to that peer leaves from; nothing leaves the choice to the system.
   [[nodiscard]] std::optional<Address> source_for(const Address& to) const {
-    Address from = source.value_or(bound);
+    const auto chosen = source.get();
+    Address from = chosen.value_or(bound);
     if (from.is_unspecified() || family_of(from) != family_of(to)) return std::nullopt;
     // No other host can be reached from loopback, and the peer can say best why the join fails.
-    if (source && from.is_loopback() && !to.is_loopback()) return std::nullopt;
+    if (chosen && from.is_loopback() && !to.is_loopback()) return std::nullopt;
     from.port = 0;
     return from;
   }
