@@ -150,6 +150,10 @@ const Counters& Node::counters() const {
 QueueSizes Node::queue_sizes() const {
   return state_->queue_sizes();
 }
+Transport Node::transport_for(const Address& address) const {
+  return state_->context.routes.configured_for(address);
+}
+
 LinkId Node::link_to(const Address& address) const {
   return state_->context.routes.links().newest_to(address);
 }

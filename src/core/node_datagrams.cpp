@@ -87,6 +87,7 @@ void Node::State::add_notices(Slot asker, wire::DatagramWriter& writer) const {
   if (source.ip != context.table.at(asker).address.ip && !source.is_loopback()) {
     static_cast<void>(writer.add(wire::notice(wire::Notice::seen_at, as_bytes(to_text(source)))));
   }
+  if (arrival_.is_padded) writer.pad();
 }
 
 void Node::State::respond(const wire::Ping& ping, const Address& from, const LifeId& sender) {
@@ -216,6 +217,9 @@ void Node::State::handle(const wire::Later& message, const Address&, const LifeI
     case wire::Notice::seen_at:
       if (const auto address = parse_address(as_text(message.body)))
         own_address_.on_seen_at(*address);
+      return;
+    case wire::Notice::padding:
+      arrival_.is_padded = message.body.size() > wire::datagram_bytes_max / 2;
       return;
     case wire::Notice::still_running:
       if (context.wrong_proofs.on_still_running(hash_bytes(context.name_of(sender)), context.now)) {

@@ -461,7 +461,13 @@ void Node::State::execute(CommandId id, const PingCommand& command) {
     const auto slot = context.table.find(name);
     const bool is_there =
         context.is_taking_part() && slot && is_live(context.table.at(*slot).state);
-    if (is_there && *slot != context.self) pings_.ping(*slot, PingPurpose::sample);
+    if (!is_there || *slot == context.self) continue;
+    const Address& to = context.table.at(*slot).address;
+    if (context.routes.configured_for(to) == Transport::udp) context.routes.pin(to, LinkId::none);
+    pings_.ping(*slot, PingPurpose::sample);
+    if (!command.also_large || !context.knows_links(*slot)) continue;
+    pings_.ping_with(*slot, PingPurpose::sample,
+                     [](wire::DatagramWriter& writer) { writer.pad(); });
   }
   done(id, CommandResult::done);
 }

@@ -189,6 +189,7 @@ class Node::State final : private Registrar,
     Address source = {};
     /// Its round trip includes connecting.
     bool is_first_on_link = false;
+    bool is_padded = false;
   } arrival_;
   /// The first ping of the datagram being read; answered when all of it is, for it may change the
   /// answer. More would make this node send more than it is sent.

@@ -233,6 +233,12 @@ bool DatagramWriter::add(const Update& update) {
   return add_shaped(update, shape_of(update));
 }
 
+void DatagramWriter::pad() {
+  static constexpr std::array<std::byte, datagram_bytes_max> zeros{};
+  const std::size_t used = std::min(size_ + sized_head_bytes, zeros.size());
+  static_cast<void>(add(notice(Notice::padding, Bytes(zeros).subspan(used))));
+}
+
 std::size_t DatagramWriter::heartbeats_room() const {
   const std::size_t left = buffer_.size() - size_;
   if (left <= heartbeats_fixed_bytes) return 0;

@@ -38,6 +38,9 @@ class DatagramWriter {
   [[nodiscard]] bool add(const Here& here);
   [[nodiscard]] bool add(const Facts& facts);
   [[nodiscard]] bool add(const Later& later);
+  /// Fills the rest with a notice, unless it is nearly full.
+  void pad();
+
   /// How many heartbeats of others would still fit.
   [[nodiscard]] std::size_t heartbeats_room() const;
   /// How long a list of facts would still fit.

@@ -210,6 +210,7 @@ struct Facts {
 enum class Notice : std::uint8_t {
   still_running = 34,  // the sender's process is the one that was declared failed; no body
   seen_at = 35,        // the receiver's ping came from this address, as text, and not from its own
+  padding = 36,        // fills a ping, and its ack, to test the path for large datagrams
 };
 
 /// A notice, or a message that only a later version knows and that is passed over.

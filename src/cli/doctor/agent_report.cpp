@@ -15,7 +15,7 @@ struct PathsAnswer {
   std::int64_t time_ms = 0;
   std::vector<PathFacts> paths = {};
 };
-BOOST_DESCRIBE_STRUCT(PathFacts, (), (member, stream, heard, state));
+BOOST_DESCRIBE_STRUCT(PathFacts, (), (member, stream, heard, state, small_only));
 BOOST_DESCRIBE_STRUCT(PathsAnswer, (), (time_ms, paths));
 
 namespace {

@@ -27,6 +27,8 @@ struct PathFacts {
   /// Datagrams come from it.
   bool heard = true;
   std::string state = "alive";
+  /// None of its full-size datagrams arrives.
+  bool small_only = false;
 };
 
 /// What one member answered when it was asked for its paths.

@@ -30,6 +30,7 @@ std::string protocols_text(const Closed& closed) {
 
 struct Ways {
   std::map<Way, Closed> closed;
+  std::set<Way> small_only;
   std::size_t looked_at = 0;
   /// Members that others have given up although they are alive here.
   std::set<std::string> given_up;
@@ -59,7 +60,11 @@ Ways look_at(const AgentFacts& agent) {
       ++ways.looked_at;
       if (path.state == "failed") ways.given_up.insert(path.member);
       if (!path.stream) ways.closed[{outlook.member, path.member}].tcp = true;
-      if (!path.heard) ways.closed[{path.member, outlook.member}].udp = true;
+      if (!path.heard) {
+        Closed& closed = ways.closed[{path.member, outlook.member}];
+        (agent.transport == "tcp" ? closed.tcp : closed.udp) = true;
+      }
+      if (path.small_only) ways.small_only.emplace(path.member, outlook.member);
     }
   }
   return ways;
@@ -78,6 +83,20 @@ Advice advice_for(const AgentFacts& agent, const Way& way, const Closed& closed)
   return {"let " + protocols_text(closed) + " from " + way.first + " reach port " + port + " of " +
               way.second + "; with ufw, run there",
           "ufw allow from " + ip_text(*from) + " to any port " + port};
+}
+
+Finding black_hole(const AgentFacts& agent, const Ways& ways) {
+  Names texts;
+  for (const Way& way : ways.small_only) texts.push_back("from " + way.first + " to " + way.second);
+  const auto& [from, to] = *ways.small_only.begin();
+  const auto address = parse_address(address_of(agent, to));
+  return {.check = "reachability",
+          .verdict = Verdict::wrong,
+          .text = "small packets arrive, but large ones are lost " + first_few(texts, "more"),
+          .advice = {{"lower the interfaces' MTU to what the path carries, and let ICMP and "
+                      "fragments pass; to measure it, run on " +
+                          from,
+                      "tracepath " + (address ? ip_text(*address) : to)}}};
 }
 
 }  // namespace
@@ -109,14 +128,16 @@ Finding judge_paths(const AgentFacts& agent) {
         {"if the others run, check this machine's network and firewall", "ip -s link"});
     return finding;
   }
+  if (ways.closed.empty() && !ways.small_only.empty()) return black_hole(agent, ways);
   if (ways.closed.empty() && ways.given_up.empty()) {
     // In a large cluster, each tries some of the others.
     const auto tried = std::cmp_less(ways.looked_at, answered * (std::ssize(agent.members) - 1))
                            ? "all that it tried"
                            : "the others";
-    finding.text = ways.looked_at == 0 ? "no other member to reach"
-                                       : counted(answered, "member") + " asked: each reaches " +
-                                             tried + " over UDP and TCP";
+    finding.text = ways.looked_at == 0
+                       ? "no other member to reach"
+                       : counted(answered, "member") + " asked: each reaches " + tried +
+                             (agent.transport == "tcp" ? " over TCP" : " over UDP and TCP");
     return finding;
   }
   finding.verdict = Verdict::wrong;
@@ -127,6 +148,12 @@ Finding judge_paths(const AgentFacts& agent) {
     if (finding.advice.size() < named_max) {
       finding.advice.push_back(advice_for(agent, way, closed));
     }
+  }
+  const auto has_tcp = [](const auto& way) { return !way.second.tcp; };
+  if (agent.transport == "auto" && std::ranges::any_of(ways.closed, has_tcp)) {
+    finding.advice.push_back(
+        {"meanwhile TCP stands in; if UDP is blocked on purpose, start the agents with --transport "
+         "tcp"});
   }
   for (const std::string& name : ways.given_up) {
     texts.push_back(name + " is alive for this agent, but failed for others");

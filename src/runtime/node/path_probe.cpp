@@ -52,9 +52,10 @@ std::string_view word(bool value) {
   return value ? "true" : "false";
 }
 
-/// {"time_ms":1766512345678,"paths":[{"member","state","stream","heard"}]}; names need no escaping.
+/// {"time_ms":1766512345678,"paths":[{"member","state","stream","heard","small_only"}]}; names need
+/// no escaping.
 std::string paths_json(const Look& look, const MemberList& members,
-                       const std::set<Address>& heard) {
+                       const std::map<Address, std::size_t>& heard) {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
   std::string json = "{\"time_ms\":";
   json += std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
@@ -68,7 +69,13 @@ std::string paths_json(const Look& look, const MemberList& members,
     json.append("{\"member\":\"").append(name);
     json.append("\",\"state\":\"").append(to_text(member->state));
     json.append("\",\"stream\":").append(word(look.reached.contains(name)));
-    json.append(",\"heard\":").append(word(address && heard.contains(*address))).append("}");
+    const auto largest = address ? heard.find(*address) : heard.end();
+    const bool is_heard = largest != heard.end();
+    const bool is_small_only = is_heard && member->protocol >= wire::protocol_with_links &&
+                               member->state == MemberState::alive &&
+                               largest->second < wire::datagram_bytes_max;
+    json.append(",\"heard\":").append(word(is_heard));
+    json.append(",\"small_only\":").append(word(is_small_only)).append("}");
   }
   return json + "]}";
 }
@@ -90,7 +97,7 @@ void PathProbe::run(const AnswerQuery& answer) {
   if (look->names.empty()) return answer(paths_json(*look, {}, {}));
   if (runs_++ == 0) heard_.clear();
   for (int i = 0; i < pings; ++i) {
-    after(i * ping_spacing, [this, look] { member_.ping({look->names}); });
+    after(i * ping_spacing, [this, look, i] { member_.ping({look->names, i > 0}); });
   }
   const auto on_answer = [look](const QueryAnswer& reply) {
     const bool is_reached = reply.state != AnswerState::silent && reply.state != AnswerState::heard;

@@ -2,9 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <functional>
+#include <map>
 #include <memory>
-#include <set>
 
 #include <boost/asio/io_context.hpp>
 
@@ -35,8 +36,8 @@ class PathProbe : public std::enable_shared_from_this<PathProbe> {
         member_(std::move(member)) {}
 
   void run(const AnswerQuery& answer);
-  void on_datagram(const Address& from) {
-    if (runs_ > 0) heard_.insert(from);
+  void on_datagram(const Address& from, std::size_t bytes) {
+    if (runs_ > 0) heard_[from] = std::max(heard_[from], bytes);
   }
 
  private:
@@ -45,8 +46,8 @@ class PathProbe : public std::enable_shared_from_this<PathProbe> {
   boost::asio::io_context& io_;
   std::shared_ptr<const NoticeBoard> board_;
   Calls member_;
-  /// Where datagrams came from, while any run lasts.
-  std::set<Address> heard_;
+  /// Where datagrams came from and the size of the largest, while any run lasts.
+  std::map<Address, std::size_t> heard_;
   std::size_t runs_ = 0;
 };
 
