@@ -138,6 +138,8 @@ struct Status {
   std::size_t udp_unreachable = 0;
   /// Why others cannot reach this member at its address; empty if nothing is known to be wrong.
   std::string address_trouble = {};
+  /// The present interval, also where the setting is auto.
+  std::chrono::nanoseconds probe_interval{0};
 };
 
 /// Consecutive events. `gap` is true if some events before them are no longer kept.

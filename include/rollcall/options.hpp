@@ -117,6 +117,7 @@ struct Options {
 
   Profile profile = Profile::rollcall;
   Detector detector = Detector::pingack;
+  /// 0 means auto: 500 ms after loss or changes, and up to 2.5 s in a calm cluster.
   std::chrono::nanoseconds probe_interval = std::chrono::seconds(1);
   std::chrono::nanoseconds probe_timeout = std::chrono::milliseconds(500);
   std::size_t indirect_probes = 3;

@@ -29,6 +29,7 @@ struct ClusterSettings {
   bool suspicion = true;
   /// How long a member may pause without being declared failed; 0 means auto.
   std::chrono::nanoseconds suspicion_time{0};
+  /// 0 means auto: 500 ms after loss or changes, and up to 2.5 s in a calm cluster.
   std::chrono::nanoseconds probe_interval = std::chrono::seconds(1);
   std::chrono::nanoseconds probe_timeout = std::chrono::milliseconds(500);
   std::size_t indirect_probes = 3;

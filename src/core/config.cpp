@@ -8,6 +8,7 @@
 #include "core/detector/suspicion.hpp"
 #include "core/facts/tags.hpp"
 #include "schema/cluster.hpp"
+#include "schema/probe_pace.hpp"
 #include "schema/values.hpp"
 
 namespace rollcall::core {
@@ -64,9 +65,14 @@ void check_profile(const Config& config, Problems& problems) {
 
 /// Values that do not go together, though each is in its range.
 void check_contradictions(const ClusterSettings& settings, Profile profile, Problems& problems) {
-  problems.require(settings.probe_timeout <= settings.probe_interval, "probe-timeout",
+  const Duration interval = schema::probe_pace::longest(settings.probe_interval);
+  problems.require(profile == Profile::rollcall || interval == settings.probe_interval,
+                   "probe-interval",
+                   "auto does not work with profile swim, whose suspicions last a number of "
+                   "intervals; allowed: a duration, or profile rollcall");
+  problems.require(settings.probe_timeout <= interval, "probe-timeout",
                    duration_text(settings.probe_timeout) + " is above probe-interval (" +
-                       duration_text(settings.probe_interval) +
+                       duration_text(interval) +
                        "); allowed: at most the interval, so that each probe ends before the next");
   const bool is_patient =
       settings.fail_time == Duration::zero() || settings.fail_time / 4 >= settings.gossip_interval;

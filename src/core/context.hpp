@@ -22,6 +22,7 @@
 #include "core/membership/member_table.hpp"
 #include "core/node.hpp"
 #include "core/transport/routes.hpp"
+#include "schema/probe_pace.hpp"
 #include "wire/datagram.hpp"
 
 namespace rollcall::core {
@@ -69,6 +70,8 @@ struct Context {
   LifeId published_life;
   /// When the set of live records last changed.
   Instant last_change{};
+  /// When a probe of this node was last not answered in time.
+  Instant last_loss{};
   /// The part of the digest that is the version of the settings.
   std::uint64_t settings_digest = 0;
   /// The cluster's settings, as others are told them; nothing while only number 0 is known. The
@@ -89,7 +92,7 @@ struct Context {
   /// more likely at this node. Profile swim does not have this rule.
   [[nodiscard]] bool hears_nobody() const {
     return config.profile == Profile::rollcall && others() >= 2 &&
-           now - last_heard >= 2 * pause_budget();
+           now - last_heard >= std::max(2 * pause_budget(), calm_silence());
   }
   /// What this node knows, in one number, for others to compare: live records and settings.
   [[nodiscard]] std::uint64_t digest() const { return table.digest() ^ settings_digest; }
@@ -116,6 +119,17 @@ struct Context {
             .health = static_cast<std::uint8_t>(health.score())};
   }
 
+  [[nodiscard]] Duration probe_interval() const {
+    if (config.probe_interval != Duration::zero()) return config.probe_interval;
+    const Duration calm = now - std::max(last_change, last_loss);
+    return std::max(schema::probe_pace::after_calm(calm), config.probe_timeout);
+  }
+  /// With probe-interval auto, a calm cluster may be this silent.
+  [[nodiscard]] Duration calm_silence() const {
+    return config.probe_interval == Duration::zero()
+               ? schema::probe_pace::slowest + config.probe_timeout
+               : Duration::zero();
+  }
   /// The pause that is tolerated before a silent member fails.
   [[nodiscard]] Duration pause_budget() const {
     return config.suspicion_time == Duration::zero() ? suspicion_time_auto : config.suspicion_time;

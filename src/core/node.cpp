@@ -141,6 +141,10 @@ Life Node::life() const {
 unsigned Node::health() const {
   return state_->context.health.score();
 }
+Duration Node::probe_interval() const {
+  return state_->context.probe_interval();
+}
+
 Duration Node::lag() const {
   return state_->context.health.lag();
 }

@@ -245,6 +245,8 @@ class Node {
   [[nodiscard]] unsigned health() const;
   /// The recent lateness of this node's own timers.
   [[nodiscard]] Duration lag() const;
+  /// The present one, also with probe-interval auto.
+  [[nodiscard]] Duration probe_interval() const;
   [[nodiscard]] const Counters& counters() const;
   [[nodiscard]] QueueSizes queue_sizes() const;
   /// What the settings of this member and of the one at that address ask for.

@@ -45,7 +45,9 @@ void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) 
                             context.phase == Phase::conflict || context.phase == Phase::aside;
   if (!context.is_taking_part() && !answers_only) return;
   const Duration silence = context.now - context.last_heard;
-  if (silence >= backlog_silence && context.others() >= 2) reads_backlog_ = true;
+  if (silence >= std::max(backlog_silence, context.calm_silence()) && context.others() >= 2) {
+    reads_backlog_ = true;
+  }
   // It did not hear the answers to its looks: that is a pause of its ears.
   if (context.hears_nobody()) detector_->on_pause(silence);
   context.last_heard = context.now;

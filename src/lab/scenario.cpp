@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "schema/probe_pace.hpp"
 #include "sim/checkers_base.hpp"
 
 namespace rollcall::lab {
@@ -82,7 +83,8 @@ Duration length(const Scenario& scenario) {
 }
 
 Duration grace(const core::Config& config) {
-  return std::max(grace_min, 2 * (sim::pause_budget(config) + config.probe_interval));
+  return std::max(grace_min, 2 * (sim::pause_budget(config) +
+                                  schema::probe_pace::longest(config.probe_interval)));
 }
 
 }  // namespace rollcall::lab

@@ -15,6 +15,7 @@
 #include "lab/scenario_faults.hpp"
 #include "lab/scenario_settings.hpp"
 #include "lab/scenario_targets.hpp"
+#include "schema/probe_pace.hpp"
 
 namespace rollcall::lab {
 namespace {
@@ -54,7 +55,8 @@ void read_detector(const MapReader& map, core::Config& config) {
   }
   // As an agent does: half of a short interval, where nothing is said of the time-out.
   if (!map.has("probe-timeout")) {
-    config.probe_timeout = std::min(config.probe_timeout, config.probe_interval / 2);
+    config.probe_timeout =
+        std::min(config.probe_timeout, schema::probe_pace::longest(config.probe_interval) / 2);
   }
   core::Config complete = config;
   complete.name = "n0";

@@ -233,8 +233,9 @@ constexpr auto keys = std::to_array<Key>({
         "suspicion-time", DurationField{.low = 100ms, .high = 1h, .zero_word = "auto"},
         "How long a member may pause without being declared failed."),
     shared<&O::probe_interval, &C::probe_interval, &X::probe_interval>(
-        "probe-interval", DurationField{.low = 50ms, .high = 10min},
-        "Each member is probed about once per interval."),
+        "probe-interval", DurationField{.low = 50ms, .high = 10min, .zero_word = "auto"},
+        "Each member is probed about once per interval. auto is 500ms after loss or changes, and "
+        "up to 2.5s in a calm cluster."),
     shared<&O::probe_timeout, &C::probe_timeout, &X::probe_timeout>(
         "probe-timeout", DurationField{.low = 10ms, .high = 10min},
         "The longest that a probe waits for an answer; default: 500ms, or half the probe-interval "

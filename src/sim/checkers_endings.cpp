@@ -7,6 +7,7 @@
 
 #include "core/detector/fail_time.hpp"
 #include "core/detector/path_health.hpp"
+#include "schema/probe_pace.hpp"
 #include "sim/checkers.hpp"
 #include "sim/message_text.hpp"
 
@@ -38,8 +39,8 @@ Duration heartbeat_bound(const core::Config& config, std::size_t members) {
 
 Duration silence_bound(const core::Config& config, std::size_t members) {
   if (config.profile == core::Profile::swim) return swim_bound(config, members);
-  return 4 * config.probe_interval + 4 * config.probe_timeout + 3 * pause_budget(config) +
-         heartbeat_bound(config, members) + slack;
+  return 4 * schema::probe_pace::longest(config.probe_interval) + 4 * config.probe_timeout +
+         3 * pause_budget(config) + heartbeat_bound(config, members) + slack;
 }
 
 // --- CompletenessChecker ---------------------------------------------------------------------

@@ -24,6 +24,7 @@
 #include "http/server.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/node/hosts_file.hpp"
+#include "schema/probe_pace.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -90,7 +91,8 @@ class Resolver {
   void shorten_default_timeout() {
     Settings& settings = config_.settings;
     if (config_.origins.contains("probe-timeout")) return;
-    settings.probe_timeout = std::min(settings.probe_timeout, settings.probe_interval / 2);
+    settings.probe_timeout =
+        std::min(settings.probe_timeout, schema::probe_pace::longest(settings.probe_interval) / 2);
   }
 
   void check_whole() {

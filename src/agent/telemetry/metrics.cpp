@@ -51,6 +51,9 @@ void write_member(MetricsText& out, const MetricsSample& sample) {
   out.gauge("udp_unreachable_members",
             "Members that do not answer over UDP, so that transport auto uses TCP for them.",
             number(status.udp_unreachable));
+  out.gauge("probe_interval_seconds",
+            "The present time between two probes, also with probe-interval auto.",
+            Seconds(status.probe_interval).count());
   out.gauge("faults", "Injected faults that are active on this member.", number(status.faults));
   out.family("members", Type::gauge, "Members that this agent knows, by state.");
   for (const MemberState state : member_states) {

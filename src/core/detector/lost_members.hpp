@@ -17,14 +17,13 @@ class LostMembers {
   LostMembers(Context& context, PingLog& pings) : context_(context), pings_(pings) {}
 
   void start() {
-    next_tick_ =
-        context_.now + context_.prng.between(Duration::zero(), context_.config.probe_interval);
+    next_tick_ = context_.now + context_.prng.between(Duration::zero(), context_.probe_interval());
   }
   void stop() { next_tick_ = never; }
 
   void on_deadline() {
     if (context_.now < next_tick_) return;
-    next_tick_ = context_.now + context_.config.probe_interval;
+    next_tick_ = context_.now + context_.probe_interval();
     const auto& failed = context_.table.failed();
     if (failed.empty() || is_mutant(Mutant::lost_never_sought)) return;
     const double share = static_cast<double>(failed.size()) /

@@ -27,7 +27,7 @@ std::uint32_t PingLog::note(SentPing ping) {
 }
 
 bool PingLog::is_repeating(const Address& address) const {
-  const Instant since = context_.now - 2 * context_.config.probe_interval;
+  const Instant since = context_.now - 2 * context_.probe_interval();
   const auto recent = std::ranges::partition_point(
       log_, [since](const SentPing& ping) { return ping.sent_at < since; });
   return std::ranges::count(recent, log_.end(), address, &SentPing::address) > 1;

@@ -8,8 +8,7 @@ namespace rollcall::core {
 
 void Prober::start() {
   probes_.clear();
-  next_tick_ =
-      context_.now + context_.prng.between(Duration::zero(), context_.config.probe_interval);
+  next_tick_ = context_.now + context_.prng.between(Duration::zero(), context_.probe_interval());
 }
 
 void Prober::stop() {
@@ -70,8 +69,8 @@ void Prober::probe_beyond_suspects() {
 }
 
 void Prober::tick() {
-  next_tick_ = std::max(next_tick_ + context_.config.probe_interval,
-                        context_.now + context_.config.probe_interval / 2);
+  next_tick_ = std::max(next_tick_ + context_.probe_interval(),
+                        context_.now + context_.probe_interval() / 2);
   if (context_.others() == 0) return;
   for (const Slot slot : neighbours()) probe(slot);
   if (++ticks_ % stray_every != 0 && !context_.path.is_worried()) return;
@@ -100,6 +99,7 @@ void Prober::doubt_own_path(const Probe& probe) {
 
 void Prober::ask_helpers(Probe& probe) {
   ++context_.counters.probes_unanswered;
+  context_.last_loss = context_.now;
   const Duration wait = 3 * context_.patience(probe.slot);
   const auto helpers = context_.pick_live(context_.config.indirect_probes, [&](Slot slot) {
     return slot != probe.slot && context_.table.at(slot).state == State::alive;

@@ -7,7 +7,7 @@ namespace rollcall::core {
 void StandingAside::on_deadline() {
   if (context_.now < next_ping_) return;
   // More often, pings are no samples.
-  next_ping_ = context_.now + std::max(context_.config.probe_interval, PathHealth::sample_spacing);
+  next_ping_ = context_.now + std::max(context_.probe_interval(), PathHealth::sample_spacing);
   if (asked_ && misses_ >= misses_max) {
     silent_.insert(*asked_);
     std::erase(witnesses_, *asked_);

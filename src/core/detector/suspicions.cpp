@@ -189,7 +189,7 @@ void Suspicions::look(Suspicion& suspicion) {
   // One that can neither be failed nor refutes is not hammered for ever.
   const Duration longest = stretched(budgets_max * context_.pause_budget(), suspicion.stretch);
   const bool is_old = context_.now > suspicion.since + 2 * longest;
-  const Duration interval = is_old ? context_.config.probe_interval : look_interval();
+  const Duration interval = is_old ? context_.probe_interval() : look_interval();
   suspicion.next_look = context_.now + context_.prng.between(interval * 3 / 4, interval * 5 / 4);
 }
 

@@ -31,7 +31,7 @@ wire::Update accusation(const Record& record, State state, const LifeId& witness
 
 void SwimDetector::start() {
   stop();
-  const Duration interval = context_.config.probe_interval;
+  const Duration interval = context_.probe_interval();
   const bool is_aligned = tuning().phases == SwimTuning::Phases::aligned;
   next_probe_ =
       context_.now + (is_aligned ? interval : context_.prng.between(Duration::zero(), interval));
@@ -65,7 +65,7 @@ void SwimDetector::put_in_order(Slot slot) {
 void SwimDetector::open_suspicion(Slot slot) {
   const Record& record = context_.table.at(slot);
   const Duration shortest =
-      scaled(context_.config.probe_interval,
+      scaled(context_.probe_interval(),
              tuning().suspicion_multiplier * growth(tuning().growth, context_.table.live_count()));
   const std::size_t possible = context_.others() > 0 ? context_.others() - 1 : 0;
   const std::size_t expected = tuning().confirmations;
@@ -134,7 +134,7 @@ std::optional<Slot> SwimDetector::next_target() {
 
 /// Ticks that a probe outlasted come as one, when it ends; the next keeps the old step.
 Instant SwimDetector::tick_after(Instant moment) const {
-  const Duration interval = context_.config.probe_interval;
+  const Duration interval = context_.probe_interval();
   return next_probe_ + ((moment - next_probe_) / interval + 1) * interval;
 }
 
@@ -152,7 +152,7 @@ void SwimDetector::begin_probe(Instant begun) {
             .life = context_.table.at(*target).life.id,
             .timeout = timeout,
             .indirect_at = begun + timeout,
-            .ends = begun + context_.config.probe_interval * scale};
+            .ends = begun + context_.probe_interval() * scale};
 }
 
 void SwimDetector::ask_helpers() {

@@ -23,7 +23,7 @@ void OwnAddress::on_seen_at(const Address& address) {
 }
 
 bool OwnAddress::works() const {
-  const Duration silence_max = context_.config.probe_interval + context_.pause_budget();
+  const Duration silence_max = context_.probe_interval() + context_.pause_budget();
   return host_.own == HostNetwork::Own::up && context_.others() > 0 &&
          context_.now < context_.last_heard + silence_max && !seen_;
 }

@@ -307,7 +307,8 @@ Status Agent::status() const {
                 .checks = numbers.checks,
                 .links = numbers.queues.links,
                 .udp_unreachable = numbers.queues.detours,
-                .address_trouble = numbers.address_trouble};
+                .address_trouble = numbers.address_trouble,
+                .probe_interval = numbers.probe_interval};
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER

@@ -247,7 +247,8 @@ void NodeLoop::publish_numbers() {
                                   .fault_counts = fault_counts,
                                   .messages = datagrams_.traffic(),
                                   .checks = checks_.counts(),
-                                  .address_trouble = node().address_trouble()});
+                                  .address_trouble = node().address_trouble(),
+                                  .probe_interval = node().probe_interval()});
 }
 
 /// Readers see it with the next publish().

@@ -32,6 +32,7 @@ struct StatusNumbers {
   MessageTally::Traffic messages;
   HealthChecks::Counts checks{};
   std::string address_trouble = {};
+  Duration probe_interval{};
 };
 
 /// Everything that readers see of a running member: who is there, how it goes, what it is tuned

@@ -10,6 +10,7 @@
 #include "agent/config/config_file.hpp"
 #include "api/types/legacy.hpp"
 #include "base/text.hpp"
+#include "schema/probe_pace.hpp"
 
 /// Settings as older systems ask for them: /switch, /set, /get and /display_protocol.
 namespace rollcall::agent {
@@ -128,7 +129,8 @@ SettingsChange change_in(const Config& config, const ClusterSettings& now) {
     if (key.reload == Reload::live && config.origins.contains(key.name)) keys.insert(key.name);
   }
   // As at a start, an interval that is too short for the time-out in force shortens that too.
-  const bool is_shorter = config.settings.probe_interval < now.probe_timeout;
+  const bool is_shorter =
+      schema::probe_pace::longest(config.settings.probe_interval) < now.probe_timeout;
   if (keys.contains("probe-interval") && is_shorter) keys.insert("probe-timeout");
   return schema::change_of(schema::cluster_settings(config.settings), keys);
 }
