@@ -2,11 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "lab/plan.hpp"
 
+#include <cmath>
+
 #include "base/check.hpp"
+#include "core/detector/prober.hpp"
 #include "lab/plan_advice.hpp"
 #include "lab/plan_formulas.hpp"
 #include "lab/plan_model.hpp"
 #include "lab/plan_traffic.hpp"
+#include "schema/probe_pace.hpp"
 
 namespace rollcall::lab {
 namespace {
@@ -59,6 +63,19 @@ Plan predict(const PlanQuestion& asked) {
                   : plan_of(question, RollcallModel(question));
   plan.advice = advise(question);
   return plan;
+}
+
+/// Each unanswered probe starts the growth again; an interval counts by the chance to get that far.
+Duration mean_auto_interval(double loss) {
+  namespace pace = schema::probe_pace;
+  const double answered = std::pow(1 - loss, 2 * (1 + 1.0 / core::Prober::stray_every));
+  double reached = 1;
+  double mean = 0;
+  for (Duration calm{}; pace::after_calm(calm) < pace::slowest; calm += pace::after_calm(calm)) {
+    mean += reached * (1 - answered) * to_seconds(pace::after_calm(calm));
+    reached *= answered;
+  }
+  return from_seconds(mean + reached * to_seconds(pace::slowest));
 }
 
 }  // namespace rollcall::lab

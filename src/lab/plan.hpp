@@ -74,4 +74,7 @@ struct Plan {
 /// one that core::validate() accepts.
 [[nodiscard]] Plan predict(const PlanQuestion& question);
 
+/// The mean of probe-interval auto at that loss, while no member comes, goes or changes.
+[[nodiscard]] Duration mean_auto_interval(double loss);
+
 }  // namespace rollcall::lab

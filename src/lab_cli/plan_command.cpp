@@ -104,14 +104,18 @@ std::optional<Failure> read_times(const PlanOptions& options, PlanQuestion& ques
   const auto rtt =
       read_time_flag({"rtt", options.rtt, 1ms, PlanQuestion::rtt_min, PlanQuestion::rtt_max});
   const auto pause = read_time_flag({"pause", options.pause, 1s, 100ms, 1h});
-  const auto interval = read_time_flag({"probe-interval", options.probe_interval, 1s, 50ms, 10min});
+  const bool is_auto = options.probe_interval == "auto" && config.profile != core::Profile::swim;
+  const auto interval =
+      is_auto ? Outcome<Duration>(std::chrono::round<std::chrono::milliseconds>(
+                    lab::mean_auto_interval(question.loss)))
+              : read_time_flag({"probe-interval", options.probe_interval, 1s, 50ms, 10min});
   for (const auto* const time : {&rtt, &pause, &interval}) {
     if (!*time) return time->error();
   }
   question.rtt = *rtt;
   question.pause = *pause;
   config.probe_interval = *interval;
-  config.probe_timeout = std::min<Duration>(500ms, *interval / 2);
+  config.probe_timeout = is_auto ? 500ms : std::min<Duration>(500ms, *interval / 2);
   if (!options.probe_timeout.empty()) {
     const auto timeout =
         read_time_flag({"probe-timeout", options.probe_timeout, 1s, 10ms, *interval});
@@ -196,7 +200,8 @@ void show_json(const PlanQuestion& question, const PlanOptions& options, const P
 void show_text(const PlanQuestion& question, const PlanOptions& options, const Plan& plan) {
   std::cout << question.members << " members, profile " << options.profile << ", loss "
             << digits(100 * question.loss) << " % each way, round trip " << time_text(question.rtt)
-            << ", probed every " << duration_text(question.config.probe_interval) << "\n\n";
+            << ", probed every " << duration_text(question.config.probe_interval)
+            << (options.probe_interval == "auto" ? " on average" : "") << "\n\n";
 
   Table times({{"UNTIL ALL KNOW"}, {"MEDIAN", Align::right}, {"P99", Align::right}});
   const auto add = [&times](const char* what, const lab::Times& both) {
@@ -252,7 +257,9 @@ void add_plan_command(CLI::App& program, Invocation& invocation) {
   plan.add_option("--profile", options->profile, "rollcall (default), or swim for comparison")
       ->type_name("NAME")
       ->check(one_of({"rollcall", "swim"}));
-  plan.add_option("--probe-interval", options->probe_interval, "Default 1s")->type_name("TIME");
+  plan.add_option("--probe-interval", options->probe_interval,
+                  "Default 1s; auto predicts its mean at this loss")
+      ->type_name("TIME");
   plan.add_option("--probe-timeout", options->probe_timeout,
                   "Default 500ms, or half of a shorter interval")
       ->type_name("TIME");
