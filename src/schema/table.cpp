@@ -47,13 +47,14 @@ constexpr ClusterField cluster_field = {
 
 /// One of the cluster's settings.
 template <auto option, auto setting, auto change, class Kind>
-constexpr Key shared(std::string_view name, Kind kind, std::string_view help) {
+constexpr Key shared(std::string_view name, Kind kind, std::string_view help,
+                     std::span<const std::string_view> aliases = {}) {
   return {.name = name,
           .field = of<option>(kind),
           .help = help,
           .scope = Scope::cluster,
           .reload = Reload::live,
-          .aliases = {},
+          .aliases = aliases,
           .cluster = &cluster_field<option, setting, change>};
 }
 
@@ -85,7 +86,15 @@ constexpr std::array<std::string_view, 1> tag_aliases = {"tags"};
 constexpr std::array<std::string_view, 1> service_aliases = {"services"};
 constexpr std::array<std::string_view, 1> handler_aliases = {"handlers"};
 constexpr std::array<std::string_view, 2> join_aliases = {"introducer", "seeds"};
-constexpr std::array<std::string_view, 1> http_aliases = {"http.address"};
+constexpr std::array<std::string_view, 3> http_aliases = {"http.address", "admin", "admin_http"};
+constexpr std::array<std::string_view, 1> bind_aliases = {"bind_addr"};
+constexpr std::array<std::string_view, 2> advertise_aliases = {"self", "self_addr"};
+constexpr std::array<std::string_view, 1> detector_aliases = {"mode"};
+constexpr std::array<std::string_view, 1> probe_interval_aliases = {"ping_every"};
+constexpr std::array<std::string_view, 1> gossip_interval_aliases = {"gossip_period"};
+constexpr std::array<std::string_view, 1> suspicion_time_aliases = {"t_fail"};
+constexpr std::array<std::string_view, 1> cleanup_time_aliases = {"t_cleanup"};
+constexpr std::array<std::string_view, 2> drop_rate_aliases = {"drop_recv", "drop_rate_recv"};
 
 // --- The table ----------------------------------------------------------------------------------
 
@@ -99,9 +108,11 @@ constexpr auto keys = std::to_array<Key>({
     {"tag", of<&O::tags>(TagsField{}), "A tag that other members see; repeatable.", Scope::local,
      Reload::at_start, tag_aliases},
     {"bind", of<&O::bind>(AddressField{.default_port = default_member_port}),
-     "Address to listen on for other members, UDP and TCP; port 0 picks a free one."},
+     "Address to listen on for other members, UDP and TCP; port 0 picks a free one.", Scope::local,
+     Reload::at_start, bind_aliases},
     {"advertise", of<&O::advertise>(AddressField{}),
-     "Address that other members send to; default: the bind address, or this host's own."},
+     "Address that other members send to; default: the bind address, or this host's own.",
+     Scope::local, Reload::at_start, advertise_aliases},
     {"transport", of<&O::transport>(ChoiceField{.words = transports}),
      "What carries probes and gossip. auto is UDP, and TCP to members that UDP does not reach; "
      "quic needs a key."},
@@ -220,7 +231,8 @@ constexpr auto keys = std::to_array<Key>({
     shared<&O::detector, &C::detector, &X::detector>(
         "detector", ChoiceField{.words = detectors, .synonyms = detector_synonyms},
         "How failures are detected: by probes (pingack) or by heartbeats that spread as gossip "
-        "(gossip)."),
+        "(gossip).",
+        detector_aliases),
     {"profile", of<&O::profile>(ChoiceField{.words = profiles}),
      "Parameters of the detector: rollcall's own, or those published for SWIM with Lifeguard "
      "(swim).",
@@ -231,11 +243,12 @@ constexpr auto keys = std::to_array<Key>({
         "failed at once."),
     shared<&O::suspicion_time, &C::suspicion_time, &X::suspicion_time>(
         "suspicion-time", DurationField{.low = 100ms, .high = 1h, .zero_word = "auto"},
-        "How long a member may pause without being declared failed."),
+        "How long a member may pause without being declared failed.", suspicion_time_aliases),
     shared<&O::probe_interval, &C::probe_interval, &X::probe_interval>(
         "probe-interval", DurationField{.low = 50ms, .high = 10min, .zero_word = "auto"},
         "Each member is probed about once per interval. auto is 500ms after loss or changes, and "
-        "up to 2.5s in a calm cluster."),
+        "up to 2.5s in a calm cluster.",
+        probe_interval_aliases),
     shared<&O::probe_timeout, &C::probe_timeout, &X::probe_timeout>(
         "probe-timeout", DurationField{.low = 10ms, .high = 10min},
         "The longest that a probe waits for an answer; default: 500ms, or half the probe-interval "
@@ -245,7 +258,7 @@ constexpr auto keys = std::to_array<Key>({
         "How many other members are asked to probe a member that does not answer."),
     shared<&O::gossip_interval, &C::gossip_interval, &X::gossip_interval>(
         "gossip-interval", DurationField{.low = 10ms, .high = 1min},
-        "The time between two rounds of gossip."),
+        "The time between two rounds of gossip.", gossip_interval_aliases),
     shared<&O::gossip_fanout, &C::gossip_fanout, &X::gossip_fanout>(
         "gossip-fanout", CountField{.low = 1, .high = 64, .zero_word = "auto"},
         "How many members receive gossip in each round."),
@@ -262,13 +275,14 @@ constexpr auto keys = std::to_array<Key>({
         "Whether heartbeats go to random members or to the whole LAN at once (detector gossip)."),
     shared<&O::cleanup_time, &C::cleanup_time, &X::cleanup_time>(
         "cleanup-time", DurationField{.low = 1s, .high = 720h},
-        "How long failed and left members stay in the member list."),
+        "How long failed and left members stay in the member list.", cleanup_time_aliases),
     {"leave-timeout", of<&O::leave_timeout>(DurationField{.high = 1min}),
      "The longest that a leaving member waits for acknowledgement."},
     {"events-kept", of<&O::events_kept>(CountField{.low = 1, .high = 1'000'000}),
      "How many events are kept for clients that connect late or fall behind."},
     shared<&O::drop_rate, &C::drop_rate, &X::drop_rate>(
-        "drop-rate", NumberField{}, "Drop this share of incoming datagrams; for tests."),
+        "drop-rate", NumberField{}, "Drop this share of incoming datagrams; for tests.",
+        drop_rate_aliases),
     {"start-delay", of<&S::start_delay>(DurationField{}), "Wait this long before starting."},
     {"crash-after", of<&S::crash_after>(DurationField{.low = 1ms, .zero_word = "never"}),
      "Kill the agent this long after it starts; for tests."},

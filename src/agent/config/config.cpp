@@ -17,6 +17,7 @@
 #include "agent/auth/token_gate.hpp"
 #include "agent/config/config_agreement.hpp"
 #include "agent/config/config_protections.hpp"
+#include "agent/config/foreign_names.hpp"
 #include "agent/handlers/event_handlers.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
@@ -33,6 +34,7 @@ using Json = nlohmann::ordered_json;
 
 std::string unknown_key_message(const std::string& key) {
   if (key == "config") return "a configuration file cannot name another one; remove this";
+  if (const auto ours = instead_of(key); !ours.empty()) return "no such key; " + std::string(ours);
   const std::string_view meant = schema::nearest_key(key);
   if (!meant.empty()) return "no such key; did you mean " + std::string(meant) + "?";
   return "no such key; 'rollcall agent --help' lists them all";

@@ -8,6 +8,7 @@
 #include <CLI/Formatter.hpp>
 
 #include "agent/config/config_sources.hpp"
+#include "agent/config/foreign_names.hpp"
 #include "base/flags.hpp"
 #include "base/text.hpp"
 
@@ -102,7 +103,7 @@ class FlagParser {
 
   ParsedFlags parse(const std::vector<std::string>& arguments) {
     ParsedFlags parsed;
-    auto words = normalize_flags(arguments, find_agent_flag);
+    auto words = normalize_flags(with_own_flags(arguments, find_agent_flag), find_agent_flag);
     if (!words) {
       parsed.raw.problems.push_back({flag(""), "", std::move(words).error()});
       return parsed;

@@ -1,0 +1,105 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/config/foreign_names.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdint>
+#include <utility>
+
+#include "base/address.hpp"
+#include "schema/key.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+struct ForeignFlag {
+  std::string_view name;
+  /// What stands before and after its value.
+  std::string_view before;
+  std::string_view after = {};
+};
+
+constexpr auto foreign_flags = std::to_array<ForeignFlag>({
+    {"h", "--hosts="},
+    {"d", "--start-delay=", "s"},
+    {"c", "--crash-after=", "s"},
+    {"port", "--bind=0.0.0.0:"},
+    {"control-port", "--http=127.0.0.1:"},
+});
+
+using Replacement = std::pair<std::string_view, std::string_view>;
+constexpr auto replacements = std::to_array<Replacement>({
+    {"version", "remove it: rollcall numbers the versions of the cluster's settings itself"},
+    {"ping-fanout", "each member probes one other per probe-interval; shorten that to probe more"},
+    {"t-suspect",
+     "use fail-time for the silence before a suspicion, and suspicion: disabled for 0"},
+    {"introducer-bind-addr", "members join on the port of bind; use that"},
+    {"t", "use 'rollcall cluster run-scenario deploy/scenarios/leader-crash-lost-message.yaml'"},
+    {"d", "use start-delay, or give -d a number of seconds"},
+    {"c", "use config for a file, or crash-after for a time"},
+    {"port", "use bind for the members' port, and http for the API's"},
+    {"control-port", "use http"},
+    {"foreground", "that is the default; daemon detaches"},
+    {"id", "use name"},
+    {"cmd", "leave out 'agent': rollcall -cmd list_mem"},
+});
+
+bool fits_foreign(const ForeignFlag& flag, std::string_view value) {
+  if (value.empty() || value.starts_with('-')) return false;
+  return flag.name == "h" || value.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+std::optional<KnownFlag> any_flag(const std::string& name) {
+  return KnownFlag{.name = name};
+}
+
+bool names_http(const std::string& word) {
+  const auto flag = flag_in(word, any_flag);
+  return flag && schema::find_key(flag->name) == schema::find_key("http");
+}
+
+}  // namespace
+
+std::string control_address_of(std::string_view port) {
+  constexpr int offset = 10'000;
+  const auto address = parse_address("127.0.0.1:" + std::string(port));
+  if (!address || address->port == 0 || address->port + offset > UINT16_MAX) return {};
+  return "127.0.0.1:" + std::to_string(address->port + offset);
+}
+
+std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
+                                        const FlagLookup& own) {
+  std::vector<std::string> result;
+  std::string control;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = result.emplace_back(words[i]);
+    const std::size_t equals = word.find('=');
+    const bool has_next = equals == std::string::npos && i + 1 < words.size();
+    if (const auto known = flag_in(word, own); known && known->takes_value) {
+      if (has_next) result.push_back(words[++i]);
+      continue;
+    }
+    const std::string name = flag_in(word, any_flag).value_or(KnownFlag()).name;
+    const std::string value = has_next ? words[i + 1] : word.substr(equals + 1);
+    const auto* const flag = std::ranges::find(foreign_flags, name, &ForeignFlag::name);
+    if (name == "foreground" && (equals == std::string::npos || value == "true")) {
+      result.back() = "--daemon=false";
+    } else if (flag != foreign_flags.end() && fits_foreign(*flag, value)) {
+      result.back() = std::string(flag->before).append(value).append(flag->after);
+      if (name == "port") control = control_address_of(value);
+      if (has_next) ++i;
+    }
+  }
+  if (!control.empty() && std::ranges::none_of(result, names_http))
+    result.insert(result.begin(), "--http=" + control);
+  return result;
+}
+
+std::string_view instead_of(std::string key) {
+  std::ranges::replace(key, '_', '-');
+  const auto* const found = std::ranges::find(replacements, key, &Replacement::first);
+  return found == replacements.end() ? std::string_view() : found->second;
+}
+
+}  // namespace rollcall::agent

@@ -1,0 +1,25 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/flags.hpp"
+
+/// Flags and keys of the systems in docs/coming-from.md that are more than another name for one of
+/// ours. Plain aliases are in the table of settings.
+namespace rollcall::agent {
+
+/// Rewrites flags whose value has another form: `-d 2` is `--start-delay=2s`.
+std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
+                                        const FlagLookup& own);
+
+/// The HTTP address that goes with `-port`; empty if the text is no such port.
+std::string control_address_of(std::string_view port);
+
+/// What to use for a key that has no equal here; empty for any other.
+std::string_view instead_of(std::string key);
+
+}  // namespace rollcall::agent
