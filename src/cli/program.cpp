@@ -2,8 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/program.hpp"
 
+#include <algorithm>
+#include <iostream>
+
 #include "agent/config/config_sources.hpp"
 #include "agent/daemon/agent_command.hpp"
+#include "cli/cmd_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/help.hpp"
 #include "cli/lab_program.hpp"
@@ -55,7 +59,14 @@ int run_rollcall(int argc, const char* const* argv) {
       .add_commands = add_all_commands,
       .own_readers = {
           {"agent", run_agent}, {"simulate", run_in_lab_program}, {"plan", run_in_lab_program}}};
-  return run_program(program, argc, argv);
+  const auto words = without_cmd_flag({argv + std::min(argc, 1), argv + argc});
+  if (!words) {
+    std::cerr << to_text(words.error());
+    return static_cast<int>(words.error().code);
+  }
+  std::vector<const char*> line{"rollcall"};
+  for (const std::string& word : *words) line.push_back(word.c_str());
+  return run_program(program, static_cast<int>(line.size()), line.data());
 }
 
 }  // namespace rollcall::cli
