@@ -106,6 +106,8 @@ inline constexpr Operation<Stream<ViewChange>> watch_group{
 inline constexpr Operation<GroupChange, GroupMemberSpec> join_group{
     "joinGroup", "PUT", "/v1/groups/{group}/members/{id}",
     "Join a group, or update a member's details"};
+inline constexpr Operation<GroupChange, GroupMemberSpec> post_to_group{
+    "joinGroupByPost", "POST", "/v1/groups/{group}/members/{id}", "The same as PUT"};
 inline constexpr Operation<GroupChange> leave_group{
     "leaveGroup", "DELETE", "/v1/groups/{group}/members/{id}", "Leave a group"};
 inline constexpr Operation<Renewed> renew_lease{
@@ -145,16 +147,16 @@ inline constexpr Operation<OpenApi> get_openapi{"getOpenapi", "GET", "/openapi.j
                                                 "This description"};
 
 inline constexpr std::tuple all_operations{
-    list_members,   get_member,         get_round_trip,  force_leave,   get_self,
-    change_tags,    list_suspects,      get_status,      get_protocol,  change_protocol,
-    get_config,     change_config,      follow_events,   get_metrics,   get_health,
-    get_readiness,  join_cluster,       cancel_join,     leave_cluster, set_voters,
-    get_backup,     get_leader,         set_leader,      list_views,    get_current_view,
-    list_groups,    get_group,          watch_group,     join_group,    leave_group,
-    renew_lease,    list_services,      look_up_service, watch_service, register_service,
-    report_service, deregister_service, send_event,      send_query,    search_logs,
-    generate_logs,  list_keys,          change_keys,     remove_key,    get_faults,
-    set_faults,     clear_faults,       get_openapi};
+    list_members,     get_member,     get_round_trip,     force_leave,     get_self,
+    change_tags,      list_suspects,  get_status,         get_protocol,    change_protocol,
+    get_config,       change_config,  follow_events,      get_metrics,     get_health,
+    get_readiness,    join_cluster,   cancel_join,        leave_cluster,   set_voters,
+    get_backup,       get_leader,     set_leader,         list_views,      get_current_view,
+    list_groups,      get_group,      watch_group,        join_group,      post_to_group,
+    leave_group,      renew_lease,    list_services,      look_up_service, watch_service,
+    register_service, report_service, deregister_service, send_event,      send_query,
+    search_logs,      generate_logs,  list_keys,          change_keys,     remove_key,
+    get_faults,       set_faults,     clear_faults,       get_openapi};
 
 /// One form of an answer or a body.
 struct Content {

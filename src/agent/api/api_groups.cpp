@@ -270,6 +270,7 @@ void add_refusals(Routes& routes) {
   routes.add(api::get_group, refuse);
   routes.add(api::watch_group, refuse);
   routes.add(api::join_group, refuse, {.parameters = {"timeout", "cause"}});
+  routes.add(api::post_to_group, refuse, {.parameters = {"timeout", "cause"}});
   routes.add(api::leave_group, refuse, {.parameters = {"timeout", "cause"}});
   routes.add(api::renew_lease, refuse, {.parameters = {"timeout"}});
 }
@@ -294,6 +295,8 @@ void add_group_routes(Routes& routes) {
   routes.add(api::get_group, with_groups(get_group), {.parameters = {"consistency", "timeout"}});
   routes.add(api::watch_group, std::bind_front(watch_group, hub), {.heeded = {"since"}});
   routes.add(api::join_group, with_groups(put_member), {.right = write, .parameters = {"timeout"}});
+  routes.add(api::post_to_group, with_groups(put_member),
+             {.right = write, .parameters = {"timeout"}});
   routes.add(api::leave_group, with_groups(delete_member),
              {.right = write, .parameters = {"timeout", "cause"}});
   routes.add(api::renew_lease, with_groups(post_heartbeat),
