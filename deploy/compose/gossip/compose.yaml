@@ -48,6 +48,11 @@ services:
   node7:
     <<: *member
     environment: {<<: *environment, NODE_ID: node7, SERVICES: "cache:6379"}
+  # Only when it is named: docker compose up --detach node8
+  node8:
+    <<: *member
+    profiles: [more]
+    environment: {<<: *environment, NODE_ID: node8, SERVICES: "web:8080"}
 
 networks:
   gossip-net: {}
