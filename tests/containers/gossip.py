@@ -8,7 +8,7 @@ NAMES = [f"node{number}" for number in range(1, 8)]
 
 def check() -> None:
     project = Project(SOURCE / "deploy/compose/gossip")
-    project.compose("up", "--detach")
+    project.compose("up", "--detach", *NAMES)
 
     def all_are(state: str, *names: str) -> bool:
         states = project.states("node1")
@@ -27,6 +27,9 @@ def check() -> None:
     eventually("it has failed", lambda: all_are("failed", "node4"))
     # A new container has another address, and an empty disk.
     run("podman", "rm", project.container("node4"))
-    project.compose("up", "--detach")
+    project.compose("up", "--detach", *NAMES)
     eventually("all are back", lambda: all_are("alive", *NAMES))
     eventually("the cluster is whole", lambda: project.rollcall("node4", "health", "ready"))
+
+    project.compose("up", "--detach", "node8")
+    eventually("the eighth has joined", lambda: project.states("node1").get("node8") == "alive")

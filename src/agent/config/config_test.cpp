@@ -164,12 +164,13 @@ INSTANTIATE_TEST_SUITE_P(
         {"NotACast", "heartbeat-cast: anycast\n",
          "found 'anycast'; did you mean unicast? allowed: unicast or broadcast\n"},
         {"NoUnit", "probe-interval: 5\n",
-         "found '5', which has no unit; allowed: a duration from 50ms"},
+         "found '5', which has no unit; allowed: auto, or a duration from 50ms"},
         {"WrongUnit", "suspicion-time: 5 parsecs\n",
          "suspicion-time: found '5 parsecs'; allowed: auto, or a duration from 100ms to 1h"},
         {"Negative", "probe-interval: -1s\n", "found '-1s'"},
         {"OutOfRange", "probe-interval: 1ms\nprobe-timeout: 1ms\n",
-         "agent.yaml:1:1: probe-interval: found '1ms'; allowed: a duration from 50ms to 10m"},
+         "agent.yaml:1:1: probe-interval: found '1ms'; allowed: auto, or a duration from 50ms to "
+         "10m"},
         {"Contradiction", "probe-interval: 1s\nprobe-timeout: 2s\n",
          "agent.yaml:2:1: probe-timeout: 2s is above probe-interval (1s)"},
         {"NotASwitch", "is-introducer: maybe\n", "found 'maybe'; allowed: true or false\n"},
@@ -197,11 +198,11 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& instance) { return instance.param.name; });
 
 TEST(ConfigTest, ReportsAllProblemsAtOnce) {
-  EXPECT_EQ(
-      problems_of(from_yaml("probe-interval: x\nnam: a\n")),
-      "agent.yaml:1:1: probe-interval: found 'x'; allowed: a duration from 50ms to 10m, as in "
-      "250ms or 1.5s, with a unit of ns, us, ms, s, m or h\n"
-      "agent.yaml:2:1: nam: no such key; did you mean name?\n");
+  EXPECT_EQ(problems_of(from_yaml("probe-interval: x\nnam: a\n")),
+            "agent.yaml:1:1: probe-interval: found 'x'; allowed: auto, or a duration from 50ms to "
+            "10m, as in "
+            "250ms or 1.5s, with a unit of ns, us, ms, s, m or h\n"
+            "agent.yaml:2:1: nam: no such key; did you mean name?\n");
 }
 
 TEST(ConfigTest, ReadsFlags) {
@@ -235,7 +236,8 @@ TEST(ConfigTest, RefusesBadFlags) {
   EXPECT_EQ(problems_of(from_flags({"--tag", "a=1", "--tag", "a=2"})),
             "flag --tag: found 'a=2', but 'a' is already given; allowed: each key once\n");
   EXPECT_EQ(problems_of(from_flags({"--probe-interval", "1ms"})),
-            "flag --probe-interval: found '1ms'; allowed: a duration from 50ms to 10m, as in 250ms "
+            "flag --probe-interval: found '1ms'; allowed: auto, or a duration from 50ms to 10m, as "
+            "in 250ms "
             "or 1.5s\n");
   EXPECT_THAT(problems_of(from_flags({"--name"})), HasSubstr("--name"));
   for (const char* join : {",", "a:1,,b:2", "a:1,"}) {
@@ -243,13 +245,13 @@ TEST(ConfigTest, RefusesBadFlags) {
                 HasSubstr("flag --join: found '" + std::string(join) + "'; allowed: HOST:PORT"));
   }
   EXPECT_THAT(problems_of(from_flags({"--probe-interval", "10001h"})),
-              HasSubstr("found '10001h'; allowed: a duration from 50ms to 10m"));
+              HasSubstr("found '10001h'; allowed: auto, or a duration from 50ms to 10m"));
   EXPECT_THAT(problems_of(from_flags({"--suspicion-time", "-1s"})),
               HasSubstr("found '-1s'; allowed: auto, or a duration from 100ms to 1h"));
-  EXPECT_THAT(
-      problems_of(from_flags({"--probe-interval", "s"})),
-      HasSubstr("found 's'; allowed: a duration from 50ms to 10m, as in 250ms or 1.5s, with a unit "
-                "of ns, us, ms, s, m or h"));
+  EXPECT_THAT(problems_of(from_flags({"--probe-interval", "s"})),
+              HasSubstr("found 's'; allowed: auto, or a duration from 50ms to 10m, as in 250ms or "
+                        "1.5s, with a unit "
+                        "of ns, us, ms, s, m or h"));
   for (const char* service : {"web:x", "web:0", "a b", "web:80,,db", "eu.web:80"}) {
     EXPECT_THAT(problems_of(from_flags({"--service", service})),
                 HasSubstr("allowed: NAME:PORT, or NAME alone"));
@@ -623,7 +625,7 @@ TEST(ConfigTest, RefusesWhatContradictsAboutAgreement) {
       {{"--bootstrap-expect", "1001"},
        "found '1001'; allowed: off, or a whole number from 1 to 1000"},
       {{"--bootstrap-expect", "3", "--is-introducer"}, "together with is-introducer"},
-      {{"--election-timeout", "1ms"}, "found '1ms'; allowed: a duration from 50ms to 1m"},
+      {{"--election-timeout", "1ms"}, "found '1ms'; allowed: auto, or a duration from 50ms to 1m"},
       {{"--voter-replace-after", "1ms"}, "found '1ms'; allowed: a duration from 1s to 24h"},
       {{"--registry", "zk://h:1"}, "found 'zk://h:1'; allowed: etcd://HOST:PORT"},
       {{"--registry", "etcd://h:1,,h:2"}, "flag --registry: found"},
@@ -666,6 +668,30 @@ TEST(ConfigTest, IsWhatTheReferenceSays) {
   text << file.rdbuf();
 
   EXPECT_THAT(text.str(), HasSubstr(reference_markdown()));
+}
+
+TEST(ConfigTest, ReadsTheFlagsOfOtherSystems) {
+  const auto config = from_flags({"-port", "8081", "-mode=gossip", "-foreground", "-d", "2", "-c=4",
+                                  "-h", "hostsfile.txt", "-self", "10.0.3.17:8081", "-ping-every",
+                                  "200ms", "-t-fail", "1500ms"});
+
+  ASSERT_EQ(problems_of(config), "");
+  const Settings& settings = config->settings;
+  EXPECT_EQ(settings.bind + " " + settings.http, "0.0.0.0:8081 127.0.0.1:18081");
+  EXPECT_EQ(settings.advertise + " " + settings.hosts_file, "10.0.3.17:8081 hostsfile.txt");
+  EXPECT_EQ(settings.detector, Detector::gossip);
+  EXPECT_EQ((std::vector{settings.start_delay, settings.crash_after, settings.probe_interval,
+                         settings.suspicion_time}),
+            (std::vector<Duration>{2s, 4s, 200ms, 1500ms}));
+  EXPECT_EQ(from_flags({"-port", "8081", "-control-port", "9000"}).value().settings.http,
+            "127.0.0.1:9000");
+  EXPECT_TRUE(parse_flags({"-h"}).help);
+}
+
+TEST(ConfigTest, NamesOurKeyWhereTheMeaningDiffers) {
+  EXPECT_THAT(problems_of(from_yaml(R"({"t_suspect": "1000ms"})")), HasSubstr("use fail-time"));
+  EXPECT_THAT(problems_of(from_flags({"-c", "agent.yaml"})), HasSubstr("use config for a file"));
+  EXPECT_THAT(problems_of(from_flags({"-t"})), HasSubstr("run-scenario"));
 }
 
 }  // namespace
