@@ -6,8 +6,7 @@
 
 #include <gmock/gmock.h>
 
-#include "process/agents.hpp"
-#include "process/program.hpp"
+#include "process/isolated.hpp"
 
 /// What real hosts bring: IPv6, many labels, odd paths and full disks.
 namespace rollcall::test {
@@ -15,16 +14,7 @@ namespace {
 
 using testing::HasSubstr;
 
-class RealHostsTest : public ProcessTest {
- protected:
-  /// Runs a script in a network and with mounts of its own. $0 is rollcall, and $1 a directory.
-  [[nodiscard]] RunResult isolated(const std::string& script) const {
-    return run({"unshare", "--map-root-user", "--net", "--mount-proc", "--pid", "--fork",
-                "--kill-child", "bash", "-ec", "ip link set lo up; cd \"$1\"\n" + script,
-                program_under_test(), directory()});
-  }
-  [[nodiscard]] bool can_isolate() const { return isolated("true").status == 0; }
-};
+using RealHostsTest = IsolatedTest;
 
 TEST_F(RealHostsTest, InitListensOnIpv6WhereThereIsNoIpv4) {
   if (!can_isolate()) GTEST_SKIP() << "the kernel refuses namespaces";
