@@ -177,6 +177,7 @@ struct Context {
     ++counters.datagrams_sent;
     counters.bytes_sent += payload.size;
     effects->add(SendDatagram{to, payload, *link});
+    if (*link != LinkId::none && routes.is_in_doubt(*link)) effects->add(SendDatagram{to, payload});
   }
 
   void publish(EventKind kind, const Record& record, std::string by = {},

@@ -122,9 +122,9 @@ void Node::State::answer_ping(const wire::Ping& ping, const Address& from, const
 }
 
 void Node::State::handle(const wire::Ack& ack, const Address& from, const LifeId& sender) {
+  fallback_.on_ack(from, arrival_.link);
   const auto ping = pings_.take(ack.sequence, from);
   if (!ping) return;
-  fallback_.on_ack(from, arrival_.link);
   on_answered(*ping, sender);
   context.path.on_report(sender, ack.lost, context.now);
   // A rival for the name is looked at, and told nothing.
