@@ -136,23 +136,20 @@ Duration timed_spread(std::size_t members, const TickGossip& gossip) {
   return from_seconds(way / gossip.growth + way / 2 / gossip.rate);
 }
 
-Proof proof_of_death(std::size_t watchers, double q, unsigned relays_max, double share) {
+unsigned looks_for_proof(std::size_t watchers, double q, double share) {
   constexpr unsigned looks_max = 50;
-  const double refused = std::pow(q, 3);  // asked or told; the ping; its refusal
-  const double both_report = std::pow(q, 8);
-  double before = 1;  // that all earlier looks were in vain
-  for (unsigned look = 1; look <= looks_max; ++look) {
-    double fruitless = 1;
-    double in_vain = 1;
-    for (unsigned relays = 0; relays <= relays_max; ++relays) {
-      const double by_one_helper = 1 - refused + refused * fruitless;
-      fruitless = by_one_helper * by_one_helper - both_report * fruitless * fruitless;
-      in_vain = before * std::pow(1 - refused + refused * fruitless, number(watchers));
-      if (1 - in_vain >= share) return {look, relays};
-    }
-    before = in_vain;
+  const auto within = [](double chance, double tries) { return 1 - std::pow(1 - chance, tries); };
+  const double helpers = number(watchers) - 1;
+  for (unsigned look = 1; look < looks_max; ++look) {
+    // The stream's end is sent again after 200 ms, 600 ms, 1.4 s, …
+    const double ended = within(q, std::floor(std::log2(look + 1)));
+    const double report = ended * within(std::pow(q, 4), look);
+    const double just_one = watchers > 2 ? helpers * report * std::pow(1 - report, helpers - 1) : 0;
+    const double confirmed = watchers > 1 ? within(report, helpers) - just_one : 1;
+    const double proven = ended * std::pow(within(q * q, look), 2) * confirmed;
+    if (within(proven, number(watchers)) >= share) return look;
   }
-  return {looks_max, relays_max};
+  return looks_max;
 }
 
 double silent_probe(double q, std::size_t helpers) {

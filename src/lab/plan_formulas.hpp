@@ -107,21 +107,11 @@ struct TickGossip {
 
 // --- Proof of death ------------------------------------------------------------------------------
 
-/// When the end of a process is proven: in which round of looks, and how many times in it a helper
-/// had to become an accuser first.
-struct Proof {
-  unsigned looks = 1;
-  unsigned relays = 0;
-};
-
-/// Each watcher that hears of the stream's end, and is refused itself, asks two helpers. With both
-/// reports it has its proof. A helper that is refused asks two others in its turn, whether its
-/// report arrives or not: a branching process, in which f = (1 - q³ + q³·f)² - q⁸·f² is the chance
-/// that one accuser and all that come of it have none. If all fail, they look again.
+/// The looks until some watcher has proof of death. It must hear of the stream's end, be refused by
+/// UDP and by TCP, and get reports from two other watchers. Watchers are taken as independent.
 ///
 /// Source: PROTOCOL.md, "Proof of death".
-[[nodiscard]] Proof proof_of_death(std::size_t watchers, double q, unsigned relays_max,
-                                   double share);
+[[nodiscard]] unsigned looks_for_proof(std::size_t watchers, double q, double share);
 
 // --- Mistakes ------------------------------------------------------------------------------------
 

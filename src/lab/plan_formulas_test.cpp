@@ -132,14 +132,12 @@ TEST(PlanFormulas, ResidueIsThatOfFixedCountRumours) {
 }
 
 TEST(PlanFormulas, ProofOfDeathIsAtTheFirstLookWithoutLoss) {
-  const Proof without_loss = proof_of_death(6, 1, 100, 0.999);
-  EXPECT_EQ(without_loss.looks, 1U);
-  EXPECT_EQ(without_loss.relays, 0U);
-  EXPECT_GT(proof_of_death(6, 0.7, 100, 0.99).looks, 1U);
-  EXPECT_GE(proof_of_death(1, 0.8, 100, 0.5).looks, proof_of_death(6, 0.8, 100, 0.5).looks);
-  // One watcher, no relays: the proof needs eleven packets, none of them lost.
-  EXPECT_EQ(proof_of_death(1, 0.8, 0, std::pow(0.8, 11) - 1e-9).looks, 1U);
-  EXPECT_EQ(proof_of_death(1, 0.8, 0, std::pow(0.8, 11) + 1e-9).looks, 2U);
+  EXPECT_EQ(looks_for_proof(6, 1, 0.999), 1U);
+  EXPECT_GT(looks_for_proof(6, 0.7, 0.99), 1U);
+  EXPECT_GE(looks_for_proof(1, 0.8, 0.5), looks_for_proof(6, 0.8, 0.5));
+  // One watcher: the proof needs five packets, none of them lost.
+  EXPECT_EQ(looks_for_proof(1, 0.8, std::pow(0.8, 5) - 1e-9), 1U);
+  EXPECT_EQ(looks_for_proof(1, 0.8, std::pow(0.8, 5) + 1e-9), 2U);
 }
 
 }  // namespace

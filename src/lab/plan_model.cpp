@@ -30,7 +30,6 @@ constexpr double ring_neighbours = 2;
 /// Legs of a proof of death: the stream's end; a ping and its refusal; a helper asked, its ping,
 /// the refusal, its report.
 constexpr unsigned legs_of_proof = 7;
-constexpr unsigned legs_of_relay = 3;
 /// Ticks come after half to a whole gossip interval.
 constexpr double tick_share = 0.75;
 
@@ -153,13 +152,9 @@ Times RollcallModel::crash() const {
   const double q = 1 - question_.loss;
   const std::size_t watchers =
       std::min(2 * core::NeighbourStreams::neighbours_max, question_.members - 1);
-  // A helper is asked, pings, is refused; as often as that fits between two looks.
-  const auto relays_max =
-      static_cast<unsigned>(core::CrashChecks::look_interval / (question_.rtt / 2 * legs_of_relay));
   const auto at = [&](double share) {
-    const formulas::Proof proof = formulas::proof_of_death(watchers, q, relays_max, share);
-    const unsigned legs = legs_of_proof + legs_of_relay * proof.relays;
-    return question_.rtt / 2 * legs + core::CrashChecks::look_interval * (proof.looks - 1) +
+    const unsigned looks = formulas::looks_for_proof(watchers, q, share);
+    return question_.rtt / 2 * legs_of_proof + core::CrashChecks::look_interval * (looks - 1) +
            spread(share);
   };
   const Times silent = silent_loss();
