@@ -102,7 +102,8 @@ TEST_P(EitherEngineTest, ACrashOfTheLeaderLosesNothingThatWasAnswered) {
     ASSERT_TRUE(eventually([&] { return (leader = log_leader(agents)) != nullptr; }));
     const auto other = std::ranges::find_if(
         agents, [&](AgentProcess* agent) { return agent != leader && agent->is_running(); });
-    ASSERT_TRUE(is_done(join(**other, "g", mine + "-before")));
+    const Answer before = join(**other, "g", mine + "-before");
+    ASSERT_TRUE(is_done(before)) << before.body.dump();
 
     leader->kill();
 
@@ -111,6 +112,8 @@ TEST_P(EitherEngineTest, ACrashOfTheLeaderLosesNothingThatWasAnswered) {
     EXPECT_THAT(members, Contains(mine + "-before"));
     EXPECT_THAT(members, Contains(mine + "-after"));
     leader->start();
+    // The view may still be the one with its old life.
+    ASSERT_TRUE(await_all_see_all(agents));
     ASSERT_TRUE(eventually([&] { return agree(agents, 5); }));
   }
 }
