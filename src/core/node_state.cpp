@@ -234,6 +234,10 @@ void Node::State::come_back() {
   pings_.clear();
   membership_.renew_life(context.self_record().life.boot);
   on_joined();
+  // Its suspicions ended when it stood aside, and a suspect may never have heard of one.
+  for (const Slot slot : context.table.live()) {
+    if (context.table.at(slot).state == wire::State::suspect) detector_->on_member_changed(slot);
+  }
 }
 
 /// A new life, as after a restart: its connections are dead, and the others may have failed it.
