@@ -120,7 +120,7 @@ TEST(CliProgram, ExplainsEveryMisuseInOneLine) {
        "rollcall: members: 'status' is not expected here; 'rollcall members --help' shows what is "
        "allowed\n"},
       {{"config", "dump", "--probe-interval", "fast"},
-       "rollcall: config dump: flag --probe-interval: found 'fast'; allowed: a "
+       "rollcall: config dump: flag --probe-interval: found 'fast'; allowed: auto, or a "
        "duration from 50ms to 10m, as in 250ms or 1.5s, with a unit of ns, us, ms, s, m or h\n"},
       {{"members", "--state", "dead"},
        "rollcall: members: --state: 'dead' is not one of alive, suspect, failed, left; 'rollcall "

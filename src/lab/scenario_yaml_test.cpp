@@ -217,7 +217,8 @@ const std::vector<Misuse> misuses = {
     {"cluster:\n  members: 0",
      "a.yaml:2:12: cluster.members: found '0'; allowed: a whole number from 1 to 200000"},
     {"cluster:\n  detector:\n    probe-interval: 1",
-     "a.yaml:3:21: cluster.detector.probe-interval: found '1', which has no unit; allowed: a "
+     "a.yaml:3:21: cluster.detector.probe-interval: found '1', which has no unit; allowed: auto, "
+     "or a "
      "duration from 50ms to 10m, as in 250ms or 1.5s, with a unit of ns, us, ms, s, m or h"},
     {"cluster:\n  detector:\n    probe-timeout: 3s",
      "a.yaml:3:5: cluster.detector.probe-timeout: 3s is above probe-interval (1s); allowed: at "

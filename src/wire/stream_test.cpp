@@ -169,7 +169,7 @@ TEST(FrameHeadTest, AcceptsTheLongestBodyAndNoLonger) {
 
 TEST(FrameBodyTest, RefusesKindsThatBelongToDatagramsOrToNothing) {
   for (unsigned kind = 0; kind < 256; ++kind) {
-    if ((kind >= 16 && kind <= 30) || (kind >= 48 && kind <= 50)) continue;
+    if ((kind >= 16 && kind <= 30) || (kind >= 48 && kind <= 52)) continue;
     const ByteVector body = {std::byte(kind)};
     EXPECT_EQ(stream_refusal(body), DecodeError::unknown_kind) << kind;
   }

@@ -165,7 +165,7 @@ TEST_F(AgentCommandTest, RunsUntilASignalAndLeaves) {
 
 TEST_F(AgentCommandTest, SaysHelpAndWhatIsWrong) {
   EXPECT_EQ(run({"--help"}).wait_for_code(), 0);
-  EXPECT_THAT(err(), HasSubstr("--probe-interval DURATION"));
+  EXPECT_THAT(err(), HasSubstr("--probe-interval,--ping-every DURATION"));
 
   EXPECT_EQ(run({"--probe-intervall=1s", "--voters=2"}).wait_for_code(), 2);
   EXPECT_THAT(err(), HasSubstr("rollcall: flag --voters: found '2'; allowed: 1, 3 or 5\n"

@@ -79,7 +79,8 @@ TEST_F(AgentQueryTest, AllAnswerAndThoseWhoCannotSaySo) {
 
 TEST_F(AgentQueryTest, EveryMemberTellsWhomItReaches) {
   const auto reaches = [](const std::string& name) {
-    return HasSubstr(R"({"member":")" + name + R"(","state":"alive","stream":true,"heard":true})");
+    return HasSubstr(R"({"member":")" + name +
+                     R"(","state":"alive","stream":true,"heard":true,"small_only":false})");
   };
   EXPECT_THAT(
       ask({.name = "rollcall-paths"}),
