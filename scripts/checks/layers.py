@@ -59,10 +59,11 @@ INNER_ROOMS = {
     "runtime/storage": {"storage", "system"},
     "runtime/network": {"network", "http", "system", "tls"},
     "runtime/agreement": {"agreement", "network", "storage", "system"},
+    "runtime/quic": {"quic", "network", "system"},
     "runtime/etcd": {"etcd", "agreement", "http", "system", "tls"},
-    "runtime/node": {"node", "agreement", "network", "storage", "system"},
+    "runtime/node": {"quic", "node", "agreement", "network", "storage", "system"},
     "runtime/embedding": {
-        "embedding", "node", "etcd", "agreement", "network", "storage", "system"},
+        "embedding", "quic", "node", "etcd", "agreement", "network", "storage", "system"},
 }
 PURE = {"base", "schema", "wire", "core", "registry", "consensus", "member", "sim", "rollcall"}
 
@@ -70,6 +71,7 @@ PURE = {"base", "schema", "wire", "core", "registry", "consensus", "member", "si
 PARTIES = {
     "boost": {
         "runtime/agreement", "runtime/embedding", "runtime/etcd", "runtime/network",
+        "runtime/quic",
         "runtime/node", "runtime/system", "runtime/tls", "http", "discovery", "agent", "cli",
         "api", "runtime/http"},
     "sodium.h": {"seal"},
@@ -80,6 +82,8 @@ PARTIES = {
     "yaml-cpp": {"agent", "cli", "documents", "lab"},
     "nlohmann": {
         "api", "http", "agent", "cli", "lab", "lab_cli", "launcher", "runtime/etcd", "terminal"},
+    "gnutls": {"runtime/quic"},
+    "ngtcp2": {"runtime/quic"},
     "openssl": {"runtime/tls"},
     "spdlog": {"agent", "cli"},
     "fmt": {"api", "agent", "cli"},
