@@ -154,8 +154,8 @@ const Counters& Node::counters() const {
 QueueSizes Node::queue_sizes() const {
   return state_->queue_sizes();
 }
-Transport Node::transport_for(const Address& address) const {
-  return state_->context.routes.configured_for(address);
+bool Node::is_fallback(LinkId link) const {
+  return state_->context.routes.is_fallback(link);
 }
 
 LinkId Node::link_to(const Address& address) const {

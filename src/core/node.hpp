@@ -100,7 +100,7 @@ struct LookForCommand {
   std::vector<std::string> names;
 };
 /// Pings these members now, so that something comes from those that are reached.
-/// It takes the configured transport, and never the fallback.
+/// It takes UDP unless TCP is configured.
 struct PingCommand {
   std::vector<std::string> names;
   bool also_large = false;
@@ -249,8 +249,8 @@ class Node {
   [[nodiscard]] Duration probe_interval() const;
   [[nodiscard]] const Counters& counters() const;
   [[nodiscard]] QueueSizes queue_sizes() const;
-  /// What the settings of this member and of the one at that address ask for.
-  [[nodiscard]] Transport transport_for(const Address& address) const;
+  /// Whether the link stands in for UDP.
+  [[nodiscard]] bool is_fallback(LinkId link) const;
   /// An open link to the address, if there is one.
   [[nodiscard]] LinkId link_to(const Address& address) const;
   /// Whether the latest ping to the address repeats one that got no answer.

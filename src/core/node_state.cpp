@@ -467,7 +467,7 @@ void Node::State::execute(CommandId id, const PingCommand& command) {
         context.is_taking_part() && slot && is_live(context.table.at(*slot).state);
     if (!is_there || *slot == context.self) continue;
     const Address& to = context.table.at(*slot).address;
-    if (context.routes.configured_for(to) == Transport::udp) context.routes.pin(to, LinkId::none);
+    if (context.routes.configured_for(to) != Transport::tcp) context.routes.pin(to, LinkId::none);
     pings_.ping(*slot, PingPurpose::sample);
     if (!command.also_large || !context.knows_links(*slot)) continue;
     pings_.ping_with(*slot, PingPurpose::sample,

@@ -60,6 +60,14 @@ TEST_F(NetworksTest, TcpStandsInForRejectedUdp) {
     test -z "$(grep member-failed log?)")sh");
 }
 
+TEST_F(NetworksTest, TcpStandsInForQuicToo) {
+  expect(R"sh(
+    all_up --transport quic; firewall 3 'meta l4proto udp drop'
+    soon grep -q 'no member answers over UDP' log3
+    rc 1 service register checkout --port 8443; soon says :8443 3 service lookup checkout
+    firewall 3 accept; soon grep -q 'UDP works again' log3)sh");
+}
+
 TEST_F(NetworksTest, TcpWorksThroughHaproxy) {
   expect(R"sh(
     ip addr add 10.77.0.9/24 dev br0

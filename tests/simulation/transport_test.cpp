@@ -106,6 +106,15 @@ TEST_P(Transports, AutoDetectsFailuresWithoutUdp) {
   expect_silence_is_known(draw_host());
 }
 
+TEST_P(Transports, UdpOnlyWarnsThatItIsBlocked) {
+  begin(Transport::udp, 5);
+  set_udp(world().hosts(), no_udp);
+  world().run_for(30s);
+
+  EXPECT_EQ(verdicts().count(EventType::protocol_warning), 5U);
+  EXPECT_EQ(most_links(), 0U);
+}
+
 TEST_P(Transports, AutoTakesOneMemberRoundItsFirewallAndBack) {
   begin(Transport::automatic);
   const HostId blocked = draw_host();

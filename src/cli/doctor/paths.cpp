@@ -150,7 +150,8 @@ Finding judge_paths(const AgentFacts& agent) {
     }
   }
   const auto has_tcp = [](const auto& way) { return !way.second.tcp; };
-  if (agent.transport == "auto" && std::ranges::any_of(ways.closed, has_tcp)) {
+  if ((agent.transport == "auto" || agent.transport == "quic") &&
+      std::ranges::any_of(ways.closed, has_tcp)) {
     finding.advice.push_back(
         {"meanwhile TCP stands in; if UDP is blocked on purpose, start the agents with --transport "
          "tcp"});

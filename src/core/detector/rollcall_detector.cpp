@@ -128,7 +128,7 @@ void RollcallDetector::declare_failed(Slot slot) {
 /// Unlike probes, heartbeats have no TCP ping that would show that only UDP is blocked.
 void RollcallDetector::try_tcp() {
   constexpr std::uint32_t pings_missed = 3;
-  if (context_.config.transport != Transport::automatic || context_.now < next_tcp_try_) return;
+  if (context_.config.transport == Transport::tcp || context_.now < next_tcp_try_) return;
   if (pings_.since_last_answer() < pings_missed) return;
   next_tcp_try_ = context_.now + context_.config.probe_timeout;
   for (const Slot slot : context_.pick_any(1, [](Slot) { return true; })) {

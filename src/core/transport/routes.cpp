@@ -55,7 +55,7 @@ void Routes::set_detours(std::vector<Address> members, bool is_for_all) {
   // The other end would go on using them.
   for (std::size_t i = links_.all().size(); i-- > 0;) {
     const Links::Link& link = links_.all()[i];
-    if (link.is_own() && transport_to(link.peer) == Transport::udp) links_.close(link.id);
+    if (link.is_own() && transport_to(link.peer) != link.transport) links_.close(link.id);
   }
 }
 
@@ -69,7 +69,11 @@ std::optional<LinkId> Routes::find_way(const Address& to) {
   const bool is_echo = links_.has_carried() && to == context_.config.advertise;
   const Transport transport = is_echo ? Transport::tcp : transport_to(to);
   // A member that opens a link where UDP is expected has found that UDP does not work.
-  return transport == Transport::udp ? links_.offered_by(to) : links_.use(to, transport);
+  const LinkId offered = links_.offered_by(to);
+  if (transport == Transport::udp || (transport == Transport::quic && offered != LinkId::none)) {
+    return offered;
+  }
+  return links_.use(to, transport);
 }
 
 std::optional<LinkId> Routes::choose(const Address& to) {
@@ -78,11 +82,16 @@ std::optional<LinkId> Routes::choose(const Address& to) {
   return way;
 }
 
+bool Routes::is_fallback(LinkId id) const {
+  const Links::Link* const link = links_.find(id);
+  return link != nullptr && link->transport == Transport::tcp &&
+         configured_for(link->peer) != Transport::tcp;
+}
+
 /// Under heavy loss TCP does worse than UDP, so the fallback must never take UDP's chance away.
 bool Routes::is_in_doubt(LinkId id) const {
   const Links::Link* const link = links_.find(id);
-  return link != nullptr && (!link->is_heard() || link->awaited != never) &&
-         configured_for(link->peer) == Transport::udp;
+  return link != nullptr && (!link->is_heard() || link->awaited != never) && is_fallback(id);
 }
 
 void Routes::on_member_changed(Slot slot) {

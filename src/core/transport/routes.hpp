@@ -32,6 +32,7 @@ class Routes {
   void set_detours(std::vector<Address> members, bool is_for_all);
   [[nodiscard]] std::size_t detours() const;
 
+  [[nodiscard]] bool is_fallback(LinkId id) const;
   /// Whether it stands in for UDP and owes an answer: datagrams then go both ways.
   [[nodiscard]] bool is_in_doubt(LinkId id) const;
 

@@ -9,10 +9,9 @@
 namespace rollcall::core {
 
 void UdpFallback::on_asked(Slot slot) {
-  const Config& config = context_.config;
-  if (config.transport != Transport::automatic || config.profile == Profile::swim) return;
+  if (context_.config.profile == Profile::swim) return;
   const Address& address = context_.table.at(slot).address;
-  const bool went_by_udp = context_.routes.transport_to(address) == Transport::udp &&
+  const bool went_by_udp = context_.routes.transport_to(address) != Transport::tcp &&
                            context_.routes.links().offered_by(address) == LinkId::none;
   if (!went_by_udp || !context_.knows_links(slot)) return;
   if (std::ranges::find(cases_, address, &Case::address) != cases_.end()) return;
@@ -21,7 +20,8 @@ void UdpFallback::on_asked(Slot slot) {
 
 void UdpFallback::on_stream_answer(const Address& from) {
   const auto one = std::ranges::find(cases_, from, &Case::address);
-  if (one != cases_.end() && one->next_try == never) one->next_try = context_.now;
+  if (one == cases_.end()) return;
+  (one->next_try == never ? one->next_try : tcp_answered_) = context_.now;
 }
 
 void UdpFallback::on_stream_failed(const Address& to) {
@@ -30,12 +30,14 @@ void UdpFallback::on_stream_failed(const Address& to) {
 }
 
 void UdpFallback::on_ack(const Address& from, LinkId link) {
-  (link == LinkId::none ? udp_answered_ : link_answered_) = context_.now;
-  if (link != LinkId::none || cases_.empty()) return;
+  const Links::Link* const carrier = context_.routes.links().find(link);
+  const bool is_tcp = carrier != nullptr && carrier->transport == Transport::tcp;
+  (is_tcp ? tcp_answered_ : udp_answered_) = context_.now;
+  if (is_tcp || cases_.empty()) return;
   const auto ended = std::erase_if(cases_, [&](const Case& one) { return one.address == from; });
   if (!std::exchange(is_for_all_, false) && ended == 0) return;
   set_routes();
-  if (context_.routes.detours() == 0 && std::exchange(has_warned_, false)) {
+  if (std::ranges::none_of(cases_, &Case::is_confirmed) && std::exchange(has_warned_, false)) {
     context_.warn("UDP works again, and carries probes and gossip");
   }
 }
@@ -52,6 +54,11 @@ void UdpFallback::warn(Slot slot) {
   const std::string who =
       is_for_all_ ? "no member answers over UDP"
                   : record.name + " at " + to_text(record.address) + " does not answer over UDP";
+  if (context_.config.transport == Transport::udp) {
+    return context_.warn(who +
+                         ", but TCP works. Failures go unnoticed and services do not spread: open "
+                         "UDP, or set transport to auto");
+  }
   context_.warn(who +
                 ", so TCP carries probes and gossip until UDP works again; 'rollcall doctor' shows "
                 "where it is blocked. If that is intended, set transport to tcp");
@@ -72,9 +79,9 @@ bool UdpFallback::advance(Case& one) {
   ping_by_udp(*slot);
   if (is_all_silent && !others.empty()) ping_by_udp(others.front());
   ++one.tries;
-  if (one.tries > tries_for_links && is_all_silent) is_for_all_ = true;
-  // A member that is silent on links too has another fault.
-  if (one.tries > tries_for_warning && link_answered_ > one.since) warn(*slot);
+  if (one.is_confirmed() && is_all_silent) is_for_all_ = true;
+  // A member that is silent over TCP too has another fault.
+  if (one.tries > tries_for_warning && tcp_answered_ > one.since) warn(*slot);
   const unsigned doublings = std::clamp(one.tries, tries_for_links, tries_max) - tries_for_links;
   const Duration wait = context_.patience(*slot) / 2 * (std::int64_t{1} << doublings);
   one.next_try = context_.now + std::min(wait, retry_max);
@@ -82,9 +89,10 @@ bool UdpFallback::advance(Case& one) {
 }
 
 void UdpFallback::set_routes() {
+  if (context_.config.transport == Transport::udp) return;
   std::vector<Address> detours;
   for (const Case& one : cases_) {
-    if (one.tries > tries_for_links) detours.push_back(one.address);
+    if (one.is_confirmed()) detours.push_back(one.address);
   }
   context_.routes.set_detours(std::move(detours), is_for_all_);
 }

@@ -9,8 +9,8 @@
 
 namespace rollcall::core {
 
-/// Transport auto: finds the members that answer over TCP but not over UDP, has their datagrams
-/// sent over links, and keeps trying UDP. One answer over UDP ends that.
+/// Finds the members that answer over TCP but not over UDP, has their datagrams
+/// sent over links, and keeps trying UDP. One answer over UDP ends that. Transport udp only warns.
 ///
 /// Limits: cases_max members. If no member answers over UDP, one case stands for all.
 /// Source: PROTOCOL.md, "Transports".
@@ -41,6 +41,8 @@ class UdpFallback {
     /// Never, until TCP has answered.
     Instant next_try = never;
     unsigned tries = 0;
+
+    [[nodiscard]] bool is_confirmed() const { return tries > tries_for_links; }
   };
 
   /// False: the case is over.
@@ -53,7 +55,7 @@ class UdpFallback {
   PingLog& pings_;
   std::vector<Case> cases_;
   Instant udp_answered_{};
-  Instant link_answered_{};
+  Instant tcp_answered_{};
   bool is_for_all_ = false;
   bool has_warned_ = false;
 };

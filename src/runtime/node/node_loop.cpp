@@ -284,9 +284,7 @@ void NodeLoop::receive_all() {
 
 void NodeLoop::receive(const Address& from, Bytes datagram, Instant now, core::LinkId link) {
   datagrams_.open(from, datagram, now, [this, now, link](const Address& peer, Bytes plain) {
-    const bool is_fallback =
-        link != core::LinkId::none && node().transport_for(peer) == Transport::udp;
-    if (!is_fallback) paths_->on_datagram(peer, plain.size());
+    if (!node().is_fallback(link)) paths_->on_datagram(peer, plain.size());
     member_.on_datagram(peer, plain, now, effects_, link);
     add_events();
   });
