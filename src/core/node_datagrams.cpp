@@ -254,6 +254,7 @@ void Node::State::on_link(const LinkNews& news) {
 }
 
 bool Node::State::believes_refusal(Slot slot) const {
+  if (wire::find_tag(context.table.at(slot).tags, proxy_tag)) return false;
   const LifeId& life = context.table.at(slot).life.id;
   const auto is_stream = [&](const Links::Link& link) {
     return link.life == life && link.transport == Transport::tcp;

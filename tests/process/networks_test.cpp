@@ -76,11 +76,12 @@ TEST_F(NetworksTest, TcpWorksThroughHaproxy) {
       printf "listen m$n\nbind 10.77.0.9:742$n\nserver m 10.77.0.$n:7420\n" >>proxy
       firewall $n 'iif eth0 ip saddr != 10.77.0.9 drop'
     done
-    haproxy -D -f proxy
+    haproxy -f proxy & proxy=$!
     for n in 1 2 3; do up $n --transport tcp --advertise 10.77.0.9:742$n --join 10.77.0.9:7421; done
     soon whole 1; soon rc 3 group join billing invoice-worker
     rc 1 service register checkout --port 8443; soon says :8443 3 service lookup checkout
-    says 'each reaches the others over TCP' 1 doctor
+    kill -9 $proxy; wait $proxy || true; sleep 0.2; haproxy -f proxy &
+    soon says 'each reaches the others over TCP' 1 doctor
     test -z "$(grep member-failed log?)"
     kill -9 ${agents[2]}; soon says '0-2.* failed' 1 members)sh");
 }

@@ -12,6 +12,8 @@ namespace rollcall::core {
 
 /// Members with transport tcp or quic say so in this tag.
 inline constexpr std::string_view transport_tag = "rollcall.t";
+/// A member behind a TCP proxy has this tag: it is the proxy that refuses connections.
+inline constexpr std::string_view proxy_tag = "rollcall.proxy";
 
 /// Decides what carries a datagram to an address.
 ///

@@ -9,6 +9,7 @@
 #include <boost/asio/dispatch.hpp>
 
 #include "base/check.hpp"
+#include "core/transport/routes.hpp"
 #include "runtime/embedding/agent_agreement.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/network/bound_sockets.hpp"
@@ -81,6 +82,11 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   checked->config.advertise = *advertise;
   checked->config.bound = sockets->address;
   sockets->source.set(runtime::source_for(sockets->address, *advertise));
+  const Address own = {.ip = sockets->source.get().value_or(sockets->address).ip,
+                       .port = sockets->address.port};
+  if (checked->config.transport == Transport::tcp && own != *advertise) {
+    checked->config.tags.emplace(core::proxy_tag, "1");
+  }
   sockets->allowed = std::move(checked->allowed);
   checked->options.bind = to_text(sockets->address);
   checked->options.advertise = to_text(*advertise);
