@@ -181,6 +181,10 @@ class Reader {
     if (word == false) return set(field, std::string());
     const auto address = parse_host_port(text_, field.default_port);
     if (!address || word) {
+      // Not taken as Go takes it: an empty variable in "$HOST:7480" would open the API to all.
+      if (parse_address("0.0.0.0" + text_) && text_.starts_with(':') && field.default_port != 0) {
+        return wrong_address(text_, "HOST:PORT, such as 0.0.0.0" + text_ + " for all interfaces");
+      }
       return wrong_address(
           text_, std::string("HOST:PORT with a port from 0 to 65535, IPv6 as [::1]:PORT") +
                      (may_be_off ? ", or off" : ""));

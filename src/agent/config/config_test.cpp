@@ -692,6 +692,7 @@ TEST(ConfigTest, NamesOurKeyWhereTheMeaningDiffers) {
   EXPECT_THAT(problems_of(from_yaml(R"({"t_suspect": "1000ms"})")), HasSubstr("use fail-time"));
   EXPECT_THAT(problems_of(from_flags({"-c", "agent.yaml"})), HasSubstr("use config for a file"));
   EXPECT_THAT(problems_of(from_flags({"-t"})), HasSubstr("run-scenario"));
+  EXPECT_THAT(problems_of(from_flags({"-admin", ":8080"})), HasSubstr("0.0.0.0:8080"));
 }
 
 }  // namespace
