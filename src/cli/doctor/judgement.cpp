@@ -439,6 +439,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
            .advice = {{"mend this first; see what its host has", "ip -brief address"}}});
     }
     findings.push_back(judge_cluster(agent));
+    if (!agent.address_trouble.empty()) findings.back().advice.clear();
     findings.push_back(judge_members(agent));
     findings.push_back(judge_paths(agent));
     findings.push_back(judge_versions(agent));

@@ -126,6 +126,7 @@ Finding judge_paths(const AgentFacts& agent) {
     finding.text = "this member hears no other member";
     finding.advice.push_back(
         {"if the others run, check this machine's network and firewall", "ip -s link"});
+    finding.advice.push_back({"if their addresses have changed", "rollcall join HOST:7420"});
     return finding;
   }
   if (ways.closed.empty() && !ways.small_only.empty()) return black_hole(agent, ways);
