@@ -106,6 +106,19 @@ TEST_F(NetworksTest, AMemberFollowsALateInterfaceAndANewLease) {
     soon rc 3 group join billing refund-worker)sh");
 }
 
+TEST_F(NetworksTest, AHostWithTwoNetworksMovesOnlyToOneThatCameLate) {
+  expect(R"sh(
+    on 3 ip addr flush dev eth0
+    for n in 2 3; do
+      on $n sh -c "ip link add e1 up type veth peer name e2; ip link set e2 up
+        ip addr add 172.17.0.$n/16 dev e1; ip route add default dev e1"
+      soon on $n sh -c '[ "$(ip link | grep -c "state UP")" = 3 ]'
+      up $n --join 10.77.0.1; soon says 172.17.0.$n:7420 $n self
+    done
+    on 3 ip addr add 10.77.0.3/24 dev eth0; soon says 10.77.0.3:7420 3 self
+    says 172.17.0.2:7420 2 self)sh");
+}
+
 TEST_F(NetworksTest, DoctorNamesAnInterfaceThatIsDownAndALostAddress) {
   expect(R"sh(
     up 1 --advertise 10.77.0.1; soon rc 1 self

@@ -16,21 +16,27 @@
 namespace rollcall::runtime {
 namespace {
 
-/// Nothing if the system does not say.
-std::optional<core::HostNetwork> host_network_of(const Address& address) {
+/// Every address of the host, with that port; empty if the system does not say.
+AddressWatch::Addresses host_addresses(std::uint16_t port) {
   using Own = core::HostNetwork::Own;
-  if (address.is_loopback()) return core::HostNetwork();
   ifaddrs* list = nullptr;
-  if (::getifaddrs(&list) != 0) return std::nullopt;
-  core::HostNetwork host{.own = Own::missing};
-  for (const ifaddrs* at = list; at != nullptr && host.own != Own::up; at = at->ifa_next) {
-    const auto ip = ip_of(at->ifa_addr);
-    if (!ip || ip->ip != address.ip) continue;
-    host.own = (at->ifa_flags & IFF_RUNNING) != 0 ? Own::up : Own::down;
-    host.interface = at->ifa_name;
+  if (::getifaddrs(&list) != 0) return {};
+  AddressWatch::Addresses all;
+  for (const ifaddrs* at = list; at != nullptr; at = at->ifa_next) {
+    auto address = ip_of(at->ifa_addr);
+    if (!address) continue;
+    address->port = port;
+    const Own own = (at->ifa_flags & IFF_RUNNING) != 0 ? Own::up : Own::down;
+    if (own == Own::up || !all.contains(*address)) all[*address] = {own, at->ifa_name};
   }
   ::freeifaddrs(list);
-  return host;
+  return all;
+}
+
+core::HostNetwork state_among(const AddressWatch::Addresses& all, const Address& address) {
+  if (address.is_loopback()) return {};
+  const auto found = all.find(address);
+  return found == all.end() ? core::HostNetwork{core::HostNetwork::Own::missing} : found->second;
 }
 
 }  // namespace
@@ -51,6 +57,7 @@ void AddressWatch::start() {
       RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_IFADDR | RTMGRP_IPV6_ROUTE;
   if (::bind(fd.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) != 0) return;
   changes_.assign(fd.release());
+  when_chosen_ = host_addresses(advertised_.port);
   look();
 }
 
@@ -63,6 +70,7 @@ void AddressWatch::stop() {
 bool AddressWatch::follow() {
   if (advertised_ == node_.config().advertise) return false;
   advertised_ = node_.config().advertise;
+  when_chosen_ = host_addresses(advertised_.port);
   setup_.local.source.set(source_for(setup_.local.bound, advertised_));
   return true;
 }
@@ -82,10 +90,15 @@ void AddressWatch::look() {
   while (::recv(changes_.native_handle(), &ignored, 1, 0) >= 0 || errno == ENOBUFS) {
   }
   wait();
-  auto host = host_network_of(advertised_);
-  if (!host) return;
-  if (setup_.chooses) host->choice = choose();
-  setup_.tell(std::move(*host));
+  const Addresses all = host_addresses(advertised_.port);
+  if (all.empty()) return;
+  constexpr auto up = core::HostNetwork::Own::up;
+  core::HostNetwork host = state_among(all, advertised_);
+  if (setup_.chooses) host.choice = choose();
+  // Silence alone must not move a host with two networks to the one that was passed over.
+  const bool was_passed_over = host.choice && state_among(when_chosen_, *host.choice).own == up;
+  if (was_passed_over && host.own == up && !advertised_.is_loopback()) host.choice.reset();
+  setup_.tell(std::move(host));
 }
 
 /// The route to the other members says more than the default route does.

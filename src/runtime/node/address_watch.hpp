@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -22,6 +23,8 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
  public:
   /// DHCP removes an address, adds one and adds a route, one after the other.
   static constexpr Duration settle_time = std::chrono::milliseconds(250);
+
+  using Addresses = std::map<Address, core::HostNetwork>;
 
   struct Setup {
     LocalEnd local;
@@ -48,6 +51,7 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
   const core::Node& node_;
   Setup setup_;
   Address advertised_;
+  Addresses when_chosen_;
   boost::asio::posix::stream_descriptor changes_;
   boost::asio::steady_timer timer_;
 };
