@@ -62,14 +62,16 @@ Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string
                               {"leave", "leave"},
                               {"switch", "switch"}};
   const auto command = commands.find(values["cmd"]);
-  if (command == commands.end())
+  if (command == commands.end()) {
     return wrong_cmd_value("-cmd", values["cmd"], joined(commands | std::views::keys));
+  }
   if (values.contains("arg1")) line.insert(line.begin(), values["arg1"]);
   line.insert(line.begin(), command->second);
   if (values.contains("arg2")) {
     const std::string& word = values["arg2"];
-    if (word != "suspect" && word != "nosuspect")
+    if (word != "suspect" && word != "nosuspect") {
       return wrong_cmd_value("-arg2", word, "suspect or nosuspect");
+    }
     line.emplace_back(word == "suspect" ? "--suspicion=enabled" : "--suspicion=disabled");
   }
   if (values.contains("control-port")) {

@@ -24,12 +24,7 @@ void Node::State::count_refusal(wire::DecodeError error) {
   if (error == wire::DecodeError::wrong_version) ++context.counters.wrong_version;
 }
 
-void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) {
-  ++context.counters.datagrams_received;
-  context.counters.bytes_received += datagram.size();
-  auto reader = wire::DatagramReader::create(datagram, context.cluster);
-  if (!reader) return count_refusal(reader.error());
-  const LifeId sender = reader->envelope().sender;
+void Node::State::note_arrival(const Address& from, LinkId link, const LifeId& sender) {
   const Links::Link* const carrier = context.routes.links().find(link);
   arrival_ = {.link = link,
               .source = carrier == nullptr || carrier->is_own() ? from : carrier->source,
@@ -37,6 +32,15 @@ void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) 
   context.routes.links().on_heard(link, sender);
   context.routes.pin(from, link);
   if (carrier != nullptr && context.now < link_backlog_until_) reads_backlog_ = true;
+}
+
+void Node::State::on_datagram(const Address& from, Bytes datagram, LinkId link) {
+  ++context.counters.datagrams_received;
+  context.counters.bytes_received += datagram.size();
+  auto reader = wire::DatagramReader::create(datagram, context.cluster);
+  if (!reader) return count_refusal(reader.error());
+  const LifeId sender = reader->envelope().sender;
+  note_arrival(from, link, sender);
   if (sender == context.self_record().life.id) {
     context.last_heard_itself = context.now;
     return;
@@ -217,8 +221,9 @@ void Node::State::handle(const wire::Facts& facts, const Address&, const LifeId&
 void Node::State::handle(const wire::Later& message, const Address&, const LifeId& sender) {
   switch (wire::Notice{message.kind}) {
     case wire::Notice::seen_at:
-      if (const auto address = parse_address(as_text(message.body)))
+      if (const auto address = parse_address(as_text(message.body))) {
         own_address_.on_seen_at(*address);
+      }
       return;
     case wire::Notice::padding:
       arrival_.is_padded = message.body.size() > wire::datagram_bytes_max / 2;

@@ -96,6 +96,7 @@ class Node::State final : private Registrar,
 
   // Datagrams, one handler a message.
   [[nodiscard]] bool believes_refusal(Slot slot) const;
+  void note_arrival(const Address& from, LinkId link, const LifeId& sender);
   void count_refusal(wire::DecodeError error);
   void handle(const wire::Ping& ping, const Address& from, const LifeId& sender);
   void handle(const wire::Ack& ack, const Address& from, const LifeId& sender);

@@ -72,7 +72,7 @@ struct Plan {
 
 /// What to expect of the cluster. The question's values are within its bounds, and its config is
 /// one that core::validate() accepts.
-[[nodiscard]] Plan predict(const PlanQuestion& question);
+[[nodiscard]] Plan predict(const PlanQuestion& asked);
 
 /// The mean of probe-interval auto at that loss, while no member comes, goes or changes.
 [[nodiscard]] Duration mean_auto_interval(double loss);

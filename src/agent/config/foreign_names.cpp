@@ -91,8 +91,9 @@ std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
       if (has_next) ++i;
     }
   }
-  if (!control.empty() && std::ranges::none_of(result, names_http))
+  if (!control.empty() && std::ranges::none_of(result, names_http)) {
     result.insert(result.begin(), "--http=" + control);
+  }
   return result;
 }
 

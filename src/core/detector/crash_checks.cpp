@@ -50,8 +50,9 @@ std::vector<Slot> CrashChecks::pick_helpers(Slot target) {
     std::vector<Slot> helpers = context_.around(target, places);
     std::erase_if(helpers, cannot_help);
     if (helpers.size() < refusals_needed && 2 * places < context_.others()) continue;
-    if (places > NeighbourStreams::neighbours_max)
+    if (places > NeighbourStreams::neighbours_max) {
       helpers.resize(std::min(helpers.size(), refusals_needed));
+    }
     return helpers;
   }
 }

@@ -127,9 +127,10 @@ void Membership::refute(std::uint32_t accused_incarnation) {
   announce_self();
 }
 
-/// Only a member's neighbours can prove it dead, and a new life has new ones.
-void Membership::tell_of_survival() {
-  if (context_.config.profile == Profile::swim) return;
+/// Begins a new life, and tells its neighbours that it ran: only they can prove it dead again.
+void Membership::outlive(State verdict) {
+  renew_life(context_.self_record().life.boot);
+  if (verdict != State::failed || context_.config.profile == Profile::swim) return;
   wire::Update own = compose_update(context_.self_record());
   own.age = wire::Age::news;
   wire::DatagramWriter writer(context_.envelope());
@@ -146,10 +147,7 @@ void Membership::learn_about_self(const wire::Update& update) {
     if (is_final(update.state)) {
       if (is_mutant(Mutant::death_is_argued)) return refute(self.incarnation);
       if (update.unfit && context_.path.is_poor()) return listener_.on_found_unfit();
-      const bool was_failed = update.state == State::failed;
-      renew_life(self.life.boot);
-      if (was_failed) tell_of_survival();
-      return;
+      return outlive(update.state);
     }
     if (update.state != State::suspect) return;
     if (update.incarnation < self.incarnation) {

@@ -84,7 +84,7 @@ class Membership {
 
  private:
   void reap(const SlotList& ended);
-  void tell_of_survival();
+  void outlive(State verdict);
   void learn_about_self(const wire::Update& update);
   void learn_new_name(const wire::Update& told, Provenance provenance);
   void learn_known(Slot slot, const wire::Update& told, Provenance provenance);

@@ -30,8 +30,9 @@ bool OwnAddress::works() const {
 
 std::string OwnAddress::find_trouble() const {
   const std::string own = "this member advertises " + to_text(context_.config.advertise);
-  if (host_.own == HostNetwork::Own::down)
+  if (host_.own == HostNetwork::Own::down) {
     return own + ", but its interface " + host_.interface + " is down";
+  }
   if (host_.own == HostNetwork::Own::missing && was_on_host_) {
     return own +
            ", but this host no longer has that address; if --advertise or --bind names it, restart "

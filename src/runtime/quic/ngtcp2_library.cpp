@@ -19,8 +19,9 @@ QuicLibrary open_quic_library() {
   }
   const auto find = [&]<class Symbol>(Symbol*& symbol, const char* name) {
     symbol = reinterpret_cast<Symbol*>(dlsym(handle, name));
-    if (symbol == nullptr)
+    if (symbol == nullptr) {
       library.error = std::string("the QUIC libraries of this machine lack ") + name;
+    }
   };
 // NOLINTNEXTLINE(cppcoreguidelines-macro-usage)
 #define ROLLCALL_QUIC_FIND(name) find(library.name, #name);

@@ -78,8 +78,9 @@ class QuicLinks final : public QuicTransport, public std::enable_shared_from_thi
         if (connection.is_for(from, {ids.dcid, ids.dcidlen})) return id;
       }
       ngtcp2_pkt_hd initial{};
-      if (lib.ngtcp2_accept(&initial, packet.data(), packet.size()) == 0)
+      if (lib.ngtcp2_accept(&initial, packet.data(), packet.size()) == 0) {
         return accept(from, initial);
+      }
     }
     ++setup_.counts.strays;
     return core::LinkId::none;

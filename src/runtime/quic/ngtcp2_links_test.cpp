@@ -65,8 +65,9 @@ class QuicTest : public testing::Test {
 
 TEST_F(QuicTest, CarriesDatagramsOfEverySizeBothWays) {
   client_.quic->open(first, server_.address);
-  for (const std::size_t size : {1U, 1150U, 1151U, 1424U})
+  for (const std::size_t size : {1U, 1150U, 1151U, 1424U}) {
     EXPECT_TRUE(carries(std::string(size - 1, 'x') + "y")) << size;
+  }
 
   ASSERT_EQ(server_.news.size(), 1U);
   server_.quic->send(server_.news[0].id, as_bytes("ack"));
