@@ -685,6 +685,7 @@ TEST(ConfigTest, ReadsTheFlagsOfOtherSystems) {
             (std::vector<Duration>{2s, 4s, 200ms, 1500ms}));
   EXPECT_EQ(from_flags({"-port", "8081", "-control-port", "9000"}).value().settings.http,
             "127.0.0.1:9000");
+  EXPECT_EQ(from_flags({"-c", "0"}).value().settings.crash_after, 0s);
   EXPECT_TRUE(parse_flags({"-h"}).help);
 }
 

@@ -50,6 +50,11 @@ bool fits_foreign(const ForeignFlag& flag, std::string_view value) {
   return flag.name == "h" || value.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
+std::string own_form(const ForeignFlag& flag, const std::string& value) {
+  const bool is_never = flag.name == "c" && value == "0";
+  return std::string(flag.before) + (is_never ? "never" : value + std::string(flag.after));
+}
+
 std::optional<KnownFlag> any_flag(const std::string& name) {
   return KnownFlag{.name = name};
 }
@@ -86,7 +91,7 @@ std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
     if (name == "foreground" && (equals == std::string::npos || value == "true")) {
       result.back() = "--daemon=false";
     } else if (flag != foreign_flags.end() && fits_foreign(*flag, value)) {
-      result.back() = std::string(flag->before).append(value).append(flag->after);
+      result.back() = own_form(*flag, value);
       if (name == "port") control = control_address_of(value);
       if (has_next) ++i;
     }
