@@ -625,7 +625,7 @@ TEST(ConfigTest, RefusesWhatContradictsAboutAgreement) {
       {{"--bootstrap-expect", "1001"},
        "found '1001'; allowed: off, or a whole number from 1 to 1000"},
       {{"--bootstrap-expect", "3", "--is-introducer"}, "together with is-introducer"},
-      {{"--election-timeout", "1ms"}, "found '1ms'; allowed: auto, or a duration from 50ms to 1m"},
+      {{"--election-timeout", "1ms"}, "found '1ms'; allowed: a duration from 50ms to 1m"},
       {{"--voter-replace-after", "1ms"}, "found '1ms'; allowed: a duration from 1s to 24h"},
       {{"--registry", "zk://h:1"}, "found 'zk://h:1'; allowed: etcd://HOST:PORT"},
       {{"--registry", "etcd://h:1,,h:2"}, "flag --registry: found"},
