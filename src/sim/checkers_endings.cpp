@@ -35,6 +35,21 @@ Duration heartbeat_bound(const core::Config& config, std::size_t members) {
                                         .interval = config.gossip_interval});
 }
 
+/// Of the members that the observer lists as alive, the share that no cut keeps from answering it.
+double share_not_cut(const World& world, HostId observer) {
+  if (world.cuts().empty()) return 1;
+  const core::MemberTable& members = world.node(observer).members();
+  double alive = 0;
+  double cut = 0;
+  for (const core::Slot slot : members.live()) {
+    const auto peer = world.host_of(members.at(slot).life.id);
+    if (!peer || peer == observer || members.at(slot).state != wire::State::alive) continue;
+    ++alive;
+    if (world.cuts().contains({observer, *peer}) || world.cuts().contains({*peer, observer})) ++cut;
+  }
+  return alive == 0 ? 1 : 1 - cut / alive;
+}
+
 }  // namespace
 
 Duration silence_bound(const core::Config& config, std::size_t members) {
@@ -109,8 +124,10 @@ bool CompletenessChecker::hears_somebody(HostId observer) {
   if (world_.node(observer).phase() != core::Phase::joined) return false;
   if (world_.node(observer).members().live_count() <= 2) return true;
   HostId& heard = tracks_[index_of(observer)].heard;
+  const double not_cut = share_not_cut(world_, observer);
   const auto is_clear = [&](HostId peer) {
-    return hears(observer, peer) && world_.answered_share(observer, peer) >= share_to_judge;
+    return hears(observer, peer) &&
+           not_cut * world_.answered_share(observer, peer) >= share_to_judge;
   };
   if (is_clear(heard)) return true;
   std::size_t faint = 0;
