@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include <fcntl.h>
 #include <poll.h>
-#include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -34,27 +34,42 @@ CommandResult command_failure(std::string_view what, int error) {
   return {.exit_code = {}, .output = std::string(what) + ": " + std::strerror(error)};
 }
 
-std::expected<pid_t, int> spawn_shell(const std::string& line, int channel) {
+std::expected<pid_t, int> spawn_shell(const std::string& line, int input, int output) {
   std::vector<std::string> environment = os::current_environment();
-  std::erase_if(environment,
-                [](const std::string& variable) { return variable.starts_with("ROLLCALL_KEY="); });
+  std::erase_if(environment, [](const std::string& variable) {
+    return variable.starts_with("ROLLCALL_KEY=") || variable.starts_with("NOTIFY_SOCKET=");
+  });
   // Without isolation, sockets of this process would stay open as long as the command runs.
   return os::spawn({.program = "/bin/sh",
                     .arguments = {"sh", "-c", line},
                     .environment = std::move(environment),
-                    .input = channel,
-                    .output = channel,
-                    .error = channel,
+                    .input = input,
+                    .output = output,
+                    .error = output,
                     .group = os::ProcessGroup::own,
                     .isolation = os::Isolation::full});
 }
 
+struct CommandPipe {
+  UniqueFd reader;
+  UniqueFd writer;
+
+  bool open() {
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return false;
+    reader.reset(ends[0]);
+    writer.reset(ends[1]);
+    return true;
+  }
+};
+
 /// A command that has been started.
 class RunningCommand {
  public:
-  RunningCommand(pid_t pid, UniqueFd channel, const CommandPlan& plan)
+  RunningCommand(pid_t pid, UniqueFd to, UniqueFd from, const CommandPlan& plan)
       : pid_(pid),
-        channel_(std::move(channel)),
+        to_(std::move(to)),
+        from_(std::move(from)),
         input_(plan.input),
         output_max_(plan.output_max) {
     end_input_if_done();
@@ -75,34 +90,32 @@ class RunningCommand {
  private:
   /// Returns whether `stop` says so.
   bool serve(int stop) {
-    std::array<pollfd, 2> fds = {{{.fd = stop, .events = POLLIN, .revents = 0},
-                                  {.fd = channel_.get(), .events = POLLIN, .revents = 0}}};
-    if (!input_.empty()) fds[1].events = POLLIN | POLLOUT;
+    std::array<pollfd, 3> fds = {{{.fd = stop, .events = POLLIN, .revents = 0},
+                                  {.fd = from_.get(), .events = POLLIN, .revents = 0},
+                                  {.fd = to_.get(), .events = POLLOUT, .revents = 0}}};
     if (::poll(fds.data(), fds.size(), end_poll_ms) <= 0) return false;
-    if ((fds[1].revents & POLLOUT) != 0) write();
+    if ((fds[2].revents & POLLOUT) != 0) write();
     if ((fds[1].revents & (POLLIN | POLLHUP | POLLERR)) != 0) read();
     return fds[0].revents != 0;
   }
 
   void write() {
-    const ssize_t sent =
-        ::send(channel_.get(), input_.data(), input_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+    const ssize_t sent = ::write(to_.get(), input_.data(), input_.size());
     if (sent < 0 && (errno == EAGAIN || errno == EINTR)) return;
-    // It need not read what it is given.
     input_.erase(0, sent < 0 ? input_.size() : static_cast<std::size_t>(sent));
     end_input_if_done();
   }
 
   void end_input_if_done() {
-    if (input_.empty() && channel_.is_open()) ::shutdown(channel_.get(), SHUT_WR);
+    if (input_.empty()) to_.reset();
   }
 
   void read() {
     std::array<char, output_bytes_max> bytes{};
-    while (channel_.is_open()) {
-      const ssize_t size = ::recv(channel_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
+    while (from_.is_open()) {
+      const ssize_t size = ::read(from_.get(), bytes.data(), bytes.size());
       if (size < 0) return;
-      if (size == 0) return channel_.reset();
+      if (size == 0) return from_.reset();
       const std::size_t room = output_max_ - result_.output.size();
       result_.output.append(bytes.data(), std::min(room, static_cast<std::size_t>(size)));
       if (room == 0) return;  // its end and the time are to be looked at, too
@@ -131,7 +144,8 @@ class RunningCommand {
   }
 
   pid_t pid_;
-  UniqueFd channel_;
+  UniqueFd to_;
+  UniqueFd from_;
   std::string input_;
   std::size_t output_max_;
   CommandResult result_;
@@ -140,18 +154,19 @@ class RunningCommand {
 }  // namespace
 
 CommandResult run_command(const CommandPlan& plan, int stop) {
-  // One socket for all three: of a pipe nobody could be told that its reader has gone without a
-  // signal to the whole process.
-  std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    return command_failure("it cannot be started", errno);
-  }
-  UniqueFd ours(ends[0]);
-  UniqueFd theirs(ends[1]);
-  const OwnChild child([&] { return spawn_shell(plan.line, theirs.get()); });
+  // Pipes, because /dev/stdin and /dev/stderr cannot be opened on a socket. The input's reader
+  // stays open here, so that a command that does not read causes no SIGPIPE.
+  CommandPipe input;
+  CommandPipe output;
+  if (!input.open() || !output.open()) return command_failure("it cannot be started", errno);
+  ::fcntl(input.writer.get(), F_SETFL, O_NONBLOCK);
+  ::fcntl(output.reader.get(), F_SETFL, O_NONBLOCK);
+  const OwnChild child(
+      [&] { return spawn_shell(plan.line, input.reader.get(), output.writer.get()); });
   if (child.error() != 0) return command_failure("it cannot be started", child.error());
-  theirs.reset();
-  return RunningCommand(child.pid(), std::move(ours), plan).await(plan.timeout, stop);
+  output.writer.reset();
+  return RunningCommand(child.pid(), std::move(input.writer), std::move(output.reader), plan)
+      .await(plan.timeout, stop);
 }
 
 }  // namespace rollcall::runtime

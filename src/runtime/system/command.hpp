@@ -33,7 +33,8 @@ struct CommandResult {
 };
 
 /// Runs a command line in its own process group, and waits until it exits. It inherits the
-/// environment except for ROLLCALL_KEY, because the output of checks and handlers is published.
+/// environment except for ROLLCALL_KEY, because the output of checks and handlers is published,
+/// and NOTIFY_SOCKET, which is the agent's own.
 ///
 /// Errors: none; the result says what went wrong.
 /// Limits: output beyond CommandPlan::output_max is read and dropped. `stop` is a descriptor that

@@ -98,5 +98,15 @@ TEST(CommandPool, KillsWhatRunsAtItsEnd) {
   EXPECT_LT(current_instant() - begin, 30s);
 }
 
+TEST(CommandStreams, CanBeOpenedByName) {
+  const CommandResult result =
+      run_command({.line = "cat /dev/stdin >/dev/stdout && echo failed >/dev/stderr",
+                   .timeout = std::chrono::seconds(20),
+                   .input = "member-"},
+                  -1);
+  EXPECT_EQ(result.exit_code, 0);
+  EXPECT_EQ(result.output, "member-failed\n");
+}
+
 }  // namespace
 }  // namespace rollcall::runtime
