@@ -24,7 +24,7 @@ namespace rollcall::runtime {
 /// Threads: the io_context's, which outlives it. The destructor kills what runs.
 class CommandPool {
  public:
-  static constexpr std::size_t at_once_max = 4;
+  static constexpr std::size_t at_once_max = 64;
   static constexpr std::size_t waiting_max = 1024;
   using Done = std::function<void(const CommandResult&)>;
 
