@@ -121,5 +121,15 @@ TEST(GrpcQuestionAlone, SaysThatAServerSpeaksOtherwise) {
               StartsWith("ill: no HTTP/2 answer"));
 }
 
+TEST(HttpCheck, JudgesTheStatusLineAlone) {
+  for (const char* const answer :
+       {"HTTP/1.1 200 OK\n", "HTTP/1.1 200\r\n", "HTTP/1.0  200 OK\r\nno header\r\n",
+        "HTTP/1.1 200 OK\r\nContent-Length: 9000000\r\n\r\n",
+        "HTTP/1.1 103\nLink: </a.css>\n\nHTTP/1.1 200 OK\n"}) {
+    EXPECT_EQ(make_http_question({})->hear(answer), (ClientQuestion::Finding{true, "status 200"}))
+        << answer;
+  }
+}
+
 }  // namespace
 }  // namespace rollcall::runtime

@@ -1,9 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <charconv>
 #include <utility>
 
 #include "runtime/http/codec.hpp"
-#include "runtime/network/client_probe.hpp"
 #include "runtime/network/client_question.hpp"
 
 namespace rollcall::runtime {
@@ -19,15 +20,34 @@ class HttpQuestion final : public ClientQuestion {
 
   std::string words() override { return std::exchange(request_, {}); }
 
-  /// The head decides, even if the body that came with it is malformed.
+  /// The status line decides. Servers made of shell scripts end it with a bare line feed, or give
+  /// no reason.
   std::optional<Finding> hear(std::string_view bytes) override {
-    const auto error = parser_.feed(bytes);
-    if (parser_.has_head()) return judge(parser_.response().status);
-    if (error) return Finding{.found = "no HTTP answer: " + error.message()};
+    for (const char c : bytes) {
+      if (c != '\n') {
+        if (c != '\r') line_ += c;
+      } else if (auto finding = on_line(std::exchange(line_, {}))) {
+        return finding;
+      }
+    }
     return std::nullopt;
   }
 
  private:
+  std::optional<Finding> on_line(const std::string& line) {
+    if (line.empty()) is_interim_ = false;
+    if (line.empty() || is_interim_) return std::nullopt;
+    const std::size_t at = std::min(line.find_first_not_of(' ', line.find(' ')), line.size());
+    unsigned status = 0;
+    std::from_chars(line.data() + at, line.data() + line.size(), status);
+    if (!line.starts_with("HTTP/") || status < 100 || status > 999) {
+      return Finding{.found = "no HTTP answer: it has no status line"};
+    }
+    // Such as 103 Early Hints; nothing follows 101 Switching Protocols.
+    is_interim_ = status < 200 && status != 101;
+    return is_interim_ ? std::nullopt : std::optional(judge(status));
+  }
+
   [[nodiscard]] Finding judge(unsigned status) const {
     return {.is_well = expected_ == 0 ? status >= 200 && status < 400 : status == expected_,
             .found = "status " + std::to_string(status)};
@@ -35,7 +55,8 @@ class HttpQuestion final : public ClientQuestion {
 
   std::string request_;
   unsigned expected_;
-  HttpResponseParser parser_{{.head_bytes_max = ClientProbe::answer_bytes_max}};
+  std::string line_;
+  bool is_interim_ = false;
 };
 
 }  // namespace
