@@ -4,6 +4,8 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 
@@ -30,7 +32,7 @@ struct GroupCheck {
   std::string target = {};
   /// 100 ms to 1 h.
   std::chrono::nanoseconds interval = std::chrono::seconds(5);
-  /// Above 0, and at most the interval.
+  /// Above 0; for a client of a group at most the interval, for a service at most 1 h.
   std::chrono::nanoseconds timeout = std::chrono::seconds(2);
   /// This many failed checks in a row remove a client from its group, or make a service critical; 1
   /// to 100.
@@ -40,6 +42,11 @@ struct GroupCheck {
   std::uint16_t successes = 1;
   /// The status that a GET must be answered with; 0: any from 200 to 399. Clients of groups have 0.
   std::uint16_t status = 0;
+  /// For a service's check by HTTP: the method (empty: GET), headers and body, at most 2 KiB
+  /// together. USER:PASSWORD@ in the target is sent as basic authentication.
+  std::string method = {};
+  std::map<std::string, std::string, std::less<>> headers = {};
+  std::string body = {};
 
   bool operator==(const GroupCheck&) const = default;
 };

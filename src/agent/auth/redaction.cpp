@@ -15,6 +15,13 @@ std::string cut_after(std::string_view text, std::string_view separators, std::s
   return std::string(text.substr(0, at + 1)).append(omitted);
 }
 
+void redact(GroupCheck& check) {
+  const bool is_command = check.type == CheckType::command;
+  check.target = is_command ? redacted_action(check.target) : redacted_target(check.target);
+  for (auto& [name, value] : check.headers) value = omitted;
+  if (!check.body.empty()) check.body = omitted;
+}
+
 }  // namespace
 
 std::string redacted_target(std::string_view target) {
@@ -38,9 +45,7 @@ std::string redacted_action(std::string_view action) {
 void redact(schema::Settings& settings) {
   for (auto& [trigger, action] : settings.handlers) action = redacted_action(action);
   for (Service& service : settings.services) {
-    std::string& target = service.check.target;
-    const bool is_command = service.check.type == CheckType::command;
-    target = is_command ? redacted_action(target) : redacted_target(target);
+    redact(service.check);
   }
 }
 

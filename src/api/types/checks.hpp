@@ -11,7 +11,9 @@
 namespace rollcall {
 
 BOOST_DESCRIBE_ENUM(CheckType, tcp, http, grpc, command);
-BOOST_DESCRIBE_STRUCT(GroupCheck, (), (type, target, interval, timeout, misses, successes, status));
+BOOST_DESCRIBE_STRUCT(GroupCheck, (),
+                      (type, target, interval, timeout, misses, successes, status, method, headers,
+                       body));
 
 }  // namespace rollcall
 
@@ -36,6 +38,9 @@ ROLLCALL_API_FIELD(
 ROLLCALL_API_FIELD(GroupCheck::status,
                    .help = "The status that a check by HTTP expects; default: any from 200 to 399",
                    .min = 200, .max = 599);
+
+ROLLCALL_API_FIELD(GroupCheck::method, .help = "The method of a check by HTTP; default: GET");
+ROLLCALL_API_FIELD(GroupCheck::body, .help = "The body that a check by HTTP sends");
 
 /// An omitted timeout is read as at most the interval, so a longer one must be written.
 template <>

@@ -27,6 +27,9 @@ std::expected<GroupCheck, FieldProblem> check_of(const ClientOptions& options) {
   for (const auto& [name, value] : options.check_fields) {
     if (!value.empty()) json[name] = value;
   }
+  for (const std::string& pair : options.check_headers) {
+    json["headers"][pair.substr(0, pair.find('='))] = pair.substr(pair.find('=') + 1);
+  }
   return api::from_json<GroupCheck>(json, api::Source::configuration);
 }
 
@@ -39,6 +42,15 @@ bool has_flag(CheckOf checked, std::string_view name) {
 template <class Value>
 void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field& field) {
   const std::string name(field.name);
+  if (name == "headers") {
+    command
+        .add_option("--check-header", options.check_headers,
+                    "A header that a check by HTTP sends; repeatable")
+        ->check(check_pair)
+        ->allow_extra_args(false)
+        ->type_name("NAME=VALUE");
+    return;
+  }
   auto* const flag =
       command.add_option("--check-" + name, options.check_fields[name], std::string(field.help));
   if constexpr (std::same_as<Value, Duration>) {
@@ -95,7 +107,7 @@ void add_client_flags(CLI::App& command, ClientOptions& options) {
 Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what) {
   const bool has_details = std::ranges::any_of(options.check_fields,
                                                [](const auto& one) { return !one.second.empty(); });
-  if (options.check.empty() && has_details) {
+  if (options.check.empty() && (has_details || !options.check_headers.empty())) {
     return bad_usage(what, "--check-… is given without --check",
                      "say what to check with --check tcp://HOST:PORT");
   }

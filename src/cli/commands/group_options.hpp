@@ -22,6 +22,7 @@ struct ClientOptions {
   std::string ttl;
   std::vector<std::string> meta;
   std::string check;
+  std::vector<std::string> check_headers;
   /// The values of --check-NAME by name; empty if the flag is not given.
   std::map<std::string, std::string> check_fields;
 };

@@ -203,6 +203,10 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
     return std::unexpected(invalid_option(
         "check.type", "other members would run that command; allowed: tcp, http or grpc"));
   }
+  if (!member.check.method.empty() || !member.check.headers.empty() || !member.check.body.empty()) {
+    return std::unexpected(
+        invalid_option("check", "only a check of a service has a method, headers and a body"));
+  }
   if (member.check.successes != 1 || member.check.status != 0) {
     return std::unexpected(
         invalid_option(member.check.status != 0 ? "check.status" : "check.successes",
@@ -227,6 +231,12 @@ std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
   if (auto problem = problem_with_answers(check)) return std::unexpected(std::move(*problem));
   check.successes = 1;
   check.status = 0;
+  check.method.clear();
+  check.headers.clear();
+  check.body.clear();
+  // The next check of a service waits for the last one.
+  if (check.timeout <= std::chrono::hours(1))
+    check.timeout = std::min(check.timeout, check.interval);
   const auto join =
       checked_join("services", {.id = "service", .address = address, .ttl = ttl, .check = check});
   if (!join) return std::unexpected(join.error());

@@ -33,7 +33,7 @@ class ClientQuestion {
   virtual std::optional<Finding> hear(std::string_view bytes) = 0;
 };
 
-/// GET: well with the status that the target names.
+/// Well with the status that the target names.
 std::unique_ptr<ClientQuestion> make_http_question(const ClientTarget& target);
 /// grpc.health.v1.Health/Check: well where the service is serving.
 std::unique_ptr<ClientQuestion> make_grpc_question(const ClientTarget& target);

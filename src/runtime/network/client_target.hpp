@@ -30,6 +30,10 @@ struct ClientTarget {
   std::string path = {};
   /// For http, the status of a good answer; 0: any from 200 to 399.
   std::uint16_t status = 0;
+  /// For http, as in GroupCheck.
+  std::string method = {};
+  decltype(GroupCheck::headers) headers = {};
+  std::string body = {};
 
   bool operator==(const ClientTarget&) const = default;
 };

@@ -3,19 +3,39 @@
 #include <algorithm>
 #include <charconv>
 #include <utility>
+#include <vector>
 
-#include "runtime/http/codec.hpp"
+#include "base/letters.hpp"
 #include "runtime/network/client_question.hpp"
 
 namespace rollcall::runtime {
 namespace {
 
+/// The check's own headers replace the usual ones.
+std::string request_for(const ClientTarget& target) {
+  const std::string method = target.method.empty() ? "GET" : target.method;
+  std::vector<std::pair<std::string, std::string>> headers = {{"Host", target.host},
+                                                              {"User-Agent", "rollcall"},
+                                                              {"Accept", "*/*"},
+                                                              {"Connection", "close"}};
+  if (!target.body.empty() || (method != "GET" && method != "HEAD")) {
+    headers.emplace_back("Content-Length", std::to_string(target.body.size()));
+  }
+  for (const auto& own : target.headers) {
+    std::erase_if(headers,
+                  [&](const auto& one) { return equals_ignoring_case(one.first, own.first); });
+    headers.emplace_back(own);
+  }
+  std::string text = method + " " + target.path + " HTTP/1.1\r\n";
+  for (const auto& [name, value] : headers)
+    text.append(name).append(": ").append(value).append("\r\n");
+  return text.append("\r\n").append(target.body);
+}
+
 class HttpQuestion final : public ClientQuestion {
  public:
   explicit HttpQuestion(const ClientTarget& target)
-      : request_(encode_request(
-            {.target = target.path, .headers = {{"Accept", "*/*"}, {"Connection", "close"}}},
-            target.host)),
+      : request_(request_for(target)),
         expected_(target.status) {}
 
   std::string words() override { return std::exchange(request_, {}); }

@@ -7,8 +7,8 @@
 
 #include <sys/resource.h>
 
+#include "runtime/node/check_rules.hpp"
 #include "runtime/node/member_report.hpp"
-#include "runtime/node/service_rules.hpp"
 #include "runtime/node/settings_conversion.hpp"
 #include "schema/errors.hpp"
 
@@ -446,7 +446,10 @@ void NodeLoop::perform(member::Done& effect) {
 
 void NodeLoop::perform(const member::StartCheck& effect) {
   const Service& service = effect.service;
-  auto target = target_of(service, node().config().advertise);
+  auto target =
+      target_of(service.check,
+                {service.address.empty() ? ip_text(node().config().advertise) : service.address,
+                 service.port});
   if (!target) return checks_.end(service.id);
   // A frozen process finds nothing out; the next check after that reports again.
   const auto report = [this, id = service.id](Health health, const std::string& note) {

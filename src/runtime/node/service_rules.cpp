@@ -9,8 +9,7 @@
 
 #include "base/address.hpp"
 #include "base/text.hpp"
-#include "runtime/agreement/groups_conversion.hpp"
-#include "runtime/network/client_target.hpp"
+#include "runtime/node/check_rules.hpp"
 #include "schema/errors.hpp"
 #include "wire/versions.hpp"
 
@@ -21,7 +20,6 @@ constexpr std::size_t id_bytes_max = 128;
 // Proxies are told rules in tags: "urlprefix-/css strip=/css".
 constexpr std::size_t tag_bytes_max = 250;
 constexpr std::size_t address_bytes_max = 253;
-constexpr std::size_t command_bytes_max = 512;
 constexpr Duration remove_after_min = std::chrono::seconds(1);
 constexpr Duration remove_after_max = std::chrono::hours(720);
 
@@ -45,29 +43,6 @@ bool is_host(const std::string& text) {
     return c == '.' || c == '-' || c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
            (c >= 'A' && c <= 'Z');
   });
-}
-
-/// As those of clients of groups are, and commands besides.
-std::optional<Error> problem_with_check(const Service& service) {
-  const bool is_command = service.check.type == CheckType::command;
-  GroupCheck check = service.check;
-  if (is_command) {
-    if (check.target.empty() || check.target.size() > command_bytes_max) {
-      return invalid_option("check.target",
-                            "allowed: a command line of 1 to 512 bytes, as /bin/sh takes it");
-    }
-    check.type = CheckType::tcp;
-    check.target = "command:1";
-  }
-  const auto checked = checked_service_check(check, "service:1", service.ttl);
-  if (!checked) return checked.error();
-  if (service.check.type == CheckType::none) return std::nullopt;
-  if (service.ttl > Duration::zero()) {
-    return invalid_option("ttl", "it cannot be combined with a check; give only one of them");
-  }
-  if (is_command || names_host(service.check.target) || service.port != 0) return std::nullopt;
-  return invalid_option("check.target",
-                        "there is nothing to check: give a target, or a port for the service");
 }
 
 }  // namespace
@@ -104,7 +79,8 @@ std::expected<Service, Error> checked_service(Service service) {
       return refusal("meta", key, "keys of 1 to 128 letters, digits and symbols, without spaces");
     }
   }
-  if (auto error = problem_with_check(service)) return std::unexpected(std::move(*error));
+  if (auto error = problem_with_check(service.check, service.ttl, service.port != 0))
+    return std::unexpected(std::move(*error));
   const bool is_removed = service.remove_after != Duration::zero();
   if (is_removed &&
       (service.remove_after < remove_after_min || service.remove_after > remove_after_max)) {
@@ -119,16 +95,6 @@ std::expected<Service, Error> checked_service(Service service) {
       "meta", "the service '" + service.name +
                   "' is too long; allowed: " + std::to_string(member::service_content_bytes_max) +
                   " bytes with its tags and meta"));
-}
-
-std::optional<ClientTarget> target_of(const Service& service, const Address& member) {
-  if (service.check.type == CheckType::command) return ClientTarget();
-  const std::string host = service.address.empty() ? ip_text(member) : service.address;
-  const auto check =
-      checked_service_check(service.check, to_text(HostPort{host, service.port}), {});
-  auto target = check ? parse_target(*check) : std::nullopt;
-  if (target) target->status = service.check.status;
-  return target;
 }
 
 }  // namespace rollcall::runtime
