@@ -28,7 +28,7 @@ TEST(HttpQuestionTest, TakesTheFirstAnswerThatIsNoHint) {
   EXPECT_EQ(text(question->hear("HTTP/1.1 103 Early Hints\r\nLink: a\r\n\r\nHTTP/1.1 2")),
             "nothing yet");
   EXPECT_EQ(question->words(), "");
-  EXPECT_EQ(text(question->hear("04 No Content\r\n")), "nothing yet");
+  EXPECT_EQ(text(question->hear("04 No Content")), "nothing yet");
   EXPECT_EQ(text(question->hear("\r\n")), "well: status 204");
 }
 
@@ -129,6 +129,12 @@ TEST(HttpCheck, JudgesTheStatusLineAlone) {
     EXPECT_EQ(make_http_question({})->hear(answer), (ClientQuestion::Finding{true, "status 200"}))
         << answer;
   }
+}
+
+TEST(HttpCheck, GoesToAnAddressThatIsAUrl) {
+  EXPECT_EQ(with_host("http:///", "https://10.0.0.7:9021"), "https://10.0.0.7:9021");
+  EXPECT_EQ(with_host("http:///up", "http://10.0.0.7:9021/"), "http://10.0.0.7:9021/up");
+  EXPECT_EQ(with_host("", "http://10.0.0.7:9021"), "10.0.0.7:9021");
 }
 
 }  // namespace

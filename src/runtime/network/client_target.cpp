@@ -113,8 +113,11 @@ bool names_host(std::string_view target) {
 }
 
 std::string with_host(std::string target, const std::string& address) {
-  if (!names_host(target)) target.insert(host_begin(target), address);
-  return target;
+  if (names_host(target)) return target;
+  // The address may be a URL itself.
+  const std::size_t begin = host_begin(address);
+  if (begin > 0 && target == "http:///") return address;
+  return target.insert(host_begin(target), address.substr(begin, address.find('/', begin) - begin));
 }
 
 }  // namespace rollcall::runtime
