@@ -26,7 +26,7 @@ std::string_view to_text(Health health);
 struct Service {
   /// Distinguishes several services with the same name on one member; if empty, the name is used.
   std::string id = {};
-  /// 1 to 63 letters, digits, '-' or '_'.
+  /// 1 to 63 letters, digits, '-' or '_', or several such parts with dots between them.
   std::string name = {};
   /// A host name or an IP address; if empty, the member's address.
   std::string address = {};

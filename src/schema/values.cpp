@@ -14,6 +14,7 @@
 #include "base/address_range.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
+#include "base/service_name.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
 
@@ -236,9 +237,9 @@ class Reader {
                             ? parse_number<std::uint16_t>(std::string_view(part).substr(colon + 1))
                             : std::optional<std::uint16_t>(0);
       Service service{.name = part.substr(0, colon), .port = port.value_or(0)};
-      if (!port || (has_port && *port == 0) || !is_valid_label(service.name)) {
-        return wrong_value(part.empty() ? text_ : part,
-                           "NAME:PORT, or NAME alone; a name has " + std::string(label_rule));
+      if (!port || (has_port && *port == 0) || !is_valid_service_name(service.name)) {
+        return wrong_value(part.empty() ? text_ : part, "NAME:PORT, or NAME alone; a name has " +
+                                                            std::string(service_name_rule));
       }
       services.push_back(std::move(service));
     }

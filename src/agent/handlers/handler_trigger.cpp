@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/service_name.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::agent {
@@ -44,7 +45,7 @@ std::optional<Trigger> parse_trigger(std::string_view text) {
   Trigger trigger;
   if (text.starts_with(service_prefix)) {
     trigger.service = text.substr(service_prefix.size());
-    return is_valid_label(trigger.service) ? std::optional(trigger) : std::nullopt;
+    return is_valid_service_name(trigger.service) ? std::optional(trigger) : std::nullopt;
   }
   if (text.starts_with(query_prefix)) {
     trigger.query = text.substr(query_prefix.size());

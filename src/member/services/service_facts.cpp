@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/service_name.hpp"
 #include "base/text.hpp"
 #include "core/facts/topics.hpp"
 #include "schema/errors.hpp"
@@ -186,7 +187,7 @@ std::optional<Service> decode_service(std::string_view id, std::string_view enco
       service.meta.emplace(key.substr(meta_prefix.size()), value);
     }
   }
-  if (!is_valid_label(service.name)) return std::nullopt;
+  if (!is_service_name(service.name)) return std::nullopt;
   return service;
 }
 

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/address.hpp"
+#include "base/service_name.hpp"
 #include "base/text.hpp"
 #include "runtime/node/check_rules.hpp"
 #include "schema/errors.hpp"
@@ -48,8 +49,8 @@ bool is_host(const std::string& text) {
 }  // namespace
 
 std::expected<Service, Error> checked_service(Service service) {
-  if (!is_valid_label(service.name)) {
-    return refusal("service", service.name, std::string(label_rule));
+  if (!is_service_name(service.name)) {
+    return refusal("service", service.name, std::string(service_name_rule));
   }
   if (service.id.empty()) service.id = service.name;
   const auto is_line = [](const std::string& text, std::size_t bytes_max) {

@@ -73,9 +73,11 @@ TEST(ServiceFacts, PassOverWhatALaterVersionSays) {
 }
 
 TEST(ServiceFacts, RefuseWhatIsNoService) {
-  EXPECT_EQ(problem({.name = "a.b"}),
-            "service: found 'a.b'; allowed: 1 to 63 letters, digits, '-' or '_', beginning with a "
-            "letter or digit");
+  EXPECT_EQ(problem({.name = "helloworld.Greeter"}), "");
+  for (const std::string name : {"a..b", "a.", ".a", "a b", "a._b"}) {
+    EXPECT_THAT(problem({.name = name}),
+                HasSubstr("service: found '" + name + "'; allowed: 1 to 63"));
+  }
   EXPECT_THAT(problem({.id = "a\nb", .name = "web"}), HasSubstr("id: found 'a"));
   EXPECT_THAT(problem({.id = "rollcall.id", .name = "web"}),
               HasSubstr("not starting with 'rollcall.'"));
