@@ -79,6 +79,11 @@ struct SetFactsCommand {
   Topic topic{};
   FactMap facts;
 };
+/// Changes some of them, and leaves the others as they are.
+struct ChangeFactsCommand {
+  Topic topic{};
+  FactChanges changes;
+};
 struct ChangeSettingsCommand {
   SettingsChange change;
   SettingsScope scope = SettingsScope::cluster;
@@ -116,9 +121,10 @@ struct HostNetwork {
   std::optional<Address> choice = {};
 };
 
-using Command = std::variant<JoinCommand, CancelJoinCommand, LeaveCommand, ForceLeaveCommand,
-                             SetTagsCommand, SetFactsCommand, ChangeSettingsCommand,
-                             BeginLifeCommand, LookForCommand, PingCommand, HostNetwork>;
+using Command =
+    std::variant<JoinCommand, CancelJoinCommand, LeaveCommand, ForceLeaveCommand, SetTagsCommand,
+                 SetFactsCommand, ChangeFactsCommand, ChangeSettingsCommand, BeginLifeCommand,
+                 LookForCommand, PingCommand, HostNetwork>;
 
 /// What became of the homes when they were tried in the background and none could be joined.
 struct JoinTrouble {

@@ -431,6 +431,14 @@ void Node::State::execute(CommandId id, const SetFactsCommand& command) {
   done(id, CommandResult::done);
 }
 
+void Node::State::execute(CommandId id, const ChangeFactsCommand& command) {
+  facts_.change_own(command.topic, command.changes);
+  if (rules_of(command.topic).is_of_member) {
+    context.publish(EventKind::member_update, context.self_record());
+  }
+  done(id, CommandResult::done);
+}
+
 void Node::State::execute(CommandId id, const ChangeSettingsCommand& command) {
   // Who is out would change them for nobody, and quarrel over it when it is back.
   const bool is_cluster_wide = command.scope == SettingsScope::cluster;

@@ -143,6 +143,7 @@ class Node::State final : private Registrar,
   void execute(CommandId id, const ForceLeaveCommand& command);
   void execute(CommandId id, const SetTagsCommand& command);
   void execute(CommandId id, const SetFactsCommand& command);
+  void execute(CommandId id, const ChangeFactsCommand& command);
   void execute(CommandId id, const ChangeSettingsCommand& command);
   void execute(CommandId id, const BeginLifeCommand& command);
   void execute(CommandId id, const LookForCommand& command);

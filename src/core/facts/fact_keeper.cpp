@@ -23,19 +23,41 @@ bool FactKeeper::fill(FactList& list, const FactMap& facts) const {
   return true;
 }
 
-bool FactKeeper::set_own(Topic topic, FactMap facts) {
+FactList FactKeeper::own_list(Topic topic) const {
   const auto number = static_cast<std::uint8_t>(topic);
   const FactList* const known = context_.table.facts().find(context_.self, number);
-  FactList list = known != nullptr ? *known : FactList(number, rules_of(topic).is_urgent);
-  const std::uint64_t before = list.upto();
-  const bool has_changed = fill(list, facts);
-  own_[topic] = std::move(facts);
-  if (!has_changed || !is_live(context_.self_record().state)) return has_changed;
+  return known != nullptr ? *known : FactList(number, rules_of(topic).is_urgent);
+}
+
+void FactKeeper::put_own(FactList list) {
+  if (!is_live(context_.self_record().state)) return;
+  const std::uint8_t topic = list.topic();
+  const std::uint64_t before = version_of(context_.self, topic);
   context_.table.put_facts(context_.self, std::move(list));
   if (context_.is_taking_part()) {
-    gossip_.announce_facts(context_.self, number, before, wire::Age::news);
+    gossip_.announce_facts(context_.self, topic, before, wire::Age::news);
   }
-  return true;
+}
+
+bool FactKeeper::set_own(Topic topic, FactMap facts) {
+  FactList list = own_list(topic);
+  const bool has_changed = fill(list, facts);
+  own_[topic] = std::move(facts);
+  if (has_changed) put_own(std::move(list));
+  return has_changed;
+}
+
+void FactKeeper::change_own(Topic topic, const FactChanges& changes) {
+  for (const auto& [key, value] : changes) {
+    own_[topic].erase(key);
+    if (value) own_[topic].emplace(key, *value);
+  }
+  FactList list = own_list(topic);
+  list.change(changes);
+  if (const Notary* const notary = context_.config.notary) {
+    sign(list, context_.self_record().life.id, *notary);
+  }
+  put_own(std::move(list));
 }
 
 void FactKeeper::on_own_life() {
@@ -44,11 +66,7 @@ void FactKeeper::on_own_life() {
     const auto number = static_cast<std::uint8_t>(topic);
     if (context_.table.facts().find(context_.self, number) != nullptr) continue;
     FactList list(number, rules_of(topic).is_urgent);
-    if (!fill(list, facts)) continue;
-    context_.table.put_facts(context_.self, std::move(list));
-    if (context_.is_taking_part()) {
-      gossip_.announce_facts(context_.self, number, 0, wire::Age::news);
-    }
+    if (fill(list, facts)) put_own(std::move(list));
   }
 }
 

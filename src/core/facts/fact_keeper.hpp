@@ -44,6 +44,7 @@ class FactKeeper {
   // --- this member's own ---
   /// Replaces its facts under the topic; false if they are the same as before.
   bool set_own(Topic topic, FactMap facts);
+  void change_own(Topic topic, const FactChanges& changes);
   /// A new life has begun, with the same facts.
   void on_own_life();
   /// Tells its facts to a cluster that it has just joined.
@@ -84,6 +85,8 @@ class FactKeeper {
   void overrule(std::uint8_t topic, std::uint64_t claimed);
   /// Puts them in the list, with their proof if there are identities; false if nothing changes.
   bool fill(FactList& list, const FactMap& facts) const;
+  [[nodiscard]] FactList own_list(Topic topic) const;
+  void put_own(FactList list);
   void note_lack(const Subject& subject, Slot teller, wire::Age age);
   void refuse(Slot slot, const std::string& why);
   [[nodiscard]] bool is_plausible(Slot slot, std::uint64_t upto, std::uint64_t known);

@@ -47,22 +47,33 @@ ByteVector without_deletions_upto(std::uint64_t version, Bytes list) {
   return kept;
 }
 
-/// What both say; where they differ, what has changed.
+/// What both say; where they differ, what has changed. The runs between changes are copied whole.
 ByteVector merged(Bytes old, Bytes changes) {
   ByteVector list;
+  list.reserve(old.size() + changes.size());
   ListReader known(old);
-  ListReader changed(changes);
-  while (known.next() != nullptr || changed.next() != nullptr) {
-    const bool is_kept = changed.next() == nullptr ||
-                         (known.next() != nullptr && known.next()->key < changed.next()->key);
-    if (is_kept) {
-      wire::append_fact(known.take(), list);
-      continue;
+  for (ListReader changed(changes); changed.next() != nullptr;) {
+    const wire::Fact fact = changed.take();
+    std::size_t run = 0;
+    while (known.next() != nullptr && known.next()->key < fact.key) {
+      run += wire::encoded_bytes(known.take());
     }
-    if (known.next() != nullptr && known.next()->key == changed.next()->key) known.take();
-    wire::append_fact(changed.take(), list);
+    list.insert(list.end(), old.begin(), old.first(run).end());
+    if (known.next() != nullptr && known.next()->key == fact.key) {
+      run += wire::encoded_bytes(known.take());
+    }
+    old = old.subspan(run);
+    wire::append_fact(fact, list);
   }
+  list.insert(list.end(), old.begin(), old.end());
   return list;
+}
+
+bool has_deletion(Bytes list) {
+  for (ListReader facts(list); facts.next() != nullptr;) {
+    if (!facts.take().value) return true;
+  }
+  return false;
 }
 
 }  // namespace
@@ -112,6 +123,13 @@ bool FactList::set(const FactMap& facts) {
   return true;
 }
 
+void FactList::change(const FactChanges& changes) {
+  ByteVector list;
+  for (const auto& [key, value] : changes) wire::append_fact({++upto_, key, value}, list);
+  list_ = merged(list_, list);
+  if (has_deletion(list) || list_.size() > wire::facts_bytes_max) forget_old_deletions();
+}
+
 void FactList::overrule(std::uint64_t claimed) {
   upto_ = std::max(upto_, claimed) + 1;
   forgotten_ = upto_;
@@ -141,7 +159,7 @@ FactList::Outcome FactList::take(const wire::Facts& told, std::size_t room) {
   forgotten_ = forgotten;
   list_ = std::move(list);
   is_urgent_ = told.is_urgent;
-  forget_old_deletions();
+  if (has_deletion(told.list)) forget_old_deletions();
   return Outcome::taken;
 }
 

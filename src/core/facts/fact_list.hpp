@@ -17,6 +17,9 @@ namespace rollcall::core {
 /// Facts under one topic, by key.
 using FactMap = std::map<std::string, std::string, std::less<>>;
 
+/// New values by key; nothing deletes the fact.
+using FactChanges = std::map<std::string, std::optional<std::string>, std::less<>>;
+
 /// The facts that one member tells about itself under one topic, exactly as they were at one
 /// version. A change is applied only if no earlier one is missing. So one number describes a
 /// member's copy, and only that number has to be compared.
@@ -43,6 +46,8 @@ class FactList {
   // --- for the owner ---
   /// Replaces all facts. Each one that differs is a change; false if none does.
   bool set(const FactMap& facts);
+  /// Changes these facts only. Each is a change, even if its value stays.
+  void change(const FactChanges& changes);
   /// Another member claims a version that the owner never made: continues above it.
   void overrule(std::uint64_t claimed);
 
