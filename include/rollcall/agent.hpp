@@ -24,6 +24,7 @@
 #include "rollcall/options.hpp"
 #include "rollcall/phase.hpp"
 #include "rollcall/query.hpp"
+#include "rollcall/service_change.hpp"
 #include "rollcall/settings.hpp"
 #include "rollcall/steadiness.hpp"
 #include "rollcall/subscription.hpp"
@@ -213,6 +214,12 @@ class Agent {
                                             const std::string& note = {});
   void report_service(const std::string& id, Health health, const std::string& note,
                       DoneCallback done);
+
+  /// Drains or resumes services, or changes their checks. Stored like a registration.
+  /// Errors: invalid_option, also for an unknown service or check; not_allowed, for a report to a
+  ///         check that has no TTL.
+  std::expected<void, Error> change_services(const ServiceChange& change);
+  void change_services(const ServiceChange& change, DoneCallback done);
 
   /// Sends an event to all members, including this one. Each receives it exactly once, in sending
   /// order, as an event of type user_event.

@@ -47,6 +47,9 @@ struct Member {
   bool has_identity = false;
   /// The services that it offers, sorted by id.
   std::vector<Service> services = {};
+  /// Checks and a drain that count for all of its services.
+  std::vector<NamedCheck> checks = {};
+  std::optional<std::string> drained = {};
 };
 
 /// All members known at one moment, sorted by name. An immutable snapshot.

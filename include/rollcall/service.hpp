@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,23 @@ using Tags = std::map<std::string, std::string, std::less<>>;
 enum class Health : std::uint8_t { passing, warning, critical };
 /// "passing", "warning", "critical".
 std::string_view to_text(Health health);
+
+/// One of several checks of a service, or a check of a whole member.
+struct NamedCheck {
+  /// If empty, "service:ID:N" for the Nth check of the service ID. At most 200 bytes.
+  std::string id = {};
+  /// For people; cut to 256 bytes each.
+  std::string name = {};
+  std::string description = {};
+  /// One of these two, as in Service. Other members see only the check's type.
+  GroupCheck check = {};
+  std::chrono::nanoseconds ttl{0};
+  /// In a registration: the health until the first result or report.
+  Health health = Health::critical;
+  std::string note = {};
+
+  bool operator==(const NamedCheck&) const = default;
+};
 
 /// A service that a member offers to all others (Agent::register_service). It exists as long as its
 /// member does, and appears in Member::services.
@@ -49,6 +67,16 @@ struct Service {
   /// The service is removed when it has been critical for this long: 1 s to 720 h. Zero means
   /// never.
   std::chrono::nanoseconds remove_after{0};
+  /// Its share of the traffic while it is passing (at least 1), and while it has a warning.
+  std::uint16_t weight = 1;
+  std::uint16_t warning_weight = 1;
+  /// Up to 32 further checks. The worst of all checks, and of its member's, gives its health.
+  std::vector<NamedCheck> checks = {};
+  /// The reason, which may be empty, while it is drained (see Drain). A registration leaves this as
+  /// it is.
+  std::optional<std::string> drained = {};
+  /// What only another API reads back, such as Consul's tagged addresses.
+  Tags annotations = {};
 
   bool operator==(const Service&) const = default;
 };

@@ -11,7 +11,7 @@
 #include "rollcall/error.hpp"
 #include "rollcall/keys.hpp"
 #include "rollcall/query.hpp"
-#include "rollcall/service.hpp"
+#include "rollcall/service_change.hpp"
 #include "rollcall/user_event.hpp"
 
 /// What users, and the rest of the process, ask of a member.
@@ -23,10 +23,7 @@ inline constexpr CommandId unanswered{0};
 
 // --- Services; each is answered when its change is stored ----------------------------------------
 
-/// The service must be valid (runtime::checked_service()).
-struct RegisterService {
-  Service service;
-};
+// A ServiceChange must be valid (runtime::checked_change()).
 struct DeregisterService {
   std::string id;
 };
@@ -36,9 +33,14 @@ struct ReportService {
   Health health{};
   std::string note;
 };
+struct CheckKey {
+  std::string service;
+  std::string check;
+  auto operator<=>(const CheckKey&) const = default;
+};
 /// What a StartCheck found. Not answered.
 struct CheckResult {
-  std::string id;
+  CheckKey key;
   Health health{};
   std::string note;
 };
@@ -70,7 +72,7 @@ struct HandlerResult {
 };
 
 /// Beside these: a UserEvent is sent, a KeyChange is made, an Advertisement is published.
-using Command = std::variant<core::Command, RegisterService, DeregisterService, ReportService,
+using Command = std::variant<core::Command, ServiceChange, DeregisterService, ReportService,
                              CheckResult, UserEvent, KeyChange, Advertisement, StartQuery, WantPart,
                              CancelQuery, HandlerLookup, HandlerResult>;
 

@@ -20,6 +20,7 @@ namespace rollcall::member {
 /// Encoded services, by id.
 using ServiceRows = std::map<std::string, std::string, std::less<>>;
 
+/// The rows that have changed; an empty one is deleted.
 struct PersistServices {
   ServiceRows rows;
 };
@@ -66,10 +67,14 @@ struct DeliverEvent {
 
 /// Check the service at its interval, in place of an earlier check, and report with CheckResult.
 struct StartCheck {
-  Service service;
+  CheckKey key;
+  GroupCheck check;
+  HostPort service;
+  /// It then needs GroupCheck::successes; otherwise its first result counts.
+  bool has_failed = false;
 };
 struct StopCheck {
-  std::string id;
+  CheckKey key;
 };
 
 /// Give the members to the replica and the agreement.

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "member/extension.hpp"
 
+#include <algorithm>
+#include <charconv>
+
 #include "wire/datagram.hpp"
 #include "wire/stream.hpp"
 
@@ -22,6 +25,18 @@ core::Publish warning_of(const core::Node& node, std::string message) {
           .address = node.config().advertise,
           .by = {},
           .message = std::move(message)};
+}
+
+std::string Context::deadline_text(Instant deadline) const {
+  return std::to_string((deadline.time_since_epoch() + epoch) / std::chrono::milliseconds(1));
+}
+
+Instant Context::deadline_in(std::string_view text, Duration longest) const {
+  constexpr std::chrono::milliseconds unit(1);
+  std::int64_t deadline = 0;
+  std::from_chars(text.data(), text.data() + text.size(), deadline);
+  const std::int64_t present = (now.time_since_epoch() + epoch) / unit;
+  return now + (std::clamp(deadline, present, present + longest / unit) - present) * unit;
 }
 
 void Context::set_system_tag(std::string_view key, std::string value) {

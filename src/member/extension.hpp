@@ -27,6 +27,11 @@ class Context {
     return WallTime(std::chrono::duration_cast<WallTime::duration>(now.time_since_epoch() + epoch));
   }
 
+  /// A deadline as other processes understand it: milliseconds of the wall clock.
+  [[nodiscard]] std::string deadline_text(Instant deadline) const;
+  /// Between now and `longest` from now, since clocks may differ or be set.
+  [[nodiscard]] Instant deadline_in(std::string_view text, Duration longest) const;
+
   void add(Effect effect) const { effects->own.push_back(std::move(effect)); }
   /// The node answers it.
   void give_node(const core::Command& command, CommandId id = unanswered) {

@@ -96,9 +96,6 @@ void LocalMember::finish_input(std::size_t next_effect) {
   const auto& effects = *context_.effects;
   while (next_effect < effects.list().size()) on_node_effect(effects.list()[next_effect++]);
   for (const core::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
-  if (services_.take_changed()) {
-    if (const auto self = node_.members().find(node_.config().name)) changed.push_back(*self);
-  }
   for (const core::Slot slot : changed) {
     const std::size_t index = core::index_of(slot);
     if (index >= is_changed_.size()) is_changed_.resize(index + 1);
@@ -137,6 +134,7 @@ void LocalMember::start(Instant now, Effects& effects) {
 void LocalMember::stop(Instant now, Effects& effects) {
   context_.now = now;
   context_.effects = &effects;
+  services_.stop();
   for (Persist& value : context_.persister.stop()) context_.add(std::move(value));
 }
 

@@ -32,6 +32,7 @@ class Persister {
   /// Without a data directory, nothing but the key file is written.
   explicit Persister(bool has_directory) : has_directory_(has_directory) {}
 
+  [[nodiscard]] bool has_directory() const { return has_directory_; }
   void put(Persist value);
   /// Calls back when the newest value of this kind is stored; immediately if it is.
   template <class Kind>

@@ -46,6 +46,7 @@ void redact(schema::Settings& settings) {
   for (auto& [trigger, action] : settings.handlers) action = redacted_action(action);
   for (Service& service : settings.services) {
     redact(service.check);
+    for (NamedCheck& one : service.checks) redact(one.check);
   }
 }
 

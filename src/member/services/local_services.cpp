@@ -2,221 +2,264 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "member/services/local_services.hpp"
 
-#include <ranges>
+#include <utility>
 
-#include "base/phrases.hpp"
 #include "base/text.hpp"
-#include "schema/errors.hpp"
 
+/// The life of services and their checks. Commands are in local_services_commands.cpp.
 namespace rollcall::member {
 namespace {
 
-constexpr std::string_view unchecked_note = "not checked yet";
 /// A deadline as late as this means that the process was stopped, and perhaps the service with it.
 constexpr Duration ttl_lateness_max = std::chrono::milliseconds(500);
 
-bool has_check(const Service& service) {
-  return service.check.type != CheckType::none;
-}
-
-bool has_same_check(const Service& a, const Service& b) {
-  return has_check(a) && a.check == b.check && a.address == b.address && a.port == b.port;
+std::string expiry_note(const OwnCheck& one) {
+  return "no report from it for " + duration_text(one.ttl);
 }
 
 }  // namespace
 
-LocalServices::LocalServices(Context& context, Services configured, const ServiceRows& stored)
-    : Extension(context),
-      services_(std::move(configured)) {
-  for (const auto& [id, encoded] : stored) {
-    auto service = decode_service(id, encoded);
-    if (service && services_.try_emplace(id, std::move(*service)).second) {
-      rows_.emplace(id, encoded);
-      stored_ids_.insert(id);
+void LocalServices::start() {
+  checked_at_ = context_.node().config().advertise;
+  services_ = store_.load();
+  const std::string whole(whole_member_id);
+  services_.try_emplace(whole, Service{.id = whole, .name = "member"}, false);
+  std::erase_if(services_, [this](const auto& one) {
+    return one.second.is_configured && !configured_.contains(one.first) && store_.erase(one.first);
+  });
+  for (auto& [id, service] : std::exchange(configured_, {})) {
+    OwnService next(std::move(service), true);
+    const OwnService* const before = find(id);
+    inherit(next, before, Says::nothing);
+    if (before != nullptr || std::ranges::any_of(next.checks, &OwnCheck::has_ttl)) store_.put(next);
+    services_.insert_or_assign(id, std::move(next));
+  }
+  for (auto& [id, own] : services_) {
+    essential_bytes_ += essential_bytes(own.service);
+    resume_checks(own);
+  }
+  for (const auto& [id, own] : services_) publish(own);
+  flush();
+}
+
+/// A restart is no report, and what a check found before it may be long out of date.
+void LocalServices::resume_checks(OwnService& own) {
+  for (OwnCheck& one : own.checks) {
+    if (one.is_active()) {
+      start_check(own, one);
+      if (one.health == Health::critical) continue;
+      one.health = Health::critical;
+      one.note = OwnService::unchecked_note;
+    } else if (one.due <= context_.now) {
+      if (std::exchange(one.health, Health::critical) != Health::critical)
+        one.note = expiry_note(one);
+    } else if (one.has_ttl()) {
+      // Version 0.2 stored no deadline.
+      if (one.due == never && renew_ttl(one)) store_.put(own);
+      ttls_.set({own.service.id, one.id}, one.due);
     }
   }
 }
 
-void LocalServices::start() {
-  for (auto& [id, service] : services_) {
-    start_check(service);
-    schedule_removal(service);
+void LocalServices::stop() {
+  for (auto& [id, own] : services_) {
+    bool has_check = false;
+    for (OwnCheck& one : own.checks) {
+      one.stored_due = one.due;
+      has_check = has_check || one.has_ttl() || one.is_active();
+    }
+    if (has_check) store_.put(own);
   }
-  if (!services_.empty()) publish();
+  store_.flush();
 }
 
-// --- Commands --------------------------------------------------------------------------------
+// --- Definitions -----------------------------------------------------------------------------
 
-bool LocalServices::on_command(CommandId id, const Command& command) {
-  std::expected<void, Error> result;
-  if (const auto* const added = std::get_if<RegisterService>(&command)) {
-    result = add(added->service);
-  } else if (const auto* const removed = std::get_if<DeregisterService>(&command)) {
-    result = remove(removed->id);
-  } else if (const auto* const reported = std::get_if<ReportService>(&command)) {
-    result = report(*reported);
-  } else {
-    const auto* const checked = std::get_if<CheckResult>(&command);
-    if (checked != nullptr) on_check_result(*checked);
-    return checked != nullptr;
+/// What the same check has found still counts. A new one is critical until it answers.
+void LocalServices::inherit(OwnService& next, const OwnService* before, Says says) const {
+  next.service.drained = before == nullptr ? std::nullopt : before->service.drained;
+  for (OwnCheck& one : next.checks) {
+    const OwnCheck* const old = before == nullptr ? nullptr : next.predecessor(one, *before);
+    if (old != nullptr && (one.is_active() || !one.id.empty() || says != Says::health)) {
+      one.health = old->health;
+      if (one.is_active() || one.note.empty()) one.note = old->note;
+    } else if (one.is_active()) {
+      if (one.id.empty()) one.health = Health::critical;
+      one.note = OwnService::unchecked_note;
+    }
+    if (!one.has_ttl()) continue;
+    if (old != nullptr) {
+      one.due = std::min(old->due, context_.now + one.ttl);
+      one.stored_due = std::min(old->stored_due, one.due);
+    }
+    if (old == nullptr || says != Says::nothing) renew_ttl(one);
   }
-  result ? context_.answer_when_stored<PersistServices>(id) : context_.refuse(id, result.error());
-  return true;
+  // Beside other checks, no report could change it any more.
+  OwnCheck& first = next.checks.front();
+  if (next.checks.size() > 1 && !first.is_active() && !first.has_ttl())
+    first = {{.health = Health::passing}};
 }
 
-std::expected<void, Error> LocalServices::add(Service service) {
-  const auto before = services_.find(service.id);
-  // What its check has found still counts.
-  const bool keeps_check = before != services_.end() && has_same_check(before->second, service);
-  if (keeps_check) {
-    service.health = before->second.health;
-    service.note = before->second.note;
+void LocalServices::install(OwnService next, Says says) {
+  const std::string id = next.service.id;
+  const OwnService* const before = find(id);
+  inherit(next, before, says);
+  if (before != nullptr) {
+    essential_bytes_ -= essential_bytes(before->service);
+    for (const OwnCheck& old : before->checks) {
+      const OwnCheck* const one = next.find(old.id);
+      if (one == nullptr || next.predecessor(*one, *before) != &old) stop_check({id, old.id});
+    }
   }
-  Services all = services_;
-  all.insert_or_assign(service.id, service);
-  if (auto problem = problem_with(all)) return std::unexpected(std::move(*problem));
-  services_ = std::move(all);
-  persist(service.id, encode_service(service, Reader::own_disk));
-  Service& added = services_.at(service.id);
-  if (!keeps_check) start_check(added);
-  cancel_removal(added.id);
-  schedule_removal(added);
-  publish();
-  return {};
+  for (const OwnCheck& one : next.checks) {
+    const OwnCheck* const old = before == nullptr ? nullptr : next.predecessor(one, *before);
+    if (one.is_active() && (old == nullptr || old->id != one.id)) start_check(next, one);
+    if (one.due > context_.now) ttls_.set({id, one.id}, one.due);
+  }
+  essential_bytes_ += essential_bytes(next.service);
+  const bool is_new = before == nullptr || before->is_configured != next.is_configured ||
+                      before->definition() != next.definition();
+  if (is_new || says != Says::nothing) {
+    expiring_.erase(id);
+    if (store_.put(next) && is_new) owes_write_ = true;
+  }
+  publish(services_.insert_or_assign(id, std::move(next)).first->second);
 }
 
-std::expected<void, Error> LocalServices::remove(const std::string& id) {
-  if (services_.erase(id) == 0) {
-    // The command is repeated because its write has failed.
-    if (stored_ids_.contains(id)) return {};
-    return std::unexpected(unknown_service(id));
-  }
-  context_.add(StopCheck{id});
-  ttls_.remove(id);
-  cancel_removal(id);
-  note_published_.erase(id);
-  persist(id, "");
-  publish();
-  return {};
-}
-
-std::expected<void, Error> LocalServices::report(const ReportService& report) {
-  const auto found = services_.find(report.id);
-  if (found == services_.end()) return std::unexpected(unknown_service(report.id));
-  Service& service = found->second;
-  if (has_check(service)) {
-    return std::unexpected(
-        Error{ErrorCode::not_allowed,
-              "a check reports the health of '" + report.id + "', so clients cannot", "id"});
-  }
-  restart_ttl(service);
-  // Only heartbeats come so often that their notes must be throttled.
-  if (service.ttl == Duration::zero()) note_published_.erase(report.id);
-  set_health(service, report.health, report.note);
-  return {};
-}
-
-void LocalServices::on_check_result(const CheckResult& result) {
-  const auto found = services_.find(result.id);
-  if (found != services_.end() && has_check(found->second)) {
-    set_health(found->second, result.health, result.note);
-  }
-}
-
-Error LocalServices::unknown_service(const std::string& id) const {
-  const std::string ids = joined(std::views::keys(services_));
-  return invalid_option("id", "this member offers no service with the id '" + id + "'; " +
-                                  (ids.empty() ? "there is none" : "allowed: " + ids));
+void LocalServices::remove(const std::string& id) {
+  const auto own = services_.extract(id);
+  for (const OwnCheck& one : own.mapped().checks) stop_check({id, one.id});
+  essential_bytes_ -= essential_bytes(own.mapped().service);
+  expiring_.erase(id);
+  removals_.remove(id);
+  if (store_.erase(id)) owes_write_ = true;
+  announcer_.erase(id);
 }
 
 // --- Health ----------------------------------------------------------------------------------
 
-/// A service with a check is critical until it answers.
-void LocalServices::start_check(Service& service) {
-  restart_ttl(service);
-  if (!has_check(service)) return context_.add(StopCheck{service.id});
-  service.health = Health::critical;
-  service.note = unchecked_note;
-  context_.add(StartCheck{service});
+void LocalServices::start_check(const OwnService& own, const OwnCheck& one) {
+  const Service& service = own.service;
+  context_.add(StartCheck{
+      .key = {service.id, one.id},
+      .check = one.check,
+      .service = {service.address.empty() ? ip_text(checked_at_) : service.address, service.port},
+      .has_failed = one.health == Health::critical && one.note != OwnService::unchecked_note});
 }
 
-void LocalServices::restart_ttl(const Service& service) {
-  ttls_.set(service.id, service.ttl > Duration::zero() ? context_.now + service.ttl : never);
+void LocalServices::stop_check(const CheckKey& key) {
+  context_.add(StopCheck{key});
+  ttls_.remove(key);
 }
 
-void LocalServices::set_health(Service& service, Health health, const std::string& note) {
+/// A check without a target of its own goes to the member's address, which may change.
+void LocalServices::after_input(std::span<const core::Slot>) {
+  const Address& address = context_.node().config().advertise;
+  if (std::exchange(checked_at_, address) == address) return;
+  for (const auto& [id, own] : services_) {
+    for (const OwnCheck& one : own.checks) {
+      if (one.is_active()) start_check(own, one);
+    }
+  }
+}
+
+/// Returns whether the deadline has moved far enough to be worth a write.
+bool LocalServices::renew_ttl(OwnCheck& one) const {
+  one.due = context_.now + one.ttl;
+  const Duration lag_max = std::max<Duration>(one.ttl / 4, std::chrono::seconds(1));
+  if (one.stored_due <= one.due && one.due - one.stored_due < lag_max) return false;
+  one.stored_due = one.due;
+  return true;
+}
+
+void LocalServices::report(OwnService& own, OwnCheck& one, Health health, const std::string& note) {
+  const bool has_moved = one.has_ttl() && renew_ttl(one);
+  ttls_.set({own.service.id, one.id}, one.due);
+  if (set_health(own, one, health, note)) owes_write_ = true;
+  if (has_moved) store_.put(own);
+}
+
+void LocalServices::on_check_result(const CheckResult& result) {
+  OwnService* const own = find(result.key.service);
+  OwnCheck* const one = own == nullptr ? nullptr : own->find(result.key.check);
+  if (one != nullptr && one->is_active()) set_health(*own, *one, result.health, result.note);
+}
+
+/// Returns whether that needs a write.
+bool LocalServices::set_health(OwnService& own, OwnCheck& one, Health health,
+                               const std::string& note) {
   const std::string fitting = fitting_note(note);
-  if (service.health == health && service.note != unchecked_note) {
-    const auto last = note_published_.find(service.id);
-    const bool is_early =
-        last != note_published_.end() && context_.now - last->second < note_interval;
-    if (service.note == fitting || is_early) return;
-  }
-  note_published_.insert_or_assign(service.id, context_.now);
-  const bool has_changed = std::exchange(service.health, health) != health;
-  service.note = fitting;
-  // A report counts until the next one, also after a restart; a check just runs again.
-  if (has_changed && !has_check(service) && rows_.contains(service.id)) {
-    persist(service.id, encode_service(service, Reader::own_disk));
-  }
-  schedule_removal(service);
-  publish();
-}
-
-void LocalServices::schedule_removal(const Service& service) {
-  if (service.health != Health::critical || service.remove_after == Duration::zero()) {
-    cancel_removal(service.id);
-  } else if (expiring_.insert(service.id).second) {
-    removals_.set(service.id, context_.now + service.remove_after);
-  }
-}
-
-void LocalServices::cancel_removal(const std::string& id) {
-  expiring_.erase(id);
-  removals_.remove(id);
+  // Checks and heartbeats come so often that their notes must be throttled.
+  const bool is_routine = one.health == health && one.note != OwnService::unchecked_note &&
+                          (one.is_active() || one.has_ttl());
+  if (is_routine && (one.note == fitting || context_.now < one.quiet_until)) return false;
+  one.quiet_until = context_.now + note_interval;
+  one.health = health;
+  one.note = fitting;
+  publish(own);
+  if (is_routine) return false;
+  one.stored_due = one.due;
+  return store_.put(own);
 }
 
 void LocalServices::on_deadline() {
   while (ttls_.next() <= context_.now) {
     const bool was_stopped = context_.now - ttls_.next() > ttl_lateness_max;
-    Service& service = services_.at(*ttls_.take_due(context_.now));
+    const CheckKey key = *ttls_.take_due(context_.now);
+    OwnService& own = services_.at(key.service);
+    OwnCheck& one = *own.find(key.check);
     if (was_stopped) {
-      restart_ttl(service);
+      one.due = context_.now + one.ttl;
+      ttls_.set(key, one.due);
     } else {
-      set_health(service, Health::critical, "no report from it for " + duration_text(service.ttl));
+      set_health(own, one, Health::critical, expiry_note(one));
     }
   }
   while (const auto id = removals_.take_due(context_.now)) {
-    const Service service = services_.at(*id);
-    static_cast<void>(remove(*id));
+    const OwnService& own = services_.at(*id);
     context_.warn("the service '" + *id + "' was critical for " +
-                  duration_text(service.remove_after) + ", so this member no longer offers it (" +
-                  service.note + ")");
+                  duration_text(own.service.remove_after) +
+                  ", so this member no longer offers it (" + own.worst().note + ")");
+    remove(*id);
+  }
+  flush();
+}
+
+// --- Telling others and the disk -------------------------------------------------------------
+
+void LocalServices::publish(const OwnService& own) {
+  const Service& service = own.service;
+  const OwnService& member = *find("");
+  if (&own == &member) {
+    const bool is_plain = own.checks.size() == 1 && !service.drained;
+    if (!is_plain || all().contains(service.id)) announcer_.put(own.definition());
+    for (const auto& [id, other] : services_) {
+      if (&other != &member) publish(other);
+    }
+    return;
+  }
+  announcer_.put(own.shown(member));
+  // A service that is drained and then stopped for maintenance is meant to come back.
+  const bool is_dead =
+      own.worst().health == Health::critical && !service.drained && !member.service.drained;
+  if (!is_dead || service.remove_after == Duration::zero()) {
+    expiring_.erase(service.id);
+    removals_.remove(service.id);
+  } else if (expiring_.insert(service.id).second) {
+    removals_.set(service.id, context_.now + service.remove_after);
   }
 }
 
-/// An empty row removes the service. Registering the same service again costs no write.
-void LocalServices::persist(const std::string& id, const std::string& encoded) {
-  const auto row = rows_.find(id);
-  if (encoded == (row == rows_.end() ? "" : row->second)) return;
-  if (encoded.empty()) {
-    rows_.erase(row);
-  } else {
-    rows_.insert_or_assign(id, encoded);
-  }
-  context_.persister.put(PersistServices{rows_});
+void LocalServices::flush() {
+  announcer_.flush();
+  store_.flush();
 }
 
 void LocalServices::on_stored(const Persist& value, const WriteResult& result) {
   const auto* const stored = std::get_if<PersistServices>(&value);
   if (stored == nullptr || !result) return;
-  const auto ids = std::views::keys(stored->rows);
-  stored_ids_ = {ids.begin(), ids.end()};
-}
-
-void LocalServices::publish() {
-  has_changed_ = true;
-  context_.set_facts(core::Topic::services, to_facts(services_));
+  store_.on_stored(stored->rows);
+  if (store_.is_all_stored()) owes_write_ = false;
 }
 
 }  // namespace rollcall::member

@@ -2,65 +2,93 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <map>
+#include <algorithm>
+#include <expected>
 #include <set>
 #include <string>
-#include <utility>
 
 #include "consensus/coordinator/alarms.hpp"
 #include "member/extension.hpp"
-#include "member/services/service_facts.hpp"
+#include "member/services/service_announcer.hpp"
+#include "member/services/service_store.hpp"
 
 namespace rollcall::member {
 
-/// The services that this member offers: their health, their TTLs, and their removal.
+/// The services that this member offers: their checks, health, drains and removal.
 ///
-/// Order: a change is in effect at once, and its command is answered when it is stored.
+/// Order:  a change is in effect at once, and its command is answered when it is stored.
+/// Limits: a change of one service touches no other.
 class LocalServices final : public Extension {
  public:
   /// A note that changes while the health does not is published at most this often.
   static constexpr Duration note_interval = std::chrono::minutes(1);
 
-  /// `configured` go before `stored` ones with the same id, and are not stored.
-  LocalServices(Context& context, Services configured, const ServiceRows& stored);
+  /// `configured` go before `stored` ones with the same id.
+  LocalServices(Context& context, Services configured, ServiceRows stored)
+      : Extension(context),
+        configured_(std::move(configured)),
+        store_(context, std::move(stored)),
+        announcer_(context) {}
 
   void start() override;
+  /// Stores the notes and deadlines that were not worth a write of their own.
+  void stop();
   bool on_command(CommandId id, const Command& command) override;
   void on_stored(const Persist& value, const WriteResult& result) override;
   void on_deadline() override;
+  void after_input(std::span<const core::Slot>) override;
   [[nodiscard]] Instant next_deadline() const override {
     return std::min(ttls_.next(), removals_.next());
   }
 
-  [[nodiscard]] const Services& all() const { return services_; }
-  /// Whether all() changed since the last call. The facts do not show how a service is checked.
-  [[nodiscard]] bool take_changed() { return std::exchange(has_changed_, false); }
+  /// As readers see them; may include whole_member_id.
+  [[nodiscard]] const Services& all() const { return announcer_.all(); }
 
  private:
-  [[nodiscard]] std::expected<void, Error> add(Service service);
-  [[nodiscard]] std::expected<void, Error> remove(const std::string& id);
-  [[nodiscard]] std::expected<void, Error> report(const ReportService& report);
+  using Result = std::expected<void, Error>;
+  /// What a new definition of a service says about the health that the service reports itself.
+  enum class Says : std::uint8_t { nothing, alive, health };
+
+  Result apply(const RegisterService& change);
+  Result apply(const ConfigureServices& change);
+  Result apply(const RegisterCheck& change);
+  Result apply(const DeregisterCheck& change);
+  Result apply(const ReportCheck& change);
+  Result apply(const Drain& change);
+  Result apply(const Resume& change);
+  Result apply(const DeregisterService& change);
+  Result apply(const ReportService& change);
+  Result set_drain(const std::string& id, std::optional<std::string> reason);
   void on_check_result(const CheckResult& result);
-  [[nodiscard]] Error unknown_service(const std::string& id) const;
+  [[nodiscard]] OwnService* find(const std::string& id);
+  [[nodiscard]] std::unexpected<Error> unknown_service(const std::string& id) const;
 
-  void start_check(Service& service);
-  void restart_ttl(const Service& service);
-  void set_health(Service& service, Health health, const std::string& note);
-  void schedule_removal(const Service& service);
-  void cancel_removal(const std::string& id);
-  void persist(const std::string& id, const std::string& encoded);
-  void publish();
+  void resume_checks(OwnService& own);
+  Result replace(OwnService next, Says says);
+  void inherit(OwnService& next, const OwnService* before, Says says) const;
+  void install(OwnService next, Says says);
+  void remove(const std::string& id);
+  void start_check(const OwnService& own, const OwnCheck& one);
+  void stop_check(const CheckKey& key);
+  bool renew_ttl(OwnCheck& one) const;
+  void report(OwnService& own, OwnCheck& one, Health health, const std::string& note);
+  bool set_health(OwnService& own, OwnCheck& one, Health health, const std::string& note);
+  void publish(const OwnService& own);
+  void flush();
 
-  Services services_;
-  /// Those that were registered at run time, as they are to be on disk.
-  ServiceRows rows_;
-  /// Those that are on disk now.
-  std::set<std::string, std::less<>> stored_ids_;
-  std::map<std::string, Instant, std::less<>> note_published_;
-  consensus::Alarms<std::string> ttls_;
+  /// Only until start().
+  Services configured_;
+  /// Always has whole_member_id.
+  OwnServices services_;
+  std::size_t essential_bytes_ = 0;
+  ServiceStore store_;
+  /// Whether the change of some command is not stored yet.
+  bool owes_write_ = false;
+  ServiceAnnouncer announcer_;
+  Address checked_at_;
+  consensus::Alarms<CheckKey> ttls_;
   consensus::Alarms<std::string> removals_;
   std::set<std::string, std::less<>> expiring_;  // those in removals_
-  bool has_changed_ = false;
 };
 
 }  // namespace rollcall::member

@@ -33,22 +33,29 @@ inline constexpr std::size_t service_content_bytes_max = 3800;
 /// All services of a member.
 inline constexpr std::size_t services_bytes_max = std::size_t{60} << 10U;
 
+/// Service::checks and Member::checks.
+inline constexpr std::size_t checks_max = 32;
+
+/// A member's own checks and drain are told and stored like a service with this id.
+inline constexpr std::string_view whole_member_id = "rollcall.member";
+
 /// Whether it is within service_content_bytes_max.
 bool fits(const Service& service);
-/// What is wrong with all services of a member together, if anything.
-std::optional<Error> problem_with(const Services& services);
+/// What it takes of services_bytes_max, whatever its health.
+std::size_t essential_bytes(const Service& service);
+Error too_many_services();
+Error too_many_checks();
 
 /// What somebody else wrote, cut to what a note may have.
 std::string fitting_note(std::string_view text);
 
-/// The service must fit. Others are not told how it is checked.
-enum class Reader : std::uint8_t { others, own_disk };
+/// The service must fit. Others are not told how it is checked. In brief, they are told only what
+/// lookups need: no notes, single checks or annotations.
+enum class Reader : std::uint8_t { others_in_brief, others, own_disk };
 std::string encode_service(const Service& service, Reader reader = Reader::others);
 /// Nothing, if that is none: it may be of a later version.
 std::optional<Service> decode_service(std::string_view id, std::string_view encoded);
 
-/// Notes are left out where all together would be too long with them.
-core::FactMap to_facts(const Services& services);
 /// What that member offers, by id.
 std::vector<Service> services_of(const core::MemberTable& members, core::Slot slot);
 

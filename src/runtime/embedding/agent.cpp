@@ -201,10 +201,14 @@ void Agent::change_keys(const KeyChange& change, KeysCallback done) {
 }
 
 void Agent::register_service(const Service& service, DoneCallback done) {
+  change_services(RegisterService{service}, std::move(done));
+}
+
+void Agent::change_services(const ServiceChange& change, DoneCallback done) {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
-  auto checked = runtime::checked_service(service);
+  auto checked = runtime::checked_change(change);
   if (!checked) return done(std::unexpected(std::move(checked).error()));
-  impl_->command(member::RegisterService{std::move(*checked)}, std::move(done));
+  impl_->command(std::move(*checked), std::move(done));
 }
 
 void Agent::send_event(const std::string& name, const std::string& payload, DoneCallback done) {

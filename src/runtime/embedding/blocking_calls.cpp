@@ -93,6 +93,11 @@ std::expected<void, Error> Agent::register_service(const Service& service) {
                               [&](auto done) { register_service(service, std::move(done)); });
 }
 
+std::expected<void, Error> Agent::change_services(const ServiceChange& change) {
+  return wait_for_agent<void>(impl_->may_wait(),
+                              [&](auto done) { change_services(change, std::move(done)); });
+}
+
 std::expected<void, Error> Agent::deregister_service(const std::string& id) {
   return wait_for_agent<void>(impl_->may_wait(),
                               [&](auto done) { deregister_service(id, std::move(done)); });

@@ -166,18 +166,9 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
         "identities need sealed traffic; give all members a key first (--key-file, or "
         "ROLLCALL_KEY)"));
   }
-  for (const Service& service : options.services) {
-    auto one = checked_service(service);
-    if (!one) return std::unexpected(std::move(one).error());
-    const std::string id = one->id;
-    if (!checked.services.emplace(id, std::move(*one)).second) {
-      return std::unexpected(
-          invalid_option("service", "'" + id + "' is given twice; allowed: each id once"));
-    }
-  }
-  if (auto problem = member::problem_with(checked.services)) {
-    return std::unexpected(std::move(*problem));
-  }
+  auto services = checked_services(options.services);
+  if (!services) return std::unexpected(std::move(services).error());
+  checked.services = std::move(*services);
   const auto bind = parse_endpoint(options.bind, "bind");
   if (!bind) return std::unexpected(bind.error());
   checked.bind = *bind;

@@ -115,13 +115,14 @@ void HealthChecks::on_result(const std::string& key, Check& check, std::optional
   if (!health) return;
   ++counts_.at(static_cast<std::size_t>(*health));
   const bool is_miss = health == Health::critical;
+  Plan& plan = check.plan;
+  const bool is_first = plan.subject == Subject::service && check.misses + check.successes == 0;
   check.misses = is_miss ? check.misses + 1 : 0;
   check.successes = is_miss ? 0 : check.successes + 1;
-  const bool is_too_few = is_miss
-                              ? check.misses < check.plan.check.misses
-                              : check.is_critical && check.successes < check.plan.check.successes;
+  const bool is_too_few = is_miss ? !is_first && check.misses < plan.check.misses
+                                  : plan.has_failed && check.successes < plan.check.successes;
   if (is_too_few) return;
-  check.is_critical = is_miss;
+  plan.has_failed = is_miss;
   check.plan.on_health(*health, note);
 }
 

@@ -35,7 +35,8 @@ class HealthChecks {
   static constexpr std::size_t probes_max = 256;
 
   enum class Subject : std::uint8_t {
-    /// Checked immediately. A check that this member cannot run is a miss.
+    /// Checked immediately, and a miss counts at once if it is the first result. A check that this
+    /// member cannot run is a miss.
     service,
     /// Checked first at a random moment of an interval, so that thousands that joined together are
     /// not checked together. It is not evicted because this member cannot run the check.
@@ -49,6 +50,8 @@ class HealthChecks {
     /// Not used for a command.
     ClientTarget target;
     OnHealth on_health;
+    /// Whether it was found critical before.
+    bool has_failed = false;
   };
   /// How often each Health was found, by its number.
   using Counts = std::array<std::uint64_t, 3>;
@@ -75,7 +78,6 @@ class HealthChecks {
     std::shared_ptr<ClientProbe> probe = nullptr;  // null between probes
     unsigned misses = 0;
     unsigned successes = 0;
-    bool is_critical = true;
   };
 
   void start_due();

@@ -33,6 +33,10 @@ bool wakes_a_thread(const member::Effect& effect) {
          std::holds_alternative<member::Persist>(effect);
 }
 
+std::string name_of_check(const member::CheckKey& key) {
+  return key.service + "\n" + key.check;
+}
+
 }  // namespace
 
 NodeLoop::NodeLoop(Loop::Impl& loop, NodeSetup setup, const std::shared_ptr<NoticeBoard>& board)
@@ -159,16 +163,9 @@ void NodeLoop::drive(Input input) {
   const Clocks clocks = read_clocks();
   member_.set_wall_clock(clocks.steady, clocks.wall);
   input(clocks.steady);
-  follow_address();
+  if (addresses_->follow()) datagrams_.socket().set_source(addresses_->source());
   add_events();
   perform_effects();
-}
-
-void NodeLoop::follow_address() {
-  if (!addresses_->follow()) return;
-  datagrams_.socket().set_source(addresses_->source());
-  // A check without a target of its own goes to the member's address.
-  for (const auto& [id, service] : member_.services()) perform(member::StartCheck{service});
 }
 
 /// Makes events of what the last input published, while the members are as they were after it.
@@ -445,24 +442,25 @@ void NodeLoop::perform(member::Done& effect) {
 }
 
 void NodeLoop::perform(const member::StartCheck& effect) {
-  const Service& service = effect.service;
-  auto target =
-      target_of(service.check,
-                {service.address.empty() ? ip_text(node().config().advertise) : service.address,
-                 service.port});
-  if (!target) return checks_.end(service.id);
+  auto target = target_of(effect.check, effect.service);
+  if (!target) return checks_.end(name_of_check(effect.key));
   // A frozen process finds nothing out; the next check after that reports again.
-  const auto report = [this, id = service.id](Health health, const std::string& note) {
+  const auto report = [this, key = effect.key](Health health, const std::string& note) {
     if (is_frozen()) return;
     const auto self = shared_from_this();
     drive([&](Instant now) {
-      member_.on_command(member::unanswered, member::CheckResult{id, health, note}, now, effects_);
+      member_.on_command(member::unanswered, member::CheckResult{key, health, note}, now, effects_);
     });
   };
-  checks_.begin(service.id, {.subject = HealthChecks::Subject::service,
-                             .check = service.check,
-                             .target = std::move(*target),
-                             .on_health = report});
+  checks_.begin(name_of_check(effect.key), {.subject = HealthChecks::Subject::service,
+                                            .check = effect.check,
+                                            .target = std::move(*target),
+                                            .on_health = report,
+                                            .has_failed = effect.has_failed});
+}
+
+void NodeLoop::perform(const member::StopCheck& effect) {
+  checks_.end(name_of_check(effect.key));
 }
 
 void NodeLoop::perform(member::PublishPeers& effect) const {

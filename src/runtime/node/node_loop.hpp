@@ -121,7 +121,6 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void execute(member::CommandId id, const member::Command& command, OnDone done);
   void add_events();
   void perform_effects();
-  void follow_address();
   void publish();
   void publish_numbers();
   void publish_settings();
@@ -155,7 +154,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void perform(member::Done& effect);
   void perform(const member::UseKeys& effect) { datagrams_.use_keys(effect.keys); }
   void perform(const member::StartCheck& effect);
-  void perform(const member::StopCheck& effect) { checks_.end(effect.id); }
+  void perform(const member::StopCheck& effect);
   void perform(member::PublishPeers& effect) const;
   void on_resolved(core::ResolveId id, const Resolved& result);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <set>
 #include <utility>
 
 #include "base/address.hpp"
@@ -46,30 +47,64 @@ bool is_host(const std::string& text) {
   });
 }
 
+bool is_line(const std::string& text, std::size_t bytes_max) {
+  const bool is_shown = std::ranges::all_of(text, [](char c) { return c == ' ' || is_visible(c); });
+  return !text.empty() && text.size() <= bytes_max && is_shown;
+}
+
+std::expected<void, Error> check_lifetime(Duration remove_after) {
+  const bool is_in_range = remove_after >= remove_after_min && remove_after <= remove_after_max;
+  if (is_in_range || remove_after == Duration::zero()) return {};
+  return refusal("remove_after", duration_text(remove_after), "1s to 720h");
+}
+
+std::expected<void, Error> complete_check(NamedCheck& one, bool has_port) {
+  constexpr std::size_t check_id_bytes_max = 200;
+  if (one.id.empty() || one.id.size() > check_id_bytes_max ||
+      member::fitting_note(one.id) != one.id) {
+    return refusal("check.id", one.id, "a line of 1 to 200 bytes");
+  }
+  if (one.check.type == CheckType::none && one.ttl == Duration::zero()) {
+    return refusal("checks", one.id, "one that has a check or a ttl");
+  }
+  if (auto error = problem_with_check(one.check, one.ttl, has_port)) return std::unexpected(*error);
+  for (std::string* const text : {&one.name, &one.description, &one.note}) {
+    *text = member::fitting_note(*text);
+  }
+  return {};
+}
+
+std::expected<void, Error> complete_checks(Service& service) {
+  if (service.checks.size() > member::checks_max) return std::unexpected(member::too_many_checks());
+  std::set<std::string> ids;
+  for (NamedCheck& one : service.checks) {
+    if (one.id.empty()) one.id = "service:" + service.id + ":" + std::to_string(ids.size() + 1);
+    if (!ids.insert(one.id).second) return refusal("checks", one.id, "each id once");
+    if (auto checked = complete_check(one, service.port != 0); !checked) return checked;
+  }
+  return {};
+}
+
 }  // namespace
 
 std::expected<Service, Error> checked_service(Service service) {
-  if (!is_service_name(service.name)) {
+  if (!is_valid_service_name(service.name)) {
     return refusal("service", service.name, std::string(service_name_rule));
   }
   if (service.id.empty()) service.id = service.name;
-  const auto is_line = [](const std::string& text, std::size_t bytes_max) {
-    const bool is_shown =
-        std::ranges::all_of(text, [](char c) { return c == ' ' || is_visible(c); });
-    return !text.empty() && text.size() <= bytes_max && is_shown;
-  };
   if (!is_line(service.id, id_bytes_max) || service.id.starts_with(wire::system_tag_prefix)) {
     return refusal("id", service.id,
                    "up to 128 letters, digits, symbols and spaces, not starting with '" +
                        std::string(wire::system_tag_prefix) + "'");
   }
+  if (service.address.size() > 1 && service.address.ends_with('.')) service.address.pop_back();
   if (service.address.size() > address_bytes_max ||
       (!service.address.empty() && !is_host(service.address))) {
     return refusal("address", service.address, "a host name or an IP address, without a port");
   }
   for (const std::string& tag : service.tags) {
     if (!is_line(tag, tag_bytes_max)) {
-      return refusal("tags", tag, "1 to 250 letters, digits, symbols and spaces");
+      return refusal("tags", tag, "1 to 250 ASCII letters, digits, symbols and spaces");
     }
   }
   std::ranges::sort(service.tags);
@@ -82,11 +117,10 @@ std::expected<Service, Error> checked_service(Service service) {
   }
   if (auto error = problem_with_check(service.check, service.ttl, service.port != 0))
     return std::unexpected(std::move(*error));
-  const bool is_removed = service.remove_after != Duration::zero();
-  if (is_removed &&
-      (service.remove_after < remove_after_min || service.remove_after > remove_after_max)) {
-    return refusal("remove_after", duration_text(service.remove_after), "1s to 720h");
-  }
+  if (auto checked = check_lifetime(service.remove_after); !checked)
+    return std::unexpected(checked.error());
+  if (auto checked = complete_checks(service); !checked) return std::unexpected(checked.error());
+  if (service.weight == 0) return refusal("weight", "0", "1 to 65535");
   if (service.note.size() > member::service_note_bytes_max || !is_utf8(service.note)) {
     return refusal("note", service.note,
                    "text of at most " + std::to_string(member::service_note_bytes_max) + " bytes");
@@ -96,6 +130,40 @@ std::expected<Service, Error> checked_service(Service service) {
       "meta", "the service '" + service.name +
                   "' is too long; allowed: " + std::to_string(member::service_content_bytes_max) +
                   " bytes with its tags and meta"));
+}
+
+std::expected<member::Services, Error> checked_services(const std::vector<Service>& services) {
+  member::Services all;
+  std::size_t bytes = 0;
+  for (const Service& service : services) {
+    auto one = checked_service(service);
+    if (!one) return std::unexpected(std::move(one).error());
+    bytes += member::essential_bytes(*one);
+    if (bytes > member::services_bytes_max) return std::unexpected(member::too_many_services());
+    const std::string id = one->id;
+    if (!all.emplace(id, std::move(*one)).second) {
+      return std::unexpected(
+          invalid_option("service", "'" + id + "' is given twice; allowed: each id once"));
+    }
+  }
+  return all;
+}
+
+std::expected<ServiceChange, Error> checked_change(ServiceChange change) {
+  if (auto* const one = std::get_if<RegisterService>(&change)) {
+    auto checked = checked_service(std::move(one->service));
+    if (!checked) return std::unexpected(checked.error());
+    one->service = std::move(*checked);
+  } else if (auto* const all = std::get_if<ConfigureServices>(&change)) {
+    auto checked = checked_services(std::exchange(all->services, {}));
+    if (!checked) return std::unexpected(checked.error());
+    for (auto& [id, service] : *checked) all->services.push_back(std::move(service));
+  } else if (auto* const added = std::get_if<RegisterCheck>(&change)) {
+    auto checked = complete_check(added->check, /*has_port=*/false);
+    if (checked) checked = check_lifetime(added->remove_after);
+    if (!checked) return std::unexpected(checked.error());
+  }
+  return change;
 }
 
 }  // namespace rollcall::runtime

@@ -241,8 +241,14 @@ std::expected<void, Error> Store::save_log(const consensus::LogId& log) {
 }
 
 Store::Done Store::replace_rows(const std::string& table, const std::function<Done()>& fill) {
+  return in_transaction([&] {
+    const Done done = database_.query("DELETE FROM " + table, {});
+    return done ? fill() : done;
+  });
+}
+
+Store::Done Store::in_transaction(const std::function<Done()>& fill) {
   Done done = database_.run("BEGIN IMMEDIATE");
-  if (done) done = database_.query("DELETE FROM " + table, {});
   if (done) done = fill();
   if (done) done = database_.run("COMMIT");
   if (!done) static_cast<void>(database_.run("ROLLBACK"));
@@ -250,15 +256,14 @@ Store::Done Store::replace_rows(const std::string& table, const std::function<Do
 }
 
 std::expected<void, Error> Store::save_services(const ServiceRows& services) {
-  return replace_rows("service", [&] {
-    Done done;
+  return in_transaction([&] {
     for (const auto& [id, value] : services) {
-      if (done) {
-        done =
-            database_.query("INSERT INTO service (id, value) VALUES (?, ?)", {id, as_bytes(value)});
-      }
+      Done done = value.empty() ? database_.query("DELETE FROM service WHERE id = ?", {id})
+                                : database_.query("REPLACE INTO service (id, value) VALUES (?, ?)",
+                                                  {id, as_bytes(value)});
+      if (!done) return done;
     }
-    return done;
+    return Done();
   });
 }
 

@@ -82,6 +82,7 @@ class Store {
   std::expected<void, Error> save_boot(std::uint64_t boot);
   std::expected<void, Error> save_peers(const std::vector<Address>& peers);
   std::expected<void, Error> save_settings(const core::VersionedSettings& settings);
+  /// Changes these rows only; an empty one is deleted.
   std::expected<void, Error> save_services(const ServiceRows& services);
   std::expected<void, Error> save_key_changes(const std::string& changes);
   std::expected<void, Error> save_lineage(const std::string& lineage);
@@ -99,6 +100,7 @@ class Store {
   Done load_settings();
   /// Empties a table and fills it again: all of that, or nothing of it.
   Done replace_rows(const std::string& table, const std::function<Done()>& fill);
+  Done in_transaction(const std::function<Done()>& fill);
 
   std::filesystem::path directory_;
   UniqueFd lock_;

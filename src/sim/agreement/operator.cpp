@@ -41,8 +41,7 @@ void Operator::change_service(std::size_t member) {
     ++checkers_.counts().changes;
   };
   if (!adds) return world_.command(member, member::DeregisterService{id}, done);
-  world_.command(member, member::RegisterService{{.id = id, .name = "checkout-api", .port = 8443}},
-                 done);
+  world_.command(member, RegisterService{{.id = id, .name = "checkout-api", .port = 8443}}, done);
 }
 
 void Operator::change_settings(std::size_t member) {

@@ -187,7 +187,10 @@ void WholeCluster::store(std::size_t member, const member::Persist& value) {
       Match{[&](const core::PersistBoot& one) { to.boot = one.boot; },
             [&](const core::PersistPeers& one) { to.peers = one.peers; },
             [&](const core::PersistSettings& one) { to.settings = one.settings; },
-            [&](const member::PersistServices& one) { to.services = one.rows; },
+            [&](const member::PersistServices& one) {
+              for (const auto& [id, row] : one.rows) to.services[id] = row;
+              std::erase_if(to.services, [](const auto& row) { return row.second.empty(); });
+            },
             [&](const member::PersistKeyFile& one) { machines_[member].key_file = one.keys; },
             [&](const member::PersistKeyChanges& one) { to.key_changes = one.encoded; },
             [&](const member::PersistLineage& one) { to.lineage = one.encoded; },

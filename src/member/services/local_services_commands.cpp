@@ -1,0 +1,188 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <utility>
+#include <vector>
+
+#include "base/phrases.hpp"
+#include "base/text.hpp"
+#include "member/services/local_services.hpp"
+#include "schema/errors.hpp"
+
+/// What users ask of LocalServices.
+namespace rollcall::member {
+namespace {
+
+std::unexpected<Error> unknown_check(const std::string& id) {
+  return std::unexpected(
+      invalid_option("check", "there is no check with the id '" + shown(id) + "'"));
+}
+
+std::unexpected<Error> not_reportable(const std::string& id) {
+  return std::unexpected(Error{ErrorCode::not_allowed,
+                               "a check reports the health of '" + id +
+                                   "', so clients cannot; to take it out of lookups, drain it",
+                               "id"});
+}
+
+}  // namespace
+
+bool LocalServices::on_command(CommandId id, const Command& command) {
+  Result result;
+  if (const auto* const change = std::get_if<ServiceChange>(&command)) {
+    result = std::visit([this](const auto& one) { return this->apply(one); }, *change);
+  } else if (const auto* const removed = std::get_if<DeregisterService>(&command)) {
+    result = apply(*removed);
+  } else if (const auto* const reported = std::get_if<ReportService>(&command)) {
+    result = apply(*reported);
+  } else if (const auto* const checked = std::get_if<CheckResult>(&command)) {
+    on_check_result(*checked);
+  } else {
+    return false;
+  }
+  flush();
+  if (!result) {
+    context_.refuse(id, result.error());
+  } else if (owes_write_ && id != unanswered) {
+    context_.answer_when_stored<PersistServices>(id);
+  } else {
+    context_.answer(id);
+  }
+  return true;
+}
+
+OwnService* LocalServices::find(const std::string& id) {
+  const auto found = services_.find(id.empty() ? whole_member_id : id);
+  return found == services_.end() ? nullptr : &found->second;
+}
+
+std::unexpected<Error> LocalServices::unknown_service(const std::string& id) const {
+  constexpr std::size_t ids_max = 20;
+  std::vector<std::string> ids;
+  for (auto at = services_.begin(); at != services_.end() && ids.size() <= ids_max; ++at) {
+    if (at->first != whole_member_id) ids.push_back(ids.size() < ids_max ? at->first : "...");
+  }
+  return std::unexpected(
+      invalid_option("id", "this member offers no service with the id '" + id + "'; " +
+                               (ids.empty() ? "there is none" : "allowed: " + joined(ids))));
+}
+
+LocalServices::Result LocalServices::replace(OwnService next, Says says) {
+  if (next.checks.size() > 1 + checks_max) return std::unexpected(too_many_checks());
+  const OwnService* const before = find(next.service.id);
+  const std::size_t others =
+      essential_bytes_ - (before == nullptr ? 0 : essential_bytes(before->service));
+  if (others + essential_bytes(next.service) > services_bytes_max) {
+    return std::unexpected(too_many_services());
+  }
+  install(std::move(next), says);
+  return {};
+}
+
+LocalServices::Result LocalServices::apply(const RegisterService& change) {
+  OwnService next(change.service, false);
+  const OwnService* const before = find(next.service.id);
+  if (before != nullptr && change.keeps_checks) next.keep_checks(*before);
+  return replace(std::move(next), change.keeps_health ? Says::alive : Says::health);
+}
+
+LocalServices::Result LocalServices::apply(const ConfigureServices& change) {
+  std::set<std::string> ids;
+  std::size_t bytes = 0;
+  for (const Service& service : change.services) {
+    ids.insert(service.id);
+    bytes += essential_bytes(service);
+  }
+  std::vector<std::string> gone;
+  for (const auto& [id, own] : services_) {
+    if (ids.contains(id)) continue;
+    if (own.is_configured) {
+      gone.push_back(id);
+    } else {
+      bytes += essential_bytes(own.service);
+    }
+  }
+  if (bytes > services_bytes_max) return std::unexpected(too_many_services());
+  for (const std::string& id : gone) remove(id);
+  for (const Service& service : change.services) install({service, true}, Says::nothing);
+  return {};
+}
+
+LocalServices::Result LocalServices::apply(const DeregisterService& change) {
+  if (change.id == whole_member_id) return unknown_service(change.id);
+  if (services_.contains(change.id)) {
+    remove(change.id);
+  } else if (!store_.is_erasing(change.id)) {  // else it is repeated because its write has failed
+    return unknown_service(change.id);
+  }
+  return {};
+}
+
+LocalServices::Result LocalServices::apply(const RegisterCheck& change) {
+  const OwnService* const own = find(change.service);
+  if (own == nullptr) return unknown_service(change.service);
+  OwnService next = *own;
+  // Consul's API shows the unnamed check under this id.
+  if (change.check.id == "service:" + change.service)
+    next.checks.front() = {{.health = Health::passing}};
+  OwnCheck* const known = next.find(change.check.id);
+  (known != nullptr ? *known : next.checks.emplace_back()) = {change.check};
+  if (change.remove_after > Duration::zero()) next.service.remove_after = change.remove_after;
+  return replace(std::move(next), Says::nothing);
+}
+
+LocalServices::Result LocalServices::apply(const DeregisterCheck& change) {
+  OwnService* const own = find(change.service);
+  if (own == nullptr) return unknown_service(change.service);
+  if (own->find(change.check) == nullptr) return unknown_check(change.check);
+  OwnService next = *own;
+  if (change.check.empty()) {
+    next.checks.front() = {{.health = Health::passing}};
+  } else {
+    std::erase_if(next.checks, [&](const OwnCheck& one) { return one.id == change.check; });
+  }
+  return replace(std::move(next), Says::nothing);
+}
+
+LocalServices::Result LocalServices::apply(const ReportCheck& change) {
+  if (change.check.empty()) return apply(ReportService{change.service, change.health, change.note});
+  OwnService* const own = find(change.service);
+  if (own == nullptr) return unknown_service(change.service);
+  OwnCheck* const one = own->find(change.check);
+  if (one == nullptr) return unknown_check(change.check);
+  if (one->is_active()) return not_reportable(change.check);
+  report(*own, *one, change.health, change.note);
+  return {};
+}
+
+/// It counts for all checks with a TTL.
+LocalServices::Result LocalServices::apply(const ReportService& change) {
+  OwnService* const own = find(change.id);
+  if (own == nullptr || own == find("")) return unknown_service(change.id);
+  bool is_taken = false;
+  for (OwnCheck& one : own->checks) {
+    if (one.is_active() || (!one.has_ttl() && own->checks.size() > 1)) continue;
+    report(*own, one, change.health, change.note);
+    is_taken = true;
+  }
+  return is_taken ? Result() : not_reportable(change.id);
+}
+
+LocalServices::Result LocalServices::apply(const Drain& change) {
+  return set_drain(change.service, fitting_note(change.reason));
+}
+
+LocalServices::Result LocalServices::apply(const Resume& change) {
+  return set_drain(change.service, std::nullopt);
+}
+
+LocalServices::Result LocalServices::set_drain(const std::string& id,
+                                               std::optional<std::string> reason) {
+  OwnService* const own = find(id);
+  if (own == nullptr) return unknown_service(id);
+  own->service.drained = std::move(reason);
+  if (store_.put(*own)) owes_write_ = true;
+  publish(*own);
+  return {};
+}
+
+}  // namespace rollcall::member

@@ -1,0 +1,41 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/services/service_announcer.hpp"
+
+#include <utility>
+
+namespace rollcall::member {
+
+void ServiceAnnouncer::put(Service service) {
+  Service& known = services_[service.id];
+  if (known == service) return;
+  known = std::move(service);
+  encode(known, Reader::others);
+  if (bytes_ > services_bytes_max) encode(known, Reader::others_in_brief);
+}
+
+void ServiceAnnouncer::erase(const std::string& id) {
+  if (services_.erase(id) == 0) return;
+  bytes_ -= sizes_.extract(id).mapped();
+  changes_[id].reset();
+}
+
+void ServiceAnnouncer::encode(const Service& service, Reader reader) {
+  std::string fact = encode_service(service, reader);
+  const std::size_t size = service.id == whole_member_id ? 0 : service.id.size() + fact.size();
+  bytes_ += size - std::exchange(sizes_[service.id], size);
+  changes_[service.id] = std::move(fact);
+}
+
+void ServiceAnnouncer::flush() {
+  if (changes_.empty()) return;
+  // The slack keeps this walk rare.
+  if (bytes_ > services_bytes_max + service_bytes_max) {
+    for (const auto& [id, service] : services_) {
+      if (bytes_ > services_bytes_max && sizes_[id] > 0) encode(service, Reader::others_in_brief);
+    }
+  }
+  context_.give_node(core::ChangeFactsCommand{core::Topic::services, std::exchange(changes_, {})});
+}
+
+}  // namespace rollcall::member

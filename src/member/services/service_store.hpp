@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "member/extension.hpp"
+#include "member/services/own_service.hpp"
+
+namespace rollcall::member {
+
+using OwnServices = std::map<std::string, OwnService, std::less<>>;
+
+/// The rows of this member's services in its data directory. Only rows that changed are written.
+///
+/// Source: ARCHITECTURE.md, on rollcall.db.
+class ServiceStore {
+ public:
+  ServiceStore(Context& context, ServiceRows rows) : context_(context), rows_(std::move(rows)) {}
+
+  [[nodiscard]] OwnServices load() const;
+  /// Whether that changed its row.
+  bool put(const OwnService& own);
+  bool erase(const std::string& id);
+  /// Whether the disk may still have a service that was erased.
+  [[nodiscard]] bool is_erasing(const std::string& id) const;
+  [[nodiscard]] bool is_all_stored() const { return unstored_.empty(); }
+  void on_stored(const ServiceRows& rows);
+  /// Has what changed written.
+  void flush();
+
+ private:
+  bool set(const std::string& key, const std::string& encoded);
+
+  Context& context_;
+  ServiceRows rows_;
+  ServiceRows unstored_;
+  bool has_news_ = false;
+};
+
+}  // namespace rollcall::member
