@@ -16,6 +16,17 @@
 
 namespace rollcall {
 
+/// What has happened to one service. A new note alone does not count.
+struct ServiceEvent {
+  enum class Change : std::uint8_t { registered, updated, health, deregistered };
+
+  std::string id = {};
+  std::string service = {};
+  Change change = {};
+  Health health = {};
+  std::string note = {};
+};
+
 /// One thing that happened, as this member saw it.
 struct Event {
   /// 1 for the first event since the agent started, then without gaps.
@@ -27,7 +38,7 @@ struct Event {
   /// The name of the member that accused it or forced it out, or at which settings were changed;
   /// empty if unknown or not applicable.
   std::string by = {};
-  /// A sentence of explanation, for conflicts and warnings.
+  /// A sentence of explanation, for conflicts, warnings and changes of services.
   std::string message = {};
   /// Only for protocol_changed, which concerns this member itself: the new settings.
   std::shared_ptr<const SettingsNews> settings = {};
@@ -36,6 +47,8 @@ struct Event {
   std::shared_ptr<const View> view = {};
   /// Only for user_event; the member is the sender.
   std::shared_ptr<const UserEvent> user = {};
+  /// Only for member_update and member_join: the first 64 services that have changed.
+  std::vector<ServiceEvent> services = {};
 };
 
 }  // namespace rollcall

@@ -143,12 +143,15 @@ struct Options {
   bool allow_faults = false;
   AgreementOptions agreement = {};
 
-  /// The number of events that are kept for late readers.
+  /// The number of events that are kept for late readers; fewer if they take more than 1.5 KiB on
+  /// average, and more than 6 MiB in all.
   std::size_t events_kept = 4096;
   /// Runs this member on a shared loop; null gives it a thread of its own.
   std::shared_ptr<Loop> loop = {};
   /// Members with different transports form one cluster.
   Transport transport = Transport::automatic;
+  /// Whether Event::member lists its services. They are copied each time that an event is read.
+  bool events_list_services = true;
 };
 
 }  // namespace rollcall

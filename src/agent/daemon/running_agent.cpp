@@ -188,6 +188,7 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
   auto password = registry_password_of(config);
   if (!password) return std::unexpected(StartFailure{2, to_text(password.error())});
   options.agreement.registry_password = std::move(*password);
+  options.events_list_services = false;  // the API, the log and handlers show none
   options.agreement.wait_for_seeds = !config.origins.contains("begin-after");
   if (const std::string why = lack_of_network(config, seeds); !why.empty()) {
     return std::unexpected(StartFailure{1, "agent: " + why});

@@ -148,7 +148,8 @@ Agent::Impl::Impl(std::shared_ptr<Loop> loop, Options options, runtime::NodeSetu
     : loop_(std::move(loop)),
       options_(std::move(options)),
       keys_(setup.keys),
-      board_(std::make_shared<runtime::NoticeBoard>(options_.events_kept)),
+      board_(std::make_shared<runtime::NoticeBoard>(options_.events_kept,
+                                                    options_.events_list_services)),
       node_loop_(std::make_shared<NodeLoop>(loop_->impl(), std::move(setup), board_)),
       agreement_(std::move(agreement)),
       groups_(agreement_ ? new runtime::GroupsImpl(agreement_, [this] { return may_wait(); })

@@ -13,7 +13,7 @@ namespace {
 
 class DispatcherTest : public testing::Test {
  protected:
-  void append(std::size_t count) { log_->append(std::vector<Event>(count)); }
+  void append(std::size_t count) { log_->append(std::vector<NewEvent>(count)); }
 
   std::shared_ptr<EventLog> log_ = std::make_shared<EventLog>(8);
   std::optional<Dispatcher> dispatcher_{log_};

@@ -13,22 +13,38 @@
 
 #include "rollcall/agent.hpp"
 #include "rollcall/event.hpp"
+#include "runtime/node/service_version.hpp"
 #include "runtime/system/callback_slot.hpp"
 
 namespace rollcall::runtime {
 
+/// An event whose member gets its services only when it is read.
+struct NewEvent {
+  Event event = {};
+  std::shared_ptr<const ServiceVersion> services = {};
+  /// The memory that it keeps alive beside its own.
+  std::size_t bytes = 0;
+};
+
+/// An estimate, with the nodes of the map.
+std::size_t memory_of_tags(const Tags& tags);
+
 /// The newest events of one member, numbered, for readers that come and go.
 ///
 /// Order:   indexes start at 1 and have no gap.
-/// Limits:  the kept_max newest events; older ones are forgotten.
+/// Limits:  the kept_max newest events, in bytes_per_event each on average or bytes_min in
+///          all; older ones are forgotten.
 /// Threads: any; nothing waits longer than it takes to copy pointers. Wakers run on the thread
 ///          that appends.
 class EventLog {
  public:
+  static constexpr std::size_t bytes_per_event = 1536;
+  static constexpr std::size_t bytes_min = std::size_t{6} << 20U;
+
   explicit EventLog(std::size_t kept_max) : kept_max_(kept_max) {}
 
   /// Numbers and keeps the events, then wakes.
-  void append(std::vector<Event> events);
+  void append(std::vector<NewEvent> events);
 
   /// 0 before the first event.
   [[nodiscard]] std::uint64_t newest() const;
@@ -41,12 +57,13 @@ class EventLog {
   }
 
  private:
-  void keep(std::vector<Event> events);
+  void keep(std::vector<NewEvent> events);
 
   std::size_t kept_max_;
   mutable std::mutex mutex_;
   std::uint64_t newest_ = 0;
-  std::deque<std::shared_ptr<const Event>> events_;
+  std::deque<std::shared_ptr<const NewEvent>> events_;
+  std::size_t bytes_ = 0;
   Subscribers<> wakers_;
 };
 

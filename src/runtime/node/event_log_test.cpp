@@ -7,8 +7,8 @@
 namespace rollcall::runtime {
 namespace {
 
-std::vector<Event> events(std::size_t count) {
-  return std::vector<Event>(count);
+std::vector<NewEvent> events(std::size_t count) {
+  return std::vector<NewEvent>(count);
 }
 
 std::vector<std::uint64_t> indexes(const EventBatch& batch) {
@@ -75,6 +75,16 @@ TEST(EventLogTest, AWakerMayEndItselfAndAskForMore) {
   log.append(events(1));
 
   EXPECT_EQ(seen, (std::vector<std::uint64_t>{1}));
+}
+
+TEST(EventLogMemory, LargeEventsAreForgottenSooner) {
+  EventLog log(4096);
+  const NewEvent large{.event = {.member = {.tags = {{"routes", std::string(60'000, 'x')}}}}};
+  for (int i = 0; i < 300; ++i) log.append({large});
+  const EventBatch batch = log.since(0, 4096);
+  EXPECT_TRUE(batch.gap);
+  EXPECT_LE(batch.events.size() * 60'000, EventLog::bytes_min);
+  EXPECT_GE(batch.events.size(), 90U);
 }
 
 }  // namespace

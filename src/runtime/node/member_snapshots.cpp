@@ -76,7 +76,6 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
     member.protocol = versions.latest;
   }
   member.has_identity = core::proof_of(record).has_value();
-  member.services = member::services_of(table, slot);
   member.tags = member::user_tags(core::tags_of(table, slot));
   if (record.rtt > Duration::zero()) member.rtt = record.rtt;
   member.coordinates = member::coordinates_of(table, slot);
@@ -84,23 +83,23 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
   return member;
 }
 
+MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::Slot slot) {
+  const core::Record& record = table.at(slot);
+  MemberServices::Source source{
+      .facts = table.facts().find(slot, static_cast<std::uint8_t>(core::Topic::services)),
+      .life = record.life.id,
+      .is_unreachable = long_suspects_ != nullptr && long_suspects_->contains(slot),
+      .own = record.name == self_ ? &own_services_ : nullptr};
+  if (source.facts == nullptr && !services_.contains(record.name)) return nullptr;
+  MemberServices& offered = services_[record.name];
+  offered.follow(source);
+  return &offered;
+}
+
 Member MemberSnapshots::make(const core::MemberTable& table, core::Slot slot,
-                             std::chrono::system_clock::time_point since) const {
+                             std::chrono::system_clock::time_point since) {
   Member member = to_member(table, slot, since);
-  if (long_suspects_ != nullptr && long_suspects_->contains(slot)) {
-    for (Service& service : member.services) {
-      service.health = Health::critical;
-      service.note = "its member has not answered this agent for a long time";
-    }
-  }
-  if (member.name != self_) return member;
-  for (Service& service : member.services) {
-    const auto own = own_services_.find(service.id);
-    if (own == own_services_.end()) continue;
-    service.check = own->second.check;
-    service.ttl = own->second.ttl;
-    service.remove_after = own->second.remove_after;
-  }
+  if (const MemberServices* const offered = services(table, slot)) offered->describe(member);
   return member;
 }
 
@@ -116,7 +115,11 @@ void MemberSnapshots::update(const core::MemberTable& table, std::span<const cor
     const bool goes_on = entry.member != nullptr && entry.since == record.since;
     const auto since = goes_on ? entry.member->since : wall_time(record.since, clocks);
     if (entry.member == nullptr) order_.push_back(slot);
-    entry.member = std::make_shared<const Member>(make(table, slot, since));
+    Member member = make(table, slot, since);
+    MemberServices* const offered = services(table, slot);
+    entry.member = offered != nullptr ? offered->snapshot(std::move(member))
+                                      : std::make_shared<const Member>(std::move(member));
+    if (offered != nullptr) static_cast<void>(offered->take_news());  // no event has wanted them
     entry.since = record.since;
   }
   sort_in_added(sorted);
@@ -132,6 +135,7 @@ void MemberSnapshots::remove_gone(const core::MemberTable& table,
     Entry& entry = entries_[index];
     if (entry.member == nullptr) continue;
     if (table.is_used(slot) && table.at(slot).name == entry.member->name) continue;
+    services_.erase(entry.member->name);
     entry = {};
     is_any_gone = true;
   }
@@ -179,7 +183,7 @@ std::shared_ptr<const Member> MemberSnapshots::find(std::string_view name) const
 }
 
 Member MemberSnapshots::describe(const core::Publish& event, const core::MemberTable& table,
-                                 Clocks clocks) const {
+                                 Clocks clocks) {
   Member member;
   const auto slot = table.find(event.name);
   const auto last = find(event.name);
@@ -188,6 +192,7 @@ Member MemberSnapshots::describe(const core::Publish& event, const core::MemberT
     member = make(table, *slot, wall_time(table.at(*slot).since, clocks));
   } else if (last && last->id == id) {
     member = *last;
+    member.services = std::vector<Service>();  // they end with their life
   } else {
     member.since = clocks.wall;
   }
@@ -206,7 +211,7 @@ bool MemberSnapshots::is_news(const Member& member) const {
 
 bool differ(const Member& one, const Member& other) {
   return one.id != other.id || one.address != other.address || one.tags != other.tags ||
-         one.services != other.services || one.version != other.version;
+         one.version != other.version;
 }
 
 std::vector<Steadiness> steadiness_of_members(const core::Node& node, Clocks clocks) {
@@ -218,6 +223,7 @@ std::vector<Steadiness> steadiness_of_members(const core::Node& node, Clocks clo
                     .flaps = one.flaps,
                     .hold_down = std::max(one.hold_down_until - clocks.steady, Duration::zero()),
                     .time_allowed = one.time_allowed});
+    list.back().member.services = member::services_of(node.members(), one.slot);
   }
   std::ranges::sort(list, {}, [](const Steadiness& one) { return one.member.name; });
   return list;

@@ -17,6 +17,7 @@
 #include "rollcall/event.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/steadiness.hpp"
+#include "runtime/node/member_services.hpp"
 
 namespace rollcall::runtime {
 
@@ -55,7 +56,9 @@ class MemberSnapshots {
   /// The member that an event is about, as it was right after it. For one that the table no
   /// longer has, what was last known.
   [[nodiscard]] Member describe(const core::Publish& event, const core::MemberTable& table,
-                                Clocks clocks) const;
+                                Clocks clocks);
+  /// Its services, which describe() leaves out. Null if it never had any.
+  MemberServices* services(const core::MemberTable& table, core::Slot slot);
   /// Whether readers would see a difference from what the last update() gave them.
   [[nodiscard]] bool is_news(const Member& member) const;
 
@@ -68,24 +71,25 @@ class MemberSnapshots {
   [[nodiscard]] std::shared_ptr<const Member> find(std::string_view name) const;
   [[nodiscard]] const std::string& name_at(core::Slot slot) const;
   [[nodiscard]] Member make(const core::MemberTable& table, core::Slot slot,
-                            std::chrono::system_clock::time_point since) const;
+                            std::chrono::system_clock::time_point since);
   void remove_gone(const core::MemberTable& table, std::span<const core::Slot> changed);
   void sort_in_added(std::size_t sorted);
 
   std::string self_;
   const member::Services& own_services_;
   const std::set<core::Slot>* long_suspects_;
-  std::vector<Entry> entries_;     // by slot
-  std::vector<core::Slot> order_;  // the slots in use, by name
+  std::map<std::string, MemberServices, std::less<>> services_;  // by member
+  std::vector<Entry> entries_;                                   // by slot
+  std::vector<core::Slot> order_;                                // the slots in use, by name
 };
 
-/// Whether the difference is one that readers are told as member-update.
+/// Whether the difference is one that readers are told as member-update, services aside.
 bool differ(const Member& one, const Member& other);
 
 /// Who is suspected or has flapped lately, by name.
 std::vector<Steadiness> steadiness_of_members(const core::Node& node, Clocks clocks);
 
-/// A core record as a value of the embedding API.
+/// A core record as a value of the embedding API, without its services.
 Member to_member(const core::MemberTable& table, core::Slot slot,
                  std::chrono::system_clock::time_point since);
 

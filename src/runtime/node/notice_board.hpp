@@ -42,8 +42,9 @@ struct StatusNumbers {
 ///          some numbers, so a reader never holds up the protocol.
 class NoticeBoard {
  public:
-  explicit NoticeBoard(std::size_t events_kept)
-      : events_(std::make_shared<EventLog>(events_kept)),
+  NoticeBoard(std::size_t events_kept, bool events_list_services)
+      : events_list_services_(events_list_services),
+        events_(std::make_shared<EventLog>(events_kept)),
         started_(SteadyClock::now()) {}
 
   void set_members(MemberList members) {
@@ -82,11 +83,13 @@ class NoticeBoard {
     const std::lock_guard lock(mutex_);
     return faults_;
   }
+  [[nodiscard]] bool events_list_services() const { return events_list_services_; }
   [[nodiscard]] EventLog& events() const { return *events_; }
   [[nodiscard]] std::shared_ptr<EventLog> shared_events() const { return events_; }
   [[nodiscard]] Duration uptime() const { return SteadyClock::now() - started_; }
 
  private:
+  bool events_list_services_;
   mutable std::mutex mutex_;
   MemberList members_;
   StatusNumbers numbers_;

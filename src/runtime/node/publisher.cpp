@@ -18,15 +18,31 @@ Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> bo
       snapshots_(local.node().config().name, local.services(), &local.long_suspects()) {}
 
 void Publisher::add(const core::Publish& news) {
+  constexpr std::size_t service_events_max = 64;
   if (news.kind == EventType::protocol_warning) hurry();
   const Clocks clocks = read_clocks();
   Member member = snapshots_.describe(news, local_.node().members(), clocks);
+  const bool shows_all =
+      news.kind == EventType::member_join || news.kind == EventType::member_update;
+  const bool is_end = news.kind == EventType::member_failed || news.kind == EventType::member_leave;
+  MemberServices* const offered = shows_all || is_end ? services_of(news) : nullptr;
+  const auto changed = offered != nullptr ? offered->take_news() : MemberServices::News();
   // Of rollcall's own tags readers know nothing.
-  if (news.kind == EventType::member_update && !is_news(member)) return;
-  if (news.kind == EventType::member_join || news.kind == EventType::member_update) {
-    updates_.insert_or_assign(member.name, events_.size());
-  }
-  append(news, std::move(member), clocks);
+  if (news.kind == EventType::member_update && !changed.has_any && !is_news(member)) return;
+  if (shows_all) updates_.insert_or_assign(member.name, events_.size());
+  Event& event = append(news, std::move(member), clocks);
+  if (board_->events_list_services()) events_.back().bytes = changed.bytes;
+  if (!shows_all) return;
+  if (event.message.empty()) event.message = summary_of(changed.events);
+  const auto listed =
+      std::span(changed.events).first(std::min(changed.events.size(), service_events_max));
+  event.services.assign(listed.begin(), listed.end());
+}
+
+MemberServices* Publisher::services_of(const core::Publish& news) {
+  const core::MemberTable& table = local_.node().members();
+  const auto slot = table.find(news.name);
+  return slot && table.at(*slot).life == news.life ? snapshots_.services(table, *slot) : nullptr;
 }
 
 Event& Publisher::add_own(const core::Publish& news) {
@@ -36,7 +52,10 @@ Event& Publisher::add_own(const core::Publish& news) {
 }
 
 Event& Publisher::append(const core::Publish& news, Member member, Clocks clocks) {
-  Event& event = events_.emplace_back();
+  Event& event = events_.emplace_back().event;
+  const MemberServices* const offered =
+      board_->events_list_services() ? services_of(news) : nullptr;
+  if (offered != nullptr) events_.back().services = offered->version();
   event.type = news.kind;
   event.time = clocks.wall;
   event.member = std::move(member);
@@ -50,7 +69,7 @@ Event& Publisher::append(const core::Publish& news, Member member, Clocks clocks
 bool Publisher::is_news(const Member& member) const {
   const auto last = updates_.find(member.name);
   return last == updates_.end() ? snapshots_.is_news(member)
-                                : differ(events_.at(last->second).member, member);
+                                : differ(events_.at(last->second).event.member, member);
 }
 
 /// Returns whether the events may be published now; if not, due_ says when.

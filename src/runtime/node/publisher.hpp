@@ -51,6 +51,7 @@ class Publisher {
  private:
   Event& append(const core::Publish& news, Member member, Clocks clocks);
   [[nodiscard]] bool is_news(const Member& member) const;
+  MemberServices* services_of(const core::Publish& news);
   bool publish_members();
 
   member::LocalMember& local_;
@@ -58,7 +59,7 @@ class Publisher {
   MemberSnapshots snapshots_;
   ClockSteps clock_steps_;
   std::vector<core::Slot> changed_;
-  std::vector<Event> events_;
+  std::vector<NewEvent> events_;
   /// By name, the last of events_ that shows all of a member.
   std::map<std::string, std::size_t, std::less<>> updates_;
   Instant published_{};

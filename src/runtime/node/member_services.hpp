@@ -1,0 +1,64 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/facts/fact_list.hpp"
+#include "member/services/service_facts.hpp"
+#include "rollcall/event.hpp"
+#include "runtime/node/service_version.hpp"
+
+namespace rollcall::runtime {
+
+/// The services of one member as readers get them, kept in step with its facts.
+///
+/// Limits:  only the facts that have changed are decoded, and only their services are copied.
+/// Threads: none; the loop's thread. The members that it gives belong to anybody.
+class MemberServices {
+ public:
+  struct Source {
+    /// Null: it has none.
+    const core::FactList* facts = nullptr;
+    LifeId life = {};
+    bool is_unreachable = false;
+    /// For this member itself, whose facts do not show all.
+    const member::Services* own = nullptr;
+  };
+  /// What follow() has found since this was last taken.
+  struct News {
+    bool has_any = false;
+    /// The memory of the services that were replaced.
+    std::size_t bytes = 0;
+    std::vector<ServiceEvent> events = {};
+  };
+
+  void follow(const Source& source);
+  [[nodiscard]] News take_news() { return std::exchange(news_, {}); }
+
+  [[nodiscard]] const std::shared_ptr<const ServiceVersion>& version() const { return version_; }
+  /// Adds the checks and the drain of the whole member.
+  void describe(Member& member) const;
+  /// The member with its services.
+  [[nodiscard]] std::shared_ptr<const Member> snapshot(Member member);
+
+ private:
+  struct Spare;
+
+  void change(const std::string& id, std::optional<Service> service, ServiceVersion& next);
+
+  Source source_;  // its pointers are stale
+  std::uint64_t upto_ = 0;
+  std::map<std::string, std::shared_ptr<const Service>, std::less<>> services_;
+  std::shared_ptr<const ServiceVersion> version_;
+  News news_;
+  std::shared_ptr<Spare> spare_;
+};
+
+/// "web is critical: status 503; db is deregistered"
+std::string summary_of(const std::vector<ServiceEvent>& events);
+
+}  // namespace rollcall::runtime
