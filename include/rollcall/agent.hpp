@@ -189,6 +189,10 @@ class Agent {
   /// voter, that happens first (within at most 3 s).
   std::expected<void, Error> leave_for_good();
   void leave_for_good(DoneCallback done);
+  /// Like leave(), for a process that starts again at once while its services keep running. Other
+  /// members offer them until it is back, for at most 30 s.
+  std::expected<void, Error> leave_for_restart();
+  void leave_for_restart(DoneCallback done);
 
   /// Marks a failed or suspected member as left, on all members.
   std::expected<void, Error> force_leave(const std::string& name);

@@ -50,6 +50,9 @@ struct Member {
   /// Checks and a drain that count for all of its services.
   std::vector<NamedCheck> checks = {};
   std::optional<std::string> drained = {};
+  /// Its agent is restarting as planned (Agent::leave_for_restart). Its services can be used,
+  /// whatever its state.
+  bool is_restarting = false;
 };
 
 /// All members known at one moment, sorted by name. An immutable snapshot.

@@ -26,7 +26,8 @@ bool comes_before(const Instance& a, const Instance& b) {
 
 /// What is told of the member itself.
 bool is_alike(const Member& a, const Member& b) {
-  return a.state == b.state && a.address == b.address && a.id == b.id && a.tags == b.tags;
+  return serving_state(a) == serving_state(b) && a.checks == b.checks && a.drained == b.drained &&
+         a.address == b.address && a.id == b.id && a.tags == b.tags;
 }
 
 const std::vector<Service>& offered_by(const Member* member) {
@@ -47,8 +48,13 @@ bool NameOrder::operator()(std::string_view a, Any b) const {
   return compare_names(a, b.name) == std::strong_ordering::less;
 }
 
+MemberState serving_state(const Member& member) {
+  return member.is_restarting ? MemberState::alive : member.state;
+}
+
 bool is_there(const Member& member) {
-  return member.state == MemberState::alive || member.state == MemberState::suspect;
+  return member.is_restarting || member.state == MemberState::alive ||
+         member.state == MemberState::suspect;
 }
 
 bool has_check(const Service& service) {

@@ -24,6 +24,8 @@ struct Instance {
 std::string host_of(const Instance& instance);
 std::string host_of(const Member& member);
 
+/// As users of its services see it: alive during a planned restart.
+MemberState serving_state(const Member& member);
 /// Alive, or suspected to be not.
 bool is_there(const Member& member);
 

@@ -132,7 +132,8 @@ void DnsZone::find_shadowed() {
   }
   for (auto& [name, members] : spellings) {
     if (const Member* const plain = catalog_.members().find(name)) members.push_back(plain);
-    std::erase_if(members, [](const Member* one) { return one->state == MemberState::left; });
+    std::erase_if(members,
+                  [](const Member* one) { return serving_state(*one) == MemberState::left; });
     if (members.size() < 2) continue;
     const auto is_live = [](const Member* one) { return is_there(*one); };
     const bool has_owner = std::ranges::count_if(members, is_live) == 1;
@@ -349,7 +350,7 @@ const DnsZone::Nodes& DnsZone::nodes() {
   }
   nodes_ = {};
   for (const Member& member : catalog_.members()) {
-    if (member.state == MemberState::left) continue;
+    if (serving_state(member) == MemberState::left) continue;
     const std::string name = lower_case(member.name);
     std::string& owner = nodes_.by_name[name];
     if (!shadowed_.contains(member.name)) owner = member.name;

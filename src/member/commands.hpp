@@ -33,6 +33,8 @@ struct ReportService {
   Health health{};
   std::string note;
 };
+/// The leave that follows is for a planned restart.
+struct PlanRestart {};
 struct CheckKey {
   std::string service;
   std::string check;
@@ -72,9 +74,9 @@ struct HandlerResult {
 };
 
 /// Beside these: a UserEvent is sent, a KeyChange is made, an Advertisement is published.
-using Command = std::variant<core::Command, ServiceChange, DeregisterService, ReportService,
-                             CheckResult, UserEvent, KeyChange, Advertisement, StartQuery, WantPart,
-                             CancelQuery, HandlerLookup, HandlerResult>;
+using Command = std::variant<core::Command, ServiceChange, PlanRestart, DeregisterService,
+                             ReportService, CheckResult, UserEvent, KeyChange, Advertisement,
+                             StartQuery, WantPart, CancelQuery, HandlerLookup, HandlerResult>;
 
 /// core::CommandDone for a core::Command, KeyReport for a KeyChange, a number for StartQuery.
 using Answer = std::variant<std::monostate, core::CommandDone, KeyReport, std::size_t>;

@@ -45,6 +45,17 @@ void Context::set_system_tag(std::string_view key, std::string value) {
   give_node(core::SetTagsCommand{std::move(tags)});
 }
 
+void Context::announce_update(core::Slot slot) const {
+  const core::Record& record = members().at(slot);
+  core::Publish event;
+  event.kind = EventType::member_update;
+  event.name = record.name;
+  event.life = record.life;
+  event.incarnation = record.incarnation;
+  event.address = record.address;
+  effects->add(std::move(event));
+}
+
 void Context::warn(std::string message) const {
   effects->add(warning_of(node_, std::move(message)));
 }

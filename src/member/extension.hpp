@@ -41,6 +41,8 @@ class Context {
     give_node(core::SetFactsCommand{topic, std::move(facts)});
   }
   void set_system_tag(std::string_view key, std::string value);
+  /// A member-update without a change of the record. It wakes watchers and handlers of services.
+  void announce_update(core::Slot slot) const;
   void warn(std::string message) const;
 
   void answer(CommandId id, Outcome outcome = {}) const;

@@ -12,8 +12,11 @@ namespace {
 
 constexpr Duration disk_warning_interval = std::chrono::minutes(1);
 
-core::Config node_config(core::Config config, const std::optional<IdentityNotary>& notary,
+core::Config node_config(Setup& setup, const std::optional<IdentityNotary>& notary,
                          core::Lineage& lineage) {
+  core::Config config = std::move(setup.config);
+  if (!setup.services.empty() || !setup.saved_services.empty())
+    config.tags.emplace(services_tag, "");
   config.lineage = &lineage;
   if (lineage.is_established()) config.tags.emplace(core::Lineage::tag, lineage.tag_text());
   if (notary) config.notary = &*notary;
@@ -26,7 +29,7 @@ LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
     : identity_(setup.identity),
       notary_(identity_.own ? std::optional<IdentityNotary>(identity_.own) : std::nullopt),
       lineage_(setup.config.name, setup.saved_lineage),
-      node_(node_config(std::move(setup.config), notary_, lineage_), setup.boot, setup.seed, now),
+      node_(node_config(setup, notary_, lineage_), setup.boot, setup.seed, now),
       context_(node_, setup.has_directory),
       keys_(context_, setup.keys, identity_.own),
       services_(context_, std::move(setup.services), setup.saved_services),
@@ -96,6 +99,7 @@ void LocalMember::finish_input(std::size_t next_effect) {
   const auto& effects = *context_.effects;
   while (next_effect < effects.list().size()) on_node_effect(effects.list()[next_effect++]);
   for (const core::Slot slot : long_suspects_.take_added()) changed.push_back(slot);
+  for (const core::Slot slot : restarts_.take_expired()) changed.push_back(slot);
   for (const core::Slot slot : changed) {
     const std::size_t index = core::index_of(slot);
     if (index >= is_changed_.size()) is_changed_.resize(index + 1);

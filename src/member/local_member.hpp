@@ -23,6 +23,7 @@
 #include "member/queries/query_server.hpp"
 #include "member/services/local_services.hpp"
 #include "member/services/long_suspects.hpp"
+#include "member/services/restart_holds.hpp"
 #include "seal/stream_identity.hpp"
 
 namespace rollcall::member {
@@ -104,6 +105,8 @@ class LocalMember {
   [[nodiscard]] const Services& services() const { return services_.all(); }
   /// The members whose services count as critical here.
   [[nodiscard]] const std::set<core::Slot>& long_suspects() const { return long_suspects_.all(); }
+  /// The members whose services are those of MemberTable::legacy().
+  [[nodiscard]] const std::set<core::Slot>& restarting() const { return restarts_.all(); }
   [[nodiscard]] std::expected<KeyReport, Error> key_report() const { return keys_.report(); }
   /// The first frame of an exchange for which is_query() holds.
   [[nodiscard]] ByteVector question(core::ExchangeId id, Bytes handshake, Instant now) const {
@@ -140,9 +143,11 @@ class LocalMember {
   LineageKeeper lineage_keeper_{context_, lineage_};
   LogBridge log_bridge_;
   LongSuspects long_suspects_{context_};
-  std::array<Extension*, 10> extensions_{
-      &keys_,         &services_,    &events_,         &coordinates_, &query_server_,
-      &query_client_, &clone_guard_, &lineage_keeper_, &log_bridge_,  &long_suspects_};
+  RestartHolds restarts_{context_};
+  std::array<Extension*, 11> extensions_{&keys_,          &services_,       &events_,
+                                         &coordinates_,   &query_server_,   &query_client_,
+                                         &clone_guard_,   &lineage_keeper_, &log_bridge_,
+                                         &long_suspects_, &restarts_};
 
   Bytes handshake_;
   /// The latest change of the cluster's settings; local ones are not stored.

@@ -96,7 +96,8 @@ Json read_services(const Catalog& catalog, const Wanted& wanted) {
 }
 
 bool is_listed(const Member& member, const Wanted& wanted) {
-  return member.state != MemberState::left && has_meta(member, wanted.node_meta);
+  return discovery::serving_state(member) != MemberState::left &&
+         has_meta(member, wanted.node_meta);
 }
 
 Json read_nodes(const Catalog& catalog, const Wanted& wanted) {

@@ -174,12 +174,14 @@ class Process {
       agent_->tick(now);
       if (is_first_process()) runtime::reap_inherited_children();
       if (signal == SIGHUP) reload();
-      if (is_end(signal)) return end();
+      if (is_end(signal)) return end(signal == SIGUSR2);
     }
   }
 
  private:
-  static bool is_end(std::optional<int> signal) { return signal == SIGTERM || signal == SIGINT; }
+  static bool is_end(std::optional<int> signal) {
+    return signal == SIGTERM || signal == SIGINT || signal == SIGUSR2;
+  }
 
   void trim(Clock::time_point now) {
     const auto rested = std::min(agent_->last_event() + trim_rest, trim_due_ + trim_delay_max);
@@ -191,9 +193,9 @@ class Process {
     trim_at_ = trim_due_ = now + trim_interval;
   }
 
-  int end() {
+  int end(bool is_restart) {
     notify_service_manager("STOPPING=1");
-    if (!agent_->leave()) {
+    if (!agent_->leave(is_restart)) {
       log_.write(LogLevel::warn, "second signal received: exiting at once");
       std::_Exit(exit_refused);
     }

@@ -593,16 +593,19 @@ Clock::time_point RunningAgent::next_tick() const {
 
 // --- The end ------------------------------------------------------------------------------------
 
-bool RunningAgent::leave() {
-  log_.write(LogLevel::info, "leaving the cluster");
+bool RunningAgent::leave(bool is_restart) {
+  log_.write(LogLevel::info,
+             is_restart ? "leaving the cluster for a restart" : "leaving the cluster");
   // Shared, since the answer may come when nobody waits for it any more.
   const auto is_done = std::make_shared<bool>(false);
-  agent_.leave([&loop = loop_, &log = log_, is_done](const std::expected<void, Error>& done) {
+  const auto on_left = [&loop = loop_, &log = log_,
+                        is_done](const std::expected<void, Error>& done) {
     loop.post([&log, is_done, done] {
       *is_done = true;
       if (!done) log.write(LogLevel::warn, "leaving: " + done.error().message);
     });
-  });
+  };
+  is_restart ? agent_.leave_for_restart(on_left) : agent_.leave(on_left);
   const auto begun = Clock::now();
   const auto deadline = after(begun, config_.get()->settings.leave_timeout) + leave_margin;
   while (!*is_done && Clock::now() < deadline) {

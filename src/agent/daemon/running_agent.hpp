@@ -77,7 +77,7 @@ class RunningAgent {
 
   /// Leaves the cluster; waits for it at most as long as the leave may take. False when a further
   /// signal came, which wants the end at once.
-  bool leave();
+  bool leave(bool is_restart);
   /// Ends the API, then the member.
   void stop();
 

@@ -5,13 +5,16 @@
 #include <algorithm>
 #include <cmath>
 
+#include "core/facts/topics.hpp"
 #include "core/mutants.hpp"
+#include "wire/tags.hpp"
 
 namespace rollcall::core {
 
 wire::Update compose_update(const Record& record) {
   wire::Update update = to_update(record);
-  update.has_tags = record.state == State::alive;
+  update.has_tags = record.state == State::alive ||
+                    (record.state == State::left && wire::find_tag(record.tags, restart_tag));
   return update;
 }
 

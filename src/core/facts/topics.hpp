@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 
 /// The topics of facts. To add one, give it a number that no other topic has had, and its rules
 /// below. Members that do not know a topic keep its facts and pass them on.
@@ -40,5 +41,8 @@ constexpr TopicRules rules_of(Topic topic) {
   }
   return {};
 }
+
+/// In the record of a member that leaves for a planned restart: when it will be back at the latest.
+inline constexpr std::string_view restart_tag = "rollcall.restart";
 
 }  // namespace rollcall::core

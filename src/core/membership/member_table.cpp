@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "core/facts/topics.hpp"
+#include "wire/tags.hpp"
 
 namespace rollcall::core {
 namespace {
@@ -167,7 +169,9 @@ Slot MemberTable::put(Record record) {
   const Slot slot = known ? *known : take_free_slot();
   Entry& entry = own_entry(slot);
   const bool stays_linked = known && share_indexes(entry.record, record);
-  if (known && (entry.record.life != record.life || is_final(record.state))) facts_.erase(slot);
+  if (known && (entry.record.life != record.life || is_final(record.state))) {
+    end_facts(slot, entry.record, record);
+  }
   if (stays_linked) {
     count_out(entry);
   } else if (known) {
@@ -189,8 +193,27 @@ Slot MemberTable::put(Record record) {
   return slot;
 }
 
+void MemberTable::end_facts(Slot slot, const Record& before, const Record& after) {
+  const FactList* const services = facts_.find(slot, static_cast<std::uint8_t>(Topic::services));
+  if (services == nullptr && legacies_.empty()) return facts_.erase(slot);
+  const bool is_planned =
+      wire::find_tag((is_final(after.state) ? after : before).tags, restart_tag).has_value();
+  if (!is_planned) {
+    legacies_.erase(slot);
+  } else if (services != nullptr) {
+    legacies_.insert_or_assign(slot, Legacy{before.life.id, *services});
+  }
+  facts_.erase(slot);
+}
+
+const MemberTable::Legacy* MemberTable::legacy(Slot slot) const {
+  const auto found = legacies_.find(slot);
+  return found == legacies_.end() ? nullptr : &found->second;
+}
+
 void MemberTable::put_facts(Slot slot, FactList list) {
   ROLLCALL_CHECK(is_live(at(slot).state));
+  if (Topic{list.topic()} == Topic::services) legacies_.erase(slot);
   facts_.put(slot, at(slot).life.id, std::move(list));
   mark_changed(slot);
 }
@@ -205,6 +228,7 @@ void MemberTable::set_rtt(Slot slot, Duration rtt) {
 
 void MemberTable::erase(Slot slot) {
   ROLLCALL_CHECK(is_used(slot));
+  legacies_.erase(slot);
   facts_.erase(slot);
   unlink(slot);
   Entry& entry = own_entry(slot);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <string_view>
 #include <unordered_map>
@@ -81,6 +82,13 @@ class MemberTable {
 
   /// What members say of themselves beyond their records.
   [[nodiscard]] const FactTable& facts() const { return facts_; }
+  /// The services of a life that has ended for a planned restart.
+  struct Legacy {
+    LifeId life;
+    FactList services;
+  };
+  /// Null if there is none, or the next life has told its own services or has ended.
+  [[nodiscard]] const Legacy* legacy(Slot slot) const;
 
   /// Grows with every change of a record.
   [[nodiscard]] std::uint64_t version() const { return version_; }
@@ -113,6 +121,7 @@ class MemberTable {
 
   void link(Slot slot);
   void unlink(Slot slot);
+  void end_facts(Slot slot, const Record& before, const Record& after);
   void count_in(Slot slot);
   void count_out(const Entry& entry);
   void mark_changed(Slot slot);
@@ -137,6 +146,7 @@ class MemberTable {
   std::vector<std::uint64_t> buckets_ = std::vector<std::uint64_t>(bucket_count);
   std::uint64_t digest_ = 0;
   FactTable facts_;
+  std::map<Slot, Legacy> legacies_;
   std::uint64_t version_ = 0;
   std::vector<Slot> changed_;
 };

@@ -24,6 +24,10 @@ void LocalServices::start() {
   services_ = store_.load();
   const std::string whole(whole_member_id);
   services_.try_emplace(whole, Service{.id = whole, .name = "member"}, false);
+  const auto until = find("")->service.annotations.extract(std::string(core::restart_tag));
+  const bool was_planned =
+      until && context_.deadline_in(until.mapped(), restart_time_max) > context_.now;
+  if (until) store_.put(*find(""));
   std::erase_if(services_, [this](const auto& one) {
     return one.second.is_configured && !configured_.contains(one.first) && store_.erase(one.first);
   });
@@ -36,18 +40,18 @@ void LocalServices::start() {
   }
   for (auto& [id, own] : services_) {
     essential_bytes_ += essential_bytes(own.service);
-    resume_checks(own);
+    resume_checks(own, was_planned);
   }
   for (const auto& [id, own] : services_) publish(own);
   flush();
 }
 
-/// A restart is no report, and what a check found before it may be long out of date.
-void LocalServices::resume_checks(OwnService& own) {
+/// A restart is no report, and what a check found before an unplanned one may be long out of date.
+void LocalServices::resume_checks(OwnService& own, bool was_planned) {
   for (OwnCheck& one : own.checks) {
     if (one.is_active()) {
       start_check(own, one);
-      if (one.health == Health::critical) continue;
+      if (was_planned || one.health == Health::critical) continue;
       one.health = Health::critical;
       one.note = OwnService::unchecked_note;
     } else if (one.due <= context_.now) {
@@ -61,7 +65,26 @@ void LocalServices::resume_checks(OwnService& own) {
   }
 }
 
+void LocalServices::plan_restart() {
+  if (services_.size() == 1 || context_.node().phase() == Phase::left) return;
+  context_.set_system_tag(core::restart_tag,
+                          context_.deadline_text(context_.now + restart_time_max));
+}
+
+/// The same process joins again.
+void LocalServices::cancel_restart() {
+  Tags tags = context_.node().config().tags;
+  if (context_.node().phase() != Phase::left || tags.erase(std::string(core::restart_tag)) == 0)
+    return;
+  context_.give_node(core::SetTagsCommand{std::move(tags)});
+}
+
 void LocalServices::stop() {
+  const Tags& tags = context_.node().config().tags;
+  if (const auto until = tags.find(core::restart_tag); until != tags.end()) {
+    find("")->service.annotations.insert(*until);
+    store_.put(*find(""));
+  }
   for (auto& [id, own] : services_) {
     bool has_check = false;
     for (OwnCheck& one : own.checks) {
@@ -251,6 +274,10 @@ void LocalServices::publish(const OwnService& own) {
 }
 
 void LocalServices::flush() {
+  // The tag promises facts, even if no service is left.
+  if (all().empty() && context_.node().config().tags.contains(services_tag)) {
+    announcer_.put(find("")->definition());
+  }
   announcer_.flush();
   store_.flush();
 }

@@ -63,7 +63,9 @@ class LocalServices final : public Extension {
   [[nodiscard]] OwnService* find(const std::string& id);
   [[nodiscard]] std::unexpected<Error> unknown_service(const std::string& id) const;
 
-  void resume_checks(OwnService& own);
+  void resume_checks(OwnService& own, bool was_planned);
+  void plan_restart();
+  void cancel_restart();
   Result replace(OwnService next, Says says);
   void inherit(OwnService& next, const OwnService* before, Says says) const;
   void install(OwnService next, Says says);

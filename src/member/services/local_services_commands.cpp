@@ -36,7 +36,11 @@ bool LocalServices::on_command(CommandId id, const Command& command) {
     result = apply(*reported);
   } else if (const auto* const checked = std::get_if<CheckResult>(&command)) {
     on_check_result(*checked);
+  } else if (std::holds_alternative<PlanRestart>(command)) {
+    plan_restart();
   } else {
+    if (std::get_if<core::JoinCommand>(std::get_if<core::Command>(&command)) != nullptr)
+      cancel_restart();
     return false;
   }
   flush();

@@ -30,18 +30,10 @@ void LongSuspects::after_input(std::span<const core::Slot> changed) {
   for (const core::Slot slot : added_) due_.erase(slot);
 }
 
-/// The event wakes watchers and handlers of its services.
 void LongSuspects::add(core::Slot slot) {
   overdue_.insert(slot);
   added_.push_back(slot);
-  const core::Record& record = context_.members().at(slot);
-  core::Publish event;
-  event.kind = EventType::member_update;
-  event.name = record.name;
-  event.life = record.life;
-  event.incarnation = record.incarnation;
-  event.address = record.address;
-  context_.effects->add(std::move(event));
+  context_.announce_update(slot);
 }
 
 }  // namespace rollcall::member

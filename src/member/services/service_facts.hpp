@@ -39,6 +39,11 @@ inline constexpr std::size_t checks_max = 32;
 /// A member's own checks and drain are told and stored like a service with this id.
 inline constexpr std::string_view whole_member_id = "rollcall.member";
 
+/// In the record of a member that has facts about services, so that others know to wait for them.
+inline constexpr std::string_view services_tag = "rollcall.s";
+/// How long services stay in lookups during a planned restart of their agent.
+inline constexpr Duration restart_time_max = std::chrono::seconds(30);
+
 /// Whether it is within service_content_bytes_max.
 bool fits(const Service& service);
 /// What it takes of services_bytes_max, whatever its health.

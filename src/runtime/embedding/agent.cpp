@@ -251,6 +251,11 @@ void Agent::leave(DoneCallback done) {
   impl_->leave(consensus::Departure::stop, std::move(done));
 }
 
+void Agent::leave_for_restart(DoneCallback done) {
+  impl_->command(member::PlanRestart{}, [](const std::expected<void, Error>&) {});
+  leave(std::move(done));
+}
+
 void Agent::leave_for_good(DoneCallback done) {
   impl_->leave(consensus::Departure::leave, std::move(done));
 }

@@ -49,6 +49,11 @@ std::expected<void, Error> Agent::leave() {
   return wait_for_agent<void>(impl_->may_wait(), [&](auto done) { leave(std::move(done)); });
 }
 
+std::expected<void, Error> Agent::leave_for_restart() {
+  return wait_for_agent<void>(impl_->may_wait(),
+                              [&](auto done) { leave_for_restart(std::move(done)); });
+}
+
 std::expected<void, Error> Agent::leave_for_good() {
   return wait_for_agent<void>(impl_->may_wait(),
                               [&](auto done) { leave_for_good(std::move(done)); });

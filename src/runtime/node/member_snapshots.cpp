@@ -90,6 +90,10 @@ MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::
       .life = record.life.id,
       .is_unreachable = long_suspects_ != nullptr && long_suspects_->contains(slot),
       .own = record.name == self_ ? &own_services_ : nullptr};
+  if (const auto* const legacy = is_restarting(slot) ? table.legacy(slot) : nullptr) {
+    source.facts = &legacy->services;
+    source.life = legacy->life;
+  }
   if (source.facts == nullptr && !services_.contains(record.name)) return nullptr;
   MemberServices& offered = services_[record.name];
   offered.follow(source);
@@ -99,6 +103,7 @@ MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::
 Member MemberSnapshots::make(const core::MemberTable& table, core::Slot slot,
                              std::chrono::system_clock::time_point since) {
   Member member = to_member(table, slot, since);
+  member.is_restarting = is_restarting(slot);
   if (const MemberServices* const offered = services(table, slot)) offered->describe(member);
   return member;
 }

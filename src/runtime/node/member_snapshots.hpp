@@ -37,12 +37,14 @@ struct Clocks {
 class MemberSnapshots {
  public:
   /// `own_services` outlives this: how they are checked only this member knows. So do
-  /// `long_suspects`, whose services are shown as critical.
+  /// `long_suspects`, whose services are shown as critical, and those that are `restarting`.
   MemberSnapshots(std::string self, const member::Services& own_services,
-                  const std::set<core::Slot>* long_suspects = nullptr)
+                  const std::set<core::Slot>* long_suspects = nullptr,
+                  const std::set<core::Slot>* restarting = nullptr)
       : self_(std::move(self)),
         own_services_(own_services),
-        long_suspects_(long_suspects) {}
+        long_suspects_(long_suspects),
+        restarting_(restarting) {}
 
   /// Takes over the records in the given slots.
   void update(const core::MemberTable& table, std::span<const core::Slot> changed, Clocks clocks);
@@ -72,12 +74,16 @@ class MemberSnapshots {
   [[nodiscard]] const std::string& name_at(core::Slot slot) const;
   [[nodiscard]] Member make(const core::MemberTable& table, core::Slot slot,
                             std::chrono::system_clock::time_point since);
+  [[nodiscard]] bool is_restarting(core::Slot slot) const {
+    return restarting_ != nullptr && restarting_->contains(slot);
+  }
   void remove_gone(const core::MemberTable& table, std::span<const core::Slot> changed);
   void sort_in_added(std::size_t sorted);
 
   std::string self_;
   const member::Services& own_services_;
   const std::set<core::Slot>* long_suspects_;
+  const std::set<core::Slot>* restarting_;
   std::map<std::string, MemberServices, std::less<>> services_;  // by member
   std::vector<Entry> entries_;                                   // by slot
   std::vector<core::Slot> order_;                                // the slots in use, by name

@@ -15,7 +15,8 @@ Clocks read_clocks() {
 Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> board)
     : local_(local),
       board_(std::move(board)),
-      snapshots_(local.node().config().name, local.services(), &local.long_suspects()) {}
+      snapshots_(local.node().config().name, local.services(), &local.long_suspects(),
+                 &local.restarting()) {}
 
 void Publisher::add(const core::Publish& news) {
   constexpr std::size_t service_events_max = 64;
