@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 #include <utility>
 
 #include "base/peer_address.hpp"
@@ -281,6 +282,17 @@ void Joiner::go_on_merging(const JoinTry& attempt) {
     if (seed.settled || seed.life.is_nobody() || !lan_.wants(seed.life)) continue;
     merge(seed.addresses.front(), seed.life);
   }
+  // Members that restart together may let each other in, and know nothing of the rest.
+  std::set<Address> unknown;
+  for (const JoinSeed& seed : attempt.seeds) {
+    if (seed.stage == JoinStage::saved_peers && !seed.settled)
+      unknown.insert(seed.addresses.front());
+  }
+  if (unknown.empty()) return;
+  for (const Slot slot : context_.table.slots()) unknown.erase(context_.table.at(slot).address);
+  JoinTry rest{.purpose = JoinPurpose::merge, .stage = JoinStage::saved_peers};
+  for (const Address& address : unknown) add_address(rest, address, JoinStage::saved_peers);
+  if (!unknown.empty()) begin(std::move(rest));
 }
 
 void Joiner::cancel() {
