@@ -141,6 +141,8 @@ struct Status {
   std::string address_trouble = {};
   /// The present interval, also where the setting is auto.
   std::chrono::nanoseconds probe_interval{0};
+  /// False after the start, until each check of its own services has a result.
+  bool has_checked_services = true;
 };
 
 /// Consecutive events. `gap` is true if some events before them are no longer kept.
@@ -279,6 +281,9 @@ class Agent {
   /// All members known now. Does not wait for the protocol, and is cheap enough to call per
   /// request.
   [[nodiscard]] MemberList members() const;
+  /// Whether members() has the services of the whole cluster. While it is false, a service that is
+  /// not listed may exist all the same: just after joining, or if no known member has been reached.
+  [[nodiscard]] bool knows_services() const;
   [[nodiscard]] Status status() const;
   /// The members that are suspected or have flapped recently, sorted by name. Waits for the
   /// protocol's thread.

@@ -189,4 +189,12 @@ const JoinTrouble& Node::join_trouble() const {
   return state_->joiner().trouble();
 }
 
+bool Node::is_trying_to_join() const {
+  return state_->is_trying_to_join();
+}
+
+bool Node::has_synced() const {
+  return state_->has_synced();
+}
+
 }  // namespace rollcall::core

@@ -133,6 +133,8 @@ struct JoinTrouble {
   std::vector<JoinAttempt> attempts;
   /// More than half of the other seeds neither answered nor refused the connection.
   bool were_most_silent = false;
+  /// This member is one of its seeds.
+  bool is_own_seed = false;
 };
 
 /// Counters since the start; each only grows.
@@ -272,6 +274,10 @@ class Node {
   [[nodiscard]] const std::string& address_trouble() const;
   /// Joiner::is_shut_out().
   [[nodiscard]] bool is_shut_out() const;
+  /// Whether some member that was asked to let this one in has not answered yet.
+  [[nodiscard]] bool is_trying_to_join() const;
+  /// Whether it has had the whole member list of another node. One that was merely found has not.
+  [[nodiscard]] bool has_synced() const;
   /// In the phase conflict: the tags of the running member that has this node's name.
   [[nodiscard]] Bytes name_holder_tags() const;
 

@@ -77,6 +77,8 @@ class Node::State final : private Registrar,
   [[nodiscard]] const OwnAddress& own_address() const { return own_address_; }
   Joiner& joiner() { return joiner_; }
   SettingsKeeper& settings() { return settings_; }
+  [[nodiscard]] bool is_trying_to_join() const { return joiner_.is_trying(); }
+  [[nodiscard]] bool has_synced() const { return anti_entropy_.has_synced(); }
 
  private:
   // What the parts tell one another.

@@ -21,6 +21,7 @@
 #include "member/log/log_bridge.hpp"
 #include "member/queries/query_client.hpp"
 #include "member/queries/query_server.hpp"
+#include "member/services/arrival.hpp"
 #include "member/services/local_services.hpp"
 #include "member/services/long_suspects.hpp"
 #include "member/services/restart_holds.hpp"
@@ -49,6 +50,8 @@ struct Setup {
   std::string saved_lineage = {};
   /// False: the disk was full. If the counter is used again, the cluster has it raised.
   bool is_boot_stored = true;
+  /// Whether it may create a cluster if it finds none.
+  bool may_be_first = false;
 };
 
 /// The member that this process is: core::Node with its extensions, and what it stores.
@@ -103,6 +106,8 @@ class LocalMember {
   /// Slots whose record, facts or own services changed since the last call, each once.
   [[nodiscard]] std::vector<core::Slot> take_changed_members();
   [[nodiscard]] const Services& services() const { return services_.all(); }
+  [[nodiscard]] bool knows_services() const { return arrival_.is_over(); }
+  [[nodiscard]] bool has_checked_services() const { return services_.has_checked(); }
   /// The members whose services count as critical here.
   [[nodiscard]] const std::set<core::Slot>& long_suspects() const { return long_suspects_.all(); }
   /// The members whose services are those of MemberTable::legacy().
@@ -144,10 +149,11 @@ class LocalMember {
   LogBridge log_bridge_;
   LongSuspects long_suspects_{context_};
   RestartHolds restarts_{context_};
-  std::array<Extension*, 11> extensions_{&keys_,          &services_,       &events_,
+  Arrival arrival_;
+  std::array<Extension*, 12> extensions_{&keys_,          &services_,       &events_,
                                          &coordinates_,   &query_server_,   &query_client_,
                                          &clone_guard_,   &lineage_keeper_, &log_bridge_,
-                                         &long_suspects_, &restarts_};
+                                         &long_suspects_, &restarts_,       &arrival_};
 
   Bytes handshake_;
   /// The latest change of the cluster's settings; local ones are not stored.

@@ -8,7 +8,7 @@
 #include "base/time.hpp"
 #include "rollcall/phase.hpp"
 
-/// When an agent says that it is ready, and when it answers lookups.
+/// When an agent says that it is ready.
 namespace rollcall::member {
 
 /// Why the member does not count as part of the cluster; empty if it does. One that may bootstrap
@@ -36,15 +36,10 @@ inline std::string why_not_to_restart(const std::string& unready, const std::str
   return unready.empty() ? voters_lack : unready;
 }
 
-/// After its start an agent answers lookups at the latest, whatever has come of joining: it may be
-/// the first, or alone.
-inline constexpr std::chrono::seconds lookup_delay_max{3};
-
-/// Whether an agent may say that a service has no instances. `since_joined` is nothing while it is
-/// not in the cluster.
-inline bool may_answer_lookups(Duration since_start, std::optional<Duration> since_joined) {
-  constexpr std::chrono::seconds listen_time{1};
-  return since_start >= lookup_delay_max || (since_joined && *since_joined >= listen_time);
+/// Why programs that use services should not be started yet; empty if they may.
+inline std::string why_services_wait(bool knows_services, bool has_checked_services) {
+  if (!knows_services) return "this member does not know the services of the others yet";
+  return has_checked_services ? "" : "this member has not checked its own services yet";
 }
 
 }  // namespace rollcall::member

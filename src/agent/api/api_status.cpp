@@ -109,11 +109,19 @@ std::string reason_not_ready(const ApiContext& context, std::string_view purpose
   std::string why = member::why_not_in_cluster(
       status.phase, status.shut_out,
       agreement.is_introducer || agreement.bootstrap_expect > 0 || is_only_voter);
-  if (!why.empty() || groups == nullptr || purpose == "membership") return why;
-  const AgreementStatus log = groups->status();
-  if (purpose == "serving") return member::why_not_serving(log.trouble, log.stale_for.has_value());
-  if (purpose == "restart") return member::why_not_to_restart(log.unready, log.voters_lack);
-  return log.unready;
+  if (!why.empty() || purpose == "membership") return why;
+  if (groups != nullptr) {
+    const AgreementStatus log = groups->status();
+    if (purpose == "serving")
+      return member::why_not_serving(log.trouble, log.stale_for.has_value());
+    why = purpose == "restart" ? member::why_not_to_restart(log.unready, log.voters_lack)
+                               : log.unready;
+  }
+  // The first of members that are started one after the other has nobody to hear from.
+  const bool is_first = status.phase == Phase::alone && !is_only_voter;
+  if (!why.empty()) return why;
+  return member::why_services_wait(is_first || context.knows_services(),
+                                   status.has_checked_services);
 }
 
 /// Without ?for=, what an orchestrator waits for before it goes on to the next member.

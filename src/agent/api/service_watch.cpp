@@ -4,8 +4,6 @@
 
 #include <utility>
 
-#include "agent/api/arrival.hpp"
-
 namespace rollcall::agent {
 namespace {
 
@@ -93,11 +91,12 @@ void ServiceDirectory::answer(const http::Responder& responder, MakeResponse mak
     if (time == http::LateAnswer::Time::left) return std::nullopt;
     return http::error_response({.status = 503,
                                  .code = "not-ready",
-                                 .message = "this agent does not know the services of others, "
-                                            "because it is not in its cluster"});
+                                 .message =
+                                     "this agent does not know the services of others, "
+                                     "because it is not in its cluster, or has only just joined"});
   };
   responder.wait({.answer = http::late_answer(std::move(look)),
-                  .until = Arrival::Clock::now() + member::lookup_delay_max});
+                  .until = std::chrono::steady_clock::now() + patience});
 }
 
 std::unique_ptr<http::StreamSource> ServiceDirectory::watch(const std::string& name,

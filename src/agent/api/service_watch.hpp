@@ -23,6 +23,9 @@ namespace rollcall::agent {
 /// Threads: the server's.
 class ServiceDirectory {
  public:
+  /// How long a lookup waits for an agent that has just started.
+  static constexpr std::chrono::seconds patience{3};
+
   ServiceDirectory(AgentPort& agent, std::function<bool()> is_complete)
       : agent_(agent),
         is_complete_(std::move(is_complete)),

@@ -164,10 +164,11 @@ class Process {
 
   /// Until a signal ends it.
   int run() {
-    notify_service_manager("READY=1");
+    ready_by_ = Clock::now() + start_duration;
     trim_at_ = trim_due_ = Clock::now() + start_duration;
     for (;;) {
-      const auto signal = loop_.wait(std::min({agent_->next_tick(), crash_at_, trim_at_}));
+      const auto signal =
+          loop_.wait(std::min({tell_readiness(), agent_->next_tick(), crash_at_, trim_at_}));
       const auto now = Clock::now();
       if (now >= crash_at_) crash();
       if (now >= trim_at_) trim(now);
@@ -181,6 +182,23 @@ class Process {
  private:
   static bool is_end(std::optional<int> signal) {
     return signal == SIGTERM || signal == SIGINT || signal == SIGUSR2;
+  }
+
+  /// Units that start after this one may resolve names at once. The wait is bounded, because an
+  /// agent without its cluster must not hold up the boot. Returns when to look again.
+  Clock::time_point tell_readiness() {
+    constexpr auto never_again = Clock::time_point::max();
+    if (is_ready_) return never_again;
+    const std::string why = agent_->why_services_wait();
+    is_ready_ = why.empty();
+    if (ready_by_ == never_again) {
+      if (is_ready_) notify_service_manager("STATUS=");
+      return never_again;
+    }
+    if (!is_ready_ && Clock::now() < ready_by_) return Clock::now() + std::chrono::milliseconds(20);
+    if (!is_ready_) log_.write(LogLevel::warn, "not ready for lookups: " + why);
+    notify_service_manager(is_ready_ ? "READY=1" : "READY=1\nSTATUS=" + why);
+    return ready_by_ = never_again;
   }
 
   void trim(Clock::time_point now) {
@@ -263,6 +281,8 @@ class Process {
   /// When memory is given back next, and when it would have been if all had been quiet.
   Clock::time_point trim_at_;
   Clock::time_point trim_due_;
+  Clock::time_point ready_by_;
+  bool is_ready_ = false;
 };
 
 /// From the log to the end. Failures to start are said on standard error and to the starter.

@@ -19,6 +19,7 @@
 #include "base/bytes.hpp"
 #include "base/version.hpp"
 #include "http/guard.hpp"
+#include "member/readiness.hpp"
 #include "runtime/storage/durable_file.hpp"
 
 namespace rollcall::agent {
@@ -216,7 +217,6 @@ RunningAgent::RunningAgent(Config config, std::vector<std::string> seeds, Agent 
       agent_(std::move(agent)),
       config_(std::move(config)),
       port_(agent_, [&loop](std::function<void()> work) { loop.post(std::move(work)); }),
-      arrival_(port_),
       next_stats_(after(Clock::now(), config_.get()->settings.stats_interval)),
       next_look_(Clock::now()),
       views_(config_.get()->settings.name) {}
@@ -234,7 +234,7 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .agent = port_,
       .config = [this] { return config_.get(); },
       .run_later = [this](std::function<void()> work) { loop_.post(std::move(work)); },
-      .knows_services = [this] { return arrival_.is_over(); },
+      .knows_services = [this] { return this->knows_services(); },
       .wake_streams = [server = server_.get()] { server->wake_streams(); },
       .metrics = &metrics_,
       .sign_in = sign_in_ ? &*sign_in_ : nullptr};
@@ -284,7 +284,7 @@ void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
 
 void RunningAgent::begin_to_answer() {
   const auto config = config_.get();
-  const auto knows_services = [this] { return arrival_.is_over(); };
+  const auto knows_services = [this] { return this->knows_services(); };
   if (!config->settings.handlers.empty()) {
     handlers_.emplace(config->settings.handlers,
                       EventHandlers::Host{.agent = port_,
@@ -564,13 +564,32 @@ void RunningAgent::log_voters() {
              {{"voters", given}});
 }
 
+void RunningAgent::look_whether_alone(const Status& status) {
+  Groups* const groups = agent_.groups();
+  const std::vector alone{status.name};
+  if (status.phase != Phase::alone || status.shut_out || groups == nullptr ||
+      groups->status().voters != alone) {
+    is_whole_cluster_ = false;
+    return;
+  }
+  groups->get("cluster", Consistency::local, look_interval,
+              [this, alone](const std::expected<Group, Error>& group) {
+                is_whole_cluster_ = group && group->view.members == alone;
+              });
+}
+
+std::string RunningAgent::why_services_wait() const {
+  return member::why_services_wait(knows_services(), agent_.status().has_checked_services);
+}
+
 void RunningAgent::look(Clock::time_point now) {
   if (certificate_) certificate_->look(now, std::chrono::system_clock::now());
   const Status status = agent_.status();
   const Phase phase = status.phase;
   log_join_stages(status);
   if (std::exchange(phase_, phase) != phase) log_phase(phase);
-  const bool has_arrived = arrival_.is_over();
+  look_whether_alone(status);
+  const bool has_arrived = this->knows_services();
   if (std::exchange(has_arrived_, has_arrived) != has_arrived) wake_readers();
   if (has_arrived && !are_voters_compared_) log_voters();
   const bool is_settled = phase != Phase::starting && phase != Phase::joining &&

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <expected>
 #include <memory>
 #include <mutex>
@@ -11,7 +12,6 @@
 #include <vector>
 
 #include "agent/api/agent_port.hpp"
-#include "agent/api/arrival.hpp"
 #include "agent/auth/certificate_watch.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "agent/auth/token_gate.hpp"
@@ -81,6 +81,9 @@ class RunningAgent {
   /// Ends the API, then the member.
   void stop();
 
+  /// Why DNS and services cannot be used yet; empty if they can.
+  [[nodiscard]] std::string why_services_wait() const;
+
   [[nodiscard]] SharedConfig& config() { return config_; }
   /// When something last happened in the cluster.
   [[nodiscard]] MainLoop::Clock::time_point last_event() const {
@@ -92,6 +95,8 @@ class RunningAgent {
   RunningAgent(Config config, std::vector<std::string> seeds, Agent agent, Log& log,
                MainLoop& loop);
   void complain(const std::string& trouble) { log_.write(LogLevel::error, trouble); }
+  [[nodiscard]] bool knows_services() const { return agent_.knows_services() || is_whole_cluster_; }
+  void look_whether_alone(const Status& status);
   void serve(std::unique_ptr<http::Server> server);
   void ask_for_tokens(const Settings& settings);
   void begin_to_answer();
@@ -118,7 +123,8 @@ class RunningAgent {
   Agent agent_;
   SharedConfig config_;
   AgentPort port_;
-  Arrival arrival_;
+  /// The log has no other member, as after `recover`, so the peers that it remembers do not count.
+  std::atomic<bool> is_whole_cluster_ = false;
   Metrics metrics_;
   std::optional<http::Router> router_;
   std::optional<TokenGate> gate_;

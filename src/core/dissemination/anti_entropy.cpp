@@ -28,11 +28,13 @@ wire::Update told_in_full(const Record& record) {
 }  // namespace
 
 void AntiEntropy::start() {
+  has_synced_ = false;
   settling_left_ = 0;
   schedule();
 }
 
 void AntiEntropy::settle_in() {
+  has_synced_ = true;
   settling_left_ = settling_steps;
   settling_step_ = settling_first;
   schedule();
@@ -50,6 +52,7 @@ void AntiEntropy::schedule() {
 }
 
 void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
+  has_synced_ = has_synced_ || digest == context_.digest_for(slot);
   const bool is_swim = context_.config.profile == Profile::swim;
   if (is_swim && !context_.config.swim.compares_digests) return;
   if (context_.now < next_allowed_) return;
@@ -59,6 +62,7 @@ void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
 }
 
 void AntiEntropy::on_compared(Slot slot, std::uint64_t digest) {
+  has_synced_ = has_synced_ || digest == context_.digest_for(slot);
   if (digest == context_.digest_for(slot) || is_mutant(Mutant::digests_always_equal)) return;
   if (exchanges_.count(ExchangePurpose::sync) > 0) return;
   compare_with(slot);
@@ -131,6 +135,7 @@ void AntiEntropy::on_entries(ExchangeId id, const wire::SyncEntries& entries) {
 }
 
 void AntiEntropy::on_same_records(ExchangeId id, std::optional<std::uint64_t> facts) {
+  has_synced_ = true;
   if (!facts || *facts == context_.table.facts().digest()) return exchanges_.end(id);
   facts_.compare(id);
 }
@@ -149,6 +154,7 @@ wire::SyncRecords AntiEntropy::answer(const wire::SyncRecords& records) {
 }
 
 void AntiEntropy::on_records(ExchangeId id, const wire::SyncRecords& records) {
+  has_synced_ = true;
   for (const wire::Update& update : records.records) registrar_.learn(update, Provenance::sync);
   exchanges_.end(id);
 }

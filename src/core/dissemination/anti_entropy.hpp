@@ -58,6 +58,9 @@ class AntiEntropy {
   [[nodiscard]] wire::SyncEntries answer(const wire::SyncOpen& open) const;
   wire::SyncRecords answer(const wire::SyncRecords& records);
 
+  /// Whether this node has had all members of another one since start().
+  [[nodiscard]] bool has_synced() const { return has_synced_; }
+
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const { return next_compare_; }
 
@@ -73,6 +76,7 @@ class AntiEntropy {
   Registrar& registrar_;
   Instant next_compare_ = never;
   Instant next_allowed_{};
+  bool has_synced_ = false;
   unsigned comparisons_ = 0;
   unsigned settling_left_ = 0;
   Duration settling_step_{};

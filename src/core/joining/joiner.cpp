@@ -270,6 +270,7 @@ void Joiner::finish(JoinTry& attempt) {
   if (attempt.purpose == JoinPurpose::home) {
     ++trouble_.number;
     trouble_.were_most_silent = attempt.were_most_silent();
+    trouble_.is_own_seed = std::ranges::any_of(attempt.seeds, &JoinSeed::is_self);
     trouble_.attempts = outcomes(attempt);
   }
   listener_.on_not_joined();

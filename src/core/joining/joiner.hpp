@@ -96,6 +96,7 @@ class Joiner {
   /// There are members where this node was sent to, and they and it do not take one another for
   /// members of one cluster: one has another key, or no identity. Until it is in a cluster.
   [[nodiscard]] bool is_shut_out() const { return is_shut_out_ && wants_in(); }
+  [[nodiscard]] bool is_trying() const { return !tries_.empty(); }
 
  private:
   /// A seed and one of its addresses, by number: both lists grow while they are gone through.

@@ -51,7 +51,9 @@ void LocalServices::resume_checks(OwnService& own, bool was_planned) {
   for (OwnCheck& one : own.checks) {
     if (one.is_active()) {
       start_check(own, one);
-      if (was_planned || one.health == Health::critical) continue;
+      if (one.note != OwnService::unchecked_note && (was_planned || one.health == Health::critical))
+        continue;
+      unchecked_.insert({own.service.id, one.id});
       one.health = Health::critical;
       one.note = OwnService::unchecked_note;
     } else if (one.due <= context_.now) {
@@ -173,6 +175,7 @@ void LocalServices::start_check(const OwnService& own, const OwnCheck& one) {
 void LocalServices::stop_check(const CheckKey& key) {
   context_.add(StopCheck{key});
   ttls_.remove(key);
+  unchecked_.erase(key);
 }
 
 /// A check without a target of its own goes to the member's address, which may change.
@@ -203,6 +206,7 @@ void LocalServices::report(OwnService& own, OwnCheck& one, Health health, const 
 }
 
 void LocalServices::on_check_result(const CheckResult& result) {
+  unchecked_.erase(result.key);
   OwnService* const own = find(result.key.service);
   OwnCheck* const one = own == nullptr ? nullptr : own->find(result.key.check);
   if (one != nullptr && one->is_active()) set_health(*own, *one, result.health, result.note);

@@ -43,6 +43,8 @@ class LocalServices final : public Extension {
 
   /// As readers see them; may include whole_member_id.
   [[nodiscard]] const Services& all() const { return announcer_.all(); }
+  /// Whether every check that it was started with has a result.
+  [[nodiscard]] bool has_checked() const { return unchecked_.empty(); }
 
  private:
   using Result = std::expected<void, Error>;
@@ -88,6 +90,7 @@ class LocalServices final : public Extension {
   bool owes_write_ = false;
   ServiceAnnouncer announcer_;
   Address checked_at_;
+  std::set<CheckKey> unchecked_;
   consensus::Alarms<CheckKey> ttls_;
   consensus::Alarms<std::string> removals_;
   std::set<std::string, std::less<>> expiring_;  // those in removals_

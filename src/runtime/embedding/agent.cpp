@@ -288,6 +288,10 @@ void Agent::report_service(const std::string& id, Health health, const std::stri
 
 // --- Queries ---------------------------------------------------------------------------------
 
+bool Agent::knows_services() const {
+  return impl_->board()->knows_services();
+}
+
 Status Agent::status() const {
   const runtime::StatusNumbers numbers = impl_->board()->numbers();
   const core::Counters& counters = numbers.counters;
@@ -317,7 +321,8 @@ Status Agent::status() const {
                 .links = numbers.queues.links,
                 .udp_unreachable = numbers.queues.detours,
                 .address_trouble = numbers.address_trouble,
-                .probe_interval = numbers.probe_interval};
+                .probe_interval = numbers.probe_interval,
+                .has_checked_services = numbers.has_checked_services};
 #define ROLLCALL_COPY_COUNTER(name, metric, help) status.name = counters.name;
   ROLLCALL_COUNTERS(ROLLCALL_COPY_COUNTER)
 #undef ROLLCALL_COPY_COUNTER

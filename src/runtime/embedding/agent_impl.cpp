@@ -122,6 +122,8 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   setup.key_file = checked->options.key_file;
   setup.member.keys.keys = checked->keys;
   setup.member.keys.has_file = !setup.key_file.empty();
+  setup.member.may_be_first =
+      checked->options.agreement.is_introducer || checked->options.agreement.bootstrap_expect > 0;
   setup.member.has_log = checked->options.agreement.enabled;
   setup.member.services = std::move(checked->services);
   setup.member.identity = {.own = checked->identity,

@@ -46,6 +46,9 @@ class EventLog {
   /// Numbers and keeps the events, then wakes.
   void append(std::vector<NewEvent> events);
 
+  /// For readers who wait for something that is no event.
+  void wake() { wakers_.call(); }
+
   /// 0 before the first event.
   [[nodiscard]] std::uint64_t newest() const;
   /// Events with an index above since, at most max; gap tells that some were forgotten.

@@ -245,7 +245,8 @@ void NodeLoop::publish_numbers() {
                                   .messages = datagrams_.traffic(),
                                   .checks = checks_.counts(),
                                   .address_trouble = node().address_trouble(),
-                                  .probe_interval = node().probe_interval()});
+                                  .probe_interval = node().probe_interval(),
+                                  .has_checked_services = member_.has_checked_services()});
 }
 
 /// Readers see it with the next publish().

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -33,6 +34,7 @@ struct StatusNumbers {
   HealthChecks::Counts checks{};
   std::string address_trouble = {};
   Duration probe_interval{};
+  bool has_checked_services = false;
 };
 
 /// Everything that readers see of a running member: who is there, how it goes, what it is tuned
@@ -63,6 +65,10 @@ class NoticeBoard {
     std::swap(settings_, settings);
   }
 
+  /// True only once the members have them.
+  void set_knows_services(bool knows) { knows_services_ = knows; }
+  [[nodiscard]] bool knows_services() const { return knows_services_; }
+
   [[nodiscard]] MemberList members() const {
     const std::lock_guard lock(mutex_);
     return members_;
@@ -92,6 +98,7 @@ class NoticeBoard {
   bool events_list_services_;
   mutable std::mutex mutex_;
   MemberList members_;
+  std::atomic<bool> knows_services_ = false;
   StatusNumbers numbers_;
   FaultReport faults_;
   std::shared_ptr<const SettingsInForce> settings_ = std::make_shared<const SettingsInForce>();

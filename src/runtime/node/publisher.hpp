@@ -37,8 +37,13 @@ class Publisher {
   /// The wakers of events that it calls belong to others, and may do anything.
   template <class BeforeEvents>
   void publish(BeforeEvents before_events) {
+    const bool has_arrived = local_.knows_services() && !board_->knows_services();
+    if (!local_.knows_services()) board_->set_knows_services(false);
+    if (has_arrived) hurry();
     const bool is_published = publish_members();
+    if (has_arrived) board_->set_knows_services(true);
     before_events();
+    if (has_arrived) board_->events().wake();
     if (!is_published) return;
     updates_.clear();
     board_->events().append(std::exchange(events_, {}));

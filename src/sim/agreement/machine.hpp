@@ -37,7 +37,6 @@ struct DataDirectory {
 /// A whole member's process, beside what the world has of it.
 struct WholeProcess {
   Instant started{};
-  std::optional<Instant> joined = {};
   seal::SharedKeys keys = nullptr;
   /// Null between two logs.
   std::unique_ptr<LogProcess> log = nullptr;

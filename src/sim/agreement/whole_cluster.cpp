@@ -98,6 +98,7 @@ void WholeCluster::complete(HostId host, member::Setup& setup) {
   const std::string id(common_service);
   setup.services = {{id, {.id = id, .name = id, .port = 9100}}};
   setup.has_log = true;
+  setup.may_be_first = machine.options.begins_alone || machine.options.bootstrap_expect > 0;
   setup.has_directory = machine.options.has_directory;
   setup.saved_lineage = directory.lineage;
   setup.saved_peers = directory.peers;
@@ -120,7 +121,6 @@ void WholeCluster::command(std::size_t member, member::Command command,
 void WholeCluster::perform(HostId host, member::Effect& effect) {
   const std::size_t member = index_of(host);
   WholeProcess& process = *machines_[member].process;
-  if (!process.joined && local(member).node().phase() == Phase::joined) process.joined = now();
   observers_.tell(&Observer::on_member_effect, member, effect);
   std::visit(Match{[&](const member::Persist& value) { persist(member, value); },
                    [&](const member::Done& done) {
@@ -367,11 +367,7 @@ std::string WholeCluster::why_not_ready(std::size_t member) const {
 }
 
 bool WholeCluster::answers_lookups(std::size_t member) const {
-  if (!is_running(member)) return false;
-  const WholeProcess& process = *machine(member).process;
-  return member::may_answer_lookups(
-      now() - process.started,
-      process.joined ? std::optional(now() - *process.joined) : std::nullopt);
+  return is_running(member) && local(member).knows_services();
 }
 
 }  // namespace rollcall::sim::agreement

@@ -1,0 +1,92 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/services/arrival.hpp"
+
+#include <algorithm>
+
+#include "base/text.hpp"
+#include "member/services/service_facts.hpp"
+
+namespace rollcall::member {
+namespace {
+
+/// A look walks over all members.
+constexpr Duration arrival_look_interval = std::chrono::milliseconds(25);
+/// Where nothing shows whether more is to come.
+constexpr Duration listen_time = std::chrono::seconds(1);
+/// For saved peers that nobody else knows, and that do not answer.
+constexpr Duration silent_peer_time = std::chrono::seconds(3);
+
+}  // namespace
+
+bool Arrival::on_command(CommandId, const Command& command) {
+  if (const auto* const for_node = std::get_if<core::Command>(&command)) {
+    if (std::holds_alternative<core::CancelJoinCommand>(*for_node)) has_given_up_ = true;
+    if (std::holds_alternative<core::JoinCommand>(*for_node)) has_given_up_ = false;
+  }
+  return false;
+}
+
+void Arrival::after_input(std::span<const core::Slot>) {
+  const core::Node& node = context_.node();
+  const Phase phase = node.phase();
+  const bool is_inside = phase == Phase::joined || (phase == Phase::alone && !node.is_shut_out());
+  const bool has_company = is_inside && context_.members().live_count() > 1;
+  // What it knew alone says nothing about the cluster that it has now been let into.
+  const bool is_let_in = has_company && joined_at_ == never && node.has_synced();
+  if (!is_inside) joined_at_ = never;
+  if (!is_inside || is_let_in) is_over_ = false;
+  if (has_company) joined_at_ = std::min(joined_at_, context_.now);
+  if (!has_company || is_over_) {
+    is_over_ = is_over_ || (is_inside && is_meant_to_be_alone());
+    next_look_ = never;
+    return;
+  }
+  if (next_look_ != never && context_.now < next_look_) return;
+  is_over_ = has_heard_all();
+  if (!is_over_ && context_.now - joined_at_ >= wait_max) {
+    context_.warn("the services of some members have not arrived in " + duration_text(wait_max) +
+                  "; lookups are answered without them");
+    is_over_ = true;
+  }
+  next_look_ = is_over_ ? never : context_.now + arrival_look_interval;
+}
+
+bool Arrival::is_meant_to_be_alone() const {
+  // It had nobody to join, or has seen all others go.
+  if (has_given_up_ || context_.node().phase() == Phase::joined) return true;
+  const core::JoinTrouble& trouble = context_.node().join_trouble();
+  if (origin_.remembers_peers || trouble.were_most_silent) return false;
+  const auto is_on_lan = [](const JoinAttempt& one) { return one.stage == JoinStage::lan; };
+  return origin_.may_be_first || trouble.is_own_seed ||
+         std::ranges::all_of(trouble.attempts, is_on_lan);
+}
+
+bool Arrival::has_heard_all() const {
+  const core::Node& node = context_.node();
+  const Duration waited = context_.now - joined_at_;
+  if (!node.has_synced() || (node.is_trying_to_join() && waited < silent_peer_time)) return false;
+  // The seed that answered first may be a newcomer too.
+  if (origin_.has_several_seeds && !origin_.remembers_peers && waited < listen_time) return false;
+  return std::ranges::all_of(context_.members().slots(),
+                             [this](core::Slot slot) { return has_heard(slot); });
+}
+
+bool Arrival::has_heard(core::Slot slot) const {
+  const core::MemberTable& members = context_.members();
+  const core::Record& record = members.at(slot);
+  const auto topic = static_cast<std::uint8_t>(core::Topic::services);
+  if (members.facts().find(slot, topic) != nullptr || members.legacy(slot) != nullptr) return true;
+  const Duration waited = context_.now - joined_at_;
+  if (core::is_live(record.state)) {
+    // Older versions do not say whether they have services.
+    if (record.protocol < wire::protocol_with_links && waited < listen_time) return false;
+    return !wire::find_tag(record.tags, services_tag);
+  }
+  // It restarts at the same time, and the others still offer its services.
+  const auto until = wire::find_tag(record.tags, core::restart_tag);
+  return !until || waited >= restart_time_max ||
+         context_.deadline_in(*until, restart_time_max) <= context_.now;
+}
+
+}  // namespace rollcall::member
