@@ -3,9 +3,11 @@
 
 /// balance SERVICE SEED…: a client that spreads its requests over all who offer a service. It is a
 /// member itself, so it knows in milliseconds who is gone, and asks nobody before a request.
+#include <chrono>
 #include <cstdio>
 #include <random>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <rollcall/rollcall.hpp>
@@ -16,7 +18,7 @@ static std::string next_server(const rollcall::Agent& agent, const std::string& 
   const rollcall::MemberList members = agent.members();
   std::vector<std::string> servers;
   for (const rollcall::Member& member : members) {
-    if (member.state != rollcall::MemberState::alive) continue;
+    if (member.state != rollcall::MemberState::alive && !member.is_restarting) continue;
     for (const rollcall::Service& one : member.services) {
       if (one.name != service || one.health == rollcall::Health::critical) continue;
       const std::string host = member.address.substr(0, member.address.rfind(':'));
@@ -47,6 +49,8 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "%s\n", joined.error().message.c_str());
     return 1;
   }
+  // Until then, an empty list means "not known yet".
+  while (!agent->knows_services()) std::this_thread::sleep_for(std::chrono::milliseconds(10));
   for (int request = 0; request < 10; ++request) {
     std::printf("request %d goes to %s\n", request, next_server(*agent, words.front()).c_str());
   }
