@@ -124,6 +124,14 @@ inline constexpr Operation<Reported, Report> report_service{
     "reportService", "PUT", "/v1/self/services/{id}/health", "Report the health of a service"};
 inline constexpr Operation<Removed> deregister_service{
     "deregisterService", "DELETE", "/v1/self/services/{id}", "Deregister a service"};
+inline constexpr Operation<Drained, DrainRequest> drain_service{
+    "drainService", "PUT", "/v1/self/services/{id}/drain", "Take a service out of lookups"};
+inline constexpr Operation<Drained> resume_service{
+    "resumeService", "DELETE", "/v1/self/services/{id}/drain", "End the drain of a service"};
+inline constexpr Operation<Drained, DrainRequest> drain_member{
+    "drainMember", "PUT", "/v1/self/drain", "Take all services of this member out of lookups"};
+inline constexpr Operation<Drained> resume_member{"resumeMember", "DELETE", "/v1/self/drain",
+                                                  "End the drain of this member"};
 inline constexpr Operation<Sent, Text> send_event{"sendEvent", "POST", "/v1/user-events/{name}",
                                                   "Send an event to the handlers on all members"};
 inline constexpr Operation<Stream<QueryAnswer, QueryResult>, Text> send_query{
@@ -154,9 +162,10 @@ inline constexpr std::tuple all_operations{
     get_backup,       get_leader,     set_leader,         list_views,      get_current_view,
     list_groups,      get_group,      watch_group,        join_group,      post_to_group,
     leave_group,      renew_lease,    list_services,      look_up_service, watch_service,
-    register_service, report_service, deregister_service, send_event,      send_query,
-    search_logs,      generate_logs,  list_keys,          change_keys,     remove_key,
-    get_faults,       set_faults,     clear_faults,       get_openapi};
+    register_service, report_service, deregister_service, drain_service,   resume_service,
+    drain_member,     resume_member,  send_event,         send_query,      search_logs,
+    generate_logs,    list_keys,      change_keys,        remove_key,      get_faults,
+    set_faults,       clear_faults,   get_openapi};
 
 /// One form of an answer or a body.
 struct Content {

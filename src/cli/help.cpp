@@ -35,7 +35,7 @@ Read from an agent
 
 Services, events and queries
   services       list the services that members offer
-  service        lookup, watch, register, report, deregister
+  service        lookup, watch, register, report, drain, resume, deregister
   event          send an event to the handlers on all members
   query          send a query to the handlers on all members, or on some
 

@@ -64,8 +64,8 @@ class AgentPort {
   virtual void change_keys(const KeyChange& change, Agent::KeysCallback done) {
     agent_->change_keys(change, std::move(done));
   }
-  virtual void register_service(const Service& service, Agent::DoneCallback done) {
-    agent_->register_service(service, std::move(done));
+  virtual void change_services(const ServiceChange& change, Agent::DoneCallback done) {
+    agent_->change_services(change, std::move(done));
   }
   virtual void deregister_service(const std::string& id, Agent::DoneCallback done) {
     agent_->deregister_service(id, std::move(done));

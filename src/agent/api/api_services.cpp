@@ -66,35 +66,25 @@ void watch_service(const Directory& directory, Call& call) {
 
 // --- Registering -----------------------------------------------------------------------------
 
-/// How it is now, where there is one that says it itself: to change its port says nothing of that.
-void keep_health(const AgentPort& agent, Service& service) {
-  const MemberList members = agent.members();
-  const auto& offered = members.self().services;
-  const auto present = std::ranges::find(offered, service.id, &Service::id);
-  if (present == offered.end() || discovery::has_check(*present)) return;
-  if (service.note.empty()) service.note = present->note;
-  service.health = present->health;
-}
-
 /// The name is the id, where none is given.
-Service read_service(Call& call, const std::string& id) {
+RegisterService read_service(Call& call, const std::string& id) {
   Service usual{.id = id, .name = id};
-  if (call.request.body.empty()) return usual;
+  if (call.request.body.empty()) return {usual};
   const auto body = call.json(R"(expected {"name":"web","port":80}, and optional fields)");
   Service service = call.read(body, std::move(usual));
   call.expect_no_command(service.check);
   if (service.id != id) {
     call.refuse(invalid_value("it differs from the id in the path, '" + shown(id) + "'", "id"));
   }
-  const bool is_silent = !body.contains("health") && !discovery::has_check(service);
-  if (is_silent && !call.is_refused) keep_health(call.context.agent, service);
-  return service;
+  // To change the port of one that reports its own health says nothing of that.
+  return {.service = service,
+          .keeps_health = !body.contains("health") && !discovery::has_check(service)};
 }
 
 void put_service(Call& call) {
-  const Service service = read_service(call, call.path.front());
+  const RegisterService change = read_service(call, call.path.front());
   if (call.is_refused) return;
-  call.context.agent.register_service(service, call.confirm(api::Registered{service.id}));
+  call.context.agent.change_services(change, call.confirm(api::Registered{change.service.id}));
 }
 
 void put_health(Call& call) {
@@ -104,6 +94,22 @@ void put_health(Call& call) {
   if (call.is_refused) return;
   call.context.agent.report_service(id, report.health, report.note,
                                     call.confirm(api::Reported{id, report.health}));
+}
+
+/// Without an id in the path, it is about the whole member.
+void put_drain(Call& call) {
+  const auto body =
+      call.request.body.empty()
+          ? api::DrainRequest()
+          : call.read<api::DrainRequest>(call.json(R"(expected {"reason":"deploy"})"));
+  if (call.is_refused) return;
+  call.context.agent.change_services(Drain{call.path.empty() ? "" : call.path.front(), body.reason},
+                                     call.confirm(api::Drained{true}));
+}
+
+void delete_drain(Call& call) {
+  call.context.agent.change_services(Resume{call.path.empty() ? "" : call.path.front()},
+                                     call.confirm(api::Drained{false}));
 }
 
 void delete_service(Call& call) {
@@ -124,6 +130,10 @@ void add_service_routes(Routes& routes) {
       {.parameters = {"tag", "passing", "critical", "near", "since"}, .repeatable = {"tag"}});
   routes.add(api::register_service, put_service, {.right = http::Right::write});
   routes.add(api::report_service, put_health, {.right = http::Right::write});
+  routes.add(api::drain_service, put_drain, {.right = http::Right::write});
+  routes.add(api::resume_service, delete_drain, {.right = http::Right::write});
+  routes.add(api::drain_member, put_drain, {.right = http::Right::write});
+  routes.add(api::resume_member, delete_drain, {.right = http::Right::write});
   routes.add(api::deregister_service, delete_service, {.right = http::Right::write});
 }
 

@@ -36,7 +36,8 @@ api::Instance shown_instance(const MemberList& members, const Instance& instance
                       .health = service->health,
                       .note = service->note,
                       .member = member->name,
-                      .state = discovery::serving_state(*member)};
+                      .state = discovery::serving_state(*member),
+                      .drained = service->drained || member->drained};
   using Milliseconds = std::chrono::duration<double, std::milli>;
   const auto distance = discovery::distance_between(members, members.self(), *member);
   if (distance && member->name != members.self().name) {

@@ -287,7 +287,7 @@ void ConsulApi::take(Registration made, const Responder& responder) {
       service.note = present->note;
     }
   }
-  agent_.register_service(service, confirm(responder));
+  agent_.change_services(RegisterService{service}, confirm(responder));
 }
 
 void ConsulApi::deregister_service(const Change& change) {
@@ -307,7 +307,7 @@ void ConsulApi::deregister_check(const Change& change) {
   service->health = Health::passing;
   service->note.clear();
   remember_check(*service, "");
-  agent_.register_service(*service, confirm(change.responder));
+  agent_.change_services(RegisterService{*service}, confirm(change.responder));
 }
 
 // --- Services that say how they are --------------------------------------------------------------

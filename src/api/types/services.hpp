@@ -47,6 +47,16 @@ struct Reported {
 };
 BOOST_DESCRIBE_STRUCT(Reported, (), (id, health));
 
+struct DrainRequest {
+  std::string reason = {};
+};
+BOOST_DESCRIBE_STRUCT(DrainRequest, (), (reason));
+
+struct Drained {
+  bool drained = false;
+};
+BOOST_DESCRIBE_STRUCT(Drained, (), (drained));
+
 struct Removed {
   bool removed = true;
 };
@@ -78,10 +88,11 @@ struct Instance {
   std::string member = {};
   MemberState state = {};
   std::optional<double> rtt_ms = {};
+  bool drained = false;
 };
 BOOST_DESCRIBE_STRUCT(Instance, (),
-                      (id, service, address, port, tags, meta, health, note, member, state,
-                       rtt_ms));
+                      (id, service, address, port, tags, meta, health, note, member, state, rtt_ms,
+                       drained));
 
 struct Instances {
   std::string service = {};

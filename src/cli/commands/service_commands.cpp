@@ -78,7 +78,10 @@ Failure nobody(const ServiceOptions& options, const std::vector<api::Instance>& 
   const std::string note = printable(first.note);
   if (!note.empty()) why.append(" (").append(note).append(")");
   if (critical.size() > 1) why += ", and " + std::to_string(critical.size() - 1) + " more";
-  return {.what = "service lookup", .why = why, .todo = "repair them, or their checks"};
+  return {.what = "service lookup",
+          .why = why,
+          .todo = first.drained ? "'rollcall service resume' on that member ends the drain"
+                                : "repair them, or their checks"};
 }
 
 Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
@@ -224,6 +227,8 @@ void add_service_commands(CLI::App& program, Invocation& invocation) {
       ->check(one_of({"passing", "warning", "critical"}))
       ->type_name("HEALTH");
   word.add_option("--note", reported.note, "The reason, in a few words")->type_name("TEXT");
+
+  add_drain_commands(family, invocation);
 
   auto& withdrawal = add_command(family, "deregister", "Deregister a service from the agent");
   add_own_id(withdrawal, prepare_service(withdrawal, invocation, run_deregister));

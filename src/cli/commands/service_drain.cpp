@@ -1,0 +1,69 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <string>
+
+#include "cli/client/agent_client.hpp"
+#include "cli/commands.hpp"
+#include "terminal/command_setup.hpp"
+#include "terminal/text.hpp"
+
+/// service drain, service resume.
+namespace rollcall::cli {
+namespace {
+
+struct DrainOptions {
+  AgentOptions agent;
+  std::string id;
+  bool is_all = false;
+  std::string reason;
+
+  [[nodiscard]] std::string subject() const {
+    return is_all ? "this member" : "'" + printable(id) + "'";
+  }
+};
+
+Outcome<ExitCode> unclear_drain(const std::string& what) {
+  return bad_usage(what, "it needs either a service's id or --all",
+                   "'rollcall service lookup NAME --all' shows the ids");
+}
+
+Outcome<ExitCode> run_drain(const DrainOptions& options) {
+  const std::string what = "service drain";
+  if (options.is_all != options.id.empty()) return unclear_drain(what);
+  const api::DrainRequest body{options.reason};
+  const auto answer = options.is_all ? ask(options.agent, what, api::drain_member, {.body = body})
+                                     : ask(options.agent, what, api::drain_service,
+                                           {.path = {options.id}, .body = body});
+  return present_line(options.agent, answer, "drained " + options.subject());
+}
+
+Outcome<ExitCode> run_undrain(const DrainOptions& options) {
+  const std::string what = "service resume";
+  if (options.is_all != options.id.empty()) return unclear_drain(what);
+  const auto answer = options.is_all
+                          ? ask(options.agent, what, api::resume_member)
+                          : ask(options.agent, what, api::resume_service, {.path = {options.id}});
+  return present_line(options.agent, answer, "ended the drain of " + options.subject());
+}
+
+void add_drain_flags(CLI::App& command, DrainOptions& options, const char* all) {
+  command.add_option("id", options.id, "The service's id; by default this is its name")
+      ->type_name("ID");
+  command.add_flag("--all", options.is_all, all);
+  add_agent_flags(command, options.agent);
+}
+
+}  // namespace
+
+void add_drain_commands(CLI::App& family, Invocation& invocation) {
+  auto& drain = add_command(family, "drain", "Take a service or this member out of lookups");
+  auto& options = on_run<DrainOptions>(drain, invocation, run_drain);
+  drain.add_option("--reason", options.reason, "Why, in a few words")->type_name("TEXT");
+  add_drain_flags(drain, options, "The whole member, with services that are registered later");
+
+  auto& resume = add_command(family, "resume", "End the drain of a service or of this member");
+  add_drain_flags(resume, on_run<DrainOptions>(resume, invocation, run_undrain),
+                  "End 'drain --all'; drains of single services stay");
+}
+
+}  // namespace rollcall::cli
