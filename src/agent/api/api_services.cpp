@@ -73,6 +73,7 @@ RegisterService read_service(Call& call, const std::string& id) {
   const auto body = call.json(R"(expected {"name":"web","port":80}, and optional fields)");
   Service service = call.read(body, std::move(usual));
   call.expect_no_command(service.check);
+  for (const NamedCheck& one : service.checks) call.expect_no_command(one.check);
   if (service.id != id) {
     call.refuse(invalid_value("it differs from the id in the path, '" + shown(id) + "'", "id"));
   }

@@ -15,9 +15,10 @@
 namespace rollcall {
 
 BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
+BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health));
 BOOST_DESCRIBE_STRUCT(Service, (),
-                      (name, id, address, port, tags, meta, health, note, check, ttl,
-                       remove_after));
+                      (name, id, address, port, tags, meta, health, note, check, ttl, remove_after,
+                       checks));
 
 }  // namespace rollcall
 
@@ -26,6 +27,19 @@ namespace rollcall::api {
 
 template <>
 inline constexpr bool is_sparse<Service> = true;
+
+template <>
+inline constexpr bool is_sparse<NamedCheck> = true;
+ROLLCALL_API_FIELD(Service::remove_after, .alias = "remove-after");
+
+/// One that needs no id may be written like Service::check.
+template <>
+struct Codec<NamedCheck> : ObjectCodec<NamedCheck> {
+  static void read(const Reader& in, NamedCheck& one, const Field& field) {
+    if (in.is_object() && !in.find({.name = "type"})) return ObjectCodec::read(in, one, field);
+    Codec<GroupCheck>::read(in, one.check, field);
+  }
+};
 
 struct Report {
   Health health = {};

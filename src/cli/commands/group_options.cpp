@@ -21,7 +21,7 @@ std::string check_check(const std::string& text) {
 
 /// As the agent will read it.
 std::expected<GroupCheck, FieldProblem> check_of(const ClientOptions& options) {
-  auto word = api::from_json<GroupCheck>(options.check, api::Source::request);
+  auto word = api::from_json<GroupCheck>(options.checks.front(), api::Source::request);
   if (!word) return word;
   Json json = Json::parse(api::to_json(*word));
   for (const auto& [name, value] : options.check_fields) {
@@ -81,7 +81,8 @@ void add_check_flags(CLI::App& command, ClientOptions& options, CheckOf checked,
       ->check(check_pair)
       ->allow_extra_args(false)
       ->type_name("K=V");
-  command.add_option("--check", options.check, help)
+  command.add_option("--check", options.checks, help)
+      ->allow_extra_args(false)
       ->check(check_check)
       ->type_name("tcp://…|https://…|grpc://…");
   api::for_each_field<GroupCheck>([&]<class Descriptor>(Descriptor) {
@@ -107,7 +108,7 @@ void add_client_flags(CLI::App& command, ClientOptions& options) {
 Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what) {
   const bool has_details = std::ranges::any_of(options.check_fields,
                                                [](const auto& one) { return !one.second.empty(); });
-  if (options.check.empty() && (has_details || !options.check_headers.empty())) {
+  if (options.checks.empty() && (has_details || !options.check_headers.empty())) {
     return bad_usage(what, "--check-… is given without --check",
                      "say what to check with --check tcp://HOST:PORT");
   }
@@ -120,7 +121,7 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
       return bad_usage(what, "--meta: '" + key + "' is given twice", "give each key once");
     }
   }
-  if (options.check.empty()) return spec;
+  if (options.checks.empty()) return spec;
   const auto check = check_of(options);
   if (!check) {
     return bad_usage(what, "--check-" + check.error().field + ": " + check.error().message);
@@ -130,6 +131,9 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
 }
 
 Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what) {
+  if (options.checks.size() > 1) {
+    return bad_usage(what, "--check is given more than once", "a client of a group has one check");
+  }
   const auto body = details_of(options, what);
   if (!body) return std::unexpected(body.error());
   return GroupPlace{.what = what, .group = options.group, .id = options.id, .spec = *body};

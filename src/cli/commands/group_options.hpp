@@ -21,7 +21,8 @@ struct ClientOptions {
   std::string address;
   std::string ttl;
   std::vector<std::string> meta;
-  std::string check;
+  /// Only a service may have several.
+  std::vector<std::string> checks;
   std::vector<std::string> check_headers;
   /// The values of --check-NAME by name; empty if the flag is not given.
   std::map<std::string, std::string> check_fields;
@@ -35,7 +36,7 @@ void add_client_flags(CLI::App& command, ClientOptions& options);
 enum class CheckOf : std::uint8_t { client, service };
 /// --meta, --check, and a flag --check-NAME for each further field that such a check has.
 void add_check_flags(CLI::App& command, ClientOptions& options, CheckOf checked, const char* help);
-/// The address, ttl, meta and check that the flags give.
+/// The address, ttl, meta and first check that the flags give.
 ///
 /// Errors: usage.
 Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::string& what);

@@ -114,18 +114,35 @@ Outcome<ExitCode> run_watch(const ServiceOptions& options) {
                                                         {&options.name, 1}, query_of(options)));
 }
 
+/// Of several checks, each gets the --check-… flags that its type has.
+ClientOptions with_check(ClientOptions options, std::size_t index) {
+  if (options.checks.size() < 2) return options;
+  options.checks = {options.checks[index]};
+  if (options.checks.front().starts_with("http")) return options;
+  options.check_headers.clear();
+  for (const char* const name : {"status", "method", "body"}) options.check_fields.erase(name);
+  return options;
+}
+
 Outcome<ExitCode> run_register(const ServiceOptions& options) {
   const std::string id = options.id.empty() ? options.name : options.id;
-  const auto details = details_of(options, "service register");
+  const auto details = details_of(with_check(options, 0), "service register");
   if (!details) return std::unexpected(details.error());
-  const Service service{.name = options.name,
-                        .address = details->address,
-                        .port = static_cast<std::uint16_t>(options.port),
-                        .tags = options.tags,
-                        .meta = details->meta,
-                        .check = details->check,
-                        .ttl = details->ttl,
-                        .remove_after = parse_duration(options.remove_after).value_or(Duration{0})};
+  Service service{.name = options.name,
+                  .address = details->address,
+                  .port = static_cast<std::uint16_t>(options.port),
+                  .tags = options.tags,
+                  .meta = details->meta,
+                  .check = details->check,
+                  .ttl = details->ttl,
+                  .remove_after = parse_duration(options.remove_after).value_or(Duration{0})};
+  for (std::size_t i = 0; options.checks.size() > 1 && i < options.checks.size(); ++i) {
+    const auto one = details_of(with_check(options, i), "service register");
+    if (!one) return std::unexpected(one.error());
+    service.check = {};
+    service.checks.push_back({.name = fmt::format("check {} ({})", i + 1, to_text(one->check.type)),
+                              .check = one->check});
+  }
   const auto answer = ask(options.agent, "service register", api::register_service,
                           {.path = {id}, .body = service});
   return present_line(options.agent, answer,
@@ -187,9 +204,9 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
       ->type_name("TAG");
   add_duration(offer, "--ttl", offered.ttl,
                "The service must register again within this time, or lookups leave it out");
-  add_check_flags(
-      offer, offered, CheckOf::service,
-      "Have the agent check that the service answers; lookups leave it out if it does not");
+  add_check_flags(offer, offered, CheckOf::service,
+                  "Have the agent check that the service answers; lookups leave it out if it does "
+                  "not. Repeatable. Defaults: every 5s, timeout 2s, 3 misses");
   add_duration(offer, "--remove-after", offered.remove_after,
                "The service is deregistered when it has been critical for this long");
 }
