@@ -29,6 +29,10 @@ MemberState serving_state(const Member& member);
 /// Alive, or suspected to be not.
 bool is_there(const Member& member);
 
+/// For its present health.
+inline std::uint16_t weight_of(const Service& service) {
+  return service.health == Health::warning ? service.warning_weight : service.weight;
+}
 /// Whether its health comes from a check, or from reports that expire.
 bool has_check(const Service& service);
 

@@ -233,10 +233,10 @@ bool DnsWriter::text(std::string_view text) {
   return end_answer();
 }
 
-bool DnsWriter::service(std::uint16_t port, const DnsName& target) {
+bool DnsWriter::service(std::uint16_t weight, std::uint16_t port, const DnsName& target) {
   begin(DnsType::srv);
   number16(1);  // priority
-  number16(1);  // weight
+  number16(weight);
   number16(port);
   const std::size_t place = size_;
   name(target);  // as it is: RFC 2782 does not let it be compressed

@@ -86,7 +86,7 @@ class DnsWriter {
   /// Of type cname, ptr or ns.
   bool host(DnsType type, const DnsName& target);
   bool text(std::string_view text);
-  bool service(std::uint16_t port, const DnsName& target);
+  bool service(std::uint16_t weight, std::uint16_t port, const DnsName& target);
   bool soa(const DnsName& zone, std::uint32_t serial);
 
   [[nodiscard]] bool has_answers() const { return answers_ > 0 || is_cut_; }

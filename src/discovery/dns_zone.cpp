@@ -305,15 +305,15 @@ DnsZone::Endpoints& DnsZone::endpoints_of(const std::string& name, const std::st
   return endpoints_.emplace(key, std::move(found)).first->second;
 }
 
-void DnsZone::add(Endpoints& endpoints, const Instance& instance) const {
+void DnsZone::add(Endpoints& endpoints, const Instance& instance) {
   const bool is_members = instance.service->address.empty();
   add(endpoints, host_of(instance), instance.service->port,
-      is_members ? instance.member->name : std::string());
+      is_members ? instance.member->name : std::string(), weight_of(*instance.service));
 }
 
 /// With a member's name, that is the host's.
 void DnsZone::add(Endpoints& endpoints, const std::string& host, std::uint16_t port,
-                  const std::string& member) const {
+                  const std::string& member, std::uint16_t weight) {
   const auto address = numeric(host);
   DnsName target;
   if (!member.empty()) target = node_name(member);
@@ -326,7 +326,7 @@ void DnsZone::add(Endpoints& endpoints, const std::string& host, std::uint16_t p
     target = std::move(*name);
     endpoints.aliases.push_back(target);
   }
-  endpoints.services.push_back({std::move(target), address, port});
+  endpoints.services.push_back({std::move(target), address, port, weight});
 }
 
 DnsName DnsZone::below(DnsName labels, const char* kind) const {
@@ -384,7 +384,8 @@ void DnsZone::write_services(std::vector<Endpoint>& services, DnsWriter& writer)
   std::size_t written = 0;
   for (; written < services.size(); ++written) {
     std::swap(services[written], services[written + prng_.below(services.size() - written)]);
-    if (!writer.service(services[written].port, services[written].target)) break;
+    if (!writer.service(services[written].weight, services[written].port, services[written].target))
+      break;
   }
   for (std::size_t i = 0; i < written; ++i) {
     if (services[i].address) writer.additional(i, *services[i].address);

@@ -68,6 +68,7 @@ class DnsZone {
     DnsName target;
     std::optional<Address> address;
     std::uint16_t port = 0;
+    std::uint16_t weight = 1;
   };
   struct Endpoints {
     std::vector<Endpoint> services;
@@ -93,9 +94,9 @@ class DnsZone {
   void write_services(std::vector<Endpoint>& services, DnsWriter& writer);
 
   Endpoints& endpoints_of(const std::string& name, const std::string& tag);
-  void add(Endpoints& endpoints, const Instance& instance) const;
+  void add(Endpoints& endpoints, const Instance& instance);
   void add(Endpoints& endpoints, const std::string& host, std::uint16_t port,
-           const std::string& member) const;
+           const std::string& member, std::uint16_t weight = 1);
   [[nodiscard]] DnsName below(DnsName labels, const char* kind) const;
   [[nodiscard]] DnsName node_name(const std::string& member) const;
   void find_shadowed();

@@ -37,6 +37,7 @@ api::Instance shown_instance(const MemberList& members, const Instance& instance
                       .note = service->note,
                       .member = member->name,
                       .state = discovery::serving_state(*member),
+                      .weight = discovery::weight_of(*service),
                       .drained = service->drained || member->drained};
   using Milliseconds = std::chrono::duration<double, std::milli>;
   const auto distance = discovery::distance_between(members, members.self(), *member);

@@ -18,7 +18,7 @@ BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
 BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health));
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, id, address, port, tags, meta, health, note, check, ttl, remove_after,
-                       checks));
+                       checks, weight, warning_weight));
 
 }  // namespace rollcall
 
@@ -30,6 +30,7 @@ inline constexpr bool is_sparse<Service> = true;
 
 template <>
 inline constexpr bool is_sparse<NamedCheck> = true;
+ROLLCALL_API_FIELD(Service::warning_weight, .alias = "warning-weight");
 ROLLCALL_API_FIELD(Service::remove_after, .alias = "remove-after");
 
 /// One that needs no id may be written like Service::check.
@@ -102,11 +103,13 @@ struct Instance {
   std::string member = {};
   MemberState state = {};
   std::optional<double> rtt_ms = {};
+  /// The one that counts for its present health.
+  std::uint16_t weight = 1;
   bool drained = false;
 };
 BOOST_DESCRIBE_STRUCT(Instance, (),
                       (id, service, address, port, tags, meta, health, note, member, state, rtt_ms,
-                       drained));
+                       weight, drained));
 
 struct Instances {
   std::string service = {};

@@ -27,6 +27,7 @@ constexpr std::uint64_t service_port_max = 65'535;
 struct ServiceOptions : ClientOptions {
   std::string name;
   std::uint64_t port = 0;
+  std::uint16_t weight = 1;
   std::vector<std::string> tags;
   bool wants_passing = false;
   bool is_near = false;
@@ -135,7 +136,8 @@ Outcome<ExitCode> run_register(const ServiceOptions& options) {
                   .meta = details->meta,
                   .check = details->check,
                   .ttl = details->ttl,
-                  .remove_after = parse_duration(options.remove_after).value_or(Duration{0})};
+                  .remove_after = parse_duration(options.remove_after).value_or(Duration{0}),
+                  .weight = options.weight};
   for (std::size_t i = 0; options.checks.size() > 1 && i < options.checks.size(); ++i) {
     const auto one = details_of(with_check(options, i), "service register");
     if (!one) return std::unexpected(one.error());
@@ -202,6 +204,9 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
   offer.add_option("--tag", offered.tags, "A tag to find it by; repeatable")
       ->allow_extra_args(false)
       ->type_name("TAG");
+  offer.add_option("--weight", offered.weight, "Its share of the traffic; default: 1")
+      ->check(whole_number(1, UINT16_MAX))
+      ->type_name("NUMBER");
   add_duration(offer, "--ttl", offered.ttl,
                "The service must register again within this time, or lookups leave it out");
   add_check_flags(offer, offered, CheckOf::service,
