@@ -30,6 +30,7 @@ struct ServiceOptions : ClientOptions {
   std::uint16_t weight = 1;
   std::vector<std::string> tags;
   bool wants_passing = false;
+  bool wants_all = false;
   bool is_near = false;
   std::string near;
   std::string remove_after;
@@ -58,6 +59,7 @@ Outcome<ExitCode> run_services(const ServiceOptions& options) {
 /// What narrows a look-up.
 client::Parameters query_of(const ServiceOptions& options) {
   client::Parameters query = {{"passing", options.wants_passing ? "true" : "false"}};
+  if (options.wants_all) query.emplace_back("critical", "true");
   if (options.is_near) query.emplace_back("near", "self");
   if (!options.near.empty()) query.emplace_back("near", options.near);
   for (const std::string& tag : options.tags) query.emplace_back("tag", tag);
@@ -87,24 +89,33 @@ Failure nobody(const ServiceOptions& options, const std::vector<api::Instance>& 
 
 Outcome<ExitCode> run_lookup(const ServiceOptions& options) {
   client::Request<> request{.path = {options.name}, .query = query_of(options)};
-  if (!options.agent.json && !options.wants_passing) request.query.emplace_back("critical", "true");
+  if (!options.agent.json && !options.wants_passing && !options.wants_all) {
+    request.query.emplace_back("critical", "true");
+  }
   const auto answer = ask(options.agent, "service lookup", api::look_up_service, request);
   if (!answer) return std::unexpected(answer.error());
   if (options.agent.json) {
     print_body(answer->body);
     return answer->instances.empty() ? ExitCode::refused : ExitCode::done;
   }
-  const auto is_critical = [](const api::Instance& one) { return one.health == Health::critical; };
-  if (std::ranges::all_of(answer->instances, is_critical)) {
+  const auto is_hidden = [&options](const api::Instance& one) {
+    return !options.wants_all && one.health == Health::critical;
+  };
+  if (std::ranges::all_of(answer->instances, is_hidden)) {
     return std::unexpected(nobody(options, answer->instances));
   }
-  Table table({{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}});
+  Table table = options.wants_all
+                    ? Table({{"ID"}, {"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}})
+                    : Table({{"ADDRESS"}, {"MEMBER"}, {"HEALTH"}, {"TAGS"}, {"NOTE"}});
   for (const api::Instance& one : answer->instances) {
-    if (is_critical(one)) continue;
+    if (is_hidden(one)) continue;
     const bool is_suspected = one.state == MemberState::suspect;
-    table.add({endpoint_text(one), printable(one.member) + (is_suspected ? " (suspected)" : ""),
-               Cell(std::string(to_text(one.health)), paint_of(one.health)), joined(one.tags, " "),
-               printable(one.note)});
+    std::vector<Cell> row({endpoint_text(one),
+                           printable(one.member) + (is_suspected ? " (suspected)" : ""),
+                           Cell(std::string(to_text(one.health)), paint_of(one.health)),
+                           joined(one.tags, " "), printable(one.note)});
+    if (options.wants_all) row.emplace(row.begin(), printable(one.id));
+    table.add(std::move(row));
   }
   std::cout << table.text(stdout_colours());
   return ExitCode::done;
@@ -181,6 +192,8 @@ void add_wanted(CLI::App& command, ServiceOptions& options) {
       ->allow_extra_args(false)
       ->type_name("TAG");
   command.add_flag("--passing", options.wants_passing, "Only instances that pass their checks");
+  command.add_flag("--all", options.wants_all, "Also critical and drained instances")
+      ->excludes("--passing");
 }
 
 void add_own_id(CLI::App& command, ServiceOptions& options) {

@@ -62,7 +62,7 @@ Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& ta
     } else {
       Instances now = instances_in(api::answer_or_default<api::Instances>(data));
       if (std::exchange(is_first, false) && now.empty()) {
-        std::cout << clock_text(std::chrono::system_clock::now()) << "  no member offers it yet\n";
+        std::cout << clock_text(std::chrono::system_clock::now()) << "  no usable instance yet\n";
       }
       print_differences(before, now);
       before = std::move(now);
