@@ -63,7 +63,7 @@ TEST_F(ServicesTest, ARegisteredOneIsChangedFoundByTagAndKeptOverARestart) {
   EXPECT_EQ(
       command(first, {"service", "register", "db", "--port", "5432", "--address", "10.0.0.9",
                       "--id", "db-1", "--tag", "eu", "--tag", "my rule=1", "--meta", "version=15"}),
-      "offers db as 'db-1'\n");
+      "registered db as 'db-1'\n");
   const List there = {host_name(1) + " 10.0.0.9:5432 passing"};
   EXPECT_TRUE(eventually([&] { return found(second, "db?tag=eu") == there; }));
   EXPECT_TRUE(second.await([&] { return second.count("member-update", host_name(1)) > 0; }));
@@ -88,7 +88,7 @@ TEST_F(ServicesTest, ARegisteredOneIsChangedFoundByTagAndKeptOverARestart) {
   EXPECT_TRUE(eventually([&] { return found(second, "db") == there; }));
   EXPECT_EQ(found(second, "web"), List{host_name(1) + " 127.0.0.1:80 passing"});
 
-  EXPECT_EQ(command(first, {"service", "deregister", "db-1"}), "no longer offers 'db-1'\n");
+  EXPECT_EQ(command(first, {"service", "deregister", "db-1"}), "deregistered 'db-1'\n");
   EXPECT_TRUE(eventually([&] { return found(second, "db").empty(); }));
   EXPECT_THAT(command(first, {"service", "deregister", "db-1"}), HasSubstr("allowed: web"));
 }
@@ -104,7 +104,7 @@ TEST_F(ServicesTest, ItsMemberLooksWhetherItIsWell) {
   EXPECT_THAT(command(agent, {"service", "register", "api", "--port", port, "--address",
                               "127.0.0.1", "--check", "http://" + checked.http() + "/healthz",
                               "--check-interval", "100ms", "--check-misses", "2"}),
-              HasSubstr("offers api"));
+              HasSubstr("registered api"));
   const List there = {host_name(1) + " 127.0.0.1:" + port + " passing"};
   EXPECT_TRUE(eventually([&] { return found(other, "api") == there; }));
 
@@ -131,7 +131,7 @@ TEST_F(ServicesTest, OneThatDoesNotSayInTimeThatItIsWellIsCritical) {
                                           "90",      "--ttl",    "500ms"};
   // Its time may be over before it is looked for.
   const auto passes_once_registered = [&] {
-    EXPECT_THAT(command(agent, words), HasSubstr("offers job"));
+    EXPECT_THAT(command(agent, words), HasSubstr("registered job"));
     return found(agent, "job") == List{host_name(1) + " 127.0.0.1:90 passing"};
   };
   EXPECT_TRUE(eventually(passes_once_registered));
@@ -209,7 +209,7 @@ TEST_F(ServicesTest, OneThatStaysCriticalIsTakenBackAndThatIsSaid) {
   ASSERT_TRUE(eventually([&] { return agent.status_of("/healthz") == 200; }));
   EXPECT_THAT(
       command(agent, {"service", "register", "job", "--port", "90", "--remove-after", "1s"}),
-      HasSubstr("offers job"));
+      HasSubstr("registered job"));
   EXPECT_EQ(command(agent, {"service", "report", "job", "critical", "--note", "no disk"}),
             "'job' is critical\n");
   EXPECT_TRUE(eventually([&] { return found(agent, "job?critical=true").empty(); }));

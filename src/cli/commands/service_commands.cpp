@@ -158,8 +158,9 @@ Outcome<ExitCode> run_register(const ServiceOptions& options) {
   }
   const auto answer = ask(options.agent, "service register", api::register_service,
                           {.path = {id}, .body = service});
-  return present_line(options.agent, answer,
-                      printable(fmt::format("offers {} as '{}'", options.name, id)));
+  return present_line(
+      options.agent, answer,
+      printable("registered " + options.name + (id == options.name ? "" : " as '" + id + "'")));
 }
 
 Outcome<ExitCode> run_report(const ServiceOptions& options) {
@@ -175,7 +176,7 @@ Outcome<ExitCode> run_deregister(const ServiceOptions& options) {
   const auto answer =
       ask(options.agent, "service deregister", api::deregister_service, {.path = {options.id}});
   return present_line(options.agent, answer,
-                      fmt::format("no longer offers '{}'", printable(options.id)));
+                      fmt::format("deregistered '{}'", printable(options.id)));
 }
 
 using RunService = Outcome<ExitCode> (*)(const ServiceOptions&);
@@ -251,8 +252,10 @@ void add_service_commands(CLI::App& program, Invocation& invocation) {
   add_wanted(watch, prepare_service(watch, invocation, run_watch));
 
   auto& offer = add_command(family, "register", "Register a service with the agent, or change it");
-  auto& offered = prepare_service(offer, invocation, run_register);
+  auto& offered = on_run<ServiceOptions>(offer, invocation, run_register);
   add_offer_flags(offer, offered);
+  add_agent_flags(offer, offered.agent);
+  offer.footer("Example: rollcall service register web --port 8080 --check http:///healthz");
 
   auto& word = add_command(family, "report", "Report the health of a service that has no check");
   auto& reported = prepare_service(word, invocation, run_report);
