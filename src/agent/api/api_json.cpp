@@ -100,7 +100,8 @@ api::Event to_api(const Event& event) {
                    .type = std::string(to_text(event.type)),
                    .member = api::borrow(event.member),
                    .by = event.by,
-                   .message = event.message};
+                   .message = event.message,
+                   .services = event.services};
   if (const auto& news = event.settings) {
     shown.settings = {.from = news->from,
                       .to = news->to,

@@ -485,7 +485,10 @@ void RunningAgent::log_event(const Event& event) {
   fields["id"] = event.member.id;
   fields["incarnation"] = event.member.incarnation;
   fields["index"] = event.index;
-  log_.write(level_of(event.type), to_text(event.type), fields);
+  const bool has_failure = std::ranges::any_of(event.services, [](const ServiceEvent& one) {
+    return one.change == ServiceEvent::Change::health && one.health == Health::critical;
+  });
+  log_.write(has_failure ? LogLevel::warn : level_of(event.type), to_text(event.type), fields);
 }
 
 void RunningAgent::log_phase(Phase phase) const {

@@ -10,6 +10,8 @@
 #include "api/json.hpp"
 #include "api/types/groups.hpp"
 #include "api/types/members.hpp"
+#include "api/types/services.hpp"
+#include "rollcall/event.hpp"
 #include "rollcall/settings.hpp"
 #include "rollcall/user_event.hpp"
 
@@ -18,6 +20,8 @@ namespace rollcall {
 BOOST_DESCRIBE_ENUM(SettingsScope, cluster, local);
 BOOST_DESCRIBE_STRUCT(SettingsVersion, (), (number, origin));
 BOOST_DESCRIBE_STRUCT(SettingDifference, (), (name, from, to));
+BOOST_DESCRIBE_ENUM(ServiceEvent::Change, registered, updated, health, deregistered);
+BOOST_DESCRIBE_STRUCT(ServiceEvent, (), (id, service, change, health, note));
 BOOST_DESCRIBE_STRUCT(UserEvent, (), (name, payload, is_replayed));
 
 }  // namespace rollcall
@@ -54,12 +58,15 @@ struct Event {
   std::optional<SettingsEvent> settings = {};
   std::optional<UserEvent> user = {};
   std::optional<LeaderEvent> leadership = {};
+  std::vector<ServiceEvent> services = {};
 };
 BOOST_DESCRIBE_STRUCT(Event, (),
-                      (index, time, type, member, by, message, settings, user, leadership));
+                      (index, time, type, member, by, message, settings, user, leadership,
+                       services));
 ROLLCALL_API_FIELD(Event::by, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Event::message, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Event::settings, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Event::services, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Event::user, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Event::leadership, .is_flat = true);
 
