@@ -70,6 +70,29 @@ std::string why_not_to_restart(const AgentOptions& options) {
   }
 }
 
+void ask_for_services(const AgentOptions& options, AgentFacts& agent) {
+  constexpr std::size_t named_max = 5;
+  const auto list = ask(options, "doctor", api::list_services);
+  if (!list) {
+    if (list.error().agent_code == "not-ready") agent.service_troubles = {list.error().why};
+    return;
+  }
+  for (const api::ServiceSummary& service : list->services) {
+    agent.instances += service.count;
+    agent.ailing += service.count - service.passing;
+    if (service.passing == service.count || agent.service_troubles.size() >= named_max) continue;
+    const auto found = ask(options, "doctor", api::look_up_service,
+                           {.path = {service.service}, .query = {{"critical", "true"}}});
+    if (!found) continue;
+    for (const api::Instance& one : found->instances) {
+      if (one.health == Health::passing || agent.service_troubles.size() >= named_max) continue;
+      agent.service_troubles.push_back(one.id + " on " + one.member + " is " +
+                                       std::string(to_text(one.health)) +
+                                       (one.note.empty() ? "" : " (" + one.note + ")"));
+    }
+  }
+}
+
 // --- Whom members reach --------------------------------------------------------------------------
 
 OutlookFacts outlook_in(const QueryAnswer& answer, std::chrono::steady_clock::time_point asked) {
@@ -132,6 +155,7 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
       !is_in) {
     report.facts.not_member = is_in.error().why;
   }
+  if (report.facts.not_member.empty()) ask_for_services(options, report.facts);
   ask_for_outlooks(options, report.facts);
   return report;
 }

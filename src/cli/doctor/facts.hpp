@@ -63,6 +63,11 @@ struct AgentFacts {
   std::string not_ready = {};
   /// Why no member should be stopped now; empty: one may.
   std::string not_to_restart = {};
+  /// Of the whole cluster: how many instances there are, how many do not pass, and some of those
+  /// with their reasons.
+  std::uint64_t instances = 0;
+  std::uint64_t ailing = 0;
+  std::vector<std::string> service_troubles = {};
   /// Why nothing can be decided; empty: it can.
   std::string undecided = {};
 

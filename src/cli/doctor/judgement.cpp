@@ -402,6 +402,17 @@ Finding judge_seeds(const StartFacts& start) {
   return finding;
 }
 
+Finding judge_services(const AgentFacts& agent) {
+  std::string text = std::to_string(agent.instances - agent.ailing) + " of " +
+                     std::to_string(agent.instances) + " instances pass";
+  if (agent.service_troubles.empty()) return {.check = "services", .text = text};
+  text = (agent.instances == 0 ? "" : text + "; ") + joined(agent.service_troubles, "; ");
+  return {.check = "services",
+          .verdict = Verdict::warning,
+          .text = text,
+          .advice = {{"see all instances of a service", "rollcall service lookup NAME --all"}}};
+}
+
 void judge_start(const StartFacts& start, std::vector<Finding>& findings) {
   findings.push_back(judge_configuration(start));
   if (start.address.empty()) return;
@@ -442,6 +453,9 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     if (!agent.address_trouble.empty()) findings.back().advice.clear();
     findings.push_back(judge_members(agent));
     findings.push_back(judge_paths(agent));
+    if (agent.instances > 0 || !agent.service_troubles.empty()) {
+      findings.push_back(judge_services(agent));
+    }
     findings.push_back(judge_versions(agent));
     if (agent.risks_second_log) findings.push_back(founding_risk());
     findings.push_back(
