@@ -24,6 +24,7 @@ void add_switch_command(CLI::App& program, Invocation& invocation);   // switch
 void add_key_commands(CLI::App& program, Invocation& invocation);     // keygen token
 void add_keys_command(CLI::App& program, Invocation& invocation);     // keys
 void add_drain_commands(CLI::App& family, Invocation& invocation);
+void add_tags_command(CLI::App& program, Invocation& invocation);
 void add_service_commands(CLI::App& program, Invocation& invocation);  // services service
 void add_identity_command(CLI::App& program, Invocation& invocation);  // identity
 void add_init_command(CLI::App& program, Invocation& invocation);      // init

@@ -26,6 +26,7 @@ Read from an agent
   members        list the members that it knows
   suspects       list the suspected members
   self           show its own member
+  tags           show or change its tags
   rtt            show the round-trip time between two members
   status         show how it is doing
   health         check that it answers, is in the cluster, or is ready

@@ -164,6 +164,8 @@ void add_member_commands(CLI::App& program, Invocation& invocation) {
   auto& self = add_command(program, "self", "Show the agent's own member");
   add_agent_flags(self, on_run<AgentOptions>(self, invocation, run_self));
 
+  add_tags_command(program, invocation);
+
   auto& suspects = add_command(program, "suspects", "List the members under suspicion");
   add_agent_flags(suspects, on_run<AgentOptions>(suspects, invocation, run_suspects));
 }
