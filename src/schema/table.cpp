@@ -147,12 +147,12 @@ constexpr auto keys = std::to_array<Key>({
      "settings, services and the replicated log. Default: nothing is kept."},
     {"service", of<&O::services>(ServiceListField{}),
      "Services that this member offers, by name and port; repeatable.", Scope::local,
-     Reload::at_start, service_aliases},
+     Reload::on_sighup, service_aliases},
     {"handler", of<&S::handlers>(TagsField{.value_name = "ON=COMMAND"}),
      "Run a command, or POST to an http:// URL, after each change of a service (service:NAME), "
      "after events (member-failed, view, …), or to answer a query (query:NAME). It receives JSON; "
      "repeatable.",
-     Scope::local, Reload::at_start, handler_aliases},
+     Scope::local, Reload::on_sighup, handler_aliases},
     {"searchable-logs", of<&S::searchable_logs>(PathListField{}),
      "Files that 'rollcall logs grep' may read: patterns such as /var/log/*.log, or directories "
      "with all files below them. Default: none."},

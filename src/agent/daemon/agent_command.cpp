@@ -240,6 +240,9 @@ class Process {
       }
       return;
     }
+    if (const auto done = agent_->reload(loaded->settings); !done) {
+      return log_.write(LogLevel::error, "not reloaded: service: " + done.error().message);
+    }
     take_over(*loaded);
   }
 
@@ -266,6 +269,9 @@ class Process {
       static_cast<void>(schema::assign(next.settings, key, text));
       next.origins.insert_or_assign(std::string(key.name), loaded.origin_of(key.name));
     }
+    // One word cannot say all of these.
+    next.settings.services = loaded.settings.services;
+    next.settings.handlers = loaded.settings.handlers;
     launch_.as_read = loaded.settings;
     log_.set_level(next.settings.log_level);
     log_.write(LogLevel::info, "reloaded",

@@ -14,6 +14,7 @@
 #include "agent/api/api.hpp"
 #include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
+#include "agent/handlers/handler_trigger.hpp"
 #include "base/address.hpp"
 #include "base/address_range.hpp"
 #include "base/bytes.hpp"
@@ -285,15 +286,13 @@ void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
 void RunningAgent::begin_to_answer() {
   const auto config = config_.get();
   const auto knows_services = [this] { return this->knows_services(); };
-  if (!config->settings.handlers.empty()) {
-    handlers_.emplace(config->settings.handlers,
-                      EventHandlers::Host{.agent = port_,
-                                          .knows_services = knows_services,
-                                          .complain = [this](const std::string& trouble) {
-                                            log_.write(LogLevel::warn, trouble);
-                                          }});
-    answerers_.emplace(config->settings.handlers, agent_);
-  }
+  handlers_.emplace(config->settings.handlers,
+                    EventHandlers::Host{.agent = port_,
+                                        .knows_services = knows_services,
+                                        .complain = [this](const std::string& trouble) {
+                                          log_.write(LogLevel::warn, trouble);
+                                        }});
+  answerers_.emplace(config->settings.handlers, agent_);
   logs_.emplace(config->settings, agent_);
   wakes_ = agent_.on_new_events([this] { wake_readers(); });
   ports_.start({.agent = port_,
@@ -304,6 +303,22 @@ void RunningAgent::begin_to_answer() {
   server_->start([this](const http::Request& request, const http::Responder& responder) {
     router_->handle(request, metrics_.counted(responder));
   });
+}
+
+std::expected<void, Error> RunningAgent::reload(const Settings& settings) {
+  auto changed = agent_.change_services(ConfigureServices{settings.services});
+  // Otherwise it is in effect, and only the state of the services is not stored.
+  if (!changed && changed.error().code == ErrorCode::invalid_option) return changed;
+  handlers_->reload(settings.handlers);
+  const auto of_queries = [](Tags handlers) {
+    std::erase_if(handlers,
+                  [](const auto& one) { return parse_trigger(one.first)->query.empty(); });
+    return handlers;
+  };
+  if (of_queries(settings.handlers) != of_queries(config_.get()->settings.handlers)) {
+    answerers_.emplace(settings.handlers, agent_);
+  }
+  return {};
 }
 
 void RunningAgent::wake_readers() {

@@ -75,6 +75,9 @@ class RunningAgent {
   /// When tick() has something to do.
   [[nodiscard]] MainLoop::Clock::time_point next_tick() const;
 
+  /// Takes over the services and handlers; after an error, neither. Call it before config() is set.
+  std::expected<void, Error> reload(const Settings& settings);
+
   /// Leaves the cluster; waits for it at most as long as the leave may take. False when a further
   /// signal came, which wants the end at once.
   bool leave(bool is_restart);

@@ -60,15 +60,17 @@ std::vector<FieldProblem> problems_of_handlers(const schema::Settings& settings)
 
 class EventHandlers::Handler {
  public:
-  Handler(std::string on, std::string action, Host host, int stop)
+  Handler(std::string on, std::string action, Host host, std::uint64_t since)
       : on_(std::move(on)),
         action_(std::move(action)),
         host_(std::move(host)),
-        stop_(stop),
         trigger_(parse_trigger(on_).value_or(Trigger())),
+        since_(since),
         catalog_(discovery::start_index()),
         thread_("rollcall-handle", runtime::Thread::helper_stack_bytes, [this] { run(); }) {}
-  ~Handler() { thread_.join(); }
+  ~Handler() {
+    if (thread_.is_running()) thread_.join();
+  }
   Handler(const Handler&) = delete;
   Handler& operator=(const Handler&) = delete;
 
@@ -77,7 +79,15 @@ class EventHandlers::Handler {
     has_news_ = true;
     changed_.notify_one();
   }
+  [[nodiscard]] const std::string& action() const { return action_; }
+  /// Returns the last event that it has taken.
+  std::uint64_t finish() {
+    stop();
+    thread_.join();
+    return since_;
+  }
   void stop() {
+    ::eventfd_write(stop_.get(), 1);
     const std::lock_guard lock(mutex_);
     is_stopping_ = true;
     changed_.notify_one();
@@ -161,8 +171,8 @@ class EventHandlers::Handler {
   /// What went wrong; empty: nothing.
   std::string call(const std::string& news) {
     if (is_hook(action_)) return post(news);
-    const runtime::CommandResult result =
-        runtime::run_command({.line = action_, .timeout = call_time_max, .input = news}, stop_);
+    const runtime::CommandResult result = runtime::run_command(
+        {.line = action_, .timeout = call_time_max, .input = news}, stop_.get());
     if (result.exit_code == 0) return {};
     const std::string output = result.output.substr(0, result.output.find('\n'));
     return result.exit_code ? "exit code " + std::to_string(*result.exit_code) + ": " + output
@@ -213,7 +223,8 @@ class EventHandlers::Handler {
   std::string on_;
   std::string action_;
   Host host_;
-  int stop_;
+  /// Readable when its command is to end.
+  runtime::UniqueFd stop_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   Trigger trigger_;
 
   std::mutex mutex_;
@@ -222,7 +233,7 @@ class EventHandlers::Handler {
   bool is_stopping_ = false;
 
   // Of its own thread.
-  std::uint64_t since_ = 0;
+  std::uint64_t since_;
   discovery::Catalog catalog_;
   std::uint64_t index_ = 0;
   std::uint64_t told_ = 0;
@@ -237,11 +248,30 @@ class EventHandlers::Handler {
   runtime::Thread thread_;  // last: it uses all of the above
 };
 
-EventHandlers::EventHandlers(const Tags& handlers, const Host& host)
-    : stop_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
+EventHandlers::EventHandlers(const Tags& handlers, Host host) : host_(std::move(host)) {
+  set(handlers, 0);
+}
+
+void EventHandlers::reload(const Tags& handlers) {
+  set(handlers, host_.agent.status().event_index);
+}
+
+void EventHandlers::set(const Tags& handlers, std::uint64_t since) {
+  decltype(handlers_) ended;
+  for (auto at = handlers_.begin(); at != handlers_.end();) {
+    const auto one = at++;
+    const auto wanted = handlers.find(one->first);
+    if (wanted != handlers.end() && wanted->second == one->second->action()) continue;
+    one->second->stop();
+    const std::lock_guard lock(mutex_);
+    ended.insert(handlers_.extract(one));
+  }
   for (const auto& [on, action] : handlers) {
-    if (!parse_trigger(on)->query.empty()) continue;  // QueryAnswerers
-    handlers_.push_back(std::make_unique<Handler>(on, action, host, stop_.get()));
+    // Queries are for QueryAnswerers.
+    if (handlers_.contains(on) || !parse_trigger(on)->query.empty()) continue;
+    const std::uint64_t from = ended.contains(on) ? ended.at(on)->finish() : since;
+    const std::lock_guard lock(mutex_);
+    handlers_.emplace(on, std::make_unique<Handler>(on, action, host_, from));
   }
 }
 
@@ -250,13 +280,12 @@ EventHandlers::~EventHandlers() {
 }
 
 void EventHandlers::wake() {
-  for (const auto& handler : handlers_) handler->wake();
+  const std::lock_guard lock(mutex_);
+  for (const auto& [on, handler] : handlers_) handler->wake();
 }
 
 void EventHandlers::stop() {
-  ::eventfd_write(stop_.get(), 1);
-  for (const auto& handler : handlers_) handler->stop();
-  handlers_.clear();
+  set({}, 0);
 }
 
 }  // namespace rollcall::agent

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -43,11 +45,13 @@ class EventHandlers {
     std::function<bool()> knows_services;
     Complain complain;
   };
-  EventHandlers(const Tags& handlers, const Host& host);
+  EventHandlers(const Tags& handlers, Host host);
   ~EventHandlers();
   EventHandlers(const EventHandlers&) = delete;
   EventHandlers& operator=(const EventHandlers&) = delete;
 
+  /// Handlers that stay are not interrupted. New ones get the events from now on.
+  void reload(const Tags& handlers);
   /// Something may have happened.
   void wake();
   void stop();
@@ -55,8 +59,11 @@ class EventHandlers {
  private:
   class Handler;
 
-  runtime::UniqueFd stop_;  // readable when commands are to end
-  std::vector<std::unique_ptr<Handler>> handlers_;
+  void set(const Tags& handlers, std::uint64_t since);
+
+  Host host_;
+  std::mutex mutex_;  // for wake(); only the owner's thread changes the map
+  std::map<std::string, std::unique_ptr<Handler>> handlers_;
 };
 
 }  // namespace rollcall::agent
