@@ -97,6 +97,9 @@ class DnsWriter {
   /// The authority record of an empty answer. The question's name must be in the zone.
   void authority(const DnsName& zone, std::uint32_t serial);
 
+  /// What had room is a usable answer, so it is not marked as cut.
+  void accept_part() { is_cut_ = is_cut_ && answers_ == 0; }
+
   /// How long the answer is.
   std::size_t finish(DnsCode code);
 

@@ -154,6 +154,10 @@ std::size_t DnsZone::answer(Bytes message, Transport transport, std::span<std::b
   const Found found = answer(*query, writer);
   if (found == Found::foreign) return writer.finish(DnsCode::refused);
   if (found == Found::unsure) return writer.finish(DnsCode::failed);
+  // HAProxy throws away cut addresses, and over TCP there is no better way to ask.
+  if (transport == Transport::stream || query->type == DnsType::a || query->type == DnsType::aaaa) {
+    writer.accept_part();
+  }
   if (!writer.has_answers() && ends_with(query->name, setup_.domain)) {
     writer.authority(setup_.domain, static_cast<std::uint32_t>(catalog_.index()));
   }
