@@ -247,7 +247,7 @@ DnsZone::Found DnsZone::answer_node(const DnsQuery& query, Labels labels, DnsWri
   }
   Endpoints found;
   add(found, host_of(*member), 0, "");
-  write(query, found, writer);
+  if (query.type != DnsType::srv) write(query, found, writer);
   return Found::name;
 }
 
@@ -302,6 +302,10 @@ DnsZone::Endpoints& DnsZone::endpoints_of(const std::string& name, const std::st
     const bool is_usable = instance.service->health != Health::critical;
     if (is_usable && (tag.empty() || has_label(*instance.service, tag))) add(found, instance);
   }
+  const auto place = [](const Endpoint& one) { return std::tie(one.target, one.port); };
+  std::ranges::stable_sort(found.services, {}, place);
+  found.services.erase(std::ranges::unique(found.services, {}, place).begin(),
+                       found.services.end());
   // Two services on one host have one address.
   std::ranges::sort(found.addresses);
   const auto repeated = std::ranges::unique(found.addresses);
@@ -318,7 +322,8 @@ void DnsZone::add(Endpoints& endpoints, const Instance& instance) {
 /// With a member's name, that is the host's.
 void DnsZone::add(Endpoints& endpoints, const std::string& host, std::uint16_t port,
                   const std::string& member, std::uint16_t weight) {
-  const auto address = numeric(host);
+  auto address = numeric(host);
+  if (!address) address = address_of_node(host);
   DnsName target;
   if (!member.empty()) target = node_name(member);
   if (address) {
@@ -331,6 +336,18 @@ void DnsZone::add(Endpoints& endpoints, const std::string& host, std::uint16_t p
     endpoints.aliases.push_back(target);
   }
   endpoints.services.push_back({std::move(target), address, port, weight});
+}
+
+/// Stub resolvers follow no CNAME, so a name in this zone is resolved here.
+std::optional<Address> DnsZone::address_of_node(const std::string& host) {
+  const auto name = parse_dns_name(host);
+  if (!name || !ends_with(*name, setup_.domain)) return std::nullopt;
+  const Labels labels = without_cluster(Labels(*name).first(name->size() - setup_.domain.size()));
+  if (labels.empty() || !equals_ignoring_case(labels.back(), "node")) return std::nullopt;
+  const auto& by_name = nodes().by_name;
+  const auto at = by_name.find(lower_case(joined(labels.first(labels.size() - 1), ".")));
+  const Member* const member = at == by_name.end() ? nullptr : catalog_.members().find(at->second);
+  return member == nullptr ? std::nullopt : numeric(host_of(*member));
 }
 
 DnsName DnsZone::below(DnsName labels, const char* kind) const {
@@ -370,9 +387,10 @@ const DnsZone::Nodes& DnsZone::nodes() {
 
 void DnsZone::write(const DnsQuery& query, Endpoints& found, DnsWriter& writer) {
   if (query.type == DnsType::srv) return write_services(found.services, writer);
-  if (!wants(query, DnsType::a) && !wants(query, DnsType::aaaa)) return;
-  // A name that is another's has nothing else to say.
-  if (found.addresses.empty() && !found.aliases.empty()) {
+  if (!wants(query, DnsType::a) && !wants(query, DnsType::aaaa) && query.type != DnsType::cname)
+    return;
+  // A resolver that has seen a CNAME at _NAME._tcp would look for the SRV records at its target.
+  if (found.addresses.empty() && !found.aliases.empty() && !query.name.front().starts_with('_')) {
     writer.host(DnsType::cname, found.aliases[prng_.below(found.aliases.size())]);
     return;
   }

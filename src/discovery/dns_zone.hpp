@@ -99,6 +99,7 @@ class DnsZone {
            const std::string& member, std::uint16_t weight = 1);
   [[nodiscard]] DnsName below(DnsName labels, const char* kind) const;
   [[nodiscard]] DnsName node_name(const std::string& member) const;
+  std::optional<Address> address_of_node(const std::string& host);
   void find_shadowed();
   [[nodiscard]] Labels without_cluster(Labels labels) const;
   const Nodes& nodes();
