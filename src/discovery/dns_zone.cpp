@@ -108,6 +108,13 @@ std::optional<Address> numeric(const std::string& host) {
   return address;
 }
 
+/// "b.c" and "c" for "a.b.c", each with `end` after it.
+void add_parents(const std::string& name, const std::string& end, std::set<std::string>& parents) {
+  for (auto dot = name.find('.'); dot != std::string::npos; dot = name.find('.', dot + 1)) {
+    parents.insert(lower_case(name.substr(dot + 1) + end));
+  }
+}
+
 }  // namespace
 
 DnsZone::DnsZone(Setup setup)
@@ -180,7 +187,9 @@ DnsZone::Found DnsZone::answer(const DnsQuery& query, DnsWriter& writer) {
   if (kind == "group") return answer_group(query, rest, writer);
   if (kind == "addr") return answer_address(query, rest, writer);
   if (kind.starts_with('_')) return answer_service(query, labels, writer);
-  if (kind != "ns" || !rest.empty()) return Found::no_name;
+  if (kind != "ns" || !rest.empty()) {
+    return ends_with(cluster_, {labels.begin(), labels.end()}) ? Found::name : Found::no_name;
+  }
   Endpoints self;
   add(self, host_of(catalog_.members().self()), 0, "");
   write(query, self, writer);
@@ -208,25 +217,48 @@ DnsZone::Found DnsZone::answer_zone(const DnsQuery& query, DnsWriter& writer) {
   return Found::name;
 }
 
-/// [TAG, …], NAME or _NAME, _TAG; a tag may have dots, and _tcp is none.
+/// [TAG.]NAME or _NAME._TAG; both may have dots, and _tcp is no tag.
 DnsZone::Found DnsZone::answer_service(const DnsQuery& query, Labels labels, DnsWriter& writer) {
   if (labels.empty()) return Found::name;
   std::string_view last = labels.back();
   std::string name(last);
-  std::string tag = joined(labels.first(labels.size() - 1), ".");
+  std::string tag;
   if (takes_underscore(last)) {
     if (labels.size() == 1) return Found::name;  // as in _web._tcp: there may be something below
-    std::string_view first = labels.front();
-    if (labels.size() != 2 || !takes_underscore(first)) return Found::no_name;
-    name = first;
+    name = joined(labels.first(labels.size() - 1), ".");
+    if (!name.starts_with('_')) return has_services_below(name) ? Found::name : Found::no_name;
+    name.erase(0, 1);
     tag = equals_ignoring_case(last, "tcp") ? "" : last;
+  } else {
+    // The longest name that is offered; what stands before it is the tag.
+    std::size_t tags = 0;
+    for (; tags + 1 < labels.size(); ++tags) {
+      if (catalog_.offers().contains(NameOrder::Any{joined(labels.subspan(tags), ".")})) break;
+    }
+    name = joined(labels.subspan(tags), ".");
+    tag = joined(labels.first(tags), ".");
   }
-  // A label may have a dot of its own, but no service's name has one.
-  if (name.contains('.')) return Found::no_name;
   Endpoints& found = endpoints_of(name, tag);
-  if (found.services.empty()) return Found::no_name;
+  if (found.services.empty()) {
+    return has_services_below(joined(labels, ".")) ? Found::name : Found::no_name;
+  }
   write(query, found, writer);
   return Found::name;
+}
+
+/// NXDOMAIN would tell a resolver that asks label by label that nothing is below (RFC 8020).
+bool DnsZone::has_services_below(const std::string& name) {
+  if (std::exchange(above_index_, catalog_.names_index()) != catalog_.names_index()) {
+    above_services_.clear();
+    for (const auto& [service, offer] : catalog_.offers()) {
+      add_parents(service, "", above_services_);
+      const std::string end = "." + service;
+      for (const Instance& one : offer.instances) {
+        for (const std::string& tag : one.service->tags) add_parents(tag, end, above_services_);
+      }
+    }
+  }
+  return above_services_.contains(lower_case(name));
 }
 
 DnsZone::Found DnsZone::answer_node(const DnsQuery& query, Labels labels, DnsWriter& writer) {
@@ -295,7 +327,7 @@ DnsZone::Endpoints& DnsZone::endpoints_of(const std::string& name, const std::st
     endpoints_.clear();
     endpoints_index_ = catalog_.index();
   }
-  const std::string key = lower_case(tag + "." + name);
+  const std::string key = lower_case(std::to_string(tag.size()) + " " + tag + name);
   if (const auto known = endpoints_.find(key); known != endpoints_.end()) return known->second;
   Endpoints found;
   for (const Instance& instance : catalog_.instances_of(name)) {
@@ -375,10 +407,7 @@ const DnsZone::Nodes& DnsZone::nodes() {
     const std::string name = lower_case(member.name);
     std::string& owner = nodes_.by_name[name];
     if (!shadowed_.contains(member.name)) owner = member.name;
-    for (std::size_t dot = name.find('.'); dot != std::string::npos;
-         dot = name.find('.', dot + 1)) {
-      nodes_.above.insert(name.substr(dot + 1));
-    }
+    add_parents(name, "", nodes_.above);
     const auto address = parse_address(member.address);
     if (address && !node_name(member.name).empty()) nodes_.by_ip.emplace(address->ip, member.name);
   }

@@ -100,6 +100,7 @@ class DnsZone {
   [[nodiscard]] DnsName below(DnsName labels, const char* kind) const;
   [[nodiscard]] DnsName node_name(const std::string& member) const;
   std::optional<Address> address_of_node(const std::string& host);
+  bool has_services_below(const std::string& name);
   void find_shadowed();
   [[nodiscard]] Labels without_cluster(Labels labels) const;
   const Nodes& nodes();
@@ -112,6 +113,8 @@ class DnsZone {
   std::unordered_map<std::string, Endpoints> endpoints_;
   std::uint64_t nodes_index_ = 0;
   Nodes nodes_;
+  std::uint64_t above_index_ = 0;
+  std::set<std::string> above_services_;
   std::uint64_t shadowed_index_ = 0;
   /// Members whose name in DNS may mean another member, because the two differ only in case.
   std::set<std::string> shadowed_;
