@@ -28,6 +28,7 @@ constexpr std::uint16_t datagram_bytes_taken = 1232;
 
 // Bits of the header's second word.
 constexpr std::uint16_t is_answer = 0x8000;
+constexpr std::uint16_t opcode_bits = 0x7800;
 constexpr std::uint16_t is_authority = 0x0400;
 constexpr std::uint16_t is_cut_bit = 0x0200;
 constexpr std::uint16_t wants_recursion_bit = 0x0100;
@@ -70,7 +71,8 @@ void read_question(ns_msg& message, Bytes bytes, DnsQuery& query) {
   query.name = std::move(name->labels);
   query.type = static_cast<DnsType>(ns_rr_type(question));
   query.question = bytes.subspan(header_bytes, name->bytes + question_fixed_bytes);
-  if (ns_rr_class(question) != ns_c_in) query.code = DnsCode::refused;
+  const bool is_transfer = question.type == ns_t_axfr || question.type == ns_t_ixfr;
+  if (ns_rr_class(question) != ns_c_in || is_transfer) query.code = DnsCode::refused;
 }
 
 void read_options(ns_msg& message, DnsQuery& query) {
@@ -83,6 +85,7 @@ void read_options(ns_msg& message, DnsQuery& query) {
     if (ns_rr_type(record) != static_cast<int>(DnsType::opt)) continue;
     query.datagram_max = std::max<std::size_t>(ns_rr_class(record), DnsWriter::datagram_bytes_min);
     const std::uint32_t version = (ns_rr_ttl(record) >> 16U) & 0xFFU;
+    query.wants_dnssec = (ns_rr_ttl(record) & NS_OPT_DNSSEC_OK) != 0;
     if (version != 0) query.code = DnsCode::bad_version;
   }
 }
@@ -114,6 +117,7 @@ std::optional<DnsQuery> read_dns_query(Bytes message) {
   DnsQuery query;
   query.id = static_cast<std::uint16_t>(ns_get16(head));
   query.wants_recursion = (flags & wants_recursion_bit) != 0;
+  query.opcode = flags & opcode_bits;
   ns_msg parsed{};
   if (ns_initparse(head, static_cast<int>(message.size()), &parsed) != 0 ||
       ns_msg_count(parsed, ns_s_qd) != 1) {
@@ -292,12 +296,14 @@ std::size_t DnsWriter::finish(DnsCode code) {
     bytes(Bytes(&root, 1));
     number16(static_cast<std::uint16_t>(DnsType::opt));
     number16(datagram_bytes_taken);
-    number32((full_code >> 4U) << 24U);  // the upper bits of the code, and version 0
+    number16(static_cast<std::uint16_t>((full_code >> 4U)
+                                        << 8U));  // the upper bits of the code, and version 0
+    number16(query_.wants_dnssec ? NS_OPT_DNSSEC_OK : 0);
     number16(0);
     ++additionals_;
   }
   const std::size_t size = std::exchange(size_, 0);
-  std::uint16_t flags = is_answer;
+  std::uint16_t flags = is_answer | query_.opcode;
   if (code == DnsCode::no_error || code == DnsCode::no_such_name) flags |= is_authority;
   if (is_cut_) flags |= is_cut_bit;
   if (query_.wants_recursion) flags |= wants_recursion_bit;

@@ -56,6 +56,9 @@ std::optional<DnsName> parse_dns_name(std::string_view text);
 struct DnsQuery {
   std::uint16_t id = 0;
   bool wants_recursion = false;
+  /// To be repeated in the answer: the opcode, in its place among the flags, and the DO bit.
+  std::uint16_t opcode = 0;
+  bool wants_dnssec = false;
   DnsCode code = DnsCode::no_error;  // else it is to be refused with this
   DnsName name;
   DnsType type{};

@@ -311,9 +311,9 @@ DnsZone::Found DnsZone::answer_address(const DnsQuery& query, Labels labels, Dns
 
 DnsZone::Found DnsZone::answer_reverse(const DnsQuery& query, DnsWriter& writer) {
   const auto address = parse_reverse(query.name);
-  if (!address) return Found::no_name;
+  if (!address) return Found::foreign;
   const auto [first, last] = nodes().by_ip.equal_range(address->ip);
-  if (first == last) return Found::no_name;
+  if (first == last) return Found::foreign;
   for (auto at = first; at != last && query.type == DnsType::ptr; ++at) {
     writer.host(DnsType::ptr, node_name(at->second));
   }
