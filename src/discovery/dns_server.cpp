@@ -120,6 +120,8 @@ void DnsServer::Core::accept() {
 
 void DnsServer::Core::on_accepted(tcp::socket socket) {
   if (streams_.size() >= connections_max) return;  // closed: the client asks again
+  error_code ignored;
+  socket.set_option(tcp::no_delay(true), ignored);
   const auto stream = std::make_shared<DnsStream>(
       std::move(socket),
       [this](Bytes query, std::span<std::byte> out) {
