@@ -16,6 +16,7 @@
 #include "agent/api/api_json.hpp"
 #include "agent/consul/duration.hpp"
 #include "agent/consul/filter_fields.hpp"
+#include "base/letters.hpp"
 #include "base/text.hpp"
 #include "discovery/distance.hpp"
 
@@ -44,7 +45,8 @@ bool is_wanted(const Instance& instance, const Wanted& wanted) {
   const Service& service = *instance.service;
   if (wanted.is_passing && service.health != Health::passing) return false;
   const bool has_tags = std::ranges::all_of(wanted.tags, [&service](const std::string& tag) {
-    return std::ranges::binary_search(service.tags, tag);
+    return std::ranges::any_of(service.tags,
+                               [&](const auto& one) { return equals_ignoring_case(one, tag); });
   });
   return has_tags && has_meta(*instance.member, wanted.node_meta);
 }
@@ -108,9 +110,17 @@ Json read_nodes(const Catalog& catalog, const Wanted& wanted) {
   return filtered(std::move(list), wanted);
 }
 
+const Member* find_node(const Catalog& catalog, const std::string& name) {
+  if (const Member* const exact = catalog.members().find(name)) return exact;
+  for (const Member& member : catalog.members()) {
+    if (equals_ignoring_case(member.name, name)) return &member;
+  }
+  return nullptr;
+}
+
 /// Consul answers null for a node that it does not know.
 Json read_node(const Catalog& catalog, const Wanted& wanted) {
-  const Member* const member = catalog.members().find(wanted.name);
+  const Member* const member = find_node(catalog, wanted.name);
   if (member == nullptr) return nullptr;
   Json services = Json::object();
   for (const Service& service : member->services) {
@@ -129,7 +139,7 @@ void add_checks(Json& list, const Member& member) {
 
 Json read_node_checks(const Catalog& catalog, const Wanted& wanted) {
   Json list = Json::array();
-  if (const Member* const member = catalog.members().find(wanted.name)) add_checks(list, *member);
+  if (const Member* const member = find_node(catalog, wanted.name)) add_checks(list, *member);
   return filtered(std::move(list), wanted);
 }
 
@@ -176,11 +186,22 @@ std::expected<std::optional<Wait>, std::string> wait_in(const http::Request& req
 
 }  // namespace
 
+std::optional<bool> parse_go_bool(std::string_view text) {
+  const std::string word = lower_case(std::string(text));
+  if (word == "true" || word == "t" || word == "1") return true;
+  if (word == "false" || word == "f" || word == "0") return false;
+  return std::nullopt;
+}
+
 std::expected<Wanted, std::string> wanted_in(const http::Request& request, Fields fields) {
   Wanted wanted;
+  if (const auto passing = request.parameter("passing")) {
+    const auto is_on = passing->empty() ? true : parse_go_bool(*passing);
+    if (!is_on) return std::unexpected("Invalid value for ?passing; allowed: true or false");
+    wanted.is_passing = *is_on;
+  }
   for (const auto& [name, value] : request.query) {
     if (name == "tag" && !value.empty()) wanted.tags.push_back(value);
-    if (name == "passing") wanted.is_passing = value != "false" && value != "0";
     if (name == "near") wanted.near = value;
     if (name == "node-meta") {
       const std::size_t colon = std::min(value.find(':'), value.size());

@@ -35,6 +35,8 @@ struct Wanted {
   Filter filter;                  // may be empty
 };
 
+std::optional<bool> parse_go_bool(std::string_view text);
+
 /// What can be filtered by: one of filter_fields.hpp.
 using Fields = const nlohmann::ordered_json& (*)();
 
