@@ -143,7 +143,7 @@ void Catalog::change(Instance before, Instance after, bool is_member_changed) {
   const auto place = std::ranges::lower_bound(offer.instances, before, comes_before);
   ROLLCALL_CHECK(place != offer.instances.end() && place->service == before.service);
   *place = after;
-  const bool are_tags_new = before.service->tags != after.service->tags;
+  const bool are_tags_new = before.service->tags != after.service->tags || is_member_changed;
   if (!is_member_changed && *before.service == *after.service) return;
   offer.index = ++index_;
   if (are_tags_new) names_index_ = index_;

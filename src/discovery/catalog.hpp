@@ -68,7 +68,8 @@ class Catalog {
   using Offers = std::map<std::string, Offer, NameOrder>;
 
   explicit Catalog(std::uint64_t start)
-      : index_(start),
+      : start_(start),
+        index_(start),
         names_index_(start),
         members_index_(start),
         gone_index_(start) {}
@@ -81,6 +82,7 @@ class Catalog {
   [[nodiscard]] std::vector<Instance> instances_of(std::string_view name) const;
   /// The number of their last change; of one that nobody offers, when the last such one went.
   [[nodiscard]] std::uint64_t index_of(std::string_view name) const;
+  [[nodiscard]] std::uint64_t start() const { return start_; }
   /// Of the last change of anything that a member offers.
   [[nodiscard]] std::uint64_t index() const { return index_; }
   /// Of the last change of who offers what, and by which tags.
@@ -100,6 +102,7 @@ class Catalog {
 
   MemberList members_;
   Offers offers_;
+  std::uint64_t start_;
   std::uint64_t index_;
   std::uint64_t names_index_;
   std::uint64_t members_index_;

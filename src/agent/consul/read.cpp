@@ -29,8 +29,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr Duration usual_wait = 5min;
 constexpr Duration longest_wait = 10min;
-/// For an agent that has just started.
-constexpr Duration complete_wait = 10s;
+constexpr Duration foreign_wait = 1s;
 /// JavaScript reads an index as a double.
 constexpr std::uint64_t exact_max = std::uint64_t{1} << 53U;
 
@@ -228,11 +227,23 @@ const std::vector<ReadPath>& read_paths() {
   return paths;
 }
 
-void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted,
+void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
                  agent::ServiceDirectory& directory, const http::Responder& responder) {
   const auto wait = wait_in(request);
   if (!wait) return responder.respond(text_response(400, wait.error()));
-  const Wait patience = wait->value_or(Wait{.after = 0, .time = complete_wait});
+  Wait patience = wait->value_or(Wait{.after = 0, .time = agent::ServiceDirectory::patience});
+  // An index that was never given here is another agent's, or of before a restart. A client behind
+  // a load balancer would spin if it were answered at once.
+  const Catalog& present = directory.now();
+  const bool is_foreign =
+      patience.after > present.index() ||
+      (patience.after < present.start() && patience.after > present.start() / 2);
+  if (is_foreign) {
+    patience.after = directory.is_complete() ? present.index() : 0;
+    if (patience.after != 0) patience.time = std::min(patience.time, foreign_wait);
+  }
+  // A filter may look at any field.
+  if (wanted.filter && read.index == &Catalog::names_index) read.index = &Catalog::index;
   using Time = http::LateAnswer::Time;
   auto look = [read, wanted = std::move(wanted), &directory,
                after = patience.after](Time time) -> std::optional<http::Response> {
@@ -244,9 +255,7 @@ void answer_read(const http::Request& request, const ReadPath& read, Wanted want
     const Catalog& catalog = directory.now();
     const std::uint64_t index =
         read.index == nullptr ? catalog.index_of(wanted.name) : (catalog.*read.index)();
-    // An index that was never given here is another agent's, or of before a restart.
-    const bool is_foreign = after > catalog.index();
-    if (index <= after && !is_foreign && time == Time::left) return std::nullopt;
+    if (index <= after && time == Time::left) return std::nullopt;
     return json_response(read.body(catalog, wanted), index);
   };
   if (auto now = *wait ? std::nullopt : look(Time::left)) return responder.respond(*std::move(now));

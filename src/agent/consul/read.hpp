@@ -58,7 +58,7 @@ const std::vector<ReadPath>& read_paths();
 /// after ?wait=.
 ///
 /// Threads: the server's. The directory outlives the server.
-void answer_read(const http::Request& request, const ReadPath& read, Wanted wanted,
+void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
                  agent::ServiceDirectory& directory, const http::Responder& responder);
 
 http::Response text_response(unsigned status, std::string text);
