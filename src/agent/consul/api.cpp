@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/api/api_json.hpp"
+#include "agent/consul/changes.hpp"
 #include "agent/consul/filter_fields.hpp"
 #include "agent/consul/read.hpp"
 #include "base/text.hpp"
@@ -20,7 +21,6 @@
 namespace rollcall::consul {
 namespace {
 
-using discovery::has_check;
 using http::Request;
 using http::Responder;
 using http::Response;
@@ -61,36 +61,21 @@ std::string message_of(const Response& refusal) {
   return json.is_object() && json.contains("error") ? json["error"].value("message", "") : "";
 }
 
-/// What they say of a check that is not there is looked for in the text by some clients, which then
-/// register again.
-Response unknown_check(const std::string& check_id) {
-  return text_response(
-      404, "Unknown check ID \"" + shown(check_id) + "\": it does not have associated TTL");
-}
-
-Response failure(const Error& error) {
-  const bool is_clients = error.code == ErrorCode::invalid_option;
-  return text_response(is_clients ? 400 : 500,
-                       (error.field.empty() ? "" : error.field + ": ") + error.message);
-}
-
-Agent::DoneCallback confirm(const Responder& responder) {
-  return [responder](const std::expected<void, Error>& done) {
-    responder.respond(done ? text_response(200, "") : failure(done.error()));
-  };
-}
-
 /// This agent's services or their checks, by id.
 Response own(const discovery::Catalog& catalog, const Request& request, bool wants_checks) {
   const Member& self = catalog.members().self();
   const auto wanted = wanted_in(request, wants_checks ? check_fields : service_fields);
   if (!wanted) return text_response(400, wanted.error());
-  Json json = Json::object();
+  Json list = wants_checks ? member_checks_json(self) : Json::array();
   for (const Service& service : self.services) {
-    Json one = wants_checks ? service_check_json(self, service)
-                            : service_json(service, catalog.index_of(service.name));
-    if (wanted->filter && !wanted->filter(one)) continue;
-    json[wants_checks ? check_id_of(service) : service.id] = std::move(one);
+    append(list, wants_checks
+                     ? service_checks_json(self, service)
+                     : Json::array({service_json(service, catalog.index_of(service.name))}));
+  }
+  Json json = Json::object();
+  for (const Json& one : list) {
+    if (!wanted->filter || wanted->filter(one))
+      json[one[wants_checks ? "CheckID" : "ID"].get<std::string>()] = one;
   }
   return json_response(json, catalog.index());
 }
@@ -102,30 +87,8 @@ ConsulApi::ConsulApi(agent::AgentPort& agent, Setup setup)
       setup_(std::move(setup)),
       directory_(agent, setup_.knows_services) {}
 
-void ConsulApi::Change::refuse(std::string why) const {
-  responder.respond(text_response(400, std::move(why)));
-}
-
-template <Health health>
-void ConsulApi::report_as(const Change& change) {
-  report(change, health, std::string(change.request.parameter("note").value_or("")));
-}
-
-const std::vector<ConsulApi::ChangePath>& ConsulApi::change_paths() {
-  static const std::vector<ChangePath> paths = {
-      {"/v1/agent/service/register", &ConsulApi::register_service, /*has_body=*/true},
-      {"/v1/agent/service/deregister/", &ConsulApi::deregister_service},
-      {"/v1/agent/check/register", &ConsulApi::register_check, /*has_body=*/true},
-      {"/v1/agent/check/deregister/", &ConsulApi::deregister_check},
-      {"/v1/agent/check/pass/", &ConsulApi::report_as<Health::passing>},
-      {"/v1/agent/check/warn/", &ConsulApi::report_as<Health::warning>},
-      {"/v1/agent/check/fail/", &ConsulApi::report_as<Health::critical>},
-      {"/v1/agent/check/update/", &ConsulApi::update, /*has_body=*/true}};
-  return paths;
-}
-
 std::optional<Response> ConsulApi::objection(const Request& request, http::Right right) const {
-  const bool is_change = right == http::Right::write;
+  const bool is_change = right != http::Right::read;
   const auto access = is_change ? http::Access::changes : http::Access::reads;
   if (const auto problem = setup_.guard.objection(request, access)) {
     return text_response(problem->status, problem->message);
@@ -138,19 +101,19 @@ std::optional<Response> ConsulApi::objection(const Request& request, http::Right
 void ConsulApi::handle(const Request& request, const Responder& responder) {
   std::string name;
   const auto* const change = find_path(change_paths(), request.raw_path, name);
-  if (auto refusal =
-          objection(request, change == nullptr ? http::Right::read : http::Right::write)) {
+  if (auto refusal = objection(request, change == nullptr ? http::Right::read : change->right)) {
     return responder.respond(std::move(*refusal));
   }
   if (change == nullptr) return answer_question(request, responder);
-  if (request.changes_something() && request.method != "PUT" && request.method != "POST") {
+  if ((request.changes_something() || !change->takes_get) && request.method != "PUT" &&
+      request.method != "POST") {
     Response refusal = text_response(405, "method " + shown(request.method) + " not allowed");
-    refusal.headers.emplace_back("Allow", "PUT, GET");
+    refusal.headers.emplace_back("Allow", change->takes_get ? "PUT, GET" : "PUT");
     return responder.respond(std::move(refusal));
   }
   std::expected<Json, http::Problem> body;
   if (change->has_body) body = agent::json_in(request.body, "send a JSON object");
-  if (body) return (this->*change->change)({request, name, *body, responder});
+  if (body) return change->change({agent_, request, name, *body, responder});
   responder.respond(text_response(400, "Request decode failed: " + body.error().message));
 }
 
@@ -206,8 +169,9 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
   if (path == "/v1/agent/checks") return own(now, request, true);
   if (path.starts_with(one_service)) {
     const auto id = http::percent_decode(path.substr(one_service.size()), http::Plus::literal);
-    const auto service = offered(id.value_or(""));
-    if (!service) return text_response(404, "unknown service ID: " + shown(id.value_or(path)));
+    const Service* const service = find_service(self, id.value_or(""));
+    if (service == nullptr)
+      return text_response(404, "unknown service ID: " + shown(id.value_or(path)));
     return answer(service_json(*service, now.index_of(service->name)));
   }
   if (path == "/v1/catalog/datacenters") return answer(Json::array({setup_.place.datacenter}));
@@ -230,125 +194,6 @@ std::optional<Json> ConsulApi::about_log(const std::string& path, const MemberLi
     if (member != nullptr) peers.push_back(member->address);
   }
   return peers;
-}
-
-// --- Registering ---------------------------------------------------------------------------------
-
-/// Checks that were registered before stay, unless the client says otherwise.
-void ConsulApi::register_service(const Change& change) {
-  auto made = service_in(change.body);
-  if (!made) return change.refuse(made.error());
-  const auto present = offered(made->service.id);
-  if (present && present->check.type == CheckType::command) {
-    // Taken over, it would go on after its owner has removed it from the configuration.
-    return change.refuse("the agent's own configuration has the service '" + shown(present->id) +
-                         "', with a command that checks it; change it there, or choose another ID");
-  }
-  const bool is_checked = present && has_check(*present);
-  if (is_checked && made->check_id.empty() &&
-      !change.request.parameter("replace-existing-checks")) {
-    made->check_id = check_id_of(*present);
-    made->service.check = present->check;
-    made->service.ttl = present->ttl;
-    made->service.remove_after = present->remove_after;
-  }
-  take(std::move(*made), change.responder);
-}
-
-void ConsulApi::register_check(const Change& change) {
-  const std::string id = service_id_in(change.body);
-  if (id.empty()) {
-    return change.refuse(
-        "a check of the whole node is not available; allowed: one with a ServiceID");
-  }
-  const auto service = offered(id);
-  if (!service) {
-    return change.refuse("ServiceID \"" + shown(id) + "\" does not exist; register it here first");
-  }
-  auto made = check_in(change.body, *service);
-  if (!made) return change.refuse(made.error());
-  if (has_check(*service) && check_id_of(*service) != made->check_id) {
-    return change.refuse("the service has the check '" + shown(check_id_of(*service)) +
-                         "' already; allowed: one for each service");
-  }
-  take(std::move(*made), change.responder);
-}
-
-/// A client may register every few seconds: what the same check has found goes on to count. The
-/// agent is asked even if nothing is new, because only it knows whether the service is stored.
-void ConsulApi::take(Registration made, const Responder& responder) {
-  Service& service = made.service;
-  remember_check(service, made.check_id);
-  if (const auto present = offered(service.id)) {
-    const bool is_same_check = has_check(*present) && check_id_of(*present) == made.check_id;
-    const bool has_none = !has_check(*present) && !has_check(service);
-    if (is_same_check || has_none) {
-      service.health = present->health;
-      service.note = present->note;
-    }
-  }
-  agent_.change_services(RegisterService{service}, confirm(responder));
-}
-
-void ConsulApi::deregister_service(const Change& change) {
-  agent_.deregister_service(
-      change.name, [responder = change.responder](const std::expected<void, Error>& done) {
-        // One that is not there is gone already.
-        const bool is_gone = done || done.error().code == ErrorCode::invalid_option;
-        responder.respond(is_gone ? text_response(200, "") : failure(done.error()));
-      });
-}
-
-void ConsulApi::deregister_check(const Change& change) {
-  auto service = offered(service_of_check(change.name));
-  if (!service || !has_check(*service)) return change.responder.respond(unknown_check(change.name));
-  service->check = {};
-  service->ttl = Duration::zero();
-  service->health = Health::passing;
-  service->note.clear();
-  remember_check(*service, "");
-  agent_.change_services(RegisterService{*service}, confirm(change.responder));
-}
-
-// --- Services that say how they are --------------------------------------------------------------
-
-void ConsulApi::update(const Change& change) {
-  const auto text = [&body = change.body](const char* key) {
-    const auto found = body.is_object() ? body.find(key) : body.end();
-    return found != body.end() && found->is_string() ? found->get<std::string>() : std::string();
-  };
-  const std::string status = text("Status");
-  if (const auto health = parse_status(status)) return report(change, *health, text("Output"));
-  change.refuse("Invalid check status: '" + shown(status) +
-                "'; allowed: passing, warning, critical");
-}
-
-void ConsulApi::report(const Change& change, Health health, const std::string& note) {
-  agent_.report_service(
-      service_of_check(change.name), health, note,
-      [responder = change.responder,
-       check_id = change.name](const std::expected<void, Error>& done) {
-        if (done) return responder.respond(text_response(200, ""));
-        const bool is_unknown = done.error().code == ErrorCode::invalid_option ||
-                                done.error().code == ErrorCode::not_allowed;
-        responder.respond(is_unknown ? unknown_check(check_id) : failure(done.error()));
-      });
-}
-
-std::string ConsulApi::service_of_check(const std::string& check_id) const {
-  const MemberList members = agent_.members();
-  for (const Service& service : members.self().services) {
-    if (check_id_of(service) == check_id) return service.id;
-  }
-  constexpr std::string_view usual = "service:";
-  return check_id.starts_with(usual) ? check_id.substr(usual.size()) : check_id;
-}
-
-std::optional<Service> ConsulApi::offered(const std::string& service_id) const {
-  const MemberList members = agent_.members();
-  const auto& services = members.self().services;
-  const auto found = std::ranges::find(services, service_id, &Service::id);
-  return found == services.end() ? std::nullopt : std::optional(*found);
 }
 
 }  // namespace rollcall::consul

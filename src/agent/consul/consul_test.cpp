@@ -114,7 +114,7 @@ TEST(ConsulRegistration, RemovesNothingWithinAMinute) {
     const auto made = service_in(
         Json::parse(R"({"name":"web","check":{"ttl":"10s","DeregisterCriticalServiceAfter":")" +
                     time + R"("}})"));
-    return made ? made->service.remove_after : Duration::max();
+    return made ? made->remove_after : Duration::max();
   };
   EXPECT_EQ(after("5s"), 1min);
   EXPECT_EQ(after("0s"), 0s);
@@ -128,19 +128,19 @@ TEST(ConsulRegistration, TakesFieldsHoweverTheyAreWritten) {
           "Checks":[{"http":"http://10.0.0.1/up","Interval":"10s","timeout":"2s",
                      "DeregisterCriticalServiceAfter":"1m30s","FailuresBeforeCritical":3}]})"));
   ASSERT_TRUE(made.has_value()) << made.error();
-  EXPECT_EQ(made->service, (Service{.id = "web-1",
-                                    .name = "web",
-                                    .port = 80,
-                                    .tags = {"eu"},
-                                    .meta = {{"Ab_C", "d"}},
-                                    .health = Health::critical,
-                                    .check = {.type = CheckType::http,
-                                              .target = "http://10.0.0.1/up",
-                                              .interval = 10s,
-                                              .timeout = 2s,
-                                              .misses = 3},
-                                    .remove_after = 90s}));
-  EXPECT_EQ(made->check_id, "service:web-1");
+  const NamedCheck check{.id = "service:web-1",
+                         .check = {.type = CheckType::http,
+                                   .target = "http://10.0.0.1/up",
+                                   .interval = 10s,
+                                   .timeout = 2s,
+                                   .misses = 3}};
+  EXPECT_EQ(*made, (Service{.id = "web-1",
+                            .name = "web",
+                            .port = 80,
+                            .tags = {"eu"},
+                            .meta = {{"Ab_C", "d"}},
+                            .remove_after = 90s,
+                            .checks = {check}}));
 }
 
 TEST(ConsulRegistration, PutsTlsIntoTheSchemeOfACheck) {
@@ -148,7 +148,8 @@ TEST(ConsulRegistration, PutsTlsIntoTheSchemeOfACheck) {
     const auto made =
         service_in(Json::parse(R"({"Name":"web","Check":{"Interval":"1s",)" + fields + "}}"));
     if (!made) return made.error();
-    return std::string(to_text(made->service.check.type)) + " " + made->service.check.target;
+    return std::string(to_text(made->checks.at(0).check.type)) + " " +
+           made->checks.at(0).check.target;
   };
   EXPECT_EQ(target_of(R"("HTTP":"https://a/up","TLSSkipVerify":false)"), "http https://a/up");
   EXPECT_EQ(target_of(R"("HTTP":"https://a/up","TLSSkipVerify":true)"),
@@ -168,41 +169,37 @@ TEST(ConsulRegistration, SaysWhatIsWrong) {
     return problem_of(R"({"Name":"web","Check":{"Interval":"1s",)" + fields + "}}");
   };
   EXPECT_THAT(problem_of_check(R"("Args":["x"])"), HasSubstr("allowed: TTL, HTTP, TCP and GRPC"));
-  EXPECT_THAT(problem_of_check(R"("HTTP":"http://a","Method":"POST")"),
-              HasSubstr("Method: found \"POST\"; allowed: GET"));
+  EXPECT_THAT(problem_of_check(R"("HTTP":"http://a","Header":{"Host":"a"})"),
+              HasSubstr("Header: 'Host' needs a list"));
   EXPECT_THAT(problem_of_check(R"("HTTP":"https://a","TLSServerName":"b")"),
-              HasSubstr("tlsservername is not available"));
+              HasSubstr("\"TLSServerName\" is unknown, or not available"));
   EXPECT_THAT(problem_of_check(R"("HTTP":"http://a","TCP":"a:1")"), HasSubstr("needs one of"));
   EXPECT_THAT(problem_of_check(R"("GRPC":"a:1","GRPCUseTLS":"yes")"),
               HasSubstr("allowed: true or false"));
   EXPECT_THAT(problem_of(R"({"Name":"web","Check":{"TCP":"a:1"}})"), HasSubstr("an Interval"));
   EXPECT_THAT(problem_of(R"({"Name":"web","Check":{"TTL":"1"}})"), HasSubstr("found \"1\""));
-  EXPECT_THAT(problem_of(R"({"Name":"web","Check":{"TTL":"1s"},"Checks":[{"TTL":"1s"}]})"),
-              HasSubstr("found 2 checks"));
+  EXPECT_THAT(problem_of(R"({"Name":"web","Chek":{"TTL":"1s"}})"),
+              HasSubstr("\"Chek\" is unknown"));
 }
 
-/// An agent with members that a test gives it.
+/// An agent with members that a test gives it. Its own services are those of a real member.
 class KnowingAgent final : public agent::GroupsAgent {
  public:
   discovery::MembersForTest known;
-  std::string reported;
 
   [[nodiscard]] MemberList members() const override { return known.list(); }
-  void register_service(const Service& service, Agent::DoneCallback done) override {
+  void change_services(const ServiceChange& change, Agent::DoneCallback done) override {
+    const auto result = real_.change_services(change);
     Member self = members().self();
-    std::erase_if(self.services, [&](const Service& one) { return one.id == service.id; });
-    self.services.push_back(service);
+    self.services = real_.members().self().services;
     known.set(self);
-    ++registrations;
-    done({});
-  }
-  void report_service(const std::string& id, Health health, const std::string& note,
-                      Agent::DoneCallback done) override {
-    if (id != "web") return done(std::unexpected(Error{ErrorCode::invalid_option, "none", "id"}));
-    reported = std::string(to_text(health)) + " " + note;
-    done({});
+    registrations += int{std::holds_alternative<RegisterService>(change)};
+    done(result);
   }
   int registrations = 0;
+
+ private:
+  Agent real_ = Agent::create({.name = "web-01.prod.example.com", .bind = "127.0.0.1:0"}).value();
 };
 
 class ConsulApiTest : public testing::Test {
@@ -262,8 +259,7 @@ TEST_F(ConsulApiTest, ShowsAServiceAsConsulDoes) {
 }
 
 TEST_F(ConsulApiTest, RegisteringAgainIsNoChange) {
-  const std::string body =
-      R"({"Name":"web","Port":80,"Check":{"TCP":"127.0.0.1:80","Interval":"1s","Status":"passing"}})";
+  const std::string body = R"({"Name":"web","Port":80,"Check":{"TTL":"1h","Status":"passing"}})";
   ask("PUT", "/v1/agent/service/register", {}, body);
   const std::vector<Service> before = agent_.members().self().services;
   ask("PUT", "/v1/agent/service/register", {}, body);
@@ -276,9 +272,7 @@ TEST_F(ConsulApiTest, RegisteringAgainRenewsATtl) {
   ask("PUT", "/v1/agent/service/register", {}, body);
   ask("PUT", "/v1/agent/service/register", {}, body);
   EXPECT_EQ(agent_.registrations, 2);
-  Member self = agent_.members().self();
-  self.services[0].health = Health::warning;
-  agent_.known.set(self);
+  ask("PUT", "/v1/agent/check/warn/service:web");
   ask("PUT", "/v1/agent/service/register", {}, R"({"Name":"web","Port":81,"Check":{"TTL":"10s"}})");
   EXPECT_EQ(agent_.registrations, 3);
   EXPECT_EQ(agent_.members().self().services[0].health, Health::warning)
@@ -294,18 +288,16 @@ TEST_F(ConsulApiTest, ACheckOutlivesARegistrationWithoutOne) {
       200U);
   EXPECT_EQ(agent_.members().self().services[0].health, Health::critical) << "it has said nothing";
   ask("PUT", "/v1/agent/service/register", {}, plain);
-  EXPECT_EQ(agent_.members().self().services[0].ttl, 10s);
+  EXPECT_EQ(agent_.members().self().services[0].checks.at(0).ttl, 10s);
   EXPECT_EQ(agent_.members().self().services[0].health, Health::critical);
   EXPECT_TRUE(get("/v1/agent/checks").contains("mine"));
   EXPECT_EQ(get("/v1/agent/service/web")["Meta"], Json::object());
   EXPECT_EQ(ask("PUT", "/v1/agent/check/pass/mine")->status, 200U);
-  EXPECT_THAT(
-      ask("PUT", "/v1/agent/check/register", {}, R"({"ID":"other","ServiceID":"web","TTL":"10s"})")
-          ->body,
-      HasSubstr("has the check 'mine' already"));
+  ask("PUT", "/v1/agent/check/register", {}, R"({"ID":"other","ServiceID":"web","TTL":"10s"})");
+  EXPECT_EQ(get("/v1/agent/checks").size(), 2U);
   ask("PUT", "/v1/agent/check/fail/mine");
   ask("PUT", "/v1/agent/service/register", {{"replace-existing-checks", ""}}, plain);
-  EXPECT_EQ(agent_.members().self().services[0].ttl, 0s);
+  EXPECT_EQ(agent_.members().self().services[0].checks.size(), 0U);
   EXPECT_EQ(agent_.members().self().services[0].health, Health::passing)
       << "nothing would ever say otherwise";
 }
@@ -338,19 +330,27 @@ TEST_F(ConsulApiTest, WaitsForTheNextChangeOfWhatIsAskedFor) {
   EXPECT_EQ(Json::parse(*answer->body).size(), 1U);
 
   // Of before a restart, or of another agent.
-  EXPECT_EQ(ask("GET", "/v1/catalog/services", {{"index", "9007199254740992"}})->status, 200U);
+  const auto foreign = ask("GET", "/v1/catalog/services", {{"index", "9007199254740992"}});
+  ASSERT_NE(foreign->late, nullptr);
+  EXPECT_FALSE(foreign->late->look(http::LateAnswer::Time::left).has_value()) << "or it would spin";
+  EXPECT_EQ(foreign->late->look(http::LateAnswer::Time::over)->status, 200U);
   EXPECT_EQ(ask("GET", "/v1/catalog/services", {{"index", "x"}})->status, 400U);
   EXPECT_EQ(ask("GET", "/v1/catalog/services", {{"index", "1"}, {"wait", "10"}})->status, 400U);
 }
 
 TEST_F(ConsulApiTest, TakesTheWordOfServices) {
+  ask("PUT", "/v1/agent/service/register", {}, R"({"Name":"web","Check":{"TTL":"1h"}})");
+  const auto reported = [this] {
+    const Service service = agent_.members().self().services.at(0);
+    return std::string(to_text(service.health)) + " " + service.note;
+  };
   EXPECT_EQ(ask("GET", "/v1/agent/check/pass/service:web", {{"note", "fine"}})->status, 200U);
-  EXPECT_EQ(agent_.reported, "passing fine");
+  EXPECT_EQ(reported(), "passing fine");
   EXPECT_EQ(ask("PUT", "/v1/agent/check/update/service%3Aweb", {},
                 R"({"Status":"critical","Output":"down"})")
                 ->status,
             200U);
-  EXPECT_EQ(agent_.reported, "critical down");
+  EXPECT_EQ(reported(), "critical down");
   const auto unknown = ask("PUT", "/v1/agent/check/pass/service:no");
   EXPECT_EQ(unknown->status, 404U);
   EXPECT_THAT(unknown->body, HasSubstr("does not have associated TTL"));
@@ -380,11 +380,12 @@ TEST_F(ConsulApiTest, LeavesTheServicesOfTheConfigurationAlone) {
   const Service own = {.id = "disk",
                        .name = "disk",
                        .check = {.type = CheckType::command, .target = "true", .interval = 1s}};
-  agent_.register_service(own, [](const auto&) {});
+  agent_.change_services(RegisterService{own}, [](const auto&) {});
   const auto answer = ask("PUT", "/v1/agent/service/register", {}, R"({"Name":"disk","Port":1})");
   EXPECT_EQ(answer->status, 400U);
   EXPECT_THAT(answer->body, HasSubstr("the agent's own configuration has the service 'disk'"));
-  EXPECT_EQ(agent_.members().self().services, std::vector{own});
+  EXPECT_EQ(agent_.members().self().services.at(0).check, own.check);
+  EXPECT_EQ(agent_.registrations, 1);
 }
 
 TEST_F(ConsulApiTest, TakesTokensWhereTheseClientsPutThem) {

@@ -22,9 +22,12 @@ struct Place {
 
 nlohmann::ordered_json node_json(const Member& member, const Place& place);
 nlohmann::ordered_json service_json(const Service& service, std::uint64_t index);
-/// The member's own check, which passes as long as it is there.
-nlohmann::ordered_json node_check_json(const Member& member);
-nlohmann::ordered_json service_check_json(const Member& member, const Service& service);
+/// Lists of checks. The member's are its drain and those that were registered for it.
+nlohmann::ordered_json member_checks_json(const Member& member);
+nlohmann::ordered_json service_checks_json(const Member& member, const Service& service);
+/// The member's, after one that passes as long as it is there.
+nlohmann::ordered_json node_checks_json(const Member& member);
+void append(nlohmann::ordered_json& list, const nlohmann::ordered_json& more);
 /// {"Node","Service","Checks"}
 nlohmann::ordered_json health_json(const discovery::Instance& instance, const Place& place,
                                    std::uint64_t index);
@@ -38,9 +41,14 @@ nlohmann::ordered_json agent_member_json(const Member& member);
 inline std::string usual_check_id(const std::string& service_id) {
   return "service:" + service_id;
 }
-/// What its client called its check, or the usual id.
-std::string check_id_of(const Service& service);
-/// Keeps the id with the service, where it is not the usual one: clients go on after a restart.
-void remember_check(Service& service, const std::string& check_id);
+
+// In Service::annotations.
+inline constexpr std::string_view tag_order_key =
+    "tag-order";  // places in the sorted tags, as JSON
+inline constexpr std::string_view tagged_addresses_key = "addresses";  // JSON
+inline constexpr std::string_view tag_override_key = "tag-override";
+
+inline constexpr std::string_view node_drain_id = "_node_maintenance";
+inline constexpr std::string_view service_drain_prefix = "_service_maintenance:";
 
 }  // namespace rollcall::consul

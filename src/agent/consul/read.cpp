@@ -130,9 +130,9 @@ Json read_node(const Catalog& catalog, const Wanted& wanted) {
 }
 
 void add_checks(Json& list, const Member& member) {
-  list.push_back(node_check_json(member));
+  append(list, node_checks_json(member));
   for (const Service& service : member.services) {
-    list.push_back(service_check_json(member, service));
+    append(list, service_checks_json(member, service));
   }
 }
 
@@ -154,8 +154,12 @@ Json read_state(const Catalog& catalog, const Wanted& wanted) {
   return filtered(std::move(list), wanted);
 }
 
-Json check_of_instance(const Instance& instance, const Place&, std::uint64_t) {
-  return service_check_json(*instance.member, *instance.service);
+Json read_service_checks(const Catalog& catalog, const Wanted& wanted) {
+  Json list = Json::array();
+  for (const Instance& one : instances_of(catalog, wanted)) {
+    append(list, service_checks_json(*one.member, *one.service));
+  }
+  return filtered(std::move(list), wanted);
 }
 
 /// What the client has seen, and until when it waits; nothing: it does not wait.
@@ -221,7 +225,7 @@ const std::vector<ReadPath>& read_paths() {
       {"/v1/catalog/node/", &Catalog::index, read_node, service_fields},
       {"/v1/catalog/service/", nullptr, read_service<catalog_json>, catalog_fields},
       {"/v1/health/service/", nullptr, read_service<health_json>, health_fields},
-      {"/v1/health/checks/", nullptr, read_service<check_of_instance>, check_fields},
+      {"/v1/health/checks/", nullptr, read_service_checks, check_fields},
       {"/v1/health/node/", &Catalog::index, read_node_checks, check_fields},
       {"/v1/health/state/", &Catalog::index, read_state, check_fields}};
   return paths;

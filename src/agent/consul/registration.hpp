@@ -9,30 +9,25 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "rollcall/service.hpp"
+#include "rollcall/service_change.hpp"
 
 /// What clients of Consul register, as services of rollcall.
 namespace rollcall::consul {
 
-/// A service with the id of its check.
-struct Registration {
-  Service service;
-  std::string check_id;  // empty: it has none
-};
+/// Only a file may name a command. Its numbers and switches come as text.
+enum class From : std::uint8_t { request, file };
 
-/// The body of agent/service/register. A service that reports itself is critical until it does,
-/// unless its check's Status says otherwise.
+/// The body of agent/service/register. A check is critical at first, unless its Status says
+/// otherwise.
 ///
-/// Errors: a sentence; more than one check, and kinds of checks that there are not.
-std::expected<Registration, std::string> service_in(const nlohmann::ordered_json& body);
+/// Errors: a sentence; unknown fields, and what rollcall does not do.
+std::expected<Service, std::string> service_in(const nlohmann::ordered_json& body,
+                                               From from = From::request);
 
-/// The body of agent/check/register for a service that is there: the same service with that check.
-std::expected<Registration, std::string> check_in(const nlohmann::ordered_json& body,
-                                                  Service service);
-/// "passing", "warning" or "critical".
-std::optional<Health> parse_status(std::string_view text);
+/// The body of agent/check/register.
+std::expected<RegisterCheck, std::string> check_in(const nlohmann::ordered_json& body);
 
-/// Which service the check is of; empty: of the node.
-std::string service_id_in(const nlohmann::ordered_json& check);
+/// The body of agent/check/update; which check it is about is left empty.
+std::expected<ReportCheck, std::string> report_in(const nlohmann::ordered_json& body);
 
 }  // namespace rollcall::consul

@@ -1,0 +1,175 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/consul/changes.hpp"
+
+#include <algorithm>
+
+#include "agent/consul/read.hpp"
+#include "agent/consul/registration.hpp"
+#include "base/text.hpp"
+
+namespace rollcall::consul {
+namespace {
+
+void refuse_change(const Change& change, std::string why, unsigned status = 400) {
+  change.responder.respond(text_response(status, std::move(why)));
+}
+
+/// `unknown` is the answer if there is no such service, check or member.
+auto confirm(const Change& change, std::optional<http::Response> unknown = {}) {
+  return [responder = change.responder, unknown = std::move(unknown)](const auto& done) {
+    if (done) return responder.respond(text_response(200, ""));
+    const Error& error = done.error();
+    const bool is_clients =
+        error.code == ErrorCode::invalid_option || error.code == ErrorCode::not_allowed;
+    if (unknown && is_clients) return responder.respond(*unknown);
+    responder.respond(text_response(
+        is_clients ? 400 : 500, (error.field.empty() ? "" : error.field + ": ") + error.message));
+  };
+}
+
+/// Some clients look for these words, and then register again.
+http::Response unknown_check(const std::string& id) {
+  return text_response(404,
+                       "Unknown check ID \"" + shown(id) + "\": it does not have associated TTL");
+}
+
+/// The service and the check that an id of Consul's means.
+DeregisterCheck place_of_check(const Change& change) {
+  const MemberList members = change.agent.members();
+  const auto has_it = [&](const auto& owner) {
+    return std::ranges::count(owner.checks, change.name, &NamedCheck::id) > 0;
+  };
+  if (has_it(members.self())) return {"", change.name};
+  for (const Service& service : members.self().services) {
+    if (has_it(service)) return {service.id, change.name};
+  }
+  const std::string usual = usual_check_id("");
+  return {change.name.substr(change.name.starts_with(usual) ? usual.size() : 0), ""};
+}
+
+bool has_command(const Service& service) {
+  const auto is_command = [](const auto& one) { return one.check.type == CheckType::command; };
+  return is_command(service) || std::ranges::any_of(service.checks, is_command);
+}
+
+/// A client may register every few seconds, so what its checks have found still counts.
+void register_service(const Change& change) {
+  auto service = service_in(change.body);
+  if (!service) return refuse_change(change, service.error());
+  const MemberList members = change.agent.members();
+  const Service* const present = find_service(members.self(), service->id);
+  if (present != nullptr && has_command(*present)) {
+    // Taken over, it would go on after its owner has removed it from the configuration.
+    return refuse_change(
+        change, "the agent's own configuration has the service '" + shown(present->id) +
+                    "', with a command that checks it; change it there, or choose another ID");
+  }
+  const auto replaces = change.request.parameter("replace-existing-checks");
+  change.agent.change_services(
+      RegisterService{.service = std::move(*service),
+                      .keeps_health = true,
+                      .keeps_checks = !replaces || parse_go_bool(*replaces) == false},
+      confirm(change));
+}
+
+/// One that is not there is gone already, unless the client asks the wrong agent.
+void deregister_service(const Change& change) {
+  http::Response unknown = text_response(200, "");
+  const MemberList members = change.agent.members();
+  for (const Member& member : members) {
+    if (&member == &members.self() || find_service(member, change.name) == nullptr) continue;
+    unknown = text_response(404, "Unknown service ID \"" + shown(change.name) +
+                                     "\" at this agent; the member " + member.name + " has one");
+    break;
+  }
+  change.agent.deregister_service(change.name, confirm(change, unknown));
+}
+
+void register_check(const Change& change) {
+  const auto made = check_in(change.body);
+  if (!made) return refuse_change(change, made.error());
+  change.agent.change_services(*made, confirm(change));
+}
+
+void deregister_check(const Change& change) {
+  ServiceChange wanted = place_of_check(change);
+  if (change.name == node_drain_id) wanted = Resume{};
+  if (change.name.starts_with(service_drain_prefix))
+    wanted = Resume{change.name.substr(service_drain_prefix.size())};
+  change.agent.change_services(wanted, confirm(change, unknown_check(change.name)));
+}
+
+void report(const Change& change, Health health, std::string_view note) {
+  const auto [service, check] = place_of_check(change);
+  change.agent.change_services(ReportCheck{service, check, health, std::string(note)},
+                               confirm(change, unknown_check(change.name)));
+}
+
+template <Health health>
+void report_as(const Change& change) {
+  report(change, health, change.request.parameter("note").value_or(""));
+}
+
+void update_check(const Change& change) {
+  const auto made = report_in(change.body);
+  made ? report(change, made->health, made->note) : refuse_change(change, made.error());
+}
+
+/// Without a name, of the whole member.
+void set_maintenance(const Change& change) {
+  const auto is_on = parse_go_bool(change.request.parameter("enable").value_or(""));
+  if (!is_on)
+    return refuse_change(change, "Missing or invalid value for enable; allowed: true or false");
+  const std::string reason(change.request.parameter("reason").value_or(""));
+  change.agent.change_services(
+      *is_on ? ServiceChange(Drain{change.name, reason}) : Resume{change.name},
+      confirm(change,
+              text_response(404, "No service registered with ID \"" + shown(change.name) + "\"")));
+}
+
+void join_member(const Change& change) {
+  change.agent.join({change.name}, confirm(change));
+}
+
+void force_member_out(const Change& change) {
+  change.agent.force_leave(change.name, confirm(change));
+}
+
+void change_catalog(const Change& change) {
+  refuse_change(change,
+                "in rollcall every service belongs to an agent; register it with its Address at "
+                "/v1/agent/service/register",
+                501);
+}
+
+}  // namespace
+
+const Service* find_service(const Member& member, std::string_view id) {
+  const auto found = std::ranges::lower_bound(member.services, id, {}, &Service::id);
+  return found != member.services.end() && found->id == id ? &*found : nullptr;
+}
+
+const std::vector<ChangePath>& change_paths() {
+  const auto by_put = [](std::string_view path, void (*change)(const Change&), http::Right right) {
+    return ChangePath{.path = path, .change = change, .takes_get = false, .right = right};
+  };
+  static const std::vector<ChangePath> paths = {
+      {"/v1/agent/service/register", register_service, /*has_body=*/true},
+      {"/v1/agent/service/deregister/", deregister_service},
+      {"/v1/agent/check/register", register_check, /*has_body=*/true},
+      {"/v1/agent/check/deregister/", deregister_check},
+      {"/v1/agent/check/pass/", report_as<Health::passing>},
+      {"/v1/agent/check/warn/", report_as<Health::warning>},
+      {"/v1/agent/check/fail/", report_as<Health::critical>},
+      {"/v1/agent/check/update/", update_check, /*has_body=*/true},
+      by_put("/v1/agent/service/maintenance/", set_maintenance, http::Right::write),
+      by_put("/v1/agent/maintenance", set_maintenance, http::Right::write),
+      by_put("/v1/agent/join/", join_member, http::Right::operate),
+      by_put("/v1/agent/force-leave/", force_member_out, http::Right::operate),
+      by_put("/v1/catalog/register", change_catalog, http::Right::write),
+      by_put("/v1/catalog/deregister", change_catalog, http::Right::write)};
+  return paths;
+}
+
+}  // namespace rollcall::consul
