@@ -13,6 +13,7 @@
 #include "agent/consul/changes.hpp"
 #include "agent/consul/filter_fields.hpp"
 #include "agent/consul/read.hpp"
+#include "base/letters.hpp"
 #include "base/text.hpp"
 #include "base/version.hpp"
 #include "http/gated_stream.hpp"
@@ -80,6 +81,40 @@ Response own(const discovery::Catalog& catalog, const Request& request, bool wan
   return json_response(json, catalog.index());
 }
 
+/// agent/health/service/id/ID or name/NAME, which load balancers use as their health check.
+Response own_health(const discovery::Catalog& catalog, const Request& request,
+                    std::string_view rest) {
+  constexpr std::array<std::pair<std::string_view, unsigned>, 4> levels = {
+      {{"passing", 200}, {"warning", 429}, {"critical", 503}, {"maintenance", 503}}};
+  const bool is_id = rest.starts_with("id/");
+  const std::string name =
+      http::percent_decode(rest.substr(rest.find('/') + 1), http::Plus::literal).value_or("");
+  const Member& self = catalog.members().self();
+  Json list = Json::array();
+  std::size_t worst = 0;
+  for (const Service& service : self.services) {
+    if (is_id ? service.id != name : !equals_ignoring_case(service.name, name)) continue;
+    const std::size_t level =
+        service.drained || self.drained ? 3 : static_cast<std::size_t>(service.health);
+    worst = std::max(worst, level);
+    Json checks = member_checks_json(self);
+    append(checks, service_checks_json(self, service));
+    list.push_back({{"AggregatedStatus", levels.at(level).first},
+                    {"Service", service_json(service, catalog.index_of(service.name))},
+                    {"Checks", checks}});
+  }
+  const unsigned status = list.empty() ? 404 : levels.at(worst).second;
+  if (request.parameter("format") == "text" || request.header("Accept") == "text/plain") {
+    return text_response(
+        status, list.empty() ? shown(name) + " not found" : std::string(levels.at(worst).first));
+  }
+  if (is_id && list.empty())
+    list.push_back({{"AggregatedStatus", "critical"}, {"Service", nullptr}, {"Checks", nullptr}});
+  Response response = json_response(is_id ? list.front() : list, catalog.index());
+  response.status = status;
+  return response;
+}
+
 }  // namespace
 
 ConsulApi::ConsulApi(agent::AgentPort& agent, Setup setup)
@@ -121,7 +156,9 @@ void ConsulApi::answer_question(const Request& request, const Responder& respond
   const bool is_get = !request.changes_something();
   std::string name;
   const auto datacenter = request.parameter("dc");
-  if (datacenter && !datacenter->empty() && *datacenter != setup_.place.datacenter) {
+  // Both are what one has who has chosen no name.
+  const bool is_unnamed = datacenter == "dc1" && setup_.place.datacenter == "default";
+  if (datacenter && !datacenter->empty() && !is_unnamed && *datacenter != setup_.place.datacenter) {
     return responder.respond(text_response(
         500, "No path to datacenter; this cluster is called '" + setup_.place.datacenter + "'"));
   }
@@ -146,6 +183,7 @@ void ConsulApi::answer_question(const Request& request, const Responder& respond
 /// What does not block.
 std::optional<Response> ConsulApi::about_agent(const Request& request) {
   constexpr std::string_view one_service = "/v1/agent/service/";
+  constexpr std::string_view health = "/v1/agent/health/service/";
   const std::string& path = request.raw_path;
   const discovery::Catalog& now = directory_.now();
   const Member& self = now.members().self();
@@ -158,6 +196,9 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
                          {"Version", version()}};
     return answer({{"Config", config},
                    {"Member", agent_member_json(self)},
+                   {"Stats",
+                    {{"agent", {{"services", std::to_string(self.services.size())}}},
+                     {"serf_lan", {{"members", std::to_string(now.members().size())}}}}},
                    {"Meta", node_json(self, setup_.place)["Meta"]}});
   }
   if (path == "/v1/agent/members") {
@@ -167,6 +208,7 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
   }
   if (path == "/v1/agent/services") return own(now, request, false);
   if (path == "/v1/agent/checks") return own(now, request, true);
+  if (path.starts_with(health)) return own_health(now, request, path.substr(health.size()));
   if (path.starts_with(one_service)) {
     const auto id = http::percent_decode(path.substr(one_service.size()), http::Plus::literal);
     const Service* const service = find_service(self, id.value_or(""));

@@ -129,6 +129,13 @@ Json read_node(const Catalog& catalog, const Wanted& wanted) {
   return {{"Node", node_json(*member, wanted.place)}, {"Services", services}};
 }
 
+Json read_node_services(const Catalog& catalog, const Wanted& wanted) {
+  Json node = read_node(catalog, wanted);
+  Json list;
+  for (const Json& service : node["Services"]) list.push_back(service);
+  return {{"Node", node["Node"]}, {"Services", list}};
+}
+
 void add_checks(Json& list, const Member& member) {
   append(list, node_checks_json(member));
   for (const Service& service : member.services) {
@@ -223,6 +230,7 @@ const std::vector<ReadPath>& read_paths() {
       {"/v1/catalog/services", &Catalog::names_index, read_services, catalog_fields},
       {"/v1/catalog/nodes", &Catalog::members_index, read_nodes, node_fields},
       {"/v1/catalog/node/", &Catalog::index, read_node, service_fields},
+      {"/v1/catalog/node-services/", &Catalog::index, read_node_services, service_fields},
       {"/v1/catalog/service/", nullptr, read_service<catalog_json>, catalog_fields},
       {"/v1/health/service/", nullptr, read_service<health_json>, health_fields},
       {"/v1/health/checks/", nullptr, read_service_checks, check_fields},
