@@ -2,10 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/config/config_services.hpp"
 
+#include <algorithm>
+
 #include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>
 
+#include "agent/consul/registration.hpp"
 #include "api/types/services.hpp"
+#include "base/letters.hpp"
 #include "base/text.hpp"
 #include "runtime/node/service_rules.hpp"
 
@@ -15,8 +19,8 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Converted = std::expected<Json, std::string>;
 
-/// A service, its check or meta, and their values.
-constexpr int levels_max = 3;
+/// A service, its checks, one of them, its headers, their lists, and the values in these.
+constexpr int levels_max = 6;
 
 Converted to_json(const std::string& name, const YAML::Node& node, int levels);
 
@@ -50,16 +54,41 @@ Converted to_json(const std::string& name, const YAML::Node& node, int levels) {
   return list;
 }
 
+bool has_any_key(const Json& object, std::initializer_list<std::string_view> keys) {
+  return object.is_object() &&
+         std::ranges::any_of(object.get_ref<const Json::object_t&>(), [&](const auto& one) {
+           return std::ranges::count(keys, lower_case(one.first)) > 0;
+         });
+}
+
+/// Whether it has a field that only Consul has.
+bool is_written_for_consul(const Json& service) {
+  const auto is_theirs = [](const Json& check) {
+    return !check.contains("type") && has_any_key(check, {"http", "tcp", "grpc", "args", "script",
+                                                          "ttl", "udp", "h2ping", "alias_service"});
+  };
+  return service.contains("Name") ||
+         has_any_key(service, {"weights", "token", "kind", "connect", "tagged_addresses",
+                               "enable_tag_override", "enabletagoverride"}) ||
+         is_theirs(service.value("check", Json())) ||
+         std::ranges::any_of(service.value("checks", Json()), is_theirs);
+}
+
+std::expected<Service, std::string> service_from(const Json& json) {
+  auto service = api::from_json<Service>(json, api::Source::configuration);
+  if (service) return std::move(*service);
+  if (is_written_for_consul(json)) return consul::service_in(json, consul::From::file);
+  const FieldProblem& problem = service.error();
+  return std::unexpected((problem.field.empty() ? "" : problem.field + ": ") + problem.message);
+}
+
 }  // namespace
 
 std::expected<Service, std::string> service_of(const YAML::Node& map) {
   const Converted json = to_json("", map, levels_max);
   if (!json) return std::unexpected(json.error());
-  const auto service = api::from_json<Service>(*json, api::Source::configuration);
-  if (!service) {
-    const FieldProblem& problem = service.error();
-    return std::unexpected((problem.field.empty() ? "" : problem.field + ": ") + problem.message);
-  }
+  auto service = service_from(*json);
+  if (!service) return service;
   // What the agent would object to at its start is said here, where its place is known.
   if (const auto checked = runtime::checked_service(*service); !checked) {
     const Error& error = checked.error();
