@@ -27,6 +27,8 @@ class LocalMemberTest : public testing::Test {
 
   void start(bool has_directory) {
     member::Setup setup{.has_directory = has_directory};
+    setup.saved_services = disk_;
+    setup.services = configured_;
     setup.config.name = "a"_host;
     setup.config.advertise = Address::v4(10, 0, 0, 1, 7420);
     setup.keys = {.keys = std::make_shared<const seal::KeyRing>(seal::ring(seal::key_one)),
@@ -44,9 +46,31 @@ class LocalMemberTest : public testing::Test {
   }
   void end_write(const WriteResult& result = {}) {
     ASSERT_TRUE(writing_);
+    if (result) write_to_disk(*writing_);
     writing_.reset();
     member_->on_stored(result, now_, effects_);
     collect();
+  }
+  void write_to_disk(const Persist& value) {
+    if (const auto* const services = std::get_if<PersistServices>(&value)) {
+      for (const auto& [id, row] : services->rows) disk_[id] = row;
+      std::erase_if(disk_, [](const auto& row) { return row.second.empty(); });
+    }
+  }
+  void restart_after(Duration downtime, bool is_crash = false) {
+    while (writing_) end_write();
+    if (!is_crash) member_->stop(now_, effects_);
+    for (const Effect& effect : std::exchange(effects_.own, {})) {
+      if (const auto* const value = std::get_if<Persist>(&effect)) write_to_disk(*value);
+    }
+    now_ += downtime;
+    start(true);
+  }
+  void found(Health health, const std::string& note, const std::string& check = {}) {
+    give(CheckResult{{"checkout-api", check}, health, note});
+  }
+  [[nodiscard]] std::string state() const {
+    return std::string(to_text(health())) + ": " + member_->services().at("checkout-api").note;
   }
   void fail_write() { end_write(std::unexpected(Error{ErrorCode::storage, "no space left"})); }
   void run_for(Duration duration) {
@@ -92,6 +116,8 @@ class LocalMemberTest : public testing::Test {
   Instant now_{1000h};
   std::optional<LocalMember> member_;
   Effects effects_;
+  ServiceRows disk_;
+  Services configured_;
   std::optional<Persist> writing_;
   std::map<CommandId, Outcome> outcomes_;
   std::vector<Effect> seen_;
@@ -115,6 +141,8 @@ TEST_F(LocalMemberTest, AWriteAnswersTheCommandsBeforeItAndNotThoseAfter) {
   EXPECT_EQ(outcome(second), "done");
   EXPECT_EQ(outcome(third), "done");
   EXPECT_FALSE(writing_);
+  offer({.id = "fourth"});
+  EXPECT_EQ(std::get<PersistServices>(writing_.value()).rows.size(), 1U) << "only what is new";
 }
 
 TEST_F(LocalMemberTest, ARepeatedCommandIsNotAcknowledgedWhileItsWriteFails) {
@@ -268,7 +296,7 @@ TEST_F(LocalMemberTest, AServiceIsRemovedWhenItHasBeenCriticalWithoutABreak) {
   run_for(30s - 1ms);
   EXPECT_EQ(member_->services().size(), 1U);
   run_for(1ms);
-  EXPECT_EQ(member_->services().size(), 0U);
+  EXPECT_FALSE(member_->services().contains("checkout-api"));
 }
 
 TEST_F(LocalMemberTest, ALeaveWaitsUntilTheLastEventHasHadTimeToSpread) {
@@ -314,6 +342,137 @@ TEST_F(LocalMemberTest, ASecondQuestionOnAStreamTakesNoPlaceForGood) {
   collect();
 
   EXPECT_EQ(seen<CallHandler>().size(), QueryServer::calls_max + 1);
+}
+
+// --- Services over restarts, drains and several checks ----------------------------------------
+
+TEST_F(LocalMemberTest, ARestartIsNoReport) {
+  for (const bool is_crash : {false, true}) {
+    offer({.ttl = 60s});
+    run_for(20s);
+    give(ReportService{"checkout-api", Health::passing, "42 jobs"});
+    restart_after(50s, is_crash);
+    run_for(9s);
+    EXPECT_EQ(health(), Health::passing);
+    run_for(1s);
+    EXPECT_EQ(health(), Health::critical);
+
+    give(ReportService{"checkout-api", Health::passing, ""});
+    restart_after(61s, is_crash);
+    EXPECT_EQ(state(), "critical: no report from it for 1m");
+  }
+}
+
+TEST_F(LocalMemberTest, AConfiguredServiceKeepsItsReportUntilItLeavesTheFile) {
+  configured_ = {{"checkout-api", {.id = "checkout-api", .name = "checkout-api"}}};
+  restart_after(1s);
+  give(ReportService{"checkout-api", Health::critical, "disk replaced"});
+  restart_after(1h, /*is_crash=*/true);
+  EXPECT_EQ(state(), "critical: disk replaced");
+
+  configured_.clear();
+  restart_after(1s);
+  EXPECT_FALSE(member_->services().contains("checkout-api"));
+  EXPECT_EQ(disk_, ServiceRows());
+}
+
+TEST_F(LocalMemberTest, WhatACheckFoundCountsOnlyAfterAShortPlannedRestart) {
+  offer({.port = 8443, .check = {.type = CheckType::tcp}});
+  found(Health::passing, "accepts connections");
+  give(PlanRestart{});
+  restart_after(2s);
+  EXPECT_EQ(state(), "passing: accepts connections");
+
+  restart_after(2s);
+  EXPECT_EQ(state(), "critical: not checked yet");
+  EXPECT_FALSE(member_->has_checked_services());
+  EXPECT_FALSE(seen<StartCheck>().back().has_failed) << "one success is enough";
+  found(Health::passing, "");
+  EXPECT_TRUE(member_->has_checked_services());
+
+  give(PlanRestart{});
+  restart_after(restart_time_max);
+  EXPECT_EQ(health(), Health::critical);
+  found(Health::critical, "Connection refused");
+  restart_after(2s);
+  EXPECT_TRUE(seen<StartCheck>().back().has_failed);
+}
+
+TEST_F(LocalMemberTest, ADrainIsStoredFirstAndOutlastsRegistrationsAndCrashes) {
+  offer({.remove_after = 1min});
+  end_write();
+  const CommandId drain = give(Drain{"checkout-api", "deploy 4711"});
+  EXPECT_EQ(outcome(drain), "waits");
+  give(Drain{"", "new kernel"});
+  offer({.port = 8443, .remove_after = 1min});
+  restart_after(1h, /*is_crash=*/true);
+  run_for(2min);
+  EXPECT_EQ(state(), "critical: drained: deploy 4711");
+  give(Resume{"checkout-api"});
+  EXPECT_EQ(state(), "critical: its member is drained: new kernel");
+  give(Resume{});
+  EXPECT_EQ(state(), "passing: ");
+}
+
+TEST_F(LocalMemberTest, TheWorstCheckDecides) {
+  offer({.port = 8443,
+         .checks = {{.id = "port", .check = {.type = CheckType::tcp}},
+                    {.id = "queue", .ttl = 1min}}});
+  found(Health::passing, "open", "port");
+  EXPECT_EQ(state(), "critical: queue");
+  give(ReportCheck{"checkout-api", "queue", Health::warning, "900 jobs"});
+  EXPECT_EQ(state(), "warning: queue: 900 jobs");
+  give(RegisterCheck{"", {.id = "memory", .ttl = 1min}});
+  EXPECT_EQ(state(), "critical: memory");
+  give(DeregisterCheck{"", "memory"});
+  give(DeregisterCheck{"checkout-api", "queue"});
+  run_for(2min);
+  EXPECT_EQ(state(), "passing: open");
+  EXPECT_EQ(seen<StartCheck>().size(), 1U) << "it was never interrupted";
+}
+
+TEST_F(LocalMemberTest, AReloadRenewsNoTtl) {
+  const Service job{.id = "checkout-api", .name = "checkout-api", .ttl = 10s};
+  give(ConfigureServices{{job}});
+  run_for(9s);
+  give(ConfigureServices{{job, {.id = "cache", .name = "cache"}}});
+  run_for(1s);
+  EXPECT_EQ(health(), Health::critical);
+  give(ConfigureServices{{job}});
+  EXPECT_EQ(health(), Health::critical);
+  EXPECT_FALSE(member_->services().contains("cache"));
+}
+
+TEST_F(LocalMemberTest, AHeartbeatDoesNotWaitForTheDisk) {
+  offer({.ttl = 10s});
+  end_write();
+  run_for(5s);
+  EXPECT_EQ(outcome(give(ReportService{"checkout-api", Health::passing, ""})), "done");
+  EXPECT_TRUE(writing_) << "its deadline";
+}
+
+TEST_F(LocalMemberTest, ARowOfVersion02KeepsItsHealthAndTheIdOfItsCheck) {
+  disk_["checkout-api"] = as_text(wire::encode_tags({{"name", "checkout-api"},
+                                                     {"ttl", "10s"},
+                                                     {"health", "warning"},
+                                                     {"meta.consul-check-id", "heartbeat"}})
+                                      .value());
+  restart_after(1s);
+  EXPECT_EQ(health(), Health::warning);
+  give(ReportCheck{"checkout-api", "heartbeat", Health::passing, "up"});
+  EXPECT_EQ(state(), "passing: up");
+}
+
+TEST_F(LocalMemberTest, NotesNeverCrowdOutServices) {
+  start(false);
+  std::size_t count = 0;
+  while (outcome(offer({.id = sample::client_id(count), .note = std::string(256, 'n')})) == "done")
+    ++count;
+  const core::MemberTable& members = member_->node().members();
+  const core::Slot self = *members.find("a"_host);
+  EXPECT_GT(count, 500U);
+  EXPECT_EQ(services_of(members, self).size(), count);
+  EXPECT_LT(members.facts().bytes_of(self), 80'000U);
 }
 
 }  // namespace
