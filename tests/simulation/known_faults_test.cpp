@@ -36,25 +36,6 @@ class KnownFault : public testing::Test {
   WholeCluster& world_ = trial_.world();
 };
 
-TEST_F(KnownFault, AnAgentWhoseNetworkComesLateSaysThatThereIsNoService) {
-  world_.partition({4});
-  world_.restart(4);
-
-  EXPECT_THAT(after(5s), HasSubstr("lookups: "));
-}
-
-TEST_F(KnownFault, AgentsThatRestartTogetherJoinEachOtherAndSayThatThereIsNoService) {
-  // Whom each of them reaches first is chance.
-  for (int restarts = 0; restarts < 300 && !trial_.violations().contains("lookups: "); ++restarts) {
-    for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
-    world_.run_for(20s);
-    world_.heal();
-    world_.run_for(15s);
-  }
-
-  EXPECT_THAT(trial_.violations(), HasSubstr("lookups: "));
-}
-
 /// No rule can win this one: the only other copy of the write is away.
 TEST_F(KnownFault, ADiskThatGoesBackToACopyLosesAWrite) {
   const std::size_t leader = with_role("leader");

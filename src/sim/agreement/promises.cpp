@@ -100,20 +100,8 @@ void Promises::look_at_leaders() {
                    leaders + " have named themselves leader for " + duration_text(overlap_max));
 }
 
-/// Two that have just started may join each other, and take that for the cluster.
-bool Promises::starts_with_another(std::size_t member) const {
-  const Instant started = world_.machine(member).process->started;
-  for (std::size_t other = 0; world_.now() - started < spread_time_max && other < world_.size();
-       ++other) {
-    const auto& process = world_.machine(other).process;
-    if (other != member && process && started - process->started < spread_time_max) return true;
-  }
-  return false;
-}
-
 void Promises::look_at_lookups(std::size_t member) {
   if (!world_.answers_lookups(member) || world_.machine(member).process->is_leaving) return;
-  if (options_.excuses_known_faults && starts_with_another(member)) return;
   if (!counts_since(world_.now())) return;
   const core::MemberTable& members = world_.local(member).node().members();
   for (std::size_t other = 0; other < world_.size(); ++other) {

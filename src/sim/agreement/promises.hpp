@@ -55,7 +55,6 @@ class Promises {
   void probe(std::size_t member);
   void look_at_leaders();
   void look_at_lookups(std::size_t member);
-  [[nodiscard]] bool starts_with_another(std::size_t member) const;
   void on_event(const Observation& observation);
   /// Whether no known fault explains what was seen from that time on.
   [[nodiscard]] bool counts_since(Instant since);

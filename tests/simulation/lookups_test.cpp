@@ -1,0 +1,107 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <gmock/gmock.h>
+
+#include "sim/agreement/trial.hpp"
+
+/// What members say about services while agents restart.
+namespace rollcall::sim::agreement {
+namespace {
+
+class Lookups : public testing::Test {
+ protected:
+  void SetUp() override {
+    trial_.begin();
+    ASSERT_TRUE(world_.run_until([this] { return trial_.missing().empty(); }, 20s));
+    world_.run_for(15s);
+  }
+  void TearDown() override { EXPECT_EQ(trial_.violations(), ""); }
+
+  /// How many others offer the services of that member.
+  [[nodiscard]] std::size_t offering(std::size_t owner) const {
+    std::size_t count = 0;
+    for (std::size_t other = 0; other < world_.size(); ++other) {
+      if (other == owner) continue;
+      const member::LocalMember& local = world_.local(other);
+      const core::Slot slot = local.node().members().find(world_.name(owner)).value();
+      if (local.restarting().contains(slot) ||
+          !member::services_of(local.node().members(), slot).empty())
+        ++count;
+    }
+    return count;
+  }
+  void leave_for_restart(std::size_t member) {
+    world_.command(member, member::PlanRestart{});
+    world_.leave(member);
+  }
+
+  Trial trial_{{.members = 5, .voter_replace_after = 30s},
+               {.clients = 0, .groups = 1},
+               {.excuses_known_faults = false}};
+  WholeCluster& world_ = trial_.world();
+};
+
+TEST_F(Lookups, AnAgentWhoseNetworkComesLateSaysNothingUntilThen) {
+  world_.partition({4});
+  world_.restart(4);
+  EXPECT_FALSE(world_.run_until([this] { return world_.answers_lookups(4); }, 2min));
+  world_.mend_network();
+  EXPECT_TRUE(world_.run_until([this] { return world_.answers_lookups(4); }, 35s));
+  world_.run_for(5s);
+}
+
+TEST_F(Lookups, AgentsThatRestartTogetherDoNotTakeEachOtherForTheCluster) {
+  // Whom each of them reaches first is chance.
+  for (int restarts = 0; restarts < 300; ++restarts) {
+    for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
+    world_.run_for(20s);
+    world_.heal();
+    world_.run_for(15s);
+    ASSERT_TRUE(world_.answers_lookups(0));
+  }
+}
+
+TEST_F(Lookups, ARollingRestartNeverHidesAService) {
+  for (std::size_t owner = 0; owner < world_.size(); ++owner) {
+    const auto is_missed = [&] { return offering(owner) < world_.size() - 1; };
+    leave_for_restart(owner);
+    EXPECT_FALSE(world_.run_until(is_missed, 8s));
+    ASSERT_FALSE(world_.is_running(owner));
+    world_.start(owner);
+    EXPECT_FALSE(world_.run_until(is_missed, 40s));
+  }
+}
+
+TEST_F(Lookups, ServicesOfAnAgentThatDoesNotComeBackGoAfterThirtySeconds) {
+  leave_for_restart(4);
+  world_.run_for(29s);
+  EXPECT_EQ(offering(4), 4U);
+  world_.run_for(3s);
+  EXPECT_EQ(offering(4), 0U);
+}
+
+TEST_F(Lookups, ACrashOrALeaveRightAfterARestartRemovesServicesAtOnce) {
+  for (const bool is_crash : {true, false}) {
+    leave_for_restart(4);
+    world_.run_for(4s);
+    world_.start(4);
+    world_.run_for(2s);
+    is_crash ? world_.crash(4) : world_.leave(4);
+    world_.run_for(2s);
+    EXPECT_EQ(offering(4), 0U);
+    world_.heal();
+    world_.run_for(15s);
+  }
+}
+
+TEST_F(Lookups, AnAgentThatStartsDuringAnothersRestartWaitsForIt) {
+  leave_for_restart(4);
+  world_.run_for(4s);
+  world_.restart(3);
+  EXPECT_FALSE(world_.run_until([this] { return world_.answers_lookups(3); }, 5s));
+  world_.start(4);
+  EXPECT_TRUE(world_.run_until([this] { return world_.answers_lookups(3); }, 2s));
+}
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
