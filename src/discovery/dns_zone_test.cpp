@@ -205,7 +205,7 @@ TEST_F(DnsZoneTest, TellsWhereMembersAndLeadersAre) {
               ElementsAre("db1.node.rollcall TXT rack=r1"));
   EXPECT_THAT(ask("2.0.0.10.in-addr.arpa", ns_t_ptr).answers,
               ElementsAre("2.0.0.10.in-addr.arpa name db2.eu.node.rollcall"));
-  EXPECT_EQ(ask("3.0.0.10.in-addr.arpa", ns_t_ptr).code, ns_r_nxdomain);
+  EXPECT_EQ(ask("3.0.0.10.in-addr.arpa", ns_t_ptr).code, ns_r_refused);
   is_complete_ = false;
   EXPECT_EQ(ask("3.0.0.10.in-addr.arpa", ns_t_ptr).code, ns_r_servfail);
   is_complete_ = true;
@@ -230,7 +230,7 @@ TEST_F(DnsZoneTest, CutsWhatHasNoRoomAndSaysSo) {
          .services = {{.id = "m", .name = "many", .port = 80}}});
   }
   const Answered least = ask("many.service.rollcall", ns_t_a);
-  EXPECT_TRUE(least.is_cut);
+  EXPECT_FALSE(least.is_cut) << "HAProxy would throw it away";
   EXPECT_LE(least.size, 512U);
   EXPECT_GT(least.answers.size(), 25U);
   const Answered more = ask("many.service.rollcall", ns_t_srv, 2048);
@@ -308,6 +308,34 @@ TEST_F(DnsZoneTest, TwoLiveNamesThatDifferOnlyInCaseAreReachedByAddress) {
   EXPECT_EQ(ask("db1.node.rollcall", ns_t_a).code, ns_r_servfail);
   EXPECT_THAT(ask("eu.web.service.rollcall", ns_t_srv).answers,
               ElementsAre("eu.web.service.rollcall SRV 80 0a000001.addr.rollcall"));
+}
+
+TEST_F(DnsZoneTest, FindsDottedNamesAndDeniesNothingAboveThem) {
+  set({.name = "grpc-01",
+       .address = "10.0.0.7:7420",
+       .services = {{.id = "g", .name = "helloworld.Greeter", .port = 50051, .tags = {"v1.2"}}}});
+  for (const std::string name :
+       {"helloworld.greeter", "v1.2.helloworld.Greeter", "_helloworld.Greeter._tcp"}) {
+    EXPECT_THAT(ask(name + ".service.rollcall", ns_t_srv).answers, SizeIs(1)) << name;
+  }
+  for (const std::string name : {"greeter", "2.helloworld.Greeter", "Greeter._tcp"}) {
+    const Answered above = ask(name + ".service.rollcall", ns_t_a);
+    EXPECT_EQ(above.code, ns_r_noerror) << name;
+    EXPECT_THAT(above.answers, IsEmpty());
+  }
+  EXPECT_EQ(ask("3.helloworld.Greeter.service.rollcall", ns_t_a).code, ns_r_nxdomain);
+}
+
+TEST_F(DnsZoneTest, GivesResolversNoAliasThatHidesAPort) {
+  set({.name = "pg-01",
+       .address = "10.0.0.8:7420",
+       .services = {{.id = "pg", .name = "pg", .address = "db1.node.rollcall", .port = 5432}}});
+  EXPECT_THAT(ask("_far._tcp.service.rollcall", ns_t_a).answers, IsEmpty());
+  EXPECT_THAT(ask("far.service.rollcall", ns_t_cname).answers, SizeIs(1));
+  EXPECT_THAT(ask("pg.service.rollcall", ns_t_a).answers,
+              ElementsAre("pg.service.rollcall A 10.0.0.1"));
+  EXPECT_THAT(ask("db1.node.rollcall", ns_t_srv).answers, IsEmpty());
+  EXPECT_EQ(ask("rollcall", ns_t_axfr).code, ns_r_refused);
 }
 
 }  // namespace
