@@ -1,0 +1,156 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <csignal>
+#include <fstream>
+
+#include <gmock/gmock.h>
+
+#include "process/agents.hpp"
+#include "process/program.hpp"
+
+/// What operators do with services every day.
+namespace rollcall::test {
+namespace {
+
+using testing::HasSubstr;
+
+class ServiceOperationsTest : public ProcessTest {
+ protected:
+  void SetUp() override {
+    use_no_extras();
+    use_ipv4();
+    std::ofstream(config_) << web_;
+    reader_ = &start({.name = host_name(1), .flags = {"--dns", dns_.address()}});
+    owner_ =
+        &start({.name = host_name(2), .join = {reader_->bind()}, .flags = {"--config", config_}});
+    ASSERT_TRUE(await_count("web", 1));
+  }
+  [[nodiscard]] int count(const std::string& name) const {
+    return reader_->get("/v1/services/" + name).value("count", -1);
+  }
+  [[nodiscard]] bool await_count(const std::string& name, int wanted) const {
+    return eventually([&] { return count(name) == wanted; });
+  }
+  static std::string say(const AgentProcess* agent, std::vector<std::string> words) {
+    words.insert(words.end(), {"--http", agent->http()});
+    const RunResult result = rollcall(words);
+    return result.out + result.err;
+  }
+  [[nodiscard]] std::string dig() const {
+    return run({"dig", "@127.0.0.1", "-p", std::to_string(dns_.number()), "+time=20",
+                "web.service.rollcall", "SRV"})
+        .out;
+  }
+  /// What the reader's events say about services.
+  [[nodiscard]] std::size_t changes() const {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        reader_->events(), [](const Json& one) { return one.contains("services"); }));
+  }
+
+  FreePort dns_;
+  std::string config_ = directory() / "rollcall.yaml";
+  std::string web_ =
+      "service:\n- {name: web, port: 8080, weight: 7, check: {type: command, target: 'true', "
+      "interval: 1h, timeout: 1m, successes: 3}}\n";
+  AgentProcess* reader_ = nullptr;
+  AgentProcess* owner_ = nullptr;
+};
+
+TEST_F(ServiceOperationsTest, APlannedRestartChangesNothingForOthers) {
+  const std::size_t before = changes();
+  owner_->signal(SIGUSR2);
+  EXPECT_EQ(owner_->wait(), 0);
+  ASSERT_TRUE(reader_->await_state(owner_->name(), "left"));
+  EXPECT_THAT(dig(), HasSubstr("1 7 8080 " + owner_->name()));
+
+  owner_->start();
+  ASSERT_TRUE(eventually([&] { return owner_->phase() == "joined"; }));
+  EXPECT_EQ(say(owner_, {"service", "register", "cache"}), "registered cache\n");
+  ASSERT_TRUE(await_count("cache", 1));
+  EXPECT_EQ(changes(), before + 1);
+
+  owner_->signal(SIGTERM);
+  ASSERT_TRUE(reader_->await_state(owner_->name(), "left"));
+  EXPECT_EQ(count("web"), 0);
+}
+
+TEST_F(ServiceOperationsTest, AnAgentThatReachesNobodyDoesNotSayThatThereIsNothing) {
+  // The log's only voter decides alone, so it is the other one that is cut off.
+  owner_->signal(SIGTERM);
+  owner_->wait();
+  reader_->kill();
+  const std::string seen = directory() / "seen";
+  owner_->add_flags({"--dns", dns_.address(), "--handler", "service:cache=cat >'" + seen + "'"});
+  owner_->start();
+  ASSERT_TRUE(eventually([&] { return owner_->phase() == "alone"; }));
+  EXPECT_EQ(owner_->status_of("/v1/services/cache"), 503U);
+  EXPECT_THAT(dig(), HasSubstr("status: SERVFAIL"));
+  EXPECT_FALSE(std::filesystem::exists(seen));
+}
+
+TEST_F(ServiceOperationsTest, ADrainIsExplainedEverywhere) {
+  EXPECT_EQ(say(owner_, {"service", "drain", "web", "--reason", "deploy 4711"}), "drained 'web'\n");
+  ASSERT_TRUE(await_count("web", 0));
+  EXPECT_THAT(say(reader_, {"service", "lookup", "web", "--all"}),
+              HasSubstr("drained: deploy 4711"));
+  EXPECT_THAT(say(reader_, {"doctor", "--json"}),
+              HasSubstr("web on " + owner_->name() + " is critical (drained: deploy 4711)"));
+  EXPECT_TRUE(eventually(
+      [&] { return reader_->log().contains("service web is critical: drained: deploy 4711"); }));
+  say(owner_, {"service", "resume", "web"});
+  ASSERT_TRUE(await_count("web", 1));
+
+  EXPECT_THAT(say(owner_, {"service", "drain"}), HasSubstr("either a service's id or --all"));
+  say(owner_, {"service", "drain", "--all"});
+  ASSERT_TRUE(await_count("web", 0));
+  say(owner_, {"service", "resume", "--all"});
+  EXPECT_TRUE(await_count("web", 1));
+}
+
+TEST_F(ServiceOperationsTest, AReloadTouchesOnlyWhatHasChanged) {
+  const std::size_t before = changes();
+  const std::string seen = directory() / "seen";
+  say(owner_, {"event", "deploy", "earlier"});
+  std::ofstream(config_)
+      << web_
+      << "- cache:6379\nhandler:\n  query:uptime: echo 42 days\n  user:deploy: cat /dev/stdin >>'"
+      << seen << "'\n";
+  owner_->signal(SIGHUP);
+  ASSERT_TRUE(eventually([&] { return owner_->log().contains("reloaded"); }));
+  ASSERT_TRUE(await_count("cache", 1));
+  EXPECT_EQ(changes(), before + 1);
+  EXPECT_THAT(say(reader_, {"query", "uptime"}), HasSubstr("42 days"));
+  say(owner_, {"event", "deploy", "later"});
+  EXPECT_TRUE(eventually([&] { return read_file(seen).contains("later"); }));
+  EXPECT_FALSE(read_file(seen).contains("earlier"));
+
+  std::ofstream(config_) << web_;
+  owner_->signal(SIGHUP);
+  EXPECT_TRUE(await_count("cache", 0));
+}
+
+TEST_F(ServiceOperationsTest, OneOfTwoChecksMakesAServiceCritical) {
+  const FreePort closed;
+  say(owner_,
+      {"service", "register", "shop.api", "--check", "http://" + reader_->http() + "/healthz",
+       "--check-header", "X-Probe=1", "--check", "tcp://" + closed.address()});
+  EXPECT_TRUE(eventually([&] {
+    return say(reader_, {"service", "lookup", "shop.api"})
+        .contains("check 2 (tcp): Connection refused");
+  }));
+  const auto refused =
+      owner_->request({.method = "PUT",
+                       .target = "/v1/self/services/x",
+                       .body = R"({"checks":[{"type":"command","target":"true"}]})"});
+  EXPECT_THAT(refused.value().body, HasSubstr("only in an agent's own configuration file"));
+}
+
+TEST_F(ServiceOperationsTest, TagsAreSetAndDeleted) {
+  EXPECT_THAT(say(owner_, {"tags", "role=db", "zone=eu-west-1a"}),
+              HasSubstr("role=db\nzone=eu-west-1a\n"));
+  say(owner_, {"tags", "--delete", "role"});
+  EXPECT_EQ(say(owner_, {"tags"}), "zone=eu-west-1a\n");
+}
+
+}  // namespace
+}  // namespace rollcall::test
