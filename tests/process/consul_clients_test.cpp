@@ -63,6 +63,17 @@ TEST_F(ConsulClientsTest, NodeConsul) {
             {"NODE_PATH=" + place.string()});
 }
 
+TEST_F(ConsulClientsSoloTest, DifferFromARealConsulOnlyAsTheManualSays) {
+  const auto consul = fetched("consul/bin/consul");
+  if (!exists(consul)) GTEST_SKIP() << "scripts/clients has not fetched it to " << consul;
+  if (run({"unshare", "--net", "true"}).status != 0)
+    GTEST_SKIP() << "only root can make a network of its own";
+  const std::string script = ROLLCALL_SOURCE_DIR "/tests/consul/compare.py";
+  const RunResult result = run({"unshare", "--net", "--pid", "--fork", "--kill-child",
+                                "--mount-proc", script, program_under_test(), consul});
+  EXPECT_EQ(result.status, 0) << result.out << result.err;
+}
+
 /// A client that waits for news of a service must not hear that there is none because its agent
 /// ends, or has just begun.
 TEST_F(ConsulClientsSoloTest, AreNotToldThatThereIsNothingByARestart) {
