@@ -8,6 +8,9 @@ figures.py [--binary build/release/rollcall] [--members N] [--repetitions N] FIG
 dns      answers per second of processor time, and of `unbound` with the same names right after;
          dnsperf asks both
 gone     SIGKILL of one that offers a service, until no other answers with it
+drain    a drain, until all other members know of it
+change   CPU time for each change of a note, and memory after 7,500, among 20 to 1,000 services
+restart  failed requests through HAProxy and nginx, and NXDOMAINs, during rolling restarts
 waiting  how late the protocol's timers are, without and with 1,000 blocking queries at that agent
 crowd    memory of an agent among members with 10 services each, which share a process
          (build/release/rollcall_bench_crowd), and what it sends and receives at rest
@@ -30,6 +33,7 @@ import agents  # noqa: E402
 import command_line  # noqa: E402
 from command_line import emit  # noqa: E402
 import processes  # noqa: E402
+from restart import restart  # noqa: E402
 
 DNS_SECONDS = 5
 WAITING = 1000
@@ -117,6 +121,50 @@ def gone(arguments: argparse.Namespace) -> None:
     emit("gone", "rollcall", "s", statistics.median(samples), arguments, longest=max(samples))
 
 
+# --- drain --------------------------------------------------------------------------------------
+
+
+def drain(arguments: argparse.Namespace) -> None:
+    samples = []
+    with agents.Cluster(arguments.binary, arguments.members) as cluster:
+        cluster.start_joined("--is-introducer")
+        time.sleep(REST_SECONDS)
+        for owner in cluster.agents[1:arguments.repetitions + 1]:
+            others = cluster.others(owner)
+            owner.request("PUT", "/v1/self/services/web", {"port": 80})
+            processes.wait_until("all to find it", lambda: all(found(one) == 1 for one in others))
+            time.sleep(1)
+            indices = cluster.indices()
+            begin = agents.now()
+            owner.request("PUT", "/v1/self/services/web/drain", {"reason": "deploy"})
+            time.sleep(1)
+            processes.wait_until("the drain", lambda: all(found(one) == 0 for one in others))
+            samples.append(cluster.last_seen(others, indices, ["member-update"], owner.name, begin))
+    emit("drain", "rollcall", "s", statistics.median(samples), arguments, longest=max(samples))
+
+
+# --- change -------------------------------------------------------------------------------------
+
+
+def change(arguments: argparse.Namespace) -> None:
+    changes, arguments.members = 7500, 2
+    for count in (20, 200, 1000):
+        with agents.Cluster(arguments.binary, 2) as cluster:
+            owner = cluster.agents[0]
+            owner.add_flags("--service", ",".join(f"shop-{i}:8443" for i in range(count)))
+            cluster.start_joined("--is-introducer")
+            time.sleep(3)
+            both = [agent.process for agent in cluster.agents]
+            before = [(one.cpu_seconds(), one.memory()[0]) for one in both]
+            for i in range(changes):
+                owner.request("PUT", f"/v1/self/services/shop-{i % count}/health",
+                              {"health": "passing", "note": f"{i} jobs in the queue"})
+            for who, one, (cpu, memory) in zip(("owner", "other"), both, before, strict=True):
+                emit("change", f"{count} services, {who}", "cpu-ms",
+                     (one.cpu_seconds() - cpu) / changes * 1e3, arguments,
+                     more_mb=round((one.memory()[0] - memory) / 1e6, 1))
+
+
 # --- waiting ------------------------------------------------------------------------------------
 
 
@@ -183,7 +231,8 @@ def crowd(arguments: argparse.Namespace) -> None:
 
 
 FIGURES: dict[str, Callable[[argparse.Namespace], None]] = {
-    "dns": dns, "gone": gone, "waiting": waiting, "crowd": crowd}
+    "dns": dns, "gone": gone, "waiting": waiting, "crowd": crowd, "drain": drain,
+    "change": change, "restart": restart}
 
 if __name__ == "__main__":
     command_line.run(__doc__, FIGURES)
