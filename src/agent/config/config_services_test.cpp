@@ -74,7 +74,7 @@ TEST(ConfigServicesTest, SaysWhichServiceIsWrongAndWhat) {
   EXPECT_THAT(first_problem("service: [{port: 80}]\n"), HasSubstr("service 1: name: found ''"));
   EXPECT_THAT(first_problem("service: [{name: a, prot: 1}]\n"), HasSubstr("unknown field 'prot'"));
   EXPECT_THAT(first_problem("service: [{name: a, name: b}]\n"), HasSubstr("found 'name' twice"));
-  EXPECT_THAT(first_problem("service: [{name: a, meta: {b: {c: {d: e}}}}]\n"),
+  EXPECT_THAT(first_problem("service: [{name: a, meta: {b: {c: {d: {e: {f: {g: h}}}}}}}]\n"),
               HasSubstr("nested too deeply"));
   EXPECT_THAT(first_problem("service: [[web]]\n"), HasSubstr("service 1: this is not a service"));
   EXPECT_THAT(first_problem("service:\n- a:1\n- {name: b, tags: [ä]}\n"),

@@ -252,7 +252,7 @@ TEST(ConfigTest, RefusesBadFlags) {
               HasSubstr("found 's'; allowed: auto, or a duration from 50ms to 10m, as in 250ms or "
                         "1.5s, with a unit "
                         "of ns, us, ms, s, m or h"));
-  for (const char* service : {"web:x", "web:0", "a b", "web:80,,db", "eu.web:80"}) {
+  for (const char* service : {"web:x", "web:0", "a b", "web:80,,db", "eu..web:80"}) {
     EXPECT_THAT(problems_of(from_flags({"--service", service})),
                 HasSubstr("allowed: NAME:PORT, or NAME alone"));
   }
