@@ -20,7 +20,8 @@ from typing import Any
 def server_of(instance: dict[str, Any]) -> str:
     """One line of the upstream."""
     host = instance["address"]
-    return f"  server {'[' + host + ']' if ':' in host else host}:{instance['port']};\n"
+    weight = f" weight={instance['weight']}" if instance.get("weight", 1) > 1 else ""
+    return f"  server {'[' + host + ']' if ':' in host else host}:{instance['port']}{weight};\n"
 
 
 def replace(file: pathlib.Path, text: str) -> None:
