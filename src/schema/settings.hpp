@@ -37,6 +37,8 @@ struct Settings : Options {
   std::string dns;
   std::string dns_domain = "rollcall";
   Duration dns_ttl{0};
+  /// Files and directories with more services, as Consul has them.
+  std::vector<std::string> service_files;
   /// "HOST:PORT"; empty: Consul's API is not there.
   std::string consul_api;
   /// What to do when something has happened: a command line or a URL, by what it is.

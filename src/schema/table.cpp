@@ -148,6 +148,9 @@ constexpr auto keys = std::to_array<Key>({
     {"service", of<&O::services>(ServiceListField{}),
      "Services that this member offers, by name and port; repeatable.", Scope::local,
      Reload::on_sighup, service_aliases},
+    {"service-files", of<&S::service_files>(PathListField{}),
+     "Files or directories with more services, such as /etc/consul.d.", Scope::local,
+     Reload::on_sighup},
     {"handler", of<&S::handlers>(TagsField{.value_name = "ON=COMMAND"}),
      "Run a command, or POST to an http:// URL, after each change of a service (service:NAME), "
      "after events (member-failed, view, …), or to answer a query (query:NAME). It receives JSON; "

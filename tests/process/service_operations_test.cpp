@@ -152,5 +152,24 @@ TEST_F(ServiceOperationsTest, TagsAreSetAndDeleted) {
   EXPECT_EQ(say(owner_, {"tags"}), "zone=eu-west-1a\n");
 }
 
+TEST_F(ServiceOperationsTest, ConsulsServiceFilesAreLoaded) {
+  const auto place = directory() / "consul.d";
+  create_directory(place);
+  std::ofstream(place / "consul.json") << R"({"datacenter": "dc1"})";
+  std::ofstream(place / "postgres.json")
+      << R"({"services": [{"name": "postgres", "port": 5432, "meta": {"port": "9187"}, "weights": {"passing": 10}, "enable_tag_override": false,
+  "checks": [{"args": ["test", "it's up", "=", "it's up"], "interval": "5s"}, {"ttl": "1h", "status": "passing"}]}]})";
+  std::ofstream(config_) << web_ << "service-files: " << place << "\n";
+  owner_->signal(SIGHUP);
+  ASSERT_TRUE(await_count("postgres", 1));
+  EXPECT_EQ(reader_->get("/v1/services/postgres")["instances"][0]["weight"], 10);
+
+  std::ofstream(place / "web.json") << R"({"service": {"name": "web"}})";
+  EXPECT_THAT(rollcall({"config", "check", config_}).err, HasSubstr("'web' is given twice"));
+  std::ofstream(place / "web.json") << R"({"service": {"name": "www", "check": {"tcp": ":80"}}})";
+  EXPECT_THAT(rollcall({"config", "check", config_}).err,
+              HasSubstr("web.json:1:13: service-files: a check needs an Interval"));
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -18,6 +18,7 @@
 #include "agent/config/config_agreement.hpp"
 #include "agent/config/config_protections.hpp"
 #include "agent/config/foreign_names.hpp"
+#include "agent/config/service_files.hpp"
 #include "agent/handlers/event_handlers.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
@@ -25,6 +26,7 @@
 #include "http/server.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/node/hosts_file.hpp"
+#include "runtime/node/service_rules.hpp"
 #include "schema/probe_pace.hpp"
 
 namespace rollcall::agent {
@@ -188,6 +190,16 @@ std::string_view to_text(Reload reload) {
   return "at start";
 }
 
+std::expected<Config, ConfigProblems> with_service_files(
+    std::expected<Config, ConfigProblems> config) {
+  if (!config || config->settings.service_files.empty()) return config;
+  if (auto problems = add_service_files(*config); !problems.empty())
+    return std::unexpected(problems);
+  const auto all = runtime::checked_services(config->settings.services);
+  if (all) return config;
+  return std::unexpected(ConfigProblems{config->placed({"service-files", all.error().message})});
+}
+
 }  // namespace
 
 Origin Config::origin_of(std::string_view key) const {
@@ -209,7 +221,7 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
   if (file) layers.push_back(read_config_file(*file));
   layers.push_back(read_environment(environment));
   layers.push_back(flags.raw);
-  auto config = resolve(layers);
+  auto config = with_service_files(resolve(layers));
   if (!config) return config;
   for (const auto& sentences :
        {overruled_variables(environment, *config), ignored_variables(own_variables)}) {
@@ -231,8 +243,9 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
 }
 
 std::expected<Config, ConfigProblems> load_config_file(const std::string& file) {
-  auto config = resolve({read_config_file(file)});
-  if (config) config->warnings = empty_protections(*config, {});
+  auto config = with_service_files(resolve({read_config_file(file)}));
+  if (config)
+    std::ranges::move(empty_protections(*config, {}), std::back_inserter(config->warnings));
   return config;
 }
 
