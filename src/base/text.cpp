@@ -95,23 +95,43 @@ std::string escaped(unsigned char byte) {
   return {'\\', 'x', digits[byte >> 4U], digits[byte & 0xFU]};
 }
 
-}  // namespace
+/// Days and Go's "µs" are read, but never written: older versions must read what this one writes.
+std::optional<Unit> find_unit(std::string_view suffix) {
+  if (suffix == "d") return Unit{suffix, 24h};
+  if (suffix == "\u00B5s" || suffix == "\u03BCs") return Unit{suffix, 1us};
+  const auto unit = std::ranges::find(units, suffix, &Unit::suffix);
+  return unit == units.end() ? std::nullopt : std::optional(*unit);
+}
 
-std::optional<Duration> parse_duration(std::string_view text) {
-  if (text == "0") return Duration::zero();
-  const std::size_t number_size = std::min(text.find_first_not_of("0123456789."), text.size());
-  const auto unit = std::ranges::find(units, text.substr(number_size), &Unit::suffix);
-  if (unit == units.end()) return std::nullopt;
-  const std::string_view number = text.substr(0, number_size);
+std::optional<Duration> parse_multiple(std::string_view number, Duration unit) {
   const std::size_t point = std::min(number.find('.'), number.size());
   const auto whole = parse_whole(number.substr(0, point));
   const auto fraction = parse_fraction(number.substr(point));
-  if (!whole || !fraction || *whole > longest / unit->size) return std::nullopt;
+  if (!whole || !fraction || *whole > longest / unit) return std::nullopt;
   // The whole part exactly, for a double would lose nanoseconds after a hundred days.
-  const Duration duration =
-      unit->size * *whole +
-      Duration(std::llround(*fraction * static_cast<double>(unit->size.count())));
-  return duration <= longest ? std::optional(duration) : std::nullopt;
+  return unit * *whole + Duration(std::llround(*fraction * static_cast<double>(unit.count())));
+}
+
+}  // namespace
+
+std::optional<Duration> parse_duration(std::string_view text) {
+  constexpr std::string_view digits = "0123456789.";
+  if (text.empty()) return std::nullopt;
+  if (text == "0") return Duration::zero();
+  Duration sum{0};
+  // Units must get smaller: "1m30m" is a typing error.
+  for (Duration previous = Duration::max(); !text.empty();) {
+    const std::size_t suffix = std::min(text.find_first_not_of(digits), text.size());
+    const std::size_t end = std::min(text.find_first_of(digits, suffix), text.size());
+    const auto unit = find_unit(text.substr(suffix, end - suffix));
+    if (!unit || unit->size >= previous) return std::nullopt;
+    const auto part = parse_multiple(text.substr(0, suffix), unit->size);
+    if (!part || *part > longest - sum) return std::nullopt;
+    sum += *part;
+    previous = unit->size;
+    text.remove_prefix(end);
+  }
+  return sum;
 }
 
 std::string duration_text(Duration duration) {

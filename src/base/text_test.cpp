@@ -26,6 +26,15 @@ TEST(ParseDurationTest, ReadsANumberAndAUnit) {
   EXPECT_EQ(parse_duration("007s"), 7s);
 }
 
+TEST(ParseDurationTest, ReadsDaysAndWhatGoPrints) {
+  EXPECT_EQ(parse_duration("1h30m"), 90min);
+  EXPECT_EQ(parse_duration("1m0s"), 1min);
+  EXPECT_EQ(parse_duration("72h3m0.5s"), 72h + 3min + 500ms);
+  EXPECT_EQ(parse_duration("1.5µs"), 1500ns);
+  EXPECT_EQ(parse_duration("7d"), 168h);
+  EXPECT_EQ(parse_duration("10000h1ns"), std::nullopt);
+}
+
 TEST(ParseDurationTest, ReadsFractions) {
   EXPECT_EQ(parse_duration("1.5s"), 1500ms);
   EXPECT_EQ(parse_duration("0.25ms"), 250us);
@@ -45,9 +54,9 @@ TEST(ParseDurationTest, IsExactUpToItsLimit) {
 
 TEST(ParseDurationTest, RefusesWhatIsNoDuration) {
   for (const char* const text :
-       {"",     "s",    "1",   "1.5",   "-1s",  "+1s", "1 s",   " 1s",   "1s ",
-        "1S",   "1sec", "1d",  "1..5s", "1.5.", "1.s", ".5s",   ".s",    "1e3s",
-        "0x1s", "1s1s", "inf", "nans",  "1,5s", "m",   "1m30s", "1.2.3s"}) {
+       {"",     "s",    "1",   "1.5",   "-1s",  "+1s", "1 s",  " 1s",   "1s ",
+        "1S",   "1sec", "1w",  "1..5s", "1.5.", "1.s", ".5s",  ".s",    "1e3s",
+        "0x1s", "1s1s", "inf", "nans",  "1,5s", "m",   "1m30", "1.2.3s"}) {
     EXPECT_EQ(parse_duration(text), std::nullopt) << '"' << text << '"';
   }
   EXPECT_EQ(parse_duration(std::string_view("1s\0", 3)), std::nullopt);

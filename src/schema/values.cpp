@@ -144,7 +144,8 @@ std::optional<Number> parse_number(std::string_view text) {
 
 /// Whether it has the form of a duration, whatever its sign and size.
 bool has_unit(const std::string& text) {
-  const std::size_t unit = text.find_last_not_of("numsh") + 1;
+  if (parse_duration(text) && text != "0") return true;
+  const std::size_t unit = text.find_last_not_of("numshd") + 1;
   return parse_duration("1" + text.substr(unit)) &&
          parse_number<double>(std::string_view(text).substr(0, unit));
 }
