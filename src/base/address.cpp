@@ -25,9 +25,14 @@ bool is_v6_text(std::string_view host) {
   return inet_pton(AF_INET6, std::string(host).c_str(), ignored.data()) == 1;
 }
 
-/// "7420", which a resolver would take for 0.0.28.252.
-bool is_lone_port(std::string_view host) {
-  return parse_port(host).has_value();
+/// Numbers that a resolver would misread: "7420" as 0.0.28.252, "10.0.1" as 10.0.0.1, and
+/// "127.0.0.010" as 127.0.0.8.
+bool is_ambiguous_number(std::string_view host) {
+  const std::string text(host);
+  in_addr ignored{};
+  if (inet_pton(AF_INET, text.c_str(), &ignored) == 1) return false;
+  return host.find_first_not_of("0123456789.") == std::string_view::npos ||
+         inet_aton(text.c_str(), &ignored) != 0;
 }
 
 /// Whether a resolver may be asked for it: what would be cut short at a NUL, or is plainly a
@@ -36,7 +41,7 @@ bool is_host(std::string_view host) {
   const bool is_clean = std::ranges::all_of(host, [](char c) {
     return c > ' ' && c < '\x7f' && c != '/' && c != '[' && c != ']' && c != '@' && c != ',';
   });
-  return is_clean && !host.empty() && !is_lone_port(host) &&
+  return is_clean && !host.empty() && !is_ambiguous_number(host) &&
          (!host.contains(':') || is_v6_text(host));
 }
 

@@ -158,5 +158,15 @@ RC_GTEST_PROP(ParseHostPortTest, WritesWhatItReadSoThatItReadsItAgain, ()) {
   }
 }
 
+TEST(ParseHostPortTest, RefusesNumbersThatAResolverWouldMisread) {
+  for (const char* host :
+       {"127.0.0.010", "192.168.001.009", "10.0.1", "0x7f.0.0.1", "2130706433"}) {
+    EXPECT_FALSE(parse_host_port(host, 7420)) << host;
+  }
+  for (const char* host : {"10.0.0.10", "10.0.0.1.example.org", "3f4e8a9b1c2d"}) {
+    EXPECT_TRUE(parse_host_port(host, 7420)) << host;
+  }
+}
+
 }  // namespace
 }  // namespace rollcall

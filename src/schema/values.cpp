@@ -103,6 +103,11 @@ std::unexpected<std::string> wrong_value(std::string_view found, std::string_vie
 
 /// Of an address, with the reason where it is one that people have.
 std::unexpected<std::string> wrong_address(const std::string& found, const std::string& allowed) {
+  if (found.contains('.') && found.find_first_not_of("0123456789.:") == std::string::npos &&
+      !parse_host_port(found.substr(0, found.find(':')), default_member_port)) {
+    return wrong_value(
+        found, allowed + "; an IPv4 address has four numbers from 0 to 255, without leading zeros");
+  }
   const bool has_zone = found.contains(':') && found.contains('%');
   return wrong_value(
       found,
