@@ -12,6 +12,7 @@
 #include <yaml-cpp/eventhandler.h>
 
 #include "documents/map_reader.hpp"
+#include "documents/yaml_aliases.hpp"
 #include "documents/yaml_quotes.hpp"
 
 namespace rollcall::documents {
@@ -34,16 +35,17 @@ Problem quote_problem(std::string_view text, std::size_t quote) {
 /// Follows the parser, and records the first place at which YAML::Load() would drop text.
 class LossFinder final : public YAML::EventHandler {
  public:
-  /// The text must outlive this object.
-  explicit LossFinder(std::string_view text) : text_(text) {}
+  /// The arguments must outlive this object.
+  LossFinder(std::string_view text, TreeLimits& limits) : text_(text), limits_(limits) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
     if (std::exchange(has_document_, true) && !problem_) {
       problem_ = {.place = place_of(mark), .message = "found a second document; allowed: one"};
     }
   }
-  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t,
+  void OnScalar(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                 const std::string& value) override {
+    limits_.add_scalar(place_of(mark), anchor, value.size());
     if (problem_) return;
     if (const auto quote = unclosed_quote_of(text_, static_cast<std::size_t>(mark.pos))) {
       problem_ = quote_problem(text_, *quote);
@@ -55,28 +57,37 @@ class LossFinder final : public YAML::EventHandler {
     }
   }
   void OnDocumentEnd() override {}
-  void OnNull(const YAML::Mark&, YAML::anchor_t) override {}
-  void OnAlias(const YAML::Mark&, YAML::anchor_t) override {}
-  void OnSequenceStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
-                       YAML::EmitterStyle::value) override {}
-  void OnSequenceEnd() override {}
-  void OnMapStart(const YAML::Mark&, const std::string&, YAML::anchor_t,
-                  YAML::EmitterStyle::value) override {}
-  void OnMapEnd() override {}
+  void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    limits_.add_scalar(place_of(mark), anchor, 0);
+  }
+  void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
+    limits_.add_alias(place_of(mark), anchor);
+  }
+  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+                       YAML::EmitterStyle::value) override {
+    limits_.open_list(place_of(mark), anchor);
+  }
+  void OnSequenceEnd() override { limits_.close(); }
+  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+                  YAML::EmitterStyle::value) override {
+    limits_.open_map(place_of(mark), anchor);
+  }
+  void OnMapEnd() override { limits_.close(); }
 
   [[nodiscard]] const std::optional<Problem>& problem() const { return problem_; }
 
  private:
   std::string_view text_;
+  TreeLimits& limits_;
   bool has_document_ = false;
   std::optional<Problem> problem_;
 };
 
 /// Throws YAML::Exception at a syntax error.
-std::optional<Problem> find_loss(std::string_view text) {
+std::optional<Problem> find_loss(std::string_view text, TreeLimits& limits) {
   std::istringstream stream{std::string(text)};
   YAML::Parser parser(stream);
-  LossFinder finder(text);
+  LossFinder finder(text, limits);
   // Not to the end: a stray comma, as in "{},", makes an endless series of documents.
   if (parser.HandleNextDocument(finder) && !finder.problem()) parser.HandleNextDocument(finder);
   return finder.problem();
@@ -131,11 +142,15 @@ std::expected<YAML::Node, Problem> parse_yaml(std::string_view text) {
         text, control,
         "this is not YAML: found a control character; allowed: text in UTF-8 or UTF-16"));
   }
+  TreeLimits limits;
   try {
-    if (auto problem = find_loss(text)) return std::unexpected(*std::move(problem));
-    return YAML::Load(std::string(text));
+    if (auto problem = find_loss(text, limits)) return std::unexpected(*std::move(problem));
+    if (const auto& problem = limits.problem()) return std::unexpected(*problem);
+    YAML::Node root = YAML::Load(std::string(text));
+    if (auto merged = resolve_merge_keys(root); !merged) return std::unexpected(merged.error());
+    return root;
   } catch (const YAML::Exception& error) {
-    return std::unexpected(syntax_problem(text, error));
+    return std::unexpected(limits.problem().value_or(syntax_problem(text, error)));
   }
 }
 

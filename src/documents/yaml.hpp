@@ -12,6 +12,7 @@
 namespace rollcall::documents {
 
 /// Parses UTF-8 text that holds one YAML or JSON document. An empty text gives a null node.
+/// Merge keys are resolved, and the result is within TreeLimits.
 ///
 /// Errors: syntax errors, and the mistakes at which YAML::Load() silently drops a part of the text:
 ///         a quote that is not closed, a second document, a character that it takes for the end,

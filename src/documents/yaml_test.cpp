@@ -117,5 +117,34 @@ TEST(ParseYamlTest, NamesSlipsThatPeopleDoNotSee) {
   EXPECT_THAT(refusal_of("a: [1\n"), testing::HasSubstr("this is not YAML: "));
 }
 
+TEST(ParseYamlTest, ResolvesMergeKeys) {
+  const auto root = parse_yaml(
+      "- &web {name: web, port: 80, tags: [eu]}\n"
+      "- &tls {<<: *web, port: 443}\n"
+      "- {name: api, <<: [*tls, *web]}\n");
+
+  ASSERT_TRUE(root.has_value());
+  EXPECT_EQ(YAML::Dump((*root)[0]), "{name: web, port: 80, tags: [eu]}");
+  EXPECT_EQ(YAML::Dump((*root)[2]), "{name: api, port: 443, tags: [eu]}");
+  EXPECT_EQ((*root)[2]["port"].Mark().line, 1);
+  EXPECT_THAT(refusal_of("<<: web"), StartsWith("f:1:1: found no map after '<<'"));
+  EXPECT_EQ(refusal_of("'<<': web"), "");
+}
+
+TEST(ParseYamlTest, RefusesEndlessAndOversizedTrees) {
+  std::string doubling = "- &0 web\n";
+  for (int i = 0; i < 40; ++i) {
+    doubling += "- &" + std::to_string(i + 1) + " [*" + std::to_string(i) + ", *" +
+                std::to_string(i) + "]\n";
+  }
+  std::string wide;
+  for (int i = 0; i < 20'000; ++i) wide += "rack" + std::to_string(i) + ": eu\n";
+
+  EXPECT_THAT(refusal_of("&a {tag: *a}"), StartsWith("f:1:10: this alias refers to a value that"));
+  EXPECT_THAT(refusal_of(doubling), EndsWith("repeat too much; allowed: 8 MiB in all"));
+  EXPECT_THAT(refusal_of(wide), EndsWith("20000 keys; allowed: at most 4096"));
+  EXPECT_THAT(refusal_of(std::string(100'000, '[')), EndsWith("too deeply; allowed: 64 levels"));
+}
+
 }  // namespace
 }  // namespace rollcall::documents
