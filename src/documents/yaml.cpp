@@ -5,15 +5,18 @@
 #include <algorithm>
 #include <cstddef>
 #include <optional>
+#include <ranges>
 #include <sstream>
 #include <string>
 #include <utility>
 
 #include <yaml-cpp/eventhandler.h>
 
+#include "base/trim.hpp"
 #include "documents/map_reader.hpp"
 #include "documents/yaml_aliases.hpp"
 #include "documents/yaml_quotes.hpp"
+#include "documents/yaml_surrogates.hpp"
 
 namespace rollcall::documents {
 namespace {
@@ -32,14 +35,27 @@ Problem quote_problem(std::string_view text, std::size_t quote) {
                              " (a value of several lines must be indented more than its key)");
 }
 
+/// Whether there are only document markers and comments from here on.
+bool is_empty_from(std::string_view text, const YAML::Mark& mark) {
+  text.remove_prefix(std::min(static_cast<std::size_t>(mark.pos), text.size()));
+  return std::ranges::all_of(std::views::split(text, '\n'), [](const auto& part) {
+    const std::string_view line(part.begin(), part.end());
+    const std::string_view content = trim(line.substr(0, line.find('#')));
+    return content.empty() || content == "---" || content == "...";
+  });
+}
+
 /// Follows the parser, and records the first place at which YAML::Load() would drop text.
 class LossFinder final : public YAML::EventHandler {
  public:
   /// The arguments must outlive this object.
-  LossFinder(std::string_view text, TreeLimits& limits) : text_(text), limits_(limits) {}
+  LossFinder(std::string_view text, TreeLimits& limits, SurrogatePairs& pairs)
+      : text_(text),
+        limits_(limits),
+        pairs_(pairs) {}
 
   void OnDocumentStart(const YAML::Mark& mark) override {
-    if (std::exchange(has_document_, true) && !problem_) {
+    if (std::exchange(has_document_, true) && !problem_ && !is_empty_from(text_, mark)) {
       problem_ = {.place = place_of(mark), .message = "found a second document; allowed: one"};
     }
   }
@@ -47,6 +63,7 @@ class LossFinder final : public YAML::EventHandler {
                 const std::string& value) override {
     limits_.add_scalar(place_of(mark), anchor, value.size());
     if (problem_) return;
+    pairs_.note_scalar(static_cast<std::size_t>(mark.pos));
     if (const auto quote = unclosed_quote_of(text_, static_cast<std::size_t>(mark.pos))) {
       problem_ = quote_problem(text_, *quote);
     } else if (value.empty() && tag.size() > 1 && tag.starts_with('!')) {
@@ -79,25 +96,31 @@ class LossFinder final : public YAML::EventHandler {
  private:
   std::string_view text_;
   TreeLimits& limits_;
+  SurrogatePairs& pairs_;
   bool has_document_ = false;
   std::optional<Problem> problem_;
 };
 
 /// Throws YAML::Exception at a syntax error.
-std::optional<Problem> find_loss(std::string_view text, TreeLimits& limits) {
-  std::istringstream stream{std::string(text)};
+std::optional<Problem> find_loss(std::string_view text, TreeLimits& limits, SurrogatePairs& pairs) {
+  std::istringstream stream(pairs.masked());
   YAML::Parser parser(stream);
-  LossFinder finder(text, limits);
+  LossFinder finder(text, limits, pairs);
   // Not to the end: a stray comma, as in "{},", makes an endless series of documents.
   if (parser.HandleNextDocument(finder) && !finder.problem()) parser.HandleNextDocument(finder);
   return finder.problem();
 }
 
 /// A slip that people do not see, and that YAML's reader takes for something else; empty: none.
-std::string_view slip_in(std::string_view line) {
+std::string_view slip_in(std::string_view line, bool is_json) {
   constexpr std::string_view no_break_space = "\u00A0";
   const std::string_view indent = line.substr(0, line.find_first_not_of(" \t"));
-  if (indent.size() < line.size() && indent.contains('\t')) {
+  const std::string_view content = trim(line);
+  if (content.starts_with("//") || content.starts_with("/*") ||
+      (is_json && line.contains(" // "))) {
+    return "has a comment with slashes; allowed: comments that begin with #";
+  }
+  if (!is_json && indent.size() < line.size() && indent.contains('\t')) {
     return "begins with a tab; allowed: spaces";
   }
   if (line.contains(no_break_space)) {
@@ -112,13 +135,16 @@ std::string cause_of(std::string_view text, const YAML::Exception& error) {
   if (at > 0 && at < text.size() && text.substr(at - 1).starts_with("]:")) {
     return "brackets make a list; put an IPv6 address in quotes, as in \"[::1]:7420\"";
   }
+  const bool is_json = trim(text).starts_with('{');
   int number = 0;
   for (std::size_t begin = 0; begin < text.size() && number <= error.mark.line; ++number) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());
-    const std::string_view slip = slip_in(text.substr(begin, end - begin));
+    const std::string_view slip = slip_in(text.substr(begin, end - begin), is_json);
     if (!slip.empty()) return "line " + std::to_string(number + 1) + " " + std::string(slip);
     begin = end + 1;
   }
+  if (error.msg == YAML::ErrorMsg::END_OF_MAP_FLOW) return "a ',' or '}' is missing before this";
+  if (error.msg == YAML::ErrorMsg::END_OF_SEQ_FLOW) return "a ',' or ']' is missing before this";
   return error.msg;
 }
 
@@ -143,10 +169,11 @@ std::expected<YAML::Node, Problem> parse_yaml(std::string_view text) {
         "this is not YAML: found a control character; allowed: text in UTF-8 or UTF-16"));
   }
   TreeLimits limits;
+  SurrogatePairs pairs(text);
   try {
-    if (auto problem = find_loss(text, limits)) return std::unexpected(*std::move(problem));
+    if (auto problem = find_loss(text, limits, pairs)) return std::unexpected(*std::move(problem));
     if (const auto& problem = limits.problem()) return std::unexpected(*problem);
-    YAML::Node root = YAML::Load(std::string(text));
+    YAML::Node root = YAML::Load(pairs.converted());
     if (auto merged = resolve_merge_keys(root); !merged) return std::unexpected(merged.error());
     return root;
   } catch (const YAML::Exception& error) {

@@ -91,14 +91,24 @@ std::size_t block_end(std::string_view text, std::size_t header) {
   return text.size();
 }
 
-}  // namespace
-
-std::optional<std::size_t> unclosed_quote_of(std::string_view text, std::size_t scalar) {
-  // An anchor, a tag and comments may stand before the quote.
+/// An anchor, a tag and comments may stand before the quote.
+std::size_t skip_properties(std::string_view text, std::size_t scalar) {
   while (is_at(text, scalar, "&!#")) {
     const std::size_t end = text.find_first_of(text[scalar] == '#' ? "\n" : " \t\r\n,\"", scalar);
     scalar = text.find_first_not_of(white_space, end);
   }
+  return scalar;
+}
+
+}  // namespace
+
+std::size_t double_quoted_end(std::string_view text, std::size_t scalar) {
+  const std::size_t open = skip_properties(text, scalar);
+  return is_at(text, open, "\"") ? closing_quote(text, open) : scalar;
+}
+
+std::optional<std::size_t> unclosed_quote_of(std::string_view text, std::size_t scalar) {
+  scalar = skip_properties(text, scalar);
   if (is_at(text, scalar, "\"'") && is_unclosed(text, scalar)) return scalar;
   return std::nullopt;
 }

@@ -12,6 +12,9 @@
 /// Units: positions are byte offsets into the text.
 namespace rollcall::documents {
 
+/// The closing quote of the scalar at `scalar`; `scalar` itself if it is not in double quotes.
+std::size_t double_quoted_end(std::string_view text, std::size_t scalar);
+
 /// The opening quote of the scalar that the parser reported at `scalar`, if it is not closed.
 std::optional<std::size_t> unclosed_quote_of(std::string_view text, std::size_t scalar);
 

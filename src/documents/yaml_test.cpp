@@ -146,5 +146,25 @@ TEST(ParseYamlTest, RefusesEndlessAndOversizedTrees) {
   EXPECT_THAT(refusal_of(std::string(100'000, '[')), EndsWith("too deeply; allowed: 64 levels"));
 }
 
+TEST(ParseYamlTest, ReadsSurrogatePairsOnlyInDoubleQuotes) {
+  const auto root = parse_yaml(R"(["to \ud83d\ude80\uD83C\uDF19", '"\ud83d\ude80"'])");
+
+  ASSERT_TRUE(root.has_value());
+  EXPECT_EQ((*root)[0].Scalar(), "to 🚀🌙");
+  EXPECT_EQ((*root)[1].Scalar(), R"("\ud83d\ude80")");
+}
+
+TEST(ParseYamlTest, AcceptsADocumentMarkerAtTheEnd) {
+  EXPECT_EQ(refusal_of("---\nname: web\n---\n# end\n"), "");
+  EXPECT_NE(refusal_of("name: web\n---\n---\nkey-file: k\n"), "");
+}
+
+TEST(ParseYamlTest, NamesMistakesInJson) {
+  EXPECT_THAT(refusal_of("{\n\t\"name\": \"web\"\n\t\"cluster\": \"eu\"\n}"),
+              EndsWith("a ',' or '}' is missing before this"));
+  EXPECT_THAT(refusal_of("{\n  // ours\n  \"name\": \"web\"\n}"),
+              testing::HasSubstr("line 2 has a comment"));
+}
+
 }  // namespace
 }  // namespace rollcall::documents
