@@ -167,7 +167,7 @@ std::optional<double> parse(const NumberField& field, const std::string& text) {
   return percent ? std::optional(*percent / 100) : std::nullopt;
 }
 
-/// Gives one word to the field that takes one.
+/// Gives one word to the field that takes one, or adds it to the value of a list.
 class Reader {
  public:
   Reader(Settings& settings, const std::string& text) : settings_(settings), text_(text) {}
@@ -198,8 +198,7 @@ class Reader {
     }
     return set(field, address->port == 0 && field.default_port == 0 ? text_ : to_text(*address));
   }
-  Assigned operator()(const AddressListField& field) const {
-    std::vector<std::string> addresses = field.at.get(settings_);
+  Assigned add(const AddressListField&, std::vector<std::string>& addresses) const {
     for (const std::string& part : split(text_, ',')) {
       const auto address = parse_peer_address(part, default_member_port);
       if (!address) {
@@ -210,19 +209,17 @@ class Reader {
       }
       addresses.push_back(peer_text(*address));
     }
-    return set(field, std::move(addresses));
+    return {};
   }
-  Assigned operator()(const RangeListField& field) const {
-    std::vector<std::string> ranges = field.at.get(settings_);
+  Assigned add(const RangeListField&, std::vector<std::string>& ranges) const {
     for (const std::string& part : split(text_, ',')) {
       const auto range = parse_range(part);
       if (!range) return wrong_address(part.empty() ? text_ : part, std::string(range_rule));
       ranges.push_back(to_text(*range));
     }
-    return set(field, std::move(ranges));
+    return {};
   }
-  Assigned operator()(const PathListField& field) const {
-    std::vector<std::string> paths = field.at.get(settings_);
+  Assigned add(const PathListField&, std::vector<std::string>& paths) const {
     for (const std::string& part : split(text_, ',')) {
       const bool leads_up = part.ends_with("/..") || part.contains("/../");
       const bool is_all = part.find_first_not_of("/*") == std::string::npos;
@@ -232,10 +229,9 @@ class Reader {
       }
       paths.push_back(part);
     }
-    return set(field, std::move(paths));
+    return {};
   }
-  Assigned operator()(const ServiceListField& field) const {
-    std::vector<Service> services = field.at.get(settings_);
+  Assigned add(const ServiceListField&, std::vector<Service>& services) const {
     for (const std::string& part : split(text_, ',')) {
       const std::size_t colon = part.find(':');
       const bool has_port = colon != std::string::npos;
@@ -249,7 +245,7 @@ class Reader {
       }
       services.push_back(std::move(service));
     }
-    return set(field, std::move(services));
+    return {};
   }
   Assigned operator()(const SwitchField& field) const {
     if (text_ == "1" || text_ == "0") return set(field, text_ == "1");
@@ -283,16 +279,15 @@ class Reader {
     return std::unexpected("found '" + shown(text_) + "'; " + question +
                            "allowed: " + word_list(field.words));
   }
-  Assigned operator()(const TagsField& field) const {
+  Assigned add(const TagsField&, Tags& tags) const {
     const std::size_t equals = text_.find('=');
     if (equals == std::string::npos || equals == 0) return wrong_value(text_, "KEY=VALUE");
     const std::string key = text_.substr(0, equals);
-    Tags tags = field.at.get(settings_);
     if (!tags.emplace(key, text_.substr(equals + 1)).second) {
       return std::unexpected("found '" + shown(text_) + "', but '" + shown(key) +
                              "' is already given; allowed: each key once");
     }
-    return set(field, std::move(tags));
+    return {};
   }
 
  private:
@@ -306,12 +301,12 @@ class Reader {
   const std::string& text_;
 };
 
+template <class Field>
+concept Listed =
+    requires(Reader reader, Field field, typename Field::Value list) { reader.add(field, list); };
+
 bool takes_lists(const Key& key) {
-  return std::holds_alternative<AddressListField>(key.field) ||
-         std::holds_alternative<RangeListField>(key.field) ||
-         std::holds_alternative<PathListField>(key.field) ||
-         std::holds_alternative<ServiceListField>(key.field) ||
-         std::holds_alternative<TagsField>(key.field);
+  return std::visit([]<class Field>(const Field&) { return Listed<Field>; }, key.field);
 }
 
 /// What is wrong with the shape of a value, before anybody looks into it.
@@ -334,12 +329,22 @@ Assigned check_shape(const Key& key, const RawValue& value) {
   return {};
 }
 
-void clear(Settings& settings, const Key& key) {
-  if (const auto* list = std::get_if<AddressListField>(&key.field)) list->at.set(settings, {});
-  if (const auto* list = std::get_if<RangeListField>(&key.field)) list->at.set(settings, {});
-  if (const auto* list = std::get_if<PathListField>(&key.field)) list->at.set(settings, {});
-  if (const auto* list = std::get_if<ServiceListField>(&key.field)) list->at.set(settings, {});
-  if (const auto* tags = std::get_if<TagsField>(&key.field)) tags->at.set(settings, {});
+template <class Field>
+Assigned read_into(Settings& settings, const Field& field, const RawValue& value) {
+  return Reader(settings, value.items.front())(field);
+}
+
+template <Listed Field>
+Assigned read_into(Settings& settings, const Field& field, const RawValue& value) {
+  typename Field::Value list;
+  for (const std::string& item : value.items) {
+    if (auto added = Reader(settings, item).add(field, list); !added) return added;
+  }
+  if constexpr (std::same_as<Field, ServiceListField>) {
+    list.insert(list.end(), value.services.begin(), value.services.end());
+  }
+  field.at.set(settings, std::move(list));
+  return {};
 }
 
 // --- Writing ------------------------------------------------------------------------------------
@@ -422,19 +427,8 @@ std::optional<std::string> range_problem(const Settings& settings, const Key& ke
 
 Assigned assign(Settings& settings, const Key& key, const RawValue& value) {
   if (auto checked = check_shape(key, value); !checked) return checked;
-  Settings next = settings;
-  clear(next, key);
-  for (const std::string& item : value.items) {
-    auto assigned = std::visit(Reader(next, item), key.field);
-    if (!assigned) return assigned;
-  }
-  if (const auto* list = std::get_if<ServiceListField>(&key.field)) {
-    std::vector<Service> services = list->at.get(next);
-    services.insert(services.end(), value.services.begin(), value.services.end());
-    list->at.set(next, std::move(services));
-  }
-  settings = std::move(next);
-  return {};
+  return std::visit([&](const auto& field) { return read_into(settings, field, value); },
+                    key.field);
 }
 
 Assigned assign(Settings& settings, const Key& key, std::string_view text) {

@@ -34,6 +34,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
+constexpr std::size_t config_problems_max = 50;
+
 std::string unknown_key_message(const std::string& key) {
   if (key == "config") return "a configuration file cannot name another one; remove this";
   if (const auto ours = instead_of(key); !ours.empty()) return "no such key; " + std::string(ours);
@@ -61,6 +63,11 @@ class Resolver {
   std::expected<Config, ConfigProblems> finish() {
     shorten_default_timeout();
     if (problems_.empty()) check_whole();
+    if (problems_.size() > config_problems_max) {
+      problems_.resize(config_problems_max);
+      problems_.back().key.clear();
+      problems_.back().message = "further problems are not shown";
+    }
     if (!problems_.empty()) return std::unexpected(std::move(problems_));
     return std::move(config_);
   }

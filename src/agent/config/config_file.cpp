@@ -19,6 +19,8 @@ namespace {
 constexpr std::size_t file_bytes_max = std::size_t{1} << 20U;
 /// "http.allow_get_mutations" is the deepest there is.
 constexpr int depth_max = 4;
+/// Far more than there are settings. Aliases can make a small file hold many more.
+constexpr std::size_t file_entries_max = 200;
 
 Origin file_origin(const std::string& file, documents::Place place) {
   return {.source = Origin::Source::file, .name = file, .line = place.line, .column = place.column};
@@ -48,6 +50,11 @@ class Flattener {
 
   void add_map(const YAML::Node& map, const std::string& prefix, int depth) {
     for (const auto& entry : map) {
+      if (++entries_ == file_entries_max) {
+        problem(entry.first.Mark(), "",
+                "found more keys than there are settings; the rest is not read");
+      }
+      if (entries_ >= file_entries_max) return;
       if (!entry.first.IsScalar()) {
         problem(entry.first.Mark(), prefix, "found a key that is not a plain word");
         continue;
@@ -151,6 +158,7 @@ class Flattener {
 
   std::string file_;
   RawConfig raw_;
+  std::size_t entries_ = 0;
   std::set<std::string> seen_;
 };
 

@@ -696,5 +696,12 @@ TEST(ConfigTest, NamesOurKeyWhereTheMeaningDiffers) {
   EXPECT_THAT(problems_of(from_flags({"-admin", ":8080"})), HasSubstr("0.0.0.0:8080"));
 }
 
+TEST(ConfigTest, StopsAfterFiftyProblems) {
+  std::string yaml;
+  for (int i = 0; i < 4000; ++i) yaml += "rack" + std::to_string(i) + ": eu\n";
+
+  EXPECT_EQ(std::ranges::count(problems_of(from_yaml(yaml)), '\n'), 50);
+}
+
 }  // namespace
 }  // namespace rollcall::agent
