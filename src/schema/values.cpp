@@ -12,11 +12,13 @@
 
 #include "base/address.hpp"
 #include "base/address_range.hpp"
+#include "base/letters.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
 #include "base/service_name.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
+#include "base/written_path.hpp"
 
 namespace rollcall::schema {
 namespace {
@@ -179,7 +181,7 @@ class Reader {
     return set(field, text_);
   }
   Assigned operator()(const PathField& field) const {
-    if (text_.empty()) return wrong_value(text_, "a path");
+    if (const auto rule = broken_path_rule(text_); !rule.empty()) return wrong_value(text_, rule);
     return set(field, text_);
   }
   Assigned operator()(const AddressField& field) const {
@@ -227,6 +229,7 @@ class Reader {
         return wrong_value(part.empty() ? text_ : part,
                            "absolute paths without '..', such as /var/log/*.log, but not all of /");
       }
+      if (const auto rule = broken_path_rule(part); !rule.empty()) return wrong_value(part, rule);
       paths.push_back(part);
     }
     return {};
@@ -325,6 +328,11 @@ Assigned check_shape(const Key& key, const RawValue& value) {
   // What is in a configuration is shown as JSON, which has no other bytes.
   if (!std::ranges::all_of(value.items, is_utf8)) {
     return std::unexpected("found bytes that are not UTF-8; allowed: text in UTF-8");
+  }
+  for (const std::string& item : value.items) {
+    if (value.shape != Shape::map && item.ends_with('\r')) {
+      return wrong_value(item, "no carriage return at the end; save the file with Unix line ends");
+    }
   }
   return {};
 }

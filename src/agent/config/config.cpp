@@ -92,6 +92,18 @@ class Resolver {
       return;
     }
     config_.origins.insert_or_assign(std::string(key->name), assignment.origin);
+    if (key->name == "tag") warn_of_joined_tags(assignment);
+  }
+
+  /// A value may have commas, so this cannot be an error.
+  void warn_of_joined_tags(const Assignment& tags) {
+    if (tags.value.shape == RawValue::Shape::map) return;
+    for (const std::string& tag : tags.value.items) {
+      if (tag.find('=', tag.find(',')) == std::string::npos) continue;
+      config_.warnings.push_back(
+          agent::to_text(tags.origin) + ": '" + shown(tag) +
+          "' is one tag; for several, repeat --tag, or write a map in a file");
+    }
   }
 
   [[nodiscard]] bool is_protected_by(const Key& key) const {
@@ -251,8 +263,9 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
 
 std::expected<Config, ConfigProblems> load_config_file(const std::string& file) {
   auto config = with_service_files(resolve({read_config_file(file)}));
-  if (config)
+  if (config) {
     std::ranges::move(empty_protections(*config, {}), std::back_inserter(config->warnings));
+  }
   return config;
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
-#include <ranges>
 #include <string_view>
 #include <utility>
 
@@ -11,9 +10,11 @@
 
 #include "agent/config/config.hpp"
 #include "agent/config/config_sources.hpp"
+#include "agent/handlers/event_handlers.hpp"
 #include "base/address.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
+#include "base/trim.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -59,24 +60,38 @@ std::string value_of(const ReferenceName& name, const std::string& value,
   return (is_v6 ? "[::]:" : "0.0.0.0:") + value;
 }
 
-std::string trimmed_value(std::string text) {
-  text.erase(0, text.find_first_not_of(" \t"));
-  text.erase(text.find_last_not_of(" \t") + 1);
-  return text;
-}
-
 /// Commands read ROLLCALL_HTTP too, and of an agent behind TLS they are told a URL.
 bool is_url(const std::string& text) {
   return text.starts_with("https://") || text.starts_with("http://");
 }
 
-/// "a=1, b=2" is two tags; everywhere else the field itself knows about commas.
-void split_tags(RawValue& value) {
-  const std::string text = std::move(value.items.front());
+/// Whether a comma separates two handlers. Lists of events, and commands, have commas too.
+bool separates_handlers(std::string_view before, std::string_view after) {
+  constexpr std::size_t events_bytes_max = 1024;
+  if (trim(before).empty() || trim(after).empty() || after.starts_with(',')) return true;
+  const std::size_t equals = after.substr(0, events_bytes_max).find('=');
+  if (!before.contains('=') || equals == std::string_view::npos) return false;
+  const std::string_view events = trim(after.substr(0, equals));
+  Settings trial;
+  trial.handlers.emplace(events, "true");
+  if (problems_of_handlers(trial).empty()) return true;
+  // A misspelt event must be refused, but "--labels a=1,b=2" belongs to the command.
+  const std::string_view command = before.substr(before.find('=') + 1);
+  return events.find_first_of(" ,") == std::string_view::npos &&
+         !command.substr(command.rfind(' ') + 1).contains('=');
+}
+
+/// "a=1, b=2" is two tags or handlers; everywhere else the field itself knows about commas.
+void split_pairs(const Key& key, RawValue& value) {
+  const std::string whole = std::move(value.items.front()) + ",";
+  const std::string_view text = whole;
   value.items.clear();
-  for (const auto part : std::views::split(text, ',')) {
-    std::string item = trimmed_value(std::string(part.begin(), part.end()));
-    if (!item.empty()) value.items.push_back(std::move(item));
+  std::size_t begin = 0;
+  for (std::size_t comma = text.find(','); comma < text.size(); comma = text.find(',', comma + 1)) {
+    const std::string_view item = trim(text.substr(begin, comma - begin));
+    if (key.name == "handler" && !separates_handlers(item, text.substr(comma + 1))) continue;
+    if (!item.empty()) value.items.emplace_back(item);
+    begin = comma + 1;
   }
 }
 
@@ -110,6 +125,7 @@ void read_older_names(const Environment& environment, RawConfig& raw) {
 }  // namespace
 
 std::string without_quotes(std::string value) {
+  value = std::string(trim(value));  // a file of variables may have Windows line ends
   const bool is_quoted = value.size() >= 2 && value.front() == value.back() &&
                          (value.front() == '"' || value.front() == '\'');
   return is_quoted ? value.substr(1, value.size() - 2) : value;
@@ -148,7 +164,7 @@ RawConfig read_environment(const Environment& environment) {
         continue;
       }
       Assignment assignment = from_variable(std::string(key.name), variable, std::move(*value));
-      if (std::holds_alternative<schema::TagsField>(key.field)) split_tags(assignment.value);
+      if (std::holds_alternative<schema::TagsField>(key.field)) split_pairs(key, assignment.value);
       raw.assignments.push_back(std::move(assignment));
     }
   }

@@ -703,5 +703,31 @@ TEST(ConfigTest, StopsAfterFiftyProblems) {
   EXPECT_EQ(std::ranges::count(problems_of(from_yaml(yaml)), '\n'), 50);
 }
 
+TEST(ConfigTest, RefusesPathsThatWouldBeMisread) {
+  for (const std::string path :
+       {"~/rollcall", "$HOME/rollcall", "/srv/${USER}", "“/data”", "/data\r", "/data "}) {
+    EXPECT_THAT(problems_of(from_flags({"--data-dir", path})), HasSubstr("allowed: ")) << path;
+  }
+  EXPECT_EQ(problems_of(from_flags({"--data-dir", "/srv/Zoë's data/v1~rc"})), "");
+  EXPECT_EQ(without_quotes("\"/data\" \r"), "/data");
+}
+
+TEST(ConfigTest, SplitsHandlersOnlyAtCommasBetweenThem) {
+  const auto config = from_variables(
+      {{"ROLLCALL_HANDLER", "view=cut -f1,2, member-failed,member-leave=page --labels a=1,b=2"}});
+
+  ASSERT_TRUE(config.has_value()) << problems_of(config);
+  EXPECT_EQ(config->settings.handlers,
+            (Tags{{"view", "cut -f1,2"}, {"member-failed,member-leave", "page --labels a=1,b=2"}}));
+  EXPECT_THAT(problems_of(from_variables({{"ROLLCALL_HANDLER", "all=true,veiw=true"}})),
+              HasSubstr("veiw"));
+}
+
+TEST(ConfigTest, WarnsOfOneTagThatLooksLikeTwo) {
+  EXPECT_THAT(from_flags({"--tag", "role=db,zone=eu"}).value().warnings,
+              testing::ElementsAre(HasSubstr("is one tag")));
+  EXPECT_TRUE(from_flags({"--tag", "zones=eu,us"}).value().warnings.empty());
+}
+
 }  // namespace
 }  // namespace rollcall::agent
