@@ -5,6 +5,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/letters.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
 
@@ -81,7 +82,7 @@ Read<double> read_amount(std::string_view text) {
 
 Read<std::size_t> read_choice(std::string_view text, std::span<const std::string_view> words) {
   for (std::size_t i = 0; i < words.size(); ++i) {
-    if (words[i] == text) return i;
+    if (equals_ignoring_case(words[i], text)) return i;
   }
   const std::string_view meant = nearest(text, words);
   const std::string question = meant.empty() ? "" : "did you mean " + std::string(meant) + "? ";

@@ -122,7 +122,8 @@ std::unexpected<std::string> wrong_address(const std::string& found, const std::
 /// Whether it stands for zero; "off" may have become another word for it.
 bool is_zero_word(const std::string& text, std::string_view word) {
   if (word.empty()) return false;
-  return text == word || (word == "off" && parse_switch(text, "on", "off") == false);
+  return equals_ignoring_case(text, word) ||
+         (word == "off" && parse_switch(text, "on", "off") == false);
 }
 
 std::vector<std::string> split(const std::string& text, char separator) {
@@ -188,7 +189,9 @@ class Reader {
     const bool may_be_off = field.off == AddressField::Off::allowed;
     const auto word = may_be_off ? parse_switch(text_, "on", "off") : std::nullopt;
     if (word == false) return set(field, std::string());
-    const auto address = parse_host_port(text_, field.default_port);
+    // Members listen on all interfaces by default, so ":7420" opens nothing further.
+    const bool is_port = field.default_port == default_member_port && text_.rfind(':') == 0;
+    const auto address = parse_host_port(is_port ? "0.0.0.0" + text_ : text_, field.default_port);
     if (!address || word) {
       // Not taken as Go takes it: an empty variable in "$HOST:7480" would open the API to all.
       if (parse_address("0.0.0.0" + text_) && text_.starts_with(':') && field.default_port != 0) {
@@ -269,9 +272,10 @@ class Reader {
         "; allowed: " + rule_text(field) + ", with a unit of ns, us, ms, s, m or h");
   }
   Assigned operator()(const ChoiceField& field) const {
-    std::string_view meant = text_;
+    const std::string lower = lower_case(text_);
+    std::string_view meant = lower;
     for (const Synonym& synonym : field.synonyms) {
-      if (synonym.word == text_) meant = synonym.meant;
+      if (synonym.word == lower) meant = synonym.meant;
     }
     const auto found = std::ranges::find(field.words, meant);
     if (found != field.words.end()) {

@@ -9,6 +9,7 @@
 
 #include "agent/config/config_protections.hpp"
 #include "agent/config/config_services.hpp"
+#include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
 #include "documents/yaml.hpp"
@@ -141,6 +142,11 @@ class Flattener {
     RawValue raw{RawValue::Shape::map, {}, {}};
     std::set<std::string> names;
     for (const auto& entry : map) {
+      if (entry.first.IsScalar() && entry.second.IsNull()) {
+        return std::unexpected(
+            "found '" + shown(entry.first.Scalar()) +
+            "' without a value; allowed: KEY: VALUE, with a space after the colon, or KEY: ''");
+      }
       if (!entry.first.IsScalar() || !entry.second.IsScalar()) {
         return std::unexpected("found a nested value; allowed: KEY: VALUE, both plain words");
       }

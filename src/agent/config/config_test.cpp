@@ -729,5 +729,16 @@ TEST(ConfigTest, WarnsOfOneTagThatLooksLikeTwo) {
   EXPECT_TRUE(from_flags({"--tag", "zones=eu,us"}).value().warnings.empty());
 }
 
+TEST(ConfigTest, ReadsValuesAsOtherToolsWriteThem) {
+  const auto config =
+      from_yaml("log-level: WARNING\nbind: :7946\ncleanup-time: 1h30m\nfail-time: Auto\n");
+
+  ASSERT_TRUE(config.has_value()) << problems_of(config);
+  EXPECT_EQ(config_json(*config)["log-level"], "warn");
+  EXPECT_EQ(config->settings.bind, "0.0.0.0:7946");
+  EXPECT_EQ(config->settings.cleanup_time, 90min);
+  EXPECT_THAT(problems_of(from_yaml("tag: {role:db}")), HasSubstr("'role:db' without a value"));
+}
+
 }  // namespace
 }  // namespace rollcall::agent
