@@ -6,6 +6,7 @@
 #include <cerrno>
 #include <chrono>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <utility>
@@ -25,6 +26,7 @@
 #include "discovery/dns_message.hpp"
 #include "http/server.hpp"
 #include "runtime/embedding/checked_options.hpp"
+#include "runtime/network/resolver.hpp"
 #include "runtime/node/hosts_file.hpp"
 #include "runtime/node/service_rules.hpp"
 #include "schema/probe_pace.hpp"
@@ -194,6 +196,50 @@ std::expected<std::string, ConfigProblem> key_in(const Environment& environment,
   return key.value_or("");
 }
 
+/// Whether a socket at `one` also takes the other's address. [::] includes IPv4.
+bool occupies(const Address& one, const Address& other) {
+  if (one.port == 0 || one.port != other.port) return false;
+  return one.ip == other.ip || (one.is_unspecified() && (!one.is_v4() || other.is_v4()));
+}
+
+/// All these listen on TCP.
+ConfigProblems shared_ports(const Config& config) {
+  ConfigProblems problems;
+  std::vector<std::pair<std::string, Address>> taken;
+  for (const char* const key : {"bind", "http", "dns", "consul-api"}) {
+    const auto host = parse_host_port(schema::value_text(config.settings, *schema::find_key(key)));
+    const auto found = host ? runtime::resolve_now(*host) : runtime::Resolved{};
+    if (!found || found->empty()) continue;
+    const Address address = found->front();
+    for (const auto& [other_key, other] : taken) {
+      if (!occupies(address, other) && !occupies(other, address)) continue;
+      problems.push_back(
+          config.placed({key, "found " + rollcall::to_text(address) + ", but " + other_key +
+                                  " has that port too; allowed: a different port for each"}));
+    }
+    taken.emplace_back(key, address);
+  }
+  return problems;
+}
+
+/// Only what no user could write: the agent may run as another one, and systemd may create
+/// directories for it.
+ConfigProblems unusable_paths(const Config& config) {
+  ConfigProblems problems;
+  for (const std::string key : {"data-dir", "log-file", "pid-file"}) {
+    const std::string path = schema::value_text(config.settings, *schema::find_key(key));
+    const bool wants_directory = key == "data-dir";
+    std::error_code error;
+    const auto status = std::filesystem::status(path, error);
+    const bool is_other_kind = exists(status) && is_directory(status) != wants_directory;
+    if (!is_other_kind && error != std::errc::not_a_directory) continue;
+    const char* const why = is_directory(status) ? " is a directory; allowed: a file"
+                                                 : " has a file where a directory must be";
+    problems.push_back(config.placed({key, path + why}, /*may_pass=*/true));
+  }
+  return problems;
+}
+
 std::string_view to_text(Scope scope) {
   return scope == Scope::cluster ? "cluster" : "local";
 }
@@ -318,7 +364,7 @@ std::expected<std::vector<std::string>, ConfigProblem> seeds_of(const Config& co
 }
 
 ConfigProblems problems_at_start(const Config& config) {
-  ConfigProblems problems;
+  ConfigProblems problems = shared_ports(config);
   const Settings& settings = config.settings;
   for (const auto& [key, address] : {std::pair("http", &settings.http),
                                      {"dns", &settings.dns},
@@ -344,8 +390,11 @@ ConfigProblems problems_at_start(const Config& config) {
   }
   if (!problems.empty()) return problems;
   const auto checked = runtime::check_options(static_cast<const Options&>(config.settings));
-  if (checked) return {};
-  const Error& error = checked.error();
+  if (checked && !checked->advertise) return unusable_paths(config);
+  const auto own = checked ? runtime::choose_advertise(checked->advertise, checked->bind, {})
+                           : std::unexpected(checked.error());
+  if (own) return unusable_paths(config);
+  const Error& error = own.error();
   return {config.placed({error.field, error.message}, error.code == ErrorCode::cannot_bind)};
 }
 

@@ -740,5 +740,18 @@ TEST(ConfigTest, ReadsValuesAsOtherToolsWriteThem) {
   EXPECT_THAT(problems_of(from_yaml("tag: {role:db}")), HasSubstr("'role:db' without a value"));
 }
 
+TEST(ConfigTest, FindsSettingsWithWhichNoAgentStarts) {
+  const auto at_start = [](const std::string& yaml) {
+    return problems_of(std::unexpected(problems_at_start(from_yaml(yaml).value())));
+  };
+
+  EXPECT_THAT(at_start("advertise: 0.0.0.0"), HasSubstr("cannot be reached"));
+  EXPECT_THAT(at_start("dns: 127.0.0.1:7480"), HasSubstr("http has that port too"));
+  EXPECT_THAT(at_start("http: 127.0.0.1:7420"), HasSubstr("bind has that port too"));
+  EXPECT_THAT(at_start("log-file: /tmp"), HasSubstr("is a directory"));
+  EXPECT_THAT(at_start("data-dir: /etc/passwd/rollcall"), HasSubstr("has a file where"));
+  EXPECT_EQ(at_start("dns: 127.0.0.2:7480"), "");
+}
+
 }  // namespace
 }  // namespace rollcall::agent
