@@ -9,6 +9,7 @@
 
 #include "agent/config/config_protections.hpp"
 #include "agent/config/config_services.hpp"
+#include "agent/config/config_yaml.hpp"
 #include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
@@ -39,7 +40,7 @@ class Flattener {
     }
     add_map(root, "", 0);
   }
-  RawConfig take() { return std::move(raw_); }
+  EmbeddedConfig take() { return {std::move(raw_), std::move(values_)}; }
   void problem(const YAML::Mark& mark, std::string key, std::string message) {
     raw_.problems.push_back({origin(mark), std::move(key), std::move(message)});
   }
@@ -83,6 +84,7 @@ class Flattener {
     auto raw = takes_services && !value.IsScalar() && !value.IsNull() ? raw_services(name, value)
                                                                       : raw_value(value);
     if (!raw) return problem(mark, name, std::move(raw).error());
+    values_.emplace(name, value);
     raw_.assignments.push_back({name, std::move(*raw), origin(mark)});
   }
 
@@ -164,6 +166,7 @@ class Flattener {
 
   std::string file_;
   RawConfig raw_;
+  std::map<std::string, YAML::Node> values_;
   std::size_t entries_ = 0;
   std::set<std::string> seen_;
 };
@@ -200,12 +203,18 @@ std::string to_text(const ConfigProblem& problem) {
   return where + ": " + (is_named ? "" : problem.key + ": ") + problem.message;
 }
 
+EmbeddedConfig parse_config_map(const YAML::Node& map) {
+  Flattener flattener("");
+  flattener.add_root(map);
+  return flattener.take();
+}
+
 RawConfig parse_config_text(const std::string& text, const std::string& file) {
   const auto root = documents::parse_yaml(text);
   if (!root) return unreadable(file, root.error().message, root.error().place);
   Flattener flattener(file);
   flattener.add_root(*root);
-  RawConfig raw = flattener.take();
+  RawConfig raw = flattener.take().raw;
   if (raw.problems.empty()) raw.problems = swallowed_protections(text, file, raw);
   return raw;
 }

@@ -12,6 +12,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/config/config_file.hpp"
+#include "base/address.hpp"
 #include "base/founding.hpp"
 #include "base/ids.hpp"
 #include "cli/cluster/remote/host_facts.hpp"
@@ -110,7 +111,17 @@ std::expected<std::string, Problems> member_address(const RemoteHost& host,
   if (!config->settings.advertise.empty()) return config->settings.advertise;
   const std::string& bind = config->settings.bind;
   const std::string port = bind.substr(bind.rfind(':') + 1);
-  const std::string& address = host.address.empty() ? reached_at : host.address;
+  std::string address = host.address.empty() ? reached_at : host.address;
+  if (const auto given = parse_host_port(address)) {
+    if (std::to_string(given->port) != port) {
+      return std::unexpected(
+          Problems{{{},
+                    host.name + ".address",
+                    "found " + address + ", but its agent listens on port " + port +
+                        "; leave out the port, or set it with 'bind' in settings"}});
+    }
+    address = given->host;
+  }
   if (address.contains(':') && !bind.starts_with('[')) {
     return std::unexpected(
         Problems{{{},
@@ -118,7 +129,7 @@ std::expected<std::string, Problems> member_address(const RemoteHost& host,
                   "found " + address + ", but its agent listens at " + bind +
                       "; give an IPv4 address, or settings: {bind: '[::]:" + port + "'}"}});
   }
-  if (!host.address.empty()) return with_port(host.address, port);
+  if (!host.address.empty()) return with_port(address, port);
   if (reached_at.empty() || is_loopback(reached_at)) {
     return std::unexpected(Problems{{{},
                                      host.name + ".address",

@@ -72,6 +72,11 @@ TEST(MemberAddress, IsTheInventorysOrWhereSshArrived) {
   EXPECT_FALSE(member_address(host, "127.0.0.1"));
   EXPECT_FALSE(member_address(host, ""));
 
+  host.address = "192.168.0.1:7000";
+  EXPECT_EQ(member_address(host, ""), "192.168.0.1:7000");
+  host.address = "192.168.0.1:22";
+  EXPECT_FALSE(member_address(host, ""));
+
   host.address = "192.168.0.1";
 
   EXPECT_EQ(member_address(host, "127.0.0.1"), "192.168.0.1:7000");

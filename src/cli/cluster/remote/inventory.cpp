@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstdlib>
 #include <optional>
 #include <set>
 #include <string_view>
@@ -12,7 +13,11 @@
 
 #include <yaml-cpp/yaml.h>
 
+#include "agent/config/config_yaml.hpp"
+#include "base/address.hpp"
+#include "base/peer_address.hpp"
 #include "base/text.hpp"
+#include "base/written_path.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
 #include "documents/values.hpp"
@@ -53,9 +58,30 @@ documents::Read<std::string> read_inventory_word(std::string_view text) {
                          "'; allowed: a host, without spaces, quotes or a leading '-'");
 }
 
-std::string yaml_of(const YAML::Node& node) {
+documents::Read<std::string> read_host_address(std::string_view text) {
+  if (parse_host_port(text, default_member_port)) return read_inventory_word(text);
+  return std::unexpected("found '" + shown(text) +
+                         "'; allowed: a host name, or a whole IP address without leading zeros");
+}
+
+/// A file on this machine, where the home directory is known.
+documents::Read<std::filesystem::path> read_local_path(std::string_view text) {
+  if (text.empty()) return std::unexpected("found nothing; allowed: a file");
+  std::string path(text);
+  const char* const home = std::getenv("HOME");
+  for (const std::string_view prefix : {"~/", "$HOME/", "${HOME}/"}) {
+    if (home != nullptr && text.starts_with(prefix)) path.replace(0, prefix.size() - 1, home);
+  }
+  const std::string_view rule = broken_path_rule(path);
+  if (rule.empty()) return path;
+  return std::unexpected("found '" + shown(text) + "'; allowed: " + std::string(rule));
+}
+
+/// On one line: whatever is inside a flow collection is written in flow style too.
+std::string yaml_of(YAML::Node node) {
+  node.SetStyle(YAML::EmitterStyle::Flow);
   YAML::Emitter out;
-  out << YAML::Flow << node;
+  out << node;
   return out.c_str();
 }
 
@@ -79,6 +105,10 @@ class InventoryReader {
     }
     read_settings(top, settings_);
     const YAML::Node* const hosts = top.find("hosts");
+    if (hosts != nullptr && (hosts->IsScalar() || hosts->IsMap())) {
+      top.problem("hosts", "this is not a list; allowed: a list of hosts, as in [db1, db2, db3]");
+      return;
+    }
     if (hosts == nullptr || !hosts->IsSequence() || hosts->size() == 0) {
       top.problem("hosts", "found none; allowed: a list of hosts, as in [db1, db2, db3]");
       return;
@@ -98,8 +128,9 @@ class InventoryReader {
   void read_path(const MapReader& map, std::string_view key, std::filesystem::path& path) const {
     map.read(key, path, [&](std::string_view text) -> documents::Read<std::filesystem::path> {
       // Whether it is there matters only to the commands that install it.
-      if (!text.empty()) return directory_ / std::filesystem::path(text);
-      return std::unexpected("found nothing; allowed: a file");
+      auto file = read_local_path(text);
+      if (file) *file = directory_ / *file;
+      return file;
     });
   }
 
@@ -111,9 +142,17 @@ class InventoryReader {
                   "found no map; allowed: settings of an agent, as in {log-level: debug}");
       return;
     }
-    for (const auto& entry : *node) {
-      const std::string key = entry.first.IsScalar() ? entry.first.Scalar() : "";
-      const documents::Place place = documents::place_of(entry.first.Mark());
+    const agent::EmbeddedConfig config = agent::parse_config_map(*node);
+    for (const agent::ConfigProblem& problem : config.raw.problems) {
+      problems_.push_back({{problem.where.line, problem.where.column},
+                           map.path_of("settings") + (problem.key.empty() ? "" : "." + problem.key),
+                           problem.message});
+    }
+    for (const agent::Assignment& given : config.raw.assignments) {
+      // By its main name, so that a host overrides a setting however either is spelt.
+      const schema::Key* const known = schema::find_key(given.key);
+      const std::string key = known == nullptr ? given.key : std::string(known->name);
+      const documents::Place place{given.origin.line, given.origin.column};
       const auto* const own =
           std::ranges::find_if(own_settings, [&](const auto& one) { return one.first == key; });
       if (own != own_settings.end()) {
@@ -121,7 +160,7 @@ class InventoryReader {
                              "cannot be set here; " + std::string(own->second)});
         continue;
       }
-      settings.insert_or_assign(key, GivenSetting{yaml_of(entry.second), place});
+      settings.insert_or_assign(key, GivenSetting{yaml_of(config.values.at(given.key)), place});
     }
   }
 
@@ -142,7 +181,8 @@ class InventoryReader {
     host.ssh = host.name;
     map.read("ssh", host.ssh, read_inventory_word);
     split_port(map, host);
-    map.read("address", host.address, read_inventory_word);
+    remove_brackets(map, host);
+    map.read("address", host.address, read_host_address);
     if (map.has("program") && has_package_) {
       map.problem("program", "found beside a 'package' for all hosts; allowed: one of the two");
     }
@@ -163,10 +203,22 @@ class InventoryReader {
     }
   }
 
-  /// "admin@db2:2222". More than one colon: an IPv6 address without a port.
+  /// ssh takes an IPv6 address without them.
+  static void remove_brackets(const MapReader& map, RemoteHost& host) {
+    const std::size_t begin = host.ssh.rfind('@') + 1;
+    if (host.ssh[begin] != '[') return;
+    const std::string inner = host.ssh.substr(begin + 1, host.ssh.size() - begin - 2);
+    if (!host.ssh.ends_with(']') || !read_inventory_word(inner)) {
+      return map.problem("ssh", "found '" + shown(host.ssh) + "'; allowed: as in [fd00::1]:2222");
+    }
+    host.ssh = host.ssh.substr(0, begin) + inner;
+  }
+
+  /// "admin@db2:2222" or "[fd00::1]:2222". Several colons otherwise: IPv6 without a port.
   static void split_port(const MapReader& map, RemoteHost& host) {
-    const std::size_t colon = host.ssh.find(':');
-    if (colon == std::string::npos || colon != host.ssh.rfind(':')) return;
+    const std::size_t colon = host.ssh.rfind(':');
+    if (colon == std::string::npos) return;
+    if (colon != host.ssh.find(':') && host.ssh[colon - 1] != ']') return;
     const std::string_view text = std::string_view(host.ssh).substr(colon + 1);
     const auto port = documents::read_count(text, 1, ssh_port_max);
     if (!port) {

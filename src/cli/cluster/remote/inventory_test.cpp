@@ -96,5 +96,32 @@ TEST(InventoryQuoteTest, IsRefusedWhereItOpens) {
               testing::StartsWith("hosts.yaml:3:13: the quote that opens here is not closed"));
 }
 
+TEST(Inventory, ReadsSettingsAsAConfigurationFileDoes) {
+  const GivenSettings settings = good(
+                                     "settings:\n"
+                                     "  log-level: debug\n"
+                                     "  seeds:\n    - db9\n"
+                                     "  http:\n    address: 127.0.0.1:7481\n"
+                                     "  service:\n    - name: web\n      tags:\n        - eu\n"
+                                     "hosts: [{name: db1, settings: {log_level: warn}}]\n")
+                                     .hosts.at(0)
+                                     .settings;
+
+  EXPECT_EQ(settings.at("log-level").value, "warn");
+  EXPECT_EQ(settings.at("join").value, "[db9]");
+  EXPECT_EQ(settings.at("http").value, "127.0.0.1:7481");
+  EXPECT_EQ(settings.at("service").value, "[{name: web, tags: [eu]}]");
+  EXPECT_THAT(wrong("settings: {vote: auto, vote: never}"),
+              HasSubstr("1:24: settings.vote: given twice"));
+  EXPECT_THAT(wrong("settings: {data_dir: /srv}"), HasSubstr("cannot be set here"));
+}
+
+TEST(Inventory, ReadsIpv6WithAPort) {
+  const RemoteHost host = good("hosts: [{name: db1, ssh: 'admin@[fd00::1]:2222'}]").hosts.at(0);
+
+  EXPECT_EQ(host.ssh, "admin@fd00::1");
+  EXPECT_EQ(host.ssh_port, 2222);
+}
+
 }  // namespace
 }  // namespace rollcall::cli

@@ -132,6 +132,8 @@ RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& ke
 
 Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
   if (auto opened = open_programs(); !opened) return opened;
+  // Wrong settings are refused before any host is asked.
+  if (auto checked = choose_configs(hosts); !checked) return checked;
   look(hosts);
   if (auto chosen = choose_configs(hosts); !chosen) return chosen;
   const auto key = find_key(hosts);
