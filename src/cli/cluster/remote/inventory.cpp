@@ -7,6 +7,7 @@
 #include <charconv>
 #include <cstdlib>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string_view>
 #include <utility>
@@ -17,6 +18,7 @@
 #include "base/address.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
+#include "base/trim.hpp"
 #include "base/written_path.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
@@ -237,11 +239,41 @@ class InventoryReader {
   Problems& problems_;
 };
 
+/// "[databases]", or "db1 ansible_host=10.0.0.1".
+bool has_ansible_ini_line(std::string_view text) {
+  return std::ranges::any_of(std::views::split(text, '\n'), [](const auto& part) {
+    const std::string_view line(part.begin(), part.end());
+    const std::string_view content = trim(line.substr(0, line.find('#')));
+    return (line.starts_with('[') && content.ends_with(']') && !content.contains(',')) ||
+           (content.contains("ansible_") && content.contains('='));
+  });
+}
+
+bool has_ansible_groups(const YAML::Node& root) {
+  return !root["hosts"] && std::any_of(root.begin(), root.end(), [](const auto& entry) {
+    const YAML::Node& group = entry.second;
+    return entry.first.Scalar() != "settings" && group.IsMap() &&
+           (group["hosts"] || group["children"]);
+  });
+}
+
+/// Only Ansible can expand its ranges, groups and variable files.
+std::string ansible_advice(const std::string& file) {
+  return "this is an Ansible inventory; convert it with: ansible-inventory -i " + shell_word(file) +
+         R"jq( --list | jq '._meta.hostvars as $v | {hosts: [[.[].hosts[]?] | unique[] | )jq"
+         R"jq({name: ., ssh: ([([$v[.].ansible_user // empty, $v[.].ansible_host // .] | )jq"
+         R"jq(.[-1] |= if contains(":") then "[\(.)]" else . end | join("@")), )jq"
+         R"jq($v[.].ansible_port // empty] | join(":"))}]}' > rollcall-hosts.json)jq";
+}
+
 }  // namespace
 
 std::expected<Inventory, Problems> parse_inventory(const std::string& text, const std::string& file,
                                                    const std::filesystem::path& own_program) {
   const auto root = documents::parse_yaml(text);
+  if (root && root->IsMap() ? has_ansible_groups(*root) : has_ansible_ini_line(text)) {
+    return std::unexpected(Problems{{.message = ansible_advice(file)}});
+  }
   if (!root) return std::unexpected(Problems{root.error()});
   Inventory inventory{.file = file};
   Problems problems;

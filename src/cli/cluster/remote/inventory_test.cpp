@@ -123,5 +123,13 @@ TEST(Inventory, ReadsIpv6WithAPort) {
   EXPECT_EQ(host.ssh_port, 2222);
 }
 
+TEST(Inventory, OfAnsibleIsRecognised) {
+  for (const std::string text : {"[db]\ndb[01:38].example.org\n", "db1 ansible_host=10.0.0.2\n",
+                                 "all:\n  children:\n    db:\n      hosts:\n        db1:\n"}) {
+    EXPECT_THAT(wrong(text), HasSubstr("ansible-inventory -i /etc/hosts.yaml --list")) << text;
+  }
+  EXPECT_THAT(wrong("hosts: db1, db2"), HasSubstr("this is not a list"));
+}
+
 }  // namespace
 }  // namespace rollcall::cli
