@@ -23,6 +23,10 @@ std::expected<std::string, std::string> read_text(const std::filesystem::path& f
                                                   std::size_t bytes_max) {
   errno = 0;
   std::ifstream stream(file, std::ios::binary);
+  return read_text(stream, bytes_max);
+}
+
+std::expected<std::string, std::string> read_text(std::istream& stream, std::size_t bytes_max) {
   if (!stream) return cannot_be_read();
   std::string text(bytes_max + 1, '\0');
   stream.read(text.data(), static_cast<std::streamsize>(text.size()));

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <expected>
 #include <filesystem>
+#include <iosfwd>
 #include <string>
 
 /// Files that people write, read before anybody looks at what they mean.
@@ -14,5 +15,7 @@ namespace rollcall::documents {
 /// "cannot be read: …", "is longer than …".
 std::expected<std::string, std::string> read_text(const std::filesystem::path& file,
                                                   std::size_t bytes_max);
+/// The same for a stream, such as standard input.
+std::expected<std::string, std::string> read_text(std::istream& stream, std::size_t bytes_max);
 
 }  // namespace rollcall::documents

@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <chrono>
-#include <fstream>
 #include <iostream>
 #include <iterator>
 #include <span>
@@ -14,6 +13,7 @@
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
+#include "documents/documents.hpp"
 #include "seal/key_ring.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
@@ -184,18 +184,15 @@ bool is_private(const AgentOptions& agent) {
 
 /// What was given on the command line, on standard input or in a file; "" if nothing was.
 Outcome<std::string> text_given(const KeysOptions& options) {
-  std::string text = options.key;
-  if (text == "-") {
-    text.assign(std::istreambuf_iterator<char>(std::cin), {});
-    if (text.empty()) return bad_usage("keys", "standard input is empty");
-  } else if (!options.file.empty()) {
-    std::ifstream file(options.file);
-    text.assign(std::istreambuf_iterator<char>(file), {});
-    if (!file || text.empty()) {
-      return bad_usage("keys", options.file + " cannot be read, or is empty");
-    }
-  }
-  return text;
+  constexpr std::size_t bytes_max = 65'536;
+  const bool is_piped = options.key == "-";
+  if (!is_piped && options.file.empty()) return options.key;
+  const std::string source = is_piped ? "standard input" : options.file;
+  auto text = is_piped ? documents::read_text(std::cin, bytes_max)
+                       : documents::read_text(options.file, bytes_max);
+  if (!text) return bad_usage("keys", source + " " + text.error());
+  if (text->empty()) return bad_usage("keys", source + " is empty");
+  return *std::move(text);
 }
 
 /// The id of the key that was given by its id, or whole. A whole key does not leave this process.

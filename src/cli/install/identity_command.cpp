@@ -1,11 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <fstream>
 #include <iostream>
-#include <iterator>
 #include <string>
 
 #include "cli/commands.hpp"
+#include "documents/documents.hpp"
 #include "seal/identity.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
@@ -21,17 +20,15 @@ struct IdentityOptions {
 };
 
 Outcome<ExitCode> create_identity(const IdentityOptions& options) {
-  const bool is_piped = options.authority == "-";
-  std::ifstream file;
-  if (!is_piped) file.open(options.authority, std::ios::binary);
-  std::istream& in = is_piped ? std::cin : file;
-  std::string text{std::istreambuf_iterator<char>(in), {}};
-  if (!in && text.empty()) {
-    return refused("identity create", "cannot read " + options.authority,
+  constexpr std::size_t bytes_max = 65'536;
+  auto text = options.authority == "-" ? documents::read_text(std::cin, bytes_max)
+                                       : documents::read_text(options.authority, bytes_max);
+  if (!text) {
+    return refused("identity create", options.authority + " " + text.error(),
                    "'rollcall identity authority > FILE' makes one");
   }
-  const auto identity = seal::new_identity(text, options.cluster, options.name);
-  seal::wipe(text);
+  const auto identity = seal::new_identity(*text, options.cluster, options.name);
+  seal::wipe(*text);
   if (!identity) {
     return bad_usage("identity create", options.authority + ": " + identity.error());
   }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/storage/backup.hpp"
 
+#include <fstream>
 #include <utility>
 
 #include "base/byte_cursor.hpp"
@@ -17,6 +18,15 @@ constexpr std::uint8_t backup_version = 1;
 constexpr std::uint8_t local_backup_version = 2;
 constexpr std::size_t cluster_bytes_max = 255;
 constexpr std::size_t head_bytes_max = 512;
+
+/// A pipe can be read only once, so it is judged as a whole.
+bool lacks_backup_magic(const std::filesystem::path& file) {
+  std::error_code ignored;
+  if (std::filesystem::is_fifo(file, ignored)) return false;
+  std::string head(backup_magic.size(), ' ');
+  std::ifstream stream(file, std::ios::binary);
+  return stream.read(head.data(), std::ssize(head)) && head != backup_magic;
+}
 
 }  // namespace
 
@@ -69,7 +79,10 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
 }
 
 std::expected<Backup, Error> read_backup(const std::filesystem::path& file) {
-  const auto bytes = read_file(file, registry::snapshot_bytes_max + head_bytes_max);
+  // A wrong file may be huge: it is refused like an empty one.
+  const auto bytes = lacks_backup_magic(file)
+                         ? ByteVector()
+                         : read_file(file, registry::snapshot_bytes_max + head_bytes_max);
   if (!bytes) return std::unexpected(bytes.error());
   auto backup = decode_backup(*bytes);
   if (backup) return std::move(*backup);
