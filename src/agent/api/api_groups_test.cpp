@@ -89,6 +89,8 @@ TEST_F(ApiGroupsTest, RefusesABodyThatIsNotAsItMustBeAndNamesTheField) {
   };
   const std::vector<Case> cases = {
       {"{", "", "is not JSON"},
+      {R"({"ttl":"10s",})", "", "a trailing comma at line 1, column 14"},
+      {"\xFF\xFE{", "", "not in UTF-8"},
       {"[]", "", "not a JSON object"},
       {R"({"adress":"x"})", "adress", "allowed: address, ttl, meta, check"},
       {R"({"address":1})", "address", "found 1; allowed: text"},

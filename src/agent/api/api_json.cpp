@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/api/api_json.hpp"
 
+#include <algorithm>
 #include <array>
 #include <functional>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/text.hpp"
+#include "base/trim.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -48,6 +50,20 @@ class JsonWatch {
   bool is_too_deep_ = false;
 };
 
+/// Where and why a body is not JSON. It quotes nothing, because the body may hold a key.
+std::string json_syntax_cause(std::string_view body, std::size_t byte) {
+  if (trim(body).empty()) return "it is empty";
+  if (body.substr(0, 4).contains('\0') || !is_utf8(body)) return "it is not in UTF-8";
+  if (byte == 0 || byte > body.size()) return "it ends too early";
+  const std::string_view before = body.substr(0, byte - 1);
+  const char found = body[byte - 1];
+  std::string cause = "a syntax error";
+  if (found == '\'') cause = "a single quote";
+  if ((found == '}' || found == ']') && trim(before).ends_with(',')) cause = "a trailing comma";
+  return cause + " at line " + std::to_string(std::ranges::count(before, '\n') + 1) + ", column " +
+         std::to_string(byte - (before.rfind('\n') + 1));
+}
+
 }  // namespace
 
 std::string reference_time_text(WallTime time) {
@@ -69,16 +85,25 @@ std::expected<Json, http::Problem> json_in(const std::string& body, std::string_
   const auto keep = [&watch](int depth, Json::parse_event_t event, const Json& parsed) {
     return watch.see(depth, event, parsed);
   };
-  Json json = Json::parse(body, keep, /*allow_exceptions=*/false);
+  Json json;
+  std::string cause;
+  try {
+    json = Json::parse(body, keep);
+  } catch (const Json::parse_error& error) {
+    cause = json_syntax_cause(body, error.byte);
+  } catch (const Json::out_of_range&) {
+    cause = "a number is too large";
+  }
   if (watch.is_too_deep()) {
     return std::unexpected(http::Problem{.code = "malformed-json",
                                          .message = "the body nests deeper than " +
                                                     std::to_string(json_depth_max) + " levels; " +
                                                     std::string(wanted)});
   }
-  if (json.is_discarded()) {
+  if (!cause.empty()) {
     return std::unexpected(http::Problem{
-        .code = "malformed-json", .message = "the body is not JSON; " + std::string(wanted)});
+        .code = "malformed-json",
+        .message = "the body is not JSON; " + std::string(wanted) + " (" + cause + ")"});
   }
   if (watch.twice()) {
     return std::unexpected(invalid_value("given twice; allowed: once", shown(*watch.twice())));
