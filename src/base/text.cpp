@@ -7,6 +7,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/unicode_controls.hpp"
+
 namespace rollcall {
 namespace {
 
@@ -203,7 +205,7 @@ std::string printable(std::string_view text) {
     }
     text.remove_prefix(letter.size());
   }
-  return visible;
+  return escape_unicode_controls(visible);
 }
 
 std::string shown(std::string_view text) {

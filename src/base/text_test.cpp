@@ -7,6 +7,8 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "base/unicode_controls.hpp"
+
 namespace rollcall {
 namespace {
 
@@ -130,6 +132,11 @@ TEST(TextTest, ShowsControlCharactersInsteadOfObeyingThem) {
             "\\x9B31m");
   EXPECT_EQ(printable("caf\xE9"), "caf\\xE9");
   EXPECT_EQ(shown(std::string(59, 'a') + "\xC3\xA9 and more"), std::string(59, 'a') + "…");
+}
+
+TEST(UnicodeControlsTest, AreShownAsText) {
+  EXPECT_EQ(printable("db\u202Egnp\u202C"), R"(db\u202egnp\u202c)");
+  EXPECT_EQ(escape_unicode_controls("\xC2\x9Bm Zürich … 20°"), R"(\u009bm Zürich … 20°)");
 }
 
 }  // namespace

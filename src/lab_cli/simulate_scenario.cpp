@@ -7,6 +7,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/ids.hpp"
+#include "base/text.hpp"
+#include "base/trim.hpp"
 #include "lab/runner.hpp"
 #include "lab/scenario_yaml.hpp"
 #include "lab_cli/progress.hpp"
@@ -143,11 +145,11 @@ void print_verdict(const Report& report, const SimulateOptions& options, Colours
 void print_report(const Report& report, const SimulateOptions& options) {
   const Colours colours = stdout_colours();
   const Scenario& scenario = report.scenario;
-  const std::string name = scenario.name.empty() ? report.file : scenario.name;
+  const std::string name = printable(scenario.name.empty() ? report.file : scenario.name);
   std::cout << painted(name, Paint::bold, colours) << ": " << scenario.cluster.members
             << " members, " << to_text_short(lab::length(scenario)) << " of virtual time, "
             << seeds_text(report) << '\n';
-  if (!scenario.summary.empty()) std::cout << scenario.summary << '\n';
+  if (!scenario.summary.empty()) std::cout << printable(trim(scenario.summary)) << '\n';
   std::cout << '\n';
   Table table({{"measured"}, {""}});
   if (report.scenario.measures(Measure::detection)) add_detection(table, report);

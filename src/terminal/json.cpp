@@ -6,10 +6,13 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/unicode_controls.hpp"
+
 namespace rollcall::cli {
 
 void print_json(const Json& json) {
-  std::cout << json.dump(2, ' ', false, Json::error_handler_t::replace) << '\n';
+  std::cout << escape_unicode_controls(json.dump(2, ' ', false, Json::error_handler_t::replace))
+            << '\n';
 }
 
 }  // namespace rollcall::cli

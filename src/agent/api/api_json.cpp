@@ -13,6 +13,7 @@
 
 #include "base/text.hpp"
 #include "base/trim.hpp"
+#include "base/unicode_controls.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -112,7 +113,7 @@ std::expected<Json, http::Problem> json_in(const std::string& body, std::string_
 }
 
 std::string whole_json(const Json& value) {
-  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
+  return escape_unicode_controls(value.dump(-1, ' ', false, Json::error_handler_t::replace));
 }
 
 std::string shown_json(const Json& value) {

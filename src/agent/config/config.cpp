@@ -23,6 +23,7 @@
 #include "agent/handlers/event_handlers.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
+#include "base/unicode_controls.hpp"
 #include "discovery/dns_message.hpp"
 #include "http/server.hpp"
 #include "runtime/embedding/checked_options.hpp"
@@ -328,7 +329,7 @@ std::string dump_yaml(const Config& config) {
     if (origin.source != Origin::Source::built_in) yaml += "  # " + agent::to_text(origin);
     yaml += '\n';
   }
-  return yaml;
+  return escape_unicode_controls(yaml);
 }
 
 Json config_json(const Config& config) {

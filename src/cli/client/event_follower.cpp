@@ -8,6 +8,7 @@
 #include <string>
 #include <thread>
 
+#include "base/unicode_controls.hpp"
 #include "cli/output/event_text.hpp"
 
 namespace rollcall::cli {
@@ -98,7 +99,9 @@ class EventFollower {
     }
     if (index <= last_) return http::Flow::go_on;
     last_ = index;
-    std::cout << (agent_.json ? event.data : event_line(event.data, colours_)) << '\n';
+    std::cout << (agent_.json ? escape_unicode_controls(event.data)
+                              : event_line(event.data, colours_))
+              << '\n';
     const http::Flow flow = flushed();
     return has_all() ? http::Flow::stop : flow;
   }

@@ -5,6 +5,7 @@
 #include <iostream>
 
 #include "base/text.hpp"
+#include "base/unicode_controls.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/patient_output.hpp"
 
@@ -24,7 +25,7 @@ class Reader {
 
   http::Flow on_event(const http::StreamEvent& event) {
     has_begun_ = true;
-    if (options_.agent.json) std::cout << event.data << '\n';
+    if (options_.agent.json) std::cout << escape_unicode_controls(event.data) << '\n';
     if (event.type == "found" && !options_.agent.json) {
       on_found_(api::answer_or_default<api::Found>(event.data));
     }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 
+#include "base/text.hpp"
 #include "cli/cluster/cluster_options.hpp"
 #include "cli/cluster/cluster_scenario_run.hpp"
 #include "terminal/checks.hpp"
@@ -36,7 +37,7 @@ Outcome<ExitCode> run_scenario(const ScenarioFlags& flags) {
                    "an earlier cluster left data here, but a scenario needs an empty directory",
                    "remove it with 'rollcall cluster down --purge', or give --dir");
   }
-  std::cout << scenario->name << ": " << scenario->summary << std::endl;
+  std::cout << printable(scenario->name + ": " + scenario->summary) << std::endl;
   auto outcome = run_steps(cluster, *scenario, flags.shape);
   if (!flags.keep) {
     const auto down = cluster.down({.files = outcome ? launcher::DownOptions::Files::remove

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "base/text.hpp"
+#include "base/unicode_controls.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/client/log_stream.hpp"
 #include "cli/commands.hpp"
@@ -47,7 +48,7 @@ void print_without_handler(std::vector<std::string> members, const std::string& 
 http::Flow show_answer(const AgentOptions& agent, const client::Answer<QueryAnswer>& answer,
                        std::vector<std::string>& without_handler) {
   if (agent.json) {
-    std::cout << answer.body << '\n';
+    std::cout << escape_unicode_controls(answer.body) << '\n';
   } else if (answer.state == AnswerState::answered) {
     print_answer(answer);
   } else if (answer.state == AnswerState::unknown) {

@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "base/unicode_controls.hpp"
 #include "cli/client/view_follower.hpp"
 #include "terminal/text.hpp"
 
@@ -58,7 +59,7 @@ Outcome<ExitCode> watch_service(const AgentOptions& agent, const std::string& ta
   bool is_first = true;
   const auto show = [&before, &is_first, as_json = agent.json](const std::string& data) {
     if (as_json) {
-      std::cout << data << '\n';
+      std::cout << escape_unicode_controls(data) << '\n';
     } else {
       Instances now = instances_in(api::answer_or_default<api::Instances>(data));
       if (std::exchange(is_first, false) && now.empty()) {
