@@ -89,6 +89,7 @@ Outcome<void> RemoteCluster::upgrade(const Names& names, std::chrono::seconds pa
   auto chosen = hosts(names);
   if (!chosen) return std::unexpected(chosen.error());
   auto all = *hosts({});
+  if (auto checked = choose_configs(all); !checked) return checked;
   look(all);
   if (auto seen = result_of(all, "upgrade"); !seen) return seen;
   if (auto configs = choose_configs(all); !configs) return configs;
