@@ -24,7 +24,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "No majority of the voters is there: groups and leaders stand still"
+          summary: "No majority of the voters is there: groups and leaders stall"
           runbook_url: docs/metrics.md#rollcallcannotdecide
       - alert: RollcallVotersMissing
         expr: max by (job) (rollcall_agreement_voters_wanted) > max by (job) (rollcall_agreement_voters)

@@ -51,7 +51,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: rollcall, severity: critical}
             exp_annotations:
-              summary: "No majority of the voters is there: groups and leaders stand still"
+              summary: "No majority of the voters is there: groups and leaders stall"
               runbook_url: docs/metrics.md#rollcallcannotdecide
   - name: a member leaves on purpose, and its agent runs on
     interval: 15s

@@ -143,7 +143,7 @@ inline constexpr Operation<Stream<LogAnswer>, LogOrder> generate_logs{
 inline constexpr Operation<Keys> list_keys{"listKeys", "GET", "/v1/keys",
                                            "Which member has which key"};
 inline constexpr Operation<Keys, KeyChange> change_keys{"changeKeys", "POST", "/v1/keys",
-                                                        "Add a key, or seal with another one"};
+                                                        "Add a key, or encrypt with another one"};
 inline constexpr Operation<Keys> remove_key{"removeKey", "DELETE", "/v1/keys", "Remove a key"};
 inline constexpr Operation<Faults> get_faults{"getFaults", "GET", "/v1/faults",
                                               "The faults that are active"};

@@ -11,13 +11,14 @@ constexpr const char* overview_text =
 Usage: rollcall COMMAND [FLAG…]
 
 Run
-  init           prepare this machine to start or join a sealed cluster, and show
-                 what to run next, here and on the other machines
+  init           prepare this machine to start or join an encrypted cluster, and
+                 show what to run next, here and on the other machines
   agent          run one member, in the foreground by default
   cluster        run a whole cluster on this machine: up, down, status, kill,
                  pause, resume, start, exec; break its network: partition, cut,
                  loss, link-down, link-up, heal; or run all that from a file
-                 and check the outcome: run-scenario
+                 and check the outcome: run-scenario. With --inventory, on other
+                 machines over ssh: setup, up, upgrade, status, exec, down
   keygen         print a new key for the traffic between members
   identity       create identities, with which members prove who they are
   token          create a token for clients of the HTTP API
@@ -64,12 +65,12 @@ Find problems
   doctor         check this machine, its agent, and whether members reach each
                  other, and say how to fix what is wrong
   report         measure the cluster: how fast a crash is noticed, false alarms,
-                 bytes, CPU
+                 bytes, CPU time
 
 Recover from lost disks
   backup         save the replicated state to a file, or list such a file
   recover        make one surviving voter the only one, when most are lost
-  restore        start a new log from a backup
+  restore        create a new Raft log from a backup
 
 Without an agent (these run the program rollcall-lab)
   simulate       run a cluster in virtual time, with faults from a scenario or

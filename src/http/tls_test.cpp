@@ -135,7 +135,7 @@ TEST_F(HttpTlsTest, TheClientBelievesOnlyItsAuthorityAndTheRightHost) {
   show(authority_.sign("old", {.days = -1}));
   EXPECT_THAT(error_of(trusted(), ClientErrorCode::untrusted), HasSubstr("has expired"));
   EXPECT_THAT(error_of(address({.authorities = "/none"}), ClientErrorCode::untrusted),
-              HasSubstr("/none contains no authority"));
+              HasSubstr("/none contains no CA certificate"));
 }
 
 TEST_F(HttpTlsTest, LetsOnlyClientsInThatShowACertificateOfTheAuthority) {

@@ -215,7 +215,7 @@ void show_text(const PlanQuestion& question, const PlanOptions& options, const P
   Table costs({{"EACH MEMBER"}, {"", Align::right}});
   costs.add({"sends", digits(plan.datagrams_per_second) + " datagrams/s"});
   costs.add({"with headers", digits(plan.bytes_per_second) + " B/s"});
-  costs.add({"processor", digits(100 * plan.processor_share) + " % of a core"});
+  costs.add({"CPU time", digits(100 * plan.processor_share) + " % of a core"});
   costs.add({"wrongly suspected", rate_text(plan.suspicions_per_member_hour, "an hour")});
   costs.add({"wrongly failed, at most", rate_text(plan.failures_per_member_year, "a year")});
   costs.add({"may pause for", time_text(plan.pause_tolerated)});

@@ -258,7 +258,7 @@ void Cluster::tell_of_old_data() const {
   const std::size_t old = nodes_with_data();
   if (old <= state_.nodes.size()) return;
   setup_.notice("an earlier cluster here had " + counted(old, "node") +
-                ", and the replicated log may need most of them; 'rollcall cluster down --purge' "
+                ", and the Raft log may need most of them; 'rollcall cluster down --purge' "
                 "removes their data");
 }
 

@@ -117,7 +117,7 @@ Done Cluster::seal(const std::string& key) {
   }
   if (auto written = directory_.write_key(key); !written) return written;
   state_.key_file = directory_.key_file().string();
-  setup_.notice("traffic between members is sealed, with the key in " + state_.key_file);
+  setup_.notice("traffic between members is encrypted, with the key in " + state_.key_file);
   return {};
 }
 

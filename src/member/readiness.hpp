@@ -27,7 +27,7 @@ inline std::string why_not_in_cluster(Phase phase, bool is_shut_out, bool may_bo
 /// missing, as long as the rest decide.
 inline std::string why_not_serving(const std::string& trouble, bool has_caught_up) {
   if (!trouble.empty() || has_caught_up) return trouble;
-  return "this member has not caught up with the replicated log yet";
+  return "this member has not caught up with the Raft log yet";
 }
 
 /// Why no member should be stopped now; empty if one may. Unlike plain readiness, this also counts

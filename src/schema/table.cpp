@@ -131,7 +131,7 @@ constexpr auto keys = std::to_array<Key>({
     {"http-key-file", of<&S::http_key_file>(PathField{}),
      "A PEM file with the private key of that certificate."},
     {"http-client-ca-file", of<&S::http_client_ca_file>(PathField{}),
-     "Accept only clients with a certificate from an authority in this PEM file."},
+     "Accept only clients with a certificate from a CA in this PEM file."},
     {"dns", of<&S::dns>(AddressField{.default_port = dns_port, .off = AddressField::Off::allowed}),
      "Address that answers DNS queries for members and services, UDP and TCP, or off."},
     {"dns-domain", of<&S::dns_domain>(TextField{}),
@@ -144,7 +144,7 @@ constexpr auto keys = std::to_array<Key>({
      "Address of an API for programs that find and register services with Consul, or off."},
     {"data-dir", of<&O::data_dir>(PathField{}),
      "Directory for what the agent keeps across restarts: boot counter, known peers, the cluster's "
-     "settings, services and the replicated log. Default: nothing is kept."},
+     "settings, services and the Raft log. Default: nothing is kept."},
     {"service", of<&O::services>(ServiceListField{}),
      "Services that this member offers, by name and port; repeatable.", Scope::local,
      Reload::on_sighup, service_aliases},
@@ -171,8 +171,9 @@ constexpr auto keys = std::to_array<Key>({
     {"broadcast-port", of<&O::broadcast_port>(CountField{.low = 1, .high = 65'535}),
      "The UDP port for broadcast; use the same one on every member."},
     {"key-file", of<&O::key_file>(PathField{}),
-     "Seal (encrypt and authenticate) all traffic between members with the keys in this file, one "
-     "per line as 'rollcall keygen' prints them. The first key seals, all of them open; 'rollcall "
+     "Encrypt and authenticate all traffic between members with the keys in this file, one "
+     "per line as 'rollcall keygen' prints them. The first key encrypts, all of them decrypt; "
+     "'rollcall "
      "keys' changes them. The key can also be given in ROLLCALL_KEY.",
      Scope::cluster},
     {"identity-file", of<&O::identity_file>(PathField{}),
@@ -185,27 +186,29 @@ constexpr auto keys = std::to_array<Key>({
      "Accept traffic only from members at these addresses, such as 10.0.0.0/24 or fd00::7; all "
      "other traffic, loopback included, is dropped unread. Default: accept all."},
     {"is-introducer", of<&O::agreement, &A::is_introducer>(SwitchField{}),
-     "This member may start the cluster: it does not warn about being alone, and begins the "
-     "replicated log if there is none. Of several, only one begins. Remove it once the cluster "
+     "This member may start the cluster: it does not warn about being alone, and creates the "
+     "Raft log if there is none. Of several, only one does. Remove it once the cluster "
      "runs."},
     {"agreement", of<&O::agreement, &A::enabled>(SwitchField{.on = "on", .off = "off"}),
      "Whether this member takes part in agreed views, leaders and groups.", Scope::cluster},
     {"bootstrap-expect",
      of<&O::agreement, &A::bootstrap_expect>(
          CountField{.low = 1, .high = 1000, .zero_word = "off"}),
-     "Wait for this many members with the same value, then begin the replicated log. Use it "
+     "Wait for this many members with the same value, then create the Raft log. Use it "
      "instead of is-introducer.",
      Scope::cluster},
     {"begin-after", of<&O::agreement, &A::begin_after>(DurationField{.high = 10min}),
-     "How long a member with is-introducer looks for others that have a log, or could begin one, "
-     "before it begins its own. If this is not given, it also waits while most members to join are "
+     "How long a member with is-introducer looks for others that have a Raft log, or could create "
+     "one, "
+     "before it creates its own. If this is not given, it also waits while most members to join "
+     "are "
      "silent.",
      Scope::cluster},
     {"vote", of<&O::agreement, &A::vote>(ChoiceField{.words = vote_policies}),
      "Whether this member may become a voter: never for short-lived members, prefer for servers."},
     {"voters",
      of<&O::agreement, &A::voters>(CountField{.low = 1, .high = 5, .only = voters_allowed}),
-     "How many members vote when the replicated log begins. To change it later, use 'rollcall "
+     "How many members vote when the Raft log is created. To change it later, use 'rollcall "
      "voters'.",
      Scope::cluster},
     {"voter-replace-after",
@@ -217,7 +220,7 @@ constexpr auto keys = std::to_array<Key>({
      "election.",
      Scope::cluster},
     {"registry", of<&O::agreement, &A::registry>(TextField{}),
-     "Keep groups in an etcd cluster instead of the members' own replicated log: "
+     "Keep groups in an etcd cluster instead of the members' own Raft log: "
      "etcd://HOST:PORT[,HOST:PORT...], or etcds:// for TLS.",
      Scope::cluster},
     {"registry-user", of<&O::agreement, &A::registry_user>(TextField{}),
@@ -267,7 +270,7 @@ constexpr auto keys = std::to_array<Key>({
         "How many members receive gossip in each round."),
     shared<&O::fail_time, &C::fail_time, &X::fail_time>(
         "fail-time", DurationField{.low = 100ms, .high = 1h, .zero_word = "auto"},
-        "How long a member's heartbeat may stand still before the member counts as silent "
+        "How long a member's heartbeat may stall before the member counts as silent "
         "(detector gossip)."),
     shared<&O::accrual_threshold, &C::accrual_threshold, &X::accrual_threshold>(
         "accrual-threshold", NumberField{.low = 1, .high = 100, .zero_word = "off"},

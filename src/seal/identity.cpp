@@ -133,7 +133,7 @@ std::string read_line(const Line& line, Parts& parts) {
     parts.cluster = line.value;
   } else if (line.word == authority_word) {
     const auto key = from_base64<sizeof(PublicKey)>(line.value);
-    if (!key) return at_line(line, "this is not an authority's key, which is 32 bytes in base64");
+    if (!key) return at_line(line, "this is not a CA's key, which is 32 bytes in base64");
     parts.authorities.push_back(*key);
   } else if (line.word == certificate_word) {
     parts.certificate = from_base64<Identity::signature_bytes>(line.value);
@@ -171,7 +171,7 @@ std::expected<std::string, std::string> new_identity(std::string_view authority,
   const std::vector<Line> lines = lines_in(authority);
   if (lines.size() != 1 || lines.front().word != authority_key_word) {
     return std::unexpected(
-        "this is not an authority; one has a single line with the word authority-key, as `rollcall "
+        "this is not a CA; one has a single line with the word authority-key, as `rollcall "
         "identity authority` prints it");
   }
   auto authority_seed = from_base64<secret_bytes>(lines.front().value);
@@ -229,7 +229,7 @@ std::expected<SharedIdentity, std::string> Identity::parse(std::string_view text
       std::string(as_view(pair.open))
           .append(reinterpret_cast<const char*>(parts.certificate->data()), signature_bytes);
   if (!identity->is_vouched_for(name, identity->certificate_)) {
-    return std::unexpected("none of its authorities issued this certificate");
+    return std::unexpected("none of its CAs issued this certificate");
   }
   return identity;
 }

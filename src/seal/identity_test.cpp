@@ -75,7 +75,7 @@ TEST_F(IdentityTest, SaysWhatIsWrongWithAFileAndNoSecret) {
   const std::string others = text_of("db1");
   const std::size_t at = others.find("certificate ");
   EXPECT_EQ(parse_error(text + others.substr(at, others.find('\n', at) - at)),
-            "none of its authorities issued this certificate");
+            "none of its CAs issued this certificate");
 }
 
 TEST_F(IdentityTest, TwoMembersShareASecretThatNobodyElseHas) {
@@ -89,7 +89,7 @@ TEST_F(IdentityTest, TwoMembersShareASecretThatNobodyElseHas) {
 
 TEST(Authority, RefusesWhatIsNone) {
   EXPECT_EQ(new_identity("open", "default", "db1").error(),
-            "this is not an authority; one has a single line with the word authority-key, as "
+            "this is not a CA; one has a single line with the word authority-key, as "
             "`rollcall identity authority` prints it");
   EXPECT_EQ(new_identity("authority-key AAAA", "default", "db1").error(),
             "line 1: this is not a key, which is 32 bytes in base64");

@@ -116,7 +116,7 @@ std::expected<KeyRing, std::string> KeyRing::parse(std::string_view text,
     }
     if (ring.keys_.size() == keys_max) {
       return std::unexpected(line_text(number) + "more than " + std::to_string(keys_max) +
-                             " keys; remove those that no member seals with any more");
+                             " keys; remove those that no member encrypts with any more");
     }
     ring.keys_.push_back(*key);
   }

@@ -123,7 +123,7 @@ Failure unknown_words(const CLI::App& app, const Words& words) {
   const bool is_flag = word.starts_with('-') && word != "-";
   const std::string meant = nearest(word.substr(0, word.find('=')), flags);
   const bool takes_command = app.get_footer().find(" -- ") != std::string::npos;
-  const std::string help = (takes_command ? "the rest of the line stands behind '--'; '" : "'") +
+  const std::string help = (takes_command ? "the rest of the line goes after '--'; '" : "'") +
                            program_path(app) + " --help' shows what is allowed";
   return {.code = ExitCode::usage,
           .what = what_of(app),

@@ -72,7 +72,7 @@ std::string_view to_text(DecodeError error) {
     case DecodeError::wrong_cluster:
       return "another cluster";
     case DecodeError::sealed:
-      return "sealed, but this member has no keys";
+      return "encrypted, but this member has no keys";
     case DecodeError::unknown_flag:
       return "a reserved bit is set";
     case DecodeError::unknown_kind:

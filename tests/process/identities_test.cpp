@@ -123,8 +123,7 @@ TEST_F(IdentitiesTest, MembersProveWhoTheyAreAndOthersStayOut) {
   stranger.add_flags({"--identity-file", other});
   stranger.start();
   EXPECT_TRUE(eventually([&] {
-    return stranger.log().contains(
-        "the identity does not prove it: it comes from an unknown authority");
+    return stranger.log().contains("the identity does not prove it: it comes from an unknown CA");
   })) << stranger.log();
   for (const AgentProcess* machine : machines) {
     EXPECT_EQ(machine->get("/v1/members")["count"], 3);

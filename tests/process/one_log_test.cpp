@@ -169,7 +169,8 @@ TEST_F(OneLogTest, AnOperatorChangesHowManyVote) {
   EXPECT_EQ(voters_command({"3"}).status, 0);
   EXPECT_TRUE(eventually([&] { return are_whole(machines); })) << state_of_all(machines);
   const RunResult shown = voters_command({});
-  for (const std::string& name : {host_name(1), host_name(2), host_name(3), std::string("leads")}) {
+  for (const std::string& name :
+       {host_name(1), host_name(2), host_name(3), std::string("leader")}) {
     EXPECT_THAT(shown.out, testing::HasSubstr(name));
   }
   const RunResult even = voters_command({"2"});

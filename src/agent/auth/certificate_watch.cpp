@@ -67,8 +67,8 @@ FieldProblem problem_of_content(const Settings& settings, const runtime::TlsProb
                   settings.http_cert_file + why +
                   "; allowed: the certificate's private key, in PEM, without a passphrase"};
     case About::authorities:
-      return {"http-client-ca-file", settings.http_client_ca_file + " contains no authority" + why +
-                                         "; allowed: certificates in PEM"};
+      return {"http-client-ca-file", settings.http_client_ca_file + " contains no CA certificate" +
+                                         why + "; allowed: certificates in PEM"};
     case About::openssl:
       break;
   }

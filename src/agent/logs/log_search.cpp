@@ -104,7 +104,7 @@ class Search {
                      std::to_string(result.long_lines));
     }
     if (result.untimed_lines > 0) {
-      note(path, "lines that match were left out, for nothing says when they were logged: " +
+      note(path, "lines that match were left out because they have no timestamp: " +
                      std::to_string(result.untimed_lines));
     }
   }

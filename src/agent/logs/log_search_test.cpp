@@ -212,7 +212,7 @@ TEST_F(LogSearchTest, HeedsTimes) {
   const auto hour = std::chrono::hours(1);
   EXPECT_THAT(search({.pattern = {"o"}, .since = ten, .until = ten + hour}),
               ElementsAre("logs/a.log:2026-01-31T10:00:00Z one", "logs/a.log:  more one"));
-  EXPECT_THAT(notes(), HasSubstr("nothing says when they were logged: 1"));
+  EXPECT_THAT(notes(), HasSubstr("they have no timestamp: 1"));
   EXPECT_THAT(search({.pattern = {"two"}, .counts_lines = true, .since = ten + hour}),
               ElementsAre("logs/a.log:4:2026-01-31T11:00:00Z two", "logs/a.log:5:  more two"));
 }

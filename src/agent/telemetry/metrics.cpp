@@ -120,19 +120,19 @@ void write_agreement(MetricsText& out, const MetricsSample& sample) {
   if (!sample.agreement) return;
   const AgreementStatus& now = *sample.agreement;
   out.family("agreement_role", Type::gauge,
-             "The role of this member in the replicated log: 1 for the current one.")
+             "The role of this member in the Raft log: 1 for the current one.")
       .sample(1, {{"role", now.role}});
-  out.gauge("agreement_has_leader", "Whether this member knows the leader of the log.",
+  out.gauge("agreement_has_leader", "Whether this member knows the leader of the Raft log.",
             now.leader.empty() ? 0 : 1);
   out.gauge("agreement_can_write", "Whether writes would be accepted now.",
             now.trouble.empty() ? 1 : 0);
-  out.gauge("agreement_term", "The term of the log.", number(now.term));
+  out.gauge("agreement_term", "The term of the Raft log.", number(now.term));
   out.gauge("agreement_commit_index", "The last committed entry that this member knows.",
             number(now.commit));
   out.gauge("agreement_applied_index", "The last entry that this member has applied.",
             number(now.applied));
   if (now.stale_for) {
-    out.gauge("agreement_stale_seconds", "How stale this member's copy of the log may be.",
+    out.gauge("agreement_stale_seconds", "How stale this member's copy of the Raft log may be.",
               Seconds(*now.stale_for).count());
   }
   // One that has failed keeps its seat while nobody can take its place.
@@ -145,10 +145,10 @@ void write_agreement(MetricsText& out, const MetricsSample& sample) {
   out.gauge("agreement_voters_wanted",
             "The wanted number of voters; 0 if this member does not know it.",
             number(now.voters_wanted));
-  out.gauge("agreement_leases", "Leases that this member watches as the leader of the log.",
+  out.gauge("agreement_leases", "Leases that this member watches as the leader of the Raft log.",
             number(now.leases));
   out.family("agreement_snapshots_total", Type::counter,
-             "Snapshots of the log's state, made here or received from the leader.")
+             "Snapshots of the Raft log's state, made here or received from the leader.")
       .sample(number(now.snapshots_taken), {{"origin", "own"}})
       .sample(number(now.snapshots_received), {{"origin", "leader"}});
   out.family("agreement_write_seconds", Type::histogram,

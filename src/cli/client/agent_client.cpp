@@ -39,7 +39,7 @@ std::string advice_on_certificate(const std::string& reason) {
   if (has("expired") || has("not yet valid")) {
     return "renew it, or correct this machine's clock if that is wrong";
   }
-  return "name a PEM file with the authority that issued it: --ca-file FILE, or ROLLCALL_CA_FILE";
+  return "name a PEM file with the CA that issued it: --ca-file FILE, or ROLLCALL_CA_FILE";
 }
 
 Failure not_an_agent(const AgentOptions& options, const std::string& what, const std::string& why) {
@@ -61,7 +61,7 @@ void add_agent_flags(CLI::App& command, AgentOptions& options) {
       ->type_name("TOKEN");
   command
       .add_option("--ca-file", options.tls.authorities,
-                  "Authorities to check the certificate of an https:// agent against; default: the "
+                  "CAs to check the certificate of an https:// agent against; default: the "
                   "system's")
       ->envname("ROLLCALL_CA_FILE")
       ->type_name("FILE");
@@ -204,7 +204,7 @@ std::string staleness_text(const std::optional<api::Freshness>& freshness) {
   constexpr std::chrono::seconds worth_telling{2};
   if (!freshness) return "";
   if (!freshness->stale_ms) {
-    return "this agent has not read the replicated log yet; 'rollcall status' shows why";
+    return "this agent has not read the Raft log yet; 'rollcall status' shows why";
   }
   const auto age = std::chrono::floor<std::chrono::seconds>(freshness->stale_ms->age);
   if (age < worth_telling) return "";

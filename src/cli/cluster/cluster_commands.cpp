@@ -110,7 +110,7 @@ void add_up(CLI::App& family, Invocation& invocation, RemoteOptions& remote) {
   up.add_flag("--allow-faults", flags.up.allow_faults,
               "Allow network faults (partition, cut, loss) with the local driver");
   up.add_flag("--encrypt", flags.encrypt,
-              "Seal (encrypt and authenticate) the agents' traffic with a new key");
+              "Encrypt and authenticate the agents' traffic with a new key");
   up.add_option("--timeout", flags.timeout, "How long to wait until every agent sees all others")
       ->type_name("DURATION")
       ->capture_default_str();

@@ -121,7 +121,7 @@ Outcome<ExitCode> run_check(const std::string& file) {
   const auto problems = agent::problems_at_start(*config);
   if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
   for (const std::string& warning : config->warnings) remark("config check", warning);
-  std::cout << file << " is in order\n";
+  std::cout << file << " is valid\n";
   return ExitCode::done;
 }
 

@@ -48,7 +48,7 @@ void add_event_command(CLI::App& program, Invocation& invocation) {
   event.add_option("name", options.name, "The event's name")->required()->type_name("NAME");
   event.add_option("payload", options.payload, "The event's payload")->type_name("TEXT");
   add_agent_flags(event, options.agent);
-  event.footer("A text that begins with '-' stands behind '--': rollcall event deploy -- -v7");
+  event.footer("A text that begins with '-' goes after '--': rollcall event deploy -- -v7");
 }
 
 }  // namespace

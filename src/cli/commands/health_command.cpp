@@ -59,14 +59,15 @@ void add_health_command(CLI::App& program, Invocation& invocation) {
                              "Check that the agent answers, is in the cluster, or is ready");
   auto& options = on_run<HealthOptions>(health, invocation, run_health);
   health
-      .add_option("level", options.level,
-                  "alive: the agent answers. member: it is in the cluster. ready: the cluster also "
-                  "accepts writes, and all its voters were there since this agent began. serving: "
-                  "it accepts writes. restart: all voters work, so one member may be stopped")
+      .add_option(
+          "level", options.level,
+          "alive: the agent answers. member: it is in the cluster. ready: the cluster also "
+          "accepts writes, and all its voters were there since this agent started. serving: "
+          "it accepts writes. restart: all voters work, so one member may be stopped")
       ->check(one_of({"alive", "member", "ready", "serving", "restart"}))
       ->type_name("alive|member|ready|serving|restart")
       ->capture_default_str();
-  add_duration(health, "--wait", options.wait, "How long to wait until it is so")
+  add_duration(health, "--wait", options.wait, "How long to wait for that state")
       ->capture_default_str();
   add_agent_flags(health, options.agent);
   health.footer(

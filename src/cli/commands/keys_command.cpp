@@ -50,7 +50,7 @@ KeysAnswer ask_for_keys(const KeysOptions& options) {
 
 /// A row for each member: what it seals with, and what it understands.
 void print_keys(const api::Keys& report) {
-  Table table({{"MEMBER"}, {"SEALS WITH"}, {"ALSO OPENS"}, {""}});
+  Table table({{"MEMBER"}, {"ENCRYPTS WITH"}, {"ALSO DECRYPTS"}, {""}});
   for (const MemberKeys& member : report.members) {
     const std::vector<std::string>& ids = member.keys;
     const std::string name = printable(member.member);
@@ -262,7 +262,8 @@ Outcome<ExitCode> run_rotate(const KeysOptions& options) {
         "these members are not running, and could not rejoin with the key that they have: " +
             missing + "; nothing was changed",
         "start them first; or, for members that are gone or will get a new key file, add "
-        "--cut-off NAME. To seal with a new key before they are back, run 'rollcall keys add' and "
+        "--cut-off NAME. To encrypt with a new key before they are back, run 'rollcall keys add' "
+        "and "
         "'rollcall keys use ID'");
   }
   const auto added = post_step(options, KeyStep::add, "");
@@ -333,7 +334,7 @@ void add_keys_command(CLI::App& program, Invocation& invocation) {
   const Step add =
       add_step(keys, invocation, "add", "Add a key that all members can open with", run_add);
   const Step use =
-      add_step(keys, invocation, "use", "Have all members seal with this key", run_use);
+      add_step(keys, invocation, "use", "Have all members encrypt with this key", run_use);
   const Step remove =
       add_step(keys, invocation, "remove", "Remove a key from all members", run_remove);
   add_key(add, "KEY|-", "The key, or - to read it from standard input; default: a new one");

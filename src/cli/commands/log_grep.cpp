@@ -154,8 +154,7 @@ void add_log_grep(CLI::App& family, Invocation& invocation) {
       ->type_name("TIME");
   grep.add_option("--until", options.until, "Only lines logged before then")->type_name("TIME");
   add_asked_members(grep, options, "10m");
-  grep.footer(
-      "A pattern that begins with '-' stands behind '--': rollcall logs grep -F -- '-x' FILE");
+  grep.footer("A pattern that begins with '-' goes after '--': rollcall logs grep -F -- '-x' FILE");
 }
 
 }  // namespace rollcall::cli

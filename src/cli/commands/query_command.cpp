@@ -103,7 +103,7 @@ void add_query_command(CLI::App& program, Invocation& invocation) {
   query.add_option("name", options.name, "The query's name")->required()->type_name("NAME");
   query.add_option("payload", options.payload, "The query's payload")->type_name("TEXT");
   add_asked_members(query, options, "10s");
-  query.footer("A text that begins with '-' stands behind '--': rollcall query load -- -1");
+  query.footer("A text that begins with '-' goes after '--': rollcall query load -- -1");
 }
 
 }  // namespace rollcall::cli

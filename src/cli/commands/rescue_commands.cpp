@@ -142,7 +142,7 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
                                            options.keys, options.token_floor);
   if (!facts) return refused("restore", facts.error().message);
   give_to_owner(options.directory);
-  std::cout << printable(options.directory) << " has a new log with " << amount_text(*facts)
+  std::cout << printable(options.directory) << " has a new Raft log with " << amount_text(*facts)
             << " of cluster " << printable(facts->cluster)
             << ".\nStart an agent with this --data-dir"
             << (options.cluster.empty() ? "" : " and --cluster")
@@ -157,7 +157,7 @@ Outcome<ExitCode> run_restore(const RestoreOptions& options) {
 }
 
 void add_restore(CLI::App& program, Invocation& invocation) {
-  auto& command = add_command(program, "restore", "Start a new log from a backup");
+  auto& command = add_command(program, "restore", "Create a new Raft log from a backup");
   auto& options = on_run<RestoreOptions>(command, invocation, run_restore);
   command.add_option("file", options.file, "A file written by 'rollcall backup'")
       ->required()
@@ -222,7 +222,7 @@ void describe(const agent::Survivor& survivor,
     if (!other.answers) lost.push_back(other.name);
   }
   const agent::AgreedFacts facts = survivor.facts();
-  std::cout << printable(survivor.member()) << " has the log of cluster "
+  std::cout << printable(survivor.member()) << " has the Raft log of cluster "
             << printable(facts.cluster) << " up to entry " << survivor.last_entry() << ": "
             << amount_text(facts) << ".\n";
   if (!survivor.votes()) {

@@ -29,7 +29,7 @@ void print_voters(const api::Agreement& agreement, const api::MemberList& list) 
   const AgreementStatus log = agreement.state.value_or(AgreementStatus());
   const auto& voters = log.voters;
   const auto& in_memory = log.voters_in_memory;
-  Table table({{"MEMBER"}, {"STATE"}, {"PART"}, {"KEEPS THE LOG"}});
+  Table table({{"MEMBER"}, {"STATE"}, {"ROLE"}, {"STORAGE"}});
   const auto state_of = [&list](const std::string& name) {
     const auto member =
         std::ranges::find_if(list.members, [&name](const auto& one) { return one->name == name; });
@@ -40,15 +40,15 @@ void print_voters(const api::Agreement& agreement, const api::MemberList& list) 
   };
   for (const std::string& name : voters) {
     const bool on_disk = std::ranges::find(in_memory, name) == in_memory.end();
-    table.add({printable(name), state_of(name), name == log.leader ? "leads the log" : "votes",
-               on_disk ? "on its disk" : "in memory"});
+    table.add({printable(name), state_of(name), name == log.leader ? "leader" : "voter",
+               on_disk ? "on disk" : "in memory"});
   }
   for (const std::string& name : log.learners) {
     table.add({printable(name), state_of(name), "learner", ""});
   }
   std::cout << table.text(stdout_colours());
   if (2 * in_memory.size() > voters.size()) {
-    std::cout << "the replicated log is lost when "
+    std::cout << "the Raft log is lost when "
               << (voters.size() == 1 ? "this voter stops" : "most voters stop at the same time")
               << ": start members with a --data-dir\n";
   }
@@ -91,8 +91,8 @@ std::string check_voters(const std::string& text) {
 }  // namespace
 
 void add_voters_command(CLI::App& program, Invocation& invocation) {
-  auto& voters = add_command(program, "voters",
-                             "Show which members vote on the replicated log, or set how many do");
+  auto& voters =
+      add_command(program, "voters", "Show which members vote on the Raft log, or set how many do");
   auto& options = on_run<VotersOptions>(voters, invocation, run_voters);
   voters.add_option("count", options.wanted, "The new number of voters")
       ->check(check_voters)

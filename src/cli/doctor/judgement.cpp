@@ -126,11 +126,13 @@ Finding judge_cluster(const AgentFacts& agent) {
 }
 
 Finding founding_risk() {
-  return {.check = "founding",
-          .verdict = Verdict::warning,
-          .text = "with an empty disk and a late network, this introducer would begin a second log",
-          .advice = {{"its writes would be lost; remove is-introducer once the cluster runs, or "
-                      "name the others in 'join' and leave begin-after unset"}}};
+  return {
+      .check = "founding",
+      .verdict = Verdict::warning,
+      .text =
+          "with an empty disk and a late network, this introducer would create a second Raft log",
+      .advice = {{"its writes would be lost; remove is-introducer once the cluster runs, or "
+                  "name the others in 'join' and leave begin-after unset"}}};
 }
 
 Finding judge_members(const AgentFacts& agent) {
@@ -236,13 +238,14 @@ Finding judge_clocks(const DoctorFacts& facts) {
 
 Finding judge_sealing(const std::string& address, bool is_sealed, bool accepts_open, bool has_key) {
   if (is_sealed && !accepts_open) {
-    return {.check = "encryption", .text = "traffic between members is sealed"};
+    return {.check = "encryption", .text = "traffic between members is encrypted"};
   }
   if (is_sealed) {
-    return {.check = "encryption",
-            .verdict = Verdict::warning,
-            .text = "traffic between members is sealed, but unsealed traffic is still accepted",
-            .advice = {{"when all members have the key", "rollcall keys remove open"}}};
+    return {
+        .check = "encryption",
+        .verdict = Verdict::warning,
+        .text = "traffic between members is encrypted, but unencrypted traffic is still accepted",
+        .advice = {{"when all members have the key", "rollcall keys remove open"}}};
   }
   if (is_on_loopback(address)) {
     return {.check = "encryption",
@@ -328,7 +331,7 @@ Finding judge_directory(const DirectoryFacts& data) {
         {"check what fills the disk", "du -xh " + data.path + "/.. | sort -h"});
   } else {
     finding.text +=
-        ", of " + data.owner + ", " + std::to_string(data.free_bytes >> 30U) + " GiB left";
+        ", owned by " + data.owner + ", " + std::to_string(data.free_bytes >> 30U) + " GiB left";
   }
   return finding;
 }
@@ -447,7 +450,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
           {.check = "address",
            .verdict = Verdict::wrong,
            .text = agent.address_trouble,
-           .advice = {{"mend this first; see what its host has", "ip -brief address"}}});
+           .advice = {{"fix this first; see what its host has", "ip -brief address"}}});
     }
     findings.push_back(judge_cluster(agent));
     if (!agent.address_trouble.empty()) findings.back().advice.clear();

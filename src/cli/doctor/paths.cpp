@@ -133,7 +133,7 @@ Finding judge_paths(const AgentFacts& agent) {
   if (ways.closed.empty() && ways.given_up.empty()) {
     // In a large cluster, each tries some of the others.
     const auto tried = std::cmp_less(ways.looked_at, answered * (std::ssize(agent.members) - 1))
-                           ? "all that it tried"
+                           ? "all live members that it tested"
                            : "the others";
     finding.text = ways.looked_at == 0
                        ? "no other member to reach"

@@ -41,8 +41,7 @@ Outcome<ExitCode> create_identity(const IdentityOptions& options) {
 void add_identity_command(CLI::App& program, Invocation& invocation) {
   auto& family = add_command(program, "identity", "Create identities for the members of a cluster");
   family.require_subcommand(1);
-  auto& authority =
-      add_command(family, "authority", "Print a new authority, which creates identities");
+  auto& authority = add_command(family, "authority", "Print a new CA, which creates identities");
   authority.footer(
       "Create one per cluster, and keep it off the members' machines:\n"
       "  (umask 077; rollcall identity authority > authority.key)");
@@ -56,7 +55,7 @@ void add_identity_command(CLI::App& program, Invocation& invocation) {
       ->check(check_name);
   create
       .add_option("--authority-file", options.authority,
-                  "The authority from 'rollcall identity authority'; - is standard input")
+                  "The CA from 'rollcall identity authority'; - is standard input")
       ->required()
       ->type_name("FILE");
   create.add_option("--cluster", options.cluster, "The member's cluster")

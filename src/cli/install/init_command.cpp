@@ -162,8 +162,8 @@ std::string start_line(const InitOptions& options, const MachinePaths& paths,
 
 void tell_next(const InitOptions& options, const MachinePaths& paths, const std::string& address,
                const std::optional<MachineUser>& user) {
-  std::cout << "This machine is ready to " << (options.join.empty() ? "begin" : "join")
-            << " its cluster. The agent's configuration is in " << paths.config.string()
+  std::cout << "This machine is ready to " << (options.join.empty() ? "start a new" : "join its")
+            << " cluster. The agent's configuration is in " << paths.config.string()
             << ".\n\nStart the agent"
             << (user ? ", which runs as user " + user->name : std::string()) << ":\n  "
             << start_line(options, paths, user)
@@ -280,7 +280,7 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
 
 void add_init_command(CLI::App& program, Invocation& invocation) {
   auto& command =
-      add_command(program, "init", "Prepare this machine to start or join a sealed cluster");
+      add_command(program, "init", "Prepare this machine to start or join an encrypted cluster");
   auto& options = on_run<InitOptions>(command, invocation, run_init);
   command.add_option("--dir", options.directory, "Directory for the configuration files")
       ->type_name("DIR")

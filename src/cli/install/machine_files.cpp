@@ -44,7 +44,7 @@ std::string config_text(const schema::Settings& settings) {
   std::string text =
       "# Configuration of this machine's agent. 'rollcall agent --help' lists all keys,\n"
       "# and 'rollcall config check FILE' checks this file.\n\n"
-      "# The same on every machine of the cluster. The key seals the traffic between members.\n";
+      "# The same on every machine of the cluster. The key encrypts the traffic between members.\n";
   const auto add = [&text](std::string_view key, const std::string& value) {
     text.append(key).append(": ").append(yaml_text(value)).append("\n");
   };
@@ -60,7 +60,7 @@ std::string config_text(const schema::Settings& settings) {
   add("data-dir", settings.data_dir);
   if (settings.seeds.empty()) {
     text +=
-        "\n# This member begins the cluster at its first start. Name the others here once they "
+        "\n# This member creates the cluster at its first start. Name the others here once they "
         "run.\n"
         "# join: 10.0.0.2:7420,10.0.0.3:7420\n";
   } else {

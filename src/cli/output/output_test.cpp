@@ -101,7 +101,7 @@ TEST(CliStaleness, IsToldWhereItMatters) {
   EXPECT_EQ(text(R"({"stale_ms":30127.6})"),
             "this answer may be out of date by 30 s; 'rollcall status' shows why");
   EXPECT_EQ(text(R"({"stale_ms":null})"),
-            "this agent has not read the replicated log yet; 'rollcall status' shows why");
+            "this agent has not read the Raft log yet; 'rollcall status' shows why");
 }
 
 TEST(CliFailures, ShowDetailsBelow) {

@@ -97,7 +97,7 @@ std::string figures_page(const Figures& figures) {
   if (figures.moments.size() > 1) {
     body += picture(usage_plot("bytes", "Bytes sent", "bytes a second",
                                series_of(figures.moments, &Moment::bytes_sent, 1)));
-    body += picture(usage_plot("cpu", "Processor", "% of a core",
+    body += picture(usage_plot("cpu", "CPU time", "% of a core",
                                series_of(figures.moments, &Moment::cpu, 100)));
   }
   body += "<h2>Every member</h2>\n" + members_table(figures.members);

@@ -14,17 +14,18 @@ namespace rollcall::consensus {
 void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   if (!trouble_.empty() || committed.index <= applied_) return;
   if (committed.term < registry_.term() || committed.index <= registry_.index()) {
-    return stop("Entry " + std::to_string(committed.index) +
-                    " of the log contradicts those before it: this agent has stopped following the "
-                    "log. Restart it.",
-                effects);
+    return stop(
+        "Entry " + std::to_string(committed.index) +
+            " of the Raft log contradicts those before it: this agent has stopped following the "
+            "log. Restart it.",
+        effects);
   }
   auto applied = registry_.apply(
       {.term = committed.term, .index = committed.index, .command = committed.command});
   if (!applied) {
     return stop("Entry " + std::to_string(committed.index) +
-                    " of the log is from a later version of rollcall: this agent has stopped "
-                    "following the log. Update it.",
+                    " of the Raft log is from a later version of rollcall: this agent has stopped "
+                    "following the Raft log. Update it.",
                 effects);
   }
   applied_ = committed.index;
@@ -50,17 +51,19 @@ void Agreement::State::on(Restored& restored, AgreementEffects& effects) {
   if (!trouble_.empty() || restored.index <= applied_) return;
   auto next = registry::Registry::restore(restored.snapshot, cluster_);
   if (!next) {
-    return stop("A snapshot of the log up to entry " + std::to_string(restored.index) + " is " +
-                    std::string(to_text(next.error())) +
-                    ": this agent has stopped following the log. Update it, or let it join the "
-                    "cluster that its data directory belongs to.",
-                effects);
+    return stop(
+        "A snapshot of the Raft log up to entry " + std::to_string(restored.index) + " is " +
+            std::string(to_text(next.error())) +
+            ": this agent has stopped following the Raft log. Update it, or let it join the "
+            "cluster that its data directory belongs to.",
+        effects);
   }
   if (next->index() > restored.index || next->term() < registry_.term()) {
-    return stop("A snapshot of the log up to entry " + std::to_string(restored.index) +
-                    " contradicts what the log said before: this agent has stopped following the "
-                    "log. Restart it.",
-                effects);
+    return stop(
+        "A snapshot of the Raft log up to entry " + std::to_string(restored.index) +
+            " contradicts what the Raft log said before: this agent has stopped following the "
+            "log. Restart it.",
+        effects);
   }
   registry_ = std::move(*next);
   applied_ = restored.index;

@@ -213,7 +213,7 @@ std::string_view to_text(DecodeError error) {
     case DecodeError::too_short:
       return "the message is cut off";
     case DecodeError::too_long:
-      return "the message goes on after its end, or is too long";
+      return "the message continues after its end, or is too long";
     case DecodeError::unknown_kind:
       return "there is no such message";
     case DecodeError::bad_value:

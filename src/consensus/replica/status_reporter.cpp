@@ -13,7 +13,7 @@ namespace {
 constexpr Duration election_grace = std::chrono::seconds(3);
 
 constexpr std::string_view behind_text =
-    "this member has fallen behind the replicated log, and cannot confirm writes: run "
+    "this member has fallen behind the Raft log, and cannot confirm writes: run "
     "'rollcall doctor' to check its network";
 
 }  // namespace
@@ -91,11 +91,17 @@ std::string StatusReporter::voters_lack() const {
   if (peer == nullptr) return {};
   // A leader that has left goes on while nobody can take over, and its record stays as it was.
   if (peer->state == Peer::State::left) {
-    return peer->name + " has left, but still leads the log: add a member that can take its vote";
+    return peer->name +
+           " has left, but still leads the Raft log: add a member that can take its vote";
   }
   if (peer->finds_voters_whole) return {};
+  if (const auto missing = known_voters().missing; !missing.empty()) {
+    return missing.size() == 1 ? "voter " + missing.front() + " is missing"
+                               : "voters " + joined(missing) + " are missing";
+  }
   return peer->name +
-         ", the log's leader, reports that the voters are not complete; run 'rollcall voters' "
+         ", the Raft log's leader, reports that a voter is missing or not ready; run 'rollcall "
+         "voters' "
          "there for details";
 }
 
@@ -130,7 +136,7 @@ std::string StatusReporter::unready(Instant now) const {
   if (leaderless && (!is_soon_led || now - *leaderless >= election_grace)) return trouble(now);
   if (has_fallen_behind(now)) return trouble(now);
   if (was_whole_) return {};
-  if (!leader_.has_caught_up()) return "this member has not caught up with the replicated log yet";
+  if (!leader_.has_caught_up()) return "this member has not caught up with the Raft log yet";
   if (log_.leads()) return autopilot_.shortfall();
   return "not all voters have been reached since this member started: " +
          (voters.missing.empty()
@@ -161,7 +167,7 @@ std::string StatusReporter::trouble(Instant now) const {
 std::string StatusReporter::other_log_text() const {
   if (log_.id().is_nobody()) return {};
   if (log_.is_ending()) {
-    return "two replicated logs met, and this member's, " + to_text(log_.id()) + ", gives way to " +
+    return "two Raft logs met, and this member's, " + to_text(log_.id()) + ", gives way to " +
            to_text(log_.successor()) +
            ": its contents are saved aside, and this member follows the other log";
   }
@@ -169,7 +175,7 @@ std::string StatusReporter::other_log_text() const {
       context_.peers, [this](const Peer& peer) { return log_.is_foreign(peer); });
   if (foreign == context_.peers.end() || !leader().empty()) return {};
   const std::string others =
-      ". Meanwhile " + foreign->name + " follows another log, " + to_text(foreign->log);
+      ". Meanwhile " + foreign->name + " follows another Raft log, " + to_text(foreign->log);
   if (!log_.is_member()) {
     return no_leader_text() + others + ", and this member will soon do the same";
   }
@@ -185,7 +191,7 @@ std::string StatusReporter::no_log_text() const {
   if (!config.lost_log.is_nobody()) {
     // A directory that could not be opened may well have the log.
     if (log_.raft() == nullptr) return "no other voter has answered yet";
-    return "the log " + to_text(config.lost_log) +
+    return "the Raft log " + to_text(config.lost_log) +
            " that this member took part in is missing from its data directory, and none of its "
            "voters has answered yet: start the others; if none of them has it either, remove the "
            "data directory";
@@ -193,19 +199,21 @@ std::string StatusReporter::no_log_text() const {
   if (context_.others_have_a_log()) return "no voter has answered yet";
   const std::string member = std::to_string(config.bootstrap_expect);
   if (config.bootstrap_expect > 0 && log_.raft() != nullptr) {
-    return "no log was begun: " + member + " members with --bootstrap-expect " + member +
+    return "no Raft log was created: " + member + " members with --bootstrap-expect " + member +
            " are needed, and " +
            std::to_string(bootstrap_.candidates(config.bootstrap_expect).size() + 1) + " are here";
   }
   if (bootstrap_.awaits_seeds()) {
-    return "no log was begun: most of the members to join are silent, and may have one. Check the "
-           "network, or start one of them; to begin a new cluster without them, set begin-after";
+    return "no Raft log was created: most of the members to join are silent, and may have one. "
+           "Check the "
+           "network, or start one of them; to create a new cluster without them, set begin-after";
   }
   if (config.begins_alone && log_.raft() != nullptr) {
-    return "no log was begun yet: this member first looks for others that have one, or could begin "
-           "one";
+    return "the cluster is still starting: this member looks for others before it creates the Raft "
+           "log";
   }
-  return "no log was begun: if the cluster exists already, start its other members, or name them "
+  return "no Raft log was created: if the cluster exists already, start its other members, or name "
+         "them "
          "in --join; for a new cluster, start members with --is-introducer, or all with "
          "--bootstrap-expect N";
 }
@@ -252,7 +260,7 @@ std::string StatusReporter::no_leader_text() const {
   if (voters.missing.empty()) {
     // A member that is cut off blames its own network, and goes on listing the others.
     if (!is_election_overdue()) {
-      return "no leader: " + of + " one is about to be elected";
+      return "no leader: waiting for an election among the voters " + joined(voters.all);
     }
     return "no leader: " + of +
            " none is known to lead, although all are listed; this member or they may be cut off: "
@@ -272,7 +280,7 @@ std::string StatusReporter::no_leader_text() const {
   return text +
          (voters.have_lost_data ? "; if that data is gone for good"
                                 : "; start them, or if they are lost") +
-         ", 'rollcall recover' goes on with what is left";
+         ", 'rollcall recover' continues with what is left";
 }
 
 }  // namespace rollcall::consensus

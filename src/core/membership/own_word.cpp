@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::string_view no_identity = "no identity proves it (--identity-file)";
 constexpr std::string_view not_its_word =
-    "the identity does not prove it: it comes from an unknown authority, or belongs to another "
+    "the identity does not prove it: it comes from an unknown CA, or belongs to another "
     "member";
 
 /// The proof in a record's tags, and the incarnation at which the member said so.

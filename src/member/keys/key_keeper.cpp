@@ -145,7 +145,7 @@ std::expected<KeyRing, Error> KeyKeeper::with(const std::string& text) const {
   }
   if (added->first().is_open() && identity_) {
     return std::unexpected(
-        refusal("identities need sealed traffic, so it cannot be unsealed; restart the members "
+        refusal("identities need encryption, so it cannot be turned off; restart the members "
                 "without --identity-file first"));
   }
   std::vector<Key> keys = now->keys();
@@ -204,7 +204,7 @@ std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
                                                      const core::MemberTable& members) const {
   const std::string first = seal::key_id_text(keys_->first().id);
   if (first == wanted.key) {
-    return refusal("members seal with key " + wanted.key +
+    return refusal("members encrypt with key " + wanted.key +
                    "; have them use another one first (`rollcall keys use`)");
   }
   const auto sealing = unfit(members, wanted, [&](core::Slot slot, const core::Record& record) {
@@ -329,9 +329,10 @@ std::expected<void, Error> KeyKeeper::change(const KeyChange& wanted,
   const SharedKeys before = keys_;
   const bool has_key = before->keys().size() > 1 || !before->accepts_open();
   if (!has_key) {
-    return std::unexpected(refusal(
-        "traffic is not sealed, so a new key could be read in transit; write it into the key file "
-        "of each machine, below the word open, and restart the agents one by one"));
+    return std::unexpected(
+        refusal("traffic is not encrypted, so a new key could be read in transit; write it into "
+                "the key file "
+                "of each machine, below the word open, and restart the agents one by one"));
   }
   auto expelled = expelled_by(wanted, members);
   if (!expelled) return std::unexpected(std::move(expelled).error());
@@ -410,7 +411,7 @@ bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) 
 
 std::string KeyKeeper::text() const {
   return "the cluster's keys were changed at " + latest_.maker + ": " + joined(ids_of(*keys_)) +
-         "; members seal with the first";
+         "; members encrypt with the first";
 }
 
 // --- What is told ----------------------------------------------------------------------------

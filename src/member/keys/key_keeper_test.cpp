@@ -108,7 +108,7 @@ TEST_F(KeyKeeperTest, ChangesTheKeyOfAllInThreeSteps) {
     EXPECT_THAT(keys(name), ElementsAre(text_two)) << name;
   }
   EXPECT_THAT(change("a"_host, {.step = KeyStep::remove, .key = text_two}),
-              HasSubstr("members seal with key"));
+              HasSubstr("members encrypt with key"));
   EXPECT_THAT(change("a"_host, {.step = KeyStep::use, .key = text_one}),
               HasSubstr("allowed: " + text_two));
 }

@@ -10,10 +10,11 @@ namespace rollcall::member {
 namespace {
 
 Error no_keys_error() {
-  return {ErrorCode::not_allowed,
-          "this agent has no key, so its cluster's traffic is not sealed; restart the agents one "
-          "by one with --key-file (SECURITY.md, \"From open to sealed\")",
-          "key-file"};
+  return {
+      ErrorCode::not_allowed,
+      "this agent has no key, so its cluster's traffic is not encrypted; restart the agents one "
+      "by one with --key-file (SECURITY.md, \"From open to sealed\")",
+      "key-file"};
 }
 
 }  // namespace

@@ -63,7 +63,7 @@ void AgreementLoop::put_aside(const consensus::Ended& ended,
   if (!setup_.directory.empty()) {
     auto earlier = put_log_aside(setup_.directory, *left);
     if (!earlier) {
-      warn("this member cannot leave the log " + to_text(left->log) +
+      warn("this member cannot leave the Raft log " + to_text(left->log) +
            " yet: " + earlier.error().message);
       return call_later(try_again_after,
                         [ended, left](AgreementLoop& loop) { loop.put_aside(ended, left); });
@@ -76,9 +76,8 @@ void AgreementLoop::put_aside(const consensus::Ended& ended,
   const std::string from = to_text(ended.what.log);
   const std::string to = to_text(ended.what.successor);
   warn((ended.is_decided
-            ? "two replicated logs met: this member left " + from + " for " + to +
-                  ", which continues; "
-            : "no other member has the log " + from + " any more: this member follows " + to +
+            ? "two Raft logs met: this member left " + from + " for " + to + ", which continues; "
+            : "no other member has the Raft log " + from + " any more: this member follows " + to +
                   ", which the others have; ") +
        where);
   if (ended.is_decided) ended_.push_back(ended.what);

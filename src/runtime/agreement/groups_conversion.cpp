@@ -353,12 +353,16 @@ Error to_error(consensus::RequestFailure failure, const std::string& trouble) {
   const std::string why = trouble.empty() ? "" : ": " + trouble;
   switch (failure) {
     case consensus::RequestFailure::no_leader:
-      return {
-          ErrorCode::no_quorum,
-          "not saved: no majority of voters can be reached" +
-              (trouble.empty() ? std::string(": no leader of the log was found in time") : why) +
-              "; try again",
-          {}};
+      // From StatusReporter::no_log_text(): there are no voters yet that could be missing.
+      if (trouble.starts_with("the cluster is still starting")) {
+        return {ErrorCode::no_quorum, "not saved: the cluster is still starting; try again", {}};
+      }
+      return {ErrorCode::no_quorum,
+              "not saved: no majority of voters can be reached" +
+                  (trouble.empty() ? std::string(": no leader of the Raft log was found in time")
+                                   : why) +
+                  "; try again",
+              {}};
     case consensus::RequestFailure::timeout:
       return {ErrorCode::timeout,
               "the outcome is unknown: this was not committed in time, but may still be; retry, or "

@@ -44,14 +44,14 @@ void RegistryCopy::apply_all(const std::vector<Command>& commands) {
   for (const Command& command : commands) {
     if (!trouble_.empty()) return;
     if (command.term < registry_.term() || command.index <= registry_.index()) {
-      trouble_ = "the log has an entry at index " + std::to_string(command.index) +
+      trouble_ = "the Raft log has an entry at index " + std::to_string(command.index) +
                  " that contradicts those before it";
       return;
     }
     const auto applied = registry_.apply(
         {.term = command.term, .index = command.index, .command = Bytes(command.bytes)});
     if (!applied) {
-      trouble_ = "the log has a command from a later version of rollcall, at index " +
+      trouble_ = "the Raft log has a command from a later version of rollcall, at index " +
                  std::to_string(command.index) + "; update this member";
     }
   }

@@ -47,9 +47,9 @@ std::vector<Address> addresses_of(const registry::Registry& registry, const std:
 
 Error no_log_error(const std::filesystem::path& directory) {
   return storage_error(
-      "no log was begun in " + directory.string() +
+      "no Raft log was created in " + directory.string() +
       ", so there is nothing to recover: start the agent, and it follows the others. With "
-      "--registry etcd://…, etcd keeps the log: use 'etcdctl snapshot restore'");
+      "--registry etcd://…, etcd keeps the Raft log: use 'etcdctl snapshot restore'");
 }
 
 }  // namespace
@@ -192,7 +192,7 @@ std::expected<void, Error> restore_log(const Backup& backup, const std::filesyst
   if (!before) return std::unexpected(before.error());
   if (!store->log().is_nobody()) {
     return std::unexpected(storage_error(
-        directory.string() + " has a log already, " + to_text(store->log()) +
+        directory.string() + " has a Raft log already, " + to_text(store->log()) +
         "; choose an empty directory, or move raft.db out of this one to give that log up"));
   }
   auto registry = registry::Registry::restore(backup.registry.snapshot(),

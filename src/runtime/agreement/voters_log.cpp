@@ -294,8 +294,9 @@ void VotersLogImpl::on_read_failed(const Error& error) {
 /// It must not lead either: a leader that knows nothing decides nothing, and holds up all others.
 void VotersLogImpl::follow_no_more(const std::string& why) {
   const std::string before = read_trouble_.empty() ? "" : read_trouble_ + "; ";
-  read_trouble_ = before + "its snapshot could not be read, and " + why +
-                  ": this agent has stopped following the log. Check its disk, and restart it.";
+  read_trouble_ =
+      before + "its snapshot could not be read, and " + why +
+      ": this agent has stopped following the Raft log. Check its disk, and restart it.";
   warnings_.push_back(read_trouble_);
   pending_.clear();
   pending_bytes_ = 0;

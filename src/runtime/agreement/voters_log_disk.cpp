@@ -178,10 +178,9 @@ void VotersLogDisk::look_later() {
 
 void VotersLogDisk::on_looked(bool is_there) {
   if (is_there) return look_later();
-  removed_ =
-      file_.string() +
-      " was removed while this agent was running, so its copy of the replicated log is lost " +
-      "when it stops: restart it once the other voters are ready";
+  removed_ = file_.string() +
+             " was removed while this agent was running, so its copy of the Raft log is lost " +
+             "when it stops: restart it once the other voters are ready";
   told_.warn(removed_);
 }
 

@@ -109,7 +109,7 @@ void VotersLogImpl::open_again() {
   const consensus::LogId stored = opened->stored.log;
   if (!stored.is_nobody() && !replica_.log().is_nobody() && stored != replica_.log()) {
     return use_directory(
-        without_a_vote(storage_error("its disk has another log than the cluster")));
+        without_a_vote(storage_error("its disk has another Raft log than the cluster")));
   }
   auto replica = make_replica(setup_, *opened);
   if (!replica) {

@@ -302,7 +302,7 @@ std::string EtcdLog::trouble() const {
 std::string EtcdLog::unready() const {
   if (const std::string silent = client_.trouble(); !silent.empty()) return silent;
   if (reads_.stale_for() < stale_forever) return {};
-  return "this member has not caught up with the replicated log yet";
+  return "this member has not caught up with the log in etcd yet";
 }
 
 consensus::LogStatus EtcdLog::status() const {

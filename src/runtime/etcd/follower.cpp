@@ -80,7 +80,8 @@ bool Follower::read_meta(const OpResult& found) {
   }
   if (!log_.is_nobody() && log_ != meta->log) {
     fail(
-        "the log in etcd was removed and a new one begun; restart this member, so that it follows "
+        "the log in etcd was removed and a new one created; restart this member, so that it "
+        "follows "
         "the new one",
         again_later);
     return false;

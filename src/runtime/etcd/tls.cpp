@@ -18,7 +18,7 @@ Error error_of(const TlsProblem& problem, const EtcdConfig& config) {
   using About = TlsProblem::About;
   switch (problem.about) {
     case About::authorities:
-      return unusable("registry-ca-file", config.ca_file, "etcd's authority", problem.what);
+      return unusable("registry-ca-file", config.ca_file, "etcd's CA", problem.what);
     case About::certificate:
       return unusable("registry-cert-file", config.cert_file, "a certificate for etcd",
                       problem.what);

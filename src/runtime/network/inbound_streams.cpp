@@ -88,7 +88,7 @@ std::optional<Refusal> refusal_for(StreamFailure failure) {
     case StreamFailure::foreign_key:
       return Refusal{
           wire::RefusalCode::sealed,
-          "this cluster's traffic is sealed; give this member the cluster's key (--key-file)"};
+          "this cluster's traffic is encrypted; give this member the cluster's key (--key-file)"};
     case StreamFailure::refused:
     case StreamFailure::reset:
     case StreamFailure::end_of_stream:

@@ -236,7 +236,7 @@ RaftStore::Done RaftStore::read_log() {
   if (!text) return std::unexpected(text.error());
   if (!*text) return {};
   now_.log = parse_life_id(**text).value_or(consensus::LogId{});
-  if (now_.log.is_nobody()) return damaged("the id of the log cannot be read");
+  if (now_.log.is_nobody()) return damaged("the id of the Raft log cannot be read");
   return {};
 }
 

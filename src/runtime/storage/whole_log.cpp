@@ -24,7 +24,7 @@ std::expected<void, Error> add_entry(WholeLog& log, const raft::Entry& entry,
                                            .command = entry.payload});
   if (applied) return {};
   return std::unexpected(storage_error("entry " + std::to_string(raft::number(entry.index)) +
-                                       " of the log in " + directory.string() +
+                                       " of the Raft log in " + directory.string() +
                                        " is from a later version of rollcall; use that one"));
 }
 

@@ -16,7 +16,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr const char* go_on =
-    "correct that, and run the same command again: it goes on from where it is now";
+    "correct that, and run the same command again: it continues from where it is now";
 
 }  // namespace
 

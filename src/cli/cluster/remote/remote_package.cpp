@@ -37,8 +37,8 @@ return $status
 )sh";
 
 /// What the package says when it leaves the old agent running (deploy/debian/after-upgrade).
-constexpr std::string_view restart_refusal =
-    "rollcall: restart: the agent of the old version runs on";
+/// The words after this differ between releases.
+constexpr std::string_view restart_refusal = "rollcall: restart: the agent of the old version ";
 
 /// Reads the program in the package $1.
 constexpr const char* hash_commands =
