@@ -208,5 +208,23 @@ TEST_F(TlsTest, AClusterOnOneMachineSpeaksIt) {
   EXPECT_THAT(told.out, HasSubstr("node1"));
 }
 
+TEST_F(TlsTest, BothSidesTrustAnIntermediateCaButNotItsSibling) {
+  const Authority middle(directory(), "middle", &authority_);
+  const Authority sibling(directory(), "sibling", &authority_);
+  auto flags = flags_for(middle.sign("server"));
+  flags.insert(flags.end(), {"--http-client-ca-file", middle.certificate()});
+  const AgentProcess& agent = start({.name = host_name(1), .flags = flags});
+  const auto members = [&](const Authority& trusted, const CertificateFiles& own) {
+    return rollcall({"members", "--http", url(agent), "--ca-file", trusted.certificate(),
+                     "--cert-file", own.certificate, "--cert-key-file", own.key})
+        .status;
+  };
+  const CertificateFiles client = middle.sign("client");
+
+  EXPECT_TRUE(eventually([&] { return members(middle, client) == 0; }));
+  EXPECT_EQ(members(sibling, client), 3);
+  EXPECT_EQ(members(middle, sibling.sign("stranger")), 3);
+}
+
 }  // namespace
 }  // namespace rollcall::test

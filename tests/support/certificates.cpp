@@ -25,12 +25,30 @@ std::pair<std::filesystem::path, std::filesystem::path> as_pair(const Certificat
 
 }  // namespace
 
-Authority::Authority(std::filesystem::path directory, const std::string& name)
+Authority::Authority(std::filesystem::path directory, const std::string& name,
+                     const Authority* issuer)
     : directory_(std::move(directory)),
       own_{directory_ / (name + ".pem"), directory_ / (name + ".key")} {
-  openssl({"req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-           "-days", "2", "-subj", "/CN=test authority " + name, "-keyout", own_.key, "-out",
-           own_.certificate});
+  std::vector<std::string> arguments = {"req",
+                                        "-x509",
+                                        "-newkey",
+                                        "ec",
+                                        "-pkeyopt",
+                                        "ec_paramgen_curve:P-256",
+                                        "-nodes",
+                                        "-days",
+                                        "2",
+                                        "-subj",
+                                        "/CN=test authority " + name,
+                                        "-keyout",
+                                        own_.key,
+                                        "-out",
+                                        own_.certificate};
+  if (issuer != nullptr) {
+    arguments.insert(arguments.end(),
+                     {"-CA", issuer->own_.certificate, "-CAkey", issuer->own_.key});
+  }
+  openssl(arguments);
 }
 
 CertificateFiles Authority::sign(const std::string& name, const Wanted& wanted) const {

@@ -24,8 +24,9 @@ struct Wanted {
 /// A certificate authority.
 class Authority {
  public:
-  /// Its files are DIRECTORY/NAME.pem and so on.
-  Authority(std::filesystem::path directory, const std::string& name);
+  /// Its files are DIRECTORY/NAME.pem and so on. With an issuer, it is an intermediate CA.
+  Authority(std::filesystem::path directory, const std::string& name,
+            const Authority* issuer = nullptr);
 
   [[nodiscard]] const std::filesystem::path& certificate() const { return own_.certificate; }
   /// Writes NAME.pem and NAME.key, over those that are there.

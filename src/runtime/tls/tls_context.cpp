@@ -32,6 +32,9 @@ std::expected<std::shared_ptr<TlsContext>, TlsProblem> make_context(TlsContext::
     // Else OpenSSL would ask whoever sits at the terminal.
     made->context.set_password_callback(
         [](std::size_t, Context::password_purpose) { return std::string(); }, ignored);
+    // An intermediate CA is a trust anchor too, as it is for curl and Go.
+    X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(made->context.native_handle()),
+                                X509_V_FLAG_PARTIAL_CHAIN);
     return made;
   } catch (const std::exception& trouble) {
     return std::unexpected(TlsProblem{About::openssl, trouble.what()});
