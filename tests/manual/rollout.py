@@ -107,6 +107,16 @@ def break_things(operator: Operator, names: list[str]) -> None:
         sys.exit(f"the hosts have different keys: {keys}")
 
 
+def break_ssh(operator: Operator) -> None:
+    """A changed host key is not a new one, and the user's RemoteCommand does no harm."""
+    operator.type("echo 'RemoteCommand tmux attach' >.ssh/config; mv .ssh/known_hosts known")
+    expect(operator.cluster("status"), "accept its key")
+    operator.type("ssh-keygen -q -t ed25519 -N '' -f former; "
+                  "sed 's/^/db* /' former.pub >.ssh/known_hosts")
+    expect(operator.cluster("status"), "its host key has changed")
+    operator.type("mv known .ssh/known_hosts")
+
+
 def interrupt(operator: Operator) -> None:
     """Ends the roll-out in the middle, as a closed laptop does."""
     enter = operator.machines.all["db1"].enter(
@@ -212,6 +222,7 @@ def roll_out(operator: Operator, names: list[str]) -> None:
 
 def broken_setup(operator: Operator, names: list[str]) -> None:
     break_things(operator, names)
+    break_ssh(operator)
     operator.cluster("down --purge")
     interrupt(operator)
     roll_out(operator, names)

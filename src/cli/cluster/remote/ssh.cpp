@@ -32,6 +32,21 @@ std::string last_line(std::string text) {
   return text.substr(text.rfind('\n') + 1);
 }
 
+std::string why_unreachable(const std::string& complaint, const std::string& destination) {
+  std::string said = last_line(complaint);
+  if (said.empty()) return "the connection was lost";
+  if (!said.starts_with("Host key verification failed")) return said;
+  const std::string command = "'ssh " + destination + "'";
+  if (complaint.contains("REVOKED"))
+    return "its host key is revoked; " + command + " shows details";
+  if (complaint.contains("HAS CHANGED") || complaint.contains("has changed")) {
+    return "its host key has changed: the host was reinstalled, or somebody intercepts the "
+           "connection. Verify the fingerprint that " +
+           command + " shows";
+  }
+  return said + " Run " + command + " once, and accept its key";
+}
+
 }  // namespace
 
 std::string last_words(const RemoteResult& result) {
@@ -44,6 +59,8 @@ Ssh::Ssh(const RemoteHost& host, const std::filesystem::path& config) : destinat
   command_ = {"ssh", "-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10"};
   command_.insert(command_.end(), {"-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3"});
   command_.insert(command_.end(), {"-o", "LogLevel=ERROR"});
+  // ssh refuses a command if the user's configuration has one too.
+  command_.insert(command_.end(), {"-o", "RemoteCommand=none"});
   if (!config.empty()) command_.insert(command_.end(), {"-F", config.string()});
   if (host.ssh_port != 0) {
     command_.insert(command_.end(), {"-p", std::to_string(host.ssh_port)});
@@ -95,15 +112,12 @@ std::expected<RemoteResult, std::string> Ssh::start(const std::vector<std::strin
   plan.command.insert(plan.command.end(), {"--", destination_, words});
   auto captured = launcher::capture(plan);
   if (!captured) return std::unexpected(captured.error());
-  const std::string said = last_line(captured->complaint);
   if (captured->status == no_connection) {
-    const bool is_new = said.starts_with("Host key verification failed");
-    return std::unexpected(
-        (said.empty() ? "the connection was lost" : said) +
-        (is_new ? " Type 'ssh " + destination_ + "' once, and accept its key" : std::string()));
+    return std::unexpected(why_unreachable(captured->complaint, destination_));
   }
   // Commands speak on stdout alone: this is of the shell, or of sudo.
-  if (captured->status != 0 && captured->out.empty()) captured->out = said;
+  if (captured->status != 0 && captured->out.empty())
+    captured->out = last_line(captured->complaint);
   const std::size_t mark = captured->out.find(output_mark);
   if (mark != std::string::npos) captured->out.erase(0, mark + output_mark.size());
   return captured;
