@@ -59,6 +59,20 @@ TEST_F(QueriesTest, CommandsGetTheEnvironmentWithoutTheKey) {
   EXPECT_EQ(agents_.front()->get("/v1/status")["security"]["sealed"], true);
 }
 
+TEST_F(QueriesTest, AnAnswerIsWholeOrFails) {
+  start_three({"--handler", "query:long=seq 20000", "--handler",
+               "query:full=printf %032768d 0; echo", "--handler",
+               R"(query:tabs=printf '\ta\t\tb\033')"});
+  const std::string member = host_name(2);
+
+  const RunResult cut = ask({"long", "--member", member});
+  EXPECT_EQ(cut.status, 1);
+  EXPECT_EQ(cut.out, "");
+  EXPECT_THAT(cut.err, HasSubstr("too long; allowed: at most 32768 bytes"));
+  EXPECT_EQ(ask({"full", "--member", member}).out, member + ": " + std::string(32768, '0') + "\n");
+  EXPECT_THAT(ask({"tabs", "--member", member}).out, HasSubstr(": \ta\t\tb\\x1"));
+}
+
 TEST_F(QueriesTest, AreAnsweredByAUrl) {
   auto server = http::Server::bind("127.0.0.1:0", {});
   ASSERT_TRUE(server.has_value());

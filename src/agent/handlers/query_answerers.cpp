@@ -37,13 +37,19 @@ std::string without_breaks(std::string text) {
 }
 
 Answer run(const std::string& line, const std::string& input, Duration timeout, int stop) {
+  // Room for a final line break, and for one byte that shows an overflow.
   const runtime::CommandResult result =
       runtime::run_command({.line = line,
                             .timeout = timeout,
                             .input = input,
-                            .output_max = runtime::QueryHandlers::answer_bytes_max},
+                            .output_max = runtime::QueryHandlers::answer_bytes_max + 2},
                            stop);
   std::string output = without_breaks(result.output);
+  if (result.exit_code == 0 &&
+      result.output.size() > runtime::QueryHandlers::answer_bytes_max + 1) {
+    return std::unexpected("its answer is too long; allowed: at most " +
+                           std::to_string(runtime::QueryHandlers::answer_bytes_max) + " bytes");
+  }
   if (result.exit_code == 0) return output;
   if (!result.exit_code) return std::unexpected(std::move(output));
   std::string why = "exit code " + std::to_string(*result.exit_code);

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"
 #include "cli/client/agent_client.hpp"
@@ -33,7 +34,8 @@ void print_answer(const QueryAnswer& answer) {
   std::string_view text = answer.text;
   if (text.ends_with('\n')) text.remove_suffix(1);
   for (const std::string& line : split_at(text, '\n')) {
-    std::cout << printable(answer.member) << ": " << printable(line) << '\n';
+    std::cout << printable(answer.member) << ": " << joined(split_at(line, '\t'), "\t", printable)
+              << '\n';
   }
 }
 
