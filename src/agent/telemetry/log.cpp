@@ -6,6 +6,7 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <cstdlib>
 #include <utility>
 #include <vector>
 
@@ -14,6 +15,8 @@
 #include <spdlog/sinks/dist_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "agent/api/api_json.hpp"
 
@@ -28,6 +31,20 @@ constexpr std::size_t level_columns = 6;
 std::string_view level_name(LogLevel level) {
   constexpr std::array names = {"trace", "debug", "info", "warn", "error"};
   return names.at(std::to_underlying(level));
+}
+
+/// Child processes inherit JOURNAL_STREAM, so it counts only if it names standard error.
+bool is_stderr_the_journal() {
+  const char* const stream = std::getenv("JOURNAL_STREAM");  // NOLINT(concurrency-mt-unsafe)
+  struct stat file{};
+  return stream != nullptr && ::fstat(STDERR_FILENO, &file) == 0 &&
+         stream == std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino);
+}
+
+/// See sd-daemon(3).
+const char* journal_priority(LogLevel level) {
+  constexpr std::array prefixes = {"<7>", "<7>", "<6>", "<4>", "<3>"};
+  return prefixes.at(std::to_underlying(level));
 }
 
 bool is_bare(const std::string& text) {
@@ -104,13 +121,19 @@ struct Log::Impl {
   }
 
   void write(LogLevel level, std::string_view message, const LogFields& fields) {
-    const std::string line =
-        is_json ? json_line(level, message, fields) : text_line(level, message, fields);
-    (is_json ? records : lines).log(spdlog::level::info, spdlog::string_view_t(line));
+    if (is_json) return put(records, level, json_line(level, message, fields));
+    // The journal adds the time itself.
+    put(is_journal ? records : lines, level, text_line(level, message, fields));
+  }
+
+  void put(spdlog::logger& logger, LogLevel level, std::string line) const {
+    if (is_journal) line.insert(0, journal_priority(level));
+    logger.log(spdlog::level::info, spdlog::string_view_t(line));
   }
 
   std::string file;
   bool is_json;
+  bool is_journal = file.empty() && is_stderr_the_journal();
   std::atomic<LogLevel> least;
   std::shared_ptr<spdlog::sinks::dist_sink_mt> sinks =
       std::make_shared<spdlog::sinks::dist_sink_mt>();
@@ -140,7 +163,7 @@ void Log::warn_always(std::string_view message, const LogFields& fields) const {
 void Log::record(LogLevel level, LogFields fields) const {
   if (level < impl_->least) return;
   fields["time"] = time_text(std::chrono::system_clock::now());
-  impl_->records.log(spdlog::level::info, spdlog::string_view_t(whole_json(fields)));
+  impl_->put(impl_->records, level, whole_json(fields));
 }
 
 std::expected<void, std::string> Log::reopen() try {
