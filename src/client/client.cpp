@@ -25,8 +25,20 @@ std::string target_of(std::string_view pattern, std::span<const std::string> pat
   return target;
 }
 
-Client::Result<std::string> Client::fetch(const http::ClientRequest& request,
+Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
+                                               const http::FollowTimeouts& timeouts,
+                                               const http::StreamCallbacks& callbacks) const {
+  auto token = token_();
+  if (!token) return std::unexpected(std::move(token).error());
+  request.token = *std::move(token);
+  return http::follow(server_, request, timeouts, callbacks);
+}
+
+Client::Result<std::string> Client::fetch(http::ClientRequest request,
                                           std::chrono::milliseconds timeout) const {
+  auto token = token_();
+  if (!token) return std::unexpected(std::move(token).error());
+  request.token = *std::move(token);
   auto answer = http::fetch(server_, request, timeout);
   if (!answer) return std::unexpected(std::move(answer).error());
   if (answer->status / 100 == 2) return std::move(answer->body);

@@ -67,6 +67,10 @@ class Client {
 
   explicit Client(http::ServerAddress server, std::string token = {})
       : server_(std::move(server)),
+        token_([token = std::move(token)] { return Result<std::string>(token); }) {}
+  /// Asks for the token before each connection. An error fails the call, and nothing is sent.
+  Client(http::ServerAddress server, std::function<Result<std::string>()> token)
+      : server_(std::move(server)),
         token_(std::move(token)) {}
 
   template <class T, class Body>
@@ -90,9 +94,12 @@ class Client {
       const api::Operation<api::Stream<Item, Whole>, Body>& operation, const Request<Body>& request,
       const http::FollowTimeouts& timeouts,
       const std::function<http::Flow(const http::StreamEvent&)>& on_event) const {
-    return http::follow(server_, encode(operation, request), timeouts,
-                        {.opened = {}, .event = on_event});
+    return follow(encode(operation, request), timeouts, {.opened = {}, .event = on_event});
   }
+  /// The same for any target.
+  [[nodiscard]] Result<http::StreamEnd> follow(http::ClientRequest request,
+                                               const http::FollowTimeouts& timeouts,
+                                               const http::StreamCallbacks& callbacks) const;
 
   using OnAnswer = std::function<http::Flow(const Answer<QueryAnswer>&)>;
   /// Sends a query and passes on each answer as it comes. Empty if the stream ended before the
@@ -103,7 +110,7 @@ class Client {
 
  private:
   /// The body of a 2xx answer.
-  [[nodiscard]] Result<std::string> fetch(const http::ClientRequest& request,
+  [[nodiscard]] Result<std::string> fetch(http::ClientRequest request,
                                           std::chrono::milliseconds timeout) const;
   static http::ClientError not_json();
 
@@ -112,7 +119,6 @@ class Client {
                                            const Request<Body>& request) const {
     http::ClientRequest encoded{.method = std::string(operation.method),
                                 .target = target_of(operation.pattern, request.path, request.query),
-                                .token = token_,
                                 .if_match = request.if_match,
                                 .stop = request.stop};
     if constexpr (std::same_as<Body, api::Text>) {
@@ -124,7 +130,7 @@ class Client {
   }
 
   http::ServerAddress server_;
-  std::string token_;
+  std::function<Result<std::string>()> token_;
 };
 
 }  // namespace rollcall::client

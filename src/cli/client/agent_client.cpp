@@ -7,6 +7,7 @@
 
 #include "agent/config/config_sources.hpp"
 #include "base/text.hpp"
+#include "cli/client/local_agent.hpp"
 #include "terminal/command_setup.hpp"
 
 namespace rollcall::cli {
@@ -15,7 +16,7 @@ namespace {
 std::string advice_for(unsigned status) {
   switch (status) {
     case 401:
-      return "give the agent's token with --token";
+      return advice_on_token();
     case 404:
       return "the agent may run an older version; 'rollcall status' shows it";
     case 503:
@@ -56,7 +57,10 @@ void add_agent_flags(CLI::App& command, AgentOptions& options) {
       ->envname("ROLLCALL_HTTP")
       ->type_name("[https://]HOST:PORT")
       ->capture_default_str();
-  command.add_option("--token", options.token, "The agent's token, if it requires one")
+  command
+      .add_option("--token", options.token,
+                  "The agent's token, or @FILE with it; default, for this machine's agent only: "
+                  "@/etc/rollcall/operator.token")
       ->envname("ROLLCALL_TOKEN")
       ->type_name("TOKEN");
   command
@@ -135,7 +139,7 @@ Failure failure_of(const http::ClientError& error, const AgentOptions& options,
   return {.code = ExitCode::no_agent,
           .what = what,
           .why = "no agent answers at " + options.http + " (" + error.message + ")",
-          .todo = "start one with 'rollcall agent', or name another one with --http HOST:PORT"};
+          .todo = advice_on_absence(server_of(options).value_or(http::ServerAddress()))};
 }
 
 Failure failure_of_status(unsigned status, const std::string& body, const std::string& what) {
@@ -148,6 +152,7 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
     if (failure.agent_code == "invalid-value" && !field.empty()) {
       failure.why = field + ": " + failure.why;
     }
+    if (failure.agent_code == "token-missing") failure.why = "this agent requires a token";
     if (failure.agent_code == "tls-needed") {
       failure.why = "this agent uses TLS";
       failure.todo = "give its address as https://HOST:PORT, with --http or in ROLLCALL_HTTP";
@@ -156,7 +161,7 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
     // The agent's own sentence says what to do where there is something.
     if (status != 401) failure.todo.clear();
     if (failure.agent_code == "role-too-low") {
-      failure.todo = "give a token with that role with --token";
+      failure.todo = "give a token with that role with --token @FILE, or in ROLLCALL_TOKEN";
     }
     if (!error.problems.empty()) failure.why.clear();
     for (const auto& [name, message] : error.problems) {
@@ -171,7 +176,11 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
 Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what) {
   const auto server = server_of(options);
   if (!server) return std::unexpected(failure_of(server.error(), options, what));
-  return client::Client(*server, options.token);
+  if (const std::string problem = token_file_problem(options.token); !problem.empty()) {
+    return bad_usage(what, "--token: " + problem);
+  }
+  return client::Client(
+      *server, [server = *server, given = options.token] { return token_for(server, given); });
 }
 
 Outcome<void> ask_members(const AgentOptions& options, const std::string& what,

@@ -72,8 +72,8 @@ http::Flow take_view(const http::StreamEvent& event, ViewPlan& plan, const OnVie
 }  // namespace
 
 Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnView& on_view) {
-  const auto server = server_of(agent);
-  if (!server) return std::unexpected(failure_of(server.error(), agent, plan.what));
+  const auto client = client_of(agent, plan.what);
+  if (!client) return std::unexpected(client.error());
   std::chrono::milliseconds pause = retry_pause_min;
   Clock::time_point well_at = Clock::now();
   for (bool is_first = true;; is_first = false) {
@@ -82,8 +82,8 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
       target += fmt::format("{}since={}", target.contains('?') ? '&' : '?', *plan.since);
     }
     bool has_opened = false;
-    const auto end = http::follow(
-        *server, {.target = target, .token = agent.token}, {},
+    const auto end = client->follow(
+        {.target = target}, {},
         {.opened = [&has_opened] { has_opened = true; },
          .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
     if (end && *end == http::StreamEnd::stopped) return ExitCode::done;

@@ -15,6 +15,7 @@
 #include "agent/config/config.hpp"
 #include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
+#include "base/address.hpp"
 #include "base/founding.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
@@ -166,14 +167,21 @@ void tell_next(const InitOptions& options, const MachinePaths& paths, const std:
             << " cluster. The agent's configuration is in " << paths.config.string()
             << ".\n\nStart the agent"
             << (user ? ", which runs as user " + user->name : std::string()) << ":\n  "
-            << start_line(options, paths, user)
-            << "\n\n"
-               "Let commands on this machine use the operator's token (add this to ~/.profile to "
-               "keep it):\n"
-            << "  export ROLLCALL_TOKEN=$(cat " << shell_word(paths.operator_token.string())
-            << ")\n";
+            << start_line(options, paths, user) << '\n';
+  std::string variables;
+  const auto http = parse_host_port(options.http);
+  const bool has_host_name = http && !parse_address(options.http);
+  if (paths.config.parent_path() != InitOptions().directory || has_host_name) {
+    variables =
+        "  export ROLLCALL_TOKEN=$(cat " + shell_word(paths.operator_token.string()) + ")\n";
+  }
   if (!options.http.empty() && options.http != "off") {
-    std::cout << "  export ROLLCALL_HTTP=" << shell_word(options.http) << '\n';
+    variables += "  export ROLLCALL_HTTP=" + shell_word(options.http) + "\n";
+  }
+  if (!variables.empty()) {
+    std::cout
+        << "\nLet commands on this machine use the agent (add this to ~/.profile to keep it):\n"
+        << variables;
   }
   std::cout << "\nOn each further machine:\n  " << line_for_others(options, address)
             << "\nIt asks for the cluster's key. To show the key here:\n  cat "
