@@ -135,6 +135,16 @@ TEST_F(GroupCommandsTest, AWatchFromAViewToComeSaysThatThereIsNone) {
               HasSubstr("there is no view 99 yet; continuing with the current one"));
 }
 
+TEST_F(GroupCommandsTest, AWatchWaitsForTheFirstMember) {
+  const Agents agents = start_voters(1);
+  const Running watch = begin("watch", *agents[0], {"group", "watch", "web"});
+  ASSERT_TRUE(eventually([&] { return read_file(watch.err).contains("waiting"); }));
+
+  ask_cli(*agents[0], {"group", "join", "web", "w1"_id});
+
+  EXPECT_TRUE(eventually([&] { return watch.said().contains("view 1"); }));
+}
+
 TEST_F(GroupCommandsTest, OneLeadsAfterTheOtherWithAHigherToken) {
   const Agents agents = start_voters(3);
   const Running first = lead("a"_id, *agents[0]);

@@ -23,6 +23,10 @@ bool is_passing(const http::ClientError& error) {
   return error.code != http::ClientErrorCode::bad_status || error.status >= 500;
 }
 
+bool is_unknown_group(const http::ClientError& error) {
+  return api::answer_or_default<api::Error>(error.body).error.code == "unknown-group";
+}
+
 /// "…, -a, +b": of a group too large to be told whole each time.
 std::string difference_text(const api::ViewChange& change) {
   std::string text = "…";
@@ -45,6 +49,12 @@ std::string view_line(const std::string& data) {
   if (names.empty()) members = view.leader.empty() ? "-" : difference_text(change);
   return printable(fmt::format("view {}  {}  leader {}  members {}", view.number, view.cause,
                                view.leader.empty() ? "-" : view.leader, members));
+}
+
+std::string next_target(const ViewPlan& plan) {
+  if (!plan.since) return plan.target;
+  return fmt::format("{}{}since={}", plan.target, plan.target.contains('?') ? '&' : '?',
+                     *plan.since);
 }
 
 void remark_on(const ViewPlan& plan, const std::string& text) {
@@ -77,16 +87,18 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   std::chrono::milliseconds pause = retry_pause_min;
   Clock::time_point well_at = Clock::now();
   for (bool is_first = true;; is_first = false) {
-    std::string target = plan.target;
-    if (plan.since) {
-      target += fmt::format("{}since={}", target.contains('?') ? '&' : '?', *plan.since);
-    }
     bool has_opened = false;
     const auto end = client->follow(
-        {.target = target}, {},
+        {.target = next_target(plan)}, {},
         {.opened = [&has_opened] { has_opened = true; },
          .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
     if (end && *end == http::StreamEnd::stopped) return ExitCode::done;
+    if (!end && plan.awaits_group && is_unknown_group(end.error())) {
+      if (is_first) remark_on(plan, "nobody has joined this group yet; waiting");
+      well_at = Clock::now();
+      std::this_thread::sleep_for(retry_pause_min);
+      continue;
+    }
     if (has_opened) {
       pause = retry_pause_min;
       well_at = Clock::now();
@@ -110,7 +122,8 @@ Outcome<ExitCode> follow_views(const AgentOptions& agent, const std::string& wha
     std::cout << (agent.json ? data : view_line(data)) << '\n';
     return flushed();
   };
-  return read_views(agent, {.what = what, .target = target, .since = since}, print);
+  return read_views(agent, {.what = what, .target = target, .since = since, .awaits_group = true},
+                    print);
 }
 
 }  // namespace rollcall::cli

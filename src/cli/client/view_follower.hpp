@@ -35,6 +35,8 @@ struct ViewPlan {
   std::chrono::milliseconds retry{60'000};
   /// Whether remarks about the stream itself are left out; otherwise they go to stderr.
   bool is_quiet = false;
+  /// Whether to wait for a group that does not exist yet, instead of failing.
+  bool awaits_group = false;
 };
 
 /// Gets one view as the agent sent it. After a reset it is the whole group, and what was between is
