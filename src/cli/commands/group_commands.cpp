@@ -23,6 +23,8 @@ namespace {
 void print_groups(const api::Groups& answer) {
   Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS", Align::right}});
   for (const api::GroupSummary& group : answer.groups) {
+    // The queue of deploy/debian/after-upgrade. Groups cannot be deleted.
+    if (group.group == "rollcall-restart" && group.members == 0) continue;
     table.add(
         {group.group, fmt::to_string(group.view), group.leader, fmt::to_string(group.members)});
   }
