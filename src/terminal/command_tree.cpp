@@ -37,7 +37,12 @@ FlagNote note_of_flag(const CLI::Option& option) {
   FlagNote note{.names = {}, .help = option.get_description(), .value = {}};
   for (const std::string& name : option.get_lnames()) note.names.push_back("--" + name);
   for (const std::string& name : option.get_snames()) note.names.push_back("-" + name);
-  if (option.get_type_size_max() > 0) note.value = note_of_type(option.get_type_name());
+  if (option.get_type_size_max() == 0) return note;
+  note.value = note_of_type(option.get_type_name());
+  if (!option.get_default_str().empty() && !note.help.contains("efault")) {
+    note.help +=
+        (note.help.ends_with('.') ? " Default: " : "; default: ") + option.get_default_str();
+  }
   return note;
 }
 

@@ -11,9 +11,6 @@
 namespace rollcall::cli {
 namespace {
 
-/// Flags that so many commands share are explained once.
-constexpr std::ptrdiff_t common_from = 10;
-
 constexpr const char* end_of_page = R"(.SH EXIT STATUS
 .TP
 .B 0
@@ -85,6 +82,7 @@ bool is_among(const std::vector<FlagNote>& flags, const FlagNote& flag) {
   });
 }
 
+/// Those of more than a third of the commands, which are explained once.
 std::vector<FlagNote> common_flags(const std::vector<CommandNote>& commands) {
   std::vector<FlagNote> common;
   for (const CommandNote& command : commands) {
@@ -92,7 +90,7 @@ std::vector<FlagNote> common_flags(const std::vector<CommandNote>& commands) {
       if (is_among(common, flag) || flag.names.front() == "--help") continue;
       const auto users = std::ranges::count_if(
           commands, [&](const CommandNote& other) { return is_among(other.flags, flag); });
-      if (users >= common_from) common.push_back(flag);
+      if (3 * users > std::ssize(commands)) common.push_back(flag);
     }
   }
   return common;
@@ -113,21 +111,10 @@ std::string section(const CommandNote& command, const std::vector<FlagNote>& com
   for (const ArgumentNote& argument : command.arguments) {
     text += entry(italic(argument.value.type), argument.help);
   }
-  std::string others;
   for (const FlagNote& flag : command.flags) {
-    if (flag.names.front() == "--help") continue;
-    if (is_among(common, flag)) {
-      others += (others.empty() ? "" : ", ") + bold(flag.names.front());
-    } else {
-      text += flag_entry(flag);
-    }
+    if (flag.names.front() != "--help" && !is_among(common, flag)) text += flag_entry(flag);
   }
   if (command.takes_agent_flags) text += ".PP\nAlso takes the flags of \\fBrollcall agent\\fR.\n";
-  if (!others.empty()) {
-    text +=
-        ".PP\nAlso takes these flags, explained under \\fBFLAGS OF MOST COMMANDS\\fR: " + others +
-        ".\n";
-  }
   if (!command.footer.empty()) text += ".PP\n.nf\n" + escaped(command.footer) + "\n.fi\n";
   return text;
 }
@@ -147,7 +134,8 @@ std::string manual_page(const std::vector<CommandNote>& commands) {
       "An agent runs on each machine of a cluster (\\fBrollcall agent\\fR). The other commands "
       "read from an agent, act on one, or run without one. \\fBrollcall help\\fR lists them by "
       "topic, and \\fBrollcall help\\fR \\fICOMMAND\\fR shows the flags of one.\n"
-      ".SH FLAGS OF MOST COMMANDS\n";
+      ".SH FLAGS OF MOST COMMANDS\n"
+      "Every command that talks to an agent takes these; \\fBmonitor\\fR has no JSON output.\n";
   for (const FlagNote& flag : common) page += flag_entry(flag);
   page += ".SH COMMANDS\n";
   for (const CommandNote& command : commands) {

@@ -80,6 +80,10 @@ void add_agent_flags(CLI::App& command, AgentOptions& options) {
       ->envname("ROLLCALL_CERT_KEY_FILE")
       ->type_name("FILE");
   command.add_flag("--json", options.json, "Print the agent's answer as JSON");
+  // Help lists them after the command's own flags.
+  for (const char* name : {"--http", "--token", "--ca-file", "--cert-file", "--cert-key-file"}) {
+    command.get_option(name)->group("Connection");
+  }
 }
 
 AgentOptions agent_of_environment(const std::string& http) {

@@ -13,7 +13,9 @@
 namespace rollcall::cli {
 
 void add_directory(CLI::App& command, ClusterOptions& options) {
-  command.add_option("--dir", options.directory, "The directory that holds the cluster")
+  command
+      .add_option("--dir", options.directory,
+                  "The directory that holds the cluster; default: in the user's state directory")
       ->type_name("DIR")
       ->default_str(launcher::default_directory().string());
 }

@@ -51,8 +51,8 @@ void add_key_commands(CLI::App& program, Invocation& invocation) {
   auto& command = add_command(program, "keygen", "Print a new key for the members of a cluster");
   command.footer(
       "Keep it in a file that only the agent can read, the same on every machine:\n"
-      "  (umask 077; rollcall keygen > /etc/rollcall.key)\n"
-      "  rollcall agent --key-file /etc/rollcall.key ...");
+      "  (umask 077; rollcall keygen > cluster.key)\n"
+      "  rollcall agent --key-file cluster.key ...");
   print_on_run(command, invocation, [] { return seal::new_key() + '\n'; });
 }
 

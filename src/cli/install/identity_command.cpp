@@ -65,8 +65,9 @@ void add_identity_command(CLI::App& program, Invocation& invocation) {
   create.footer(
       "Put it on that member's machine only:\n"
       "  rollcall identity create db1 --authority-file authority.key |\n"
-      "    ssh db1 'umask 077; cat > /etc/rollcall.identity'\n"
-      "  rollcall agent --identity-file /etc/rollcall.identity --key-file /etc/rollcall.key ...");
+      "    ssh db1 'umask 077; cat > /etc/rollcall/identity'\n"
+      "  rollcall agent --identity-file /etc/rollcall/identity --key-file "
+      "/etc/rollcall/cluster.key ...");
 }
 
 }  // namespace rollcall::cli
