@@ -67,8 +67,10 @@ TEST_F(PackageTest, AreAsDebianExpects) {
             0);
   // systemd looks for the unit's program on this machine.
   const std::filesystem::path unit_file = directory() / "rollcall.service";
-  std::ofstream(unit_file) << replaced(read_file(tree / "lib/systemd/system/rollcall.service"),
-                                       "ExecStart=", "ExecStart=" + tree.string());
+  std::ofstream(unit_file) << replaced(
+      replaced(read_file(tree / "lib/systemd/system/rollcall.service"),
+               "ExecStart=", "ExecStart=" + tree.string()),
+      "ExecReload=/usr", "ExecReload=" + (tree / "usr").string());
   const RunResult unit = run({"systemd-analyze", "verify", "--man=no", unit_file});
   EXPECT_EQ(unit.status, 0) << unit.err;
   EXPECT_THAT(unit.err, testing::Not(testing::HasSubstr("rollcall.service"))) << unit.err;

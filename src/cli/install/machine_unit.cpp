@@ -31,6 +31,9 @@ std::optional<std::string> line_for(const std::string& line, const UnitPlan& pla
   if (key == "ExecStart") {
     return key + "=" + quoted(plan.program) + " agent --config " + quoted(plan.config);
   }
+  if (key == "ExecReload" && line.contains(" config check ")) {
+    return key + "=" + quoted(plan.program) + " config check " + quoted(plan.config);
+  }
   if (key == "User") return plan.user ? std::optional(key + "=" + plan.user->name) : std::nullopt;
   if (key.starts_with("StateDirectory")) {
     return has_state_directory ? std::optional(line) : std::nullopt;
