@@ -40,7 +40,8 @@ which machines are there, and which one decides. Agents notice crashes
 within milliseconds, agree on leaders and groups, and find services.")
 set(deploy "${PROJECT_SOURCE_DIR}/deploy/debian")
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_CONTROL_EXTRA
-    "${deploy}/postinst" "${deploy}/prerm" "${deploy}/postrm" "${deploy}/conffiles")
+    "${deploy}/preinst" "${deploy}/postinst"
+    "${deploy}/prerm" "${deploy}/postrm" "${deploy}/conffiles")
 
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME librollcall-dev)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libdevel)

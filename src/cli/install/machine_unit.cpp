@@ -51,7 +51,11 @@ std::optional<std::string> line_for(const std::string& line, const UnitPlan& pla
 std::string unit_text(const UnitPlan& plan) {
   std::string text;
   std::istringstream lines{std::string(agent::unit_files().front().plain)};
+  bool is_sandbox = false;
   for (std::string line; std::getline(lines, line);) {
+    is_sandbox = line.starts_with("# The sandbox") || (is_sandbox && !line.empty());
+    // The handlers of an agent that runs as root may need all of root's privileges.
+    if (is_sandbox && (!plan.user || plan.user->name == "root")) continue;
     // Its comments speak of the package.
     if (line.starts_with('#')) continue;
     if (const auto changed = line_for(line, plan)) text += *changed + '\n';
