@@ -35,6 +35,8 @@ if [ -e "$packaged_program" ]; then say packaged "$(hash_of "$packaged_program")
 if [ -e "$config" ]; then sed 's/^/config=/; $a\' "$config"; fi
 if [ -s "$directory/cluster.key" ]; then say key "$(hash_of "$directory/cluster.key")"; fi
 if [ -e "$data/rollcall.db" ] || [ -e "$data/raft.db" ]; then say data yes; fi
+if [ -e "$directory/rollcall.service" ]; then say unit yes; fi
+if grep -qsx User=rollcall "$directory/rollcall.service"; then say user yes; fi
 if [ -e "$restart" ]; then say restart yes; fi
 if systemctl is-active --quiet rollcall 2>/dev/null; then
   say active yes
@@ -92,7 +94,9 @@ std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
                   .key_hash = said["key"],
                   .is_active = said.contains("active"),
                   .needs_restart = said.contains("restart"),
-                  .has_data = said.contains("data")};
+                  .has_data = said.contains("data"),
+                  .has_unit = said.contains("unit"),
+                  .has_own_user = said.contains("user")};
   take_status(api::from_answer<api::Status>(said["status"]), facts);
   take_members(api::answer_or_default<api::MemberList>(said["members"]), facts);
   if (facts.machine.empty()) {

@@ -49,6 +49,9 @@ struct HostFacts {
   bool needs_restart = false;
   /// Whether an agent has run there, or a backup was restored.
   bool has_data = false;
+  /// Whether there is a unit beside the configuration, and whether it has User=rollcall.
+  bool has_unit = false;
+  bool has_own_user = false;
 
   // --- what the agent says; empty if it does not answer
   std::string version;

@@ -36,8 +36,13 @@ std::string checksum(std::string_view text) {
   return {digits.begin(), end};
 }
 
-/// The Debian package brings a unit, and a user who replaces the key when the cluster changes it.
-constexpr std::string_view packaged_agent = R"sh(
+/// The agent's user replaces the key when the cluster changes it. It could not create the other
+/// paths that the settings name, so it gets those that are missing.
+constexpr std::string_view user_script = R"sh(
+if ! id rollcall >/dev/null 2>&1; then
+  groupadd --system --force rollcall
+  useradd --system --gid rollcall --home-dir /var/lib/rollcall --shell /usr/sbin/nologin rollcall
+fi
 cd /etc/rollcall
 mkdir -p keys
 if [ ! -L cluster.key ]; then
@@ -45,7 +50,11 @@ if [ ! -L cluster.key ]; then
   ln -s keys/cluster.key cluster.key
 fi
 chown -R rollcall: keys /var/lib/rollcall
-systemctl enable rollcall
+path_of() { sed -n "s/^$1: *//p" rollcall.yaml | tr -d "'\"" | sed -n 's/ *#.*//; /^\//p'; }
+path=$(path_of generated-logs)
+if [ -n "$path" ] && [ ! -e "$path" ]; then install -d -o rollcall "$path"; fi
+path=$(path_of log-file)
+if [ -n "$path" ] && [ ! -e "$path" ]; then install -D -o rollcall -m 640 /dev/null "$path"; fi
 )sh";
 
 /// What an agent finds wrong, told of the inventory's lines.
@@ -206,12 +215,14 @@ mkdir -p )sh" + shell_word(remote_path::directory) +
             "fi\n";
   if (files.are_for_restart) script += "touch " + shell_word(remote_path::restart) + "\n";
   if (!files.config.empty()) script += put(remote_path::config, "644", files.config);
-  const std::string unit = unit_text({.program = remote_path::program,
-                                      .config = remote_path::config,
-                                      .data_directory = remote_path::data,
-                                      .user = std::nullopt});
+  const std::string unit = unit_text(
+      {.program = remote_path::program,
+       .config = remote_path::config,
+       .data_directory = remote_path::data,
+       .user = files.has_own_user ? std::optional(MachineUser{"rollcall"}) : std::nullopt});
   return script + std::string("if [ -e ") + remote_path::packaged_unit + " ]; then\n" +
-         std::string(packaged_agent) + "else\n" +
+         std::string(user_script) + "systemctl enable rollcall\nelse\n" +
+         std::string(files.has_own_user && !files.keeps_unit ? user_script : "") +
          (files.keeps_unit ? std::string("[ -e ") + remote_path::unit + " ] || " : std::string()) +
          put(remote_path::unit, "644", unit) +
          // A package that was removed has left a mask.

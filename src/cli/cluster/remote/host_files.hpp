@@ -44,6 +44,8 @@ struct NewHostFiles {
   bool are_for_restart = false;
   /// Whether it gets the founding_file.
   bool may_found = false;
+  /// Whether a unit that is written runs the agent as the user rollcall, and not as root.
+  bool has_own_user = false;
 };
 std::string install_script(const NewHostFiles& files);
 

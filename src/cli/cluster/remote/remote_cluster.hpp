@@ -80,7 +80,7 @@ class RemoteCluster {
   [[nodiscard]] Step install_program(const SeenHost& host) const;
   Outcome<void> choose_configs(SeenHosts& hosts) const;
   [[nodiscard]] Outcome<std::string> find_key(const SeenHosts& hosts) const;
-  Step install(SeenHost& host, const std::string& key, bool is_new_cluster);
+  Step install(SeenHost& host, const std::string& key, bool is_new_cluster, bool is_root_cluster);
   enum class Start : std::uint8_t {
     if_stopped,
     anew,

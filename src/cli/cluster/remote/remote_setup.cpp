@@ -94,7 +94,7 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
 }
 
 RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key,
-                                           bool is_new_cluster) {
+                                           bool is_new_cluster, bool is_root_cluster) {
   HostFacts& facts = *host.facts;
   if (!facts.has_systemd) return std::unexpected("it has no systemd");
   const bool is_new = facts.config.empty();
@@ -113,11 +113,13 @@ RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& ke
   }
   // Without a file, the agent could not start again.
   const bool may_write = is_own && (is_new || is_free || !is_other);
-  const NewHostFiles files{.config = may_write ? host.config : "",
-                           .key = key,
-                           .keeps_unit = !is_own,
-                           .are_for_restart = may_write && is_other && facts.is_active,
-                           .may_found = is_new_cluster && is_own};
+  const NewHostFiles files{
+      .config = may_write ? host.config : "",
+      .key = key,
+      .keeps_unit = !is_own,
+      .are_for_restart = may_write && is_other && facts.is_active,
+      .may_found = is_new_cluster && is_own,
+      .has_own_user = facts.has_unit ? facts.has_own_user : is_own && !is_root_cluster};
   const auto result = ssh_to(*host.host).run(install_script(files));
   if (!result) return std::unexpected(result.error());
   if (result->status != 0) return std::unexpected("cannot be set up: " + last_words(*result));
@@ -141,7 +143,11 @@ Outcome<void> RemoteCluster::prepare(SeenHosts& hosts) {
   const bool is_new = std::ranges::all_of(hosts, [](const SeenHost& host) {
     return host.facts && !host.facts->has_data && !host.facts->is_active;
   });
-  on_each(hosts, [&](SeenHost& host) { return install(host, *key, is_new); });
+  // A new host gets the same handlers as the others, and these may rely on running as root.
+  const bool is_root = std::ranges::any_of(hosts, [](const SeenHost& host) {
+    return host.facts && host.facts->has_unit && !host.facts->has_own_user;
+  });
+  on_each(hosts, [&](SeenHost& host) { return install(host, *key, is_new, is_root); });
   return {};
 }
 

@@ -72,7 +72,8 @@ RemoteCluster::Step RemoteCluster::renew(SeenHost& host, std::chrono::seconds pa
   const std::string files = install_script({.config = is_own ? host.config : "",
                                             .key = "",
                                             .keeps_unit = !is_own,
-                                            .are_for_restart = true});
+                                            .are_for_restart = true,
+                                            .has_own_user = host.facts->has_own_user});
   if (Step written = run(host, files); !written) return written;
   tell(host, "restarts");
   if (!is_new || !package_) return run_agent(host, Start::anew, patience);
