@@ -78,6 +78,20 @@ TEST_F(KeysTest, OneCommandGivesAllMembersANewKey) {
   EXPECT_TRUE(eventually([&] { return late.log().contains("it has another key"); }));
 }
 
+TEST_F(KeysTest, AnyMemberWarnsOfAKeyFileThatWasReplaced) {
+  const Agents machines = start_machines(3, rollcall({"keygen"}).out);
+  EXPECT_EQ(keys(*machines[0], {"list"}).err, "");
+  const std::string file = machines[1]->get("/v1/config")["key-file"];
+
+  std::ofstream(file) << rollcall({"keygen"}).out;
+
+  const std::string warning = "the key file of " + host_name(2);
+  EXPECT_THAT(keys(*machines[0], {"list"}).err, HasSubstr(warning + " has "));
+  EXPECT_THAT(rollcall({"doctor", "--http", machines[0]->http()}).out, HasSubstr(warning));
+  std::filesystem::remove(file);
+  EXPECT_THAT(keys(*machines[0], {"list"}).err, HasSubstr(warning + " is unusable"));
+}
+
 TEST_F(KeysTest, AMemberThatWasDownComesBackAndHoldsUpTheRemoval) {
   const Agents machines = start_machines(3, rollcall({"keygen"}).out);
   const std::string old = id_at(*machines[0], 0);

@@ -12,6 +12,7 @@
 #include <sys/resource.h>
 
 #include "agent/api/api.hpp"
+#include "agent/auth/key_file_check.hpp"
 #include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
 #include "agent/handlers/handler_trigger.hpp"
@@ -294,6 +295,7 @@ void RunningAgent::begin_to_answer() {
                                         }});
   answerers_.emplace(config->settings.handlers, agent_);
   logs_.emplace(config->settings, agent_);
+  key_file_checks_ = answer_key_file_checks(config->settings, agent_);
   wakes_ = agent_.on_new_events([this] { wake_readers(); });
   ports_.start({.agent = port_,
                 .knows_services = knows_services,
@@ -332,6 +334,7 @@ void RunningAgent::stop() {
   if (handlers_) handlers_->stop();
   if (answerers_) answerers_->stop();
   if (logs_) logs_->stop();
+  key_file_checks_ = {};
   ports_.stop(http_grace);
   if (server_) server_->stop(http_grace);
   agent_.close();

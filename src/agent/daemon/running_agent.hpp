@@ -137,6 +137,7 @@ class RunningAgent {
   std::optional<EventHandlers> handlers_;
   std::optional<QueryAnswerers> answerers_;
   std::optional<LogAnswers> logs_;
+  Subscription key_file_checks_;
   std::optional<CertificateWatch> certificate_;
   Stats stats_;
   Phase phase_ = Phase::starting;

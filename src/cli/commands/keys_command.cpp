@@ -12,6 +12,7 @@
 
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
+#include "cli/client/key_files.hpp"
 #include "cli/commands.hpp"
 #include "documents/documents.hpp"
 #include "seal/key_ring.hpp"
@@ -73,7 +74,10 @@ void print_keys(const api::Keys& report) {
 }
 
 Outcome<ExitCode> run_list(const KeysOptions& options) {
-  return present(options.agent, ask_for_keys(options), print_keys);
+  return present(options.agent, ask_for_keys(options), [&options](const api::Keys& report) {
+    print_keys(report);
+    for (const std::string& one : differing_key_files(options.agent)) remark("keys", one);
+  });
 }
 
 // --- Changing them -------------------------------------------------------------------------------

@@ -8,6 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "cli/client/key_files.hpp"
+
 namespace rollcall::cli::doctor {
 
 /// A member's answer to paths_query.
@@ -146,6 +148,7 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
 
   AgentReport report{.facts = facts_in(*status, *config, *members),
                      .data_directory = config->data_dir};
+  if (report.facts.sealed) report.facts.differing_key_files = differing_key_files(options);
   report.facts.not_to_restart = why_not_to_restart(options);
   if (const auto ready = ask(options, "doctor", api::get_readiness); !ready) {
     report.facts.not_ready = ready.error().why;

@@ -74,6 +74,7 @@ struct AgentFacts {
   bool sealed = false;
   bool accepts_open = false;
   bool has_key_file = false;
+  std::vector<std::string> differing_key_files = {};
   /// Where its API listens, and how it is protected.
   std::string http = "127.0.0.1:7480";
   bool http_tls = false;

@@ -267,6 +267,15 @@ Finding judge_sealing(const std::string& address, bool is_sealed, bool accepts_o
   return finding;
 }
 
+Finding key_file_risk(const AgentFacts& agent) {
+  return {
+      .check = "key file",
+      .verdict = Verdict::warning,
+      .text = first_few(agent.differing_key_files, "more"),
+      .advice = {{"a restart may shut that member out; unless you are changing keys by hand, copy "
+                  "another member's key file there, and update your configuration management"}}};
+}
+
 Finding judge_api(const std::string& http, bool has_tls, bool asks) {
   if (http.empty() || http == "off") return {.check = "API", .text = "off"};
   if (is_on_loopback(http)) {
@@ -463,6 +472,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     if (agent.risks_second_log) findings.push_back(founding_risk());
     findings.push_back(
         judge_sealing(agent.address, agent.sealed, agent.accepts_open, agent.has_key_file));
+    if (!agent.differing_key_files.empty()) findings.push_back(key_file_risk(agent));
     findings.push_back(judge_api(agent.http, agent.http_tls, agent.http_asks));
     if (agent.descriptors_max > 0) findings.push_back(judge_descriptors(agent));
   } else if (facts.start) {
