@@ -106,6 +106,8 @@ struct DirectoryFacts {
 struct InterfaceFacts {
   std::string name;
   int mtu = 1500;
+  /// It is up and has a carrier.
+  bool is_running = true;
 };
 
 /// What an agent with a configuration would meet that does not run yet.

@@ -346,6 +346,13 @@ Finding judge_directory(const DirectoryFacts& data) {
 }
 
 Finding judge_interface(const InterfaceFacts& interface) {
+  if (!interface.is_running) {
+    return {
+        .check = "interface",
+        .verdict = Verdict::wrong,
+        .text = interface.name + " is down",
+        .advice = {{"check its cable, or bring it up", "ip link set " + interface.name + " up"}}};
+  }
   const std::string mtu = std::to_string(interface.mtu);
   if (interface.mtu >= mtu_least) {
     return {.check = "MTU", .text = mtu + " on " + interface.name};

@@ -70,6 +70,12 @@ TEST(DoctorJudgement, ObjectsToAVoterThatRunsButDoesNotWork) {
   EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong cluster: "), HasSubstr("stores nothing")));
 }
 
+TEST(DoctorJudgement, SaysThatTheInterfaceIsDown) {
+  DoctorFacts facts = healthy();
+  facts.interface->is_running = false;
+  EXPECT_EQ(complaints(facts), "wrong interface: eth0 is down\n  ip link set eth0 up\n");
+}
+
 TEST(DoctorJudgement, WarnsOfAnIntroducerThatWouldNotWait) {
   DoctorFacts facts = healthy();
   facts.agent->risks_second_log = true;

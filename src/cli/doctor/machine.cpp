@@ -75,13 +75,17 @@ std::optional<InterfaceFacts> interface_of(const std::string& address) {
   ifaddrs* list = nullptr;
   if (!wanted || ::getifaddrs(&list) != 0) return std::nullopt;
   std::string name;
+  bool is_running = true;
   for (const ifaddrs* at = list; at != nullptr && name.empty(); at = at->ifa_next) {
-    if (ip_of(at->ifa_addr) == ip_text(*wanted)) name = at->ifa_name;
+    if (ip_of(at->ifa_addr) != ip_text(*wanted)) continue;
+    name = at->ifa_name;
+    is_running = (at->ifa_flags & IFF_RUNNING) != 0;
   }
   ::freeifaddrs(list);
   if (name.empty() && wanted->is_loopback()) name = "lo";  // all of 127.0.0.0/8 is
   const int mtu = name.empty() ? 0 : mtu_of(name);
-  return mtu == 0 ? std::nullopt : std::optional(InterfaceFacts{.name = name, .mtu = mtu});
+  if (mtu == 0) return std::nullopt;
+  return InterfaceFacts{.name = name, .mtu = mtu, .is_running = is_running};
 }
 
 DirectoryFacts look_at_directory(const std::string& path) {
