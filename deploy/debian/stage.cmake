@@ -42,6 +42,15 @@ file(INSTALL "${here}/../systemd/no-sandbox.conf" DESTINATION "${root}/usr/lib/r
 file(INSTALL "${here}/default" DESTINATION "${root}/etc/default")
 file(RENAME "${root}/etc/default/default" "${root}/etc/default/rollcall")
 file(INSTALL "${here}/after-upgrade" DESTINATION "${root}/usr/lib/rollcall" USE_SOURCE_PERMISSIONS)
+# The manual, and the files that it refers to, at their paths in the source tree so that links work.
+set(documents "${root}/usr/share/doc/rollcall")
+foreach(path README.md SECURITY.md PROTOCOL.md docs deploy/grafana deploy/prometheus/rollcall.rules.yml
+             examples/nginx/upstreams.py)
+  cmake_path(GET path PARENT_PATH parent)
+  file(INSTALL "${CPACK_ROLLCALL_SOURCE}/${path}" DESTINATION "${documents}/${parent}")
+endforeach()
+file(CHMOD "${documents}/examples/nginx/upstreams.py"
+     PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 file(RENAME "${root}/usr/share/zsh/site-functions" "${root}/usr/share/zsh/vendor-completions")
 run(gzip -9n "${root}/usr/share/man/man1/rollcall.1")
 
