@@ -1,8 +1,8 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three members that vote, each with a volume of its own. docs/containers.md explains how to make the Secret
-# and the image:
+# Three members that vote, each with its own volume, for Kubernetes 1.27 or later. docs/containers.md explains
+# how to make the Secret and the image:
 #   kubectl apply -f deploy/kubernetes/rollcall.yaml
 ---
 # The members find each other by this name. A member that starts is not ready yet, but must be found.
@@ -38,6 +38,8 @@ metadata:
   labels: {app: rollcall}
 spec:
   maxUnavailable: 1
+  # Pods that are not ready must not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: rollcall}
 ---
@@ -70,7 +72,10 @@ spec:
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
+          # Voters share a node only if there are fewer nodes than voters.
+          whenUnsatisfiable: DoNotSchedule
+          # Nodes that take no pods, such as the control plane, do not count.
+          nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels: {app: rollcall}
       containers:
@@ -81,7 +86,8 @@ spec:
             - --join=rollcall
             # The log begins when three members have met.
             - --bootstrap-expect=3
-            - --http=0.0.0.0:7480
+            # IPv6 and IPv4. On a kernel without IPv6, write 0.0.0.0:7480.
+            - --http=[::]:7480
             - --token-file=/etc/rollcall/tokens
           env:
             - name: ROLLCALL_KEY
@@ -109,7 +115,8 @@ spec:
             failureThreshold: 6
           resources:
             requests: {cpu: 50m, memory: 32Mi}
-            limits: {memory: 256Mi}
+            # Groups may hold 256 MiB, and a snapshot copies them.
+            limits: {memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

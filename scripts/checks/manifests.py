@@ -20,6 +20,10 @@ import tree
 PLACE = tree.ROOT / "deploy/kubernetes"
 PLAIN: dict[str, tuple[type, ...]] = {"str": (str,), "int": (int,), "bool": (bool,),
                                       "float": (int, float), "object": (object,)}
+# Fields that are newer than Debian's client, with their values.
+NEWER = {("V1PodDisruptionBudgetSpec", "unhealthyPodEvictionPolicy"):
+         ("IfHealthyBudget", "AlwaysAllow"),
+         ("V1TopologySpreadConstraint", "nodeTaintsPolicy"): ("Honor", "Ignore")}
 
 
 def model_of(document: dict[str, Any]) -> Any:
@@ -58,6 +62,9 @@ def model_problems(value: Any, model: Any, path: str) -> Iterator[str]:
     for name, one in value.items():
         if name in fields:
             yield from problems(one, model.openapi_types[fields[name]], f"{path}.{name}")
+        elif allowed := NEWER.get((model.__name__, name)):
+            if one not in allowed:
+                yield f"{path}.{name}: found {one!r}; allowed: {', '.join(allowed)}"
         else:
             yield f"{path}.{name}: there is no such field; allowed: {', '.join(sorted(fields))}"
     try:
