@@ -143,7 +143,16 @@ const phases: Record<string, string> = {
 
 const shutOut =
   'This agent is not in the cluster: the other members have another key, or require another identity. ' +
-  'Type `rollcall doctor` on its machine.';
+  'Run `rollcall doctor` on its machine.';
+
+function votersDown({ status, members }: Model): string | undefined {
+  const voters = status?.agreement?.voters ?? [];
+  const down = voters.filter((name) => ['failed', 'left'].includes(members.get(name)?.state ?? ''));
+  if (down.length === 0) return undefined;
+  const who = down.length === 1 ? `Voter ${down[0]} is` : `Voters ${down.join(', ')} are`;
+  const isBareMajority = voters.length - down.length === Math.floor(voters.length / 2) + 1;
+  return `${who} down.${isBareMajority ? ' One more failure stops writes.' : ''}`;
+}
 
 function Notices({ model }: { model: Model }) {
   const status = model.status!;
@@ -164,7 +173,8 @@ function Notices({ model }: { model: Model }) {
   if (status.shut_out) {
     // It has no log because it is not in.
   } else if (agreement?.trouble) notices.push(`No agreement possible: ${agreement.trouble}`);
-  else if (agreement?.voters_lack) notices.push(`Voters: ${agreement.voters_lack}`);
+  else if (agreement?.voters_lack)
+    notices.push(votersDown(model) ?? `Voters: ${agreement.voters_lack}`);
   if (health >= 3) {
     notices.push(
       `This agent is overloaded (health ${health} of 8, 0 is best) and may notice changes late.`,

@@ -9,7 +9,7 @@ import type { Model } from './model';
 const detectors = {
   pingack: {
     name: 'pingack',
-    what: 'Each member probes the others in turn and waits for an ack. Fast, with the same load at every size.',
+    what: 'Each member probes its neighbour on a ring and waits for an ack. Fast, with the same load at every size.',
   },
   gossip: {
     name: 'gossip',
@@ -24,7 +24,7 @@ export function Detector({ model }: { model: Model }) {
   if (!protocol) return null;
   const suspicion =
     protocol.suspicion === 'enabled'
-      ? `A silent member is suspected first, for ${protocol.suspicion_time === 'auto' ? 'a time chosen by cluster size' : protocol.suspicion_time}.`
+      ? `A silent member is suspected first, for ${protocol.suspicion_time === 'auto' ? '2s' : protocol.suspicion_time}.`
       : 'A silent member is declared failed at once.';
   return (
     <section class="panel" aria-labelledby="detector-title">

@@ -62,8 +62,8 @@ export function SignIn({ model }: { model: Model }) {
           Sign in
         </button>
         <p id="token-help" class="soft">
-          <code>rollcall token create read</code> makes one that may look at everything and change
-          nothing.
+          The operator’s token is in <code>/etc/rollcall/operator.token</code> on the agent’s
+          machine.
         </p>
       </form>
     </main>

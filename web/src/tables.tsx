@@ -141,7 +141,13 @@ export function Services({ onOpen }: { onOpen: (name: string) => void }) {
           <Fold
             key={line.service}
             title={line.service}
-            state={line.passing === 0 ? 'failed' : isWell ? 'alive' : 'suspect'}
+            mark={
+              line.passing === 0 ? (
+                <NonePassing name={line.service} />
+              ) : (
+                <Mark state={isWell ? 'alive' : 'suspect'} />
+              )
+            }
             facts={[`${count(line.passing)} of ${count(line.count)} passing`, line.tags.join(', ')]}
           >
             <Instances name={line.service} onOpen={onOpen} />
@@ -155,6 +161,15 @@ export function Services({ onOpen }: { onOpen: (name: string) => void }) {
       )}
     </Panel>
   );
+}
+
+/** Instances with a warning still get traffic, and the list of services does not count them. */
+function NonePassing({ name }: { name: string }) {
+  const { answer } = useAnswer<{ instances: Instance[] }>(
+    `/v1/services/${encodeURIComponent(name)}`,
+  );
+  const serves = answer?.instances.some((one) => one.health !== 'critical');
+  return <Mark state={serves ? 'suspect' : 'failed'} />;
 }
 
 const healthStates = { passing: 'alive', warning: 'suspect', critical: 'failed' } as const;
@@ -200,7 +215,8 @@ export function Settings({ model }: { model: Model }) {
       </Panel>
     );
   const shown = Object.entries(answer).filter(([key, setting]) => {
-    const isOwn = written(setting.value) !== written(setting.default);
+    const isOwn =
+      setting.origin !== 'default' && written(setting.value) !== written(setting.default);
     return key.includes(text.toLowerCase().trim()) && (isAll || text !== '' || isOwn);
   });
   const version = model.protocol?.version ?? 0;
@@ -258,7 +274,7 @@ function written(value: unknown): string {
 
 function Fold(props: {
   title: string;
-  state?: 'alive' | 'suspect' | 'failed';
+  mark?: ComponentChildren;
   facts: string[];
   children: ComponentChildren;
 }) {
@@ -266,7 +282,7 @@ function Fold(props: {
   return (
     <details class="fold" onToggle={(event) => setIsOpen(event.currentTarget.open)}>
       <summary>
-        {props.state && <Mark state={props.state} />}
+        {props.mark}
         <b class="name">{props.title}</b>
         {props.facts.filter(Boolean).map((fact) => (
           <span key={fact} class="soft">
