@@ -96,7 +96,7 @@ class Machine:
         """Waits until it is there, and plugs it in."""
         assert self.holder.stdout
         if self.holder.stdout.readline() != "up\n":
-            raise RuntimeError(f"{self.name} cannot be made")
+            raise RuntimeError(f"{self.name} does not boot")
         children = pathlib.Path(f"/proc/{self.holder.pid}/task/{self.holder.pid}/children")
         self.pid = int(children.read_text())
         run("ip", "link", "add", self.name, "type", "veth", "peer", "name", "eth0", "netns",
@@ -119,6 +119,11 @@ class Machine:
 
     def files(self, path: str) -> pathlib.Path:
         return pathlib.Path(f"/proc/{self.pid}/root{path}")
+
+    def log(self) -> str:
+        """Of its agent."""
+        file = self.files("/var/log/rollcall.log")
+        return file.read_text(errors="replace") if file.exists() else ""
 
     def runs_agent(self) -> bool:
         space = os.readlink(f"/proc/{self.pid}/ns/pid")

@@ -92,9 +92,8 @@ class Reader:
         print(f"{self.name}:{line}: on {machine.name}, this {wrong}:\n"
               f"{indented(step.text, '$ ')}\nIt printed:\n{indented(outcome.output)}")
         for one in self.machines.all.values():
-            log = one.files("/var/log/rollcall.log")
-            if log.exists():
-                last = "\n".join(log.read_text(errors="replace").splitlines()[-LOG_LINES:])
+            if log := one.log():
+                last = "\n".join(log.splitlines()[-LOG_LINES:])
                 print(f"The end of the agent's log on {one.name}:\n{indented(last)}")
         sys.exit(1)
 

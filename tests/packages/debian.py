@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import tempfile
 
+import cgroup
 import machines
 import root
 
@@ -38,6 +39,15 @@ def write_next_version(package: pathlib.Path, to: pathlib.Path) -> None:
                        stdout=subprocess.DEVNULL)
 
 
+class DebianMachine(machines.Machine):
+    """Its first process is systemd."""
+
+    def log(self) -> str:
+        read = "journalctl --sync; journalctl -q -u rollcall -o short-iso-precise"
+        return subprocess.run(self.enter("sh", "-c", read), check=False, capture_output=True,
+                              text=True, errors="replace").stdout
+
+
 class DebianMachines(machines.Lan):
     """Each has what the packages depend on, and what people type there; no rollcall.
 
@@ -49,7 +59,7 @@ class DebianMachines(machines.Lan):
         self.first = place / "first"
         package, lab = (package_in(folder, name) for name in ("rollcall", "rollcall-lab"))
         needs = {*needs_of(package), *needs_of(lab)} - {"rollcall"}
-        root.make(self.first, [*needs, "apt", "openssh-server"])
+        root.make(self.first, [*needs, "apt", "openssh-server", "procps", "systemd"])
         shutil.copy(package, self.first / "root")
         shutil.copy(lab, self.first / "root")
         (self.first / "root/next").mkdir()
@@ -63,6 +73,5 @@ class DebianMachines(machines.Lan):
         for folder in ("etc", "var"):
             shutil.rmtree(own / folder)
             subprocess.run(["cp", "-a", self.first / folder, own], check=True)
-        systemctl = HERE.parent / "manual/systemctl"
-        return machines.Machine(name, own, [str(HERE / "machine_init"), name, str(own),
-                                            str(systemctl)])
+        return DebianMachine(name, own, [str(HERE / "machine_init"), name, str(own),
+                                         str(cgroup.path() / own.name)])

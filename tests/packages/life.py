@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""What happens to the packages on three machines, in this order."""
+"""What happens to the packages on three machines. run.py has the order."""
 import itertools
 import re
 import time
@@ -32,25 +32,31 @@ def do(machine: Machine, text: str, code: int = 0) -> str:
     return outcome.output
 
 
+def expect(text: str, part: str) -> None:
+    check(part in text, f"expected '{part}' in:\n{text}")
+
+
 def logs(lan: machines.Lan) -> str:
     text = ""
     for machine in lan.all.values():
-        log = machine.files("/var/log/rollcall.log")
-        if log.exists():
-            last = "\n".join(log.read_text(errors="replace").splitlines()[-LOG_LINES:])
+        if log := machine.log():
+            last = "\n".join(log.splitlines()[-LOG_LINES:])
             text += f"The end of the agent's log on {machine.name}:\n{last}\n"
     return text
 
 
 def agent_of(machine: Machine) -> dict[str, str]:
     """/proc/PID/status of the running agent; empty if none runs."""
-    file = machine.files("/run/rollcall.unit.pid")
-    if not file.exists():
-        return {}
-    status = machine.files(f"/proc/{file.read_text()}/status")
+    pid = do(machine, "systemctl show -P MainPID rollcall").strip()
+    status = machine.files(f"/proc/{pid}/status")
     if not status.exists():
         return {}
     return dict(line.split(":\t", 1) for line in status.read_text().splitlines() if ":\t" in line)
+
+
+def is_sandboxed(machine: Machine) -> bool:
+    net_admin = 1 << 12
+    return not int(agent_of(machine)["CapBnd"], 16) & net_admin
 
 
 def wait_until(condition: Callable[[], bool], what: str) -> None:
@@ -73,6 +79,9 @@ def install(lan: machines.Lan) -> None:
         do(machine, "systemctl is-enabled rollcall\n"
                     "getent passwd rollcall\n"
                     "test ! -e /etc/rollcall")
+        expect(do(machine, "rollcall members", code=3), "'rollcall init'")
+        do(machine, "(cd /usr/share/doc/rollcall && ls docs/index.md deploy/grafana/*.json "
+                    "deploy/prometheus/*.rules.yml examples/nginx/upstreams.py)")
         do(machine, "systemctl start rollcall")
         check(not agent_of(machine), "the unit starts without a configuration")
 
@@ -85,8 +94,7 @@ def begin(lan: machines.Lan) -> None:
     for machine in others:
         do(machine, f"echo {key} | rollcall init --join db1:7420")
     for machine in lan.all.values():
-        do(machine, "systemctl enable --now rollcall\n"
-                    "export ROLLCALL_TOKEN=$(cat /etc/rollcall/operator.token)")
+        do(machine, "systemctl enable --now rollcall")
     wait(lan)
     for machine in lan.all.values():
         user = do(machine, "id -u rollcall").strip()
@@ -123,7 +131,7 @@ def upgrade(lan: machines.Lan) -> None:
         check(agent_of(machine).get("Pid", before) != before, f"{machine.name} runs the old agent")
         wait(lan)
     for machine in lan.all.values():
-        seen = do(machine, "grep member-failed /var/log/rollcall.log || true")
+        seen = re.findall(".*(?:member-failed|Failed with result).*", machine.log())
         check(not seen, f"{machine.name} saw failures: {seen}")
         check("w1" in do(machine, "rollcall group members web"), "the upgrade lost a group")
     do(lan.all["db2"], "grep debug /etc/default/rollcall && test ! -e /tmp/run")
@@ -139,6 +147,7 @@ def upgrade_all_at_once(lan: machines.Lan) -> None:
     check(all(outcome.code == 0 for outcome in outcomes),
           "\n".join(outcome.output for outcome in outcomes))
     wait(lan)
+    check("rollcall-restart" not in do(everyone[0], "rollcall groups"), "the queue is listed")
     absences = sorted(last_absence(machine) for machine in everyone)
     for (_, back), (away, _) in itertools.pairwise(absences):
         check(back <= away, f"two agents were away at the same time: {absences}")
@@ -146,9 +155,9 @@ def upgrade_all_at_once(lan: machines.Lan) -> None:
 
 def last_absence(machine: Machine) -> tuple[str, str]:
     """When the agent left for the last time, and when it was back."""
-    text = machine.files("/var/log/rollcall.log").read_text()
-    away = re.findall(r"^(\S+) info +leaving the cluster", text, re.MULTILINE)
-    back = re.findall(r"^(\S+) info +this member is in the cluster", text, re.MULTILINE)
+    text = machine.log()
+    away = re.findall(r"^(\S+) .*: info +leaving the cluster", text, re.MULTILINE)
+    back = re.findall(r"^(\S+) .*: info +this member is in the cluster", text, re.MULTILINE)
     check(bool(away and back) and away[-1] < back[-1], f"{machine.name} did not restart")
     return away[-1], back[-1]
 
@@ -195,7 +204,3 @@ def purge(lan: machines.Lan) -> None:
     left = do(db3, "find / -xdev -name '*rollcall*' -not -path '/root/*' -not -path '/run/*' "
                    "-not -path '/proc/*' -not -path '/var/log/*'")
     check(not left, f"purge left these files:\n{left}")
-
-
-STEPS = [install, begin, simulate, change_the_key, upgrade, upgrade_all_at_once,
-         upgrade_with_a_configuration_that_is_refused, start_with_files_of_root, remove, purge]

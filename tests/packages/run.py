@@ -4,8 +4,8 @@
 """Installs, upgrades, removes and purges the Debian packages under a running cluster of three.
 
 The folder has them as scripts/package writes them. The upgrade is to the same program, in a package
-of a higher version. The machines are namespaces with a small Debian each (root.py). Their systemctl
-starts the unit, but is not systemd.
+of a higher version. The machines are namespaces with a small Debian each (root.py), which boots
+systemd.
 """
 import argparse
 import pathlib
@@ -14,10 +14,18 @@ import sys
 import time
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "manual"))
+import cgroup  # noqa: E402
 import debian  # noqa: E402
-import isolated  # noqa: E402
 import life  # noqa: E402
 import typist  # noqa: E402
+import unit  # noqa: E402
+
+STEPS = [life.install, life.begin, life.simulate, life.change_the_key, life.upgrade,
+         life.upgrade_all_at_once, life.upgrade_with_a_configuration_that_is_refused,
+         life.start_with_files_of_root, life.remove, life.purge]
+UNIT_STEPS = [life.install, life.begin, unit.find_the_token, unit.keep_the_token_from_others,
+              unit.reload_a_bad_file, unit.run_a_handler, unit.choose_the_signal,
+              unit.keep_granted_privileges]
 
 
 def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
@@ -31,7 +39,7 @@ def inside(options: argparse.Namespace, place: pathlib.Path) -> None:
     if options.shell:
         subprocess.run(machines.all[options.shell].enter("bash", "--login"), check=False)
         return
-    for step in life.STEPS:
+    for step in UNIT_STEPS if options.unit else STEPS:
         started = time.monotonic()
         try:
             step(machines)
@@ -47,9 +55,10 @@ def main() -> int:
     parser.add_argument("--shell", metavar="MACHINE", choices=["db1", "db2", "db3"], default="",
                         help="only open a shell there")
     parser.add_argument("--page", help="type the commands of this page of the manual instead")
+    parser.add_argument("--unit", action="store_true", help="run the steps of unit.py instead")
     parser.add_argument("--verbose", action="store_true", help="show what each command prints")
     options = parser.parse_args()
-    return isolated.run(lambda place: inside(options, place))
+    return cgroup.run_isolated(lambda place: inside(options, place))
 
 
 if __name__ == "__main__":

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
+#include <vector>
 
 #include <gmock/gmock.h>
 
@@ -15,6 +16,18 @@ namespace {
 const std::filesystem::path source = ROLLCALL_SOURCE_DIR;
 const std::filesystem::path build = std::filesystem::path(ROLLCALL_BINARY).parent_path();
 
+/// Runs a script of tests/packages, whose machines boot systemd.
+void expect_on_machines(std::vector<std::string> script) {
+  constexpr int cannot_boot = 77;
+  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
+  script.insert(script.begin(), "/usr/bin/python3");
+
+  const RunResult result = run(script);
+
+  if (result.status == cannot_boot) GTEST_SKIP() << result.err;
+  EXPECT_EQ(result.status, 0) << result.out << result.err;
+}
+
 class PackageTest : public testing::Test {
  protected:
   /// The packages of this build. ctest makes them first, as the test system.packages.
@@ -26,34 +39,33 @@ class PackageTest : public testing::Test {
 };
 
 TEST_F(PackageTest, AreInstalledUpgradedRemovedAndPurgedUnderARunningCluster) {
-  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
-
-  const RunResult result = run({"/usr/bin/python3", source / "tests/packages/run.py", packages()});
-
-  EXPECT_EQ(result.status, 0) << result.out << result.err;
+  expect_on_machines({source / "tests/packages/run.py", packages()});
 }
 
 class PackagePageTest : public PackageTest, public testing::WithParamInterface<const char*> {};
 
 TEST_P(PackagePageTest, EachCommandDoesWhatThePageSays) {
-  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
   const std::string page = std::string("docs/") + GetParam() + ".md";
 
-  const RunResult result = run(
-      {"/usr/bin/python3", source / "tests/packages/run.py", packages(), "--page", source / page});
-
-  EXPECT_EQ(result.status, 0) << result.out << result.err;
+  expect_on_machines({source / "tests/packages/run.py", packages(), "--page", source / page});
 }
 
 INSTANTIATE_TEST_SUITE_P(Pages, PackagePageTest, testing::Values("packages", "getting-started"));
 
 TEST_F(PackageTest, AreRolledOutAndUpgradedOverSsh) {
-  if (const std::string why = why_no_namespaces(); !why.empty()) GTEST_SKIP() << why;
+  expect_on_machines({source / "tests/packages/rollout.py", packages(), "switch_to_package"});
+}
 
-  const RunResult result =
-      run({"/usr/bin/python3", source / "tests/packages/rollout.py", packages()});
+TEST_F(PackageTest, ANewRollOutDoesNotRunAsRoot) {
+  expect_on_machines({source / "tests/packages/rollout.py", packages(), "create_user"});
+}
 
-  EXPECT_EQ(result.status, 0) << result.out << result.err;
+TEST_F(PackageTest, AnEarlierRollOutKeepsRunningAsRoot) {
+  expect_on_machines({source / "tests/packages/rollout.py", packages(), "keep_root"});
+}
+
+TEST_F(PackageTest, HaveAUnitThatWorksUnderSystemd) {
+  expect_on_machines({source / "tests/packages/run.py", packages(), "--unit"});
 }
 
 TEST_F(PackageTest, AreAsDebianExpects) {
