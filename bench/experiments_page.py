@@ -6,17 +6,29 @@
 experiments_page.py PAGE.md RESULT.json…   each result is the output of `rollcall simulate
                                            --experiment ID --json`. It replaces the text between the
                                            two marks of its experiment. Text outside the marks
-                                           stays. Figures without an expected value are only in the
-                                           report.
+                                           stays. The page has the main figures and every miss; the
+                                           report has all.
 """
 import json
 import math
 import pathlib
+import re
 import sys
 from typing import Any
 
-# Experiments that show everything that was measured, and not only what has an expected value.
-WHOLE = ("e11", "e12")
+# The main figures of each experiment: patterns for the start of "configuration: metric".
+MAIN = {
+    "e1": r"(swim, random targets|rollcall): first probe, (mean|p99)",
+    "e2": r"(swim, push every 200 ms|rollcall), loss 0 %: last member knows",
+    "e3": r"(swim, k 3|rollcall), loss 20 %: (live members found|lives declared)",
+    "e4": r"(LHA-Probe|Lifeguard|rollcall, .*): anywhere, share",
+    "e5": r"(memberlist|rollcall.*): everybody knows, median",
+    "e6": r"rollcall: until everybody lists everybody, median",
+    "e8": r"rollcall, 80 % of input lost: (faulty|healthy) members removed",
+    "e10": r"rollcall, (steady|10 % a day come and go): bytes sent",
+    "e11": r"(gossip|pingack): (sent by a member|everybody knows, p99)",
+    "e12": r".*, 30 % dropped: (failed though they ran|everybody knows, median)",
+}
 
 # A measured figure, and the whole result of an experiment, as the program prints them.
 Row = dict[str, Any]
@@ -36,6 +48,8 @@ def number(value: float) -> str:
 
 
 def anchor(row: Row) -> str:
+    if "figure" not in row:
+        return "–"
     value = number(row["figure"])
     rule = row["rule"]
     if rule == "about":
@@ -43,45 +57,31 @@ def anchor(row: Row) -> str:
     return {"at most": f"≤ {value}", "at least": f"≥ {value}"}.get(rule, f"({value})")
 
 
-def verdict(row: Row) -> str:
-    if "met" not in row:
-        return "–"
-    return "yes" if row["met"] else "**no**"
+def measured(row: Row) -> str:
+    return number(row["value"]) + ("" if row.get("met", True) else " (**missed**)")
 
 
-def pivot(rows: list[Row]) -> list[str]:
-    """Everything that was measured, with a line for each configuration and size."""
-    metrics = list(dict.fromkeys((row["metric"], row["unit"]) for row in rows))
-    lines = ["| configuration | members | " + " | ".join(f"{m} ({u})" for m, u in metrics) + " |",
-             "|---|---|" + "---|" * len(metrics)]
-    for name, members in dict.fromkeys((row["configuration"], row["members"]) for row in rows):
-        cells = {row["metric"]: number(row["value"]) for row in rows
-                 if (row["configuration"], row["members"]) == (name, members)}
-        lines.append(f"| {name} | {members} | "
-                     + " | ".join(cells.get(metric, "") for metric, _ in metrics) + " |")
-    return lines
+def line(sizes: list[Row]) -> str:
+    """One figure, with a value for each size of the cluster."""
+    first = sizes[0]
+    expected = [anchor(row) for row in sizes]
+    cells = [f"{first['configuration']}: {first['metric']} ({first['unit']})",
+             ", ".join(str(row["members"]) for row in sizes),
+             ", ".join(map(measured, sizes)),
+             expected[0] if len(set(expected)) == 1 else ", ".join(expected)]
+    return f"| {' | '.join(cells)} |"
 
 
 def table(result: Result) -> list[str]:
-    rows = [row for row in result["figures"] if "figure" in row]
-    judged = [row for row in rows if "met" in row]
-    met = sum(row["met"] for row in judged)
-    lines = [f"`{result['command']}`: {met} of {len(judged)} expected values met.", ""]
-    is_whole = result["experiment"] in WHOLE
-    if is_whole:
-        lines += pivot([row for row in result["figures"] if row.get("rule") != "about"])
-        # Where 0 is expected, the table above shows it.
-        rows = [row for row in rows if row["figure"] != 0]
-    if not rows:
-        return lines
-    lines += [""] if is_whole else []
-    lines += ["| configuration | members | what | measured | expected | source | met |",
-              "|---|---|---|---|---|---|---|"]
-    for row in rows:
-        lines.append(f"| {row['configuration']} | {row['members']} | {row['metric']} "
-                     f"| {number(row['value'])} {row['unit']} | {anchor(row)} | {row['source']} "
-                     f"| {verdict(row)} |")
-    return lines
+    verdicts = [row["met"] for row in result["figures"] if "met" in row]
+    shown: dict[str, list[Row]] = {}
+    for row in result["figures"]:
+        name = f"{row['configuration']}: {row['metric']}"
+        if re.match(MAIN[result["experiment"]], name) or not row.get("met", True):
+            shown.setdefault(name, []).append(row)
+    return [f"`{result['command']}`: {sum(verdicts)} of {len(verdicts)} expected values met.", "",
+            "| what | members | measured | expected |", "|---|---|---|---|",
+            *map(line, shown.values())]
 
 
 def write(page_path: str, result: Result) -> None:
