@@ -416,8 +416,9 @@ const DnsZone::Nodes& DnsZone::nodes() {
 
 void DnsZone::write(const DnsQuery& query, Endpoints& found, DnsWriter& writer) {
   if (query.type == DnsType::srv) return write_services(found.services, writer);
-  if (!wants(query, DnsType::a) && !wants(query, DnsType::aaaa) && query.type != DnsType::cname)
+  if (!wants(query, DnsType::a) && !wants(query, DnsType::aaaa) && query.type != DnsType::cname) {
     return;
+  }
   // A resolver that has seen a CNAME at _NAME._tcp would look for the SRV records at its target.
   if (found.addresses.empty() && !found.aliases.empty() && !query.name.front().starts_with('_')) {
     writer.host(DnsType::cname, found.aliases[prng_.below(found.aliases.size())]);
@@ -435,8 +436,10 @@ void DnsZone::write_services(std::vector<Endpoint>& services, DnsWriter& writer)
   std::size_t written = 0;
   for (; written < services.size(); ++written) {
     std::swap(services[written], services[written + prng_.below(services.size() - written)]);
-    if (!writer.service(services[written].weight, services[written].port, services[written].target))
+    if (!writer.service(services[written].weight, services[written].port,
+                        services[written].target)) {
       break;
+    }
   }
   for (std::size_t i = 0; i < written; ++i) {
     if (services[i].address) writer.additional(i, *services[i].address);

@@ -82,8 +82,9 @@ ClientError error_of(const runtime::HttpError& failure, const ServerAddress& ser
 ClientError unusable(const runtime::TlsFiles& files, const runtime::TlsProblem& problem) {
   using About = runtime::TlsProblem::About;
   std::string what = "TLS is not available here: ";
-  if (problem.about == About::authorities)
+  if (problem.about == About::authorities) {
     what = files.authorities + " contains no CA certificate: ";
+  }
   if (problem.about == About::certificate) what = files.certificate + " contains no certificate: ";
   if (problem.about == About::key) what = files.key + " does not contain the certificate's key: ";
   return {.code = ClientErrorCode::untrusted, .message = what + problem.what};

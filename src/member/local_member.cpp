@@ -15,8 +15,9 @@ constexpr Duration disk_warning_interval = std::chrono::minutes(1);
 core::Config node_config(Setup& setup, const std::optional<IdentityNotary>& notary,
                          core::Lineage& lineage) {
   core::Config config = std::move(setup.config);
-  if (!setup.services.empty() || !setup.saved_services.empty())
+  if (!setup.services.empty() || !setup.saved_services.empty()) {
     config.tags.emplace(services_tag, "");
+  }
   config.lineage = &lineage;
   if (lineage.is_established()) config.tags.emplace(core::Lineage::tag, lineage.tag_text());
   if (notary) config.notary = &*notary;

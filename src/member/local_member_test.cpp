@@ -466,8 +466,10 @@ TEST_F(LocalMemberTest, ARowOfVersion02KeepsItsHealthAndTheIdOfItsCheck) {
 TEST_F(LocalMemberTest, NotesNeverCrowdOutServices) {
   start(false);
   std::size_t count = 0;
-  while (outcome(offer({.id = sample::client_id(count), .note = std::string(256, 'n')})) == "done")
+  while (outcome(offer({.id = sample::client_id(count), .note = std::string(256, 'n')})) ==
+         "done") {
     ++count;
+  }
   const core::MemberTable& members = member_->node().members();
   const core::Slot self = *members.find("a"_host);
   EXPECT_GT(count, 500U);

@@ -66,8 +66,9 @@ TEST_F(ConsulClientsTest, NodeConsul) {
 TEST_F(ConsulClientsSoloTest, DifferFromARealConsulOnlyAsTheManualSays) {
   const auto consul = fetched("consul/bin/consul");
   if (!exists(consul)) GTEST_SKIP() << "scripts/clients has not fetched it to " << consul;
-  if (run({"unshare", "--net", "true"}).status != 0)
+  if (run({"unshare", "--net", "true"}).status != 0) {
     GTEST_SKIP() << "only root can make a network of its own";
+  }
   const std::string script = ROLLCALL_SOURCE_DIR "/tests/consul/compare.py";
   const RunResult result = run({"unshare", "--net", "--pid", "--fork", "--kill-child",
                                 "--mount-proc", script, program_under_test(), consul});

@@ -25,8 +25,9 @@ class Lookups : public testing::Test {
       const member::LocalMember& local = world_.local(other);
       const core::Slot slot = local.node().members().find(world_.name(owner)).value();
       if (local.restarting().contains(slot) ||
-          !member::services_of(local.node().members(), slot).empty())
+          !member::services_of(local.node().members(), slot).empty()) {
         ++count;
+      }
     }
     return count;
   }

@@ -112,8 +112,9 @@ std::string reason_not_ready(const ApiContext& context, std::string_view purpose
   if (!why.empty() || purpose == "membership") return why;
   if (groups != nullptr) {
     const AgreementStatus log = groups->status();
-    if (purpose == "serving")
+    if (purpose == "serving") {
       return member::why_not_serving(log.trouble, log.stale_for.has_value());
+    }
     why = purpose == "restart" ? member::why_not_to_restart(log.unready, log.voters_lack)
                                : log.unready;
   }

@@ -259,8 +259,9 @@ std::string_view to_text(Reload reload) {
 std::expected<Config, ConfigProblems> with_service_files(
     std::expected<Config, ConfigProblems> config) {
   if (!config || config->settings.service_files.empty()) return config;
-  if (auto problems = add_service_files(*config); !problems.empty())
+  if (auto problems = add_service_files(*config); !problems.empty()) {
     return std::unexpected(problems);
+  }
   const auto all = runtime::checked_services(config->settings.services);
   if (all) return config;
   return std::unexpected(ConfigProblems{config->placed({"service-files", all.error().message})});

@@ -31,9 +31,10 @@ class ServiceFiles {
     for (const auto& file : files) {
       const std::string kind = file.extension();
       if (kind == ".json" || kind == ".yaml" || kind == ".yml") add_file(file);
-      if (kind == ".hcl")
+      if (kind == ".hcl") {
         config_.warnings.push_back(file.string() +
                                    " is skipped; service files must be JSON or YAML");
+      }
     }
   }
   ConfigProblems take() { return std::move(problems_); }
@@ -55,8 +56,9 @@ class ServiceFiles {
     if (!text) return refuse(file, {}, text.error());
     const auto root = documents::parse_yaml(*text);
     if (!root) return refuse(file, root.error().place, root.error().message);
-    if (!root->IsMap())
+    if (!root->IsMap()) {
       return refuse(file, {}, "allowed: JSON or YAML with the key service or services");
+    }
     const std::size_t before = config_.settings.services.size();
     for (const auto& entry : *root) {
       const std::string key = lower_case(entry.first.Scalar());
@@ -71,15 +73,17 @@ class ServiceFiles {
         add_service(file, entry.second);
       }
     }
-    if (config_.settings.services.size() == before)
+    if (config_.settings.services.size() == before) {
       config_.warnings.push_back(file + " is skipped; it has no service");
+    }
   }
 
   void add_service(const std::string& file, const YAML::Node& node) {
     const documents::Place place = documents::place_of(node.Mark());
-    if (!node.IsMap())
+    if (!node.IsMap()) {
       return refuse(file, place,
                     "this is not a service; allowed: a map with name, port and other fields");
+    }
     auto service = service_of(node);
     if (!service) return refuse(file, place, service.error());
     config_.settings.services.push_back(std::move(*service));

@@ -75,8 +75,9 @@ Response own(const discovery::Catalog& catalog, const Request& request, bool wan
   }
   Json json = Json::object();
   for (const Json& one : list) {
-    if (!wanted->filter || wanted->filter(one))
+    if (!wanted->filter || wanted->filter(one)) {
       json[one[wants_checks ? "CheckID" : "ID"].get<std::string>()] = one;
+    }
   }
   return json_response(json, catalog.index());
 }
@@ -108,8 +109,9 @@ Response own_health(const discovery::Catalog& catalog, const Request& request,
     return text_response(
         status, list.empty() ? shown(name) + " not found" : std::string(levels.at(worst).first));
   }
-  if (is_id && list.empty())
+  if (is_id && list.empty()) {
     list.push_back({{"AggregatedStatus", "critical"}, {"Service", nullptr}, {"Checks", nullptr}});
+  }
   Response response = json_response(is_id ? list.front() : list, catalog.index());
   response.status = status;
   return response;
@@ -212,8 +214,9 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
   if (path.starts_with(one_service)) {
     const auto id = http::percent_decode(path.substr(one_service.size()), http::Plus::literal);
     const Service* const service = find_service(self, id.value_or(""));
-    if (service == nullptr)
+    if (service == nullptr) {
       return text_response(404, "unknown service ID: " + shown(id.value_or(path)));
+    }
     return answer(service_json(*service, now.index_of(service->name)));
   }
   if (path == "/v1/catalog/datacenters") return answer(Json::array({setup_.place.datacenter}));

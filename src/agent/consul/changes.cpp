@@ -95,8 +95,9 @@ void register_check(const Change& change) {
 void deregister_check(const Change& change) {
   ServiceChange wanted = place_of_check(change);
   if (change.name == node_drain_id) wanted = Resume{};
-  if (change.name.starts_with(service_drain_prefix))
+  if (change.name.starts_with(service_drain_prefix)) {
     wanted = Resume{change.name.substr(service_drain_prefix.size())};
+  }
   change.agent.change_services(wanted, confirm(change, unknown_check(change.name)));
 }
 
@@ -119,8 +120,9 @@ void update_check(const Change& change) {
 /// Without a name, of the whole member.
 void set_maintenance(const Change& change) {
   const auto is_on = parse_go_bool(change.request.parameter("enable").value_or(""));
-  if (!is_on)
+  if (!is_on) {
     return refuse_change(change, "Missing or invalid value for enable; allowed: true or false");
+  }
   const std::string reason(change.request.parameter("reason").value_or(""));
   change.agent.change_services(
       *is_on ? ServiceChange(Drain{change.name, reason}) : Resume{change.name},

@@ -93,8 +93,9 @@ std::uint16_t FieldReader::number(std::string_view name, std::uint16_t otherwise
   const Json typed = is_all_text_ && found.is_string()
                          ? agent::json_in(found.get<std::string>(), "").value_or(Json())
                          : found;
-  if (typed.is_number_unsigned() && typed <= std::uint64_t{UINT16_MAX})
+  if (typed.is_number_unsigned() && typed <= std::uint64_t{UINT16_MAX}) {
     return typed.get<std::uint16_t>();
+  }
   wrong(name, found, "a whole number from 0 to 65535");
   return otherwise;
 }
@@ -114,8 +115,9 @@ void FieldReader::finish(std::initializer_list<std::string_view> ignored) {
   for (const auto& one : object_.items()) {
     const std::string name = folded(one.key());
     if (read_.contains(name) || std::ranges::count(ignored, name) > 0 ||
-        !says_something(one.value()))
+        !says_something(one.value())) {
       continue;
+    }
     return refuse(
         fmt::format("the field \"{}\" is unknown, or not available in rollcall; allowed: {}",
                     shown(one.key()), fmt::join(read_, ", ")));

@@ -160,8 +160,9 @@ Json member_checks_json(const Member& member) {
                            .description = *member.drained};
     list.push_back(check_json(member, {}, drain, "maintenance"));
   }
-  for (const NamedCheck& one : member.checks)
+  for (const NamedCheck& one : member.checks) {
     list.push_back(check_json(member, {}, one, consul_type(one.check)));
+  }
   return list;
 }
 
@@ -192,8 +193,9 @@ Json service_checks_json(const Member& member, const Service& service) {
     list.push_back(check_json(member, service, one,
                               discovery::has_check(service) ? consul_type(service.check) : ""));
   }
-  for (const NamedCheck& one : service.checks)
+  for (const NamedCheck& one : service.checks) {
     list.push_back(check_json(member, service, one, consul_type(one.check)));
+  }
   return list;
 }
 

@@ -100,8 +100,9 @@ RegisterCheck read_check(FieldReader in, From from) {
                      .remove_after = in.time("DeregisterCriticalServiceAfter")};
   if (std::string id = in.text("CheckID"); !id.empty()) made.check.id = std::move(id);
   // As Consul does: many clients ask for less than the interval of their check.
-  if (made.remove_after > Duration::zero())
+  if (made.remove_after > Duration::zero()) {
     made.remove_after = std::max(made.remove_after, remove_after_least);
+  }
   GroupCheck active;
   const int kinds = read_target(in, active) + int{made.check.ttl > Duration::zero()};
   read_request(in, active);
@@ -149,8 +150,9 @@ void read_labels(FieldReader& in, Service& service) {
   if (in.flag("EnableTagOverride")) service.annotations.emplace(tag_override_key, "");
   for (const auto& one : in.object("Meta").items()) {
     const Json& value = one.value();
-    if (!value.is_string() && !value.is_null())
+    if (!value.is_string() && !value.is_null()) {
       in.wrong("Meta", value, "an object whose values are text");
+    }
     service.meta[one.key()] = value.is_string() ? value.get<std::string>() : "";
   }
 }

@@ -30,8 +30,9 @@ Outcome<ExitCode> run_tags(const TagsOptions& options) {
   for (const std::string& pair : options.pairs) {
     patch.tags[pair.substr(0, pair.find('='))] = pair.substr(pair.find('=') + 1);
   }
-  if (patch.tags.empty())
+  if (patch.tags.empty()) {
     return present(options.agent, ask(options.agent, "tags", api::get_self), print);
+  }
   return present(options.agent, ask(options.agent, "tags", api::change_tags, {.body = patch}),
                  print);
 }

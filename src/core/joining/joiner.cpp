@@ -286,8 +286,9 @@ void Joiner::go_on_merging(const JoinTry& attempt) {
   // Members that restart together may let each other in, and know nothing of the rest.
   std::set<Address> unknown;
   for (const JoinSeed& seed : attempt.seeds) {
-    if (seed.stage == JoinStage::saved_peers && !seed.settled)
+    if (seed.stage == JoinStage::saved_peers && !seed.settled) {
       unknown.insert(seed.addresses.front());
+    }
   }
   if (unknown.empty()) return;
   for (const Slot slot : context_.table.slots()) unknown.erase(context_.table.at(slot).address);

@@ -51,14 +51,17 @@ void LocalServices::resume_checks(OwnService& own, bool was_planned) {
   for (OwnCheck& one : own.checks) {
     if (one.is_active()) {
       start_check(own, one);
-      if (one.note != OwnService::unchecked_note && (was_planned || one.health == Health::critical))
+      if (one.note != OwnService::unchecked_note &&
+          (was_planned || one.health == Health::critical)) {
         continue;
+      }
       unchecked_.insert({own.service.id, one.id});
       one.health = Health::critical;
       one.note = OwnService::unchecked_note;
     } else if (one.due <= context_.now) {
-      if (std::exchange(one.health, Health::critical) != Health::critical)
+      if (std::exchange(one.health, Health::critical) != Health::critical) {
         one.note = expiry_note(one);
+      }
     } else if (one.has_ttl()) {
       // Version 0.2 stored no deadline.
       if (one.due == never && renew_ttl(one)) store_.put(own);
@@ -76,8 +79,9 @@ void LocalServices::plan_restart() {
 /// The same process joins again.
 void LocalServices::cancel_restart() {
   Tags tags = context_.node().config().tags;
-  if (context_.node().phase() != Phase::left || tags.erase(std::string(core::restart_tag)) == 0)
+  if (context_.node().phase() != Phase::left || tags.erase(std::string(core::restart_tag)) == 0) {
     return;
+  }
   context_.give_node(core::SetTagsCommand{std::move(tags)});
 }
 
@@ -121,8 +125,9 @@ void LocalServices::inherit(OwnService& next, const OwnService* before, Says say
   }
   // Beside other checks, no report could change it any more.
   OwnCheck& first = next.checks.front();
-  if (next.checks.size() > 1 && !first.is_active() && !first.has_ttl())
+  if (next.checks.size() > 1 && !first.is_active() && !first.has_ttl()) {
     first = {{.health = Health::passing}};
+  }
 }
 
 void LocalServices::install(OwnService next, Says says) {

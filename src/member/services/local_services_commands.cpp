@@ -39,8 +39,9 @@ bool LocalServices::on_command(CommandId id, const Command& command) {
   } else if (std::holds_alternative<PlanRestart>(command)) {
     plan_restart();
   } else {
-    if (std::get_if<core::JoinCommand>(std::get_if<core::Command>(&command)) != nullptr)
+    if (std::get_if<core::JoinCommand>(std::get_if<core::Command>(&command)) != nullptr) {
       cancel_restart();
+    }
     return false;
   }
   flush();
@@ -126,8 +127,9 @@ LocalServices::Result LocalServices::apply(const RegisterCheck& change) {
   if (own == nullptr) return unknown_service(change.service);
   OwnService next = *own;
   // Consul's API shows the unnamed check under this id.
-  if (change.check.id == "service:" + change.service)
+  if (change.check.id == "service:" + change.service) {
     next.checks.front() = {{.health = Health::passing}};
+  }
   OwnCheck* const known = next.find(change.check.id);
   (known != nullptr ? *known : next.checks.emplace_back()) = {change.check};
   if (change.remove_after > Duration::zero()) next.service.remove_after = change.remove_after;

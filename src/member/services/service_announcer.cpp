@@ -35,8 +35,9 @@ void ServiceAnnouncer::flush() {
       if (bytes_ > services_bytes_max && sizes_[id] > 0) encode(service, Reader::others_in_brief);
     }
   }
-  if (!context_.node().config().tags.contains(services_tag))
+  if (!context_.node().config().tags.contains(services_tag)) {
     context_.set_system_tag(services_tag, "");
+  }
   context_.give_node(core::ChangeFactsCommand{core::Topic::services, std::exchange(changes_, {})});
 }
 

@@ -250,8 +250,9 @@ std::string encode_service(const Service& service, Reader reader) {
 
 std::optional<Service> decode_service(std::string_view id, std::string_view encoded) {
   const auto tags = wire::decode_tags(as_bytes(encoded), stored_service_bytes_max);
-  if (!tags || (id.starts_with(wire::system_tag_prefix) && id != whole_member_id))
+  if (!tags || (id.starts_with(wire::system_tag_prefix) && id != whole_member_id)) {
     return std::nullopt;
+  }
   const FactFields in{*tags};
   Service service{.id = std::string(id),
                   .name = in.text(name_key),

@@ -56,8 +56,9 @@ bool ServiceStore::put(const OwnService& own) {
   Service row = own.definition();
   const std::string key = row_key(row.id, own.is_configured);
   for (const OwnCheck& one : own.checks) {
-    if (one.stored_due != never)
+    if (one.stored_due != never) {
       row.annotations[due_key(one)] = context_.deadline_text(one.stored_due);
+    }
   }
   set(row_key(row.id, !own.is_configured), "");
   return set(key, encode_service(row, Reader::own_disk));

@@ -235,8 +235,9 @@ std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
   check.headers.clear();
   check.body.clear();
   // The next check of a service waits for the last one.
-  if (check.timeout <= std::chrono::hours(1))
+  if (check.timeout <= std::chrono::hours(1)) {
     check.timeout = std::min(check.timeout, check.interval);
+  }
   const auto join =
       checked_join("services", {.id = "service", .address = address, .ttl = ttl, .check = check});
   if (!join) return std::unexpected(join.error());

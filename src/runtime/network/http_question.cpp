@@ -27,8 +27,9 @@ std::string request_for(const ClientTarget& target) {
     headers.emplace_back(own);
   }
   std::string text = method + " " + target.path + " HTTP/1.1\r\n";
-  for (const auto& [name, value] : headers)
+  for (const auto& [name, value] : headers) {
     text.append(name).append(": ").append(value).append("\r\n");
+  }
   return text.append("\r\n").append(target.body);
 }
 

@@ -102,8 +102,9 @@ std::optional<Error> problem_with_check(const GroupCheck& check, Duration ttl, b
   if (auto problem = problem_with_request(check)) return problem;
   normalize_target(plain);
   // What is left of a password with a '/' in it must not get into a message.
-  if (plain.target.contains('@') && !target_of(plain, {"service", 1}))
+  if (plain.target.contains('@') && !target_of(plain, {"service", 1})) {
     plain.target.erase(authority_at(plain.target)).append("...@");
+  }
   const auto checked = checked_service_check(plain, "service:1", ttl);
   if (!checked) return checked.error();
   if (check.type == CheckType::none) return std::nullopt;

@@ -14,8 +14,9 @@ std::size_t memory_of_event(const Event& event) {
   std::size_t bytes = sizeof(NewEvent) + allocator_bytes + event.message.size() +
                       event.member.name.size() + memory_of_tags(event.member.tags) +
                       event.member.checks.size() * 2 * sizeof(NamedCheck);
-  for (const ServiceEvent& one : event.services)
+  for (const ServiceEvent& one : event.services) {
     bytes += sizeof one + one.id.size() + one.service.size() + one.note.size();
+  }
   if (event.user) bytes += event.user->payload.size();
   if (event.view) bytes += event.view->members.size() * 2 * sizeof(std::string);
   return bytes;

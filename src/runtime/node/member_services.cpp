@@ -51,8 +51,9 @@ std::optional<ServiceEvent> event_between(const Service* before, const Service* 
   }
   const bool is_first_result =
       before->note == member::OwnService::unchecked_note && after->note != before->note;
-  if (before->health != after->health || before->drained != after->drained || is_first_result)
+  if (before->health != after->health || before->drained != after->drained || is_first_result) {
     return event;
+  }
   const auto place = [](const Service& one) {
     return std::tie(one.name, one.address, one.port, one.tags, one.meta, one.weight);
   };
@@ -77,8 +78,9 @@ void MemberServices::follow(const Source& source) {
   if (goes_on && upto == upto_) return;
   ByteVector buffer;
   wire::Facts told{};
-  if (source.facts != nullptr)
+  if (source.facts != nullptr) {
     told = source.facts->changes(source.life, goes_on ? upto_ : 0, buffer);
+  }
   source_ = source;
   upto_ = upto;
 
@@ -122,8 +124,9 @@ void MemberServices::change(const std::string& id, std::optional<Service> servic
   if (id == member::whole_member_id) return;
   next.changes.emplace_back(id, after);
   if (before) news_.bytes += memory_of(*before);
-  if (auto event = event_between(before.get(), after.get()))
+  if (auto event = event_between(before.get(), after.get())) {
     news_.events.push_back(std::move(*event));
+  }
 }
 
 void MemberServices::describe(Member& member) const {
@@ -170,8 +173,9 @@ std::string summary_of(const std::vector<ServiceEvent>& events) {
     text += one.change == deregistered ? "deregistered" : to_text(one.health);
     if (one.change != deregistered && !one.note.empty()) text += ": " + one.note;
   }
-  if (events.size() > named_max)
+  if (events.size() > named_max) {
     text += "; and " + std::to_string(events.size() - named_max) + " more";
+  }
   return text;
 }
 

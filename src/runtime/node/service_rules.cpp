@@ -115,10 +115,12 @@ std::expected<Service, Error> checked_service(Service service) {
       return refusal("meta", key, "keys of 1 to 128 letters, digits and symbols, without spaces");
     }
   }
-  if (auto error = problem_with_check(service.check, service.ttl, service.port != 0))
+  if (auto error = problem_with_check(service.check, service.ttl, service.port != 0)) {
     return std::unexpected(std::move(*error));
-  if (auto checked = check_lifetime(service.remove_after); !checked)
+  }
+  if (auto checked = check_lifetime(service.remove_after); !checked) {
     return std::unexpected(checked.error());
+  }
   if (auto checked = complete_checks(service); !checked) return std::unexpected(checked.error());
   if (service.weight == 0) return refusal("weight", "0", "1 to 65535");
   if (service.note.size() > member::service_note_bytes_max || !is_utf8(service.note)) {

@@ -37,8 +37,9 @@ std::string why_unreachable(const std::string& complaint, const std::string& des
   if (said.empty()) return "the connection was lost";
   if (!said.starts_with("Host key verification failed")) return said;
   const std::string command = "'ssh " + destination + "'";
-  if (complaint.contains("REVOKED"))
+  if (complaint.contains("REVOKED")) {
     return "its host key is revoked; " + command + " shows details";
+  }
   if (complaint.contains("HAS CHANGED") || complaint.contains("has changed")) {
     return "its host key has changed: the host was reinstalled, or somebody intercepts the "
            "connection. Verify the fingerprint that " +
@@ -116,8 +117,9 @@ std::expected<RemoteResult, std::string> Ssh::start(const std::vector<std::strin
     return std::unexpected(why_unreachable(captured->complaint, destination_));
   }
   // Commands speak on stdout alone: this is of the shell, or of sudo.
-  if (captured->status != 0 && captured->out.empty())
+  if (captured->status != 0 && captured->out.empty()) {
     captured->out = last_line(captured->complaint);
+  }
   const std::size_t mark = captured->out.find(output_mark);
   if (mark != std::string::npos) captured->out.erase(0, mark + output_mark.size());
   return captured;
