@@ -228,7 +228,7 @@ constexpr auto keys = std::to_array<Key>({
     {"registry-password-file", of<&S::registry_password_file>(PathField{}),
      "A file with that user's password in its first line."},
     {"registry-ca-file", of<&O::agreement, &A::registry_ca_file>(PathField{}),
-     "A PEM file with the authorities to check the registry's certificate against (etcds://); "
+     "A PEM file with the CAs to check the registry's certificate against (etcds://); "
      "default: the system's."},
     {"registry-cert-file", of<&O::agreement, &A::registry_cert_file>(PathField{}),
      "A PEM file with the client certificate for the registry."},

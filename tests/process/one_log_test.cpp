@@ -184,7 +184,7 @@ TEST_F(OneLogTest, ANumberOfVotersThatIsEditedLaterIsAWarning) {
   machines[0]->wait();
   machines[0]->add_flags({"--voters", "5"});
   machines[0]->start();
-  EXPECT_TRUE(eventually([&] { return machines[0]->log().contains("type `rollcall voters 5`"); }))
+  EXPECT_TRUE(eventually([&] { return machines[0]->log().contains("run `rollcall voters 5`"); }))
       << machines[0]->log();
 }
 

@@ -382,7 +382,7 @@ void RunningAgent::log_start() const {
   if (!looks_for_others && !begins && !has_log) {
     log_.write(LogLevel::warn,
                "no --join is given, so this member waits for others to find it. If the cluster "
-               "exists, add --join; to begin a new one, add --is-introducer");
+               "exists, add --join; to create a new one, add --is-introducer");
   }
   log_unreachable_address(settings);
 }
@@ -393,9 +393,9 @@ void RunningAgent::log_open_ports(const Settings& settings) const {
     const bool has_key = !settings.key_file.empty() || !settings.keys.empty();
     log_.write(
         LogLevel::warn,
-        has_key ? "traffic between members is not sealed: anyone who can reach a member's port "
+        has_key ? "traffic between members is not encrypted: anyone who can reach a member's port "
                   "can read it and become a member; if `rollcall keys list` shows a key that all "
-                  "have, type `rollcall keys use ID`"
+                  "have, run `rollcall keys use ID`"
                 : "this cluster has no key: anyone who can reach a member's port can read its "
                   "traffic and become a member; give all members the same key with --key-file "
                   "(`rollcall keygen` prints one)");
@@ -577,12 +577,13 @@ void RunningAgent::log_voters() {
   const std::size_t given = config->settings.agreement.voters;
   const bool is_given = config->origin_of("voters").source != Origin::Source::built_in;
   if (!is_given || given == wanted) return;
-  log_.write(LogLevel::warn,
-             "the cluster has " + std::to_string(wanted) +
-                 " voters: the setting 'voters' counts only when its log begins; to change their "
-                 "number, type `rollcall voters " +
-                 std::to_string(given) + "`",
-             {{"voters", given}});
+  log_.write(
+      LogLevel::warn,
+      "the cluster has " + std::to_string(wanted) +
+          " voters: the setting 'voters' counts only when the Raft log is created; to change their "
+          "number, run `rollcall voters " +
+          std::to_string(given) + "`",
+      {{"voters", given}});
 }
 
 void RunningAgent::look_whether_alone(const Status& status) {

@@ -13,7 +13,7 @@ Error no_keys_error() {
   return {
       ErrorCode::not_allowed,
       "this agent has no key, so its cluster's traffic is not encrypted; restart the agents one "
-      "by one with --key-file (SECURITY.md, \"From open to sealed\")",
+      "by one with --key-file (SECURITY.md, \"Turning on encryption\")",
       "key-file"};
 }
 

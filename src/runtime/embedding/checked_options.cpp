@@ -163,7 +163,7 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
   if (checked.identity && (!checked.keys || checked.keys->first().is_open())) {
     return std::unexpected(invalid_option(
         "identity-file",
-        "identities need sealed traffic; give all members a key first (--key-file, or "
+        "identities need encrypted traffic; give all members a key first (--key-file, or "
         "ROLLCALL_KEY)"));
   }
   auto services = checked_services(options.services);
