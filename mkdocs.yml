@@ -48,6 +48,7 @@ nav:
       - The dashboard: dashboard.md
   - Use:
       - Services: services.md
+      - Consul's API: consul.md
       - Searching logs: logs.md
       - The command line: cli.md
       - Configuration: configuration.md
