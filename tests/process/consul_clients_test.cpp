@@ -69,7 +69,7 @@ TEST_F(ConsulClientsSoloTest, DifferFromARealConsulOnlyAsTheManualSays) {
   if (run({"unshare", "--net", "true"}).status != 0) {
     GTEST_SKIP() << "only root can make a network of its own";
   }
-  const std::string script = ROLLCALL_SOURCE_DIR "/tests/consul/compare.py";
+  const std::string script = ROLLCALL_SOURCE_DIR "/tests/consul/compare_test.py";
   const RunResult result = run({"unshare", "--net", "--pid", "--fork", "--kill-child",
                                 "--mount-proc", script, program_under_test(), consul});
   EXPECT_EQ(result.status, 0) << result.out << result.err;

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""compare.py ROLLCALL CONSUL: sends cases.txt to both, and holds docs/consul.md to the result.
+"""compare_test.py ROLLCALL CONSUL: sends cases.txt to both, and holds docs/consul.md to that.
 
 A case must differ if the table there has a row for it, and must not otherwise. It uses fixed
-ports, so run it in a network namespace of its own: unshare --net compare.py ...
+ports, so run it in a network namespace of its own: unshare --net compare_test.py ...
 """
 import contextlib
 import http.client
