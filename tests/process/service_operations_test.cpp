@@ -171,5 +171,14 @@ TEST_F(ServiceOperationsTest, ConsulsServiceFilesAreLoaded) {
               HasSubstr("web.json:1:13: service-files: a check needs an Interval"));
 }
 
+TEST_F(ServiceOperationsTest, OtherUsersCannotReadThePasswordsOfChecks) {
+  using std::filesystem::perms;
+  for (const char* const file : {"rollcall.db", "rollcall.db-wal"}) {
+    EXPECT_EQ(status(owner_->data_directory() / file).permissions() & perms::others_all,
+              perms::none)
+        << file;
+  }
+}
+
 }  // namespace
 }  // namespace rollcall::test

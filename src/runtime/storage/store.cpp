@@ -100,6 +100,13 @@ std::expected<Store, Error> Store::open(const std::filesystem::path& directory,
   auto store = open_file(directory);
   if (!store) return store;
   if (auto ready = store->prepare(owner); !ready) return std::unexpected(ready.error());
+  // Checks may have passwords, and a directory that somebody else has made may be open to all.
+  for (const char* const suffix : {"", "-wal"}) {
+    std::error_code ignored;  // some file systems have no modes
+    std::filesystem::permissions((directory / database_name).concat(suffix),
+                                 std::filesystem::perms::others_all,
+                                 std::filesystem::perm_options::remove, ignored);
+  }
   return store;
 }
 
