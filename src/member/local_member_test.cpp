@@ -477,5 +477,13 @@ TEST_F(LocalMemberTest, NotesNeverCrowdOutServices) {
   EXPECT_LT(members.facts().bytes_of(self), 80'000U);
 }
 
+TEST_F(LocalMemberTest, AReportCountsForOneTtlOnly) {
+  offer({.checks = {{.id = "import", .ttl = 1min}, {.id = "export", .ttl = 1min}}});
+  EXPECT_THAT(outcome(give(ReportService{"checkout-api", Health::passing, ""})),
+              HasSubstr("allowed: checkout-api:import, checkout-api:export"));
+  give(ReportService{"checkout-api:import", Health::passing, ""});
+  EXPECT_EQ(state(), "critical: export");
+}
+
 }  // namespace
 }  // namespace rollcall::member

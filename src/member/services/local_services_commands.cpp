@@ -160,17 +160,31 @@ LocalServices::Result LocalServices::apply(const ReportCheck& change) {
   return {};
 }
 
-/// It counts for all checks with a TTL.
+/// The id is a service's, or SERVICE:CHECK for one of several TTLs.
 LocalServices::Result LocalServices::apply(const ReportService& change) {
-  OwnService* const own = find(change.id);
-  if (own == nullptr || own == find("")) return unknown_service(change.id);
-  bool is_taken = false;
-  for (OwnCheck& one : own->checks) {
-    if (one.is_active() || (!one.has_ttl() && own->checks.size() > 1)) continue;
-    report(*own, one, change.health, change.note);
-    is_taken = true;
+  const std::string& id = change.id;
+  OwnService* const own = find(id);
+  for (auto at = id.find(':', 1); own == nullptr && at < id.size() - 1; at = id.find(':', at + 1)) {
+    if (!services_.contains(id.substr(0, at))) continue;
+    return apply(ReportCheck{id.substr(0, at), id.substr(at + 1), change.health, change.note});
   }
-  return is_taken ? Result() : not_reportable(change.id);
+  if (own == nullptr || own == find("")) return unknown_service(id);
+  OwnCheck* one = &own->checks.front();
+  if (own->checks.size() > 1 && !one->has_ttl()) {
+    std::vector<std::string> ids;
+    for (OwnCheck& named : own->checks) {
+      if (!named.has_ttl()) continue;
+      one = &named;
+      ids.push_back(id + ":" + named.id);
+    }
+    if (ids.empty()) return not_reportable(id);
+    if (ids.size() > 1) {
+      return std::unexpected(invalid_option("id", "it has several TTLs; allowed: " + joined(ids)));
+    }
+  }
+  if (one->is_active()) return not_reportable(id);
+  report(*own, *one, change.health, change.note);
+  return {};
 }
 
 LocalServices::Result LocalServices::apply(const Drain& change) {
