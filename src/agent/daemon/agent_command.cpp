@@ -243,6 +243,9 @@ class Process {
     if (const auto done = agent_->reload(loaded->settings); !done) {
       return log_.write(LogLevel::error, "not reloaded: service: " + done.error().message);
     }
+    for (const std::string& warning : loaded->warnings) {
+      if (std::ranges::count(launch_.config.warnings, warning) == 0) log_.warn_always(warning);
+    }
     take_over(*loaded);
   }
 
