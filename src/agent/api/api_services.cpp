@@ -71,7 +71,7 @@ RegisterService read_service(Call& call, const std::string& id) {
   Service usual{.id = id, .name = id};
   if (call.request.body.empty()) return {usual};
   const auto body = call.json(R"(expected {"name":"web","port":80}, and optional fields)");
-  Service service = call.read(body, std::move(usual));
+  const Service service = call.read(body, std::move(usual));
   call.expect_no_command(service.check);
   for (const NamedCheck& one : service.checks) call.expect_no_command(one.check);
   if (service.id != id) {

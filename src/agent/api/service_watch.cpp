@@ -89,11 +89,13 @@ void ServiceDirectory::answer(const http::Responder& responder, MakeResponse mak
       [this, make = std::move(make)](http::LateAnswer::Time time) -> std::optional<http::Response> {
     if (is_complete()) return make(now());
     if (time == http::LateAnswer::Time::left) return std::nullopt;
-    return http::error_response({.status = 503,
-                                 .code = "not-ready",
-                                 .message =
-                                     "this agent does not know the services of others, "
-                                     "because it is not in its cluster, or has only just joined"});
+    return http::error_response(
+        {.status = 503,
+         .code = "not-ready",
+         .message =
+             "this agent does not know the services of others, "
+             "because it is not in its cluster, or has just joined and waits for "
+             "a member's services; if it is meant to be alone, run 'rollcall join --cancel'"});
   };
   responder.wait({.answer = http::late_answer(std::move(look)),
                   .until = std::chrono::steady_clock::now() + patience});

@@ -20,7 +20,10 @@ constexpr const char* summary =
 constexpr const char* footer =
     "Durations: 250ms, 1s, 2m. Each flag is also a key of the file (--config) and an environment\n"
     "variable ROLLCALL_<KEY>. Flags override the environment, which overrides the file.\n"
-    "On SIGTERM or SIGINT the agent leaves the cluster and exits; on SIGHUP it reopens the log.";
+    "On SIGTERM or SIGINT the agent leaves the cluster and exits; SIGUSR2 does that for a "
+    "restart,\n"
+    "which keeps its services in lookups. SIGHUP reloads services and handlers, and reopens the "
+    "log.";
 
 /// "http.allow_get_mutations" is --http-allow-get-mutations.
 std::string flag_name(std::string_view name) {

@@ -83,7 +83,7 @@ Failure nobody(const ServiceOptions& options, const std::vector<api::Instance>& 
   if (critical.size() > 1) why += ", and " + std::to_string(critical.size() - 1) + " more";
   return {.what = "service lookup",
           .why = why,
-          .todo = first.drained ? "'rollcall service resume' on that member ends the drain"
+          .todo = first.drained ? "'rollcall service resume ID' or '--all' there ends the drain"
                                 : "repair them, or their checks"};
 }
 
@@ -222,7 +222,7 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
       ->check(whole_number(1, UINT16_MAX))
       ->type_name("NUMBER");
   add_duration(offer, "--ttl", offered.ttl,
-               "The service must register again within this time, or lookups leave it out");
+               "The service must report within this time, or lookups leave it out");
   add_check_flags(offer, offered, CheckOf::service,
                   "Have the agent check that the service answers; lookups leave it out if it does "
                   "not. Repeatable. Defaults: every 5s, timeout 2s, 3 misses");
