@@ -217,16 +217,6 @@ void AgreementLoop::tell_leavers() {
 
 // --- The cycle: input, effects, calls, timer -------------------------------------------------
 
-/// Gives the agreement one input. What it asks for is done when the turn comes, after all other
-/// inputs that are here already.
-template <class Input>
-void AgreementLoop::drive(Input input) {
-  if (is_stopped_) return;
-  input(current_instant());
-  note_changes();
-  want_turn();
-}
-
 void AgreementLoop::want_turn() {
   wants_turn_ = true;
   if (!std::exchange(has_turn_, true)) post_turn();

@@ -31,6 +31,7 @@
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/peer_links.hpp"
 #include "runtime/network/resolver.hpp"
+#include "runtime/system/clock.hpp"
 #include "runtime/system/freeze_gate.hpp"
 #include "runtime/system/thread.hpp"
 
@@ -275,5 +276,15 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   Thread thread_;
 };
+
+/// Gives the agreement one input. What it asks for is done when the turn comes, after all other
+/// inputs that are here already.
+template <class Input>
+void AgreementLoop::drive(Input input) {
+  if (is_stopped_) return;
+  input(current_instant());
+  note_changes();
+  want_turn();
+}
 
 }  // namespace rollcall::runtime
