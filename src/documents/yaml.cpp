@@ -173,7 +173,7 @@ std::expected<YAML::Node, Problem> parse_yaml(std::string_view text) {
   try {
     if (auto problem = find_loss(text, limits, pairs)) return std::unexpected(*std::move(problem));
     if (const auto& problem = limits.problem()) return std::unexpected(*problem);
-    YAML::Node root = YAML::Load(pairs.converted());
+    const YAML::Node root = YAML::Load(pairs.converted());
     if (auto merged = resolve_merge_keys(root); !merged) return std::unexpected(merged.error());
     return root;
   } catch (const YAML::Exception& error) {

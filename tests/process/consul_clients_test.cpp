@@ -9,6 +9,7 @@
 
 #include "http/raw_socket_test.hpp"
 #include "process/agents.hpp"
+#include "process/program.hpp"
 
 /// Programs that others wrote for Consul, and Prometheus, find services here as they are.
 namespace rollcall::test {
@@ -78,7 +79,7 @@ TEST_F(ConsulClientsSoloTest, DifferFromARealConsulOnlyAsTheManualSays) {
 /// A client that waits for news of a service must not hear that there is none because its agent
 /// ends, or has just begun.
 TEST_F(ConsulClientsSoloTest, AreNotToldThatThereIsNothingByARestart) {
-  AgentProcess& owner = start({.name = host_name(0), .flags = {"--service", "web:80"}});
+  const AgentProcess& owner = start({.name = host_name(0), .flags = {"--service", "web:80"}});
   AgentProcess& agent = start(
       {.name = host_name(1), .join = {owner.bind()}, .flags = {"--consul-api", consul_.address()}});
   const auto send = [&](const std::string& query) {

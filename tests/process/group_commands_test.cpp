@@ -44,11 +44,11 @@ class GroupCommandsTest : public AgreementTest {
   /// A leader that says its token and when it began, then stays until it is told to end, and says
   /// when that was. Its lease outlasts a busy machine; one that has to run out is shorter.
   Running lead(const std::string& id, const AgentProcess& agent, const std::string& ttl = "30s") {
-    return begin(id, agent,
-                 {"group", "lead", "job", id, "--ttl", ttl, "--", "sh", "-c",
-                  "echo leads $ROLLCALL_VIEW $(date +%s%N); "
-                  "trap 'echo ended $(date +%s%N); exit 9' TERM; "
-                  "while :; do sleep 0.05; done"});
+    const std::string script =
+        "echo leads $ROLLCALL_VIEW $(date +%s%N); "
+        "trap 'echo ended $(date +%s%N); exit 9' TERM; "
+        "while :; do sleep 0.05; done";
+    return begin(id, agent, {"group", "lead", "job", id, "--ttl", ttl, "--", "sh", "-c", script});
   }
   static std::uint64_t token_in(const std::string& said) {
     std::istringstream stream(said);

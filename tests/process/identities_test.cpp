@@ -48,9 +48,9 @@ class IdentitiesTest : public SealedMachinesTest {
   enum class Opening : std::uint8_t { agreement, question };
   /// What a member answers when somebody who has the cluster's key opens a stream as the member
   /// `name`, with the proof of that identity, if any: "welcome" or "answer", or why not.
-  std::string answer_to(const AgentProcess& agent, const std::string& name,
-                        const seal::SharedIdentity& identity,
-                        Opening opening = Opening::agreement) const {
+  [[nodiscard]] std::string answer_to(const AgentProcess& agent, const std::string& name,
+                                      const seal::SharedIdentity& identity,
+                                      Opening opening = Opening::agreement) const {
     const seal::KeyRing keys = seal::KeyRing::parse(key_, "default").value();
     seal::StreamSeal line;
     RawStream stream(agent.port());

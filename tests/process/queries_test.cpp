@@ -34,10 +34,9 @@ TEST_F(QueriesTest, AreAnsweredByCommands) {
   const RunResult all = ask({"say", "what?"});
   EXPECT_EQ(all.status, 0) << all.err;
   for (const std::string& member : {host_name(1), host_name(2), host_name(3)}) {
-    EXPECT_THAT(all.out, HasSubstr(member +
-                                   ": {\"type\":\"query\",\"name\":\"say\",\"payload\":\"what?\","
-                                   "\"from\":\"" +
-                                   host_name(1) + "\"}\n" + member + ": end\n"));
+    std::string expected = member + R"(: {"type":"query","name":"say","payload":"what?","from":")";
+    expected.append(host_name(1)).append("\"}\n").append(member).append(": end\n");
+    EXPECT_THAT(all.out, HasSubstr(expected));
   }
   const RunResult one = ask({"bad", "--member", host_name(2)});
   EXPECT_EQ(one.status, 1);

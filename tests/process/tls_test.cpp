@@ -33,7 +33,7 @@ class TlsTest : public AgreementTest {
     return "https://" + agent.http() + path;
   }
   /// The words as a command to that agent.
-  [[nodiscard]] RunResult ask(const AgentProcess& agent, std::vector<std::string> words,
+  [[nodiscard]] RunResult ask(const AgentProcess& agent, const std::vector<std::string>& words,
                               std::vector<std::string> environment = {}) const {
     environment.push_back("ROLLCALL_CA_FILE=" + authority_.certificate().string());
     environment.push_back("ROLLCALL_HTTP=" + url(agent));
@@ -52,7 +52,7 @@ class TlsTest : public AgreementTest {
 };
 
 TEST_F(TlsTest, CommandsAndOtherClientsSpeakToAnAgent) {
-  AgentProcess& agent = start_ready(flags_for(files_));
+  const AgentProcess& agent = start_ready(flags_for(files_));
 
   const RunResult status = ask(agent, {"status", "--json"});
   EXPECT_EQ(Json::parse(status.out)["security"]["http"], "tls") << status.err;
@@ -95,7 +95,7 @@ TEST_F(TlsTest, SpeaksNoVersionBefore12) {
 }
 
 TEST_F(TlsTest, SaysWhatToTypeWhereTheSchemeIsWrong) {
-  AgentProcess& secure = start_ready(flags_for(files_));
+  const AgentProcess& secure = start_ready(flags_for(files_));
   AgentProcess& plain = start({.name = host_name(2), .join = {secure.bind()}});
   ASSERT_TRUE(eventually([&] { return plain.status_of("/healthz") == 200; }));
 

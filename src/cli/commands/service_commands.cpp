@@ -127,7 +127,7 @@ Outcome<ExitCode> run_watch(const ServiceOptions& options) {
 }
 
 /// Of several checks, each gets the --check-… flags that its type has.
-ClientOptions with_check(ClientOptions options, std::size_t index) {
+ServiceOptions with_check(ServiceOptions options, std::size_t index) {
   if (options.checks.size() < 2) return options;
   options.checks = {options.checks[index]};
   if (options.checks.front().starts_with("http")) return options;

@@ -67,6 +67,15 @@ void take_kept_settings(const runtime::Store& store, const std::string& director
                   "); the configuration applies until this member meets others";
 }
 
+void describe_member(runtime::CheckedOptions& checked, member::Setup& setup) {
+  setup.may_be_first =
+      checked.options.agreement.is_introducer || checked.options.agreement.bootstrap_expect > 0;
+  setup.has_log = checked.options.agreement.enabled;
+  setup.services = std::move(checked.services);
+  setup.identity = {.own = checked.identity, .accepts_unsigned = checked.options.accept_unsigned};
+  setup.config.accepts_unsigned = checked.options.accept_unsigned;
+}
+
 }  // namespace
 
 // --- Life ------------------------------------------------------------------------------------
@@ -122,13 +131,7 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   setup.key_file = checked->options.key_file;
   setup.member.keys.keys = checked->keys;
   setup.member.keys.has_file = !setup.key_file.empty();
-  setup.member.may_be_first =
-      checked->options.agreement.is_introducer || checked->options.agreement.bootstrap_expect > 0;
-  setup.member.has_log = checked->options.agreement.enabled;
-  setup.member.services = std::move(checked->services);
-  setup.member.identity = {.own = checked->identity,
-                           .accepts_unsigned = checked->options.accept_unsigned};
-  setup.member.config.accepts_unsigned = checked->options.accept_unsigned;
+  describe_member(*checked, setup.member);
 
   std::shared_ptr<runtime::AgreementLoop> agreement;
   if (checked->options.agreement.enabled) {

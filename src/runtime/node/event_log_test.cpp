@@ -13,6 +13,7 @@ std::vector<NewEvent> events(std::size_t count) {
 
 std::vector<std::uint64_t> indexes(const EventBatch& batch) {
   std::vector<std::uint64_t> all;
+  all.reserve(batch.events.size());
   for (const auto& event : batch.events) all.push_back(event->index);
   return all;
 }

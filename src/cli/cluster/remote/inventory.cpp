@@ -250,11 +250,14 @@ bool has_ansible_ini_line(std::string_view text) {
 }
 
 bool has_ansible_groups(const YAML::Node& root) {
-  return !root["hosts"] && std::any_of(root.begin(), root.end(), [](const auto& entry) {
+  if (root["hosts"]) return false;
+  bool has_group = false;
+  for (const auto& entry : root) {
     const YAML::Node& group = entry.second;
-    return entry.first.Scalar() != "settings" && group.IsMap() &&
-           (group["hosts"] || group["children"]);
-  });
+    if (entry.first.Scalar() == "settings" || !group.IsMap()) continue;
+    has_group = has_group || group["hosts"] || group["children"];
+  }
+  return has_group;
 }
 
 /// Only Ansible can expand its ranges, groups and variable files.
