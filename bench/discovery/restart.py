@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A rolling restart of all agents, under load through HAProxy and nginx.
 
-HAProxy follows SRV records of its local agent; nginx gets its servers from a handler. The service "web"
+HAProxy follows SRV records of one agent; nginx gets its servers from a handler. The service "web"
 has an instance at each of three agents, "single" at one. Stopping with SIGTERM is the peer.
 """
 import argparse
