@@ -175,7 +175,7 @@ std::expected<YAML::Node, Problem> parse_yaml(std::string_view text) {
     if (const auto& problem = limits.problem()) return std::unexpected(*problem);
     const YAML::Node root = YAML::Load(pairs.converted());
     if (auto merged = resolve_merge_keys(root); !merged) return std::unexpected(merged.error());
-    return root;
+    return YAML::Node(root);
   } catch (const YAML::Exception& error) {
     return std::unexpected(limits.problem().value_or(syntax_problem(text, error)));
   }
