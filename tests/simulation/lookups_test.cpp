@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gmock/gmock.h>
 
+#include "core/facts/tags.hpp"
+#include "member/log/system_tags.hpp"
 #include "sim/agreement/trial.hpp"
 
 /// What members say about services while agents restart.
@@ -10,6 +12,10 @@ namespace {
 
 class Lookups : public testing::Test {
  protected:
+  explicit Lookups(const Tags& tags = WholeOptions().tags)
+      : trial_({.members = 5, .voter_replace_after = 30s, .tags = tags},
+               {.clients = 0, .groups = 1}, {.excuses_known_faults = false}) {}
+
   void SetUp() override {
     trial_.begin();
     ASSERT_TRUE(world_.run_until([this] { return trial_.missing().empty(); }, 20s));
@@ -36,9 +42,7 @@ class Lookups : public testing::Test {
     world_.leave(member);
   }
 
-  Trial trial_{{.members = 5, .voter_replace_after = 30s},
-               {.clients = 0, .groups = 1},
-               {.excuses_known_faults = false}};
+  Trial trial_;
   WholeCluster& world_ = trial_.world();
 };
 
@@ -102,6 +106,43 @@ TEST_F(Lookups, AnAgentThatStartsDuringAnothersRestartWaitsForIt) {
   EXPECT_FALSE(world_.run_until([this] { return world_.answers_lookups(3); }, 5s));
   world_.start(4);
   EXPECT_TRUE(world_.run_until([this] { return world_.answers_lookups(3); }, 2s));
+}
+
+/// Lookups filter by a member's tags. Those that its record has no room for travel apart.
+class LookupsByTags : public Lookups {
+ protected:
+  static constexpr std::size_t owner = 4;
+
+  LookupsByTags() : Lookups(many_tags()) {}
+
+  static Tags many_tags() {
+    Tags tags;
+    for (int gpu = 0; gpu < 100; ++gpu) tags["nvidia.com/gpu-" + std::to_string(gpu)] = "A100";
+    return tags;
+  }
+  /// Whether the member answers with only some of the owner's tags at any moment of that time.
+  bool misses_tags(std::size_t member, Duration time) {
+    const Tags all = many_tags();
+    const auto misses = [&] {
+      if (!world_.answers_lookups(member)) return false;
+      const core::MemberTable& members = world_.local(member).node().members();
+      const core::Slot slot = members.find(world_.name(owner)).value();
+      return member::user_tags(core::tags_of(members, slot)) != all;
+    };
+    return world_.world().run_until(misses, time, 500us);
+  }
+};
+
+TEST_F(LookupsByTags, AnAgentThatStartsWaitsForAllOfThem) {
+  for (int restarts = 0; restarts < 50; ++restarts) {
+    leave_for_restart(owner);
+    world_.run_for(4s);
+    world_.restart(3);
+    world_.run_for(1s + restarts * 500us);  // It looks every 25 ms whether it knows enough.
+    world_.start(owner);
+    ASSERT_FALSE(misses_tags(3, 1s)) << "restart " << restarts;
+    ASSERT_TRUE(world_.answers_lookups(3));
+  }
 }
 
 }  // namespace

@@ -45,8 +45,9 @@ PartedTags part_tags(const wire::Tags& tags, std::size_t room_kept) {
   }
   std::vector<const wire::Tags::value_type*> by_length;
   PartedTags parted;
+  const wire::Tags::value_type mark(more_tags_tag, "");
   wire::Tags kept;
-  std::size_t system_bytes = 0;
+  std::size_t system_bytes = bytes_in_record(mark);
   for (const auto& tag : tags) {
     if (tag.first.starts_with(wire::system_tag_prefix)) {
       kept.insert(tag);
@@ -66,6 +67,7 @@ PartedTags part_tags(const wire::Tags& tags, std::size_t room_kept) {
     room -= bytes_in_record(*tag);
     kept.insert(*tag);
   }
+  if (!parted.more.empty()) kept.insert(mark);
   auto encoded = wire::encode_tags(kept);
   ROLLCALL_CHECK(encoded.has_value());
   parted.in_record = std::move(*encoded);
@@ -75,6 +77,7 @@ PartedTags part_tags(const wire::Tags& tags, std::size_t room_kept) {
 wire::Tags tags_of(const MemberTable& table, Slot slot) {
   auto tags = wire::decode_tags(table.at(slot).tags);
   if (!tags) return {};
+  tags->erase(std::string(more_tags_tag));
   if (const FactList* const more = table.facts().find(slot, tags_topic)) tags->merge(more->map());
   return std::move(*tags);
 }

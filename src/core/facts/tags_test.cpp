@@ -32,8 +32,10 @@ TEST(TagsTopicTest, TellsTheLongestAsFacts) {
 
   const PartedTags parted = part_tags(tags);
 
-  EXPECT_EQ(in_record(parted),
-            (wire::Tags{{"role", "db"}, {"rollcall.v", "1-2 0.2.0"}, {"zone", "eu-1"}}));
+  EXPECT_EQ(
+      in_record(parted),
+      (wire::Tags{
+          {"role", "db"}, {"rollcall.m", ""}, {"rollcall.v", "1-2 0.2.0"}, {"zone", "eu-1"}}));
   EXPECT_EQ(parted.more, (FactMap{{"config", std::string(4000, 'c')}}));
 }
 
@@ -44,8 +46,10 @@ TEST(TagsTopicTest, PutsThemTogetherAgain) {
   const Slot slot = table.put({.name = "a", .life = {1, {1, 1}}, .tags = parted.in_record});
   FactList list(static_cast<std::uint8_t>(Topic::tags), true);
   list.set(parted.more);
+  EXPECT_TRUE(table.awaits_tags(slot));
   table.put_facts(slot, list);
 
+  EXPECT_FALSE(table.awaits_tags(slot));
   EXPECT_EQ(tags_of(table, slot), tags);
   EXPECT_EQ(tag_of(table, slot, "role"), "db");
   EXPECT_EQ(tag_of(table, slot, "config"), tags.at("config"));

@@ -44,5 +44,7 @@ constexpr TopicRules rules_of(Topic topic) {
 
 /// In the record of a member that leaves for a planned restart: when it will be back at the latest.
 inline constexpr std::string_view restart_tag = "rollcall.restart";
+/// In a record that has no room for all of its member's tags: the others are under Topic::tags.
+inline constexpr std::string_view more_tags_tag = "rollcall.m";
 
 }  // namespace rollcall::core

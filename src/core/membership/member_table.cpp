@@ -206,6 +206,11 @@ void MemberTable::end_facts(Slot slot, const Record& before, const Record& after
   facts_.erase(slot);
 }
 
+bool MemberTable::awaits_tags(Slot slot) const {
+  return wire::find_tag(at(slot).tags, more_tags_tag) &&
+         facts_.find(slot, static_cast<std::uint8_t>(Topic::tags)) == nullptr;
+}
+
 const MemberTable::Legacy* MemberTable::legacy(Slot slot) const {
   const auto found = legacies_.find(slot);
   return found == legacies_.end() ? nullptr : &found->second;

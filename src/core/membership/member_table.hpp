@@ -82,6 +82,8 @@ class MemberTable {
 
   /// What members say of themselves beyond their records.
   [[nodiscard]] const FactTable& facts() const { return facts_; }
+  /// Whether the record says that there are more tags, and they are not among the facts.
+  [[nodiscard]] bool awaits_tags(Slot slot) const;
   /// The services of a life that has ended for a planned restart.
   struct Legacy {
     LifeId life;

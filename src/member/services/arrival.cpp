@@ -45,8 +45,8 @@ void Arrival::after_input(std::span<const core::Slot>) {
   if (next_look_ != never && context_.now < next_look_) return;
   is_over_ = has_heard_all();
   if (!is_over_ && context_.now - joined_at_ >= wait_max) {
-    context_.warn("the services of some members have not arrived in " + duration_text(wait_max) +
-                  "; lookups are answered without them");
+    context_.warn("the services or tags of some members have not arrived in " +
+                  duration_text(wait_max) + "; lookups are answered without them");
     is_over_ = true;
   }
   next_look_ = is_over_ ? never : context_.now + arrival_look_interval;
@@ -76,12 +76,14 @@ bool Arrival::has_heard(core::Slot slot) const {
   const core::MemberTable& members = context_.members();
   const core::Record& record = members.at(slot);
   const auto topic = static_cast<std::uint8_t>(core::Topic::services);
-  if (members.facts().find(slot, topic) != nullptr || members.legacy(slot) != nullptr) return true;
+  if (members.legacy(slot) != nullptr) return true;
   const Duration waited = context_.now - joined_at_;
   if (core::is_live(record.state)) {
-    // Older versions do not say whether they have services.
+    // Older versions do not say whether they have services or more tags.
     if (record.protocol < wire::protocol_with_links && waited < listen_time) return false;
-    return !wire::find_tag(record.tags, services_tag);
+    if (members.awaits_tags(slot)) return false;  // lookups filter by them
+    return members.facts().find(slot, topic) != nullptr ||
+           !wire::find_tag(record.tags, services_tag);
   }
   // It restarts at the same time, and the others still offer its services.
   const auto until = wire::find_tag(record.tags, core::restart_tag);

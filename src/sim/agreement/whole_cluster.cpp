@@ -66,7 +66,7 @@ std::size_t WholeCluster::add(const MachineOptions& options) {
   const std::size_t member = size();
   core::Config config;
   config.name = options.name.empty() ? sample::host_name(member) : options.name;
-  config.tags = {{"app.kubernetes.io/name", "rollcall"}};
+  config.tags = options_.tags;
   if (!options.zone.empty()) config.tags.emplace("zone", options.zone);
   member::add_version_tag(config.tags);
   world_.add_host(std::move(config));

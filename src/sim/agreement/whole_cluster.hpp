@@ -51,6 +51,8 @@ struct WholeOptions {
   Duration delay_max = std::chrono::milliseconds(1);
   Duration disk_delay_max = std::chrono::milliseconds(2);
   bool waits_for_seeds = false;
+  /// Of every member.
+  wire::Tags tags = {{"app.kubernetes.io/name", "rollcall"}};
 };
 
 /// Every member offers this service from its start.
