@@ -17,7 +17,7 @@ namespace rollcall::core {
 
 /// Room kept for rollcall's own tags in a record whose tags do not all fit. They change by
 /// themselves, and no other tag should have to move for them.
-inline constexpr std::size_t system_tags_bytes_max = 160;
+inline constexpr std::size_t system_tags_bytes_max = 256;
 
 /// All tags of a member. The rest of its facts' room is for what rollcall itself tells of it.
 inline constexpr std::size_t tags_bytes_all_max = std::size_t{60} << 10U;

@@ -8,7 +8,11 @@
 
 #include "base/sample_names_test.hpp"
 #include "core/facts/tags.hpp"
+#include "core/facts/topics.hpp"
+#include "core/membership/lineage.hpp"
+#include "core/transport/routes.hpp"
 #include "member/log/system_tags.hpp"
+#include "member/services/service_facts.hpp"
 #include "wire/tags.hpp"
 
 namespace rollcall::member {
@@ -42,6 +46,12 @@ TEST(AdvertisementTest, SaysTheSameWhenItIsReadBack) {
       << "a later version says more";
   Tags own{{std::string(advertisement_tag), advertisement_text(leaving) + "65535"}};
   add_version_tag(own);
+  own.emplace(core::Lineage::tag, "0123456789abcdef");
+  own.emplace(core::restart_tag, "1798504318233");
+  own.emplace(core::transport_tag, "quic");
+  own.emplace(core::proxy_tag, "1");
+  own.emplace(core::more_tags_tag, "");
+  own.emplace(services_tag, "");
   EXPECT_LE(wire::encode_tags(own)->size(), core::system_tags_bytes_max);
 }
 
