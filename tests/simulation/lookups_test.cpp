@@ -145,5 +145,14 @@ TEST_F(LookupsByTags, AnAgentThatStartsWaitsForAllOfThem) {
   }
 }
 
+TEST_F(LookupsByTags, APlannedRestartHidesNoneOfThem) {
+  leave_for_restart(owner);
+  EXPECT_FALSE(misses_tags(3, 4s));
+  ASSERT_FALSE(world_.is_running(owner));
+  world_.start(owner);
+  EXPECT_FALSE(misses_tags(3, 5s));
+  EXPECT_THAT(world_.local(3).restarting(), testing::IsEmpty());
+}
+
 }  // namespace
 }  // namespace rollcall::sim::agreement

@@ -21,6 +21,13 @@ std::size_t bytes_in_record(const wire::Tags::value_type& tag) {
   return 1 + tag.first.size() + 2 + tag.second.size();
 }
 
+/// During a planned restart, those of the life before.
+const FactList* more_tags_of(const MemberTable& table, Slot slot) {
+  const MemberTable::Legacy* const legacy = table.legacy(slot);
+  if (legacy != nullptr && legacy->tags && table.awaits_tags(slot)) return &*legacy->tags;
+  return table.facts().find(slot, tags_topic);
+}
+
 }  // namespace
 
 std::optional<std::string> problem_with_tags(const wire::Tags& tags) {
@@ -78,13 +85,13 @@ wire::Tags tags_of(const MemberTable& table, Slot slot) {
   auto tags = wire::decode_tags(table.at(slot).tags);
   if (!tags) return {};
   tags->erase(std::string(more_tags_tag));
-  if (const FactList* const more = table.facts().find(slot, tags_topic)) tags->merge(more->map());
+  if (const FactList* const more = more_tags_of(table, slot)) tags->merge(more->map());
   return std::move(*tags);
 }
 
 std::optional<std::string_view> tag_of(const MemberTable& table, Slot slot, std::string_view key) {
   if (const auto value = wire::find_tag(table.at(slot).tags, key)) return value;
-  const FactList* const more = table.facts().find(slot, tags_topic);
+  const FactList* const more = more_tags_of(table, slot);
   return more != nullptr ? more->find(key) : std::nullopt;
 }
 

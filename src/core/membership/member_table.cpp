@@ -201,7 +201,9 @@ void MemberTable::end_facts(Slot slot, const Record& before, const Record& after
   if (!is_planned) {
     legacies_.erase(slot);
   } else if (services != nullptr) {
-    legacies_.insert_or_assign(slot, Legacy{before.life.id, *services});
+    const FactList* const tags = facts_.find(slot, static_cast<std::uint8_t>(Topic::tags));
+    legacies_.insert_or_assign(slot, Legacy{before.life.id, *services,
+                                            tags != nullptr ? std::optional(*tags) : std::nullopt});
   }
   facts_.erase(slot);
 }
@@ -218,8 +220,11 @@ const MemberTable::Legacy* MemberTable::legacy(Slot slot) const {
 
 void MemberTable::put_facts(Slot slot, FactList list) {
   ROLLCALL_CHECK(is_live(at(slot).state));
-  if (Topic{list.topic()} == Topic::services) legacies_.erase(slot);
   facts_.put(slot, at(slot).life.id, std::move(list));
+  if (legacies_.contains(slot) && !awaits_tags(slot) &&
+      facts_.find(slot, static_cast<std::uint8_t>(Topic::services)) != nullptr) {
+    legacies_.erase(slot);
+  }
   mark_changed(slot);
 }
 

@@ -84,12 +84,13 @@ class MemberTable {
   [[nodiscard]] const FactTable& facts() const { return facts_; }
   /// Whether the record says that there are more tags, and they are not among the facts.
   [[nodiscard]] bool awaits_tags(Slot slot) const;
-  /// The services of a life that has ended for a planned restart.
+  /// The services and tags of a life that has ended for a planned restart.
   struct Legacy {
     LifeId life;
     FactList services;
+    std::optional<FactList> tags;
   };
-  /// Null if there is none, or the next life has told its own services or has ended.
+  /// Null if there is none, or the next life has told its own services and tags or has ended.
   [[nodiscard]] const Legacy* legacy(Slot slot) const;
 
   /// Grows with every change of a record.
