@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <deque>
 #include <filesystem>
@@ -142,7 +143,7 @@ class VotersLogDisk {
   std::optional<Saving> saving_;
   VotersLog::SnapshotFigures figures_;
   /// Callbacks that were queued before the end find it gone.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
   std::unique_ptr<Worker> disk_;  // goes after the copy, which waits for it
   std::unique_ptr<RegistryCopy> copy_;
 };

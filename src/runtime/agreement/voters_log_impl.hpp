@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -126,7 +127,7 @@ class VotersLogImpl final : public VotersLog {
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
   /// Callbacks that were queued before the end find it gone.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 };
 
 }  // namespace rollcall::runtime

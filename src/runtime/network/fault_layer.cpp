@@ -95,7 +95,7 @@ void FaultLayer::on_datagrams_due() {
   if (freeze_) return;  // thaw() sets the timer anew
   datagram_timer_.expires_at(SteadyClock::time_point::min());
   const std::vector<HeldDatagram> due = held_.take_due(current_instant());
-  const std::shared_ptr<bool> alive = alive_;
+  const auto alive = alive_;
   for (const HeldDatagram& datagram : due) {
     if (datagram.way == Way::in) {
       host_.receive_late(datagram.peer, datagram.bytes);

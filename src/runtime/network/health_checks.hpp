@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -98,7 +99,7 @@ class HealthChecks {
   consensus::Alarms<std::string> due_;  // those that are not running
   std::size_t probes_ = 0;
   Counts counts_{};
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 };
 
 }  // namespace rollcall::runtime

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -121,7 +122,7 @@ class InboundStreams {
   std::map<core::StreamId, Entry> streams_;
   std::map<Ip, std::size_t> count_by_ip_;
   /// Callbacks that were queued before the end find it gone.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 };
 
 }  // namespace rollcall::runtime

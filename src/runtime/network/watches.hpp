@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <map>
 #include <memory>
@@ -49,7 +50,7 @@ class Watches {
   ByteBudget budget_;
   std::map<core::WatchId, std::shared_ptr<FrameStream>> streams_;
   /// Callbacks that were queued before the end find it gone.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
 };
 
 }  // namespace rollcall::runtime

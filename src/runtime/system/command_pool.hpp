@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <atomic>
 #include <cstddef>
 #include <deque>
 #include <functional>
@@ -53,7 +54,7 @@ class CommandPool {
   void begin(Line& line, Job job);
 
   boost::asio::io_context& io_;
-  std::shared_ptr<bool> is_alive_ = std::make_shared<bool>(true);
+  std::shared_ptr<std::atomic<bool>> is_alive_ = std::make_shared<std::atomic<bool>>(true);
   std::shared_ptr<UniqueFd> stop_;  // readable when all are to end
   std::deque<Job> waiting_;
   std::array<std::unique_ptr<Line>, at_once_max> lines_;
