@@ -3,8 +3,9 @@
 #include "cli/client/view_follower.hpp"
 
 #include <algorithm>
+#include <condition_variable>
 #include <iostream>
-#include <thread>
+#include <mutex>
 
 #include <fmt/format.h>
 
@@ -61,6 +62,12 @@ void remark_on(const ViewPlan& plan, const std::string& text) {
   if (!plan.is_quiet) remark(plan.what, text);
 }
 
+void pause_unless_stopped(const ViewPlan& plan, std::chrono::milliseconds time) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any().wait_for(lock, plan.stop, time, [] { return false; });
+}
+
 /// Hands on a view, and has the plan go on after it.
 http::Flow take_view(const http::StreamEvent& event, ViewPlan& plan, const OnView& on_view) {
   const auto mark = api::answer_or_default<StreamMark>(event.data);
@@ -89,14 +96,14 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   for (bool is_first = true;; is_first = false) {
     bool has_opened = false;
     const auto end = client->follow(
-        {.target = next_target(plan)}, {},
+        {.target = next_target(plan), .stop = plan.stop}, {},
         {.opened = [&has_opened] { has_opened = true; },
          .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
-    if (end && *end == http::StreamEnd::stopped) return ExitCode::done;
+    if (plan.stop.stop_requested() || end == http::StreamEnd::stopped) return ExitCode::done;
     if (!end && plan.awaits_group && is_unknown_group(end.error())) {
       if (is_first) remark_on(plan, "nobody has joined this group yet; waiting");
       well_at = Clock::now();
-      std::this_thread::sleep_for(retry_pause_min);
+      pause_unless_stopped(plan, retry_pause_min);
       continue;
     }
     if (has_opened) {
@@ -111,7 +118,7 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
       remark_on(plan, "the agent at " + agent.http + " stopped answering; trying again");
     }
     // An agent that ends every stream at once is not asked in a tight circle.
-    std::this_thread::sleep_for(pause);
+    pause_unless_stopped(plan, pause);
     pause = std::min(pause * 2, retry_pause_max);
   }
 }

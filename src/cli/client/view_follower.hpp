@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
 
 #include "cli/client/agent_client.hpp"
@@ -37,6 +38,8 @@ struct ViewPlan {
   bool is_quiet = false;
   /// Whether to wait for a group that does not exist yet, instead of failing.
   bool awaits_group = false;
+  /// Ends the reading, from any thread.
+  std::stop_token stop = {};
 };
 
 /// Gets one view as the agent sent it. After a reset it is the whole group, and what was between is
@@ -44,7 +47,7 @@ struct ViewPlan {
 using OnView = std::function<http::Flow(const std::string& data)>;
 
 /// Reads the views of a group through broken connections and restarts, each once and none left
-/// out, until the callback has enough.
+/// out, until the callback has enough or the plan is stopped.
 ///
 /// Errors: what the agent said where it refused; no_agent when it did not answer at first, or not
 ///         again within the time to retry.

@@ -52,7 +52,7 @@ GroupLease::GroupLease(AgentOptions agent, GroupPlace place, std::function<void(
     : agent_(std::move(agent)),
       place_(std::move(place)),
       on_change_(std::move(on_change)),
-      session_(std::make_shared<Session>(place_.spec.ttl)) {}
+      session_(std::make_unique<Session>(place_.spec.ttl)) {}
 
 GroupLease::~GroupLease() {
   stop();
@@ -60,11 +60,12 @@ GroupLease::~GroupLease() {
 
 ChangeAnswer GroupLease::join() {
   stop();
+  views_ = {};
   const LeaseClock::time_point sent = LeaseClock::now();
   auto answer = take_place(agent_, place_);
   if (!answer) return answer;
   if (!answer->group.empty()) place_.group = answer->group;
-  session_ = std::make_shared<Session>(place_.spec.ttl);
+  session_ = std::make_unique<Session>(place_.spec.ttl);
   session_->keeper.on_granted(sent, LeaseClock::now());
   heartbeats_ = std::thread([this] { send_heartbeats(); });
   return answer;
@@ -73,9 +74,12 @@ ChangeAnswer GroupLease::join() {
 bool GroupLease::claim(const api::GroupChange& joined, std::optional<std::uint64_t> member_since) {
   const JoinResult result{
       .view = joined.view, .changed = joined.changed, .leads = joined.leads.value_or(false)};
-  const std::lock_guard lock(session_->mutex);
-  if (!session_->keeper.claim(result, member_since)) return false;
-  follow_views(result.view);
+  {
+    const std::lock_guard lock(session_->mutex);
+    if (!session_->keeper.claim(result, member_since)) return false;
+  }
+  views_ = std::jthread(
+      [this, since = result.view](const std::stop_token& stop) { follow_views(since, stop); });
   return true;
 }
 
@@ -98,22 +102,20 @@ GroupLease::Keeper GroupLease::keeper() const {
   return session_->keeper;
 }
 
-void GroupLease::follow_views(std::uint64_t since) const {
-  const auto on_view = [weak = std::weak_ptr(session_), id = place_.id,
-                        on_change = on_change_](const std::string& view) {
-    const std::shared_ptr<Session> session = weak.lock();
-    if (!session) return http::Flow::stop;
-    const std::lock_guard lock(session->mutex);
-    session->keeper.on_view(view_for(id, view));
-    on_change();
+void GroupLease::follow_views(std::uint64_t since, const std::stop_token& stop) const {
+  const auto on_view = [this](const std::string& view) {
+    const std::lock_guard lock(session_->mutex);
+    session_->keeper.on_view(view_for(place_.id, view));
+    on_change_();
     return http::Flow::go_on;
   };
   const ViewPlan plan{.what = place_.what,
                       .target = client::target_of(api::watch_group.pattern, {&place_.group, 1}),
                       .since = since,
                       .retry = watch_retry,
-                      .is_quiet = true};
-  std::thread([agent = agent_, plan, on_view] { (void)read_views(agent, plan, on_view); }).detach();
+                      .is_quiet = true,
+                      .stop = stop};
+  static_cast<void>(read_views(agent_, plan, on_view));
 }
 
 void GroupLease::send_heartbeats() {

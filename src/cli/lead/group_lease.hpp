@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <thread>
 
@@ -70,8 +71,7 @@ class GroupLease {
   [[nodiscard]] bool is_lost() const { return keeper().state() == LeaseState::removed; }
 
  private:
-  /// The state of one join. The thread that follows views cannot be interrupted, so it is detached,
-  /// and ends at the first view after this is gone.
+  /// The state of one join.
   struct Session {
     explicit Session(Duration ttl) : keeper(ttl) {}
 
@@ -81,7 +81,7 @@ class GroupLease {
     std::condition_variable stopping;
   };
 
-  void follow_views(std::uint64_t since) const;
+  void follow_views(std::uint64_t since, const std::stop_token& stop) const;
   void send_heartbeats();
   [[nodiscard]] bool await_next_heartbeat() const;
   [[nodiscard]] HeartbeatResult send_heartbeat() const;
@@ -89,8 +89,9 @@ class GroupLease {
   AgentOptions agent_;
   GroupPlace place_;
   std::function<void()> on_change_;
-  std::shared_ptr<Session> session_;
+  std::unique_ptr<Session> session_;
   std::thread heartbeats_;
+  std::jthread views_;  // last: it uses the others
 };
 
 }  // namespace rollcall::cli
