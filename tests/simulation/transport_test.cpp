@@ -100,9 +100,7 @@ TEST_P(Transports, AutoDetectsFailuresWithoutUdp) {
   world().run_for(3min);
 
   EXPECT_EQ(suspicions(), 0U);
-  // One of two may only ever use the other's link.
-  EXPECT_GE(verdicts().count(EventType::protocol_warning), world().host_count() - 1);
-  EXPECT_LE(verdicts().count(EventType::protocol_warning), world().host_count());
+  EXPECT_EQ(verdicts().count(EventType::protocol_warning), world().host_count());
   expect_silence_is_known(draw_host());
 }
 
@@ -130,6 +128,22 @@ TEST_P(Transports, AutoTakesOneMemberRoundItsFirewallAndBack) {
   world().run_for(12s);
   EXPECT_EQ(most_links(), 0U);
   EXPECT_EQ(suspicions() + failures(), 0U);
+}
+
+TEST_P(Transports, ABlockedMemberWarnsEvenIfTheOthersNoticeFirst) {
+  begin(Transport::automatic, 2 + draw(2));
+  for (const HostId blocked : world().hosts()) {
+    const std::size_t warnings = verdicts().count(EventType::protocol_warning);
+    world().set_firewall(blocked, Rejects::datagrams);
+    world().run_for(30s);
+    EXPECT_EQ(world().node(blocked).queue_sizes().detours, world().host_count() - 1);
+    EXPECT_GT(verdicts().count(EventType::protocol_warning), warnings);
+
+    world().set_firewall(blocked, Rejects::nothing);
+    world().run_for(15s + draw(1000) * 1ms);
+    EXPECT_EQ(most_links(), 0U);
+  }
+  EXPECT_EQ(failures(), 0U);
 }
 
 TEST_P(Transports, ChangeInARollingRestartBesideAnOlderMember) {

@@ -33,6 +33,7 @@ void UdpFallback::on_ack(const Address& from, LinkId link) {
   const Links::Link* const carrier = context_.routes.links().find(link);
   const bool is_tcp = carrier != nullptr && carrier->transport == Transport::tcp;
   (is_tcp ? tcp_answered_ : udp_answered_) = context_.now;
+  if (context_.routes.is_fallback(link)) on_ack_over_fallback(from);
   if (is_tcp || cases_.empty()) return;
   const auto ended = std::erase_if(cases_, [&](const Case& one) { return one.address == from; });
   if (!std::exchange(is_for_all_, false) && ended == 0) return;
@@ -40,6 +41,14 @@ void UdpFallback::on_ack(const Address& from, LinkId link) {
   if (std::ranges::none_of(cases_, &Case::is_confirmed) && std::exchange(has_warned_, false)) {
     context_.warn("UDP works again, and carries probes and gossip");
   }
+}
+
+/// If all others notice first, their links answer every probe, and no TCP ping opens a case.
+void UdpFallback::on_ack_over_fallback(const Address& from) {
+  if (!cases_.empty() || context_.now < udp_answered_ + udp_silence_max) return;
+  const auto slot = context_.table.find_live_at(from);
+  if (!slot || context_.is_self(*slot) || context_.config.profile == Profile::swim) return;
+  cases_.push_back({.address = from, .since = context_.now, .next_try = context_.now});
 }
 
 void UdpFallback::ping_by_udp(Slot slot) {

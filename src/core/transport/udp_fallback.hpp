@@ -23,6 +23,8 @@ class UdpFallback {
   static constexpr Duration retry_max = std::chrono::seconds(10);
   /// A member that this node has no link to is forgotten after about two minutes.
   static constexpr unsigned tries_max = 24;
+  /// After this long with answers only over links that others opened, this node tests UDP too.
+  static constexpr Duration udp_silence_max = std::chrono::seconds(3);
 
   UdpFallback(Context& context, PingLog& pings) : context_(context), pings_(pings) {}
 
@@ -45,6 +47,7 @@ class UdpFallback {
     [[nodiscard]] bool is_confirmed() const { return tries > tries_for_links; }
   };
 
+  void on_ack_over_fallback(const Address& from);
   /// False: the case is over.
   bool advance(Case& one);
   void ping_by_udp(Slot slot);
