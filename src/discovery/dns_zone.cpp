@@ -425,16 +425,17 @@ void DnsZone::write(const DnsQuery& query, Endpoints& found, DnsWriter& writer) 
     return;
   }
   std::vector<Address>& list = found.addresses;
-  for (std::size_t i = 0; i < list.size(); ++i) {
+  for (std::size_t i = 0, written = 0; i < list.size() && written < setup_.records_max; ++i) {
     std::swap(list[i], list[i + prng_.below(list.size() - i)]);
-    const bool is_wanted = wants(query, list[i].is_v4() ? DnsType::a : DnsType::aaaa);
-    if (is_wanted && !writer.address(list[i])) return;
+    if (!wants(query, list[i].is_v4() ? DnsType::a : DnsType::aaaa)) continue;
+    if (!writer.address(list[i])) return;
+    ++written;
   }
 }
 
 void DnsZone::write_services(std::vector<Endpoint>& services, DnsWriter& writer) {
   std::size_t written = 0;
-  for (; written < services.size(); ++written) {
+  for (; written < std::min(services.size(), setup_.records_max); ++written) {
     std::swap(services[written], services[written + prng_.below(services.size() - written)]);
     if (!writer.service(services[written].weight, services[written].port,
                         services[written].target)) {

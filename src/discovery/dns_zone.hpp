@@ -42,6 +42,8 @@ class DnsZone {
     std::string cluster;
     /// For how long others may remember an answer, in seconds.
     std::uint32_t ttl = 0;
+    /// Of the addresses or SRV records in one answer.
+    std::size_t records_max = SIZE_MAX;
     std::uint64_t seed = 0;
     std::function<MemberList()> members;
     /// The address of a group's leader (GroupLeaders); may be empty.

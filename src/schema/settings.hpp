@@ -37,6 +37,7 @@ struct Settings : Options {
   std::string dns;
   std::string dns_domain = "rollcall";
   Duration dns_ttl{0};
+  std::size_t dns_records = 0;  // 0: as many as fit
   /// Files and directories with more services, as Consul has them.
   std::vector<std::string> service_files;
   /// "HOST:PORT"; empty: Consul's API is not there.

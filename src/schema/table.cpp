@@ -138,6 +138,8 @@ constexpr auto keys = std::to_array<Key>({
      "The domain of those names, as in web.service.rollcall."},
     {"dns-ttl", of<&S::dns_ttl>(DurationField{.high = 24h}),
      "How long resolvers may cache an answer."},
+    {"dns-records", of<&S::dns_records>(CountField{.low = 1, .high = 4000, .zero_word = "all"}),
+     "The most instances in one answer, chosen at random."},
     {"consul-api",
      of<&S::consul_api>(
          AddressField{.default_port = consul_port, .off = AddressField::Off::allowed}),

@@ -180,5 +180,22 @@ TEST_F(ServiceOperationsTest, OtherUsersCannotReadThePasswordsOfChecks) {
   }
 }
 
+TEST_F(ServiceOperationsTest, DnsAnswersCanBeLimited) {
+  const FreePort port;
+  const AgentProcess& limited = start({.name = host_name(3),
+                                       .join = {reader_->bind()},
+                                       .flags = {"--dns", port.address(), "--dns-records", "2"}});
+  for (const char* const host : {"10.4.0.11", "10.4.0.12", "10.4.0.13", "fd00::14", "fd00::15"}) {
+    say(&limited, {"service", "register", "api", "--id", host, "--address", host, "--port", "80"});
+  }
+  ASSERT_TRUE(eventually([&] { return limited.get("/v1/services/api").value("count", 0) == 5; }));
+  for (const char* const type : {"A", "AAAA", "SRV"}) {
+    EXPECT_THAT(run({"dig", "@127.0.0.1", "-p", std::to_string(port.number()), "+time=20",
+                     "+ignore", "api.service.rollcall", type})
+                    .out,
+                HasSubstr("flags: qr aa rd; QUERY: 1, ANSWER: 2,"));
+  }
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -53,6 +53,7 @@ void DiscoveryPorts::start_dns(const Host& host, const schema::Settings& setting
   setup.cluster = settings.cluster;
   setup.ttl = static_cast<std::uint32_t>(
       std::chrono::duration_cast<std::chrono::seconds>(settings.dns_ttl).count());
+  if (settings.dns_records > 0) setup.records_max = settings.dns_records;
   setup.seed = random_seed();
   setup.members = [&agent] { return agent.members(); };
   setup.is_complete = host.knows_services;
