@@ -60,6 +60,7 @@ struct RangeListField {
 struct PathListField {
   using Value = std::vector<std::string>;
   Place<Value> at = {};
+  std::string_view example = {};
 };
 /// NAME or NAME:PORT.
 struct ServiceListField {

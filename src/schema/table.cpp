@@ -150,7 +150,7 @@ constexpr auto keys = std::to_array<Key>({
     {"service", of<&O::services>(ServiceListField{}),
      "Services that this member offers, by name and port; repeatable.", Scope::local,
      Reload::on_sighup, service_aliases},
-    {"service-files", of<&S::service_files>(PathListField{}),
+    {"service-files", of<&S::service_files>(PathListField{.example = "/etc/consul.d"}),
      "Files or directories with more services, such as /etc/consul.d.", Scope::local,
      Reload::on_sighup},
     {"handler", of<&S::handlers>(TagsField{.value_name = "ON=COMMAND"}),
@@ -158,7 +158,7 @@ constexpr auto keys = std::to_array<Key>({
      "after events (member-failed, view, …), or to answer a query (query:NAME). It receives JSON; "
      "repeatable.",
      Scope::local, Reload::on_sighup, handler_aliases},
-    {"searchable-logs", of<&S::searchable_logs>(PathListField{}),
+    {"searchable-logs", of<&S::searchable_logs>(PathListField{.example = "/var/log/*.log"}),
      "Files that 'rollcall logs grep' may read: patterns such as /var/log/*.log, or directories "
      "with all files below them. Default: none."},
     {"generated-logs", of<&S::generated_logs>(PathField{}),

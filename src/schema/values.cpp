@@ -224,13 +224,14 @@ class Reader {
     }
     return {};
   }
-  Assigned add(const PathListField&, std::vector<std::string>& paths) const {
+  Assigned add(const PathListField& field, std::vector<std::string>& paths) const {
     for (const std::string& part : split(text_, ',')) {
       const bool leads_up = part.ends_with("/..") || part.contains("/../");
       const bool is_all = part.find_first_not_of("/*") == std::string::npos;
       if (!part.starts_with('/') || leads_up || is_all) {
-        return wrong_value(part.empty() ? text_ : part,
-                           "absolute paths without '..', such as /var/log/*.log, but not all of /");
+        return wrong_value(part.empty() ? text_ : part, "absolute paths without '..', such as " +
+                                                            std::string(field.example) +
+                                                            ", but not all of /");
       }
       if (const auto rule = broken_path_rule(part); !rule.empty()) return wrong_value(part, rule);
       paths.push_back(part);

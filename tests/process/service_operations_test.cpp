@@ -165,7 +165,8 @@ TEST_F(ServiceOperationsTest, ConsulsServiceFilesAreLoaded) {
   EXPECT_EQ(reader_->get("/v1/services/postgres")["instances"][0]["weight"], 10);
 
   std::ofstream(place / "web.json") << R"({"service": {"name": "web"}})";
-  EXPECT_THAT(rollcall({"config", "check", config_}).err, HasSubstr("'web' is given twice"));
+  EXPECT_THAT(rollcall({"config", "check", config_}).err,
+              HasSubstr("web.json:1:13: service-files: 'web' is given twice, first in " + config_));
   std::ofstream(place / "web.json") << R"({"service": {"name": "www", "check": {"tcp": ":80"}}})";
   EXPECT_THAT(rollcall({"config", "check", config_}).err,
               HasSubstr("web.json:1:13: service-files: a check needs an Interval"));

@@ -3,6 +3,7 @@
 #include "agent/config/service_files.hpp"
 
 #include <filesystem>
+#include <map>
 #include <set>
 
 #include "agent/config/config_services.hpp"
@@ -16,7 +17,11 @@ namespace {
 
 class ServiceFiles {
  public:
-  explicit ServiceFiles(Config& config) : config_(config) {}
+  explicit ServiceFiles(Config& config) : config_(config) {
+    for (const Service& service : config.settings.services) {
+      places_.emplace(id_of(service), to_text(config.origin_of("service")));
+    }
+  }
 
   void add_path(const std::filesystem::path& path) {
     std::error_code error;
@@ -42,6 +47,10 @@ class ServiceFiles {
  private:
   static constexpr std::size_t bytes_max = std::size_t{1} << 20U;
   static constexpr std::size_t problems_max = 30;
+
+  static const std::string& id_of(const Service& service) {
+    return service.id.empty() ? service.name : service.id;
+  }
 
   void refuse(const std::string& file, documents::Place place, std::string message) {
     if (problems_.size() == problems_max) return;
@@ -86,11 +95,19 @@ class ServiceFiles {
     }
     auto service = service_of(node);
     if (!service) return refuse(file, place, service.error());
+    const auto [first, is_new] =
+        places_.emplace(id_of(*service), file + ":" + std::to_string(place.line));
+    if (!is_new) {
+      return refuse(file, place,
+                    "'" + first->first + "' is given twice, first in " + first->second +
+                        "; allowed: each id once");
+    }
     config_.settings.services.push_back(std::move(*service));
   }
 
   Config& config_;
   ConfigProblems problems_;
+  std::map<std::string, std::string> places_;  // where each id was given
 };
 
 }  // namespace
