@@ -198,5 +198,18 @@ TEST_F(ServiceOperationsTest, DnsAnswersCanBeLimited) {
   }
 }
 
+TEST_F(ServiceOperationsTest, DoctorShowsAFailedReloadUntilOneSucceeds) {
+  std::ofstream(config_) << web_ << "- cache:63790000\n";
+  owner_->signal(SIGHUP);
+  ASSERT_TRUE(eventually([&] { return owner_->log().contains("not reloaded"); }));
+  EXPECT_THAT(say(owner_, {"doctor", "--json"}), HasSubstr("the last reload failed at " + config_));
+  EXPECT_EQ(count("web"), 1);
+
+  std::ofstream(config_) << web_;
+  owner_->signal(SIGHUP);
+  EXPECT_TRUE(
+      eventually([&] { return !say(owner_, {"doctor", "--json"}).contains("last reload"); }));
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -235,12 +235,14 @@ class Process {
     }
     const auto loaded = load_config(launch_.flags, launch_.environment, {});
     if (!loaded) {
+      note_failed_reload(loaded.error().front().where);
       for (const ConfigProblem& problem : loaded.error()) {
         log_.write(LogLevel::error, "not reloaded: " + to_text(problem));
       }
       return;
     }
     if (const auto done = agent_->reload(loaded->settings); !done) {
+      note_failed_reload(loaded->origin_of("service"));
       return log_.write(LogLevel::error, "not reloaded: service: " + done.error().message);
     }
     for (const std::string& warning : loaded->warnings) {
@@ -249,9 +251,17 @@ class Process {
     take_over(*loaded);
   }
 
+  /// Only the place: the message may quote a secret, and any reader gets the status.
+  void note_failed_reload(const Origin& origin) {
+    Config kept = *agent_->config().get();
+    kept.reload_trouble = "the last reload failed at " + to_text(origin);
+    agent_->config().set(std::move(kept));
+  }
+
   /// Takes what can change while the agent runs, and names what cannot.
   void take_over(const Config& loaded) {
     Config next = *agent_->config().get();
+    next.reload_trouble.clear();
     for (const Key& key : schema::all_keys()) {
       const auto value = value_json(loaded.settings, key);
       const Settings& before = key.reload == Reload::at_start ? launch_.at_start : launch_.as_read;

@@ -98,6 +98,7 @@ struct Status {
   std::uint64_t links = 0;
   std::uint64_t udp_unreachable = 0;
   std::string address_trouble = {};
+  std::string reload_trouble = {};
   Duration probe_interval_ms = {};
   std::uint64_t event_index = 0;
   std::uint64_t faults = 0;
@@ -110,9 +111,11 @@ struct Status {
 BOOST_DESCRIBE_STRUCT(Status, (),
                       (cluster, name, id, address, version, protocol, security, phase, join_stage,
                        shut_out, risks_second_log, uptime_s, health, loop_lag_ms, transport, links,
-                       udp_unreachable, address_trouble, probe_interval_ms, event_index, faults,
-                       descriptors_max, members, join_tries, agreement, counters));
+                       udp_unreachable, address_trouble, reload_trouble, probe_interval_ms,
+                       event_index, faults, descriptors_max, members, join_tries, agreement,
+                       counters));
 ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
+ROLLCALL_API_FIELD(Status::reload_trouble, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Status::counters, .is_flat = true);
 
 struct Ready {

@@ -90,6 +90,7 @@ struct AgentFacts {
   std::string outlook_trouble = {};
   bool risks_second_log = false;
   std::string address_trouble = {};
+  std::string reload_trouble = {};
   std::string transport = {};
 };
 

@@ -432,6 +432,15 @@ Finding judge_services(const AgentFacts& agent) {
           .advice = {{"see all instances of a service", "rollcall service lookup NAME --all"}}};
 }
 
+Finding failed_reload(const AgentFacts& agent) {
+  return {.check = "reload",
+          .verdict = Verdict::warning,
+          .text = agent.reload_trouble +
+                  "; the agent keeps its previous services and handlers, and may not start again",
+          .advice = {{"correct what the agent's log names, check the file, and reload",
+                      "rollcall config check FILE"}}};
+}
+
 void judge_start(const StartFacts& start, std::vector<Finding>& findings) {
   findings.push_back(judge_configuration(start));
   if (start.address.empty()) return;
@@ -475,6 +484,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     if (agent.instances > 0 || !agent.service_troubles.empty()) {
       findings.push_back(judge_services(agent));
     }
+    if (!agent.reload_trouble.empty()) findings.push_back(failed_reload(agent));
     findings.push_back(judge_versions(agent));
     if (agent.risks_second_log) findings.push_back(founding_risk());
     findings.push_back(
