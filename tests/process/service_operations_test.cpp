@@ -211,5 +211,13 @@ TEST_F(ServiceOperationsTest, DoctorShowsAFailedReloadUntilOneSucceeds) {
       eventually([&] { return !say(owner_, {"doctor", "--json"}).contains("last reload"); }));
 }
 
+TEST_F(ServiceOperationsTest, ANewcomerSaysWhoseRestartItWaitsFor) {
+  owner_->signal(SIGUSR2);
+  ASSERT_TRUE(reader_->await_state(owner_->name(), "left"));
+  const AgentProcess& newcomer = start({.name = host_name(3), .join = {reader_->bind()}});
+  EXPECT_TRUE(
+      eventually([&] { return newcomer.log().contains(owner_->name() + " (restarting)"); }));
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -92,10 +92,10 @@ void ServiceDirectory::answer(const http::Responder& responder, MakeResponse mak
     return http::error_response(
         {.status = 503,
          .code = "not-ready",
-         .message =
-             "this agent does not know the services of others, "
-             "because it is not in its cluster, or has just joined and waits for "
-             "a member's services; if it is meant to be alone, run 'rollcall join --cancel'"});
+         .message = "this agent does not know the services of others, "
+                    "because it is not in its cluster, or has just joined and waits for "
+                    "a member's services (its log says whose); if it is meant to be alone, run "
+                    "'rollcall join --cancel'"});
   };
   responder.wait({.answer = http::late_answer(std::move(look)),
                   .until = std::chrono::steady_clock::now() + patience});

@@ -425,7 +425,13 @@ Finding judge_services(const AgentFacts& agent) {
   std::string text = std::to_string(agent.instances - agent.ailing) + " of " +
                      std::to_string(agent.instances) + " instances pass";
   if (agent.service_troubles.empty()) return {.check = "services", .text = text};
-  text = (agent.instances == 0 ? "" : text + "; ") + joined(agent.service_troubles, "; ");
+  if (agent.instances == 0) {
+    return {.check = "services",
+            .verdict = Verdict::warning,
+            .text = agent.service_troubles.front(),
+            .advice = {{"see whom it waits for", "rollcall events --no-follow"}}};
+  }
+  text += "; " + joined(agent.service_troubles, "; ");
   return {.check = "services",
           .verdict = Verdict::warning,
           .text = text,

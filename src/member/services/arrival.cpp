@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "member/services/service_facts.hpp"
 
@@ -16,6 +17,8 @@ constexpr Duration arrival_look_interval = std::chrono::milliseconds(25);
 constexpr Duration listen_time = std::chrono::seconds(1);
 /// For saved peers that nobody else knows, and that do not answer.
 constexpr Duration silent_peer_time = std::chrono::seconds(3);
+/// Lookups over HTTP have begun to fail by then.
+constexpr Duration quiet_wait_max = std::chrono::seconds(4);
 
 }  // namespace
 
@@ -35,7 +38,7 @@ void Arrival::after_input(std::span<const core::Slot>) {
   // What it knew alone says nothing about the cluster that it has now been let into.
   const bool is_let_in = has_company && joined_at_ == never && node.has_synced();
   if (!is_inside) joined_at_ = never;
-  if (!is_inside || is_let_in) is_over_ = false;
+  if (!is_inside || is_let_in) is_over_ = has_warned_ = false;
   if (has_company) joined_at_ = std::min(joined_at_, context_.now);
   if (!has_company || is_over_) {
     is_over_ = is_over_ || (is_inside && is_meant_to_be_alone());
@@ -44,12 +47,26 @@ void Arrival::after_input(std::span<const core::Slot>) {
   }
   if (next_look_ != never && context_.now < next_look_) return;
   is_over_ = has_heard_all();
+  if (!is_over_ && !has_warned_ && context_.now - joined_at_ >= quiet_wait_max) warn_of_wait();
   if (!is_over_ && context_.now - joined_at_ >= wait_max) {
     context_.warn("the services or tags of some members have not arrived in " +
                   duration_text(wait_max) + "; lookups are answered without them");
     is_over_ = true;
   }
   next_look_ = is_over_ ? never : context_.now + arrival_look_interval;
+}
+
+void Arrival::warn_of_wait() {
+  constexpr std::size_t named_max = 5;
+  std::vector<std::string> names;
+  for (const core::Slot slot : context_.members().slots()) {
+    if (names.size() > named_max || has_heard(slot)) continue;
+    const core::Record& record = context_.members().at(slot);
+    const std::string name = record.name + (core::is_live(record.state) ? "" : " (restarting)");
+    names.push_back(names.size() < named_max ? name : "...");
+  }
+  has_warned_ = !names.empty();
+  if (has_warned_) context_.warn("lookups wait for the services of " + joined(names));
 }
 
 bool Arrival::is_meant_to_be_alone() const {

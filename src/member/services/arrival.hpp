@@ -32,6 +32,7 @@ class Arrival final : public Extension {
   [[nodiscard]] bool is_over() const { return is_over_; }
 
  private:
+  void warn_of_wait();
   [[nodiscard]] bool is_meant_to_be_alone() const;
   [[nodiscard]] bool has_heard_all() const;
   [[nodiscard]] bool has_heard(core::Slot slot) const;
@@ -39,6 +40,7 @@ class Arrival final : public Extension {
   Origin origin_;
   bool is_over_ = false;
   bool has_given_up_ = false;
+  bool has_warned_ = false;
   Instant joined_at_ = never;
   Instant next_look_ = never;
 };
