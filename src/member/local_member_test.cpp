@@ -172,6 +172,23 @@ TEST_F(LocalMemberTest, ARepeatedRemovalWaitsForTheDiskThatStillHasTheService) {
   EXPECT_THAT(outcome(give(DeregisterService{"checkout-api"})), HasSubstr("offers no service"));
 }
 
+TEST_F(LocalMemberTest, RemovedIdsDoNotPileUpWhileTheDiskHangs) {
+  for (std::size_t i = 0; i < ServiceStore::removals_max + 10; ++i) {
+    const std::string id = "checkout-api-7d9f8b6c5-" + std::to_string(i);
+    offer({.id = id});
+    give(DeregisterService{id});
+  }
+  EXPECT_THAT(outcome(offer()), HasSubstr("not registered"));
+  end_write();
+  EXPECT_LE(std::get<PersistServices>(writing_.value()).rows.size(),
+            ServiceStore::removals_max + 1);
+
+  end_write();
+  const CommandId later = offer();
+  end_write();
+  EXPECT_EQ(outcome(later), "done");
+}
+
 TEST_F(LocalMemberTest, AFailedWriteIsRepeatedAfterASecond) {
   offer();
   fail_write();

@@ -86,6 +86,11 @@ LocalServices::Result LocalServices::replace(OwnService next, Says says) {
 LocalServices::Result LocalServices::apply(const RegisterService& change) {
   OwnService next(change.service, false);
   const OwnService* const before = find(next.service.id);
+  if (before == nullptr && store_.is_overloaded()) {
+    return std::unexpected(Error{ErrorCode::storage,
+                                 "not registered: too many changes of services are not stored yet; "
+                                 "check the disk of the data directory"});
+  }
   if (before != nullptr && change.keeps_checks) next.keep_checks(*before);
   return replace(std::move(next), change.keeps_health ? Says::alive : Says::health);
 }

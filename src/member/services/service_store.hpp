@@ -17,6 +17,8 @@ using OwnServices = std::map<std::string, OwnService, std::less<>>;
 /// Source: ARCHITECTURE.md, on rollcall.db.
 class ServiceStore {
  public:
+  static constexpr std::size_t removals_max = 1000;
+
   ServiceStore(Context& context, ServiceRows rows) : context_(context), rows_(std::move(rows)) {}
 
   [[nodiscard]] OwnServices load() const;
@@ -26,6 +28,11 @@ class ServiceStore {
   /// Whether the disk may still have a service that was erased.
   [[nodiscard]] bool is_erasing(const std::string& id) const;
   [[nodiscard]] bool is_all_stored() const { return unstored_.empty(); }
+  /// Whether so many rows wait for the disk that no new id may be added: the id of a removed
+  /// service stays in memory until its removal is stored.
+  [[nodiscard]] bool is_overloaded() const {
+    return unstored_.size() >= rows_.size() + removals_max;
+  }
   void on_stored(const ServiceRows& rows);
   /// Has what changed written.
   void flush();
