@@ -219,5 +219,15 @@ TEST_F(ServiceOperationsTest, ANewcomerSaysWhoseRestartItWaitsFor) {
       eventually([&] { return newcomer.log().contains(owner_->name() + " (restarting)"); }));
 }
 
+TEST_F(ServiceOperationsTest, AResumeNamesTheDrainsThatStay) {
+  say(owner_, {"service", "register", "cache"});
+  say(owner_, {"service", "drain", "--all"});
+  EXPECT_EQ(say(owner_, {"service", "resume", "web"}),
+            "resumed 'web'; the whole member is still drained\n");
+  say(owner_, {"service", "drain", "web"});
+  EXPECT_EQ(say(owner_, {"service", "resume", "--all"}),
+            "resumed this member; these services are still drained: web\n");
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -14,6 +14,7 @@
 #include "agent/api/call.hpp"
 #include "agent/api/service_lookup.hpp"
 #include "agent/api/service_watch.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 
 /// Services: what members offer, and where it is.
@@ -108,9 +109,21 @@ void put_drain(Call& call) {
                                      call.confirm(api::Drained{true}));
 }
 
+/// What stays out of lookups when the drain of this service, or without an id the member's, ends.
+std::string other_drains(const Member& self, const std::string& id) {
+  if (!id.empty()) return self.drained ? "the whole member is still drained" : "";
+  std::vector<std::string> ids;
+  for (const Service& service : self.services) {
+    if (service.drained) ids.push_back(service.id);
+  }
+  return ids.empty() ? "" : "these services are still drained: " + joined(ids);
+}
+
 void delete_drain(Call& call) {
-  call.context.agent.change_services(Resume{call.path.empty() ? "" : call.path.front()},
-                                     call.confirm(api::Drained{false}));
+  AgentPort& agent = call.context.agent;
+  const std::string id = call.path.empty() ? "" : call.path.front();
+  agent.change_services(
+      Resume{id}, call.confirm(api::Drained{false, other_drains(agent.members().self(), id)}));
 }
 
 void delete_service(Call& call) {

@@ -69,8 +69,10 @@ BOOST_DESCRIBE_STRUCT(DrainRequest, (), (reason));
 
 struct Drained {
   bool drained = false;
+  std::string note = {};
 };
-BOOST_DESCRIBE_STRUCT(Drained, (), (drained));
+BOOST_DESCRIBE_STRUCT(Drained, (), (drained, note));
+ROLLCALL_API_FIELD(Drained::note, .if_default = Default::omitted);
 
 struct Removed {
   bool removed = true;

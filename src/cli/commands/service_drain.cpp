@@ -43,7 +43,8 @@ Outcome<ExitCode> run_undrain(const DrainOptions& options) {
   const auto answer = options.is_all
                           ? ask(options.agent, what, api::resume_member)
                           : ask(options.agent, what, api::resume_service, {.path = {options.id}});
-  return present_line(options.agent, answer, "ended the drain of " + options.subject());
+  const std::string note = answer && !answer->note.empty() ? "; " + printable(answer->note) : "";
+  return present_line(options.agent, answer, "resumed " + options.subject() + note);
 }
 
 void add_drain_flags(CLI::App& command, DrainOptions& options, const char* all) {
