@@ -229,5 +229,12 @@ TEST_F(ServiceOperationsTest, AResumeNamesTheDrainsThatStay) {
             "resumed this member; these services are still drained: web\n");
 }
 
+TEST_F(ServiceOperationsTest, AWarningHasItsOwnWeight) {
+  say(reader_,
+      {"service", "register", "web", "--port", "81", "--weight", "10", "--warning-weight", "3"});
+  say(reader_, {"service", "report", "web", "warning"});
+  EXPECT_THAT(dig(), HasSubstr("1 3 81 " + reader_->name()));
+}
+
 }  // namespace
 }  // namespace rollcall::test

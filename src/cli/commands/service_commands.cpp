@@ -28,6 +28,7 @@ struct ServiceOptions : ClientOptions {
   std::string name;
   std::uint64_t port = 0;
   std::uint16_t weight = 1;
+  std::uint16_t warning_weight = 1;
   std::vector<std::string> tags;
   bool wants_passing = false;
   bool wants_all = false;
@@ -148,7 +149,8 @@ Outcome<ExitCode> run_register(const ServiceOptions& options) {
                   .check = details->check,
                   .ttl = details->ttl,
                   .remove_after = parse_duration(options.remove_after).value_or(Duration{0}),
-                  .weight = options.weight};
+                  .weight = options.weight,
+                  .warning_weight = options.warning_weight};
   for (std::size_t i = 0; options.checks.size() > 1 && i < options.checks.size(); ++i) {
     const auto one = details_of(with_check(options, i), "service register");
     if (!one) return std::unexpected(one.error());
@@ -220,6 +222,11 @@ void add_offer_flags(CLI::App& offer, ServiceOptions& offered) {
       ->type_name("TAG");
   offer.add_option("--weight", offered.weight, "Its share of the traffic; default: 1")
       ->check(whole_number(1, UINT16_MAX))
+      ->type_name("NUMBER");
+  offer
+      .add_option("--warning-weight", offered.warning_weight,
+                  "Its share during a warning; default: 1")
+      ->check(whole_number(0, UINT16_MAX))
       ->type_name("NUMBER");
   add_duration(offer, "--ttl", offered.ttl,
                "The service must report within this time, or lookups leave it out");
