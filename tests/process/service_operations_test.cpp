@@ -236,5 +236,19 @@ TEST_F(ServiceOperationsTest, AWarningHasItsOwnWeight) {
   EXPECT_THAT(dig(), HasSubstr("1 3 81 " + reader_->name()));
 }
 
+TEST_F(ServiceOperationsTest, ChecksThatCrowdOutOthersAreWarnedOf) {
+  std::ofstream file(config_);
+  file << web_
+       << "- {name: quick, check: {type: command, target: 'true', interval: 200ms, timeout: "
+          "200ms}}\n";
+  for (int i = 0; i < 70; ++i) {
+    file << "- {name: nfs-mount-" << i
+         << ", check: {type: command, target: 'exec sleep 60', interval: 5s, timeout: 5s}}\n";
+  }
+  file.close();
+  owner_->signal(SIGHUP);
+  EXPECT_TRUE(eventually([&] { return owner_->log().contains("health checks run late"); }));
+}
+
 }  // namespace
 }  // namespace rollcall::test

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/network/health_checks.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "runtime/system/clock.hpp"
@@ -42,8 +43,9 @@ HealthChecks::HealthChecks(boost::asio::io_context& io, Resolver& resolver, std:
 void HealthChecks::begin(const std::string& key, Plan plan) {
   end(key);
   const Duration delay_max = plan.subject == Subject::client ? plan.check.interval : Duration();
-  due_.set(key, current_instant() + prng_.between(Duration::zero(), delay_max));
-  checks_.emplace(key, std::make_shared<Check>(Check{.plan = std::move(plan)}));
+  const Instant due = current_instant() + prng_.between(Duration::zero(), delay_max);
+  due_.set(key, due);
+  checks_.emplace(key, std::make_shared<Check>(Check{.plan = std::move(plan), .due = due}));
   arm_timer();
 }
 
@@ -79,6 +81,7 @@ void HealthChecks::start_due() {
     const std::string key = *due_.take_due(now);
     start(key, checks_.at(key));
   }
+  if (due_.next() <= now || commands_.has_waiting()) limited_at_ = now;
   arm_timer();
 }
 
@@ -108,8 +111,19 @@ void HealthChecks::start(const std::string& key, const std::shared_ptr<Check>& c
                          });
 }
 
+void HealthChecks::report_if_late(const Check& check, Instant now) {
+  const GroupCheck& plan = check.plan.check;
+  const bool is_late = limited_at_ >= check.due && now - check.due > plan.timeout + plan.interval;
+  if (!is_late || now < next_late_report_) return;
+  next_late_report_ = now + std::chrono::minutes(10);
+  check.plan.on_late();
+}
+
 void HealthChecks::on_result(const std::string& key, Check& check, std::optional<Health> health,
                              const std::string& note) {
+  const Instant now = current_instant();
+  report_if_late(check, now);
+  check.due = std::max(now, check.next_due);
   due_.set(key, check.next_due);
   start_due();
   if (!health) return;

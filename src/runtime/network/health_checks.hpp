@@ -53,6 +53,8 @@ class HealthChecks {
     OnHealth on_health;
     /// Whether it was found critical before.
     bool has_failed = false;
+    /// The limits made it miss an interval. Of all checks, one is told in ten minutes.
+    std::function<void()> on_late = [] {};
   };
   /// How often each Health was found, by its number.
   using Counts = std::array<std::uint64_t, 3>;
@@ -75,6 +77,7 @@ class HealthChecks {
  private:
   struct Check {
     Plan plan;
+    Instant due{};  // of the run that it waits for, or is in
     Instant next_due{};
     std::shared_ptr<ClientProbe> probe = nullptr;  // null between probes
     unsigned misses = 0;
@@ -85,6 +88,7 @@ class HealthChecks {
   void start(const std::string& key, const std::shared_ptr<Check>& check);
   void on_result(const std::string& key, Check& check, std::optional<Health> health,
                  const std::string& note);
+  void report_if_late(const Check& check, Instant now);
   void cancel_probe(Check& check);
   void arm_timer();
 
@@ -94,6 +98,8 @@ class HealthChecks {
   Prng prng_;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
+  Instant limited_at_{};  // when a check last had to wait for others
+  Instant next_late_report_{};
   /// Callbacks hold a check weakly, so they find one that has ended gone.
   std::map<std::string, std::shared_ptr<Check>> checks_;
   consensus::Alarms<std::string> due_;  // those that are not running

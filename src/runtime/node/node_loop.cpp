@@ -453,11 +453,19 @@ void NodeLoop::perform(const member::StartCheck& effect) {
       member_.on_command(member::unanswered, member::CheckResult{key, health, note}, now, effects_);
     });
   };
+  const auto on_late = [this] {
+    warn("health checks run late, so the health of services may be out of date: only " +
+         std::to_string(CommandPool::at_once_max) + " commands and " +
+         std::to_string(HealthChecks::probes_max) +
+         " connections run at a time; shorten timeouts or lengthen intervals");
+    publish();
+  };
   checks_.begin(name_of_check(effect.key), {.subject = HealthChecks::Subject::service,
                                             .check = effect.check,
                                             .target = std::move(*target),
                                             .on_health = report,
-                                            .has_failed = effect.has_failed});
+                                            .has_failed = effect.has_failed,
+                                            .on_late = on_late});
 }
 
 void NodeLoop::perform(const member::StopCheck& effect) {

@@ -38,6 +38,7 @@ class CommandPool {
   [[nodiscard]] bool run(CommandPlan plan, Done done);
   /// Kills what runs, and drops what waits.
   void stop();
+  [[nodiscard]] bool has_waiting() const { return !waiting_.empty(); }
 
  private:
   struct Line {
