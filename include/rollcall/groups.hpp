@@ -151,6 +151,8 @@ struct AgreementStatus {
   std::uint64_t snapshots_received = 0;
   /// This member has left for good but still votes, and the voters that stay are no majority.
   bool is_still_needed = false;
+  /// The voters that this member knows to have lost their copy of the log. They cannot vote.
+  std::vector<std::string> voters_without_data = {};
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.

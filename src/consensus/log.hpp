@@ -120,6 +120,8 @@ struct LogStatus {
   std::vector<std::string> learners;
   /// The voters without a data directory: what they promised ends with their process.
   std::vector<std::string> voters_in_memory = {};
+  /// The voters that are known to run without the data that they voted with.
+  std::vector<std::string> voters_without_data = {};
   /// The wanted number of voters, as set in the log; 0 if this member does not know it.
   std::size_t voters_wanted = 0;
   /// For how long it has not been known to be up to date; zero while it is. `never` less start:

@@ -83,6 +83,8 @@ TEST_F(RescueTest, TwoVotersWithNewDisksAreCalledMissing) {
                               " (runs without its data)") &&
            trouble().contains("'rollcall recover'");
   })) << trouble();
+  EXPECT_THAT(rollcall({"voters", "--http", machines[0]->http()}).out,
+              testing::ContainsRegex(host_name(2) + " +alive +cannot vote +lost"));
 }
 
 /// The others were only out of reach: the operator's word counts, and nothing of theirs is lost.

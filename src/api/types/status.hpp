@@ -22,7 +22,8 @@ BOOST_DESCRIBE_STRUCT(FieldProblem, (), (field, message));
 BOOST_DESCRIBE_STRUCT(AgreementStatus::GivenUp, (), (log, successor, file));
 BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
                       (role, term, leader, log, commit, applied, voters, learners, stale_for,
-                       trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up));
+                       trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up,
+                       voters_without_data));
 
 }  // namespace rollcall
 
@@ -30,6 +31,7 @@ BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
 namespace rollcall::api {
 
 ROLLCALL_API_FIELD(AgreementStatus::stale_for, .name = "stale_ms");
+ROLLCALL_API_FIELD(AgreementStatus::voters_without_data, .if_default = Default::omitted);
 
 struct Counters {
   ROLLCALL_COUNTERS(ROLLCALL_COUNTER_FIELD)

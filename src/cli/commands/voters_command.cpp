@@ -39,6 +39,10 @@ void print_voters(const api::Agreement& agreement, const api::MemberList& list) 
                 state == MemberState::alive ? Paint::green : Paint::yellow);
   };
   for (const std::string& name : voters) {
+    if (std::ranges::count(log.voters_without_data, name) > 0) {
+      table.add({printable(name), state_of(name), "cannot vote", Cell("lost", Paint::red)});
+      continue;
+    }
     const bool on_disk = std::ranges::find(in_memory, name) == in_memory.end();
     table.add({printable(name), state_of(name), name == log.leader ? "leader" : "voter",
                on_disk ? "on disk" : "in memory"});

@@ -52,6 +52,7 @@ bool StatusReporter::do_enough_vote() const {
 }
 
 LogStatus StatusReporter::status(Instant now) const {
+  Voters voters = known_voters();
   LogStatus status{.engine = "raft",
                    .log = log_.id(),
                    .role = role_text(),
@@ -59,8 +60,9 @@ LogStatus StatusReporter::status(Instant now) const {
                    .leader = leader(),
                    .commit = raft::number(log_.delivered()),
                    .applied = raft::number(log_.delivered()),
-                   .voters = known_voters().all,
+                   .voters = std::move(voters.all),
                    .learners = {},
+                   .voters_without_data = std::move(voters.without_data),
                    .voters_wanted = leader_.hint().voters_wanted,
                    .stale_for = leader_.stale_for(now),
                    .trouble = trouble(now),
@@ -238,7 +240,7 @@ StatusReporter::Voters StatusReporter::known_voters() const {
       voters.are_suspect = true;
     }
     if (is_another) voters.missing.push_back(name + " (runs without its data)");
-    voters.have_lost_data = voters.have_lost_data || is_another;
+    if (is_another) voters.without_data.push_back(name);
     voters.all.push_back(std::move(name));
   };
   if (log_.participates()) {
@@ -278,8 +280,8 @@ std::string StatusReporter::no_leader_text() const {
            "'rollcall backup --local FILE'";
   }
   return text +
-         (voters.have_lost_data ? "; if that data is gone for good"
-                                : "; start them, or if they are lost") +
+         (!voters.without_data.empty() ? "; if that data is gone for good"
+                                       : "; start them, or if they are lost") +
          ", 'rollcall recover' continues with what is left";
 }
 

@@ -26,9 +26,9 @@ class StatusReporter {
   /// By name and sorted, as far as this member knows.
   struct Voters {
     std::vector<std::string> all;
-    std::vector<std::string> missing;  // not live, or live without their data
-    bool have_lost_data = false;       // some of the missing
-    bool are_suspect = false;          // likewise
+    std::vector<std::string> missing;       // not live, or live without their data
+    std::vector<std::string> without_data;  // some of the missing
+    bool are_suspect = false;               // likewise
     [[nodiscard]] bool have_quorum() const {
       return 2 * (all.size() - missing.size()) > all.size();
     }

@@ -82,7 +82,8 @@ AgreementStatus GroupsBoard::status() const {
           .leases = status.leases,
           .snapshots_taken = status.snapshots_taken,
           .snapshots_received = status.snapshots_received,
-          .is_still_needed = status.is_still_needed};
+          .is_still_needed = status.is_still_needed,
+          .voters_without_data = status.voters_without_data};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {
