@@ -92,13 +92,14 @@ void register_check(const Change& change) {
   change.agent.change_services(*made, confirm(change));
 }
 
+/// One that is not there is gone already.
 void deregister_check(const Change& change) {
   ServiceChange wanted = place_of_check(change);
   if (change.name == node_drain_id) wanted = Resume{};
   if (change.name.starts_with(service_drain_prefix)) {
     wanted = Resume{change.name.substr(service_drain_prefix.size())};
   }
-  change.agent.change_services(wanted, confirm(change, unknown_check(change.name)));
+  change.agent.change_services(wanted, confirm(change, text_response(200, "")));
 }
 
 void report(const Change& change, Health health, std::string_view note) {
