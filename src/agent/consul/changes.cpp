@@ -6,6 +6,7 @@
 
 #include "agent/consul/read.hpp"
 #include "agent/consul/registration.hpp"
+#include "base/address.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::consul {
@@ -131,8 +132,11 @@ void set_maintenance(const Change& change) {
               text_response(404, "No service registered with ID \"" + shown(change.name) + "\"")));
 }
 
+/// As in Consul, a host without a port has this agent's.
 void join_member(const Change& change) {
-  change.agent.join({change.name}, confirm(change));
+  const auto own = parse_address(change.agent.members().self().address);
+  const auto seed = own ? parse_host_port(change.name, own->port) : std::nullopt;
+  change.agent.join({seed ? to_text(*seed) : change.name}, confirm(change));
 }
 
 void force_member_out(const Change& change) {

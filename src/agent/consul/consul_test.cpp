@@ -196,7 +196,12 @@ class KnowingAgent final : public agent::GroupsAgent {
     registrations += int{std::holds_alternative<RegisterService>(change)};
     done(result);
   }
+  void join(const std::vector<std::string>& seeds, Agent::JoinCallback done) override {
+    joined = seeds.at(0);
+    done({});
+  }
   int registrations = 0;
+  std::string joined;
 
  private:
   Agent real_ = Agent::create({.name = "web-01.prod.example.com", .bind = "127.0.0.1:0"}).value();
@@ -414,6 +419,14 @@ TEST_F(ConsulApiTest, TakesTokensWhereTheseClientsPutThem) {
   EXPECT_EQ(ask_with({}, {{"Authorization", "Bearer good"}}), 200U);
   EXPECT_EQ(ask_with({}, {}), 403U);
   EXPECT_EQ(seen, "none");
+}
+
+TEST_F(ConsulApiTest, JoinsAtItsOwnPortUnlessAnotherIsGiven) {
+  agent_.known.set({.name = "a", .address = "10.0.0.1:8301"});
+  ask("PUT", "/v1/agent/join/db-02.prod.example.com");
+  EXPECT_EQ(agent_.joined, "db-02.prod.example.com:8301");
+  ask("PUT", "/v1/agent/join/10.0.0.2:7420");
+  EXPECT_EQ(agent_.joined, "10.0.0.2:7420");
 }
 
 }  // namespace
