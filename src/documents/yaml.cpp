@@ -45,6 +45,14 @@ bool is_empty_from(std::string_view text, const YAML::Mark& mark) {
   });
 }
 
+/// Whether a scalar loses its first word, as in "!env HOST" or the shell's "! test -e FILE". Some
+/// YAML writers put a harmless "!" before quotes and blocks.
+bool drops_tag(std::string_view scalar, const std::string& tag) {
+  if (tag != "!") return tag.starts_with('!');
+  if (!scalar.starts_with("! ") && !scalar.starts_with("!\t")) return false;
+  return scalar.find_first_not_of("! \t") != scalar.find_first_of("\"'|>");
+}
+
 /// Follows the parser, and records the first place at which YAML::Load() would drop text.
 class LossFinder final : public YAML::EventHandler {
  public:
@@ -66,11 +74,12 @@ class LossFinder final : public YAML::EventHandler {
     pairs_.note_scalar(static_cast<std::size_t>(mark.pos));
     if (const auto quote = unclosed_quote_of(text_, static_cast<std::size_t>(mark.pos))) {
       problem_ = quote_problem(text_, *quote);
-    } else if (value.empty() && tag.size() > 1 && tag.starts_with('!')) {
+    } else if (drops_tag(text_.substr(std::min(static_cast<std::size_t>(mark.pos), text_.size())),
+                         tag)) {
       problem_ = {.place = place_of(mark),
                   .message =
-                      "YAML reads a word that begins with '!' as an empty value; remove the '!', "
-                      "or put the word in quotes"};
+                      "YAML reads a word that begins with '!' as a type, and drops it; remove it, "
+                      "or put the whole value in quotes"};
     }
   }
   void OnDocumentEnd() override {}

@@ -95,6 +95,11 @@ TEST(ParseYamlTest, RefusesCharactersThatWouldEndTheText) {
 TEST(ParseYamlTest, RefusesAValueThatWouldBeReadAsAType) {
   EXPECT_THAT(refusal_of("allow: !10.0.0.0/8\nname: web\n"),
               StartsWith("f:1:8: YAML reads a word"));
+  for (const char* const text :
+       {"a: ! test -e '/run/drain'", "a: !env HOST", "a: !vault |\n  6162"}) {
+    EXPECT_THAT(refusal_of(text), StartsWith("f:1:4: YAML reads a word")) << text;
+  }
+  EXPECT_EQ(refusal_of("a: ! 'b'\nc: !<!> d\ne: |\n  ! test -e /run/drain\n"), "");
   EXPECT_EQ(refusal_of("a: '!b'\nc: !!str ''\n"), "");
 }
 

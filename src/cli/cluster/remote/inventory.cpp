@@ -274,7 +274,8 @@ std::string ansible_advice(const std::string& file) {
 std::expected<Inventory, Problems> parse_inventory(const std::string& text, const std::string& file,
                                                    const std::filesystem::path& own_program) {
   const auto root = documents::parse_yaml(text);
-  if (root && root->IsMap() ? has_ansible_groups(*root) : has_ansible_ini_line(text)) {
+  if (root && root->IsMap() ? has_ansible_groups(*root)
+                            : has_ansible_ini_line(text) || text.contains("$ANSIBLE_VAULT")) {
     return std::unexpected(Problems{{.message = ansible_advice(file)}});
   }
   if (!root) return std::unexpected(Problems{root.error()});
