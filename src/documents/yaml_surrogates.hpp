@@ -11,7 +11,8 @@ namespace rollcall::documents {
 
 /// JSON escapes an emoji as a UTF-16 surrogate pair, which yaml-cpp refuses. Such a pair is an
 /// escape only inside double quotes, and only the parser knows where these are. So parse masked()
-/// first, report its scalars, and then load converted().
+/// first, report its scalars, and then load converted(). That also mends \_ and \N, which yaml-cpp
+/// turns into Latin-1.
 class SurrogatePairs {
  public:
   /// The text must outlive this object.

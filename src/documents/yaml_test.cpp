@@ -171,5 +171,12 @@ TEST(ParseYamlTest, NamesMistakesInJson) {
               testing::HasSubstr("line 2 has a comment"));
 }
 
+TEST(ParseYamlTest, ReadsTheEscapeOfANoBreakSpaceAsUtf8) {
+  const YAML::Node root = parse_yaml(R"(["rack\_7\N", 'a\_b', "c\\_d"])").value();
+  EXPECT_EQ(root[0].Scalar(), "rack\u00A07\xC2\x85");
+  EXPECT_EQ(root[1].Scalar(), R"(a\_b)");
+  EXPECT_EQ(root[2].Scalar(), R"(c\_d)");
+}
+
 }  // namespace
 }  // namespace rollcall::documents
