@@ -66,6 +66,15 @@ documents::Read<std::string> read_host_address(std::string_view text) {
                          "'; allowed: a host name, or a whole IP address without leading zeros");
 }
 
+/// ssh would take 10.0.0.010 for 10.0.0.8. Any other word may be an alias in its configuration.
+documents::Read<std::string> read_ssh_host(std::string_view target) {
+  const std::string_view host = target.substr(target.rfind('@') + 1);
+  const bool is_numeric =
+      host.contains('.') && host.find_first_not_of("0123456789.") == std::string_view::npos;
+  if (is_numeric) return read_host_address(host);
+  return std::string(host);
+}
+
 /// A file on this machine, where the home directory is known.
 documents::Read<std::filesystem::path> read_local_path(std::string_view text) {
   if (text.empty()) return std::unexpected("found nothing; allowed: a file");
@@ -121,8 +130,11 @@ class InventoryReader {
       return;
     }
     for (const YAML::Node& node : *hosts) {
-      inventory.hosts.push_back(
-          read_host(node, "hosts[" + std::to_string(inventory.hosts.size()) + "]"));
+      const std::string path = "hosts[" + std::to_string(inventory.hosts.size()) + "]";
+      inventory.hosts.push_back(read_host(node, path));
+      if (const auto target = read_ssh_host(inventory.hosts.back().ssh); !target) {
+        problems_.push_back({documents::place_of(node.Mark()), path, target.error()});
+      }
     }
   }
 

@@ -131,5 +131,13 @@ TEST(Inventory, OfAnsibleIsRecognised) {
   EXPECT_THAT(wrong("hosts: db1, db2"), HasSubstr("this is not a list"));
 }
 
+TEST(Inventory, GivesSshNoAddressThatItWouldReadAsAnother) {
+  for (const std::string host :
+       {"10.0.0.010", "10.0.7", "{name: db1, ssh: 'admin@10.0.0.010:22'}"}) {
+    EXPECT_THAT(wrong("hosts: [" + host + "]"), HasSubstr("without leading zeros")) << host;
+  }
+  EXPECT_EQ(good("hosts: [10.0.0.10]").hosts.at(0).ssh, "10.0.0.10");
+}
+
 }  // namespace
 }  // namespace rollcall::cli
