@@ -275,7 +275,8 @@ bool has_ansible_groups(const YAML::Node& root) {
 /// Only Ansible can expand its ranges, groups and variable files.
 std::string ansible_advice(const std::string& file) {
   return "this is an Ansible inventory; convert it with: ansible-inventory -i " + shell_word(file) +
-         R"jq( --list | jq '._meta.hostvars as $v | {hosts: [[.[].hosts[]?] | unique[] | )jq"
+         R"jq( --list | jq '(._meta.hostvars | map_values(with_entries(.key |= )jq"
+         R"jq(sub("_ssh_"; "_")))) as $v | {hosts: [[.[].hosts[]?] | unique[] | )jq"
          R"jq({name: ., ssh: ([([$v[.].ansible_user // empty, $v[.].ansible_host // .] | )jq"
          R"jq(.[-1] |= if contains(":") then "[\(.)]" else . end | join("@")), )jq"
          R"jq($v[.].ansible_port // empty] | join(":"))}]}' > rollcall-hosts.json)jq";
