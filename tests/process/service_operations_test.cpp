@@ -164,6 +164,8 @@ TEST_F(ServiceOperationsTest, ConsulsServiceFilesAreLoaded) {
   ASSERT_TRUE(await_count("postgres", 1));
   EXPECT_EQ(reader_->get("/v1/services/postgres")["instances"][0]["weight"], 10);
 
+  std::ofstream(place / "web.json") << R"({"service": {"name": "www"}, "port": 80})";
+  EXPECT_THAT(rollcall({"config", "check", config_}).err, HasSubstr("are ignored: port"));
   std::ofstream(place / "web.json") << R"({"service": {"name": "web"}})";
   EXPECT_THAT(rollcall({"config", "check", config_}).err,
               HasSubstr("web.json:1:13: service-files: 'web' is given twice, first in " + config_));

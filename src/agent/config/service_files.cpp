@@ -8,6 +8,8 @@
 
 #include "agent/config/config_services.hpp"
 #include "base/letters.hpp"
+#include "base/phrases.hpp"
+#include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
 #include "documents/yaml.hpp"
@@ -69,13 +71,17 @@ class ServiceFiles {
       return refuse(file, {}, "allowed: JSON or YAML with the key service or services");
     }
     const std::size_t before = config_.settings.services.size();
+    std::vector<std::string> skipped;
     for (const auto& entry : *root) {
       const std::string key = lower_case(entry.first.Scalar());
       if (key == "check" || key == "checks") {
         refuse(file, documents::place_of(entry.first.Mark()),
                "found a check outside a service; allowed: checks in a service");
       }
-      if (key != "service" && key != "services") continue;
+      if (key != "service" && key != "services") {
+        skipped.push_back(shown(key));
+        continue;
+      }
       if (entry.second.IsSequence()) {
         for (const auto& item : entry.second) add_service(file, item);
       } else {
@@ -84,6 +90,9 @@ class ServiceFiles {
     }
     if (config_.settings.services.size() == before) {
       config_.warnings.push_back(file + " is skipped; it has no service");
+    } else if (!skipped.empty()) {
+      config_.warnings.push_back(
+          file + ": these keys are outside any service, and are ignored: " + joined(skipped));
     }
   }
 
