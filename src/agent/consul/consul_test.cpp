@@ -163,6 +163,8 @@ TEST(ConsulRegistration, PutsTlsIntoTheSchemeOfACheck) {
 
 TEST(ConsulRegistration, SaysWhatIsWrong) {
   EXPECT_EQ(problem_of("{}"), "Missing service name");
+  EXPECT_THAT(problem_of(R"({"name":"web","connect":{"sidecar_service":{}}})"),
+              HasSubstr("no service mesh"));
   EXPECT_THAT(problem_of(R"({"Name":"web","Port":"80"})"), HasSubstr("Port: found \"80\""));
   EXPECT_THAT(problem_of(R"({"Name":"web","Address":"0.0.0.0"})"), HasSubstr("Address: "));
   const auto problem_of_check = [](const std::string& fields) {

@@ -173,6 +173,14 @@ void read_routing(FieldReader& in, Service& service) {
   if (!addresses.is_null()) service.annotations.emplace(tagged_addresses_key, addresses.dump());
 }
 
+/// Other empty objects say nothing, but this one asks for a proxy with all defaults.
+void refuse_sidecar(const FieldReader& in, const Json& service) {
+  const Json& connect = in.inner("Service", service).value("Connect");
+  if (connect.is_object() && in.inner("Connect", connect).value("SidecarService").is_object()) {
+    in.refuse("Connect: rollcall has no service mesh; remove the sidecar");
+  }
+}
+
 template <class Read>
 auto read_body(const Json& body, From from, Read read)
     -> std::expected<std::invoke_result_t<Read, FieldReader&>, std::string> {
@@ -187,7 +195,7 @@ auto read_body(const Json& body, From from, Read read)
 }  // namespace
 
 std::expected<Service, std::string> service_in(const Json& body, From from) {
-  return read_body(body, from, [from](FieldReader& in) {
+  return read_body(body, from, [from, &body](FieldReader& in) {
     Service service{.id = in.text("ID"),
                     .name = in.text("Name"),
                     .address = in.text("Address"),
@@ -197,6 +205,7 @@ std::expected<Service, std::string> service_in(const Json& body, From from) {
     if (service.address == "0.0.0.0" || service.address == "::") {
       in.refuse("Address: nobody can connect to '" + service.address + "'");
     }
+    refuse_sidecar(in, body);
     read_labels(in, service);
     read_routing(in, service);
     read_checks(in, from, service);
