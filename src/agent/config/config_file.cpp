@@ -58,7 +58,10 @@ class Flattener {
       }
       if (entries_ >= file_entries_max) return;
       if (!entry.first.IsScalar()) {
-        problem(entry.first.Mark(), prefix, "found a key that is not a plain word");
+        problem(entry.first.Mark(), prefix,
+                entry.first.IsMap()
+                    ? "found {{ }}, as in a template that was not filled in; allowed: a value"
+                    : "found a key that is not a plain word");
         continue;
       }
       add_entry(prefix + entry.first.Scalar(), entry.first.Mark(), entry.second, depth);
@@ -78,8 +81,11 @@ class Flattener {
       return add_map(value, name + ".", depth + 1);
     }
     // One key under two spellings is given twice as well.
-    if (!seen_.insert(key != nullptr ? std::string(key->name) : name).second) {
-      return problem(mark, name, "given twice in this file; allowed: once");
+    const auto [first, is_new] =
+        seen_.emplace(key != nullptr ? std::string(key->name) : name, name);
+    if (!is_new) {
+      const std::string other = first->second == name ? "" : ", also as " + first->second;
+      return problem(mark, name, "given twice in this file" + other + "; allowed: once");
     }
     auto raw = takes_services && !value.IsScalar() && !value.IsNull() ? raw_services(name, value)
                                                                       : raw_value(value);
@@ -131,6 +137,12 @@ class Flattener {
       if (item.IsNull()) {
         return std::unexpected("found an item without a value; give one, or remove its dash");
       }
+      // "[::1]:7420" is a map too, whose key is a list.
+      if (item.IsMap() && item.size() > 0 && item.begin()->first.IsScalar()) {
+        return std::unexpected(
+            "found KEY: VALUE in a list; allowed: plain words, or for tags and handlers KEY: VALUE "
+            "without a dash");
+      }
       if (!item.IsScalar()) {
         return std::unexpected(
             "found a list of lists; allowed: plain words, and IPv6 addresses in quotes");
@@ -168,7 +180,7 @@ class Flattener {
   RawConfig raw_;
   std::map<std::string, YAML::Node> values_;
   std::size_t entries_ = 0;
-  std::set<std::string> seen_;
+  std::map<std::string, std::string> seen_;  // the spelling of each key
 };
 
 RawConfig unreadable(const std::string& file, std::string message, documents::Place place = {}) {

@@ -85,5 +85,11 @@ TEST(ConfigServicesTest, SaysWhichServiceIsWrongAndWhat) {
               HasSubstr("check: found \"ftp\""));
 }
 
+TEST(ConfigServicesTest, NamesTheUsualSlipsInAFile) {
+  EXPECT_THAT(first_problem("name: {{ inventory_hostname }}\n"), HasSubstr("a template"));
+  EXPECT_THAT(first_problem("tag:\n- role: web\n"), HasSubstr("without a dash"));
+  EXPECT_THAT(first_problem("service: a:1\nservices: b:2\n"), HasSubstr("also as service"));
+}
+
 }  // namespace
 }  // namespace rollcall::agent
