@@ -233,7 +233,9 @@ RawConfig parse_config_text(const std::string& text, const std::string& file) {
 
 RawConfig read_config_file(const std::string& file) {
   const auto text = documents::read_text(file, file_bytes_max);
-  if (!text) return unreadable(file, text.error() + "; name a YAML or JSON file");
+  if (!text) {
+    return unreadable(file, text.error() + "; name a YAML or JSON file that this user may read");
+  }
   return parse_config_text(*text, file);
 }
 

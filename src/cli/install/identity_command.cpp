@@ -25,7 +25,7 @@ Outcome<ExitCode> create_identity(const IdentityOptions& options) {
                                        : documents::read_text(options.authority, bytes_max);
   if (!text) {
     return refused("identity create", options.authority + " " + text.error(),
-                   "'rollcall identity authority > FILE' makes one");
+                   "if the cluster has no CA yet, 'rollcall identity authority > FILE' makes one");
   }
   const auto identity = seal::new_identity(*text, options.cluster, options.name);
   seal::wipe(*text);

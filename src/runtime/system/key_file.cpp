@@ -36,7 +36,14 @@ std::expected<std::string, Error> read_secret_file(const std::string& path, cons
   const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   struct stat status{};
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) {
-    return refusal(" cannot be read: " + os_text(errno) + "; " + how_to_make);
+    const int error = errno;
+    std::string why = " cannot be read: " + os_text(error);
+    // To make a new one would destroy a file that exists.
+    if (error == ENOENT) why += "; " + how_to_make;
+    if (error == EACCES) {
+      why += "; check its directory, or run chown " + std::to_string(::geteuid()) + " " + path;
+    }
+    return refusal(why);
   }
   if (!S_ISREG(status.st_mode)) return refusal(" is not a regular file");
   if ((status.st_mode & S_IROTH) != 0) {
