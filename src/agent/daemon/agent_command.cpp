@@ -56,7 +56,8 @@ struct Launch {
 };
 
 void complain(const std::string& text) {
-  static_cast<void>(std::fprintf(stderr, "rollcall: %s\n", text.c_str()));
+  static_cast<void>(
+      std::fprintf(stderr, "%srollcall: %s\n", is_stderr_the_journal() ? "<3>" : "", text.c_str()));
 }
 
 /// Of a container. Nobody else there looks after signals and processes.

@@ -33,14 +33,6 @@ std::string_view level_name(LogLevel level) {
   return names.at(std::to_underlying(level));
 }
 
-/// Child processes inherit JOURNAL_STREAM, so it counts only if it names standard error.
-bool is_stderr_the_journal() {
-  const char* const stream = std::getenv("JOURNAL_STREAM");  // NOLINT(concurrency-mt-unsafe)
-  struct stat file{};
-  return stream != nullptr && ::fstat(STDERR_FILENO, &file) == 0 &&
-         stream == std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino);
-}
-
 /// See sd-daemon(3).
 const char* journal_priority(LogLevel level) {
   constexpr std::array prefixes = {"<7>", "<7>", "<6>", "<4>", "<3>"};
@@ -95,6 +87,14 @@ class LineFormatter final : public spdlog::formatter {
 };
 
 }  // namespace
+
+/// Child processes inherit JOURNAL_STREAM, so it counts only if it names standard error.
+bool is_stderr_the_journal() {
+  const char* const stream = std::getenv("JOURNAL_STREAM");  // NOLINT(concurrency-mt-unsafe)
+  struct stat file{};
+  return stream != nullptr && ::fstat(STDERR_FILENO, &file) == 0 &&
+         stream == std::to_string(file.st_dev) + ":" + std::to_string(file.st_ino);
+}
 
 std::string fields_text(const LogFields& fields) {
   std::string text;

@@ -18,6 +18,8 @@ using schema::LogLevel;
 /// What belongs to a line, by name, in the order to be shown.
 using LogFields = nlohmann::ordered_json;
 
+bool is_stderr_the_journal();
+
 /// The agent's log: one line for each thing that happened, as text ("message name=value …") or
 /// as JSON ({"time","level","message",…}); and records, which are JSON in both.
 ///
