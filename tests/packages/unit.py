@@ -75,6 +75,17 @@ def reload_a_bad_file(lan: Lan) -> None:
     check(agent_of(db2)["Pid"] == before, "the agent was restarted")
 
 
+def start_with_an_unreadable_key(lan: Lan) -> None:
+    db3 = lan.all["db3"]
+    key = "/etc/rollcall/cluster.key"
+    do(db3, f"chown root: {key}; systemctl restart rollcall", code=1)
+    wait_until(lambda: "run chown" in do(db3, "journalctl -t rollcall -p err -o cat"),
+               "the journal's errors do not say what to do")
+    expect(do(db3, f"rollcall doctor --config {CONFIG}", code=1), f"rollcall may not read {key}")
+    do(db3, f"chown rollcall: {key}; systemctl restart rollcall")
+    wait(lan)
+
+
 def run_a_handler(lan: Lan) -> None:
     """The sandbox allows port 53, and a proxy's configuration below /etc."""
     db2 = lan.all["db2"]

@@ -17,7 +17,10 @@
 #include "cli/doctor/agent_report.hpp"
 #include "cli/doctor/judgement.hpp"
 #include "cli/doctor/machine.hpp"
+#include "cli/install/machine_user.hpp"
 #include "cli/output/config_failure.hpp"
+#include "schema/key.hpp"
+#include "schema/values.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/table.hpp"
 #include "terminal/text.hpp"
@@ -47,9 +50,31 @@ Outcome<std::optional<agent::Config>> config_of(const Options& options) {
   return std::move(*config);
 }
 
+/// Root reads everything, but the agent runs as the owner of its data.
+std::vector<std::string> unreadable_files(const agent::Config& config) {
+  const schema::Settings& settings = config.settings;
+  const auto user = machine_user("").value_or(std::nullopt);
+  if (!user || look_at_directory(settings.data_dir).owner != user->name) return {};
+  std::vector<std::string> files = settings.service_files;
+  files.push_back(config.file);
+  for (const schema::Key& key : schema::all_keys()) {
+    if (std::holds_alternative<schema::PathField>(key.field)) {
+      files.push_back(schema::value_text(settings, key));
+    }
+  }
+  std::vector<std::string> problems;
+  for (const std::string& file : files) {
+    if (!file.empty() && is_denied(*user, file)) {
+      problems.push_back("the user " + user->name + " may not read " + file);
+    }
+  }
+  return problems;
+}
+
 StartFacts look_at_start(const agent::Config& config) {
   const schema::Settings& settings = config.settings;
   StartFacts facts{
+      .problems = unreadable_files(config),
       .sealed = !settings.key_file.empty() || !settings.keys.empty(),
       .http = settings.http,
       .http_tls = !settings.http_cert_file.empty(),

@@ -3,10 +3,14 @@
 #include "cli/install/machine_user.hpp"
 
 #include <cerrno>
+#include <climits>
 #include <system_error>
+#include <vector>
 
+#include <grp.h>
 #include <pwd.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "launcher/system.hpp"
@@ -61,6 +65,20 @@ Outcome<std::optional<MachineUser>> machine_user(const std::string& name) {
                  "create it with 'useradd --system --home-dir /var/lib/rollcall --shell "
                  "/usr/sbin/nologin " +
                      name + "'");
+}
+
+bool is_denied(const MachineUser& user, const std::filesystem::path& file) {
+  int count = NGROUPS_MAX;
+  std::vector<gid_t> groups(NGROUPS_MAX);
+  if (::getgrouplist(user.name.c_str(), user.group, groups.data(), &count) < 0) return false;
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const bool is_user = ::setgroups(static_cast<std::size_t>(count), groups.data()) == 0 &&
+                         ::setgid(user.group) == 0 && ::setuid(user.id) == 0;
+    ::_exit(is_user && ::access(file.c_str(), R_OK) != 0 ? errno : 0);
+  }
+  int status = 0;
+  return child > 0 && ::waitpid(child, &status, 0) == child && WEXITSTATUS(status) == EACCES;
 }
 
 std::filesystem::path own_key_path(const std::filesystem::path& key) {

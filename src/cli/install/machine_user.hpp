@@ -23,6 +23,9 @@ struct MachineUser {
 /// it is there; nothing otherwise, and the agent runs as whoever starts it.
 Outcome<std::optional<MachineUser>> machine_user(const std::string& name);
 
+/// Whether the system denies this user to read the file. Only root can find that out.
+bool is_denied(const MachineUser& user, const std::filesystem::path& file);
+
 /// Where the key of an agent with a user is: in a directory that the user may write to, since the
 /// agent replaces the file when the cluster changes its key.
 std::filesystem::path own_key_path(const std::filesystem::path& key);
