@@ -211,6 +211,11 @@ TEST_F(ServiceOperationsTest, DoctorShowsAFailedReloadUntilOneSucceeds) {
   owner_->signal(SIGHUP);
   EXPECT_TRUE(
       eventually([&] { return !say(owner_, {"doctor", "--json"}).contains("last reload"); }));
+
+  std::ofstream(config_) << web_ << "dns-ttl: 5s\n";
+  owner_->signal(SIGHUP);
+  EXPECT_TRUE(eventually(
+      [&] { return say(owner_, {"doctor", "--json"}).contains("wait for a restart: dns-ttl"); }));
 }
 
 TEST_F(ServiceOperationsTest, ANewcomerSaysWhoseRestartItWaitsFor) {

@@ -23,7 +23,7 @@ struct Config {
   std::string file;
   /// What was found but not heeded.
   std::vector<std::string> warnings;
-  /// Why the last reload did not replace this configuration; empty if it did, or there was none.
+  /// What the last reload did not apply; empty if it applied everything, or there was none.
   std::string reload_trouble = {};
 
   [[nodiscard]] Origin origin_of(std::string_view key) const;

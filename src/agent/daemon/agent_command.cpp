@@ -255,7 +255,8 @@ class Process {
   /// Only the place: the message may quote a secret, and any reader gets the status.
   void note_failed_reload(const Origin& origin) {
     Config kept = *agent_->config().get();
-    kept.reload_trouble = "the last reload failed at " + to_text(origin);
+    kept.reload_trouble = "the last reload failed at " + to_text(origin) +
+                          "; the agent keeps its previous settings, and may not start again";
     agent_->config().set(std::move(kept));
   }
 
@@ -275,6 +276,9 @@ class Process {
         continue;
       }
       if (key.reload == Reload::at_start) {
+        next.reload_trouble +=
+            next.reload_trouble.empty() ? "these changes wait for a restart: " : ", ";
+        next.reload_trouble += key.name;
         log_.warn_always("this change takes effect only at the next start",
                          {{"key", key.name}, {"value", value}});
         continue;

@@ -438,12 +438,11 @@ Finding judge_services(const AgentFacts& agent) {
           .advice = {{"see all instances of a service", "rollcall service lookup NAME --all"}}};
 }
 
-Finding failed_reload(const AgentFacts& agent) {
+Finding judge_reload(const AgentFacts& agent) {
   return {.check = "reload",
           .verdict = Verdict::warning,
-          .text = agent.reload_trouble +
-                  "; the agent keeps its previous services and handlers, and may not start again",
-          .advice = {{"correct what the agent's log names, check the file, and reload",
+          .text = agent.reload_trouble,
+          .advice = {{"the agent's log has the details; check the file before a restart",
                       "rollcall config check FILE"}}};
 }
 
@@ -490,7 +489,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     if (agent.instances > 0 || !agent.service_troubles.empty()) {
       findings.push_back(judge_services(agent));
     }
-    if (!agent.reload_trouble.empty()) findings.push_back(failed_reload(agent));
+    if (!agent.reload_trouble.empty()) findings.push_back(judge_reload(agent));
     findings.push_back(judge_versions(agent));
     if (agent.risks_second_log) findings.push_back(founding_risk());
     findings.push_back(
