@@ -107,7 +107,9 @@ Finding judge_cluster(const AgentFacts& agent) {
     finding.advice.push_back(way_in(agent));
   } else if (!agent.undecided.empty() || !agent.not_ready.empty()) {
     finding.text = agent.undecided.empty() ? agent.not_ready : agent.undecided;
-    finding.advice.push_back({"check which voters are missing, and start them", "rollcall voters"});
+    finding.advice.push_back(
+        {"wait a few seconds after a start; then check which voters are missing, and start them",
+         "rollcall voters"});
   } else if (!agent.not_to_restart.empty()) {
     finding.text = "writes are accepted, but stop no member now: " + agent.not_to_restart;
     finding.advice.push_back({"check which voter does not work", "rollcall voters"});
