@@ -138,6 +138,7 @@ def interrupt_upgrade(operator: Operator, names: list[str]) -> None:
     # Settings that somebody has edited come under the inventory again.
     operator.type("echo 'log-level: warn' >/etc/rollcall/rollcall.yaml", last)
     expect(operator.cluster("up"), f"{last}: keeps /etc/rollcall/rollcall.yaml")
+    expect(operator.cluster(f"upgrade {last}"), "the inventory's settings are not applied")
     operator.type("rm /etc/rollcall/rollcall.yaml", last)
     operator.cluster("up")
     expect(operator.cluster(f"upgrade {last}"), f"{last}: restarts")

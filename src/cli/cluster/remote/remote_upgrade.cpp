@@ -103,10 +103,16 @@ Outcome<void> RemoteCluster::upgrade(const Names& names, std::chrono::seconds pa
     if (host.facts->config.empty()) {
       return std::unexpected(stopped(host.host->name, "it is not set up; 'cluster up' does that"));
     }
+    const bool is_own = is_own_config(host.facts->config);
+    if (!is_own) {
+      tell(host,
+           std::string("keeps ") + remote_path::config +
+               ", which was written or edited by hand; the inventory's settings are not applied");
+    }
     if (is_outdated(host)) {
       turns.push_back(host);
     } else {
-      tell(host, "is up to date");
+      tell(host, is_own ? "is up to date" : "its program is up to date");
     }
   }
   std::ranges::stable_sort(
