@@ -172,6 +172,20 @@ TEST_F(LocalMemberTest, ARepeatedRemovalWaitsForTheDiskThatStillHasTheService) {
   EXPECT_THAT(outcome(give(DeregisterService{"checkout-api"})), HasSubstr("offers no service"));
 }
 
+TEST_F(LocalMemberTest, ARemovedCheckIsNotCalledUnknownWhileTheDiskStillHasIt) {
+  offer({.checks = {{.id = "queue", .ttl = 1h}}});
+  end_write();
+  const DeregisterCheck removal{"checkout-api", "queue"};
+  give(removal);
+  fail_write();
+
+  const CommandId again = give(removal);
+  EXPECT_EQ(outcome(again), "waits");
+  end_write();
+  EXPECT_EQ(outcome(again), "done");
+  EXPECT_THAT(outcome(give(removal)), HasSubstr("there is no check"));
+}
+
 TEST_F(LocalMemberTest, RemovedIdsDoNotPileUpWhileTheDiskHangs) {
   for (std::size_t i = 0; i < ServiceStore::removals_max + 10; ++i) {
     const std::string id = "checkout-api-7d9f8b6c5-" + std::to_string(i);

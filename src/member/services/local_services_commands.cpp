@@ -143,8 +143,11 @@ LocalServices::Result LocalServices::apply(const RegisterCheck& change) {
 
 LocalServices::Result LocalServices::apply(const DeregisterCheck& change) {
   OwnService* const own = find(change.service);
-  if (own == nullptr) return unknown_service(change.service);
-  if (own->find(change.check) == nullptr) return unknown_check(change.check);
+  if (own == nullptr || own->find(change.check) == nullptr) {
+    // The disk may still have it, so the answer waits for the write.
+    if (owes_write_) return {};
+    return own == nullptr ? unknown_service(change.service) : unknown_check(change.check);
+  }
   OwnService next = *own;
   if (change.check.empty()) {
     next.checks.front() = {{.health = Health::passing}};
