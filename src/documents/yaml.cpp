@@ -45,12 +45,19 @@ bool is_empty_from(std::string_view text, const YAML::Mark& mark) {
   });
 }
 
-/// Whether a scalar loses its first word, as in "!env HOST" or the shell's "! test -e FILE". Some
+/// Whether a value loses its first word, as in "!env HOST" or the shell's "! test -e FILE". Some
 /// YAML writers put a harmless "!" before quotes and blocks.
-bool drops_tag(std::string_view scalar, const std::string& tag) {
+bool drops_tag(std::string_view value, const std::string& tag) {
   if (tag != "!") return tag.starts_with('!');
-  if (!scalar.starts_with("! ") && !scalar.starts_with("!\t")) return false;
-  return scalar.find_first_not_of("! \t") != scalar.find_first_of("\"'|>");
+  const auto skip_word = [&value] {
+    constexpr std::string_view blanks = " \t\r\n";
+    value.remove_prefix(
+        std::min(value.find_first_not_of(blanks, value.find_first_of(blanks)), value.size()));
+  };
+  if (value.starts_with('&')) skip_word();
+  if (!value.starts_with('!') || value.starts_with("!<")) return false;
+  skip_word();
+  return value.find_first_of("\"'|>") != 0;
 }
 
 /// Follows the parser, and records the first place at which YAML::Load() would drop text.
@@ -74,13 +81,8 @@ class LossFinder final : public YAML::EventHandler {
     pairs_.note_scalar(static_cast<std::size_t>(mark.pos));
     if (const auto quote = unclosed_quote_of(text_, static_cast<std::size_t>(mark.pos))) {
       problem_ = quote_problem(text_, *quote);
-    } else if (drops_tag(text_.substr(std::min(static_cast<std::size_t>(mark.pos), text_.size())),
-                         tag)) {
-      problem_ = {.place = place_of(mark),
-                  .message =
-                      "YAML reads a word that begins with '!' as a type, and drops it; remove it, "
-                      "or put the whole value in quotes"};
     }
+    check_tag(mark, tag);
   }
   void OnDocumentEnd() override {}
   void OnNull(const YAML::Mark& mark, YAML::anchor_t anchor) override {
@@ -89,13 +91,15 @@ class LossFinder final : public YAML::EventHandler {
   void OnAlias(const YAML::Mark& mark, YAML::anchor_t anchor) override {
     limits_.add_alias(place_of(mark), anchor);
   }
-  void OnSequenceStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+  void OnSequenceStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                        YAML::EmitterStyle::value) override {
+    check_tag(mark, tag);
     limits_.open_list(place_of(mark), anchor);
   }
   void OnSequenceEnd() override { limits_.close(); }
-  void OnMapStart(const YAML::Mark& mark, const std::string&, YAML::anchor_t anchor,
+  void OnMapStart(const YAML::Mark& mark, const std::string& tag, YAML::anchor_t anchor,
                   YAML::EmitterStyle::value) override {
+    check_tag(mark, tag);
     limits_.open_map(place_of(mark), anchor);
   }
   void OnMapEnd() override { limits_.close(); }
@@ -103,6 +107,15 @@ class LossFinder final : public YAML::EventHandler {
   [[nodiscard]] const std::optional<Problem>& problem() const { return problem_; }
 
  private:
+  void check_tag(const YAML::Mark& mark, const std::string& tag) {
+    const std::size_t at = std::min(static_cast<std::size_t>(mark.pos), text_.size());
+    if (problem_ || !drops_tag(text_.substr(at), tag)) return;
+    problem_ = {.place = place_of(mark),
+                .message =
+                    "YAML reads a word that begins with '!' as a type, and drops it; remove it, or "
+                    "put the whole value in quotes"};
+  }
+
   std::string_view text_;
   TreeLimits& limits_;
   SurrogatePairs& pairs_;

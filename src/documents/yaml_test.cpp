@@ -96,7 +96,9 @@ TEST(ParseYamlTest, RefusesAValueThatWouldBeReadAsAType) {
   EXPECT_THAT(refusal_of("allow: !10.0.0.0/8\nname: web\n"),
               StartsWith("f:1:8: YAML reads a word"));
   for (const char* const text :
-       {"a: ! test -e '/run/drain'", "a: !env HOST", "a: !vault |\n  6162"}) {
+       {"a: ! test -e '/run/drain'", "a: !env HOST", "a: &drain ! test -e /run/drain",
+        "a: !\n  test -e /run/drain", "a: ! [ -e /run/drain ]", "a: !merge {b: c}",
+        "a: !vault |\n  6162"}) {
     EXPECT_THAT(refusal_of(text), StartsWith("f:1:4: YAML reads a word")) << text;
   }
   EXPECT_EQ(refusal_of("a: ! 'b'\nc: !<!> d\ne: |\n  ! test -e /run/drain\n"), "");
