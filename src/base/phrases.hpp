@@ -4,8 +4,10 @@
 
 #include <functional>
 #include <ranges>
+#include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 /// Parts of messages.
 namespace rollcall {
@@ -21,6 +23,16 @@ std::string joined(Items&& items, std::string_view between = ", ", TextOf text_o
     before = between;
   }
   return text;
+}
+
+/// How many names a sentence has at most, so that it does not grow with the cluster.
+inline constexpr std::size_t named_max = 5;
+/// "n1, n2, n3, n4, n5 and 7 others".
+inline std::string first_few(const std::vector<std::string>& names,
+                             std::string_view others = "others") {
+  if (names.size() <= named_max) return joined(names);
+  return joined(std::span(names).first(named_max)) + " and " +
+         std::to_string(names.size() - named_max) + " " + std::string(others);
 }
 
 /// "1 member", "2 members". Without `many`, an "s" is added to `one`.

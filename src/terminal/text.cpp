@@ -6,7 +6,6 @@
 #include <array>
 #include <cstdio>
 #include <ctime>
-#include <span>
 
 #include "base/phrases.hpp"
 
@@ -35,12 +34,6 @@ std::vector<std::string> split_at(std::string_view text, char separator) {
     parts.emplace_back(text.substr(begin, text.find(separator, begin) - begin));
   }
   return parts;
-}
-
-std::string first_few(const std::vector<std::string>& names, std::string_view others) {
-  if (names.size() <= named_max) return joined(names);
-  return joined(std::span(names).first(named_max)) + " and " +
-         std::to_string(names.size() - named_max) + " " + std::string(others);
 }
 
 std::string clock_text(WallTime time) {

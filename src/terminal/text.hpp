@@ -19,11 +19,6 @@ std::size_t width(std::string_view text);
 /// The parts between separators; always one more than there are of these.
 std::vector<std::string> split_at(std::string_view text, char separator);
 
-/// How many names a sentence has at most, so that it does not grow with the cluster.
-inline constexpr std::size_t named_max = 5;
-/// "n1, n2, n3, n4, n5 and 7 others".
-std::string first_few(const std::vector<std::string>& names, std::string_view others = "others");
-
 /// "12:00:00.123", in the user's time zone.
 std::string clock_text(WallTime time);
 

@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/phrases.hpp"
+
 namespace rollcall::cli {
 namespace {
 

@@ -116,7 +116,7 @@ std::string other_drains(const Member& self, const std::string& id) {
   for (const Service& service : self.services) {
     if (service.drained) ids.push_back(service.id);
   }
-  return ids.empty() ? "" : "these services are still drained: " + joined(ids);
+  return ids.empty() ? "" : "these services are still drained: " + first_few(ids);
 }
 
 void delete_drain(Call& call) {

@@ -92,7 +92,7 @@ class ServiceFiles {
       config_.warnings.push_back(file + " is skipped; it has no service");
     } else if (!skipped.empty()) {
       config_.warnings.push_back(
-          file + ": these keys are outside any service, and are ignored: " + joined(skipped));
+          file + ": these keys are outside any service, and are ignored: " + first_few(skipped));
     }
   }
 

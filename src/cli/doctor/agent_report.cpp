@@ -8,6 +8,7 @@
 #include <thread>
 #include <vector>
 
+#include "base/phrases.hpp"
 #include "cli/client/key_files.hpp"
 
 namespace rollcall::cli::doctor {
@@ -74,7 +75,6 @@ std::string why_not_to_restart(const AgentOptions& options) {
 }
 
 void ask_for_services(const AgentOptions& options, AgentFacts& agent) {
-  constexpr std::size_t named_max = 5;
   const auto list = ask(options, "doctor", api::list_services);
   if (!list) {
     if (list.error().agent_code == "not-ready") agent.service_troubles = {list.error().why};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/phrases.hpp"
 #include "charts/plot.hpp"
 #include "cli/report/output.hpp"
 #include "terminal/text.hpp"

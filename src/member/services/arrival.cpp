@@ -57,16 +57,14 @@ void Arrival::after_input(std::span<const core::Slot>) {
 }
 
 void Arrival::warn_of_wait() {
-  constexpr std::size_t named_max = 5;
   std::vector<std::string> names;
   for (const core::Slot slot : context_.members().slots()) {
-    if (names.size() > named_max || has_heard(slot)) continue;
+    if (has_heard(slot)) continue;
     const core::Record& record = context_.members().at(slot);
-    const std::string name = record.name + (core::is_live(record.state) ? "" : " (restarting)");
-    names.push_back(names.size() < named_max ? name : "...");
+    names.push_back(record.name + (core::is_live(record.state) ? "" : " (restarting)"));
   }
   has_warned_ = !names.empty();
-  if (has_warned_) context_.warn("lookups wait for the services of " + joined(names));
+  if (has_warned_) context_.warn("lookups wait for the services of " + first_few(names));
 }
 
 bool Arrival::is_meant_to_be_alone() const {
