@@ -6,6 +6,7 @@
 #include <mutex>
 #include <set>
 
+#include "base/phrases.hpp"
 #include "member/services/own_service.hpp"
 #include "runtime/node/event_log.hpp"
 
@@ -164,7 +165,6 @@ std::shared_ptr<const Member> MemberServices::snapshot(Member member) {
 
 std::string summary_of(const std::vector<ServiceEvent>& events) {
   using enum ServiceEvent::Change;
-  constexpr std::size_t named_max = 5;
   std::string text;
   for (const ServiceEvent& one : std::span(events).first(std::min(events.size(), named_max))) {
     text += (text.empty() ? "service " : "; ") + one.id + " is ";
