@@ -31,10 +31,18 @@ class ServiceOperationsTest : public ProcessTest {
   [[nodiscard]] bool await_count(const std::string& name, int wanted) const {
     return eventually([&] { return count(name) == wanted; });
   }
-  static std::string say(const AgentProcess* agent, std::vector<std::string> words) {
+  [[nodiscard]] static RunResult run_at(const AgentProcess* agent, std::vector<std::string> words) {
     words.insert(words.end(), {"--http", agent->http()});
-    const RunResult result = rollcall(words);
+    return rollcall(words);
+  }
+  [[nodiscard]] static std::string say(const AgentProcess* agent,
+                                       const std::vector<std::string>& words) {
+    const RunResult result = run_at(agent, words);
     return result.out + result.err;
+  }
+  static void expect_done(const AgentProcess* agent, const std::vector<std::string>& words) {
+    const RunResult result = run_at(agent, words);
+    EXPECT_EQ(result.status, 0) << result.out << result.err;
   }
   [[nodiscard]] std::string dig() const {
     return run({"dig", "@127.0.0.1", "-p", std::to_string(dns_.number()), "+time=20",
@@ -97,20 +105,20 @@ TEST_F(ServiceOperationsTest, ADrainIsExplainedEverywhere) {
               HasSubstr("web on " + owner_->name() + " is critical (drained: deploy 4711)"));
   EXPECT_TRUE(eventually(
       [&] { return reader_->log().contains("service web is critical: drained: deploy 4711"); }));
-  say(owner_, {"service", "resume", "web"});
+  expect_done(owner_, {"service", "resume", "web"});
   ASSERT_TRUE(await_count("web", 1));
 
   EXPECT_THAT(say(owner_, {"service", "drain"}), HasSubstr("either a service's id or --all"));
-  say(owner_, {"service", "drain", "--all"});
+  expect_done(owner_, {"service", "drain", "--all"});
   ASSERT_TRUE(await_count("web", 0));
-  say(owner_, {"service", "resume", "--all"});
+  expect_done(owner_, {"service", "resume", "--all"});
   EXPECT_TRUE(await_count("web", 1));
 }
 
 TEST_F(ServiceOperationsTest, AReloadTouchesOnlyWhatHasChanged) {
   const std::size_t before = changes();
   const std::string seen = directory() / "seen";
-  say(owner_, {"event", "deploy", "earlier"});
+  expect_done(owner_, {"event", "deploy", "earlier"});
   std::ofstream(config_)
       << web_
       << "- cache:6379\nhandler:\n  query:uptime: echo 42 days\n  user:deploy: cat /dev/stdin >>'"
@@ -120,7 +128,7 @@ TEST_F(ServiceOperationsTest, AReloadTouchesOnlyWhatHasChanged) {
   ASSERT_TRUE(await_count("cache", 1));
   EXPECT_EQ(changes(), before + 1);
   EXPECT_THAT(say(reader_, {"query", "uptime"}), HasSubstr("42 days"));
-  say(owner_, {"event", "deploy", "later"});
+  expect_done(owner_, {"event", "deploy", "later"});
   EXPECT_TRUE(eventually([&] { return read_file(seen).contains("later"); }));
   EXPECT_FALSE(read_file(seen).contains("earlier"));
 
@@ -131,9 +139,9 @@ TEST_F(ServiceOperationsTest, AReloadTouchesOnlyWhatHasChanged) {
 
 TEST_F(ServiceOperationsTest, OneOfTwoChecksMakesAServiceCritical) {
   const FreePort closed;
-  say(owner_,
-      {"service", "register", "shop.api", "--check", "http://" + reader_->http() + "/healthz",
-       "--check-header", "X-Probe=1", "--check", "tcp://" + closed.address()});
+  expect_done(owner_, {"service", "register", "shop.api", "--check",
+                       "http://" + reader_->http() + "/healthz", "--check-header", "X-Probe=1",
+                       "--check", "tcp://" + closed.address()});
   EXPECT_TRUE(eventually([&] {
     return say(reader_, {"service", "lookup", "shop.api"})
         .contains("check 2 (tcp): Connection refused");
@@ -148,7 +156,7 @@ TEST_F(ServiceOperationsTest, OneOfTwoChecksMakesAServiceCritical) {
 TEST_F(ServiceOperationsTest, TagsAreSetAndDeleted) {
   EXPECT_THAT(say(owner_, {"tags", "role=db", "zone=eu-west-1a"}),
               HasSubstr("role=db\nzone=eu-west-1a\n"));
-  say(owner_, {"tags", "--delete", "role"});
+  expect_done(owner_, {"tags", "--delete", "role"});
   EXPECT_EQ(say(owner_, {"tags"}), "zone=eu-west-1a\n");
 }
 
@@ -189,7 +197,8 @@ TEST_F(ServiceOperationsTest, DnsAnswersCanBeLimited) {
                                        .join = {reader_->bind()},
                                        .flags = {"--dns", port.address(), "--dns-records", "2"}});
   for (const char* const host : {"10.4.0.11", "10.4.0.12", "10.4.0.13", "fd00::14", "fd00::15"}) {
-    say(&limited, {"service", "register", "api", "--id", host, "--address", host, "--port", "80"});
+    expect_done(&limited,
+                {"service", "register", "api", "--id", host, "--address", host, "--port", "80"});
   }
   ASSERT_TRUE(eventually([&] { return limited.get("/v1/services/api").value("count", 0) == 5; }));
   for (const char* const type : {"A", "AAAA", "SRV"}) {
@@ -227,19 +236,19 @@ TEST_F(ServiceOperationsTest, ANewcomerSaysWhoseRestartItWaitsFor) {
 }
 
 TEST_F(ServiceOperationsTest, AResumeNamesTheDrainsThatStay) {
-  say(owner_, {"service", "register", "cache"});
-  say(owner_, {"service", "drain", "--all"});
+  expect_done(owner_, {"service", "register", "cache"});
+  expect_done(owner_, {"service", "drain", "--all"});
   EXPECT_EQ(say(owner_, {"service", "resume", "web"}),
             "resumed 'web'; the whole member is still drained\n");
-  say(owner_, {"service", "drain", "web"});
+  expect_done(owner_, {"service", "drain", "web"});
   EXPECT_EQ(say(owner_, {"service", "resume", "--all"}),
             "resumed this member; these services are still drained: web\n");
 }
 
 TEST_F(ServiceOperationsTest, AWarningHasItsOwnWeight) {
-  say(reader_,
-      {"service", "register", "web", "--port", "81", "--weight", "10", "--warning-weight", "3"});
-  say(reader_, {"service", "report", "web", "warning"});
+  expect_done(reader_, {"service", "register", "web", "--port", "81", "--weight", "10",
+                        "--warning-weight", "3"});
+  expect_done(reader_, {"service", "report", "web", "warning"});
   EXPECT_THAT(dig(), HasSubstr("1 3 81 " + reader_->name()));
 }
 
