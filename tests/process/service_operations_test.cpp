@@ -196,6 +196,7 @@ TEST_F(ServiceOperationsTest, DnsAnswersCanBeLimited) {
   const AgentProcess& limited = start({.name = host_name(3),
                                        .join = {reader_->bind()},
                                        .flags = {"--dns", port.address(), "--dns-records", "2"}});
+  ASSERT_TRUE(eventually([&] { return limited.phase() == "joined"; }));
   for (const char* const host : {"10.4.0.11", "10.4.0.12", "10.4.0.13", "fd00::14", "fd00::15"}) {
     expect_done(&limited,
                 {"service", "register", "api", "--id", host, "--address", host, "--port", "80"});
