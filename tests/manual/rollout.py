@@ -35,6 +35,22 @@ while [ ! -e /run/enough ]; do
   echo "w$n" >>/run/acknowledged
 done
 """
+# An ssh on a slow network. In the first run, no script that contains $HELD arrives. The one for
+# $HOST arrives in the second run, just before that run's own.
+LATE_SSH = """#!/bin/bash
+input=$(mktemp)
+trap 'rm "$input"' EXIT
+cat >"$input"
+if grep -qI "$HELD" "$input"; then
+  if [ "$RUN" = first ]; then
+    [ "${*: -2:1}" != "$HOST" ] || cp "$input" /root/late
+    exit 255
+  elif [ "${*: -2:1}" = "$HOST" ] && [ -e /root/late ]; then
+    /usr/bin/ssh "$@" </root/late >/dev/null && rm /root/late
+  fi
+fi
+/usr/bin/ssh "$@" <"$input"
+"""
 
 
 class Operator:
@@ -101,6 +117,10 @@ def break_things(operator: Operator, names: list[str]) -> None:
     expect(operator.cluster("setup", code=1), f"{last}: this machine is", "for riscv64")
     operator.write_inventory(names)
     operator.cluster("setup")
+    check_keys(operator, names)
+
+
+def check_keys(operator: Operator, names: list[str]) -> None:
     keys = {operator.machines.all[name].files("/etc/rollcall/cluster.key").read_text()
             for name in names}
     if len(keys) != 1:
@@ -229,6 +249,21 @@ def broken_setup(operator: Operator, names: list[str]) -> None:
     roll_out(operator, names)
 
 
+def late_setup(operator: Operator, names: list[str]) -> None:
+    """What an interrupted run has sent arrives after the next run has looked at the hosts."""
+    operator.write_inventory(names)
+    operator.type("install -D /dev/null slow/ssh")
+    operator.machines.all["db1"].files("/root/slow/ssh").write_text(LATE_SSH)
+    for held, host in (("systemctl enable", names[-1]), ("put ", names[0])):
+        operator.cluster("down --purge")
+        setup = (f"HELD='{held}' HOST={host} PATH=/root/slow:$PATH "
+                 f"{PROGRAM} cluster setup --inventory hosts.yaml")
+        expect(operator.type(f"RUN=first {setup}", code=1), "the connection was lost")
+        operator.type(f"test -e late && RUN=second {setup} && test ! -e late")
+        check_keys(operator, names)
+    roll_out(operator, names)
+
+
 def rolling_upgrade(operator: Operator, names: list[str]) -> None:
     roll_out(operator, names)
     print(f"rolling upgrade of {len(names)} machines: {upgrade(operator, names):.1f} s")
@@ -248,7 +283,7 @@ def failed_upgrade(operator: Operator, names: list[str]) -> None:
     fail_in_the_middle(operator, names)
 
 
-SCENARIOS = {"broken_setup": broken_setup, "upgrade": rolling_upgrade,
+SCENARIOS = {"broken_setup": broken_setup, "late_setup": late_setup, "upgrade": rolling_upgrade,
              "interrupted_upgrade": interrupted_upgrade, "failed_upgrade": failed_upgrade}
 
 

@@ -57,6 +57,29 @@ path=$(path_of log-file)
 if [ -n "$path" ] && [ ! -e "$path" ]; then install -D -o rollcall -m 640 /dev/null "$path"; fi
 )sh";
 
+/// Takes a lock, because a script of an interrupted run may still be at work. printf is a part of
+/// the shell, so that no list of processes shows what it prints.
+std::string begin_writing() {
+  return "directory=" + shell_word(remote_path::directory) + R"sh(
+set -e
+umask 077
+put() { printf '%s' "$3" >"$1.part" && chmod "$2" "$1.part" && mv "$1.part" "$1"; }
+mkdir -p "$directory"
+chmod 755 "$directory"
+exec 9>>"$directory/.lock"
+flock -w 60 9 || { echo "cannot lock $directory/.lock; another run may still hold it"; exit 1; }
+)sh";
+}
+
+std::string put(const char* path, const char* mode, const std::string& text) {
+  return "put " + shell_word(path) + " " + mode + " " + shell_word(text) + "\n";
+}
+
+std::string put_missing_key(const std::string& key) {
+  return std::string("if [ ! -s ") + remote_path::key + " ]; then " +
+         put(remote_path::key, "600", key) + "fi\n";
+}
+
 /// What an agent finds wrong, told of the inventory's lines.
 Problems in_inventory(const agent::ConfigProblems& found, const RemoteHost& host) {
   Problems problems;
@@ -189,25 +212,17 @@ bool needs_restart(std::string_view before, std::string_view after) {
   return in_force(before) != in_force(after);
 }
 
+std::string first_key_script(const std::string& key) {
+  return begin_writing() + put_missing_key(key) + "cat " + remote_path::key;
+}
+
 std::string install_script(const NewHostFiles& files) {
   const std::string token = seal::new_token();
-  const auto put = [](const char* path, const char* mode, const std::string& text) {
-    return "put " + shell_word(path) + " " + mode + " " + shell_word(text) + "\n";
-  };
-  // printf is a part of the shell, so that no list of processes shows what it prints.
-  std::string script = R"sh(set -e
-umask 077
-put() { printf '%s' "$3" >"$1.part" && chmod "$2" "$1.part" && mv "$1.part" "$1"; }
-mkdir -p )sh" + shell_word(remote_path::directory) +
-                       " " + shell_word(remote_path::data) + "\nchmod 755 " +
-                       shell_word(remote_path::directory) + "\n";
+  std::string script = begin_writing() + "mkdir -p " + shell_word(remote_path::data) + "\n";
   if (files.may_found) {
     script += "touch " + shell_word(remote_path::data) + "/" + std::string(founding_file) + "\n";
   }
-  if (!files.key.empty()) {
-    script += std::string("if [ ! -s ") + remote_path::key + " ]; then " +
-              put(remote_path::key, "600", files.key) + "fi\n";
-  }
+  if (!files.key.empty()) script += put_missing_key(files.key);
   script += std::string("if [ ! -s ") + remote_path::tokens + " ]; then\n" +
             put(remote_path::operator_token, "600", token + "\n") +
             put(remote_path::tokens, "644",

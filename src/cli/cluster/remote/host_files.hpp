@@ -32,6 +32,9 @@ bool is_own_config(std::string_view text);
 /// Whether an agent must be restarted to use the second configuration in place of the first.
 bool needs_restart(std::string_view before, std::string_view after);
 
+/// A script that stores this key unless the host has one, and prints the key that it then has.
+std::string first_key_script(const std::string& key);
+
 /// A script that puts these files on the host, and has systemd know the agent. Keeps a key and
 /// tokens that are there.
 struct NewHostFiles {

@@ -80,6 +80,9 @@ class RemoteCluster {
   [[nodiscard]] Step install_program(const SeenHost& host) const;
   Outcome<void> choose_configs(SeenHosts& hosts) const;
   [[nodiscard]] Outcome<std::string> find_key(const SeenHosts& hosts) const;
+  [[nodiscard]] Outcome<std::string> create_key(const SeenHosts& hosts) const;
+  [[nodiscard]] Outcome<std::string> fetch_key(const SeenHost& host, const std::string& verb,
+                                               const std::string& script) const;
   Step install(SeenHost& host, const std::string& key, bool is_new_cluster, bool is_root_cluster);
   enum class Start : std::uint8_t {
     if_stopped,

@@ -65,7 +65,7 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
     // While keys change, a member that runs has the newest.
     if (owner == nullptr || (host.facts->is_active && !owner->facts->is_active)) owner = &host;
   }
-  if (owner == nullptr && unseen.empty()) return seal::new_key() + "\n";
+  if (owner == nullptr && unseen.empty()) return create_key(hosts);
   if (owner == nullptr) {
     // With a new key, the others would begin a second cluster.
     return std::unexpected(
@@ -81,7 +81,20 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
                          !owner->facts->is_active && host.facts->key_hash != owner->facts->key_hash;
     if (differs) return std::unexpected(different_keys(*owner, host));
   }
-  const auto key = ssh_to(*owner->host).run(std::string("cat ") + remote_path::key);
+  return fetch_key(*owner, "read", std::string("cat ") + remote_path::key);
+}
+
+/// One host decides, so that runs which overlap hand out the same key.
+Outcome<std::string> RemoteCluster::create_key(const SeenHosts& hosts) const {
+  const auto first =
+      std::ranges::find_if(hosts, [](const SeenHost& host) { return host.facts->has_systemd; });
+  if (first == hosts.end()) return refused("cluster", "no host has systemd");
+  return fetch_key(*first, "create", first_key_script(seal::new_key() + "\n"));
+}
+
+Outcome<std::string> RemoteCluster::fetch_key(const SeenHost& host, const std::string& verb,
+                                              const std::string& script) const {
+  const auto key = ssh_to(*host.host).run(script);
   std::string why = "the file is not one of keys";
   if (!key) {
     why = key.error();
@@ -90,7 +103,8 @@ Outcome<std::string> RemoteCluster::find_key(const SeenHosts& hosts) const {
   } else if (seal::KeyRing::parse(key->out, inventory_.cluster)) {
     return key->out;
   }
-  return refused("cluster", "cannot read the cluster's key on " + owner->host->name + ": " + why);
+  return refused("cluster",
+                 "cannot " + verb + " the cluster's key on " + host.host->name + ": " + why);
 }
 
 RemoteCluster::Step RemoteCluster::install(SeenHost& host, const std::string& key,
