@@ -58,12 +58,12 @@ if [ -n "$path" ] && [ ! -e "$path" ]; then install -D -o rollcall -m 640 /dev/n
 )sh";
 
 /// Takes a lock, because a script of an interrupted run may still be at work. printf is a part of
-/// the shell, so that no list of processes shows what it prints.
+/// the shell, so that no list of processes shows what it prints; cat says why a write failed.
 std::string begin_writing() {
   return "directory=" + shell_word(remote_path::directory) + R"sh(
 set -e
 umask 077
-put() { printf '%s' "$3" >"$1.part" && chmod "$2" "$1.part" && mv "$1.part" "$1"; }
+put() { printf '%s' "$3" | cat >"$1.part" && chmod "$2" "$1.part" && mv "$1.part" "$1"; }
 mkdir -p "$directory"
 chmod 755 "$directory"
 exec 9>>"$directory/.lock"
