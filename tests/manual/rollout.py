@@ -261,6 +261,10 @@ def late_setup(operator: Operator, names: list[str]) -> None:
         expect(operator.type(f"RUN=first {setup}", code=1), "the connection was lost")
         operator.type(f"test -e late && RUN=second {setup} && test ! -e late")
         check_keys(operator, names)
+    operator.cluster("down --purge")
+    setup = f"{PROGRAM} cluster setup --inventory hosts.yaml"
+    operator.type(f"{setup} & {setup} && wait $!")
+    check_keys(operator, names)
     roll_out(operator, names)
 
 

@@ -87,8 +87,9 @@ std::expected<RemotePackage, std::string> RemotePackage::open(const std::filesys
 }
 
 std::expected<void, std::string> RemotePackage::install(const Ssh& ssh) const {
-  if (auto copied = ssh.copy(file_, copied_to); !copied) return copied;
-  const auto result = ssh.run(agent_environment() + "deb=" + copied_to + install_commands);
+  const auto file = ssh.copy(file_, copied_to);
+  if (!file) return std::unexpected(file.error());
+  const auto result = ssh.run(agent_environment() + "deb=" + shell_word(*file) + install_commands);
   if (!result) return std::unexpected(result.error());
   if (result->status == 0 && !result->out.contains(restart_refusal)) return {};
   return std::unexpected("the package cannot be installed: " + why_not(*result));

@@ -78,9 +78,9 @@ std::expected<void, std::string> RemoteProgram::install(const Ssh& ssh,
                            "rollcall-" +
                            facts.machine + "}");
   }
-  const std::string file = std::string(remote_path::program) + ".new";
-  if (auto copied = ssh.copy(file_, file); !copied) return copied;
-  const auto tried = ssh.run(try_script(file));
+  const auto file = ssh.copy(file_, remote_path::program);
+  if (!file) return std::unexpected(file.error());
+  const auto tried = ssh.run(try_script(*file));
   if (!tried) return std::unexpected(tried.error());
   if (tried->status == 0) return {};
   return std::unexpected("the program does not run there: " +

@@ -3,6 +3,7 @@
 #include "cli/cluster/remote/ssh.hpp"
 
 #include <cerrno>
+#include <random>
 
 #include <fcntl.h>
 
@@ -80,26 +81,27 @@ std::expected<RemoteResult, std::string> Ssh::run(const std::string& script) con
   return start({"sh", "-s"}, input.get());
 }
 
-std::expected<void, std::string> Ssh::copy(const std::filesystem::path& file,
-                                           const std::string& to) const {
+std::expected<std::string, std::string> Ssh::copy(const std::filesystem::path& file,
+                                                  const std::filesystem::path& like) const {
   const launcher::Descriptor input(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
   if (!input.is_open()) {
     return std::unexpected("cannot read " + file.string() + ": " + launcher::error_text(errno));
   }
   std::error_code ignored;
   const std::string size = std::to_string(std::filesystem::file_size(file, ignored));
-  // Two operators may copy at once.
-  const std::string part = shell_word(to + ".part") + "$$";
+  const std::string prefix = "." + like.stem().string() + "-copy-";
+  std::string to = like.parent_path() /
+                   (prefix + std::to_string(std::random_device()()) + like.extension().string());
   // A connection that is cut looks like the end of the file.
-  const std::string folder = shell_word(std::filesystem::path(to).parent_path().string());
-  const std::string script = "exec 2>&1; umask 022; mkdir -p " + folder + "; cat >" + part +
-                             " && [ \"$(wc -c <" + part + ")\" -eq " + size + " ] && chmod 755 " +
-                             part + " && mv " + part + " " + shell_word(to) + " || { rm -f " +
-                             part + "; exit 1; }";
+  const std::string script = "exec 2>&1; umask 022; to=" + shell_word(to) + "; size=" + size +
+                             "; prefix=" + shell_word(prefix) + R"sh(
+mkdir -p "${to%/*}"
+find "${to%/*}/" -maxdepth 1 -name "$prefix*" -mmin +60 -delete
+cat >"$to" && [ "$(wc -c <"$to")" -eq "$size" ] && chmod 755 "$to" || { rm -f "$to"; exit 1; })sh";
   const auto result = start({"sh", "-c", script}, input.get());
   if (!result) return std::unexpected(result.error());
-  if (result->status == 0) return {};
-  return std::unexpected("cannot write " + to + ": " + last_words(*result));
+  if (result->status == 0) return to;
+  return std::unexpected("cannot write " + like.string() + ": " + last_words(*result));
 }
 
 std::expected<RemoteResult, std::string> Ssh::start(const std::vector<std::string>& remote,

@@ -34,9 +34,10 @@ class Ssh {
 
   /// A script for sh. It travels over standard input, so no list of processes shows it.
   [[nodiscard]] std::expected<RemoteResult, std::string> run(const std::string& script) const;
-  /// Copies a file to this path, for root, replaced whole or not at all.
-  [[nodiscard]] std::expected<void, std::string> copy(const std::filesystem::path& file,
-                                                      const std::string& to) const;
+  /// Copies a file into the directory of `like`, under a name that no other run uses, and returns
+  /// its path. Removes the copies that interrupted runs left there over an hour ago.
+  [[nodiscard]] std::expected<std::string, std::string> copy(
+      const std::filesystem::path& file, const std::filesystem::path& like) const;
 
  private:
   [[nodiscard]] std::expected<RemoteResult, std::string> start(
