@@ -11,6 +11,9 @@ endif()
 # C++20 modules are not used; scanning for them would only cost time.
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
+# The archives also go into shared objects. For all targets, because they share precompiled headers.
+add_compile_options(-fPIC -fno-semantic-interposition)
+
 # --- warnings ----------------------------------------------------------------------------------
 add_library(rollcall_warnings INTERFACE)
 target_compile_options(rollcall_warnings INTERFACE
