@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include "rollcall/language.hpp"
+#ifdef ROLLCALL_HAS_CXX23
+
 #include <array>
 #include <chrono>
 #include <cstddef>
@@ -320,3 +323,5 @@ class Agent {
 };
 
 }  // namespace rollcall
+
+#endif

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include "rollcall/language.hpp"
+#ifdef ROLLCALL_HAS_CXX23
+
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -247,3 +250,5 @@ class Groups {
 };
 
 }  // namespace rollcall
+
+#endif

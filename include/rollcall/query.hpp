@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include "rollcall/language.hpp"
+#ifdef ROLLCALL_HAS_CXX23
+
 #include <chrono>
 #include <cstdint>
 #include <expected>
@@ -115,3 +118,5 @@ struct QueryHooks {
 };
 
 }  // namespace rollcall
+
+#endif

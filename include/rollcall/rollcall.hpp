@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include "rollcall/language.hpp"
+#ifdef ROLLCALL_HAS_CXX23
+
 /// Everything that a program needs to be a member of a cluster.
 #include "rollcall/agent.hpp"
 #include "rollcall/candidate.hpp"
@@ -19,3 +22,5 @@
 #include "rollcall/settings.hpp"
 #include "rollcall/steadiness.hpp"
 #include "rollcall/user_event.hpp"
+
+#endif

@@ -32,6 +32,16 @@ TEST_P(EmbeddingTest, CompilesWithTheWarningsThatPeopleUse) {
   }
 }
 
+TEST_P(EmbeddingTest, GivesOneErrorBelowCxx23) {
+  const std::filesystem::path root = ROLLCALL_SOURCE_DIR;
+  for (const std::string standard : {"-std=c++17", "-std=c++20"}) {
+    const auto compiled = test::run({GetParam(), standard, "-fsyntax-only", "-I", root / "include",
+                                     "-include", "rollcall/rollcall.hpp", "-xc++", "/dev/null"});
+    EXPECT_THAT(compiled.err, testing::HasSubstr("need -std=c++23"));
+    EXPECT_EQ(compiled.err.find("error: "), compiled.err.rfind("error: ")) << compiled.err;
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Compilers, EmbeddingTest, testing::Values("g++", "clang++-19"),
                          [](const auto& instance) {
                            return instance.param == "g++" ? "gcc" : "clang";
