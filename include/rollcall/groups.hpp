@@ -95,8 +95,25 @@ struct GroupOutcome {
   bool changed = false;
   std::string group = {};  // the group that `auto` chose
   std::uint64_t view = 0;
-  /// For a join: whether the member now leads its group.
+  /// For a join or a renewal: whether the member now leads its group.
   bool leads = false;
+  /// For a join that added the member: see LeaseHolder. 0 if the id was in the group already.
+  std::uint64_t incarnation = 0;
+};
+
+/// One member of a group, from its join to its end. A late request that names it does not touch a
+/// later member with the same id.
+struct LeaseHolder {
+  std::string group = {};
+  std::string id = {};
+  /// GroupOutcome::incarnation, which is GroupMember::since. 0 means whoever has the id now.
+  std::uint64_t incarnation = 0;
+};
+
+/// Why a lease is released: the cause of the next view.
+enum class ReleaseCause : std::uint8_t {
+  left,    // the holder gives it up
+  expired  // the caller knows that the holder and all its work have ended
 };
 
 /// The leader of the whole cluster: the first member in the view of the group `cluster`.
@@ -234,6 +251,10 @@ class Groups {
   /// Makes that member the cluster's leader. Errors: unknown_member; not_allowed, if it is not
   /// alive or has `vote: never`, or if any member runs too old a version.
   virtual void set_leader(const std::string& name, Timeout timeout, Callback<void> done);
+  /// Like heartbeat() and leave(), for one incarnation. Errors: unknown_member, if it has ended.
+  virtual void renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done);
+  virtual void release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
+                       Callback<GroupOutcome> done);
 
   // --- for callers that may wait ---------------------------------------------------------------
   std::expected<GroupOutcome, Error> join(const std::string& group, const GroupMemberSpec& member,

@@ -76,6 +76,7 @@ class GroupStanding {
     if (news.leads && since_ == 0) since_ = news.view;
     if (!news.leads) since_ = 0;
   }
+  [[nodiscard]] std::uint64_t joined() const { return joined_; }
   /// Since it joined, it was taken out: the lease of a member of this id is another's now.
   [[nodiscard]] bool is_out() const { return out_with_ > joined_; }
   /// The number of the first view that it leads since, as far as was seen; 0: it does not.

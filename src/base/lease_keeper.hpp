@@ -26,6 +26,8 @@ struct JoinResult {
   std::uint64_t view = 0;
   bool changed = false;
   bool leads = false;
+  /// Not 0: the agent confirms that this join created the member. Older agents never do.
+  std::uint64_t incarnation = 0;
 };
 
 /// A client's side of one lease in a group, as a pure state machine: when to send a heartbeat, and
@@ -50,12 +52,13 @@ class LeaseKeeper {
   }
 
   /// Whether this client's join created the member, so that no other client shares its id. Only
-  /// then can it lead. `member_since` is the view that the member joined with, by a linearizable
-  /// read after the join.
+  /// then can it lead. `member_since` is the view that the member joined with, by the join's
+  /// incarnation or a linearizable read after the join.
   [[nodiscard]] bool claim(const JoinResult& join, std::optional<std::uint64_t> member_since) {
     if (!join.changed || member_since != join.view) return false;
     standing_.join(join.view, join.leads);
     has_claim_ = true;
+    has_incarnation_ = join.incarnation != 0;
     return true;
   }
 
@@ -82,6 +85,10 @@ class LeaseKeeper {
   [[nodiscard]] bool is_held() const { return state() == LeaseState::held; }
   /// Whether leaving would remove this client. After expiry it might remove another of the same id.
   [[nodiscard]] bool may_leave(Time now) const { return is_held() && now < expires_at_; }
+  /// For renewals and the release; 0 if the agent does not know incarnations.
+  [[nodiscard]] std::uint64_t incarnation() const {
+    return has_incarnation_ ? standing_.joined() : 0;
+  }
   [[nodiscard]] Time next_heartbeat() const { return next_heartbeat_; }
 
   /// A leader must have stopped acting by then.
@@ -100,6 +107,7 @@ class LeaseKeeper {
   GroupStanding standing_;
   LeaseState state_ = LeaseState::none;
   bool has_claim_ = false;
+  bool has_incarnation_ = false;
   Time expires_at_{};
   Time next_heartbeat_{};
 };

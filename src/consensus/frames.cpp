@@ -309,12 +309,17 @@ void write(Writer& out, const Renew& frame) {
   out.word(frame.token);
   out.text(frame.group, frame_text_bytes_max);
   out.text(frame.id, frame_text_bytes_max);
+  if (frame.incarnation != 0) out.word(frame.incarnation);
 }
 Frame read_renew(Reader& in) {
   Renew frame;
   frame.token = in.word<std::uint64_t>();
   frame.group = in.text(frame_text_bytes_max);
   frame.id = in.text(frame_text_bytes_max);
+  if (in.left() > 0) {
+    frame.incarnation = in.word<std::uint64_t>();
+    in.require(frame.incarnation != 0);
+  }
   return frame;
 }
 

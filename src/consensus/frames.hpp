@@ -149,6 +149,8 @@ struct Renew {
   std::uint64_t token = 0;
   std::string group;
   std::string id;
+  /// As in registry::MemberName. Sent only to a leader with Peer::applies_version_3.
+  std::uint64_t incarnation = 0;
   bool operator==(const Renew&) const = default;
 };
 struct RenewReply {

@@ -30,4 +30,11 @@ enum class LifeMutant : std::uint8_t {
   no_log_gives_way,  // of two logs that meet, both go on
 };
 
+/// Unsafe ways to renew or end a lease (tests/simulation/holders_test.hpp).
+enum class LeaseMutant : std::uint8_t {
+  none,
+  renews_by_id,    // a late renewal counts for a successor with the same id
+  releases_by_id,  // a late release removes that successor
+};
+
 }  // namespace rollcall::consensus

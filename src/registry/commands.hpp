@@ -57,10 +57,14 @@ struct Leave {
   auto operator<=>(const Leave&) const = default;
 };
 
-/// A member of a group, whichever has that id now.
+/// A member of a group.
 struct MemberName {
   std::string group;
   std::string id;
+  /// Its Member::since, which no other member of that id has. 0: whichever has the id now.
+  std::uint64_t incarnation = 0;
+
+  auto operator<=>(const MemberName&) const = default;
 };
 
 /// One lease, by the join that granted it: a member that has joined again is another.
@@ -80,6 +84,12 @@ struct Evict {
 
   auto operator<=>(const Evict&) const = default;
 };
+
+/// A client leaves, unless its id was joined again since. It is a removal that names the lease
+/// twice, so that members of every version apply it; its cause is `left`.
+inline Evict release_of(const LeaseName& lease) {
+  return {Cause::removed, {lease, lease}};
+}
 
 struct ClusterRemoval {
   std::string id;

@@ -166,6 +166,7 @@ Result Registry::run(const Leave& leave, Applied& applied) {
 
 Result Registry::run(const Evict& evict, Applied& applied) {
   std::map<std::string_view, ViewDelta> drafts;
+  const Cause cause = evict == release_of(evict.leases.front()) ? Cause::left : evict.cause;
   Status status = Status::unchanged;
   for (const LeaseName& lease : evict.leases) {
     Group* const group = find_mutable(lease.group);
@@ -175,7 +176,7 @@ Result Registry::run(const Evict& evict, Applied& applied) {
     } else if (member->granted != lease.granted && !is_mutant(Mutant::evicts_whoever_is_there)) {
       status = Status::lease_renewed;
     } else {
-      remove(*group, *member, evict.cause, drafts[group->name()]);
+      remove(*group, *member, cause, drafts[group->name()]);
     }
   }
   for (auto& [name, draft] : drafts) commit(*find_mutable(name), draft, applied);
@@ -292,6 +293,20 @@ const Group* Registry::find(std::string_view group) const {
   const auto at = groups_.find(group);
   return at == groups_.end() ? nullptr : &at->second;
 }
+const Member* Registry::find_member(const MemberName& name) const {
+  const Group* const group = find(name.group);
+  const Member* const member = group == nullptr ? nullptr : group->find(name.id);
+  const bool is_other =
+      member != nullptr && name.incarnation != 0 && member->since != name.incarnation;
+  return is_other ? nullptr : member;
+}
+
+bool Registry::has_ended(const MemberName& name) const {
+  const Group* const group = find(name.group);
+  return name.incarnation != 0 && group != nullptr && group->number() >= name.incarnation &&
+         find_member(name) == nullptr;
+}
+
 Group* Registry::find_mutable(std::string_view group) {
   const auto at = groups_.find(group);
   return at == groups_.end() ? nullptr : &at->second;

@@ -97,6 +97,9 @@ class Registry {
   /// By name; `cluster` is always there.
   [[nodiscard]] const std::map<std::string, Group, std::less<>>& groups() const { return groups_; }
   [[nodiscard]] const Group* find(std::string_view group) const;
+  [[nodiscard]] const Member* find_member(const MemberName& name) const;
+  /// Whether that incarnation is gone for certain. One that is not found may also be still to come.
+  [[nodiscard]] bool has_ended(const MemberName& name) const;
   [[nodiscard]] const Group& cluster() const { return groups_.find(cluster_group)->second; }
   [[nodiscard]] std::size_t member_count() const { return member_count_; }
   /// The cluster member that looks after a client; empty: the cluster has no members.

@@ -49,6 +49,17 @@ Asked asked_in(Call& call) {
   return asked;
 }
 
+/// With ?incarnation=, if that is given.
+LeaseHolder holder_in(Call& call, const Asked& asked) {
+  constexpr std::string_view allowed = "the incarnation in the answer to the join, 1 or more";
+  LeaseHolder holder{.group = asked.group, .id = asked.id};
+  if (const auto text = call.request.parameter("incarnation")) {
+    holder.incarnation = call.number("incarnation", *text, allowed);
+    if (holder.incarnation == 0) call.refuse_value("incarnation", *text, allowed);
+  }
+  return holder;
+}
+
 /// Only the cluster itself decides who is in it; an operator may remove a member.
 void expect_clients(Call& call, const Asked& asked) {
   if (asked.group != cluster_group) return;
@@ -77,7 +88,8 @@ http::Response outcome_answer(const GroupOutcome& outcome, const Asked& asked,
                                       .id = asked.id,
                                       .view = outcome.view,
                                       .changed = outcome.changed,
-                                      .leads = leads});
+                                      .leads = leads,
+                                      .incarnation = outcome.incarnation});
 }
 
 /// A group that nobody ever joined has no member either; both are the member's matter here.
@@ -101,10 +113,13 @@ void put_member(Groups& groups, Call& call) {
   }));
 }
 
-/// ?cause=left|removed: by its own word, or by an operator's.
+/// ?cause=left|removed: by its own word, or by an operator's. With an incarnation,
+/// left|expired: see ReleaseCause.
 void delete_member(Groups& groups, Call& call) {
   const Asked asked = asked_in(call);
-  const bool is_removal = call.chooses("cause", "left", "removed");
+  const LeaseHolder holder = holder_in(call, asked);
+  const bool is_removal = holder.incarnation == 0 && call.chooses("cause", "left", "removed");
+  const bool has_ended = holder.incarnation != 0 && call.chooses("cause", "left", "expired");
   call.expect_no_body();
   if (!is_removal) expect_clients(call, asked);
   if (call.is_refused) return;
@@ -118,20 +133,27 @@ void delete_member(Groups& groups, Call& call) {
     responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));
   };
   if (is_removal) return groups.remove(asked.group, asked.id, asked.timeout, answer);
-  groups.leave(asked.group, asked.id, asked.timeout, answer);
+  if (holder.incarnation == 0) return groups.leave(asked.group, asked.id, asked.timeout, answer);
+  groups.release(holder, has_ended ? ReleaseCause::expired : ReleaseCause::left, asked.timeout,
+                 answer);
 }
 
 void post_heartbeat(Groups& groups, Call& call) {
   const Asked asked = asked_in(call);
   expect_clients(call, asked);
   call.expect_no_body();
+  const LeaseHolder holder = holder_in(call, asked);
   if (call.is_refused) return;
-  groups.heartbeat(
-      asked.group, asked.id, asked.timeout,
-      [responder = call.responder, asked](const std::expected<void, Error>& done) {
-        responder.respond(done ? json_answer(api::Renewed{.group = asked.group, .id = asked.id})
-                               : member_failure(done.error(), asked, "; it must join again"));
-      });
+  const auto answer = [responder = call.responder, asked,
+                       is_named = holder.incarnation != 0](const Outcome& done) {
+    if (!done) {
+      return responder.respond(member_failure(done.error(), asked, "; it must join again"));
+    }
+    api::Renewed renewed{.group = asked.group, .id = asked.id};
+    if (is_named) renewed.standing = {done->view, done->leads};
+    responder.respond(json_answer(renewed));
+  };
+  groups.renew(holder, asked.timeout, answer);
 }
 
 // --- Reading ------------------------------------------------------------------------------------
@@ -298,9 +320,9 @@ void add_group_routes(Routes& routes) {
   routes.add(api::post_to_group, with_groups(put_member),
              {.right = write, .parameters = {"timeout"}});
   routes.add(api::leave_group, with_groups(delete_member),
-             {.right = write, .parameters = {"timeout", "cause"}});
+             {.right = write, .parameters = {"timeout", "cause", "incarnation"}});
   routes.add(api::renew_lease, with_groups(post_heartbeat),
-             {.right = write, .parameters = {"timeout"}});
+             {.right = write, .parameters = {"timeout", "incarnation"}});
 }
 
 }  // namespace rollcall::agent

@@ -136,6 +136,7 @@ class FakeGroups final : public Groups {
   }
   /// Answers of reads wait from now on.
   void hold() { is_holding_ = true; }
+  using Groups::release;
   void release() {
     is_holding_ = false;
     for (const auto& one : std::exchange(held_, {})) one();

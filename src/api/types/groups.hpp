@@ -130,17 +130,29 @@ struct GroupChange {
   std::uint64_t view = 0;
   bool changed = false;
   std::optional<bool> leads = {};
+  std::uint64_t incarnation = 0;
 };
-BOOST_DESCRIBE_STRUCT(GroupChange, (), (group, id, view, changed, leads));
+BOOST_DESCRIBE_STRUCT(GroupChange, (), (group, id, view, changed, leads, incarnation));
+ROLLCALL_API_FIELD(GroupChange::incarnation, .help = "Only if this request added the member.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(GroupChange::leads, .help = "Only after joining.",
                    .if_default = Default::omitted);
+
+/// For a renewal that names its incarnation.
+struct Standing {
+  std::uint64_t view = 0;
+  bool leads = false;
+};
+BOOST_DESCRIBE_STRUCT(Standing, (), (view, leads));
 
 struct Renewed {
   std::string group = {};
   std::string id = {};
   bool renewed = true;
+  std::optional<Standing> standing = {};
 };
-BOOST_DESCRIBE_STRUCT(Renewed, (), (group, id, renewed));
+BOOST_DESCRIBE_STRUCT(Renewed, (), (group, id, renewed, standing));
+ROLLCALL_API_FIELD(Renewed::standing, .is_flat = true);
 
 struct Voters {
   std::uint64_t voters = 0;

@@ -8,6 +8,7 @@
 #include "base/check.hpp"
 #include "consensus/coordinator/agreement_state.hpp"
 #include "consensus/coordinator/leader_choice.hpp"
+#include "consensus/mutants.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -17,6 +18,16 @@ registry::Result refusal(registry::Status status, std::uint64_t number = 0) {
   result.status = status;
   result.number = number;
   return result;
+}
+
+Requests::Action removal_action(const registry::LeaseName& lease, registry::Cause cause,
+                                const ClusterPicture& picture) {
+  const bool leaves = cause == registry::Cause::left;
+  // An older member would give the view another cause.
+  if ((leaves && !picture.outdated_member().empty()) || is_mutant(LeaseMutant::releases_by_id)) {
+    return registry::Leave{.group = lease.group, .id = lease.id, .life = {}};
+  }
+  return leaves ? registry::release_of(lease) : registry::Evict{cause, {lease}};
 }
 
 }  // namespace
@@ -138,10 +149,11 @@ void Agreement::State::submit(RequestToken token, Requests::Action action, Insta
   requests_.submit(token, std::move(action), until, at(effects));
 }
 
-void Agreement::State::submit_removal(RequestToken token, const registry::MemberName& name,
-                                      Instant until, AgreementEffects& effects) {
+void Agreement::State::submit_removal(RequestToken token, const Removal& removal, Instant until,
+                                      AgreementEffects& effects) {
+  const registry::MemberName& name = removal.member;
   const registry::Group* const found = registry_.find(name.group);
-  const registry::Member* const member = found == nullptr ? nullptr : found->find(name.id);
+  const registry::Member* const member = registry_.find_member(name);
   if (member == nullptr) {
     const auto status =
         found == nullptr ? registry::Status::no_such_group : registry::Status::no_such_member;
@@ -150,8 +162,8 @@ void Agreement::State::submit_removal(RequestToken token, const registry::Member
     return;
   }
   if (name.group != registry::cluster_group) {
-    registry::Evict evict{registry::Cause::removed, {{name.group, name.id, member->granted}}};
-    return submit(token, std::move(evict), until, effects);
+    const registry::LeaseName lease{name.group, name.id, member->granted};
+    return submit(token, removal_action(lease, removal.cause, picture_), until, effects);
   }
   registry::ChangeCluster change;
   change.removed.push_back({name.id, member->spec.life, registry::Cause::removed});
@@ -246,10 +258,10 @@ void Agreement::submit(RequestToken token, registry::Leave leave, Instant until,
   state_->set_now(now);
   state_->submit(token, std::move(leave), until, effects);
 }
-void Agreement::submit_removal(RequestToken token, const registry::MemberName& member,
-                               Instant until, Instant now, AgreementEffects& effects) {
+void Agreement::submit_removal(RequestToken token, const Removal& removal, Instant until,
+                               Instant now, AgreementEffects& effects) {
   state_->set_now(now);
-  state_->submit_removal(token, member, until, effects);
+  state_->submit_removal(token, removal, until, effects);
 }
 void Agreement::submit_leader(RequestToken token, const std::string& name, Instant until,
                               Instant now, AgreementEffects& effects) {

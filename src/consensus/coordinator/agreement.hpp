@@ -46,6 +46,13 @@ struct AgreementConfig {
   std::size_t heartbeats_open_max = 65'536;
 };
 
+/// Takes a member out of its group.
+struct Removal {
+  registry::MemberName member;
+  /// removed: by an operator; left: by the holder; expired: by a witness of the holder's end.
+  registry::Cause cause = registry::Cause::removed;
+};
+
 /// Names a request to its asker.
 enum class RequestToken : std::uint64_t {};
 
@@ -156,10 +163,10 @@ class Agreement {
               AgreementEffects& effects);
   void submit(RequestToken token, registry::Leave leave, Instant until, Instant now,
               AgreementEffects& effects);
-  /// An operator removes a member of a group of clients, or (group `cluster`) of the cluster. Who
-  /// is not in the registry here is answered no_such_member: read() before, to be sure.
-  void submit_removal(RequestToken token, const registry::MemberName& member, Instant until,
-                      Instant now, AgreementEffects& effects);
+  /// Only an operator removes from the group `cluster`. Who is not in the registry here is answered
+  /// no_such_member: read() before, to be sure. After lease_renewed, ask again.
+  void submit_removal(RequestToken token, const Removal& removal, Instant until, Instant now,
+                      AgreementEffects& effects);
   /// Makes a member of the view the cluster's leader. Checked: why_not_leader() is empty.
   void submit_leader(RequestToken token, const std::string& name, Instant until, Instant now,
                      AgreementEffects& effects);

@@ -20,6 +20,8 @@ struct Moment {
   /// This member leads, and is able to: it has applied all that it was given.
   bool is_leading = false;
   AgreementEffects& effects;
+  /// The leader's version reads Renew::incarnation.
+  bool leader_reads_incarnations = false;
 
   [[nodiscard]] bool has_leader() const { return !leadership.leader.empty(); }
 };

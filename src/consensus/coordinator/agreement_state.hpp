@@ -45,7 +45,7 @@ class Agreement::State {
   void on_check_failed(const registry::LeaseName& lease, AgreementEffects& effects);
   void submit(RequestToken token, Requests::Action action, Instant until,
               AgreementEffects& effects);
-  void submit_removal(RequestToken token, const registry::MemberName& name, Instant until,
+  void submit_removal(RequestToken token, const Removal& removal, Instant until,
                       AgreementEffects& effects);
   void read(RequestToken token, Instant until, AgreementEffects& effects);
   void heartbeat(RequestToken token, registry::MemberName member, Instant until,
@@ -66,11 +66,13 @@ class Agreement::State {
  private:
   [[nodiscard]] bool leads() const { return leadership_.is_leading && trouble_.empty(); }
   Moment at(AgreementEffects& effects) const {
+    const Peer* const leader = picture_.peer(leadership_.leader);
     return {.now = now_,
             .registry = registry_,
             .leadership = leadership_,
             .is_leading = leads(),
-            .effects = effects};
+            .effects = effects,
+            .leader_reads_incarnations = leader != nullptr && leader->applies_version_3};
   }
   void stop(std::string why, AgreementEffects& effects);
   void begin_anew(const Moment& moment);

@@ -182,7 +182,7 @@ class AgreementWorld {
   }
   RequestToken remove(const std::string& at, const std::string& group, const std::string& id) {
     return ask(at, [&](Agreement& it, RequestToken token, AgreementEffects& out) {
-      it.submit_removal(token, {group, id}, now + 5s, now, out);
+      it.submit_removal(token, {{group, id}}, now + 5s, now, out);
     });
   }
   RequestToken heartbeat(const std::string& at, const std::string& group, const std::string& id,

@@ -10,11 +10,16 @@
 namespace rollcall::consensus {
 namespace {
 
-bool has_lease(const registry::Registry& registry, const std::string& group,
-               const std::string& id) {
-  const registry::Group* const found = registry.find(group);
-  const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
+bool has_lease(const registry::Registry& registry, const registry::MemberName& holder) {
+  const registry::Member* const member = registry.find_member(holder);
   return member != nullptr && member->spec.ttl > Duration::zero();
+}
+
+/// On the leader. The lease of another incarnation is not touched.
+registry::Heartbeat note_heartbeat(const registry::MemberName& holder,
+                                   registry::LeaseKeeper& keeper, const Moment& moment) {
+  if (!has_lease(moment.registry, holder)) return registry::Heartbeat::no_such_lease;
+  return keeper.on_heartbeat(holder.group, holder.id, moment.now);
 }
 
 /// By a registry that has all that was committed when the heartbeat came. Who lost its lease has
@@ -40,12 +45,17 @@ void Heartbeats::heartbeat(RequestToken token, registry::MemberName member, Inst
     moment.effects.emplace_back(HeartbeatAnswered{.token = token, .result = outcome});
     return;
   }
+  if (is_mutant(LeaseMutant::renews_by_id)) member.incarnation = 0;
+  if (moment.registry.has_ended(member)) {
+    moment.effects.emplace_back(
+        HeartbeatAnswered{.token = token, .result = registry::Heartbeat::no_such_lease});
+    return;
+  }
   const Number number = ++last_number_;
   ends_.set(number, until);
   Open& open = open_[number];
   open.token = token;
-  open.group = std::move(member.group);
-  open.id = std::move(member.id);
+  open.holder = std::move(member);
   try_one(number, open, keeper, moment);
 }
 
@@ -53,9 +63,9 @@ void Heartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keepe
                          const Moment& moment) {
   retries_.remove(number);
   if (moment.is_leading) {
-    const auto outcome = keeper.on_heartbeat(open.group, open.id, moment.now);
+    const auto outcome = note_heartbeat(open.holder, keeper, moment);
     gathering_.push_back(
-        {.member = {}, .token = number, .group = open.group, .id = open.id, .outcome = outcome});
+        {.member = {}, .token = number, .holder = open.holder, .outcome = outcome});
     open.was_sent = true;
     return confirm(moment);
   }
@@ -63,9 +73,10 @@ void Heartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keepe
   if (!moment.has_leader() || moment.leadership.leader == self_) return;
   open.was_sent = true;
   retries_.set(number, moment.now + silence_);
+  Renew renew{.token = number, .group = open.holder.group, .id = open.holder.id};
+  if (moment.leader_reads_incarnations) renew.incarnation = open.holder.incarnation;
   moment.effects.emplace_back(
-      SendToMember{.to = moment.leadership.leader,
-                   .frame = Renew{.token = number, .group = open.group, .id = open.id}});
+      SendToMember{.to = moment.leadership.leader, .frame = std::move(renew)});
 }
 
 void Heartbeats::finish(Number number, std::expected<registry::Heartbeat, RequestFailure> result,
@@ -94,17 +105,15 @@ void Heartbeats::on_renew(const std::string& from, const Renew& renew,
     return;
   }
   if (gathering_.size() >= 2 * count_max_) return;
-  const auto outcome = keeper.on_heartbeat(renew.group, renew.id, moment.now);
+  registry::MemberName holder{renew.group, renew.id, renew.incarnation};
+  const auto outcome = note_heartbeat(holder, keeper, moment);
   if (is_mutant(Mutant::heartbeat_unconfirmed)) {
     moment.effects.emplace_back(
         SendToMember{.to = from, .frame = RenewReply{.token = renew.token, .outcome = outcome}});
     return;
   }
-  gathering_.push_back({.member = from,
-                        .token = renew.token,
-                        .group = renew.group,
-                        .id = renew.id,
-                        .outcome = outcome});
+  gathering_.push_back(
+      {.member = from, .token = renew.token, .holder = std::move(holder), .outcome = outcome});
   confirm(moment);
 }
 
@@ -141,7 +150,7 @@ void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
 void Heartbeats::answer(Noted noted, const Moment& moment) {
   const RenewReply reply{
       .token = noted.token,
-      .outcome = confirmed(noted.outcome, has_lease(moment.registry, noted.group, noted.id))};
+      .outcome = confirmed(noted.outcome, has_lease(moment.registry, noted.holder))};
   if (noted.member.empty()) return on_reply(reply, moment);
   moment.effects.emplace_back(SendToMember{.to = std::move(noted.member), .frame = reply});
 }

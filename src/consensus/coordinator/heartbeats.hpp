@@ -60,8 +60,7 @@ class Heartbeats {
   using Number = std::uint64_t;
   struct Open {
     RequestToken token{};
-    std::string group;
-    std::string id;
+    registry::MemberName holder;
     Duration retry{};
     bool was_sent = false;  // it may count, although nobody said so
   };
@@ -69,8 +68,7 @@ class Heartbeats {
   struct Noted {
     std::string member;  // empty: this member's own
     std::uint64_t token = 0;
-    std::string group;
-    std::string id;
+    registry::MemberName holder;
     registry::Heartbeat outcome{};
   };
 

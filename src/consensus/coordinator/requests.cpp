@@ -37,9 +37,12 @@ bool is_allowed(const registry::Renumber&) {
   return false;
 }
 
+/// Only of an operator.
 std::optional<registry::LeaseName> removal_of(const Requests::Action& action) {
   const auto* const evict = std::get_if<registry::Evict>(&action);
-  if (evict == nullptr) return std::nullopt;
+  if (evict == nullptr || evict->cause != registry::Cause::removed || evict->leases.size() != 1) {
+    return std::nullopt;
+  }
   return evict->leases.front();
 }
 

@@ -346,14 +346,29 @@ void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult don
   });
 }
 
-void AgreementLoop::submit_removal(std::string group, std::string id, Duration timeout,
-                                   OnResult done) {
-  const consensus::RequestToken token = next_token();
-  results_.emplace(token, timed(std::move(done)));
-  drive([&](Instant now) {
-    agreement_.submit_removal(token, {std::move(group), std::move(id)}, until(timeout, now), now,
-                              effects_);
+void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, OnResult done) {
+  const Instant end = until(timeout, current_instant());
+  // Beside older members, the log does not check the incarnation of one that leaves.
+  if (removal.cause != registry::Cause::left && registry().find_member(removal.member) != nullptr) {
+    return submit_removal(removal, end, std::move(done));
+  }
+  read(timeout, [this, removal, end, done = std::move(done)](const auto& is_current) {
+    if (!is_current) return done(std::unexpected(is_current.error()));
+    submit_removal(removal, end, done);
   });
+}
+
+void AgreementLoop::submit_removal(const consensus::Removal& removal, Instant end, OnResult done) {
+  const consensus::RequestToken token = next_token();
+  results_.emplace(token, timed([this, removal, end, done = std::move(done)](const auto& result) {
+                     const bool was_renewed =
+                         result && result->status == registry::Status::lease_renewed;
+                     if (!was_renewed || is_stopped_ || current_instant() >= end) {
+                       return done(result);
+                     }
+                     submit_removal(removal, end, done);
+                   }));
+  drive([&](Instant now) { agreement_.submit_removal(token, removal, end, now, effects_); });
 }
 
 void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnResult done) {
@@ -370,13 +385,11 @@ void AgreementLoop::read(Duration timeout, OnRead done) {
   drive([&](Instant now) { agreement_.read(token, until(timeout, now), now, effects_); });
 }
 
-void AgreementLoop::heartbeat(std::string group, std::string id, Duration timeout,
-                              OnHeartbeat done) {
+void AgreementLoop::heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done) {
   const consensus::RequestToken token = next_token();
   heartbeats_.emplace(token, std::move(done));
   drive([&](Instant now) {
-    agreement_.heartbeat(token, {std::move(group), std::move(id)}, until(timeout, now), now,
-                         effects_);
+    agreement_.heartbeat(token, std::move(holder), until(timeout, now), now, effects_);
   });
 }
 

@@ -121,13 +121,14 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// which is given as no_leader.
   void submit(registry::Join join, Duration timeout, OnResult done);
   void submit(registry::Leave leave, Duration timeout, OnResult done);
-  void submit_removal(std::string group, std::string id, Duration timeout, OnResult done);
+  /// Looks for a member that is not known here yet before it says that there is none.
+  void remove(const consensus::Removal& removal, Duration timeout, OnResult done);
   void submit_leader(const std::string& name, Duration timeout, OnResult done);
   [[nodiscard]] std::string why_not_leader(const std::string& name) const {
     return agreement_.why_not_leader(name);
   }
   void read(Duration timeout, OnRead done);
-  void heartbeat(std::string group, std::string id, Duration timeout, OnHeartbeat done);
+  void heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done);
   /// Calls back when the log contains this number of voters; with false, if it did not within the
   /// time.
   void want_voters(std::uint8_t wanted, Instant until, std::function<void(bool)> done);
@@ -144,6 +145,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
  private:
   OnResult timed(OnResult done);
+  void submit_removal(const consensus::Removal& removal, Instant end, OnResult done);
   /// Shared with the thread.
   struct Room {
     boost::asio::io_context io{1};

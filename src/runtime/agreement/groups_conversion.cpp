@@ -325,7 +325,7 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
 
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
                                                const registry::Registry& registry,
-                                               const std::string& group, const std::string& id) {
+                                               const registry::MemberName& holder) {
   switch (heartbeat) {
     case registry::Heartbeat::renewed:
       return {};
@@ -335,8 +335,8 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
     case registry::Heartbeat::expiring:
       break;
   }
-  const registry::Group* const found = registry.find(group);
-  const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
+  const auto& [group, id, incarnation] = holder;
+  const registry::Member* const member = registry.find_member(holder);
   if (member != nullptr && member->spec.ttl == Duration::zero()) {
     return std::unexpected(
         Error{ErrorCode::not_allowed,

@@ -50,7 +50,7 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
 /// The registry reports clients that have no lease to renew.
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
                                                const registry::Registry& registry,
-                                               const std::string& group, const std::string& id);
+                                               const registry::MemberName& holder);
 
 /// Why a request was not done. `trouble`: LogStatus's, or empty.
 Error to_error(consensus::RequestFailure failure, const std::string& trouble);

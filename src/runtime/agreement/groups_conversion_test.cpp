@@ -60,7 +60,7 @@ TEST_F(GroupsConversionTest, AMemberComesOutAsItWentIn) {
 TEST_F(GroupsConversionTest, AHeartbeatWithoutALeaseIsNotOfAStranger) {
   apply("workers", client("w1"_id));
   const auto answer = [this](const std::string& id) {
-    return to_heartbeat_answer(registry::Heartbeat::no_such_lease, registry_, "workers", id)
+    return to_heartbeat_answer(registry::Heartbeat::no_such_lease, registry_, {"workers", id})
         .error();
   };
 

@@ -24,6 +24,17 @@ void Groups::set_leader(const std::string&, Timeout, Callback<void> done) {
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody leads here", "name"}));
 }
 
+void Groups::renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) {
+  heartbeat(holder.group, holder.id, timeout, [done = std::move(done)](const auto& renewed) {
+    renewed ? done(GroupOutcome()) : done(std::unexpected(renewed.error()));
+  });
+}
+
+void Groups::release(const LeaseHolder& holder, ReleaseCause, Timeout timeout,
+                     Callback<GroupOutcome> done) {
+  leave(holder.group, holder.id, timeout, std::move(done));
+}
+
 void Groups::backup(Timeout, Callback<std::string> done) {
   const auto answer = std::move(done);
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nothing is kept here", ""}));
@@ -122,9 +133,31 @@ AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::
       const registry::Group* const found = loop.registry().find(outcome->group);
       const registry::Member* const leader = found == nullptr ? nullptr : found->leader();
       outcome->leads = leader != nullptr && leader->spec.id == id;
+      if (outcome->changed &&
+          loop.registry().find_member({outcome->group, id, outcome->view}) != nullptr) {
+        outcome->incarnation = outcome->view;
+      }
     }
     done(std::move(outcome));
   };
+}
+
+std::expected<GroupOutcome, Error> after_heartbeat(
+    AgreementLoop& loop, const LeaseHolder& holder,
+    const std::expected<registry::Heartbeat, RequestFailure>& result) {
+  if (!result) return std::unexpected(failure_error(loop, result.error()));
+  const registry::MemberName name{holder.group, holder.id, holder.incarnation};
+  if (auto renewed = to_heartbeat_answer(*result, loop.registry(), name); !renewed) {
+    return std::unexpected(std::move(renewed).error());
+  }
+  GroupOutcome outcome{.group = holder.group};
+  // A member leads until it goes, so an old view that has it first is still right.
+  if (const registry::Member* const member = loop.registry().find_member(name)) {
+    const registry::Group& group = *loop.registry().find(holder.group);
+    outcome.view = group.number();
+    outcome.leads = group.leader() == member;
+  }
+  return outcome;
 }
 
 }  // namespace
@@ -158,30 +191,40 @@ void GroupsImpl::remove(const std::string& group, const std::string& id, Timeout
   if (auto checked = check_removal(group, id); !checked) {
     return done(std::unexpected(std::move(checked).error()));
   }
-  const auto submit = [group, id, timeout](AgreementLoop& loop, Callback<GroupOutcome> answer) {
-    loop.submit_removal(group, id, timeout, outcome_of(loop, group, id, std::move(answer)));
-  };
-  // Whom this agent has not heard of yet must be found before he can be removed.
-  run(loop_, std::move(done), [group, id, timeout, submit](AgreementLoop& loop, auto answer) {
-    const registry::Group* const found = loop.registry().find(group);
-    if (found != nullptr && found->find(id) != nullptr) return submit(loop, std::move(answer));
-    after_read(loop, timeout, std::move(answer), submit);
+  run(loop_, std::move(done), [group, id, timeout](AgreementLoop& loop, auto answer) {
+    loop.remove({.member = {group, id}}, timeout, outcome_of(loop, group, id, std::move(answer)));
+  });
+}
+
+void GroupsImpl::release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
+                         Callback<GroupOutcome> done) {
+  if (auto checked = check_client(holder.group, holder.id); !checked) {
+    return done(std::unexpected(std::move(checked).error()));
+  }
+  const consensus::Removal removal{
+      .member = {holder.group, holder.id, holder.incarnation},
+      .cause = cause == ReleaseCause::left ? registry::Cause::left : registry::Cause::expired};
+  run(loop_, std::move(done), [removal, timeout](AgreementLoop& loop, auto answer) {
+    loop.remove(removal, timeout,
+                outcome_of(loop, removal.member.group, removal.member.id, std::move(answer)));
   });
 }
 
 void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Timeout timeout,
                            Callback<void> done) {
-  if (auto checked = check_client(group, id); !checked) {
+  renew({.group = group, .id = id}, timeout, [done = std::move(done)](const auto& outcome) {
+    outcome ? done({}) : done(std::unexpected(outcome.error()));
+  });
+}
+
+void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) {
+  if (auto checked = check_client(holder.group, holder.id); !checked) {
     return done(std::unexpected(std::move(checked).error()));
   }
-  run(loop_, std::move(done), [group, id, timeout](AgreementLoop& loop, auto answer) {
-    loop.heartbeat(group, id, timeout,
-                   [&loop, group, id, answer = std::move(answer)](
-                       std::expected<registry::Heartbeat, RequestFailure> result) {
-                     if (!result) {
-                       return answer(std::unexpected(failure_error(loop, result.error())));
-                     }
-                     answer(to_heartbeat_answer(*result, loop.registry(), group, id));
+  run(loop_, std::move(done), [holder, timeout](AgreementLoop& loop, auto answer) {
+    loop.heartbeat({holder.group, holder.id, holder.incarnation}, timeout,
+                   [&loop, holder, answer = std::move(answer)](const auto& result) {
+                     answer(after_heartbeat(loop, holder, result));
                    });
   });
 }

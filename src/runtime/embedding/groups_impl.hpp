@@ -37,6 +37,9 @@ class GroupsImpl final : public Groups {
               Callback<GroupOutcome> done) override;
   void heartbeat(const std::string& group, const std::string& id, Timeout timeout,
                  Callback<void> done) override;
+  void renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) override;
+  void release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
+               Callback<GroupOutcome> done) override;
   void set_leader(const std::string& name, Timeout timeout, Callback<void> done) override;
   void set_voters(std::size_t voters, Timeout timeout, Callback<void> done) override;
   void backup(Timeout timeout, Callback<std::string> done) override;

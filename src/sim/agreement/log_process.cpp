@@ -219,11 +219,11 @@ void LogProcess::leave(registry::Leave leave, Duration timeout, Answer<registry:
       });
 }
 
-void LogProcess::remove(registry::MemberName member, Duration timeout,
+void LogProcess::remove(consensus::Removal removal, Duration timeout,
                         Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
-      [this, member = std::move(member)](auto token, auto&&... rest) {
-        agreement_.submit_removal(token, member, rest...);
+      [this, removal = std::move(removal)](auto token, auto&&... rest) {
+        agreement_.submit_removal(token, removal, rest...);
       });
 }
 

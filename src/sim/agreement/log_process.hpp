@@ -71,7 +71,7 @@ class LogProcess {
 
   void join(registry::Join join, Duration timeout, Answer<registry::Result> answer);
   void leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer);
-  void remove(registry::MemberName member, Duration timeout, Answer<registry::Result> answer);
+  void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
   void read(Duration timeout, Answer<const registry::Registry*> answer);
   void heartbeat(registry::MemberName member, Duration timeout, Answer<registry::Heartbeat> answer);
   void fail_check(const registry::LeaseName& lease);
