@@ -107,6 +107,8 @@ class Leading {
     if (*before) return false;
     const auto joined = lease_.join();
     if (!joined) return std::unexpected(joined.error());
+    guardian_.witness(joined->incarnation);
+    if (joined->incarnation != 0) return lease_.claim(*joined, joined->incarnation);
     const auto since = member_since();
     if (since && lease_.claim(*joined, *since)) return true;
     lease_.stop();
@@ -152,6 +154,7 @@ class Leading {
     while ((token_ = token_now()) == 0) {
       if (!lease_.keeper().is_held()) {
         remark("the lease has ended; joining again");
+        guardian_.witness(0);
         lease_.stop();
         if (auto ended = claim()) return ended;
         continue;
@@ -324,10 +327,15 @@ Outcome<ExitCode> lead(const LeadPlan& plan) {
       {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD, SIGRTMIN});
   adopt_orphans();
   std::vector<pid_t> others = own_children();
+  const auto end_lease = [&plan](std::uint64_t incarnation) {
+    // If this fails, the lease runs out.
+    static_cast<void>(give_up_place(plan.agent, plan.place, incarnation, ReleaseCause::expired));
+  };
   Guardian guardian({.command = plan.command,
                      .environment = command_environment(plan.place),
                      .blocked = signals.before(),
-                     .grace = plan.grace});
+                     .grace = plan.grace,
+                     .end_lease = end_lease});
   if (guardian.error() != 0) {
     return refused(plan.place.what,
                    std::string("cannot start a process: ") + std::strerror(guardian.error()));

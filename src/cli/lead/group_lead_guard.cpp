@@ -100,7 +100,7 @@ class Guard {
       if (size < 0 && (errno == EAGAIN || errno == EINTR)) return;
       // Nobody renews the lease any more.
       line_.reset();
-      if (stage_ == Stage::waiting) _exit(0);
+      if (stage_ == Stage::waiting) finish();
       end();
     }
   }
@@ -109,6 +109,9 @@ class Guard {
     switch (order.kind) {
       case GuardOrder::Kind::hold:
         gone_by_ = LeaseClock::time_point(std::chrono::nanoseconds(order.value));
+        return;
+      case GuardOrder::Kind::witness:
+        incarnation_ = static_cast<std::uint64_t>(order.value);
         return;
       case GuardOrder::Kind::run:
         return start(order.value);
@@ -195,8 +198,20 @@ class Guard {
       static_cast<void>(send(line_.get(), &report, sizeof report, MSG_NOSIGNAL | MSG_DONTWAIT));
     }
   }
-  [[noreturn]] void leave(GuardianReport report) const {
+  /// Nothing is left of the command. `group lead` may still be killed before it leaves its group.
+  [[noreturn]] void leave(GuardianReport report) {
     tell(report);
+    GuardOrder order;
+    while (line_.is_open() && recv(line_.get(), &order, sizeof order, 0) == sizeof order) {
+      if (order.kind == GuardOrder::Kind::witness) {
+        incarnation_ = static_cast<std::uint64_t>(order.value);
+      }
+    }
+    finish();
+  }
+
+  [[noreturn]] void finish() const {
+    if (incarnation_ != 0) plan_.end_lease(incarnation_);
     _exit(0);
   }
 
@@ -229,6 +244,7 @@ class Guard {
   LeaseClock::time_point gone_by_;
   LeaseClock::time_point kill_at_;  // when ending
   bool is_late_ = false;
+  std::uint64_t incarnation_ = 0;
   std::optional<ChildCommand> command_;
   std::optional<int> status_;  // of the command, once it has ended
 };

@@ -13,9 +13,9 @@ namespace rollcall::cli {
 
 /// What a Guardian tells its process; see its functions.
 struct GuardOrder {
-  enum class Kind : std::int32_t { hold, run, signal, resume, end };
+  enum class Kind : std::int32_t { hold, witness, run, signal, resume, end };
   Kind kind = Kind::hold;
-  /// Nanoseconds of LeaseClock; the view; the signal.
+  /// Nanoseconds of LeaseClock; the incarnation; the view; the signal.
   std::int64_t value = 0;
 };
 

@@ -54,6 +54,7 @@ Guardian::Guardian(const GuardianPlan& plan, std::array<int, 2> ends) : line_(en
 }
 
 Guardian::~Guardian() {
+  witness(0);  // this process has seen to the lease
   line_.reset();
   while (pid_ > 0 && waitpid(pid_, nullptr, 0) < 0 && errno == EINTR) {
   }
@@ -64,6 +65,11 @@ void Guardian::hold_until(LeaseClock::time_point end) {
   held_until_ = end;
   tell_guard(line_.get(),
              {.kind = GuardOrder::Kind::hold, .value = end.time_since_epoch().count()});
+}
+
+void Guardian::witness(std::uint64_t incarnation) {
+  tell_guard(line_.get(),
+             {.kind = GuardOrder::Kind::witness, .value = static_cast<std::int64_t>(incarnation)});
 }
 
 void Guardian::run(std::uint64_t view) {

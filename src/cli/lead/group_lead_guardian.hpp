@@ -25,6 +25,8 @@ struct GuardianPlan {
   sigset_t blocked{};
   /// Between SIGTERM and SIGKILL.
   std::chrono::nanoseconds grace{0};
+  /// Called in the guardian when `group lead` is gone, and nothing is left of the command.
+  std::function<void(std::uint64_t incarnation)> end_lease;
 };
 
 /// How the command fares.
@@ -63,6 +65,8 @@ class Guardian {
   /// When everything must be gone, by LeaseClock. SIGTERM comes before that by the grace. A later
   /// moment takes the place of an earlier one only while the command has not been told to end.
   void hold_until(LeaseClock::time_point end);
+  /// Names the lease for GuardianPlan::end_lease; 0 if there is none to end.
+  void witness(std::uint64_t incarnation);
   /// Starts the command, unless its time is over.
   void run(std::uint64_t view);
   /// To the command and everything that stayed in its process group.

@@ -6,14 +6,11 @@
 #include <utility>
 
 #include "cli/client/view_follower.hpp"
+#include "client/lease_requests.hpp"
 
 namespace rollcall::cli {
 namespace {
 
-using namespace std::chrono_literals;
-
-/// The agent gives up first, and says why.
-constexpr std::chrono::milliseconds answer_margin = 500ms;
 /// Views are followed for as long as the lease lasts, and the heartbeats decide about that.
 constexpr auto watch_retry = std::chrono::hours(24 * 365);
 
@@ -33,6 +30,13 @@ GroupStanding::News view_for(const std::string& id, const std::string& data) {
 ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place) {
   return ask(agent, place.what, api::join_group,
              {.path = {place.group, place.id}, .body = place.spec});
+}
+
+ChangeAnswer give_up_place(const AgentOptions& agent, const GroupPlace& place,
+                           std::uint64_t incarnation, ReleaseCause cause) {
+  return ask(agent, place.what, api::leave_group,
+             client::release_request({place.group, place.id, incarnation}, cause,
+                                     Groups::default_timeout));
 }
 
 Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
@@ -72,8 +76,10 @@ ChangeAnswer GroupLease::join() {
 }
 
 bool GroupLease::claim(const api::GroupChange& joined, std::optional<std::uint64_t> member_since) {
-  const JoinResult result{
-      .view = joined.view, .changed = joined.changed, .leads = joined.leads.value_or(false)};
+  const JoinResult result{.view = joined.view,
+                          .changed = joined.changed,
+                          .leads = joined.leads.value_or(false),
+                          .incarnation = joined.incarnation};
   {
     const std::lock_guard lock(session_->mutex);
     if (!session_->keeper.claim(result, member_since)) return false;
@@ -94,7 +100,7 @@ void GroupLease::stop() {
 
 ChangeAnswer GroupLease::leave() {
   stop();
-  return ask(agent_, place_.what, api::leave_group, {.path = {place_.group, place_.id}});
+  return give_up_place(agent_, place_, keeper().incarnation(), ReleaseCause::left);
 }
 
 GroupLease::Keeper GroupLease::keeper() const {
@@ -137,12 +143,10 @@ bool GroupLease::await_next_heartbeat() const {
 }
 
 HeartbeatResult GroupLease::send_heartbeat() const {
-  const auto timeout = std::chrono::duration_cast<std::chrono::milliseconds>(
-      LeaseTerms{.ttl = place_.spec.ttl}.request_timeout());
-  const auto answer = ask(agent_, place_.what, api::renew_lease,
-                          {.path = {place_.group, place_.id},
-                           .query = {{"timeout", std::to_string(timeout.count()) + "ms"}},
-                           .timeout = timeout + answer_margin});
+  const auto answer =
+      ask(agent_, place_.what, api::renew_lease,
+          client::renewal_request({place_.group, place_.id, keeper().incarnation()},
+                                  LeaseTerms{.ttl = place_.spec.ttl}.request_timeout()));
   if (answer) return HeartbeatResult::renewed;
   return answer.error().agent_code == "unknown-member" ? HeartbeatResult::unknown_member
                                                        : HeartbeatResult::failed;

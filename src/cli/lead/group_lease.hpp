@@ -33,6 +33,10 @@ using ChangeAnswer = Outcome<client::Answer<api::GroupChange>>;
 /// Puts the client into its group, without heartbeats.
 ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place);
 
+/// Ends one incarnation; with 0, whoever has the id leaves.
+ChangeAnswer give_up_place(const AgentOptions& agent, const GroupPlace& place,
+                           std::uint64_t incarnation, ReleaseCause cause);
+
 /// What is agreed of a group at this moment; one that is unknown has no members.
 Outcome<api::Group> agreed_group(const AgentOptions& agent, const std::string& what,
                                  const std::string& group);

@@ -1,0 +1,37 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <string>
+
+#include "client/client.hpp"
+#include "rollcall/groups.hpp"
+
+namespace rollcall::client {
+
+/// A request that needs the voters. The agent gives up first, and says why.
+template <class Body = api::None>
+Request<Body> agreed_request(std::vector<std::string> path, Duration timeout) {
+  constexpr std::chrono::milliseconds answer_margin{500};
+  const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
+  return {.path = std::move(path),
+          .query = {{"timeout", duration_text(time)}},
+          .timeout = time + answer_margin};
+}
+
+/// Without an incarnation, this and the next have no parameter that an older agent would refuse.
+inline Request<> renewal_request(const LeaseHolder& holder, Duration timeout) {
+  Request<> request = agreed_request({holder.group, holder.id}, timeout);
+  if (holder.incarnation == 0) return request;
+  request.query.emplace_back("incarnation", std::to_string(holder.incarnation));
+  return request;
+}
+
+inline Request<> release_request(const LeaseHolder& holder, ReleaseCause cause, Duration timeout) {
+  Request<> request = renewal_request({holder.group, holder.id, holder.incarnation}, timeout);
+  if (cause == ReleaseCause::expired) request.query.emplace_back("cause", "expired");
+  return request;
+}
+
+}  // namespace rollcall::client
