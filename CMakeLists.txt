@@ -28,7 +28,7 @@ rollcall_room(core DEPENDS wire schema)
 rollcall_room(registry DEPENDS base)
 rollcall_room(consensus DEPENDS registry)
 rollcall_room(seal DEPENDS base LINKS sodium)
-rollcall_room(os)
+rollcall_room(os DEPENDS base)
 rollcall_room(member DEPENDS core consensus seal)
 rollcall_room(runtime DEPENDS member os PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json

@@ -21,7 +21,7 @@ ROOMS = {
     "schema": {"base", "schema", "rollcall"},
     "wire": {"base", "wire"},
     "seal": {"base", "seal"},
-    "os": {"os"},
+    "os": {"base", "os"},
     "core": {"base", "schema", "wire", "core", "rollcall"},
     "registry": {"base", "registry"},
     "consensus": {"base", "registry", "consensus"},

@@ -28,17 +28,7 @@ extern "C" {
 namespace rollcall::launcher {
 namespace {
 
-std::string line_of_file(const std::filesystem::path& path) {
-  std::ifstream file(path);
-  std::string line;
-  std::getline(file, line);
-  return line;
-}
-
-const std::string& boot_id() {
-  static const std::string id = line_of_file("/proc/sys/kernel/random/boot_id");
-  return id;
-}
+using os::boot_id;
 
 std::optional<ProcStat> stat_of(const ProcessIdentity& process) {
   if (process.pid <= 0 || process.boot_id != boot_id()) return std::nullopt;
@@ -54,30 +44,6 @@ std::string ending_text(int status) {
 }
 
 }  // namespace
-
-std::istringstream stat_fields(const std::string& process, int first) {
-  constexpr int field_behind_name = 3;
-  std::ifstream file("/proc/" + process + "/stat");
-  const std::string text = whole_text(file);
-  // The name of the program, in parentheses, may itself hold spaces and parentheses.
-  const std::size_t name_end = text.rfind(')');
-  std::istringstream fields(name_end == std::string::npos ? "" : text.substr(name_end + 1));
-  std::string skipped;
-  for (int field = field_behind_name; field < first; ++field) fields >> skipped;
-  return fields;
-}
-
-std::optional<ProcStat> read_stat(int pid) {
-  constexpr int state_field = 3;
-  constexpr int fields_between_group_and_start = 16;
-  std::istringstream fields = stat_fields(std::to_string(pid), state_field);
-  ProcStat stat{.pid = pid};
-  fields >> stat.state >> stat.parent >> stat.group;
-  std::string skipped;
-  for (int i = 0; i < fields_between_group_and_start; ++i) fields >> skipped;
-  fields >> stat.start_ticks;
-  return fields ? std::optional(stat) : std::nullopt;
-}
 
 std::vector<int> all_pids() {
   std::vector<int> pids;

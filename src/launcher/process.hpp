@@ -13,6 +13,7 @@
 #include <string_view>
 #include <vector>
 
+#include "os/proc.hpp"
 #include "os/spawn.hpp"
 
 namespace rollcall::launcher {
@@ -28,18 +29,9 @@ struct ProcessIdentity {
   bool operator==(const ProcessIdentity&) const = default;
 };
 
-/// What /proc/PID/stat says of a process.
-struct ProcStat {
-  int pid = 0;
-  char state = 'X';
-  int parent = 0;
-  int group = 0;
-  std::uint64_t start_ticks = 0;
-};
-std::optional<ProcStat> read_stat(int pid);
-/// The fields of /proc/PROCESS/stat from this one on, as proc(5) numbers them; 3 at least. Empty if
-/// there is no such process.
-std::istringstream stat_fields(const std::string& process, int first);
+using os::ProcStat;
+using os::read_stat;
+using os::stat_fields;
 std::vector<int> all_pids();
 
 enum class ProcessState : std::uint8_t {

@@ -19,11 +19,7 @@ namespace {
 
 using launcher::ProcStat;
 
-/// Numbers in the /proc of another pid namespace would name other processes.
-bool is_proc_ours() {
-  std::error_code error;
-  return std::filesystem::read_symlink("/proc/self", error) == std::to_string(getpid());
-}
+using os::is_proc_ours;
 
 std::vector<ProcStat> all_processes() {
   std::vector<ProcStat> list;
