@@ -99,6 +99,8 @@ struct GroupOutcome {
   bool leads = false;
   /// For a join that added the member: see LeaseHolder. 0 if the id was in the group already.
   std::uint64_t incarnation = 0;
+  /// For a renewal: whether the agent watches LeaseHolder::process.
+  bool is_watched = false;
 };
 
 /// One member of a group, from its join to its end. A late request that names it does not touch a
@@ -108,7 +110,13 @@ struct LeaseHolder {
   std::string id = {};
   /// GroupOutcome::incarnation, which is GroupMember::since. 0 means whoever has the id now.
   std::uint64_t incarnation = 0;
+  /// For a renewal: this_process() of the holder. An agent on the same host and in the same pid
+  /// namespace then ends the lease as soon as it knows that the process has ended.
+  std::string process = {};
 };
+
+/// Names the calling process for LeaseHolder::process; empty without /proc.
+std::string this_process();
 
 /// Why a lease is released: the cause of the next view.
 enum class ReleaseCause : std::uint8_t {

@@ -25,6 +25,7 @@ inline Request<> renewal_request(const LeaseHolder& holder, Duration timeout) {
   Request<> request = agreed_request({holder.group, holder.id}, timeout);
   if (holder.incarnation == 0) return request;
   request.query.emplace_back("incarnation", std::to_string(holder.incarnation));
+  if (!holder.process.empty()) request.query.emplace_back("process", holder.process);
   return request;
 }
 

@@ -17,4 +17,13 @@ enum class Mutant : std::uint8_t {
   takes_no_detour,         // requests do not go round a cut path to the leader
 };
 
+/// Witnesses that end a lease on weak evidence (tests/simulation/holders_test.hpp).
+enum class WitnessMutant : std::uint8_t {
+  none,
+  ignores_host,       // watches the local process with the pid of a client on another host
+  ignores_namespace,  // or of one in a container
+  ignores_start,      // or one that got the pid later
+  trusts_any_lock,    // a copy of a data directory ends the leases of the original
+};
+
 }  // namespace rollcall::member

@@ -49,7 +49,7 @@ Asked asked_in(Call& call) {
   return asked;
 }
 
-/// With ?incarnation=, if that is given.
+/// With ?incarnation= and ?process=, if they are given.
 LeaseHolder holder_in(Call& call, const Asked& asked) {
   constexpr std::string_view allowed = "the incarnation in the answer to the join, 1 or more";
   LeaseHolder holder{.group = asked.group, .id = asked.id};
@@ -57,6 +57,7 @@ LeaseHolder holder_in(Call& call, const Asked& asked) {
     holder.incarnation = call.number("incarnation", *text, allowed);
     if (holder.incarnation == 0) call.refuse_value("incarnation", *text, allowed);
   }
+  holder.process = call.request.parameter("process").value_or("");
   return holder;
 }
 
@@ -150,7 +151,7 @@ void post_heartbeat(Groups& groups, Call& call) {
       return responder.respond(member_failure(done.error(), asked, "; it must join again"));
     }
     api::Renewed renewed{.group = asked.group, .id = asked.id};
-    if (is_named) renewed.standing = {done->view, done->leads};
+    if (is_named) renewed.standing = {done->view, done->leads, done->is_watched};
     responder.respond(json_answer(renewed));
   };
   groups.renew(holder, asked.timeout, answer);
@@ -322,7 +323,7 @@ void add_group_routes(Routes& routes) {
   routes.add(api::leave_group, with_groups(delete_member),
              {.right = write, .parameters = {"timeout", "cause", "incarnation"}});
   routes.add(api::renew_lease, with_groups(post_heartbeat),
-             {.right = write, .parameters = {"timeout", "incarnation"}});
+             {.right = write, .parameters = {"timeout", "incarnation", "process"}});
 }
 
 }  // namespace rollcall::agent

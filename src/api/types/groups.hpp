@@ -142,8 +142,10 @@ ROLLCALL_API_FIELD(GroupChange::leads, .help = "Only after joining.",
 struct Standing {
   std::uint64_t view = 0;
   bool leads = false;
+  bool watched = false;
 };
-BOOST_DESCRIBE_STRUCT(Standing, (), (view, leads));
+BOOST_DESCRIBE_STRUCT(Standing, (), (view, leads, watched));
+ROLLCALL_API_FIELD(Standing::watched, .help = "Whether the lease ends with the named process.");
 
 struct Renewed {
   std::string group = {};

@@ -33,6 +33,7 @@ AgreementLoop::AgreementLoop(const AgreementSetup& setup)
       links_(room_->io, setup.links, *this),
       resolver_(room_->io),
       checks_(room_->io, resolver_, setup.seed, *this),
+      witness_(room_->io, setup.directory, [this](const auto& holder) { end_lease(holder); }),
       setup_(setup),
       timer_(room_->io) {}
 
@@ -76,7 +77,7 @@ void AgreementLoop::close() {
       });
     });
   });
-  if (thread_.is_current()) return;
+  if (thread_.is_current()) return witness_.stop();  // while the directory is still locked
   stopped->get_future().wait();
   thread_.join();
 }
@@ -86,6 +87,7 @@ void AgreementLoop::stop(std::function<void()> done) {
   is_stopped_ = true;
   timer_.cancel();
   checks_.stop();
+  witness_.stop();
   resolver_.stop();
   links_.close_all();
   refuse_all();
@@ -355,6 +357,14 @@ void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, 
   read(timeout, [this, removal, end, done = std::move(done)](const auto& is_current) {
     if (!is_current) return done(std::unexpected(is_current.error()));
     submit_removal(removal, end, done);
+  });
+}
+
+/// If this fails, the lease runs out.
+void AgreementLoop::end_lease(const registry::MemberName& holder) {
+  post([this, holder, logs = ended_.size()](Standing standing) {
+    if (standing == Standing::closed || is_between_logs_ || logs != ended_.size()) return;
+    remove({holder, registry::Cause::expired}, timeout_max, [](const auto&) {});
   });
 }
 

@@ -27,6 +27,7 @@
 #include "runtime/agreement/agreement_news.hpp"
 #include "runtime/agreement/client_checks.hpp"
 #include "runtime/agreement/groups_board.hpp"
+#include "runtime/agreement/lease_witness.hpp"
 #include "runtime/agreement/log_engine.hpp"
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/peer_links.hpp"
@@ -133,6 +134,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// time.
   void want_voters(std::uint8_t wanted, Instant until, std::function<void(bool)> done);
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
+  [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// As `rollcall restore` takes it.
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Whether what is here was up to date since the start; before, much may be missing.
@@ -174,6 +176,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_turn();
   void take_round();
   void run_jobs();
+  void end_lease(const registry::MemberName& holder);
   void take_peers();
   void take_frame(const std::string& from, consensus::Frame frame);
   void stop(std::function<void()> done);
@@ -242,6 +245,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   member::Detour detour_{self_};
   Resolver resolver_;
   ClientChecks checks_;
+  LeaseWitness witness_;
   std::unique_ptr<LogEngine> engine_;
   AgreementSetup setup_;
   OpenEngine open_engine_;

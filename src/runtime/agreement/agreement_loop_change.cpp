@@ -99,6 +99,7 @@ void AgreementLoop::forget_log() {
   effects_.clear();
   noted_ = 0;
   checks_.end_all();
+  witness_.forget_all();
   setup_.config.session = {.high = random_seed(), .low = random_seed()};
   agreement_ = consensus::Agreement(setup_.config, current_instant());
   leader_.reset();

@@ -131,6 +131,8 @@ void AgreementLoop::publish(Instant now) {
   publish_due_ = now + refresh_after(current);
   look_for_voters(current, now);
   const registry::Group& cluster = registry().cluster();
+  witness_.forget_ended(registry());
+  if (has_told_caught_up_) witness_.on_log(current.log);
   if (has_told_caught_up_ && (catches_up || !leader_) && cluster.number() > 0) {
     note_view(std::make_shared<const View>(to_public(cluster.view())));
   }

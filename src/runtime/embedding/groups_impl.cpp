@@ -151,6 +151,9 @@ std::expected<GroupOutcome, Error> after_heartbeat(
     return std::unexpected(std::move(renewed).error());
   }
   GroupOutcome outcome{.group = holder.group};
+  if (!holder.process.empty() && !loop.is_stopped()) {
+    outcome.is_watched = loop.witness().watch(name, *member::parse_process(holder.process));
+  }
   // A member leads until it goes, so an old view that has it first is still right.
   if (const registry::Member* const member = loop.registry().find_member(name)) {
     const registry::Group& group = *loop.registry().find(holder.group);
@@ -220,6 +223,12 @@ void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Time
 void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) {
   if (auto checked = check_client(holder.group, holder.id); !checked) {
     return done(std::unexpected(std::move(checked).error()));
+  }
+  if (!holder.process.empty() &&
+      (holder.incarnation == 0 || !member::parse_process(holder.process))) {
+    return done(std::unexpected(invalid_option(
+        "process", "found '" + shown(holder.process) + "'; allowed: " +
+                       std::string(member::process_name_rule) + ", together with an incarnation")));
   }
   run(loop_, std::move(done), [holder, timeout](AgreementLoop& loop, auto answer) {
     loop.heartbeat({holder.group, holder.id, holder.incarnation}, timeout,

@@ -23,7 +23,6 @@ namespace rollcall::runtime {
 namespace {
 
 constexpr const char* database_name = "rollcall.db";
-constexpr const char* lock_name = "rollcall.lock";
 constexpr std::string_view store_schema_version = "1";
 
 constexpr const char* store_schema =
@@ -57,7 +56,7 @@ std::string holder_text(int fd) {
 }
 
 std::expected<UniqueFd, Error> lock_directory(const std::filesystem::path& directory) {
-  const std::filesystem::path path = directory / lock_name;
+  const std::filesystem::path path = directory / Store::lock_name;
   UniqueFd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
   if (!fd.is_open()) {
     return std::unexpected(storage_error("cannot write in the data directory " +

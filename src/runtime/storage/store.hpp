@@ -31,6 +31,7 @@ namespace rollcall::runtime {
 class Store {
  public:
   static constexpr std::size_t peers_max = 64;
+  static constexpr const char* lock_name = "rollcall.lock";
 
   struct Owner {
     std::string cluster;

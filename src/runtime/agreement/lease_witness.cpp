@@ -1,0 +1,85 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/agreement/lease_witness.hpp"
+
+#include <sys/resource.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "os/proc.hpp"
+#include "rollcall/groups.hpp"
+#include "runtime/system/unique_fd.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+std::optional<member::ProcessName> local_process(int pid) {
+  struct stat space{};
+  const auto process = os::read_stat(pid);
+  if (!process || os::boot_id().empty() || !os::is_proc_ours()) return std::nullopt;
+  if (::stat("/proc/self/ns/pid", &space) != 0) return std::nullopt;
+  return member::ProcessName{os::boot_id(), space.st_ino, pid, process->start_ticks};
+}
+
+std::size_t process_watches_max() {
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur / 4 : 0;
+}
+
+}  // namespace
+
+bool LeaseWitness::watch(const registry::MemberName& holder, const member::ProcessName& process) {
+  if (const auto known = watches_.find(holder); known != watches_.end()) {
+    if (known->second.process == process) return true;
+    watches_.erase(known);
+  }
+  // Pinned, then compared: the pid may have become another's.
+  UniqueFd fd(static_cast<int>(::syscall(SYS_pidfd_open, process.pid, 0)));
+  const auto local = local_process(process.pid);
+  if (!local || !member::may_witness(process, *local)) return false;
+  if (process.pid == ::getpid()) {
+    if (own_.size() < OwnLeases::count_max && own_.insert(holder).second) note_.note(log_, own_);
+    return false;
+  }
+  if (!fd.is_open() || watches_.size() >= process_watches_max()) return false;
+  const auto pidfd = std::make_shared<Pidfd>(io_);
+  boost::system::error_code refusal;
+  if (pidfd->assign(fd.get(), refusal)) return false;
+  static_cast<void>(fd.release());
+  watches_[holder] = {process, pidfd};
+  pidfd->async_wait(Pidfd::wait_read, [this, holder, weak = std::weak_ptr(pidfd)](
+                                          const boost::system::error_code& error) {
+    if (error || weak.expired()) return;
+    watches_.erase(holder);
+    on_ended_(holder);
+  });
+  return true;
+}
+
+void LeaseWitness::on_log(const consensus::LogId& log) {
+  if (std::exchange(log_, log) != log && !own_.empty()) note_.note(log_, own_);
+  for (const registry::MemberName& holder : note_.take_earlier(log)) on_ended_(holder);
+}
+
+void LeaseWitness::forget_ended(const registry::Registry& registry) {
+  std::erase_if(watches_, [&](const auto& one) { return registry.has_ended(one.first); });
+  std::erase_if(own_, [&](const auto& one) { return registry.has_ended(one); });
+}
+
+void LeaseWitness::forget_all() {
+  watches_.clear();
+  own_.clear();
+}
+
+void LeaseWitness::stop() {
+  forget_all();
+  note_.close();
+}
+
+}  // namespace rollcall::runtime
+
+std::string rollcall::this_process() {
+  const auto process = runtime::local_process(::getpid());
+  return process ? member::process_text(*process) : std::string();
+}
