@@ -37,6 +37,9 @@ struct GroupMemberSpec {
   /// At most 64 keys of up to 128 bytes, with values of up to 1024 bytes, and 4096 bytes in total.
   std::map<std::string, std::string, std::less<>> meta = {};
   GroupCheck check = {};
+  /// Also removes it when the member that it joins through is declared failed. It may still be
+  /// working then, so use this only if storage checks fencing tokens. Adds one key to `meta`.
+  bool ends_with_member = false;
 };
 
 struct GroupMember {

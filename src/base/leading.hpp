@@ -18,6 +18,8 @@ namespace rollcall {
 /// later.
 inline constexpr std::string_view auto_meta_key = "auto";
 inline constexpr std::string_view auto_meta_off = "off";
+/// In the meta of a client: the member of the cluster whose failure removes it.
+inline constexpr std::string_view ends_with_meta_key = "rollcall.ends-with";
 
 /// Of a lease that the agreed side counts from when it was renewed, and the client from before it
 /// asked for that.

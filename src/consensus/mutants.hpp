@@ -33,8 +33,10 @@ enum class LifeMutant : std::uint8_t {
 /// Unsafe ways to renew or end a lease (tests/simulation/holders_test.hpp).
 enum class LeaseMutant : std::uint8_t {
   none,
-  renews_by_id,    // a late renewal counts for a successor with the same id
-  releases_by_id,  // a late release removes that successor
+  renews_by_id,         // a late renewal counts for a successor with the same id
+  releases_by_id,       // a late release removes that successor
+  all_end_with_member,  // the detector's verdict ends leases that did not ask for that
+  restart_is_failure,   // a member that leaves takes its leases along
 };
 
 }  // namespace rollcall::consensus

@@ -18,7 +18,7 @@ BOOST_DESCRIBE_ENUM(Consistency, local, linearizable);
 BOOST_DESCRIBE_STRUCT(View, (), (group, number, leader, members, cause, term, index));
 BOOST_DESCRIBE_STRUCT(ViewChange::Departure, (), (id, cause));
 BOOST_DESCRIBE_STRUCT(ClusterLeader, (), (name, address, view, term));
-BOOST_DESCRIBE_STRUCT(GroupMemberSpec, (), (address, ttl, meta, check));
+BOOST_DESCRIBE_STRUCT(GroupMemberSpec, (), (address, ttl, meta, check, ends_with_member));
 
 }  // namespace rollcall
 

@@ -28,6 +28,7 @@ struct LeadOptions {
   std::string grace;
   std::string wait;
   std::string once_for;
+  bool ends_with_member = false;
   std::vector<std::string> command;
 };
 
@@ -52,6 +53,7 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
     return bad_usage("group lead", "--ttl: found '" + options.client.ttl + "'; allowed: at least " +
                                        duration_text(LeaseTerms::ttl_min));
   }
+  place->spec.ends_with_member = options.ends_with_member;
   LeadPlan plan{
       .agent = options.client.agent, .place = std::move(*place), .command = options.command};
   plan.grace = plan.place.spec.ttl / grace_share;
@@ -99,6 +101,9 @@ void add_group_lead_command(CLI::App& family, Invocation& invocation) {
                "How long to wait for leadership; default: forever");
   add_duration(command, "--once-for", options.once_for,
                "Skip the command if it succeeded on any machine within this time");
+  command.add_flag("--ends-with-member", options.ends_with_member,
+                   "End the lease when the agent is declared failed. The command may still run "
+                   "then, so its storage must check the fencing token");
   command.footer(
       "Put the command after '--'. It runs with ROLLCALL_GROUP, ROLLCALL_ID and ROLLCALL_VIEW "
       "set.\n"

@@ -2,13 +2,28 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "consensus/coordinator/evictions.hpp"
 
+#include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/leading.hpp"
+#include "consensus/mutants.hpp"
 #include "registry/commands.hpp"
 #include "registry/limits.hpp"
 
 namespace rollcall::consensus {
+
+namespace {
+
+void add_eviction(std::vector<registry::Evict>& batches, registry::LeaseName lease) {
+  if (batches.empty() || batches.back().leases.size() == registry::LeaseKeeper::evictions_max) {
+    batches.emplace_back();
+  }
+  batches.back().leases.push_back(std::move(lease));
+}
+
+}  // namespace
 
 static_assert(Evictions::commands_max * registry::LeaseKeeper::evictions_max >=
               2 * registry::members_max);
@@ -26,6 +41,36 @@ void Evictions::on_following() {
 
 void Evictions::on_applied(const registry::Applied& applied, const Moment& moment) {
   keeper_.on_applied(applied, moment.registry, moment.now);
+  if (!moment.is_leading) return;
+  for (const registry::ViewDelta& view : applied.changes) {
+    if (view.group == registry::cluster_group) evict_clients_of_failed(view, moment);
+  }
+}
+
+/// If the leader changes before this is committed, the leases run out.
+void Evictions::evict_clients_of_failed(const registry::ViewDelta& view, const Moment& moment) {
+  std::set<std::string_view> failed;
+  for (const registry::Departure& one : view.left) {
+    if (one.cause == registry::Cause::failed || is_mutant(LeaseMutant::restart_is_failure)) {
+      failed.insert(one.id);
+    }
+  }
+  if (failed.empty()) return;
+  const auto names_failed = [&failed](const registry::MetaEntry& entry) {
+    return entry.key == ends_with_meta_key && failed.contains(entry.value);
+  };
+  std::vector<registry::Evict> batches;
+  for (const auto& [name, group] : moment.registry.groups()) {
+    if (name == registry::cluster_group) continue;
+    for (const auto& [standing, member] : group.members()) {
+      const bool is_tied = std::ranges::any_of(member.spec.meta, names_failed);
+      if (!is_tied && !is_mutant(LeaseMutant::all_end_with_member)) continue;
+      add_eviction(batches, {name, member.spec.id, member.granted});
+    }
+  }
+  for (registry::Evict& evict : batches) {
+    if (has_room()) propose(std::move(evict), moment);
+  }
 }
 
 void Evictions::on_committed(Bytes command) {

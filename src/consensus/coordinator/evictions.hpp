@@ -13,7 +13,8 @@
 
 namespace rollcall::consensus {
 
-/// The leader's care for leases: when they run out, or their checks were missed, it proposes to
+/// The leader's care for leases: when they run out, their checks were missed, or the member that
+/// they end with has failed, it proposes to
 /// evict them, until that is committed or it leads no longer.
 ///
 /// Limits:  commands_max evictions under way; with LeaseKeeper::evictions_max leases each these
@@ -46,6 +47,7 @@ class Evictions {
 
  private:
   [[nodiscard]] bool has_room() const { return proposals_.size() < commands_max; }
+  void evict_clients_of_failed(const registry::ViewDelta& view, const Moment& moment);
   Proposals::Id propose(registry::Evict evict, const Moment& moment);
 
   registry::LeaseKeeper keeper_;

@@ -111,6 +111,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Runs the job on the agreement's thread, soon and once; closed: the loop has ended meanwhile.
   /// Or does not, and says why.
   std::optional<Refusal> post(Job job);
+  [[nodiscard]] const std::string& self() const { return self_; }
   [[nodiscard]] GroupsBoard& board() { return board_; }
 
   // --- on the agreement's thread, in a job that found the loop open

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/leading.hpp"
 #include "base/text.hpp"
 #include "registry/registry.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
@@ -169,7 +170,9 @@ std::expected<GroupOutcome, Error> after_heartbeat(
 
 void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, Timeout timeout,
                       Callback<GroupOutcome> done) {
-  auto join = checked_join(group, member);
+  GroupMemberSpec spec = member;
+  if (spec.ends_with_member) spec.meta[std::string(ends_with_meta_key)] = loop_->self();
+  auto join = checked_join(group, spec);
   if (!join) return done(std::unexpected(std::move(join).error()));
   run(loop_, std::move(done),
       [join = std::move(*join), timeout](AgreementLoop& loop, auto answer) mutable {
