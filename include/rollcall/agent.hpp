@@ -160,8 +160,9 @@ struct EventBatch {
 ///          wait say so; the protocol runs on its own thread and never waits for a caller.
 ///          JoinCallback, DoneCallback and SettingsCallback run on that thread, or immediately if
 ///          the call is refused immediately. They should return quickly; calls that would wait
-///          return not_allowed there. Callbacks must not throw. Signals are blocked on their
-///          threads, and in processes that they start until these unblock them.
+///          return not_allowed there. An exception from a callback is reported on standard
+///          error. Signals are blocked on their threads,
+///          and in processes that they start until these unblock them.
 /// Errors:  values, never exceptions. After an error the agent is unchanged, unless ErrorCode says
 ///          otherwise.
 class Agent {

@@ -189,8 +189,8 @@ struct AgreementStatus {
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.
 ///
 /// Threads: any function may be called from any thread. Callbacks run on the agreement's own
-///          thread, or immediately if a request is refused immediately: they must return quickly
-///          and must not throw. Functions without a callback wait; on that thread they return
+///          thread, or immediately if a request is refused immediately: they must return quickly.
+///          Functions without a callback wait; on that thread they return
 ///          not_allowed.
 /// Errors:  no_quorum: no majority of voters can be reached, and nothing was changed. timeout: the
 ///          request may still take effect; requests are idempotent, so repeating one does no harm.

@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
+#include "runtime/system/shielded.hpp"
 
 namespace rollcall {
 
@@ -259,7 +260,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     const std::uint64_t token = leading ? leading->token : 0;
     if (std::exchange(told_, token) == token || !on_change_) return;
     lock.unlock();
-    on_change_();
+    runtime::call_shielded(on_change_);
     lock.lock();
   }
 

@@ -10,6 +10,7 @@
 #include "runtime/node/check_rules.hpp"
 #include "runtime/node/member_report.hpp"
 #include "runtime/node/settings_conversion.hpp"
+#include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {
@@ -541,12 +542,15 @@ void NodeLoop::on_agreement_stream(AgreementStream stream) {
 // --- Calls from other threads ----------------------------------------------------------------
 
 void NodeLoop::command(member::Command command, OnDone done) {
-  post([this, command = std::move(command), done = std::move(done)]() mutable {
+  post([this, command = std::move(command), done = shielded(std::move(done))]() mutable {
     execute(member::CommandId{++last_command_}, command, std::move(done));
   });
 }
 
 void NodeLoop::query(Query query, QueryHooks hooks) {
+  hooks.on_answer = shielded(std::move(hooks.on_answer));
+  hooks.on_part = shielded(std::move(hooks.on_part));
+  hooks.done = shielded(std::move(hooks.done));
   post([this, query = std::move(query), hooks = std::move(hooks)]() mutable {
     const member::CommandId id{++last_command_};
     const member::StartQuery start{std::move(query), hooks.on_part != nullptr};
@@ -572,7 +576,7 @@ void NodeLoop::submit(member::Command command) {
 }
 
 void NodeLoop::inspect(std::function<void(const member::LocalMember*)> look) {
-  post([this, look = std::move(look)] { look(is_stopped_ ? nullptr : &member_); });
+  post([this, look = shielded(std::move(look))] { look(is_stopped_ ? nullptr : &member_); });
 }
 
 void NodeLoop::tell(std::vector<AgreementNews> news) {
@@ -591,7 +595,7 @@ void NodeLoop::tell(std::vector<AgreementNews> news) {
 // --- Injected faults -------------------------------------------------------------------------
 
 void NodeLoop::set_faults(CheckedFaults faults, std::function<void(bool)> done) {
-  post([this, faults = std::move(faults), done = std::move(done)]() mutable {
+  post([this, faults = std::move(faults), done = shielded(std::move(done))]() mutable {
     if (is_stopped_) return done(false);
     const std::string what = describe(faults);
     const bool was_on = faults_->any();

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "rollcall/subscription.hpp"
+#include "runtime/system/shielded.hpp"
 
 namespace rollcall::runtime {
 
@@ -31,7 +32,7 @@ class CallbackSlot {
     const std::lock_guard lock(mutex_);
     if (ended_) return;
     ++depth_;
-    function_(arguments...);
+    call_shielded(function_, arguments...);
     if (--depth_ == 0 && ended_) std::swap(ended, function_);
   }
   /// Also lets go of the function, or has call() do so when that is under way.
