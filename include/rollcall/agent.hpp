@@ -165,6 +165,9 @@ struct EventBatch {
 ///          and in processes that they start until these unblock them.
 /// Errors:  values, never exceptions. After an error the agent is unchanged, unless ErrorCode says
 ///          otherwise.
+/// Fork:    the member stays with the parent. In the child, requests return `closed` and
+/// destructors
+///          do nothing; do not read snapshots or subscribe there.
 class Agent {
  public:
   /// Binds, reads the data directory and starts. If there are seeds, saved peers, a hosts file or

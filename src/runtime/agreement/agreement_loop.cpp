@@ -124,6 +124,7 @@ void AgreementLoop::post_weakly(Call call) {
 }
 
 std::optional<AgreementLoop::Refusal> AgreementLoop::post(Job job) {
+  if (fork_.is_inherited()) return Refusal::closed;
   if (is_frozen_) return Refusal::frozen;
   bool is_first = false;
   {

@@ -33,6 +33,7 @@
 #include "runtime/network/peer_links.hpp"
 #include "runtime/network/resolver.hpp"
 #include "runtime/system/clock.hpp"
+#include "runtime/system/forks.hpp"
 #include "runtime/system/freeze_gate.hpp"
 #include "runtime/system/thread.hpp"
 
@@ -229,6 +230,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   GroupsBoard board_;
   NodeHooks hooks_;
   FreezeGate gate_;
+  ForkMark fork_;
   std::atomic<bool> is_frozen_ = false;
   std::atomic<bool> is_closing_ = false;
 

@@ -143,7 +143,7 @@ void Agent::join(const std::vector<std::string>& seeds, JoinCallback done) {
 }
 
 void Agent::Impl::leave(consensus::Departure departure, DoneCallback done) {
-  if (is_closed_ || !agreement_) return command(core::LeaveCommand{}, std::move(done));
+  if (is_closed() || !agreement_) return command(core::LeaveCommand{}, std::move(done));
   agreement_->prepare_to_leave(departure,
                                [loop = loop_, node_loop = node_loop_, done = std::move(done)] {
                                  give(*node_loop, core::LeaveCommand{}, done);
@@ -151,7 +151,7 @@ void Agent::Impl::leave(consensus::Departure departure, DoneCallback done) {
 }
 
 void Agent::Impl::command(member::Command command, DoneCallback done) {
-  if (is_closed_) return done(std::unexpected(closed_error()));
+  if (is_closed()) return done(std::unexpected(closed_error()));
   give(*node_loop_, std::move(command), std::move(done));
 }
 

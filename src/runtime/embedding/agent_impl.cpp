@@ -142,8 +142,8 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   }
 
   auto loop = checked->options.loop ? checked->options.loop : std::make_shared<Loop>();
-  std::shared_ptr<Impl> impl(new Impl(std::move(loop), std::move(checked->options),
-                                      std::move(setup), std::move(agreement)));
+  auto impl = runtime::owned_by_this_process(new Impl(std::move(loop), std::move(checked->options),
+                                                      std::move(setup), std::move(agreement)));
   impl->start();
   return impl;
 }
@@ -179,7 +179,7 @@ void Agent::Impl::start() {
 }
 
 void Agent::Impl::close() {
-  if (is_closed_.exchange(true)) return;
+  if (fork_.is_inherited() || is_closed_.exchange(true)) return;
   if (agreement_) agreement_->close();
   const auto stopped = std::make_shared<std::promise<void>>();
   boost::asio::dispatch(loop_->impl().io(), [node_loop = node_loop_, stopped] {

@@ -15,6 +15,7 @@
 #include "runtime/node/dispatcher.hpp"
 #include "runtime/node/node_loop.hpp"
 #include "runtime/node/notice_board.hpp"
+#include "runtime/system/forks.hpp"
 
 namespace rollcall {
 
@@ -36,7 +37,7 @@ class Agent::Impl {
     return !loop_->impl().is_current() && !(agreement_ && agreement_->is_current());
   }
   [[nodiscard]] Groups* groups() const { return groups_.get(); }
-  [[nodiscard]] bool is_closed() const { return is_closed_; }
+  [[nodiscard]] bool is_closed() const { return is_closed_ || fork_.is_inherited(); }
   /// Null where there are none.
   [[nodiscard]] runtime::SharedKeys keys() const { return keys_ ? keys_->all() : nullptr; }
   [[nodiscard]] runtime::NodeLoop& node_loop() const { return *node_loop_; }
@@ -58,6 +59,7 @@ class Agent::Impl {
   std::unique_ptr<runtime::GroupsImpl> groups_;        // as agreement_
   runtime::Dispatcher dispatcher_;
   std::atomic<bool> is_closed_ = false;
+  runtime::ForkMark fork_;
 };
 
 }  // namespace rollcall

@@ -13,6 +13,7 @@
 #include "base/text.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
+#include "runtime/system/forks.hpp"
 #include "runtime/system/shielded.hpp"
 
 namespace rollcall {
@@ -55,6 +56,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     thread_ = std::thread([this] { run(); });
   }
   void end() {
+    if (fork_.is_inherited()) return;
     {
       const std::lock_guard lock(mutex_);
       is_ending_ = true;
@@ -65,6 +67,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   std::optional<Leadership> leadership() const {
+    if (fork_.is_inherited()) return std::nullopt;
     const std::lock_guard lock(mutex_);
     return leadership_now();
   }
@@ -271,6 +274,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   const Duration timeout_;  // of each request
   const OnChange on_change_;
 
+  runtime::ForkMark fork_;
   mutable std::mutex mutex_;
   std::condition_variable wake_;
   LeaseKeeper<Time> keeper_;
@@ -298,7 +302,7 @@ std::expected<Candidate, Error> Candidate::create(Groups& groups, const Candidat
   if (auto join = runtime::checked_join(options.group, Impl::spec_of(options)); !join) {
     return std::unexpected(join.error());
   }
-  auto impl = std::make_shared<Impl>(groups, options, std::move(on_change));
+  auto impl = runtime::owned_by_this_process(new Impl(groups, options, std::move(on_change)));
   impl->begin();
   return Candidate(std::move(impl));
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "runtime/system/forks.hpp"
 #include "wire/stream.hpp"
 
 namespace rollcall::runtime {
@@ -137,8 +138,10 @@ void InboundStreams::accept_some() {
 /// Returns whether to go on at once; if not, what wakes us next is set up.
 bool InboundStreams::accept_one() {
   RawAddress raw;
-  UniqueFd fd(
-      ::accept4(listener_.native_handle(), raw.data(), &raw.size, SOCK_NONBLOCK | SOCK_CLOEXEC));
+  UniqueFd fd = open_uninherited([&] {
+    return ::accept4(listener_.native_handle(), raw.data(), &raw.size,
+                     SOCK_NONBLOCK | SOCK_CLOEXEC);
+  });
   if (fd.is_open()) {
     const Address from = from_raw(raw);
     if (!host_.hears_stream(from)) return true;

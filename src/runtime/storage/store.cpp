@@ -16,6 +16,7 @@
 
 #include "base/founding.hpp"
 #include "runtime/storage/kept_settings.hpp"
+#include "runtime/system/forks.hpp"
 #include "runtime/system/os_error.hpp"
 #include "schema/errors.hpp"
 
@@ -57,7 +58,8 @@ std::string holder_text(int fd) {
 
 std::expected<UniqueFd, Error> lock_directory(const std::filesystem::path& directory) {
   const std::filesystem::path path = directory / Store::lock_name;
-  UniqueFd fd(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640));
+  UniqueFd fd =
+      open_uninherited([&] { return ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0640); });
   if (!fd.is_open()) {
     return std::unexpected(storage_error("cannot write in the data directory " +
                                          directory.string() + ": " + os_text(errno) +

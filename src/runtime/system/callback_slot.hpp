@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "rollcall/subscription.hpp"
+#include "runtime/system/forks.hpp"
 #include "runtime/system/shielded.hpp"
 
 namespace rollcall::runtime {
@@ -55,7 +56,9 @@ class CallbackSlot {
 template <class Slot>
 std::shared_ptr<void> end_on_release(std::shared_ptr<Slot> slot) {
   Slot* const raw = slot.get();
-  return {raw, [slot = std::move(slot)](Slot*) { slot->end(); }};
+  return {raw, [slot = std::move(slot), mark = ForkMark()](Slot*) {
+            if (!mark.is_inherited()) slot->end();
+          }};
 }
 
 /// Those who want to be called, each until he takes that back.

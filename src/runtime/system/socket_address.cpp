@@ -65,7 +65,7 @@ in_addr to_in_addr(const Address& address) {
 
 UniqueFd open_socket(Family family, int type) {
   const int domain = family == Family::v6 ? AF_INET6 : AF_INET;
-  return UniqueFd(::socket(domain, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  return open_uninherited([&] { return ::socket(domain, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0); });
 }
 
 bool bind_to(int fd, const Address& address) {

@@ -14,6 +14,7 @@
 #include <sys/socket.h>
 
 #include "base/address.hpp"
+#include "runtime/system/forks.hpp"
 #include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
@@ -38,6 +39,7 @@ struct RawAddress {
 /// For sockets that Boost opens: a program that this process starts would keep them open.
 inline void keep_from_children(int fd) {
   ::fcntl(fd, F_SETFD, FD_CLOEXEC);
+  static_cast<void>(open_uninherited([fd] { return fd; }).release());
 }
 
 /// For options that a socket can do without: a refusal changes nothing.
