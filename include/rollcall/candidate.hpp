@@ -19,6 +19,10 @@
 
 namespace rollcall {
 
+namespace runtime {
+class GroupAccess;
+}
+
 /// A clock that keeps running while the host sleeps, as leases do; std::chrono::steady_clock stops.
 struct LeaseClock {
   using duration = std::chrono::nanoseconds;
@@ -39,6 +43,12 @@ struct CandidateOptions {
   /// Another candidate takes over when this program has not renewed its lease for this long; 1 s to
   /// 24 h.
   std::chrono::nanoseconds ttl = std::chrono::seconds(10);
+  /// Ends the lease as soon as this process is known to have ended: by the local agent of a Client,
+  /// or by an Agent that restarts with its data directory. Turn this off if other processes, such
+  /// as children, work under the lease.
+  bool ends_with_process = true;
+  /// See GroupMemberSpec.
+  bool ends_with_member = false;
 };
 
 /// Competes for the leadership of a group of clients: joins the group, renews its lease, waits for
@@ -79,8 +89,11 @@ class Candidate {
   /// A sentence that says why the candidate is not in the group or could not renew its lease; empty
   /// if nothing is wrong.
   [[nodiscard]] std::string trouble() const;
+  /// The same with a code. The candidate keeps trying, whatever it is.
+  [[nodiscard]] std::optional<Error> error() const;
 
  private:
+  friend class runtime::GroupAccess;
   class Impl;
   explicit Candidate(std::shared_ptr<Impl> impl);
   std::shared_ptr<Impl> impl_;

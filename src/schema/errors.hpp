@@ -19,6 +19,10 @@ inline Error closed_error() {
   return {ErrorCode::closed, "the agent is closed", {}};
 }
 
+inline Error forked_error() {
+  return {ErrorCode::closed, "this belongs to the parent process; create another after fork()", {}};
+}
+
 inline Error frozen_error() {
   return {ErrorCode::frozen,
           "this member is frozen on purpose, so nothing was changed; set other faults, or none, to "

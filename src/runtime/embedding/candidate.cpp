@@ -13,8 +13,10 @@
 #include "base/text.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
+#include "runtime/embedding/group_access.hpp"
 #include "runtime/system/forks.hpp"
 #include "runtime/system/shielded.hpp"
+#include "schema/errors.hpp"
 
 namespace rollcall {
 
@@ -26,12 +28,14 @@ LeaseClock::time_point LeaseClock::now() noexcept {
   return time_point(std::chrono::seconds(now.tv_sec) + std::chrono::nanoseconds(now.tv_nsec));
 }
 
-/// One thread that asks and waits. What is answered or told on the agreement's thread is only noted
+/// One thread that asks and waits. What is answered or told on other threads is only noted
 /// there, and wakes it.
 class Candidate::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(Groups& groups, const CandidateOptions& options, OnChange on_change)
-      : groups_(groups),
+  Impl(std::unique_ptr<runtime::GroupAccess> access, const CandidateOptions& options,
+       OnChange on_change)
+      : access_(std::move(access)),
+        process_(options.ends_with_process ? this_process() : ""),
         group_(options.group),
         spec_(spec_of(options)),
         ttl_(options.ttl),
@@ -44,17 +48,22 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
                          .address = options.address,
                          .ttl = options.ttl,
                          .meta = options.meta,
-                         .check = {}};
+                         .ends_with_member = options.ends_with_member};
     spec.meta.try_emplace(std::string(auto_meta_key), auto_meta_off);
     return spec;
   }
 
   void begin() {
-    watch_ = groups_.on_change([weak = weak_from_this()](const auto& change) {
-      if (const auto self = weak.lock()) self->on_view(change);
-    });
+    const auto weakly = [this](auto method) {
+      return [weak = weak_from_this(), method](const auto&... news) {
+        if (const auto self = weak.lock()) std::invoke(method, *self, news...);
+      };
+    };
+    access_->listen({weakly(&Impl::on_view), weakly(&Impl::on_group), weakly(&Impl::on_reconnect)});
+    // With the signals of its creator, which a job that on_change starts inherits.
     thread_ = std::thread([this] { run(); });
   }
+
   void end() {
     if (fork_.is_inherited()) return;
     {
@@ -63,7 +72,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     }
     wake_.notify_all();
     thread_.join();
-    watch_ = {};
+    access_.reset();
   }
 
   std::optional<Leadership> leadership() const {
@@ -71,7 +80,8 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     const std::lock_guard lock(mutex_);
     return leadership_now();
   }
-  std::string trouble() const {
+  std::optional<Error> error() const {
+    if (fork_.is_inherited()) return forked_error();
     const std::lock_guard lock(mutex_);
     return trouble_;
   }
@@ -82,33 +92,34 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
 
   [[nodiscard]] std::optional<Leadership> leadership_now() const {
     const std::uint64_t token = keeper_.token(LeaseClock::now());
-    if (token == 0) return std::nullopt;
+    if (token == 0 || !has_named_process_) return std::nullopt;
     return Leadership{.token = token, .until = keeper_.deadline()};
   }
 
-  // --- on the agreement's thread -----------------------------------------------------------------
-  void on_view(const std::shared_ptr<const ViewChange>& change) {
-    if (change == nullptr) return look_anew();
-    if (change->view.group != group_) return;
+  // --- on other threads --------------------------------------------------------------------------
+
+  void on_view(const ViewChange& change) {
     const auto is_own = [this](const auto& departure) { return departure.id == spec_.id; };
-    see({.view = change->view.number,
-         .leads = change->view.leader == spec_.id,
-         .has_left = std::ranges::any_of(change->left, is_own)});
+    see({.view = change.view.number,
+         .leads = change.view.leader == spec_.id,
+         .has_left = std::ranges::any_of(change.left, is_own)});
   }
-  /// Views were skipped.
-  void look_anew() {
-    groups_.get(group_, Consistency::local, timeout_,
-                [weak = weak_from_this()](const std::expected<Group, Error>& group) {
-                  const auto self = weak.lock();
-                  if (!self || !group) return;
-                  const auto joined = self->joined_with(*group);
-                  self->see({.view = group->view.number,
-                             .leads = group->view.leader == self->spec_.id,
-                             .has_left = !joined,
-                             .joined = joined,
-                             .is_renumbered = group->view.cause == "renumbered"});
-                });
+
+  void on_group(const Group& group) {
+    const auto joined = joined_with(group);
+    see({.view = group.view.number,
+         .leads = group.view.leader == spec_.id,
+         .has_left = !joined,
+         .joined = joined,
+         .is_renumbered = group.view.cause == "renumbered"});
   }
+
+  void on_reconnect() {
+    const std::lock_guard lock(mutex_);
+    is_renewal_due_ = true;
+    wake_.notify_all();
+  }
+
   void see(const GroupStanding::News& news) {
     {
       const std::lock_guard lock(mutex_);
@@ -133,63 +144,60 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
         keep(lock);
       }
     }
-    const bool is_own = keeper_.may_leave(LeaseClock::now()) || is_joining_;
+    const bool is_own = keeper_.may_leave(LeaseClock::now());
     keeper_.release();
-    if (is_own) leave(lock);
+    told_ = 0;  // the owner is destroying this
+    if (!is_own) return;
+    ask<GroupOutcome>(
+        lock, [this, own = holder()](auto done) { access_->release(own, std::move(done)); },
+        timeout_);
   }
-  /// Waits for the answer, but not for ever: this may be asked for by who would have to give it.
-  void leave(Lock& lock) {
-    const auto is_done = std::make_shared<bool>(false);
-    lock.unlock();
-    groups_.leave(group_, spec_.id, timeout_, [self = shared_from_this(), is_done](const auto&) {
-      {
-        const std::lock_guard here(self->mutex_);
-        *is_done = true;
-      }
-      self->wake_.notify_all();
-    });
-    lock.lock();
-    wake_.wait_for(lock, timeout_, [&] { return *is_done; });
+
+  [[nodiscard]] LeaseHolder holder() const {
+    const std::uint64_t incarnation = keeper_.incarnation();
+    const bool is_sure = incarnation != 0 && keeper_.may_leave(LeaseClock::now());
+    return {group_, spec_.id, incarnation, is_sure ? process_ : ""};
   }
 
   /// Becomes a member of the group. An id that is there already is another program's, or that of an
   /// earlier run, whose lease must end first: two of one id would both lead.
   bool claim(Lock& lock) {
     const auto before = member_since(lock);
-    if (!before) return note(before.error().message);
+    if (!before) return note(before.error());
     if (*before) {
-      return note(spec_.id + " is in " + group_ + " already; waiting for its lease to end");
+      return note({ErrorCode::name_in_use,
+                   spec_.id + " is in " + group_ + " already; waiting for its lease to end"});
     }
-    // The end does not wait for answers, but what was asked for stands.
-    is_joining_ = true;
-    const bool has_joined = join(lock);
-    if (has_joined || !is_ending_) is_joining_ = false;
-    return has_joined;
+    return join(lock);
   }
+
   bool join(Lock& lock) {
     keeper_ = LeaseKeeper<Time>(ttl_);
+    has_named_process_ = false;
     const Time sent = LeaseClock::now();
+    // Also at the end: the release needs the incarnation.
     const auto joined = ask<GroupOutcome>(
-        lock, [&](auto done) { groups_.join(group_, spec_, timeout_, std::move(done)); });
-    if (!joined) return note(joined.error().message);
-    if (!joined->changed) is_joining_ = false;
-    const auto since = member_since(lock);
-    if (!since) return note(since.error().message);
-    if (!keeper_.claim({.view = joined->view, .changed = joined->changed, .leads = joined->leads},
+        lock, [&](auto done) { access_->join(spec_, std::move(done)); }, timeout_);
+    if (!joined) return note(joined.error());
+    const auto since =
+        joined->incarnation == 0 ? member_since(lock, timeout_) : joined->incarnation;
+    if (!since) return note(since.error());
+    if (!keeper_.claim({joined->view, joined->changed, joined->leads, joined->incarnation},
                        *since)) {
-      is_joining_ = false;
-      return note("another came as " + spec_.id + " to " + group_ + " at the same moment");
+      return note({ErrorCode::name_in_use,
+                   "another came as " + spec_.id + " to " + group_ + " at the same moment"});
     }
     keeper_.on_granted(sent, LeaseClock::now());
-    trouble_.clear();
+    views_ = access_->follow(joined->view);
+    trouble_.reset();
     return true;
   }
 
   /// The view that a member of this id joined with; nothing: there is none.
-  std::expected<std::optional<std::uint64_t>, Error> member_since(Lock& lock) {
-    const auto group = ask<Group>(lock, [&](auto done) {
-      groups_.get(group_, Consistency::linearizable, timeout_, std::move(done));
-    });
+  std::expected<std::optional<std::uint64_t>, Error> member_since(Lock& lock,
+                                                                  Duration patience = {}) {
+    const auto group =
+        ask<Group>(lock, [&](auto done) { access_->read(std::move(done)); }, patience);
     if (group) return joined_with(*group);
     if (group.error().code == ErrorCode::unknown_member) return std::nullopt;
     return std::unexpected(group.error());
@@ -197,35 +205,45 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
 
   /// Until the lease is lost, or may be another's.
   void keep(Lock& lock) {
-    for (;;) {
-      pause(lock, keeper_.next_heartbeat(), [this] { return !keeper_.is_held(); });
-      if (is_ending_ || !keeper_.is_held()) break;
+    while (!is_ending_ && keeper_.is_held()) {
       send_heartbeat(lock);
+      has_named_process_ = true;
+      pause(lock, keeper_.next_heartbeat(),
+            [this] { return !keeper_.is_held() || is_renewal_due_; });
     }
-    if (keeper_.state() == LeaseState::removed) note(spec_.id + " was removed from " + group_);
+    if (keeper_.state() == LeaseState::removed) {
+      note({ErrorCode::unknown_member, spec_.id + " was removed from " + group_});
+    }
+    lock.unlock();
+    views_ = {};
+    lock.lock();
   }
+
   void send_heartbeat(Lock& lock) {
     const Time sent = LeaseClock::now();
-    const auto answer = ask<void>(
-        lock, [&](auto done) { groups_.heartbeat(group_, spec_.id, timeout_, std::move(done)); });
+    is_renewal_due_ = false;
+    const auto answer = ask<GroupOutcome>(
+        lock, [this, own = holder()](auto done) { access_->renew(own, std::move(done)); });
     keeper_.on_heartbeat(result_of(answer), sent, LeaseClock::now());
-    if (!answer) note(answer.error().message);
-    if (answer && keeper_.is_held()) trouble_.clear();
+    if (!answer) note(answer.error());
+    if (answer && keeper_.is_held()) trouble_.reset();
   }
-  static HeartbeatResult result_of(const std::expected<void, Error>& answer) {
+
+  static HeartbeatResult result_of(const std::expected<GroupOutcome, Error>& answer) {
     if (answer) return HeartbeatResult::renewed;
     return answer.error().code == ErrorCode::unknown_member ? HeartbeatResult::unknown_member
                                                             : HeartbeatResult::failed;
   }
 
-  bool note(std::string trouble) {
+  bool note(Error trouble) {
     if (!is_ending_) trouble_ = std::move(trouble);
     return false;
   }
 
-  /// Waits for the answer without the lock; not for the rest of it when the candidate ends.
+  /// Waits for the answer without the lock; once the candidate ends, only for `patience`,
+  /// because it may be ended by the thread that would have to answer.
   template <class T, class Start>
-  std::expected<T, Error> ask(Lock& lock, Start start) {
+  std::expected<T, Error> ask(Lock& lock, Start start, Duration patience = {}) {
     const auto answer = std::make_shared<std::optional<std::expected<T, Error>>>();
     lock.unlock();
     start([self = shared_from_this(), answer](std::expected<T, Error> result) {
@@ -237,6 +255,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     });
     lock.lock();
     pause(lock, Time::max(), [&] { return answer->has_value(); });
+    wake_.wait_for(lock, patience, [&] { return answer->has_value(); });
     if (*answer) return std::move(**answer);
     return std::unexpected(Error{ErrorCode::closed, "the candidate has ended", {}});
   }
@@ -246,7 +265,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   void pause(Lock& lock, Time until, Condition is_over) {
     constexpr Duration longest = 1h;
     for (;;) {
-      tell(lock);
+      if (tell(lock)) continue;
       if (is_ending_ || is_over()) return;
       const Time now = LeaseClock::now();
       if (now >= until) return;
@@ -258,16 +277,19 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   void pause(Lock& lock, Time until) {
     pause(lock, until, [] { return false; });
   }
-  void tell(Lock& lock) {
+  /// Whether the lock was released.
+  bool tell(Lock& lock) {
     const auto leading = leadership_now();
     const std::uint64_t token = leading ? leading->token : 0;
-    if (std::exchange(told_, token) == token || !on_change_) return;
+    if (std::exchange(told_, token) == token || !on_change_) return false;
     lock.unlock();
     runtime::call_shielded(on_change_);
     lock.lock();
+    return true;
   }
 
-  Groups& groups_;
+  std::unique_ptr<runtime::GroupAccess> access_;
+  const std::string process_;
   const std::string group_;
   const GroupMemberSpec spec_;
   const Duration ttl_;
@@ -278,17 +300,20 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   mutable std::mutex mutex_;
   std::condition_variable wake_;
   LeaseKeeper<Time> keeper_;
-  bool is_joining_ = false;  // it may be a member without having heard so
+  bool has_named_process_ = false;  // by the first renewal; until then, a crash has no witness
+  bool is_renewal_due_ = false;
   bool is_ending_ = false;
   std::uint64_t told_ = 0;
-  std::string trouble_;
+  std::optional<Error> trouble_;
 
-  Subscription watch_;
+  Subscription views_;
   std::thread thread_;
 };
 
-std::expected<Candidate, Error> Candidate::create(Groups& groups, const CandidateOptions& options,
-                                                  OnChange on_change) {
+std::expected<Candidate, Error> runtime::GroupAccess::stand(std::unique_ptr<GroupAccess> access,
+                                                            const CandidateOptions& options,
+                                                            Candidate::OnChange on_change) {
+  using Impl = Candidate::Impl;
   if (options.group == registry::auto_group) {
     return std::unexpected(
         Error{ErrorCode::invalid_option, "the group to lead must be named; found 'auto'", "group"});
@@ -302,7 +327,8 @@ std::expected<Candidate, Error> Candidate::create(Groups& groups, const Candidat
   if (auto join = runtime::checked_join(options.group, Impl::spec_of(options)); !join) {
     return std::unexpected(join.error());
   }
-  auto impl = runtime::owned_by_this_process(new Impl(groups, options, std::move(on_change)));
+  auto impl =
+      runtime::owned_by_this_process(new Impl(std::move(access), options, std::move(on_change)));
   impl->begin();
   return Candidate(std::move(impl));
 }
@@ -323,7 +349,11 @@ std::optional<Candidate::Leadership> Candidate::leadership() const {
   return impl_->leadership();
 }
 std::string Candidate::trouble() const {
-  return impl_->trouble();
+  return error().value_or(Error()).message;
+}
+
+std::optional<Error> Candidate::error() const {
+  return impl_->error();
 }
 
 }  // namespace rollcall
