@@ -222,7 +222,8 @@ void list_groups(Groups& groups, Call& call) {
 void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
   const std::string& name = name_in(call, 0, "group");
   const auto since = call.since();
-  if (!call.is_refused) hub->watch(name, since, call.responder);
+  const auto unknown = call.flag("wait") ? WatchHub::Unknown::awaited : WatchHub::Unknown::refused;
+  if (!call.is_refused) hub->watch(name, since, call.responder, unknown);
 }
 
 // --- The views of the cluster -------------------------------------------------------------------
@@ -316,7 +317,7 @@ void add_group_routes(Routes& routes) {
   routes.add(api::list_groups, with_groups(list_groups),
              {.parameters = {"consistency", "timeout"}});
   routes.add(api::get_group, with_groups(get_group), {.parameters = {"consistency", "timeout"}});
-  routes.add(api::watch_group, std::bind_front(watch_group, hub), {.heeded = {"since"}});
+  routes.add(api::watch_group, std::bind_front(watch_group, hub), {.heeded = {"since", "wait"}});
   routes.add(api::join_group, with_groups(put_member), {.right = write, .parameters = {"timeout"}});
   routes.add(api::post_to_group, with_groups(put_member),
              {.right = write, .parameters = {"timeout"}});

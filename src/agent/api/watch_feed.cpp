@@ -46,6 +46,7 @@ void WatchFeed::put(Item item) {
 
 void WatchFeed::begin_at(std::uint64_t number) {
   if (last_ == 0) last_ = number;
+  if (number == 0) is_awaited_ = true;
 }
 
 void WatchFeed::update() {
@@ -95,7 +96,7 @@ void WatchFeed::take_change(const Change& change) {
   }
   const std::uint64_t number = change->view.number;
   if (last_ != 0 && number <= last_) return;
-  if (last_ != 0 && number != last_ + 1) {
+  if ((last_ != 0 || is_awaited_) && number != last_ + 1) {
     catch_up();
     later_.push_back(change);
     return;
@@ -106,8 +107,9 @@ void WatchFeed::take_change(const Change& change) {
 
 /// Asks for what followed the newest view that there is here.
 void WatchFeed::catch_up() {
-  if (last_ == 0) return;  // nobody has begun to watch yet
+  if (last_ == 0 && !is_awaited_) return;  // nobody has begun to watch yet
   is_catching_up_ = true;
+  if (last_ == 0) return ask_anew();
   groups_.changes(group_, last_, [self = shared_from_this()](auto changes) {
     if (changes) return self->put(CaughtUp{std::move(*changes)});
     if (changes.error().code == ErrorCode::gone) return self->ask_anew();
@@ -117,8 +119,11 @@ void WatchFeed::catch_up() {
 
 void WatchFeed::ask_anew() {
   groups_.get(group_, Consistency::local, Groups::default_timeout,
-              [self = shared_from_this()](auto group) {
+              [self = shared_from_this(), is_first = last_ == 0](auto group) {
                 if (group) return self->put(Anew{std::move(*group)});
+                if (is_first && group.error().code == ErrorCode::unknown_member) {
+                  return self->put(CaughtUp{});
+                }
                 self->put(Failed{group.error().message});
               });
 }

@@ -101,7 +101,8 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
   std::deque<WatchFrame> frames_;
   std::uint64_t oldest_ = 0;
   std::size_t bytes_ = 0;
-  std::uint64_t last_ = 0;  // the newest number; 0: nothing is known yet
+  std::uint64_t last_ = 0;   // the newest number; 0: nothing is known yet
+  bool is_awaited_ = false;  // a watcher began before the group did
   bool is_catching_up_ = false;
   std::vector<Change> later_;  // what came meanwhile
   std::string failure_;

@@ -98,15 +98,20 @@ bool follows(const std::vector<SharedChange>& changes, std::uint64_t since) {
 class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
  public:
   Opening(Groups& groups, std::string group, std::shared_ptr<WatchFeed> feed,
-          http::Responder responder)
+          http::Responder responder, Unknown unknown)
       : groups_(groups),
         group_(std::move(group)),
         feed_(std::move(feed)),
-        responder_(std::move(responder)) {}
+        responder_(std::move(responder)),
+        unknown_(unknown) {}
 
   void look(std::optional<std::uint64_t> since, Consistency consistency) {
     groups_.get(group_, consistency, Groups::default_timeout,
                 [self = shared_from_this(), since, consistency](auto group) {
+                  if (!group && group.error().code == ErrorCode::unknown_member &&
+                      self->unknown_ == Unknown::awaited) {
+                    group = Group{.view = {.group = self->group_}};
+                  }
                   if (!group) {
                     return self->responder_.respond(group_failure(group.error(), self->group_));
                   }
@@ -150,6 +155,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   std::string group_;
   std::shared_ptr<WatchFeed> feed_;
   http::Responder responder_;
+  Unknown unknown_;
 };
 
 WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake)
@@ -158,8 +164,8 @@ WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake)
       news_(groups.on_change([this](const SharedChange& change) { on_change(change); })) {}
 
 void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> since,
-                     const http::Responder& responder) {
-  std::make_shared<Opening>(groups_, group, feed_of(group), responder)
+                     const http::Responder& responder, Unknown unknown) {
+  std::make_shared<Opening>(groups_, group, feed_of(group), responder, unknown)
       ->look(since, Consistency::local);
 }
 

@@ -26,11 +26,13 @@ class WatchHub {
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
 
+  enum class Unknown : std::uint8_t { refused, awaited };
+
   /// Answers with the stream of the group's views: those above `since`; or the present one and
   /// what follows it. Where `since` is no longer kept, or was never, it begins with a reset. 404
-  /// for an unknown group.
+  /// for an unknown group, or with `Unknown::awaited` an empty view 0.
   void watch(const std::string& group, std::optional<std::uint64_t> since,
-             const http::Responder& responder);
+             const http::Responder& responder, Unknown unknown = Unknown::refused);
 
  private:
   class Opening;
