@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "rollcall/candidate.hpp"
 #include "rollcall/counters.hpp"
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/error.hpp"
@@ -23,6 +24,7 @@
 #include "rollcall/faults.hpp"
 #include "rollcall/groups.hpp"
 #include "rollcall/keys.hpp"
+#include "rollcall/lookup.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/options.hpp"
 #include "rollcall/phase.hpp"
@@ -316,6 +318,33 @@ class Agent {
   /// Views, leaders and groups; null unless Options::agreement is enabled. Valid as long as the
   /// agent.
   [[nodiscard]] Groups* groups() const;
+
+  // --- the same in Client ----------------------------------------------------------------------
+
+  /// Waits until this member is in its cluster, knows its services and, with agreement, can write.
+  /// Errors: not_ready, with the reason.
+  std::expected<void, Error> wait_until_ready(
+      std::chrono::nanoseconds timeout = std::chrono::seconds(30));
+  /// The instances of a service that are not critical. Errors: not_ready, if knows_services() stays
+  /// false for 3 s.
+  [[nodiscard]] std::expected<ServiceInstances, Error> lookup(const std::string& service) const;
+  [[nodiscard]] std::expected<Subscription, Error> watch(const std::string& service,
+                                                         OnInstances callback);
+  /// Like subscribe(), on a thread of its own, for the events after index `since`: 0 for all that
+  /// are kept, empty for new ones.
+  [[nodiscard]] std::expected<Subscription, Error> watch_events(
+      std::optional<std::uint64_t> since, std::function<void(const Event&)> callback);
+  /// Short forms of Groups and Candidate. Errors: also not_allowed, without Options::agreement.
+  [[nodiscard]] std::expected<Group, Error> group(
+      const std::string& name, Consistency consistency = Consistency::local) const;
+  [[nodiscard]] std::expected<Subscription, Error> watch_group(const std::string& name,
+                                                               OnGroup callback);
+  std::expected<GroupOutcome, Error> join_group(const std::string& name,
+                                                const GroupMemberSpec& member);
+  std::expected<GroupOutcome, Error> leave_group(const std::string& name, const std::string& id);
+  /// The agent must outlive the candidate.
+  [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,
+                                                     Candidate::OnChange on_change = {});
 
   /// Stops without leaving. Later calls return ErrorCode::closed.
   void close();

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace rollcall {
@@ -26,8 +27,14 @@ enum class ErrorCode : std::uint8_t {
   overloaded,        // too many requests are waiting; nothing changed: try again later
   gone,              // the requested history is no longer kept: start from the current state
   frozen,            // the member is frozen on purpose (Agent::set_faults); nothing changed
-  closed             // the agent is closed; nothing changed
+  closed,            // the agent is closed; nothing changed
+  not_ready,         // the member does not know this yet; try again
+  unreachable,       // a Client cannot reach its agent; nothing changed: try again
+  denied             // the token or a certificate is refused; nothing changed
 };
+
+/// "invalid-option", "no-quorum", …
+std::string_view to_text(ErrorCode code);
 
 /// One problem with a request.
 struct FieldProblem {

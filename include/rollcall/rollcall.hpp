@@ -15,6 +15,7 @@
 #include "rollcall/faults.hpp"
 #include "rollcall/groups.hpp"
 #include "rollcall/keys.hpp"
+#include "rollcall/lookup.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/options.hpp"
 #include "rollcall/query.hpp"

@@ -48,22 +48,8 @@ bool NameOrder::operator()(std::string_view a, Any b) const {
   return compare_names(a, b.name) == std::strong_ordering::less;
 }
 
-MemberState serving_state(const Member& member) {
-  return member.is_restarting ? MemberState::alive : member.state;
-}
-
-bool is_there(const Member& member) {
-  return member.is_restarting || member.state == MemberState::alive ||
-         member.state == MemberState::suspect;
-}
-
 bool has_check(const Service& service) {
   return service.check.type != CheckType::none || service.ttl > std::chrono::nanoseconds(0);
-}
-
-std::string host_of(const Member& member) {
-  const auto host_port = parse_host_port(member.address);
-  return host_port ? host_port->host : member.address;
 }
 
 std::string host_of(const Instance& instance) {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "rollcall/member.hpp"
+#include "runtime/node/instances.hpp"
 
 /// What members offer, ready to be looked up.
 namespace rollcall::discovery {
@@ -22,17 +23,11 @@ struct Instance {
 
 /// Where it is: the service's own address, or its member's, without the port.
 std::string host_of(const Instance& instance);
-std::string host_of(const Member& member);
+using runtime::host_of;
+using runtime::is_there;
+using runtime::serving_state;
+using runtime::weight_of;
 
-/// As users of its services see it: alive during a planned restart.
-MemberState serving_state(const Member& member);
-/// Alive, or suspected to be not.
-bool is_there(const Member& member);
-
-/// For its present health.
-inline std::uint16_t weight_of(const Service& service) {
-  return service.health == Health::warning ? service.warning_weight : service.weight;
-}
 /// Whether its health comes from a check, or from reports that expire.
 bool has_check(const Service& service);
 

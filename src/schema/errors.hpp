@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,10 @@ namespace rollcall {
 inline Error invalid_option(std::string_view field, std::string message) {
   return {ErrorCode::invalid_option, std::move(message), std::string(field)};
 }
+
+/// For the name of a group or of one of its members.
+std::optional<Error> name_error(std::string_view field, std::string_view name);
+std::optional<Error> service_name_error(std::string_view name);
 
 inline Error closed_error() {
   return {ErrorCode::closed, "the agent is closed", {}};

@@ -42,6 +42,10 @@ Meaning meaning_of(ErrorCode code) {
       return {503, "frozen"};
     case ErrorCode::closed:
       return {503, "stopping"};
+    case ErrorCode::not_ready:
+      return {503, "not-ready"};
+    case ErrorCode::unreachable:
+    case ErrorCode::denied:
     case ErrorCode::address_in_use:
     case ErrorCode::cannot_bind:
     case ErrorCode::storage:

@@ -180,6 +180,7 @@ void Agent::Impl::start() {
 
 void Agent::Impl::close() {
   if (fork_.is_inherited() || is_closed_.exchange(true)) return;
+  closing_.request_stop();
   if (agreement_) agreement_->close();
   const auto stopped = std::make_shared<std::promise<void>>();
   boost::asio::dispatch(loop_->impl().io(), [node_loop = node_loop_, stopped] {

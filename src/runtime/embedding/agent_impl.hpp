@@ -6,6 +6,7 @@
 #include <expected>
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include "core/node.hpp"
@@ -36,6 +37,10 @@ class Agent::Impl {
   [[nodiscard]] bool may_wait() const {
     return !loop_->impl().is_current() && !(agreement_ && agreement_->is_current());
   }
+  [[nodiscard]] std::stop_token closing() const { return closing_.get_token(); }
+  [[nodiscard]] const std::shared_ptr<runtime::AgreementLoop>& agreement() const {
+    return agreement_;
+  }
   [[nodiscard]] Groups* groups() const { return groups_.get(); }
   [[nodiscard]] bool is_closed() const { return is_closed_ || fork_.is_inherited(); }
   /// Null where there are none.
@@ -60,6 +65,7 @@ class Agent::Impl {
   runtime::Dispatcher dispatcher_;
   std::atomic<bool> is_closed_ = false;
   runtime::ForkMark fork_;
+  std::stop_source closing_;
 };
 
 }  // namespace rollcall

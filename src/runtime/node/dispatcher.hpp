@@ -34,6 +34,8 @@ class Dispatcher {
 
   [[nodiscard]] Subscription subscribe(std::function<void(const Event&)> callback);
   void close();
+  /// The warning that stands for these events.
+  static Event lost_events(std::uint64_t first, std::uint64_t last);
 
  private:
   struct Subscriber {
@@ -58,7 +60,6 @@ class Dispatcher {
   static void note_news(State& state);
   static bool deliver_some(State& state, Subscriber& subscriber);
   static bool is_closing(State& state);
-  static Event lost_events(std::uint64_t first, std::uint64_t last);
   void start();
 
   std::shared_ptr<State> state_;

@@ -1,0 +1,176 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/readiness.hpp"
+#include "rollcall/agent.hpp"
+#include "runtime/embedding/agent_impl.hpp"
+#include "runtime/node/instances.hpp"
+#include "runtime/system/background.hpp"
+#include "runtime/system/shielded.hpp"
+#include "schema/errors.hpp"
+
+namespace rollcall {
+namespace {
+
+/// A watch is woken by news; this is for what changes without any, such as having caught up.
+constexpr Duration watch_interval = std::chrono::seconds(1);
+
+Error without_agreement() {
+  return {ErrorCode::not_allowed, "groups need agreement, which is off for this member",
+          "agreement"};
+}
+
+std::string why_agent_is_not_ready(const Agent& agent) {
+  const Status status = agent.status();
+  const bool knows_services = agent.knows_services();
+  // One that is alone knows the services only if it is meant to be alone.
+  std::string why = member::why_not_in_cluster(status.phase, status.shut_out, knows_services);
+  if (why.empty() && agent.groups() != nullptr) {
+    const AgreementStatus log = agent.groups()->status();
+    why = member::why_not_serving(log.trouble, log.stale_for.has_value());
+  }
+  return why.empty() ? member::why_services_wait(knows_services, true) : why;
+}
+
+void report_instances(runtime::NoticeBoard& board, const std::string& service,
+                      const OnInstances& callback, const std::stop_token& stop) {
+  runtime::Wakeup news;
+  const Subscription waker = board.events().on_append([&news] { news.notify(); });
+  std::optional<ServiceInstances> told;
+  for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
+    if (!board.knows_services()) continue;
+    ServiceInstances found = runtime::usable_instances(board.members(), service);
+    if (found != told) runtime::call_shielded(callback, told.emplace(std::move(found)));
+  }
+}
+
+void report_events(runtime::EventLog& log, std::uint64_t since,
+                   const std::function<void(const Event&)>& callback, const std::stop_token& stop) {
+  constexpr std::size_t batch_max = 256;
+  runtime::Wakeup news;
+  const Subscription waker = log.on_append([&news] { news.notify(); });
+  while (!stop.stop_requested()) {
+    const EventBatch batch = log.since(since, batch_max);
+    if (batch.events.empty()) news.wait(stop, watch_interval);
+    for (const auto& event : batch.events) {
+      if (event->index != since + 1) {
+        runtime::call_shielded(callback,
+                               runtime::Dispatcher::lost_events(since + 1, event->index - 1));
+      }
+      if (stop.stop_requested()) return;
+      since = event->index;
+      runtime::call_shielded(callback, *event);
+    }
+  }
+}
+
+void report_group(Groups& groups, const std::string& name, const OnGroup& callback,
+                  const std::stop_token& stop) {
+  runtime::Wakeup news;
+  std::atomic<bool> is_due = true;
+  const Subscription waker = groups.on_change([&](const auto& change) {
+    if (change && change->view.group != name) return;
+    is_due = true;
+    news.notify();
+  });
+  std::optional<std::uint64_t> told;
+  for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
+    // A stored view may have been replaced long ago.
+    if (!groups.status().stale_for || !is_due.exchange(false)) continue;
+    auto group = groups.get(name);
+    if (!group && group.error().code == ErrorCode::unknown_member) {
+      group = Group{.view = {.group = name}};
+    }
+    if (!group) {
+      is_due = true;
+    } else if (std::exchange(told, group->view.number) != group->view.number) {
+      runtime::call_shielded(callback, *group);
+    }
+  }
+}
+
+}  // namespace
+
+std::expected<void, Error> Agent::wait_until_ready(std::chrono::nanoseconds timeout) {
+  std::string why;
+  runtime::poll_until(impl_->closing(), timeout, [&] {
+    if (impl_->is_closed()) return true;
+    why = why_agent_is_not_ready(*this);
+    return why.empty() || !impl_->may_wait();
+  });
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  if (!why.empty()) return std::unexpected(Error{ErrorCode::not_ready, why});
+  return {};
+}
+
+std::expected<ServiceInstances, Error> Agent::lookup(const std::string& service) const {
+  constexpr std::chrono::seconds patience{3};
+  if (auto error = service_name_error(service)) return std::unexpected(*std::move(error));
+  runtime::poll_until(impl_->closing(), patience, [this] {
+    return impl_->is_closed() || knows_services() || !impl_->may_wait();
+  });
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  if (knows_services()) return runtime::usable_instances(members(), service);
+  return std::unexpected(Error{ErrorCode::not_ready, member::why_services_wait(false, true)});
+}
+
+std::expected<Subscription, Error> Agent::watch(const std::string& service, OnInstances callback) {
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  if (auto error = service_name_error(service)) return std::unexpected(*std::move(error));
+  return runtime::in_background(
+      impl_->closing(),
+      [board = impl_->board(), service, callback = std::move(callback)](const auto& stop) {
+        report_instances(*board, service, callback, stop);
+      });
+}
+
+std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64_t> since,
+                                                       std::function<void(const Event&)> callback) {
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  const auto log = impl_->board()->shared_events();
+  const std::uint64_t newest = log->newest();
+  // An index from the future is one from before a restart.
+  const std::uint64_t from = since > newest ? 0 : since.value_or(newest);
+  return runtime::in_background(impl_->closing(),
+                                [log, from, callback = std::move(callback)](const auto& stop) {
+                                  report_events(*log, from, callback, stop);
+                                });
+}
+
+std::expected<Subscription, Error> Agent::watch_group(const std::string& name, OnGroup callback) {
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  return runtime::in_background(
+      impl_->closing(),
+      [loop = impl_->agreement(), name, callback = std::move(callback)](const auto& stop) {
+        runtime::GroupsImpl own(loop, [] { return true; });
+        report_group(own, name, callback, stop);
+      });
+}
+
+std::expected<Group, Error> Agent::group(const std::string& name, Consistency consistency) const {
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  return groups()->get(name, consistency);
+}
+
+std::expected<GroupOutcome, Error> Agent::join_group(const std::string& name,
+                                                     const GroupMemberSpec& member) {
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  return impl_->groups()->join(name, member);
+}
+
+std::expected<GroupOutcome, Error> Agent::leave_group(const std::string& name,
+                                                      const std::string& id) {
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  return impl_->groups()->leave(name, id);
+}
+
+std::expected<Candidate, Error> Agent::lead(const CandidateOptions& options,
+                                            Candidate::OnChange on_change) {
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  return Candidate::create(*groups(), options, std::move(on_change));
+}
+
+}  // namespace rollcall
