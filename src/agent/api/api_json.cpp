@@ -120,26 +120,4 @@ std::string shown_json(const Json& value) {
   return shown(whole_json(value));
 }
 
-api::Event to_api(const Event& event) {
-  api::Event shown{.index = event.index,
-                   .time = event.time,
-                   .type = std::string(to_text(event.type)),
-                   .member = api::borrow(event.member),
-                   .by = event.by,
-                   .message = event.message,
-                   .services = event.services};
-  if (const auto& news = event.settings) {
-    shown.settings = {.from = news->from,
-                      .to = news->to,
-                      .scope = news->is_local ? SettingsScope::local : SettingsScope::cluster,
-                      .changes = news->differences};
-  }
-  if (event.user) shown.user = *event.user;
-  if (event.type == EventType::view || event.type == EventType::leader_changed) {
-    shown.leadership = api::LeaderEvent();
-    if (event.view) shown.leadership = {event.view->leader, api::Ref(event.view)};
-  }
-  return shown;
-}
-
 }  // namespace rollcall::agent

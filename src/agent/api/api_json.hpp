@@ -9,7 +9,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "api/types/events.hpp"
+#include "api/conversions.hpp"
 #include "base/wall_time.hpp"
 #include "http/message.hpp"
 #include "rollcall/event.hpp"
@@ -45,7 +45,6 @@ http::Response json_answer(const T& value, unsigned status = 200) {
   return http::json_response(status, api::to_json(value) + "\n");
 }
 
-/// The result borrows from the event.
-api::Event to_api(const Event& event);
+using api::to_api;
 
 }  // namespace rollcall::agent
