@@ -33,6 +33,12 @@ rollcall_room(member DEPENDS core consensus seal)
 rollcall_room(runtime DEPENDS member os PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     OpenSSL::SSL ${rollcall_nghttp2})
+rollcall_room(http DEPENDS runtime PCH asio
+              LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
+rollcall_room(api DEPENDS runtime LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(client DEPENDS api http LINKS nlohmann_json::nlohmann_json Boost::headers)
+# In the order in which a linker wants them.
+set(library_rooms client api http runtime member core consensus registry seal os wire schema base)
 if(NOT rollcall_has_quic)
   set_source_files_properties(src/runtime/quic/without_quic.cpp PROPERTIES
     COMPILE_DEFINITIONS ROLLCALL_WITHOUT_QUIC)
@@ -46,18 +52,14 @@ target_include_directories(rollcall_library INTERFACE
   "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
   "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
 target_compile_features(rollcall_library INTERFACE cxx_std_23)
-target_link_libraries(rollcall_library INTERFACE "$<LINK_ONLY:rollcall_runtime>")
+target_link_libraries(rollcall_library INTERFACE "$<LINK_ONLY:rollcall_client>")
 
 # --- the daemon, the simulator and their command lines -----------------------------------------
 if(ROLLCALL_PROGRAMS)
   rollcall_room(documents DEPENDS base LINKS rollcall_yaml)
   rollcall_room(charts DEPENDS base)
   rollcall_room(launcher DEPENDS base os LINKS nlohmann_json::nlohmann_json Threads::Threads)
-  rollcall_room(http DEPENDS runtime PCH asio
-                LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
   rollcall_room(discovery DEPENDS runtime PCH asio LINKS Boost::headers Threads::Threads resolv)
-  rollcall_room(api DEPENDS runtime LINKS rollcall_log nlohmann_json::nlohmann_json Boost::headers)
-  rollcall_room(client DEPENDS api http LINKS Boost::headers)
   rollcall_room(agent DEPENDS runtime api http documents discovery
                 LINKS rollcall_yaml rollcall_log nlohmann_json::nlohmann_json CLI11::CLI11
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})

@@ -16,9 +16,7 @@ endif()
 install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT license)
 
 # --- the library -------------------------------------------------------------------------------
-# In the order in which a linker wants them.
-set(rooms runtime member core consensus registry seal os wire schema base)
-list(TRANSFORM rooms PREPEND rollcall_ OUTPUT_VARIABLE room_targets)
+list(TRANSFORM library_rooms PREPEND rollcall_ OUTPUT_VARIABLE room_targets)
 install(DIRECTORY include/rollcall DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT library
         FILES_MATCHING PATTERN "*.hpp")
 install(TARGETS rollcall_library ${room_targets}

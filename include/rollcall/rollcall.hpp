@@ -8,6 +8,7 @@
 /// Everything that a program needs to be a member of a cluster.
 #include "rollcall/agent.hpp"
 #include "rollcall/candidate.hpp"
+#include "rollcall/client.hpp"
 #include "rollcall/coordinates.hpp"
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/error.hpp"

@@ -40,7 +40,7 @@ ROOMS = {
     "http": {"base", "http", "runtime", "rollcall"},
     "discovery": {"base", "discovery", "runtime", "rollcall"},
     "api": {"base", "api", "runtime", "rollcall"},
-    "client": {"base", "api", "client", "http", "rollcall"},
+    "client": {"base", "schema", "api", "client", "http", "runtime", "rollcall"},
     "agent": {
         "base", "schema", "agent", "api", "discovery", "documents", "http", "runtime", "rollcall",
         "seal", "member"},
@@ -86,7 +86,7 @@ PARTIES = {
     "ngtcp2": {"runtime/quic"},
     "openssl": {"runtime/tls"},
     "spdlog": {"agent", "cli"},
-    "fmt": {"api", "agent", "cli"},
+    "fmt": {"agent", "cli"},
     "CLI": {"agent", "cli", "lab_cli", "terminal"},
 }
 # Parts of a third party that fewer may see than the rest of it.

@@ -3,6 +3,28 @@
 #include "api/conversions.hpp"
 
 namespace rollcall::api {
+namespace {
+
+std::vector<rollcall::GroupMember> library_members(const std::vector<GroupMember>& members) {
+  std::vector<rollcall::GroupMember> list;
+  for (const GroupMember& one : members) {
+    GroupMemberSpec spec{one.id, one.address, one.ttl, *one.meta};
+    if (const auto& check = one.check) {
+      spec.check = {check->type, check->target, check->interval, check->timeout, check->misses};
+    }
+    list.push_back({std::move(spec), one.since, one.responsible});
+  }
+  return list;
+}
+
+std::optional<EventType> event_type_named(std::string_view name) {
+  for (int number = 0; number <= static_cast<int>(EventType::user_event); ++number) {
+    if (to_text(static_cast<EventType>(number)) == name) return static_cast<EventType>(number);
+  }
+  return std::nullopt;
+}
+
+}  // namespace
 
 Event to_api(const rollcall::Event& event) {
   Event shown{.index = event.index,
@@ -58,6 +80,55 @@ Group shown_group(const rollcall::Group& group, const ShowTarget& show) {
           .cause = group.view.cause,
           .count = group.members.size(),
           .members = shown_members(group.members, show)};
+}
+
+std::optional<rollcall::Event> from_api(Event event) {
+  const auto type = event_type_named(event.type);
+  if (!type) return std::nullopt;
+  rollcall::Event own{.index = event.index,
+                      .type = *type,
+                      .time = event.time,
+                      .member = *event.member,
+                      .by = std::move(event.by),
+                      .message = std::move(event.message),
+                      .services = std::move(event.services)};
+  if (event.settings) {
+    const auto news = std::make_shared<SettingsNews>();
+    news->from = event.settings->from;
+    news->to = event.settings->to;
+    news->is_local = event.settings->scope == SettingsScope::local;
+    news->differences = event.settings->changes;
+    own.settings = news;
+  }
+  if (event.user) own.user = std::make_shared<UserEvent>(*std::move(event.user));
+  if (event.leadership && event.leadership->view) {
+    own.view = std::make_shared<View>(**event.leadership->view);
+  }
+  return own;
+}
+
+rollcall::Group from_api(const Group& group) {
+  View view{group.group, group.view, group.leader, {}, group.cause, group.term, group.index};
+  for (const GroupMember& member : group.members) view.members.push_back(member.id);
+  return {std::move(view), library_members(group.members)};
+}
+
+rollcall::ViewChange from_api(const ViewChange& change) {
+  return {*change.view, change.left, library_members(change.joined),
+          library_members(change.updated)};
+}
+
+GroupOutcome from_api(const GroupChange& change) {
+  return {change.changed, change.group, change.view, change.leads.value_or(false),
+          change.incarnation};
+}
+
+GroupOutcome from_api(const Renewed& renewed) {
+  const Standing standing = renewed.standing.value_or(Standing());
+  return {.group = renewed.group,
+          .view = standing.view,
+          .leads = standing.leads,
+          .is_watched = standing.watched};
 }
 
 }  // namespace rollcall::api

@@ -20,4 +20,12 @@ Group shown_group(const rollcall::Group& group, const ShowTarget& show);
 LazyList<GroupMember> shown_members(const std::vector<rollcall::GroupMember>& members,
                                     const ShowTarget& show);
 
+// To the types of the library.
+/// Empty for a type of a later version.
+std::optional<rollcall::Event> from_api(Event event);
+rollcall::Group from_api(const Group& group);
+rollcall::ViewChange from_api(const ViewChange& change);
+GroupOutcome from_api(const GroupChange& change);
+GroupOutcome from_api(const Renewed& renewed);
+
 }  // namespace rollcall::api

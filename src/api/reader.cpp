@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 
 namespace rollcall::api {
@@ -39,11 +39,11 @@ std::string names_text(std::span<const Field> fields) {
     names.push_back(field.name);
     if (!field.alias.empty()) names.push_back(field.alias);
   }
-  return fmt::to_string(fmt::join(names, ", "));
+  return joined(names, ", ");
 }
 
 std::string path_of_field(const std::string& object, std::string_view name) {
-  return fmt::format("{}{}{}", object, object.empty() ? "" : ".", shown(name));
+  return std::string(object) + (object.empty() ? "" : ".") + shown(name);
 }
 
 }  // namespace
@@ -105,9 +105,9 @@ std::optional<Reader> Reader::find(const Field& field) const {
   const auto by_alias = field.alias.empty() ? json_->end() : json_->find(field.alias);
   if (by_alias != json_->end() && !by_alias->is_null()) {
     if (by_name != json_->end() && !by_name->is_null()) {
-      report(
-          path_of_field(path(), field.alias),
-          fmt::format("both {} and {} are given; allowed: one of them", field.name, field.alias));
+      report(path_of_field(path(), field.alias), "both " + std::string(field.name) + " and " +
+                                                     std::string(field.alias) +
+                                                     " are given; allowed: one of them");
     }
     return child(*by_alias, field.alias);
   }
@@ -124,21 +124,20 @@ void Reader::for_each(const Visit& visit) const {
 
 void Reader::refuse(const Field& field, std::string_view allowed) const {
   if (source_ == Source::answer || *problem_) return;
-  const std::string found =
-      source_ == Source::secret ? "" : fmt::format("found {}; ", shown(dump()));
+  const std::string found = source_ == Source::secret ? "" : "found " + shown(dump()) + "; ";
   report(path(),
-         fmt::format("{}allowed: {}", found, field.allowed.empty() ? allowed : field.allowed));
+         found + "allowed: " + std::string(field.allowed.empty() ? allowed : field.allowed));
 }
 
 void Reader::refuse_range(const Field& field, std::uint64_t max) const {
-  refuse(field, max == std::numeric_limits<std::uint64_t>::max()
-                    ? fmt::format("a whole number, {} or more", field.min)
-                    : fmt::format("a whole number from {} to {}", field.min, max));
+  refuse(field,
+         max == std::numeric_limits<std::uint64_t>::max()
+             ? "a whole number, " + std::to_string(field.min) + " or more"
+             : "a whole number from " + std::to_string(field.min) + " to " + std::to_string(max));
 }
 
 void Reader::refuse_word(const Field& field, std::span<const std::string_view> words) const {
-  refuse(field,
-         fmt::format("{} or {}", fmt::join(words.first(words.size() - 1), ", "), words.back()));
+  refuse(field, joined(words.first(words.size() - 1), ", ") + " or " + std::string(words.back()));
 }
 
 void Reader::check_object(std::span<const Field> fields) const {
@@ -149,7 +148,7 @@ void Reader::check_object(std::span<const Field> fields) const {
     if (!field.is_required || find(field)) continue;
     const std::string_view separator = field.allowed.empty() ? "" : "; allowed: ";
     report(path_of_field(path(), field.name),
-           fmt::format("the field is missing{}{}", separator, field.allowed));
+           std::string("the field is missing").append(separator).append(field.allowed));
   }
 }
 
@@ -163,7 +162,7 @@ void Reader::refuse_unknown(std::span<const Field> fields) const {
       return report(path(), "unknown field; allowed: " + names_text(fields));
     }
     report(value.path(),
-           fmt::format("unknown field '{}'; allowed: {}", shown(value.name_), names_text(fields)));
+           "unknown field '" + shown(value.name_) + "'; allowed: " + names_text(fields));
   });
 }
 
@@ -185,7 +184,7 @@ Reader Reader::named_as(const Reader& list) const {
 std::string Reader::path() const {
   if (parent_ == nullptr) return {};
   if (!index_) return path_of_field(parent_->path(), name_);
-  return fmt::format("{}[{}]", parent_->path(), *index_);
+  return parent_->path() + "[" + std::to_string(*index_) + "]";
 }
 
 void Reader::report(std::string path, std::string message) const {

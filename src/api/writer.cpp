@@ -7,7 +7,6 @@
 #include <cstdlib>
 #include <iterator>
 
-#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 namespace rollcall::api {
@@ -35,13 +34,11 @@ void append_string(std::string& out, std::string_view text) {
 }
 
 void append_number(std::string& out, std::uint64_t number) {
-  const fmt::format_int digits(number);
-  out.append(digits.data(), digits.size());
+  out += std::to_string(number);
 }
 
 void append_number(std::string& out, std::int64_t number) {
-  const fmt::format_int digits(number);
-  out.append(digits.data(), digits.size());
+  out += std::to_string(number);
 }
 
 void append_number(std::string& out, double number) {
@@ -51,8 +48,8 @@ void append_number(std::string& out, double number) {
 void append_milliseconds(std::string& out, std::chrono::nanoseconds time) {
   const auto micros = std::chrono::round<std::chrono::microseconds>(time).count();
   if (micros < 0) out += '-';
-  fmt::format_to(std::back_inserter(out), "{}.{:03}", std::abs(micros) / 1000,
-                 std::abs(micros) % 1000);
+  out.append(std::to_string(std::abs(micros) / 1000)).append(".");
+  out.append(std::to_string(1000 + std::abs(micros) % 1000), 1);  // with leading zeros
 }
 
 }  // namespace rollcall::api

@@ -12,12 +12,24 @@ namespace rollcall::client {
 
 /// A request that needs the voters. The agent gives up first, and says why.
 template <class Body = api::None>
-Request<Body> agreed_request(std::vector<std::string> path, Duration timeout) {
+Request<Body> agreed_request(const std::vector<std::string>& path, Duration timeout) {
   constexpr std::chrono::milliseconds answer_margin{500};
   const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
-  return {.path = std::move(path),
-          .query = {{"timeout", duration_text(time)}},
-          .timeout = time + answer_margin};
+  return {
+      .path = path, .query = {{"timeout", duration_text(time)}}, .timeout = time + answer_margin};
+}
+
+inline Request<> read_request(const std::string& group, Consistency consistency, Duration timeout) {
+  Request<> request = agreed_request({group}, timeout);
+  request.query.emplace_back("consistency", api::Codec<Consistency>::word(consistency));
+  return request;
+}
+
+inline Request<GroupMemberSpec> join_request(const std::string& group,
+                                             const GroupMemberSpec& member, Duration timeout) {
+  auto request = agreed_request<GroupMemberSpec>({group, member.id}, timeout);
+  request.body = member;
+  return request;
 }
 
 /// Without an incarnation, this and the next have no parameter that an older agent would refuse.

@@ -170,7 +170,7 @@ class EventStreamReader {
   runtime::HttpConnection& connection_;
   Duration silence_;
   const StreamCallbacks& callbacks_;
-  EventParser events_;
+  EventParser events_{client_response_bytes_max};  // one event can be a whole group
   bool has_opened_ = false;
   bool is_stopped_ = false;
 };

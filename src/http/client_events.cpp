@@ -10,7 +10,7 @@ void EventParser::feed(std::string_view piece) {
   text_.erase(0, std::exchange(read_, 0));
   text_.append(piece);
   // A line without an end must not grow for ever; what is still to come of it is a comment.
-  if (text_.size() > event_bytes_max && text_.find('\n') == std::string::npos) {
+  if (text_.size() > bytes_max_ && text_.find('\n') == std::string::npos) {
     text_ = ':';
     too_long_ = true;
   }
@@ -52,7 +52,7 @@ void EventParser::on_line(std::string_view line) {
 }
 
 void EventParser::set_field(std::string_view name, std::string_view value) {
-  if (event_.data.size() + value.size() > event_bytes_max) {
+  if (event_.data.size() + value.size() > bytes_max_) {
     too_long_ = true;
     return;
   }

@@ -19,11 +19,13 @@ struct StreamEvent {
 /// Cuts the text of an event stream into events, however the network cut it into pieces.
 ///
 /// Errors: none; lines that mean nothing are passed over, as the standard wants it.
-/// Limits: an event above event_bytes_max is dropped whole and counted.
+/// Limits: an event above bytes_max is dropped whole and counted.
 /// Source: WHATWG HTML, section 9.2, "Server-sent events".
 class EventParser {
  public:
   static constexpr std::size_t event_bytes_max = std::size_t{1} << 20U;
+
+  explicit EventParser(std::size_t bytes_max = event_bytes_max) : bytes_max_(bytes_max) {}
 
   void feed(std::string_view piece);
   /// The next whole event, in order; nothing when more text is needed.
@@ -35,6 +37,7 @@ class EventParser {
   void on_line(std::string_view line);
   void set_field(std::string_view name, std::string_view value);
 
+  std::size_t bytes_max_;
   std::string text_;
   std::size_t read_ = 0;
   StreamEvent event_;

@@ -10,11 +10,14 @@
 #include "api/json.hpp"
 #include "api/types/checks.hpp"
 #include "api/types/members.hpp"
+#include "rollcall/lookup.hpp"
 #include "rollcall/service.hpp"
 
 namespace rollcall {
 
 BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
+BOOST_DESCRIBE_STRUCT(ServiceInstance, (),
+                      (id, service, address, port, tags, meta, health, member, weight));
 BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health));
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, id, address, port, tags, meta, health, note, check, ttl, remove_after,
@@ -120,6 +123,12 @@ struct Instances {
   std::vector<Instance> instances = {};
 };
 BOOST_DESCRIBE_STRUCT(Instances, (), (service, count, index, instances));
+
+/// The part of Instances that the library has.
+struct InstanceList {
+  ServiceInstances instances = {};
+};
+BOOST_DESCRIBE_STRUCT(InstanceList, (), (instances));
 
 /// Source: prometheus.io, "HTTP SD".
 struct PrometheusTarget {

@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "rollcall/language.hpp"
+#ifdef ROLLCALL_HAS_CXX23
+
+#include <chrono>
+#include <expected>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "rollcall/candidate.hpp"
+#include "rollcall/event.hpp"
+#include "rollcall/lookup.hpp"
+#include "rollcall/member.hpp"
+
+namespace rollcall {
+
+/// Empty fields come from the same variables as for the command line: ROLLCALL_HTTP,
+/// ROLLCALL_TOKEN, ROLLCALL_CA_FILE, ROLLCALL_CERT_FILE and ROLLCALL_CERT_KEY_FILE.
+struct ClientOptions {
+  /// "[https://]HOST:PORT" of the agent; by default 127.0.0.1:7480.
+  std::string http = {};
+  /// The token, or "@FILE" for a file that begins with it and is read for each request.
+  std::string token = {};
+  /// PEM files for https.
+  std::string ca_file = {};
+  std::string cert_file = {};
+  std::string cert_key_file = {};
+  /// For each request, and for an agent that restarts: 100 ms to 1 min.
+  std::chrono::nanoseconds timeout = std::chrono::seconds(5);
+};
+
+/// Uses the agent on this host. It is no member: it needs no cluster key, and never votes. See
+/// Agent for what the functions do.
+///
+/// Threads: any function may be called from any thread. Watches and candidates reconnect by
+///          themselves until they, or the client, are destroyed.
+/// Errors:  those of Agent, and unreachable and denied. In a child after fork(): closed.
+class Client {
+ public:
+  /// Called on a watch's thread when it begins to fail, or fails for another reason. Without one,
+  /// that is reported on standard error.
+  using OnError = std::function<void(const Error&)>;
+
+  /// Does not need the agent yet. Errors: invalid_option, with the field.
+  static std::expected<Client, Error> create(const ClientOptions& options = {});
+
+  /// The other can then only be assigned or destroyed.
+  Client(Client&&) noexcept;
+  Client& operator=(Client&&) noexcept;
+  ~Client();
+
+  /// Also waits for the agent to start.
+  std::expected<void, Error> wait_until_ready(
+      std::chrono::nanoseconds timeout = std::chrono::seconds(30));
+  /// With the fields of the HTTP API, here and in events: use lookup() for services.
+  [[nodiscard]] std::expected<MemberList, Error> members() const;
+  /// After a restart of the agent, a protocol_warning says that indexes start at 1 again.
+  [[nodiscard]] std::expected<Subscription, Error> watch_events(
+      std::optional<std::uint64_t> since, std::function<void(const Event&)> callback,
+      OnError on_error = {});
+  std::expected<void, Error> send_event(const std::string& name, const std::string& payload = {});
+
+  [[nodiscard]] std::expected<ServiceInstances, Error> lookup(const std::string& service) const;
+  [[nodiscard]] std::expected<Subscription, Error> watch(const std::string& service,
+                                                         OnInstances callback,
+                                                         OnError on_error = {});
+  /// The service belongs to the agent, and outlives this process: give it a check or a TTL.
+  std::expected<void, Error> register_service(const Service& service);
+  std::expected<void, Error> deregister_service(const std::string& id);
+  std::expected<void, Error> report_service(const std::string& id, Health health,
+                                            const std::string& note = {});
+
+  [[nodiscard]] std::expected<Group, Error> group(
+      const std::string& name, Consistency consistency = Consistency::local) const;
+  [[nodiscard]] std::expected<Subscription, Error> watch_group(const std::string& name,
+                                                               OnGroup callback,
+                                                               OnError on_error = {});
+  std::expected<GroupOutcome, Error> join_group(const std::string& name,
+                                                const GroupMemberSpec& member);
+  std::expected<GroupOutcome, Error> leave_group(const std::string& name, const std::string& id);
+  [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,
+                                                     Candidate::OnChange on_change = {});
+
+  /// Ends all waits, watches and renewals. Later calls return ErrorCode::closed.
+  void close();
+
+ private:
+  class Impl;
+  explicit Client(std::shared_ptr<Impl> impl);
+  std::shared_ptr<Impl> impl_;
+};
+
+}  // namespace rollcall
+
+#endif

@@ -1,0 +1,145 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "client/feeds.hpp"
+
+#include <map>
+#include <set>
+
+#include "api/conversions.hpp"
+#include "runtime/system/shielded.hpp"
+
+namespace rollcall::client {
+namespace {
+
+/// Where a reader of events is.
+struct EventCursor {
+  std::function<void(const Event&)> callback;
+  std::uint64_t since = 0;
+  /// The agent's life, and when it was last seen with that.
+  std::string life;
+  LeaseClock::time_point seen = LeaseClock::now();
+
+  void warn(std::uint64_t index, std::string message) {
+    since = index;
+    runtime::call_shielded(callback, Event{.index = index,
+                                           .type = EventType::protocol_warning,
+                                           .time = std::chrono::system_clock::now(),
+                                           .message = std::move(message)});
+  }
+
+  /// A new process may already have more events than the old one. A member that has only joined
+  /// again has a new life too, but counts on.
+  void on_status(const api::Status& status) {
+    const auto now = LeaseClock::now();
+    const bool is_younger =
+        std::chrono::duration<double>(status.uptime_s) < now - std::exchange(seen, now);
+    if (std::exchange(life, status.id) != status.id && is_younger) {
+      warn(0, "the agent was restarted, and its event numbers start at 1 again");
+    }
+  }
+
+  void on_frame(const http::StreamEvent& frame) {
+    if (frame.type == "gap") {
+      auto gap = api::answer_or_default<api::Gap>(frame.data);
+      return warn(gap.until, std::move(gap.message));
+    }
+    if (const auto event = api::from_api(api::answer_or_default<api::Event>(frame.data))) {
+      since = event->index;
+      callback(*event);
+    }
+  }
+};
+
+void apply_change(const ViewChange& change, Group& group) {
+  std::set<std::string_view> left;
+  for (const auto& one : change.left) left.insert(one.id);
+  std::vector<std::string> order = change.view.members;
+  if (order.empty()) {
+    order = std::move(group.view.members);
+    std::erase_if(order, [&](const std::string& id) { return left.contains(id); });
+    for (const GroupMember& one : change.joined) order.push_back(one.spec.id);
+  }
+  const std::vector<GroupMember> before = std::exchange(group.members, {});
+  std::map<std::string_view, const GroupMember*> by_id;
+  for (const auto* const list : {&before, &change.joined, &change.updated}) {
+    for (const GroupMember& one : *list) by_id[one.spec.id] = &one;
+  }
+  for (const std::string& id : order) group.members.push_back(*by_id.at(id));
+  group.view = change.view;
+  group.view.members = std::move(order);
+}
+
+template <class T>
+auto read_frame(const http::StreamEvent& frame) {
+  return api::from_api(api::answer_or_default<T>(frame.data));
+}
+
+}  // namespace
+
+AgentLink::Result<AgentLink::Feed> event_feed(const AgentLink& link,
+                                              std::optional<std::uint64_t> since,
+                                              std::function<void(const Event&)> callback) {
+  const auto first = link.call(api::get_status);
+  if (!first) return std::unexpected(first.error());
+  const auto cursor = std::make_shared<EventCursor>(
+      EventCursor{std::move(callback), since.value_or(first->event_index), first->id});
+  const auto target = [link,
+                       cursor](const std::stop_token& stop) -> AgentLink::Result<std::string> {
+    const auto status = link.call_once(api::get_status, {.stop = stop});
+    if (!status) return std::unexpected(status.error());
+    cursor->on_status(*status);
+    return target_of(api::follow_events.pattern, {}, {{"since", std::to_string(cursor->since)}});
+  };
+  return AgentLink::Feed{target, std::bind_front(&EventCursor::on_frame, cursor)};
+}
+
+AgentLink::Feed service_feed(const std::string& service, OnInstances callback) {
+  const auto target = [service](const std::stop_token&) {
+    return target_of(api::watch_service.pattern, {&service, 1});
+  };
+  auto on_event = [callback = std::move(callback), told = std::optional<ServiceInstances>()](
+                      const http::StreamEvent& frame) mutable {
+    auto found = api::from_answer<api::InstanceList>(frame.data);
+    if (frame.type != "service" || !found || found->instances == told) return;
+    callback(told.emplace(std::move(found->instances)));
+  };
+  return {target, std::move(on_event)};
+}
+
+AgentLink::Feed group_feed(const std::string& name, OnGroup callback) {
+  const auto group = std::make_shared<Group>();
+  const auto target = [name, group](const std::stop_token&) {
+    *group = {};  // the agent may follow another log by now
+    return target_of(api::watch_group.pattern, {&name, 1}, {{"wait", "true"}});
+  };
+  using Stamp = std::pair<std::uint64_t, std::uint64_t>;
+  auto on_event = [group, callback = std::move(callback),
+                   told = std::optional<Stamp>()](const http::StreamEvent& frame) mutable {
+    if (frame.type == "reset") {
+      *group = read_frame<api::Group>(frame);
+    } else if (frame.type == "view") {
+      apply_change(read_frame<api::ViewChange>(frame), *group);
+    } else {
+      return;
+    }
+    const Stamp stamp(group->view.number, group->view.index);
+    if (std::exchange(told, stamp) != stamp) callback(*group);
+  };
+  return {target, std::move(on_event)};
+}
+
+AgentLink::Feed view_feed(const std::string& name, std::uint64_t since,
+                          const runtime::GroupAccess::Listener& listener) {
+  const auto last = std::make_shared<std::string>(std::to_string(since));
+  const auto target = [name, last](const std::stop_token&) {
+    return target_of(api::watch_group.pattern, {&name, 1}, {{"since", *last}});
+  };
+  const auto on_event = [listener, last](const http::StreamEvent& frame) {
+    if (!frame.id.empty()) *last = frame.id;
+    if (frame.type == "reset") listener.on_group(read_frame<api::Group>(frame));
+    if (frame.type == "view") listener.on_change(read_frame<api::ViewChange>(frame));
+  };
+  return {target, on_event, listener.on_reconnect};
+}
+
+}  // namespace rollcall::client
