@@ -54,6 +54,9 @@ target_include_directories(rollcall_library INTERFACE
 target_compile_features(rollcall_library INTERFACE cxx_std_23)
 target_link_libraries(rollcall_library INTERFACE "$<LINK_ONLY:rollcall_client>")
 
+rollcall_room(capi DEPENDS client LINKS nlohmann_json::nlohmann_json Boost::headers)
+include(rollcall_shared)
+
 # --- the daemon, the simulator and their command lines -----------------------------------------
 if(ROLLCALL_PROGRAMS)
   rollcall_room(documents DEPENDS base LINKS rollcall_yaml)

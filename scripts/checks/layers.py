@@ -41,6 +41,7 @@ ROOMS = {
     "discovery": {"base", "discovery", "runtime", "rollcall"},
     "api": {"base", "api", "runtime", "rollcall"},
     "client": {"base", "schema", "api", "client", "http", "runtime", "rollcall"},
+    "capi": {"base", "schema", "api", "capi", "runtime", "rollcall"},
     "agent": {
         "base", "schema", "agent", "api", "discovery", "documents", "http", "runtime", "rollcall",
         "seal", "member"},
@@ -81,7 +82,8 @@ PARTIES = {
     "zlib.h": {"agent/logs"},
     "yaml-cpp": {"agent", "cli", "documents", "lab"},
     "nlohmann": {
-        "api", "http", "agent", "cli", "lab", "lab_cli", "launcher", "runtime/etcd", "terminal"},
+        "api", "http", "agent", "cli", "lab", "lab_cli", "launcher", "runtime/etcd", "terminal",
+        "capi"},
     "gnutls": {"runtime/quic"},
     "ngtcp2": {"runtime/quic"},
     "openssl": {"runtime/tls"},

@@ -27,6 +27,8 @@ template <class Value>
 struct Place {
   Value (*get)(const Settings&) = nullptr;
   void (*set)(Settings&, Value) = nullptr;
+  /// False if only the daemon has it.
+  bool is_in_options = false;
 };
 
 struct TextField {

@@ -25,7 +25,8 @@ constexpr Place<Value> place() {
               [](Settings& settings, Value value) {
                 auto& field = (settings.*....*path);
                 field = static_cast<std::remove_reference_t<decltype(field)>>(std::move(value));
-              }};
+              },
+          .is_in_options = (std::is_invocable_v<decltype(path), const Options&> || ...)};
 }
 
 template <auto... path, class Kind>

@@ -1,0 +1,59 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "capi/boundary.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include "base/version.hpp"
+
+namespace rollcall::capi {
+
+rollcall_handle::Shared& opened(rollcall_handle* handle) {
+  rollcall_handle::Shared& shared = *own(handle, "handle").shared;
+  if (!shared.closing.stop_requested()) return shared;
+  const bool is_member = std::holds_alternative<Agent>(shared.access);
+  throw Refusal(is_member ? closed_error() : Error{ErrorCode::closed, "the client is closed"});
+}
+
+void read_details(const char* details, const api::Reader::Visit& read) {
+  constexpr std::size_t bytes_max = std::size_t{1} << 17U;
+  const std::string_view text = details == nullptr ? "{}" : details;
+  // Reader::parse() limits the depth.
+  if (text.size() > bytes_max || !api::Reader::parse(text, [](const api::Reader&) {})) {
+    throw Refusal(invalid_option(
+        "details", "found '" + shown(text) + "'; allowed: a JSON object of up to 128 KiB"));
+  }
+  const auto json = api::Reader::Json::parse(text);
+  std::optional<FieldProblem> problem;
+  read(api::Reader(json, api::Source::request, problem));
+  if (problem) throw Refusal(invalid_option(problem->field, problem->message));
+}
+
+Duration timeout_of(std::int64_t milliseconds) {
+  constexpr std::chrono::milliseconds for_ever = std::chrono::years(100);
+  return milliseconds < 0 ? for_ever : std::min(for_ever, std::chrono::milliseconds(milliseconds));
+}
+
+}  // namespace rollcall::capi
+
+const char* rollcall_version() {
+  static const std::string text(rollcall::version());
+  return text.c_str();
+}
+
+int rollcall_error_code(const rollcall_error* error) {
+  static_assert(static_cast<int>(rollcall::ErrorCode::denied) + 1 == ROLLCALL_DENIED);
+  return error == nullptr ? 0 : static_cast<int>(error->code) + 1;
+}
+
+const char* rollcall_error_message(const rollcall_error* error) {
+  return error == nullptr ? "" : error->message.c_str();
+}
+
+const char* rollcall_error_field(const rollcall_error* error) {
+  return error == nullptr ? "" : error->field.c_str();
+}
+
+void rollcall_error_free(rollcall_error* error) {
+  delete error;
+}

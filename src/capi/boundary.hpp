@@ -1,0 +1,106 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <exception>
+#include <expected>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <variant>
+
+#include "api/json.hpp"
+#include "rollcall/agent.hpp"
+#include "rollcall/client.hpp"
+#include "rollcall/rollcall.h"
+#include "runtime/system/forks.hpp"
+#include "schema/errors.hpp"
+
+// NOLINTBEGIN(readability-identifier-naming): the names of rollcall.h
+struct rollcall_error : rollcall::Error {};
+
+struct rollcall_handle {
+  struct Shared {
+    std::variant<rollcall::Agent, rollcall::Client> access;
+    std::stop_source closing = {};
+  };
+  /// Also held by its candidates.
+  std::shared_ptr<Shared> shared;
+  rollcall::runtime::ForkMark fork = {};
+};
+// NOLINTEND(readability-identifier-naming)
+
+/// What every function of the C interface does with its arguments and errors. Inside guarded(), an
+/// error is a Refusal that is thrown.
+namespace rollcall::capi {
+
+struct Refusal : std::exception {
+  explicit Refusal(Error why) : error(std::move(why)) {}
+  Error error;
+};
+
+template <class Work>
+rollcall_error* guarded(Work work) {
+  try {
+    work();
+    return nullptr;
+  } catch (const Refusal& refusal) {
+    return new rollcall_error{refusal.error};
+  } catch (const std::exception& thrown) {  // out of memory or descriptors
+    return new rollcall_error{{ErrorCode::overloaded, thrown.what()}};
+  }
+}
+
+template <class T>
+T* given(T* argument, std::string_view name) {
+  if (argument == nullptr) throw Refusal(invalid_option(name, "it must not be NULL"));
+  return argument;
+}
+
+/// `make` returns a std::unique_ptr.
+template <class T, class Make>
+rollcall_error* produce(T** out, Make make) {
+  return guarded([&] {
+    *given(out, "out") = nullptr;
+    *out = make().release();
+  });
+}
+
+template <class T>
+T value_of(std::expected<T, Error> result) {
+  if (!result) throw Refusal(std::move(result).error());
+  return *std::move(result);
+}
+
+/// For a handle, a watch or a candidate.
+template <class T>
+bool is_own(const T* object) {
+  return object != nullptr && !object->fork.is_inherited();
+}
+
+template <class T>
+T& own(T* object, std::string_view name) {
+  if (!is_own(given(object, name))) throw Refusal(forked_error());
+  return *object;
+}
+
+rollcall_handle::Shared& opened(rollcall_handle* handle);
+
+/// Calls what Agent and Client have in common.
+template <class Call>
+auto through(rollcall_handle* handle, Call call) {
+  return value_of(std::visit(call, opened(handle).access));
+}
+
+/// Refuses what is no JSON, and whatever `read` objects to.
+void read_details(const char* details, const api::Reader::Visit& read);
+
+template <class T>
+T details_of(const char* details, T value = {}) {
+  read_details(details, [&](const api::Reader& in) { api::Codec<T>::read(in, value, {}); });
+  return value;
+}
+
+Duration timeout_of(std::int64_t milliseconds);
+
+}  // namespace rollcall::capi
