@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""Who is here, who decides, and where each service runs.
+
+Client uses the agent on this host; Agent is a member inside this process. Both have the methods of
+Cluster. rollcall.aio has the same for asyncio.
+"""
+
+from ._library import lib as _lib
+from .cluster import Agent, Client, Cluster
+from .errors import (
+    AddressInUse, CannotBind, Closed, Denied, Error, Frozen, Gone, InvalidOption, JoinFailed,
+    LeadershipLost, NameInUse, NoQuorum, NotAllowed, NotReady, Overloaded, StorageError, Timeout,
+    UnknownMember, Unreachable, VersionMismatch)
+from .lease import Lease
+from .records import Event, Group, GroupChange, GroupMember, Instance, Instances, Member, UserEvent
+from .watch import Watch
+
+__version__: str = _lib.rollcall_version().decode()
+__all__ = [
+    "Agent", "Client", "Cluster", "Lease", "Watch", "Event", "Group", "GroupChange", "GroupMember",
+    "Instance", "Instances", "Member", "UserEvent", "AddressInUse", "CannotBind", "Closed",
+    "Denied", "Error", "Frozen", "Gone", "InvalidOption", "JoinFailed", "LeadershipLost",
+    "NameInUse", "NoQuorum", "NotAllowed", "NotReady", "Overloaded", "StorageError", "Timeout",
+    "UnknownMember", "Unreachable", "VersionMismatch"]
+
+
+def __getattr__(name: str) -> object:
+    """Imports asyncio only for programs that use it."""
+    if name != "aio":
+        raise AttributeError(f"module 'rollcall' has no attribute '{name}'")
+    import importlib
+    return importlib.import_module(".aio", __name__)

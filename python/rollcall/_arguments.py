@@ -1,0 +1,81 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""Python's values as the library takes them."""
+
+import ctypes
+import datetime
+import json
+import os
+from collections.abc import Iterable, Mapping
+from typing import NoReturn
+
+from .errors import InvalidOption
+
+# Seconds, or text with a unit, such as "500ms".
+Duration = float | str | datetime.timedelta
+SECONDS_MAX = 1e9
+
+
+def wrong_type(name: str, value: object, allowed: str) -> NoReturn:
+    raise TypeError(f"{name}: found {type(value).__name__}; allowed: {allowed}")
+
+
+def text(name: str, value: object) -> bytes:
+    if not isinstance(value, str):
+        wrong_type(name, value, "str")
+    if "\0" in value:
+        raise InvalidOption(f"{name}: found a NUL character; allowed: text without one")
+    return value.encode()
+
+
+def texts(name: str, values: Iterable[object]) -> object:
+    """With NULL after the last."""
+    if isinstance(values, (str, bytes)) or not isinstance(values, Iterable):
+        wrong_type(name, values, "a list of str")
+    items = [text(name, value) for value in values]
+    return (ctypes.c_char_p * (len(items) + 1))(*items)
+
+
+def seconds(name: str, value: object) -> float:
+    if isinstance(value, datetime.timedelta):
+        value = value.total_seconds()
+    if isinstance(value, bool) or not isinstance(value, (int, float)):
+        wrong_type(name, value, "a number of seconds")
+    if not value >= 0:
+        raise InvalidOption(f"{name}: found {value}; allowed: 0 or more seconds")
+    return min(value, SECONDS_MAX)
+
+
+def duration(name: str, value: object) -> str:
+    return value if isinstance(value, str) else f"{round(seconds(name, value) * 1e6)}us"
+
+
+def _word(name: str, value: object) -> str:
+    if isinstance(value, bool):
+        return str(value).lower()
+    if isinstance(value, datetime.timedelta):
+        return duration(name, value)
+    if isinstance(value, os.PathLike):
+        return os.fsdecode(value)
+    if not isinstance(value, (str, int, float)):
+        wrong_type(name, value, "str, a number, bool, a path, or a list or dict of them")
+    return str(value)
+
+
+def settings(given: Mapping[str, object]) -> object:
+    """Those that are None keep their defaults."""
+    words = []
+    for name, value in given.items():
+        if isinstance(value, Mapping):
+            value = [f"{key}={_word(name, item)}" for key, item in value.items()]
+        if value is not None:
+            items = value if isinstance(value, (list, tuple)) else [value]
+            words += [f"{name}={_word(name, item)}" for item in items]
+    return texts("settings", words)
+
+
+def details(**fields: object) -> bytes:
+    """A JSON object of those that are not None."""
+    given = {name: duration(name, value) if name in ("ttl", "remove_after") else value
+             for name, value in fields.items() if value is not None}
+    return json.dumps(given, allow_nan=False, ensure_ascii=False).encode()

@@ -1,0 +1,115 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""librollcall.so.1, and the objects that it hands out."""
+
+import ctypes
+import json
+import os
+import pathlib
+import weakref
+from ctypes import c_char_p, c_int, c_int64, c_size_t, c_uint64, c_void_p
+from typing import Any
+
+from .errors import BY_CODE, Error
+
+_P, _S = c_void_p, c_char_p
+# The result, then the parameters, as in rollcall.h.
+PROTOTYPES: dict[str, tuple[Any, ...]] = {
+    "version": (_S,),
+    "error_code": (c_int, _P),
+    "error_message": (_S, _P),
+    "error_field": (_S, _P),
+    "error_free": (None, _P),
+    "result_json": (_S, _P),
+    "owner_of": (c_int64, _P, _P, c_size_t),
+    "result_free": (None, _P),
+    "agent_create": (_P, _P, _P),
+    "client_create": (_P, _P, _P),
+    "join": (_P, _P, _P),
+    "leave": (_P, _P),
+    "close": (None, _P),
+    "free": (None, _P),
+    "wait_until_ready": (_P, _P, c_int64),
+    "members": (_P, _P, _P),
+    "send_event": (_P, _P, _S, _S),
+    "lookup": (_P, _P, _S, _P),
+    "register_service": (_P, _P, _S, _S),
+    "deregister_service": (_P, _P, _S),
+    "report_service": (_P, _P, _S, _S),
+    "group": (_P, _P, _S, c_int, _P),
+    "join_group": (_P, _P, _S, _S, _S, _P),
+    "leave_group": (_P, _P, _S, _S),
+    "watch_events": (_P, _P, c_int64, _P),
+    "watch_service": (_P, _P, _S, _P),
+    "watch_group": (_P, _P, _S, _P),
+    "watch_take": (_P, _P, c_int64, _P),
+    "watch_fd": (c_int, _P),
+    "watch_close": (None, _P),
+    "watch_free": (None, _P),
+    "lead": (_P, _P, _S, _S, _S, _P),
+    "candidate_token": (c_uint64, _P, _P),
+    "candidate_wait": (_P, _P, c_int64, _P),
+    "candidate_fd": (c_int, _P),
+    "candidate_close": (None, _P),
+    "candidate_free": (None, _P),
+}
+
+
+def _load() -> ctypes.CDLL:
+    beside = pathlib.Path(__file__).with_name("librollcall.so.1")
+    path = os.environ.get("ROLLCALL_LIBRARY") or str(beside if beside.exists() else beside.name)
+    try:
+        library = ctypes.CDLL(path)
+        for name, (result, *parameters) in PROTOTYPES.items():
+            function = getattr(library, f"rollcall_{name}")
+            function.restype, function.argtypes = result, parameters
+    except (OSError, AttributeError) as error:
+        raise ImportError(f"{error}; install what is missing, or give the path of "
+                          f"{beside.name} in ROLLCALL_LIBRARY") from None
+    return library
+
+
+lib = _load()
+
+
+def call(function: Any, *arguments: object) -> None:
+    """Raises the error that the function returns."""
+    pointer = function(*arguments)
+    if pointer is None:
+        return
+    kind = BY_CODE.get(lib.rollcall_error_code(pointer), Error)
+    message = lib.rollcall_error_message(pointer).decode(errors="replace")
+    field = lib.rollcall_error_field(pointer).decode(errors="replace")
+    lib.rollcall_error_free(pointer)
+    error = kind(f"{field}: {message}" if field and issubclass(kind, ValueError) else message)
+    error.field = field
+    raise error
+
+
+class Owned:
+    """What `create` makes. Only the collector frees it, so no thread can still be using it."""
+
+    def __init__(self, free: Any, create: Any, *arguments: object) -> None:
+        self._as_parameter_ = c_void_p()
+        self._free = weakref.finalize(self, free, self._as_parameter_)
+        self._free.atexit = False
+        call(create, *arguments, ctypes.byref(self._as_parameter_))
+        if not self:
+            self._free()
+
+    def __bool__(self) -> bool:
+        return bool(self._as_parameter_)
+
+
+class Result(Owned):
+    def __init__(self, create: Any, *arguments: object) -> None:
+        super().__init__(lib.rollcall_result_free, create, *arguments)
+
+    def json(self) -> Any:
+        return json.loads(lib.rollcall_result_json(self))
+
+    def consume(self) -> Any:
+        """Frees it here, because the collector would swallow a KeyboardInterrupt."""
+        fields = self.json()
+        self._free()
+        return fields

@@ -1,0 +1,188 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The two ways into a cluster, and what they have in common."""
+
+import atexit
+import contextlib
+import os
+import weakref
+from collections.abc import Callable, Iterable
+from typing import Any, Self, TypeVar, overload
+
+from ._arguments import Duration, details, duration, seconds, settings, text, texts, wrong_type
+from ._library import Owned, Result, call, lib
+from ._waiting import interruptible
+from .errors import Error, InvalidOption
+from .lease import Lease
+from .records import (
+    Event, Group, GroupChange, GroupMember, Instance, Instances, Member, events_in)
+from .watch import Watch
+
+T = TypeVar("T")
+Path = str | os.PathLike[str]
+_handles: weakref.WeakSet[Owned] = weakref.WeakSet()
+
+
+def _close(handle: Owned) -> None:
+    with contextlib.suppress(Error):  # a client, or closed already
+        call(lib.rollcall_leave, handle)
+    lib.rollcall_close(handle)
+
+
+@atexit.register
+def _close_all() -> None:
+    for handle in list(_handles):
+        _close(handle)
+
+
+class Cluster:
+    """The methods of Agent and Client. Any thread may call them."""
+
+    def __init__(self, create: Any, given: dict[str, object]) -> None:
+        self._handle = interruptible(Owned, lib.rollcall_free, create, settings(given))
+        _handles.add(self._handle)
+
+    def _call(self, function: Any, *arguments: object) -> None:
+        interruptible(call, function, self._handle, *arguments)
+
+    def _ask(self, function: Any, *arguments: object) -> Result:
+        return interruptible(Result, function, self._handle, *arguments)
+
+    def _watch(self, function: Any, what: object, read: Callable[[Result], list[T]]) -> Watch[T]:
+        watch = interruptible(Owned, lib.rollcall_watch_free, function, self._handle, what)
+        return Watch(self._handle, watch, read)
+
+    def close(self) -> None:
+        """Ends all waits and watches. A member leaves its cluster."""
+        interruptible(_close, self._handle)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def wait_until_ready(self, timeout: float | None = 30) -> None:
+        """Until the member is in its cluster, knows its services and can write."""
+        self._call(lib.rollcall_wait_until_ready,
+                   -1 if timeout is None else round(seconds("timeout", timeout) * 1000))
+
+    def members(self) -> list[Member]:
+        """All known members, by name; also those that have failed or left."""
+        return [Member(one) for one in self._ask(lib.rollcall_members).consume()["members"]]
+
+    def events(self, since: int | None = None) -> Watch[Event]:
+        """The events after an index: 0 for all that are kept, None for new ones."""
+        if since is not None and type(since) is not int:
+            wrong_type("since", since, "int or None")
+        if since is not None and not 0 <= since < 2**63:
+            raise InvalidOption(f"since: found {since}; allowed: the index of an event, or 0")
+        return self._watch(lib.rollcall_watch_events, -1 if since is None else since, events_in)
+
+    def send_event(self, name: str, payload: str = "") -> None:
+        self._call(lib.rollcall_send_event, text("name", name), text("payload", payload))
+
+    def lookup(self, service: str) -> Instances:
+        """The instances that are not critical. Raises NotReady if they are not known yet."""
+        return Instances(self._ask(lib.rollcall_lookup, text("service", service)))
+
+    def watch(self, service: str) -> Watch[Instances]:
+        """What lookup() gives now, and again after changes."""
+        return self._watch(lib.rollcall_watch_service, text("service", service),
+                           lambda result: [Instances(result)])
+
+    def register_service(self, /, name: str, port: int | None = None, **fields: object) -> None:
+        """The fields are those of the HTTP API: id, address, tags, meta, check, ttl, weight, ..."""
+        self._call(lib.rollcall_register_service, text("name", name), details(port=port, **fields))
+
+    def deregister_service(self, id: str) -> None:
+        self._call(lib.rollcall_deregister_service, text("id", id))
+
+    def report_service(self, id: str, health: str = "passing", note: str = "") -> None:
+        self._call(lib.rollcall_report_service, text("id", id), details(health=health, note=note))
+
+    def group(self, name: str, *, linearizable: bool = False) -> Group:
+        """Raises UnknownMember if nobody has ever joined it."""
+        return Group._of(self._ask(lib.rollcall_group, text("name", name), bool(linearizable)))
+
+    def watch_group(self, name: str) -> Watch[Group]:
+        """The group now, and again after changes. Before it exists, it has view 0."""
+        return self._watch(lib.rollcall_watch_group, text("name", name),
+                           lambda result: [Group._of(result)])
+
+    def join_group(self, /, group: str, id: str, **fields: object) -> GroupChange:
+        """Joins, or renews a lease. The fields are address, ttl, meta, check, ends_with_member."""
+        names = text("group", group), text("id", id)
+        return GroupChange(self._ask(lib.rollcall_join_group, *names, details(**fields)).json())
+
+    def leave_group(self, group: str, id: str) -> None:
+        self._call(lib.rollcall_leave_group, text("group", group), text("id", id))
+
+    @overload
+    def owner_of(self, key: str | bytes, *, service: str) -> Instance | None: ...
+
+    @overload
+    def owner_of(self, key: str | bytes, *, group: str) -> GroupMember | None: ...
+
+    def owner_of(self, key: str | bytes, *, service: str | None = None,
+                 group: str | None = None) -> Instance | GroupMember | None:
+        """This is no lock. For many keys, call owner_of() on one result of lookup() or group()."""
+        if service is not None and group is None:
+            return self.lookup(service).owner_of(key)
+        if group is not None and service is None:
+            return self.group(group).owner_of(key)
+        raise TypeError("give either service or group")
+
+    def lead(self, group: str, id: str, *, ttl: Duration = 10, timeout: float | None = None,
+             address: str = "", meta: dict[str, str] | None = None,
+             ends_with_process: bool = True, ends_with_member: bool = False) -> Lease:
+        """For `with`, which waits until this process leads the group, or raises Timeout.
+
+        Turn ends_with_process off if child processes work under the lease. Turn ends_with_member
+        on only if storage checks the token: the lease can then end while this process works.
+        """
+        arguments = text("group", group), text("id", id), details(
+            ttl=ttl, address=address, meta=meta, ends_with_process=ends_with_process,
+            ends_with_member=ends_with_member)
+        return Lease(group, lambda: Owned(lib.rollcall_candidate_free, lib.rollcall_lead,
+                                          self._handle, *arguments), timeout)
+
+
+class Agent(Cluster):
+    """A member inside this process. It takes the settings of `rollcall agent` as keywords."""
+
+    def __init__(self, *, name: str | None = None, bind: str | None = None,
+                 **settings: object) -> None:
+        for field, value in (("name", name), ("bind", bind)):
+            if value is not None:
+                text(field, value)
+        super().__init__(lib.rollcall_agent_create, {"name": name, "bind": bind, **settings})
+        self.name: str = self._ask(lib.rollcall_members).json()["self"]
+
+    @property
+    def address(self) -> str:
+        """HOST:PORT, at which other members reach this one."""
+        return next(member.address for member in self.members() if member.name == self.name)
+
+    def join(self, addresses: Iterable[str]) -> None:
+        self._call(lib.rollcall_join, texts("addresses", addresses))
+
+    def leave(self) -> None:
+        self._call(lib.rollcall_leave)
+
+
+class Client(Cluster):
+    """Uses the agent on this host. The token may be "@FILE".
+
+    The defaults are those of the command line: ROLLCALL_HTTP, ROLLCALL_TOKEN and so on.
+    """
+
+    def __init__(self, http: str | None = None, *, token: str | None = None, timeout: Duration = 5,
+                 ca_file: Path | None = None, cert_file: Path | None = None,
+                 cert_key_file: Path | None = None) -> None:
+        for field, value in (("http", http), ("token", token)):
+            if value is not None:
+                text(field, value)
+        super().__init__(lib.rollcall_client_create, {
+            "http": http, "token": token, "timeout": duration("timeout", timeout),
+            "ca_file": ca_file, "cert_file": cert_file, "cert_key_file": cert_key_file})
