@@ -18,7 +18,7 @@ install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT license)
 # --- the library -------------------------------------------------------------------------------
 list(TRANSFORM library_rooms PREPEND rollcall_ OUTPUT_VARIABLE room_targets)
 install(DIRECTORY include/rollcall DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT library
-        FILES_MATCHING PATTERN "*.hpp")
+        FILES_MATCHING PATTERN "*.hpp" PATTERN "*.h")
 install(TARGETS rollcall_library ${room_targets}
         EXPORT rollcall_targets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT library)
 install(EXPORT rollcall_targets FILE rollcallTargets.cmake NAMESPACE rollcall:: DESTINATION "${package_dir}"
@@ -40,6 +40,17 @@ list(JOIN room_flags " " room_flags)
 configure_file(cmake/rollcall.pc.in "${PROJECT_BINARY_DIR}/rollcall.pc" @ONLY)
 install(FILES "${PROJECT_BINARY_DIR}/rollcall.pc" DESTINATION "${pkgconfig_dir}" COMPONENT library)
 
+# --- the shared library, for C and Python ------------------------------------------------------
+install(TARGETS rollcall_shared EXPORT rollcall_c_targets
+        LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT shared NAMELINK_COMPONENT library)
+install(EXPORT rollcall_c_targets FILE rollcallCTargets.cmake NAMESPACE rollcall:: DESTINATION "${package_dir}"
+        COMPONENT library)
+configure_file(cmake/rollcall-c.pc.in "${PROJECT_BINARY_DIR}/rollcall-c.pc" @ONLY)
+install(FILES "${PROJECT_BINARY_DIR}/rollcall-c.pc" DESTINATION "${pkgconfig_dir}" COMPONENT library)
+# Only for the Debian package; elsewhere pip installs it.
+install(DIRECTORY python/rollcall DESTINATION lib/python3/dist-packages COMPONENT python EXCLUDE_FROM_ALL
+        PATTERN __pycache__ EXCLUDE)
+
 # --- completions for shells, and the manual page: what the program prints of its own commands ---
 function(rollcall_printed directory file)
   set(printed "${PROJECT_BINARY_DIR}/printed/${file}")
@@ -55,6 +66,6 @@ if(TARGET rollcall)
   rollcall_printed("${CMAKE_INSTALL_MANDIR}/man1" rollcall.1 man)
   add_custom_target(rollcall_printed ALL DEPENDS ${printed_files})
   if(TARGET rollcall_process_tests)
-    add_dependencies(rollcall_process_tests rollcall_printed)  # they install and package all this
+    add_dependencies(rollcall_process_tests rollcall_printed rollcall_shared)  # they install and package all this
   endif()
 endif()

@@ -18,7 +18,7 @@ set(CPACK_STRIP_FILES ON)
 
 # --- the Debian packages -----------------------------------------------------------------------
 set(CPACK_DEB_COMPONENT_INSTALL ON)
-set(CPACK_COMPONENTS_ALL rollcall library lab)
+set(CPACK_COMPONENTS_ALL rollcall library shared python lab)
 set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
@@ -47,10 +47,30 @@ set(CPACK_DEBIAN_LIBRARY_PACKAGE_NAME librollcall-dev)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBRARY_PACKAGE_DEPENDS
     "libnghttp2-dev, libsodium-dev, libsqlite3-dev, libssl-dev")
+set(CPACK_DEBIAN_LIBRARY_PACKAGE_RECOMMENDS librollcall1)
 set(CPACK_COMPONENT_LIBRARY_DESCRIPTION
-    "library that makes a C++ program a member of a rollcall cluster
-Headers and static libraries for C++23, for CMake's find_package and for
-pkg-config. Programs that use them need no agent on their machine.")
+    "headers for C and C++ programs in a rollcall cluster
+Headers for C99 and C++23, and static libraries, for CMake's find_package
+and for pkg-config. A program can be a member, or use the local agent.")
+
+set(CPACK_DEBIAN_SHARED_PACKAGE_NAME librollcall1)
+set(CPACK_DEBIAN_SHARED_PACKAGE_SECTION libs)
+set(CPACK_DEBIAN_SHARED_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_SHARED_PACKAGE_CONTROL_EXTRA "${deploy}/shared/shlibs" "${deploy}/shared/triggers")
+set(CPACK_COMPONENT_SHARED_DESCRIPTION
+    "shared library for programs in a rollcall cluster
+The C interface to members, events, services, groups and leader election.
+A program can be a member, or use the local agent.")
+
+set(CPACK_DEBIAN_PYTHON_PACKAGE_NAME python3-rollcall)
+set(CPACK_DEBIAN_PYTHON_PACKAGE_SECTION python)
+set(CPACK_DEBIAN_PYTHON_PACKAGE_ARCHITECTURE all)
+set(CPACK_DEBIAN_PYTHON_PACKAGE_DEPENDS "librollcall1, python3 (>= 3.11)")
+set(CPACK_DEBIAN_PYTHON_PACKAGE_CONTROL_EXTRA "${deploy}/python/prerm")
+set(CPACK_COMPONENT_PYTHON_DESCRIPTION
+    "Python package for programs in a rollcall cluster
+Members, events, services, groups and leader election, blocking or with
+asyncio. A program can be a member, or use the local agent.")
 
 set(CPACK_DEBIAN_LAB_PACKAGE_NAME rollcall-lab)
 set(CPACK_DEBIAN_LAB_PACKAGE_SECTION net)

@@ -61,6 +61,10 @@ file(INSTALL "${CPACK_ROLLCALL_SOURCE}/examples/scenarios" DESTINATION "${root}/
 file(WRITE "${root}/usr/share/man/man1/rollcall-lab.1" ".so man1/rollcall.1\n")
 run(gzip -9n "${root}/usr/share/man/man1/rollcall-lab.1")
 
+# --- librollcall1 and python3-rollcall ---------------------------------------------------------
+add_documents("${CPACK_TEMPORARY_DIRECTORY}/shared" librollcall1)
+add_documents("${CPACK_TEMPORARY_DIRECTORY}/python" python3-rollcall)
+
 # --- librollcall-dev ---------------------------------------------------------------------------
 set(root "${CPACK_TEMPORARY_DIRECTORY}/library")
 add_documents("${root}" librollcall-dev)
