@@ -9,93 +9,13 @@
 
 #include <gtest/gtest.h>
 
-#include "base/lease_keeper.hpp"
 #include "base/sample_names_test.hpp"
+#include "lease_client_test.hpp"
 #include "log_script_test.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {
-
-constexpr Duration lease_time = 10s;
-constexpr std::string_view leased_group = "nightly-backup";
-
-/// A client that joins through one member as soon as its id is free, and wants to lead.
-class LeaseClient {
- public:
-  LeaseClient(WholeCluster& world, std::size_t agent, std::string id)
-      : world_(world),
-        agent_(agent),
-        id_(std::move(id)) {}
-
-  /// Looks at its member's view, and sends a request if one is due.
-  void step() {
-    if (!world_.is_running(agent_)) return;
-    if (keeper_.state() == LeaseState::none) return claim();
-    if (!keeper_.is_held()) return;
-    if (!world_.is_paused(agent_)) see_view();
-    if (is_asking_ || world_.now() < keeper_.next_heartbeat()) return;
-    is_asking_ = true;
-    world_.log(agent_)->heartbeat({std::string(leased_group), id_},
-                                  LeaseTerms{lease_time}.request_timeout(),
-                                  [this, sent = world_.now()](const auto& answer) {
-                                    is_asking_ = false;
-                                    keeper_.on_heartbeat(result_of(answer), sent, world_.now());
-                                  });
-  }
-  [[nodiscard]] std::uint64_t token() const { return keeper_.token(world_.now()); }
-  [[nodiscard]] bool is_held() const { return keeper_.is_held(); }
-  [[nodiscard]] std::size_t agent() const { return agent_; }
-  [[nodiscard]] const std::string& id() const { return id_; }
-
- private:
-  static HeartbeatResult result_of(
-      const std::expected<registry::Heartbeat, consensus::RequestFailure>& answer) {
-    if (!answer || answer == registry::Heartbeat::not_leading) return HeartbeatResult::failed;
-    return answer == registry::Heartbeat::renewed ? HeartbeatResult::renewed
-                                                  : HeartbeatResult::unknown_member;
-  }
-  void claim() {
-    if (world_.now() < claim_at_) return;
-    claim_at_ = never;
-    world_.log(agent_)->read(5s, [this](const auto& registry) {
-      ASSERT_TRUE(registry.has_value());
-      const registry::Group* const group = (*registry)->find(leased_group);
-      if (group == nullptr || group->find(id_) == nullptr) {
-        world_.after({}, [this] { join(); });
-      } else {
-        claim_at_ = world_.now() + LeaseTerms::claim_pause;
-      }
-    });
-  }
-  void join() {
-    registry::MemberSpec spec{.id = id_, .address = "10.20.0.7:8443", .ttl = lease_time};
-    const auto on_joined = [this, sent = world_.now()](const auto& result) {
-      ASSERT_TRUE(result.has_value());
-      const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
-      keeper_.on_granted(sent, world_.now());
-      EXPECT_TRUE(keeper_.claim(
-          {.view = result->number, .changed = true, .leads = group.leader()->spec.id == id_},
-          group.find(id_)->since));
-    };
-    world_.log(agent_)->join({.group = std::string(leased_group), .member = spec}, 5s, on_joined);
-  }
-  void see_view() {
-    const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
-    const registry::Member* const self = group.find(id_);
-    keeper_.on_view({.view = group.number(),
-                     .leads = self != nullptr && group.leader() == self,
-                     .has_left = self == nullptr,
-                     .joined = self == nullptr ? std::nullopt : std::optional(self->since)});
-  }
-
-  WholeCluster& world_;
-  std::size_t agent_;
-  std::string id_;
-  LeaseKeeper<Instant> keeper_{lease_time};
-  Instant claim_at_{};
-  bool is_asking_ = false;
-};
 
 /// Three voters; a holder and a successor at two of them. With an odd seed, the holder's member
 /// leads the log.

@@ -1,0 +1,40 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include "../../holders_test.hpp"
+#include "consensus/mutants.hpp"
+#include "member/mutants.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+template <class Mutant>
+void expect_objection(Mutant mutant, std::string (*story)(std::uint64_t),
+                      const std::string& wanted = "two holders work") {
+  choose_mutant(mutant);
+  std::string objection;
+  for (std::uint64_t seed = 1; seed <= 12 && !objection.contains(wanted); ++seed) {
+    objection = story(seed);
+  }
+  choose_mutant(Mutant::none);
+  EXPECT_TRUE(objection.contains(wanted)) << name_of_mutant(mutant) << ": " << objection;
+}
+
+TEST(BadLeases, AreObjectedTo) {
+  using consensus::LeaseMutant;
+  static_assert(mutant_count<LeaseMutant> == 4);
+  expect_objection(LeaseMutant::renews_by_id, deliver_requests_late, "a late renewal counted");
+  expect_objection(LeaseMutant::releases_by_id, deliver_requests_late);
+  expect_objection(LeaseMutant::all_end_with_member, lose_the_agent);
+  expect_objection(LeaseMutant::restart_is_failure, tie_to_the_member);
+}
+
+TEST(BadWitnesses, AreObjectedTo) {
+  for (std::size_t number = 1; number <= mutant_count<member::WitnessMutant>; ++number) {
+    expect_objection(static_cast<member::WitnessMutant>(number), mislead_the_witness);
+  }
+}
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
