@@ -165,6 +165,18 @@ if(ROLLCALL_TESTS)
                        TIMEOUT ${ROLLCALL_PROCESS_SECONDS_MAX})
 endif()
 
+# rollcall_program_test(NAME LABEL SECONDS [WRAPPER…]): tests/programs/NAME_test.py, with this build's library.
+function(rollcall_program_test name label seconds)
+  add_test(NAME programs.${name} COMMAND ${ARGN} /usr/bin/python3 -m unittest -v ${name}_test
+           WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}/tests/programs")
+  set_tests_properties(programs.${name} PROPERTIES LABELS ${label} TIMEOUT ${seconds} ENVIRONMENT
+    "PYTHONPATH=${PROJECT_SOURCE_DIR}/python;ROLLCALL_LIBRARY=${PROJECT_BINARY_DIR}/librollcall.so.1")
+endfunction()
+
+if(ROLLCALL_TESTS)
+  rollcall_program_test(examples process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
+endif()
+
 # tests/embedding/parent has this source as a part of its own build, which compiles the library anew.
 if(ROLLCALL_TESTS)
   add_test(NAME embedding.subproject

@@ -64,12 +64,14 @@ run(gzip -9n "${root}/usr/share/man/man1/rollcall-lab.1")
 # --- librollcall1 and python3-rollcall ---------------------------------------------------------
 add_documents("${CPACK_TEMPORARY_DIRECTORY}/shared" librollcall1)
 add_documents("${CPACK_TEMPORARY_DIRECTORY}/python" python3-rollcall)
+file(GLOB examples "${CPACK_ROLLCALL_SOURCE}/examples/python/*.py")
+file(INSTALL ${examples} DESTINATION "${CPACK_TEMPORARY_DIRECTORY}/python/usr/share/doc/python3-rollcall/examples")
 
 # --- librollcall-dev ---------------------------------------------------------------------------
 set(root "${CPACK_TEMPORARY_DIRECTORY}/library")
 add_documents("${root}" librollcall-dev)
-file(INSTALL "${CPACK_ROLLCALL_SOURCE}/examples/hello.cpp" "${CPACK_ROLLCALL_SOURCE}/examples/embed.cpp"
-             "${CPACK_ROLLCALL_SOURCE}/examples/lead.cpp"
+file(GLOB examples "${CPACK_ROLLCALL_SOURCE}/examples/*.c*")
+file(INSTALL ${examples}
      DESTINATION "${root}/usr/share/doc/librollcall-dev/examples")
 file(GLOB archives "${root}/usr/lib/*.a")
 run(strip --strip-debug --remove-section=.comment --remove-section=.note --enable-deterministic-archives

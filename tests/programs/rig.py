@@ -1,0 +1,138 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""An encrypted cluster that `rollcall init` makes, and programs that use it."""
+import contextlib
+import http.client
+import itertools
+import json
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import tempfile
+import time
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+import rollcall
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+BUILD = pathlib.Path(os.environ["ROLLCALL_LIBRARY"]).parent
+PROGRAM = os.environ.get("PROGRAM_UNDER_TEST") or str(BUILD / "rollcall")
+PATIENCE = 60
+T = TypeVar("T")
+_hosts = itertools.count(1)
+
+
+def eventually(look: Callable[[], T | None], tell: Callable[[], object] = str) -> T:
+    end = time.monotonic() + PATIENCE
+    while not (found := look()):
+        assert time.monotonic() < end, f"waited in vain: {tell()}"
+        time.sleep(0.01)
+    return found
+
+
+def new_host() -> str:
+    """A loopback address that no other test has, so that a restart finds its ports free."""
+    return f"127.{1 + os.getpid() // 256 % 254}.{os.getpid() % 256}.{next(_hosts)}"
+
+
+class Program(subprocess.Popen[bytes]):
+    """In a process group of its own."""
+
+    def __init__(self, words: list[str], log: pathlib.Path, variables: dict[str, str]) -> None:
+        self.log = log
+        own = {name: value for name, value in os.environ.items()
+               if words[0] != PROGRAM or name != "ROLLCALL_LIBRARY"}
+        with log.open("ab") as out:
+            super().__init__(words, stdin=subprocess.PIPE, stdout=out, stderr=out,
+                             env=own | variables, start_new_session=True)
+
+    def said(self) -> str:
+        return self.log.read_text()
+
+    def says(self, pattern: str) -> re.Match[str]:
+        return eventually(lambda: re.search(pattern, self.said()), self.said)
+
+    def token(self) -> int:
+        return int(self.says(r"token (\d+)\n")[1])
+
+    def end(self) -> None:
+        if self.returncode is None:
+            os.killpg(self.pid, signal.SIGKILL)
+        self.communicate()
+
+
+class Machine:
+    def __init__(self, rig: "Rig", first: "Machine | None") -> None:
+        self.rig, self.host = rig, new_host()
+        self.name = f"ip-{self.host.replace('.', '-')}.eu-central-1.compute.internal"
+        self.bind, self.http = f"{self.host}:19420", f"{self.host}:19480"
+        self.directory = rig.directory / self.name
+        self.key: pathlib.Path = self.directory / "cluster.key"
+        joining = ["--join", first.bind, "--key-file", str(first.key)] if first else []
+        init = rig.run(PROGRAM, "init", "--dir", self.directory, "--name", self.name, "--data-dir",
+                       self.directory / "data", "--bind", self.bind, "--http", self.http, *joining)
+        assert init.wait() == 0, init.said()
+        self.token, line = subprocess.check_output(
+            [PROGRAM, "token", "create", "write"], text=True).splitlines()
+        with (self.directory / "tokens").open("a") as tokens:
+            print(line, file=tokens)
+        self.start()
+
+    def start(self) -> None:
+        self.agent = self.rig.run(PROGRAM, "agent", "--config", self.directory / "rollcall.yaml")
+
+    def stop(self, how: int = signal.SIGTERM) -> None:
+        self.agent.send_signal(how)
+        assert self.agent.wait() in (0, -signal.SIGKILL), self.agent.said()
+
+    def run(self, *words: object) -> Program:
+        return self.rig.run(*words, ROLLCALL_HTTP=self.http, ROLLCALL_TOKEN=self.token)
+
+    def client(self) -> rollcall.Client:
+        client = rollcall.Client(self.http, token=self.token, timeout=PATIENCE)
+        client.wait_until_ready(PATIENCE)
+        return self.rig.enter_context(client)
+
+    def ask(self, method: str, path: str, body: object = None) -> tuple[int, Any]:
+        with contextlib.closing(http.client.HTTPConnection(self.http, timeout=PATIENCE)) as agent:
+            agent.request(method, path, None if body is None else json.dumps(body),
+                          {"Authorization": f"Bearer {self.token}"})
+            response = agent.getresponse()
+            return response.status, json.load(response)
+
+    def ids(self, group: str) -> list[str]:
+        status, answer = self.ask("GET", f"/v1/groups/{group}?consistency=linearizable&timeout=50s")
+        assert status in (200, 404), answer
+        return [member["id"] for member in answer.get("members", [])]
+
+
+class Rig(contextlib.ExitStack):
+    def __init__(self) -> None:
+        super().__init__()
+        self.directory = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
+        self._logs = itertools.count()
+        self._machines: list[Machine] = []
+
+    def __exit__(self, *_: object) -> None:
+        ended = [one.agent.said() for one in self._machines if one.agent.poll() is not None]
+        super().__exit__(None, None, None)
+        assert not ended, "".join(ended)
+
+    def run(self, *words: object, **variables: str) -> Program:
+        log = self.directory / f"{next(self._logs)}.log"
+        program = Program([str(word) for word in words], log, variables)
+        self.callback(program.end)
+        return program
+
+    def cluster(self, size: int) -> list[Machine]:
+        first = Machine(self, None)
+        first.client()
+        machines = [first, *(Machine(self, first) for _ in range(1, size))]
+        for machine in machines:
+            machine.client()
+        self._machines += machines
+        eventually(lambda: len(first.ask("GET", "/v1/status")[1]["agreement"]["voters"]) == size)
+        return machines
