@@ -175,6 +175,12 @@ endfunction()
 
 if(ROLLCALL_TESTS)
   rollcall_program_test(examples process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(package process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(install system ${ROLLCALL_EMBEDDING_SECONDS_MAX}
+    "${PROJECT_SOURCE_DIR}/tests/embedding/from_git" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}/pip")
+  set_tests_properties(programs.install PROPERTIES FIXTURES_REQUIRED packages
+                       PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
 endif()
 
 # tests/embedding/parent has this source as a part of its own build, which compiles the library anew.

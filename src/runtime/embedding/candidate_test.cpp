@@ -6,6 +6,7 @@
 #include <future>
 
 #include "base/sample_names_test.hpp"
+#include "os/spawn.hpp"
 #include "runtime/embedding/groups_rig_test.hpp"
 
 namespace rollcall::runtime {
@@ -97,6 +98,47 @@ TEST_F(CandidateTest, NamesTheFieldThatIsWrong) {
   EXPECT_EQ(field_of({.group = "auto", .id = "x"_id}), "group");
   EXPECT_EQ(field_of({.group = "jobs", .id = "x y"}), "id");
   EXPECT_EQ(field_of({.group = "jobs", .id = "x"_id, .ttl = 100ms}), "ttl");
+}
+
+TEST_F(CandidateTest, CallbacksThatThrowEndNeitherTheProcessNorTheLease) {
+  std::array<std::atomic<int>, 7> calls{};
+  const auto thrower = [&](std::size_t place) {
+    return [&calls, place](const auto&...) {
+      ++calls.at(place);
+      throw std::runtime_error("on purpose");
+    };
+  };
+  const auto events = a_.subscribe(thrower(0));
+  const auto kept = a_.watch_events(0, thrower(1));
+  const auto group = a_.watch_group("jobs", thrower(2));
+  const auto service = a_.watch("checkout-api", thrower(3));
+  const Candidate candidate = stand("x"_id, thrower(4));
+  a_.register_service({.name = "checkout-api"}, thrower(5));
+  a_.groups()->join("others", client("y"_id), 5s, thrower(6));
+
+  for (const auto& count : calls) EXPECT_TRUE(eventually([&] { return count > 0; }));
+  EXPECT_TRUE(eventually([&] { return calls[1] > 1; }));
+  EXPECT_EQ(token(candidate), 1U);
+}
+
+TEST_F(CandidateTest, StaysWithTheParentAfterFork) {
+  std::optional<Candidate> candidate = stand("x"_id);
+  auto watch = a_.watch_group("jobs", [](const Group&) {});
+  ASSERT_TRUE(eventually([&] { return token(*candidate) == 1; }));
+
+  const pid_t child = ::fork();
+  if (child == 0) {
+    const bool is_refused = token(*candidate) == 0 &&
+                            a_.leave().error().code == ErrorCode::closed &&
+                            a_.group("jobs").error().code == ErrorCode::closed;
+    candidate.reset();
+    *watch = {};
+    a_.close();
+    ::_exit(is_refused ? 0 : 1);
+  }
+
+  EXPECT_EQ(os::wait_for_exit(child), 0);
+  EXPECT_EQ(members(a_, "jobs"), Names{"x"_id});
 }
 
 }  // namespace

@@ -1,0 +1,123 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <array>
+#include <string>
+#include <thread>
+
+#include <gtest/gtest.h>
+#include <poll.h>
+
+#include "rollcall/rollcall.h"
+
+namespace rollcall::capi {
+namespace {
+
+int code_of(rollcall_error* error) {
+  const int code = rollcall_error_code(error);
+  rollcall_error_free(error);
+  return code;
+}
+
+bool is_readable(int fd) {
+  pollfd one{.fd = fd, .events = POLLIN};
+  return ::poll(&one, 1, 0) == 1;
+}
+
+/// What the Python package does not use, and what sanitizers should see.
+class CInterfaceTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    const std::array<const char*, 6> settings = {
+        "name=ip-172-31-20-101.ec2.internal", "bind=127.0.0.1:0", "is-introducer=true",
+        "begin-after=0s", "tag=app.kubernetes.io/name=shop"};
+    ASSERT_EQ(code_of(rollcall_agent_create(settings.data(), &handle_)), 0);
+    ASSERT_EQ(code_of(rollcall_wait_until_ready(handle_, -1)), 0);
+  }
+  void TearDown() override {
+    rollcall_free(handle_);
+    rollcall_result_free(result_);
+    rollcall_watch_free(watch_);
+    rollcall_candidate_free(candidate_);
+  }
+
+  rollcall_handle* handle_ = nullptr;
+  rollcall_result* result_ = nullptr;
+  rollcall_watch* watch_ = nullptr;
+  rollcall_candidate* candidate_ = nullptr;
+};
+
+TEST_F(CInterfaceTest, GivesFieldsByName) {
+  ASSERT_EQ(code_of(rollcall_members(handle_, &result_)), 0);
+
+  EXPECT_EQ(rollcall_result_size(result_), 1U);
+  EXPECT_STREQ(rollcall_result_text(result_, 0, "tags.app.kubernetes.io/name"), "shop");
+  EXPECT_STREQ(rollcall_result_text(result_, ROLLCALL_WHOLE, "self"),
+               "ip-172-31-20-101.ec2.internal");
+  EXPECT_EQ(rollcall_result_text(result_, 1, "name"), nullptr);
+  EXPECT_EQ(rollcall_result_text(result_, 0, "incarnation"), nullptr);
+  EXPECT_EQ(rollcall_owner_of(result_, "key", 3), -1);
+}
+
+TEST_F(CInterfaceTest, AWatchIsReadableWhileItHasNews) {
+  ASSERT_EQ(code_of(rollcall_register_service(handle_, "web", R"({"port":443,"tags":["eu"]})")), 0);
+  ASSERT_EQ(code_of(rollcall_watch_service(handle_, "web", &watch_)), 0);
+  ASSERT_EQ(code_of(rollcall_watch_take(watch_, -1, &result_)), 0);
+
+  EXPECT_EQ(rollcall_result_number(result_, 0, "port"), 443U);
+  EXPECT_STREQ(rollcall_result_text(result_, 0, "tags.0"), "eu");
+  EXPECT_FALSE(is_readable(rollcall_watch_fd(watch_)));
+  rollcall_watch_close(watch_);
+  EXPECT_TRUE(is_readable(rollcall_watch_fd(watch_)));
+}
+
+TEST_F(CInterfaceTest, AReaderThatFallsBehindIsToldWhatItLost) {
+  ASSERT_EQ(code_of(rollcall_watch_events(handle_, 0, &watch_)), 0);
+  for (int port = 1; port <= 6000; ++port) {
+    const std::string details = R"({"port":)" + std::to_string(port) + "}";
+    ASSERT_EQ(code_of(rollcall_register_service(handle_, "web", details.c_str())), 0);
+  }
+
+  while (!std::string_view(rollcall_result_json(result_)).contains("were dropped")) {
+    rollcall_result_free(result_);
+    ASSERT_EQ(code_of(rollcall_watch_take(watch_, 60'000, &result_)), 0);
+    ASSERT_NE(result_, nullptr);
+    EXPECT_LE(rollcall_result_size(result_), 1024U);
+  }
+}
+
+TEST_F(CInterfaceTest, ClosingWakesALeaderAndTakesItsToken) {
+  std::uint64_t token = 0;
+  ASSERT_EQ(code_of(rollcall_lead(handle_, "jobs", "scheduler-7c9d8f6b5d", nullptr, &candidate_)),
+            0);
+  ASSERT_EQ(code_of(rollcall_candidate_wait(candidate_, -1, &token)), 0);
+  EXPECT_EQ(token, 1U);
+
+  const std::jthread closer([this] { rollcall_close(handle_); });
+
+  EXPECT_EQ(code_of(rollcall_candidate_wait(candidate_, -1, &token)), ROLLCALL_CLOSED);
+  EXPECT_EQ(token, 0U);
+  EXPECT_EQ(rollcall_candidate_token(candidate_, nullptr), 0U);
+}
+
+TEST_F(CInterfaceTest, RefusesDetailsThatAreWrong) {
+  for (const std::string& details : {std::string(100'000, '['), {}, {"[]"}, {"{\"prot\":1}"}}) {
+    EXPECT_EQ(code_of(rollcall_register_service(handle_, "web", details.c_str())),
+              ROLLCALL_INVALID_OPTION);
+  }
+}
+
+TEST_F(CInterfaceTest, AClientWithoutAnAgentSaysSo) {
+  const std::array<const char*, 2> settings = {"http=127.0.0.1:1"};
+  rollcall_free(handle_);
+  ASSERT_EQ(code_of(rollcall_client_create(settings.data(), &handle_)), 0);
+  ASSERT_EQ(code_of(rollcall_lead(handle_, "jobs", "scheduler-7c9d8f6b5d", nullptr, &candidate_)),
+            0);
+  ASSERT_EQ(code_of(rollcall_watch_group(handle_, "jobs", &watch_)), 0);
+
+  EXPECT_EQ(code_of(rollcall_watch_take(watch_, -1, &result_)), ROLLCALL_UNREACHABLE);
+  EXPECT_EQ(code_of(rollcall_lookup(handle_, "web", &result_)), ROLLCALL_UNREACHABLE);
+  EXPECT_EQ(code_of(rollcall_leave(handle_)), ROLLCALL_NOT_ALLOWED);
+}
+
+}  // namespace
+}  // namespace rollcall::capi

@@ -1,0 +1,65 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The ways to install the Python package and the libraries, all without a network."""
+import os
+import subprocess
+import tempfile
+import unittest
+
+from rig import BUILD, ROOT
+
+USE = """
+import pathlib, rollcall, rollcall.aio
+assert pathlib.Path(rollcall.__file__).with_name("py.typed").exists()
+with rollcall.Agent(name="ip-172-31-20-101", bind="127.0.0.1:0") as first:
+    with rollcall.Agent(name="ip-172-31-20-102", bind="127.0.0.1:0") as second:
+        second.join([first.address])
+        assert len(second.members()) == 2
+"""
+UNPACK = """
+for name in librollcall1 librollcall-dev python3-rollcall; do dpkg-deb -x "$P/$name"_*.deb .; done
+export LD_LIBRARY_PATH=$PWD/usr/lib PKG_CONFIG_PATH=$PWD/usr/lib/pkgconfig
+"""
+
+
+class Installing(unittest.TestCase):
+    def type(self, script):
+        variables = {name: value for name, value in os.environ.items()
+                     if name not in ("PYTHONPATH", "ROLLCALL_LIBRARY")}
+        variables |= {"P": str(BUILD / "packages"), "USE": USE, "ROOT": str(ROOT)}
+        with tempfile.TemporaryDirectory() as directory:
+            done = subprocess.run(["sh", "-ec", script], cwd=directory, env=variables, text=True,
+                                  capture_output=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def pip(self, what):
+        self.type(f"""/usr/bin/python3 -m venv venv
+                      venv/bin/pip install --no-index --no-cache-dir {what}
+                      venv/bin/python -c "$USE" """)
+
+    def test_wheel(self):
+        self.pip('"$P"/rollcall-*.whl')
+
+    def test_git_url(self):
+        self.pip('--config-settings cxxflags=-O0 "git+$ROLLCALL_URL"')
+
+    def test_debian_packages(self):
+        self.type(UNPACK + """
+            lintian --allow-root --fail-on error "$P"/librollcall1_*.deb "$P"/python3-*.deb
+            PYTHONPATH=usr/lib/python3/dist-packages /usr/bin/python3 -c "$USE"
+            cp usr/share/doc/librollcall-dev/examples/leader.c .
+            cc leader.c $(pkg-config --cflags --libs rollcall-c)
+            ./a.out 2>&1 | grep usage
+            echo 'project(app C)
+                  find_package(rollcall REQUIRED)
+                  add_executable(app leader.c)
+                  target_link_libraries(app rollcall::c)' >CMakeLists.txt
+            cmake -GNinja -B build -DCMAKE_PREFIX_PATH="$PWD/usr"
+            cmake --build build""")
+
+    def test_archives_in_a_shared_object(self):
+        self.type(UNPACK + """
+            g++ -std=c++23 -shared -fPIC -Wl,-z,defs "$ROOT/examples/cache.cpp" \\
+                $(pkg-config --cflags --libs rollcall)
+            g++ -std=c++23 -shared -fPIC -Wl,-z,defs "$ROOT/examples/standby.cpp" \\
+                $(pkg-config --cflags --libs rollcall)""")

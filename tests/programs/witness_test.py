@@ -1,0 +1,211 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""When a lease ends early, and when it must not. The leases are too long to run out here."""
+import contextlib
+import os
+import pathlib
+import shutil
+import signal
+import subprocess
+import sys
+import unittest
+
+import rollcall
+from rig import PATIENCE, PROGRAM, Rig, eventually, new_host
+
+HOLDER = """
+import os, sys, time, rollcall
+cluster = rollcall.{access}
+with cluster.lead({group!r}, {id!r}, ttl=3600, **{options!r}) as lease:
+    print("token", lease.token, flush=True)
+    {then}
+    sys.stdin.read()
+"""
+FIRST, NEXT = "scheduler-7c9d8f6b5d-x2k4p", "scheduler-7c9d8f6b5d-q8w7n"
+
+
+def process_name(pid):
+    return [pathlib.Path("/proc/sys/kernel/random/boot_id").read_text().strip(),
+            os.stat("/proc/self/ns/pid").st_ino, pid,
+            int(pathlib.Path(f"/proc/{pid}/stat").read_text().split()[21])]
+
+
+class Witnesses(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.rig = cls.enterClassContext(Rig())
+        cls.other, cls.here, _ = cls.rig.cluster(3)
+
+    def setUp(self):
+        self.group = self._testMethodName
+        self.path = f"/v1/groups/{self.group}/members/{FIRST}"
+        self.here.client()
+
+    def hold(self, id=FIRST, access="Client()", then="", wrapper=(), **options):
+        code = HOLDER.format(access=access, group=self.group, id=id, options=options, then=then)
+        holder = self.here.run(*wrapper, sys.executable, "-c", code)
+        self.addCleanup(holder.end)
+        eventually(lambda: id in self.other.ids(self.group), holder.said)
+        return holder
+
+    def lead(self, id, script, *flags):
+        holder = self.here.run(PROGRAM, "group", "lead", self.group, id, "--ttl", "1h", *flags,
+                               "--", "sh", "-c", script)
+        eventually(lambda: id in self.other.ids(self.group), holder.said)
+        return holder
+
+    def expect_kept(self):
+        """A lease that was ended before this write would be gone after it."""
+        self.here.client().join_group(self.group, NEXT)
+        self.assertEqual(self.other.ids(self.group), [FIRST, NEXT])
+
+    def expect_gone(self, cause="expired"):
+        client = self.other.client()
+        eventually(lambda: client.group(self.group).members == [])
+        self.assertEqual(client.group(self.group).cause, cause)
+
+    def watched_pids(self):
+        pids = []
+        for info in pathlib.Path(f"/proc/{self.here.agent.pid}/fdinfo").iterdir():
+            with contextlib.suppress(OSError):
+                pids += info.read_text().partition("\nPid:")[2].split()[:1]
+        return [int(pid) for pid in pids]
+
+    def member(self, directory, bind):
+        return (f"Agent(name={self.group!r}, bind={bind!r}, data_dir={str(directory)!r}, "
+                f"key_file={str(self.other.key)!r}, join={self.other.bind!r}, vote='never')")
+
+    def test_killed_clients_end_whether_they_lead_or_wait(self):
+        first, waiting = self.hold(), self.hold(NEXT)
+        eventually(lambda: {first.pid, waiting.pid} <= set(self.watched_pids()))
+        waiting.kill()
+        eventually(lambda: self.other.ids(self.group) == [FIRST])
+        first.kill()
+        self.expect_gone()
+
+    def test_a_client_that_leaves_is_watched_no_more(self):
+        with self.here.client().lead(self.group, FIRST, timeout=PATIENCE):
+            self.assertIn(os.getpid(), self.watched_pids())
+        self.assertEqual(self.other.ids(self.group), [])
+        self.expect_gone("left")
+        eventually(lambda: os.getpid() not in self.watched_pids())
+
+    def test_the_guard_waits_for_all_work(self):
+        busy = self.rig.directory / "busy"
+        busy.touch()
+        first = self.lead(FIRST, f"(trap 'echo ending' TERM; echo token 1; "
+                                 f"while [ -e {busy} ]; do sleep 0.02; done) & wait")
+        first.token()
+        first.kill()
+        first.says("ending")
+        self.expect_kept()
+        busy.unlink()
+        eventually(lambda: self.other.ids(self.group) == [NEXT])
+
+    def test_a_restarted_agent_ends_no_lease_and_watches_again(self):
+        first = self.hold()
+        first.token()
+        for how in (signal.SIGTERM, signal.SIGKILL):
+            self.here.stop(how)
+            self.here.start()
+            eventually(lambda: first.pid in self.watched_pids())
+            self.expect_kept()
+        first.kill()
+        eventually(lambda: self.other.ids(self.group) == [NEXT])
+
+    def test_the_option_ends_a_lease_with_its_member(self):
+        self.hold(ends_with_member=True).token()
+        self.lead(NEXT, "exec cat", "--ends-with-member")
+        eventually(lambda: self.here.name in self.other.ids("cluster"))
+        self.here.stop(signal.SIGKILL)
+        self.addCleanup(self.here.start)
+        self.expect_gone()
+
+    def test_a_client_can_keep_its_full_lease(self):
+        first = self.hold(ends_with_process=False)
+        first.token()
+        first.end()
+        self.expect_kept()
+
+    def test_a_client_in_another_pid_namespace_keeps_its_full_lease(self):
+        wrapper = ["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc"]
+        if subprocess.run([*wrapper, "true"]).returncode != 0:
+            self.skipTest("namespaces are not allowed here")
+        first = self.hold(wrapper=wrapper)
+        first.token()
+        first.end()
+        self.expect_kept()
+
+    def test_only_the_very_process_is_watched(self):
+        bystander = self.rig.run("cat")
+        joined = self.here.ask("PUT", self.path, {"ttl": "1h"})[1]
+        renew = f"{self.path}/heartbeat?incarnation={joined['incarnation']}&process="
+        for place, wrong in [(None, None), (0, "another-boot"), (1, 7), (2, 2**22 + 1), (3, 7)]:
+            name = [wrong if n == place else x for n, x in enumerate(process_name(bystander.pid))]
+            answer = self.here.ask("POST", renew + ":".join(map(str, name)))[1]
+            self.assertEqual((answer["leads"], answer["watched"]), (True, place is None))
+        for bad in ("4711", "a:1:-1:1", "a:1:0:1", "a:1:2:3:4", "a:1:99999999999:1"):
+            status, answer = self.here.ask("POST", renew + bad)
+            self.assertEqual((status, answer["error"]["field"]), (400, "process"))
+        bystander.end()
+        self.expect_kept()
+
+    def test_late_requests_do_not_touch_a_successor(self):
+        old = self.here.ask("PUT", self.path, {"ttl": "1h"})[1]["incarnation"]
+        self.assertNotIn("incarnation", self.other.ask("PUT", self.path, {"ttl": "2h"})[1])
+        self.assertEqual(self.here.ask("DELETE", f"{self.path}?incarnation={old}")[0], 200)
+        self.assertGreater(self.other.ask("PUT", self.path, {"ttl": "1h"})[1]["incarnation"], old)
+        for method, rest in ("POST", "/heartbeat?"), ("DELETE", "?"), ("DELETE", "?cause=expired&"):
+            self.assertEqual(self.here.ask(method, f"{self.path}{rest}incarnation={old}")[0], 404)
+            self.assertEqual(self.here.ask(method, f"{self.path}{rest}incarnation=0")[0], 400)
+        self.expect_kept()
+
+    def hold_as_member(self, **keywords):
+        directory = self.rig.directory / self.group
+        access = self.member(directory, f"{new_host()}:19420")
+        first = self.hold(access=access, **keywords)
+        note = directory / "own-leases"
+        eventually(lambda: note.exists() and FIRST in note.read_text())
+        return first, access, directory
+
+    def test_a_member_restarts_and_leads_although_its_child_lives(self):
+        first, access, _ = self.hold_as_member(
+            then="os.fork() or print('child leads:', lease.held, flush=True)")
+        first.says("child leads: False")
+        first.kill()
+        first.wait()
+        self.assertGreater(self.hold(access=access).token(), first.token())
+
+    def test_a_copy_of_the_data_directory_ends_no_lease(self):
+        first, access, directory = self.hold_as_member()
+        first.end()
+        shutil.copytree(directory.rename(f"{directory}.original"), directory)
+        self.hold(NEXT, access)
+        self.expect_kept()
+
+    def test_a_closed_member_ends_no_lease_of_its_live_process(self):
+        first, access, _ = self.hold_as_member(
+            then="input(); cluster.close(); print('closed', flush=True)")
+        os.write(first.stdin.fileno(), b"\n")
+        first.says("closed")
+        self.hold(NEXT, access)
+        self.expect_kept()
+
+    def test_watches_and_calls_outlast_a_restart(self):
+        client, elsewhere = self.here.client(), self.other.client()
+        events, groups, web = client.events(), client.watch_group(self.group), client.watch("web")
+        self.assertEqual((next(groups).view, next(web)), (0, []))
+        self.here.stop()
+        with self.assertRaises(rollcall.Unreachable):
+            rollcall.Client(self.here.http).members()
+        elsewhere.join_group(self.group, FIRST)
+        elsewhere.register_service("web", 443)
+        self.here.start()
+        client.send_event("deployed")
+        self.assertEqual(next(groups).leader, FIRST)
+        self.assertEqual(next(web)[0].port, 443)
+        next(event for event in events if "was restarted" in event.message)
+        for index, event in enumerate(events, 1):
+            self.assertEqual(event.index, index)
+            if event.user:
+                break
