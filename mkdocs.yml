@@ -47,6 +47,7 @@ nav:
       - Security: SECURITY.md
       - The dashboard: dashboard.md
   - Use:
+      - Programs in Python, C++ and C: programs.md
       - Services: services.md
       - Consul's API: consul.md
       - Searching logs: logs.md
@@ -54,7 +55,7 @@ nav:
       - Configuration: configuration.md
       - The HTTP API: http.md
       - Groups in etcd: registry-etcd.md
-      - About rollcall, and the C++ library: README.md
+      - About rollcall: README.md
   - Reference:
       - Commands: reference/commands.md
       - HTTP paths: reference/http.md

@@ -8,12 +8,12 @@ import sys
 
 import tree
 
-BLOCK = re.compile(r"<!-- (examples/\S+) -->\n```cpp\n(.*?)```", re.DOTALL)
+BLOCK = re.compile(r"<!-- (examples/\S+) -->\n```\w+\n(.*?)```", re.DOTALL)
 
 
 def without_licence(source: str) -> str:
     lines = source.splitlines(keepends=True)
-    while lines and lines[0].startswith("// SPDX"):
+    while lines and lines[0].startswith(("// SPDX", "# SPDX")):
         lines.pop(0)
     return "".join(lines)
 
