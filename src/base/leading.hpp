@@ -32,7 +32,9 @@ struct LeaseTerms {
 
   /// Between two heartbeats, and before the next one after one that failed.
   [[nodiscard]] constexpr Duration heartbeat_interval() const { return ttl / 4; }
-  [[nodiscard]] constexpr Duration retry_interval() const { return ttl / 20; }
+  [[nodiscard]] constexpr Duration retry_interval() const {
+    return std::min<Duration>(ttl / 20, std::chrono::seconds(1));
+  }
   /// For the answer to a heartbeat.
   [[nodiscard]] constexpr Duration request_timeout() const {
     return std::clamp<Duration>(ttl / 4, std::chrono::milliseconds(100), std::chrono::seconds(5));
