@@ -76,6 +76,14 @@ class LeaseKeeper {
     }
   }
 
+  /// A heartbeat for that incarnation was refused, and `group` was read afterwards. A recovery
+  /// gives every member a new incarnation, with which it goes on.
+  void on_refused(std::uint64_t refused, const GroupStanding::News& group, Time now) {
+    on_view(group);
+    next_heartbeat_ = now;
+    if (incarnation() == refused) state_ = LeaseState::removed;
+  }
+
   /// The client stops using the lease.
   void release() { state_ = LeaseState::none; }
 

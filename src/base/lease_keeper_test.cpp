@@ -149,5 +149,19 @@ TEST_F(LeaseKeeperTest, StopsLeadingBeforeTheClusterCanGiveTheLeaseToAnother) {
   }
 }
 
+TEST(LeaseIncarnation, GoesOnAfterARefusalOnlyIfItWasRenumbered) {
+  for (const bool is_renumbered : {true, false}) {
+    LeaseKeeper<Instant> keeper(std::chrono::seconds(10));
+    ASSERT_TRUE(keeper.claim({.view = 7, .changed = true, .leads = true, .incarnation = 7}, 7));
+    keeper.on_granted({}, {});
+
+    keeper.on_refused(
+        7, {.view = 900, .leads = true, .joined = 900, .is_renumbered = is_renumbered}, {});
+
+    EXPECT_EQ(keeper.token({}), is_renumbered ? 900U : 0U);
+    EXPECT_EQ(keeper.incarnation(), is_renumbered ? 900U : 7U);
+  }
+}
+
 }  // namespace
 }  // namespace rollcall

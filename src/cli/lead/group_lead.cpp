@@ -197,6 +197,7 @@ class Leading {
   Outcome<ExitCode> run_command() {
     const WallTime began = std::chrono::system_clock::now();
     guardian_.hold_until(kill_at());
+    guardian_.witness(lease_.keeper().incarnation());
     guardian_.run(token_);
     const GuardianReport end = supervise();
     if (end.kind == GuardianReport::Kind::lost) end_orphans();

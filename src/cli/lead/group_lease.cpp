@@ -127,9 +127,19 @@ void GroupLease::follow_views(std::uint64_t since, const std::stop_token& stop) 
 void GroupLease::send_heartbeats() {
   while (await_next_heartbeat()) {
     const LeaseClock::time_point sent = LeaseClock::now();
-    const HeartbeatResult result = send_heartbeat();
+    const std::uint64_t incarnation = keeper().incarnation();
+    const HeartbeatResult result = send_heartbeat(incarnation);
+    std::optional<GroupStanding::News> after_refusal;
+    if (result == HeartbeatResult::unknown_member && incarnation != 0) {
+      const auto group = agreed_group(agent_, place_.what, place_.group);
+      if (group) after_refusal = view_for(place_.id, api::to_json(*group));
+    }
     const std::lock_guard lock(session_->mutex);
-    session_->keeper.on_heartbeat(result, sent, LeaseClock::now());
+    if (after_refusal) {
+      session_->keeper.on_refused(incarnation, *after_refusal, LeaseClock::now());
+    } else {
+      session_->keeper.on_heartbeat(result, sent, LeaseClock::now());
+    }
     if (result != HeartbeatResult::failed) on_change_();
   }
 }
@@ -142,10 +152,10 @@ bool GroupLease::await_next_heartbeat() const {
   return !session_->stopping.wait_for(lock, wait, [this] { return session_->is_stopping; });
 }
 
-HeartbeatResult GroupLease::send_heartbeat() const {
+HeartbeatResult GroupLease::send_heartbeat(std::uint64_t incarnation) const {
   const auto answer =
       ask(agent_, place_.what, api::renew_lease,
-          client::renewal_request({place_.group, place_.id, keeper().incarnation()},
+          client::renewal_request({place_.group, place_.id, incarnation},
                                   LeaseTerms{.ttl = place_.spec.ttl}.request_timeout()));
   if (answer) return HeartbeatResult::renewed;
   return answer.error().agent_code == "unknown-member" ? HeartbeatResult::unknown_member

@@ -88,7 +88,7 @@ class GroupLease {
   void follow_views(std::uint64_t since, const std::stop_token& stop) const;
   void send_heartbeats();
   [[nodiscard]] bool await_next_heartbeat() const;
-  [[nodiscard]] HeartbeatResult send_heartbeat() const;
+  [[nodiscard]] HeartbeatResult send_heartbeat(std::uint64_t incarnation) const;
 
   AgentOptions agent_;
   GroupPlace place_;

@@ -105,13 +105,15 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
          .has_left = std::ranges::any_of(change.left, is_own)});
   }
 
-  void on_group(const Group& group) {
+  void on_group(const Group& group) { see(news_of(group)); }
+
+  [[nodiscard]] GroupStanding::News news_of(const Group& group) const {
     const auto joined = joined_with(group);
-    see({.view = group.view.number,
-         .leads = group.view.leader == spec_.id,
-         .has_left = !joined,
-         .joined = joined,
-         .is_renumbered = group.view.cause == "renumbered"});
+    return {.view = group.view.number,
+            .leads = group.view.leader == spec_.id,
+            .has_left = !joined,
+            .joined = joined,
+            .is_renumbered = group.view.cause == "renumbered"};
   }
 
   void on_reconnect() {
@@ -221,9 +223,14 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
 
   void send_heartbeat(Lock& lock) {
     const Time sent = LeaseClock::now();
+    const LeaseHolder own = holder();
     is_renewal_due_ = false;
-    const auto answer = ask<GroupOutcome>(
-        lock, [this, own = holder()](auto done) { access_->renew(own, std::move(done)); });
+    const auto answer =
+        ask<GroupOutcome>(lock, [&](auto done) { access_->renew(own, std::move(done)); });
+    if (result_of(answer) == HeartbeatResult::unknown_member) {
+      const auto group = ask<Group>(lock, [&](auto done) { access_->read(std::move(done)); });
+      if (group) return keeper_.on_refused(own.incarnation, news_of(*group), LeaseClock::now());
+    }
     keeper_.on_heartbeat(result_of(answer), sent, LeaseClock::now());
     if (!answer) note(answer.error());
     if (answer && keeper_.is_held()) trouble_.reset();
