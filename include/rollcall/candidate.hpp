@@ -49,6 +49,8 @@ struct CandidateOptions {
   bool ends_with_process = true;
   /// See GroupMemberSpec.
   bool ends_with_member = false;
+  /// Once a leadership that leadership() has shown is lost, neither renews nor joins again.
+  bool leads_once = false;
 };
 
 /// Competes for the leadership of a group of clients: joins the group, renews its lease, waits for

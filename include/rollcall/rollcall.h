@@ -137,7 +137,8 @@ void rollcall_watch_free(rollcall_watch* watch);
 // --- Leadership --------------------------------------------------------------------------------
 
 /// Joins the group in the background, renews the lease, and joins again if it is lost. `details`
-/// may have address, meta, ttl, ends_with_process and ends_with_member, as in candidate.hpp.
+/// may have address, meta, ttl, ends_with_process, ends_with_member and leads_once, as in
+/// candidate.hpp.
 rollcall_error* rollcall_lead(rollcall_handle* handle, const char* group, const char* id,
                               const char* details, rollcall_candidate** out);
 /// The fencing token, or 0 if this process must not act as the leader now. Unless it is NULL,

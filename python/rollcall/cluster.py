@@ -143,7 +143,7 @@ class Cluster:
         """
         arguments = text("group", group), text("id", id), details(
             ttl=ttl, address=address, meta=meta, ends_with_process=ends_with_process,
-            ends_with_member=ends_with_member)
+            ends_with_member=ends_with_member, leads_once=True)
         return Lease(group, lambda: Owned(lib.rollcall_candidate_free, lib.rollcall_lead,
                                           self._handle, *arguments), timeout)
 

@@ -5,7 +5,7 @@
 namespace rollcall {
 
 BOOST_DESCRIBE_STRUCT(CandidateOptions, (),
-                      (address, meta, ttl, ends_with_process, ends_with_member));
+                      (address, meta, ttl, ends_with_process, ends_with_member, leads_once));
 
 }  // namespace rollcall
 

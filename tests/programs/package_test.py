@@ -116,8 +116,9 @@ class Vocabulary:
             self.remove(FIRST)
             self.assertTrue(lease.wait_lost(PATIENCE))
             self.assertRaises(rollcall.LeadershipLost, lease.check)
-        with self.it.lead(self.name, NEXT, timeout=PATIENCE) as later:
-            self.assertGreater(later.token, lease.token)
+            for _ in range(2):  # the lost lease does not get in line again
+                with self.it.lead(self.name, NEXT, timeout=PATIENCE) as later:
+                    self.assertGreater(later.token, lease.token)
         self.assertFalse(later.held)
 
     def test_asyncio(self):

@@ -39,6 +39,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
         group_(options.group),
         spec_(spec_of(options)),
         ttl_(options.ttl),
+        leads_once_(options.leads_once),
         timeout_(LeaseTerms{.ttl = ttl_}.request_timeout()),
         on_change_(std::move(on_change)),
         keeper_(ttl_) {}
@@ -78,7 +79,9 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   std::optional<Leadership> leadership() const {
     if (fork_.is_inherited()) return std::nullopt;
     const std::lock_guard lock(mutex_);
-    return leadership_now();
+    const auto leading = leadership_now();
+    if (leading && leads_once_) only_token_ = leading->token;
+    return leading;
   }
   std::optional<Error> error() const {
     if (fork_.is_inherited()) return forked_error();
@@ -92,7 +95,8 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
 
   [[nodiscard]] std::optional<Leadership> leadership_now() const {
     const std::uint64_t token = keeper_.token(LeaseClock::now());
-    if (token == 0 || !has_named_process_) return std::nullopt;
+    if (only_token_ != 0 && token != only_token_) is_spent_ = true;
+    if (token == 0 || !has_named_process_ || is_spent_) return std::nullopt;
     return Leadership{.token = token, .until = keeper_.deadline()};
   }
 
@@ -140,7 +144,9 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   void run() {
     Lock lock(mutex_);
     while (!is_ending_) {
-      if (!claim(lock)) {
+      if (only_token_ != 0) {
+        pause(lock, Time::max());
+      } else if (!claim(lock)) {
         pause(lock, LeaseClock::now() + LeaseTerms::claim_pause);
       } else {
         keep(lock);
@@ -150,7 +156,8 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     keeper_.release();
     told_ = 0;  // the owner is destroying this
     if (!is_own) return;
-    ask<GroupOutcome>(
+    // If this fails, the lease runs out.
+    [[maybe_unused]] const auto released = ask<GroupOutcome>(
         lock, [this, own = holder()](auto done) { access_->release(own, std::move(done)); },
         timeout_);
   }
@@ -207,7 +214,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
 
   /// Until the lease is lost, or may be another's.
   void keep(Lock& lock) {
-    while (!is_ending_ && keeper_.is_held()) {
+    while (!is_ending_ && !is_spent_ && keeper_.is_held()) {
       send_heartbeat(lock);
       has_named_process_ = true;
       pause(lock, keeper_.next_heartbeat(),
@@ -250,7 +257,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   /// Waits for the answer without the lock; once the candidate ends, only for `patience`,
   /// because it may be ended by the thread that would have to answer.
   template <class T, class Start>
-  std::expected<T, Error> ask(Lock& lock, Start start, Duration patience = {}) {
+  std::expected<T, Error> ask(Lock& lock, const Start& start, Duration patience = {}) {
     const auto answer = std::make_shared<std::optional<std::expected<T, Error>>>();
     lock.unlock();
     start([self = shared_from_this(), answer](std::expected<T, Error> result) {
@@ -300,6 +307,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   const std::string group_;
   const GroupMemberSpec spec_;
   const Duration ttl_;
+  const bool leads_once_;
   const Duration timeout_;  // of each request
   const OnChange on_change_;
 
@@ -311,6 +319,8 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   bool is_renewal_due_ = false;
   bool is_ending_ = false;
   std::uint64_t told_ = 0;
+  mutable std::uint64_t only_token_ = 0;  // with leads_once_
+  mutable bool is_spent_ = false;
   std::optional<Error> trouble_;
 
   Subscription views_;
