@@ -72,6 +72,8 @@ size_t rollcall_result_size(const rollcall_result* result);
 const char* rollcall_result_text(const rollcall_result* result, size_t item, const char* field);
 uint64_t rollcall_result_number(const rollcall_result* result, size_t item, const char* field);
 const char* rollcall_result_json(const rollcall_result* result);
+/// The reverse, for a lookup or a group that was stored or sent to another process.
+rollcall_error* rollcall_result_parse(const char* json, rollcall_result** out);
 /// The position of the instance or group member that owns the key; -1 if there is none. This is no
 /// lock: programs with different lists name different owners.
 int64_t rollcall_owner_of(const rollcall_result* result, const void* key, size_t key_size);

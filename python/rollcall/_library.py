@@ -21,6 +21,7 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "error_field": (_S, _P),
     "error_free": (None, _P),
     "result_json": (_S, _P),
+    "result_parse": (_P, _S, _P),
     "owner_of": (c_int64, _P, _P, c_size_t),
     "result_free": (None, _P),
     "agent_create": (_P, _P, _P),
@@ -113,3 +114,10 @@ class Result(Owned):
         fields = self.json()
         self._free()
         return fields
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return _parse, (lib.rollcall_result_json(self),)
+
+
+def _parse(text: bytes) -> Result:
+    return Result(lib.rollcall_result_parse, text)

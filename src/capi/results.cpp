@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/conversions.hpp"
+#include "capi/boundary.hpp"
 
 namespace rollcall::capi {
 namespace {
@@ -89,6 +90,18 @@ uint64_t rollcall_result_number(const rollcall_result* result, size_t item, cons
 
 const char* rollcall_result_json(const rollcall_result* result) {
   return result == nullptr ? "null" : result->json.c_str();
+}
+
+rollcall_error* rollcall_result_parse(const char* json, rollcall_result** out) {
+  return produce(out, [&] {
+    const std::string_view text = given(json, "json");
+    const auto group = api::answer_or_default<api::Group>(text);
+    Result result = group.group.empty()
+                        ? result_of(api::answer_or_default<api::InstanceList>(text).instances)
+                        : result_of(api::from_api(group));
+    if (result->json == text) return result;
+    throw Refusal(invalid_option("json", "allowed: rollcall_result_json() of a lookup or a group"));
+  });
 }
 
 int64_t rollcall_owner_of(const rollcall_result* result, const void* key, size_t key_size) {

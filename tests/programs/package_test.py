@@ -5,6 +5,7 @@ import asyncio
 import collections
 import ctypes
 import math
+import pickle
 import re
 import signal
 import subprocess
@@ -98,6 +99,9 @@ class Vocabulary:
             self.it.join_group(self.name, id, meta={"weight": str(weight)})
             self.it.register_service(self.name, id=id, weight=weight + 1)
         group, instances = self.it.group(self.name), self.it.lookup(self.name)
+        for found in (group, instances):
+            copy = pickle.loads(pickle.dumps(found))
+            self.assertEqual((copy, copy.owner_of("user:7")), (found, found.owner_of("user:7")))
         shares = collections.Counter()
         for key in (f"größe:{number}" for number in range(2000)):
             self.assertEqual(group.owner_of(key).id, documented_owner(key, weights))
