@@ -63,6 +63,10 @@ class Client {
   [[nodiscard]] std::expected<Subscription, Error> watch_events(
       std::optional<std::uint64_t> since, std::function<void(const Event&)> callback,
       OnError on_error = {});
+  /// The same with each event as the agent's JSON, which is faster for those who pass it on.
+  [[nodiscard]] std::expected<Subscription, Error> watch_events_as_json(
+      std::optional<std::uint64_t> since, std::function<void(const std::string&)> callback,
+      OnError on_error = {});
   std::expected<void, Error> send_event(const std::string& name, const std::string& payload = {});
 
   [[nodiscard]] std::expected<ServiceInstances, Error> lookup(const std::string& service) const;

@@ -29,8 +29,10 @@ const Json* descend(const Json& from, std::string_view path) {
 
 const Json* field_in(const rollcall_result* result, std::size_t item, const char* field) {
   if (result == nullptr || field == nullptr) return nullptr;
-  std::call_once(result->parsing,
-                 [&] { result->tree = std::make_shared<Json>(Json::parse(result->json)); });
+  std::call_once(result->parsing, [&] {
+    result->tree =
+        std::make_shared<Json>(Json::parse(result->json, nullptr, /*allow_exceptions=*/false));
+  });
   if (item == ROLLCALL_WHOLE) return descend(*result->tree, field);
   const Json* const list = descend(*result->tree, result->list);
   return list != nullptr && item < list->size() ? descend((*list)[item], field) : nullptr;

@@ -22,11 +22,14 @@ struct rollcall_watch : rollcall::capi::Waitable {
     set_news(true);
   }
 
-  /// While the batch is full, further events wait in the member's own log.
   void put(const rollcall::Event& event) {
+    put(rollcall::api::to_json(rollcall::api::to_api(event)));
+  }
+
+  /// While the batch is full, further events wait in the member's own log.
+  void put(const std::string& json) {
     constexpr std::size_t count_max = 1024;
     constexpr std::size_t bytes_max = std::size_t{1} << 20U;
-    const std::string json = rollcall::api::to_json(rollcall::api::to_api(event));
     Lock lock = locked();
     if (!wait(lock, -1, [&] { return count_ < count_max && events_.size() < bytes_max; })) return;
     events_.append(count_++ == 0 ? R"({"events":[)" : ",").append(json);
@@ -92,8 +95,13 @@ extern "C" {
 rollcall_error* rollcall_watch_events(rollcall_handle* handle, int64_t since,
                                       rollcall_watch** out) {
   const auto from = since < 0 ? std::nullopt : std::optional(static_cast<std::uint64_t>(since));
-  return start_watch(handle, out,
-                     [&](auto& it, auto... put) { return it.watch_events(from, put...); });
+  return start_watch(handle, out, [&]<class Access>(Access& it, auto... put) {
+    if constexpr (std::same_as<Access, Client>) {
+      return it.watch_events_as_json(from, put...);
+    } else {
+      return it.watch_events(from, put...);
+    }
+  });
 }
 
 rollcall_error* rollcall_watch_service(rollcall_handle* handle, const char* service,

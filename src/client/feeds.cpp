@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/feeds.hpp"
 
+#include <charconv>
 #include <map>
 #include <set>
 
@@ -13,7 +14,7 @@ namespace {
 
 /// Where a reader of events is.
 struct EventCursor {
-  std::function<void(const Event&)> callback;
+  std::function<void(const std::string& json)> callback;
   std::uint64_t since = 0;
   /// The agent's life, and when it was last seen with that.
   std::string life;
@@ -21,10 +22,11 @@ struct EventCursor {
 
   void warn(std::uint64_t index, std::string message) {
     since = index;
-    runtime::call_shielded(callback, Event{.index = index,
-                                           .type = EventType::protocol_warning,
-                                           .time = std::chrono::system_clock::now(),
-                                           .message = std::move(message)});
+    const Event warning{.index = index,
+                        .type = EventType::protocol_warning,
+                        .time = std::chrono::system_clock::now(),
+                        .message = std::move(message)};
+    runtime::call_shielded(callback, api::to_json(api::to_api(warning)));
   }
 
   /// A new process may already have more events than the old one. A member that has only joined
@@ -43,10 +45,8 @@ struct EventCursor {
       auto gap = api::answer_or_default<api::Gap>(frame.data);
       return warn(gap.until, std::move(gap.message));
     }
-    if (const auto event = api::from_api(api::answer_or_default<api::Event>(frame.data))) {
-      since = event->index;
-      callback(*event);
-    }
+    const auto read = std::from_chars(frame.id.data(), frame.id.data() + frame.id.size(), since);
+    if (read.ec == std::errc()) callback(frame.data);
   }
 };
 
@@ -76,9 +76,9 @@ auto read_frame(const http::StreamEvent& frame) {
 
 }  // namespace
 
-AgentLink::Result<AgentLink::Feed> event_feed(const AgentLink& link,
-                                              std::optional<std::uint64_t> since,
-                                              std::function<void(const Event&)> callback) {
+AgentLink::Result<AgentLink::Feed> event_feed(
+    const AgentLink& link, std::optional<std::uint64_t> since,
+    std::function<void(const std::string& json)> callback) {
   const auto first = link.call(api::get_status);
   if (!first) return std::unexpected(first.error());
   const auto cursor = std::make_shared<EventCursor>(

@@ -10,9 +10,9 @@ namespace rollcall::client {
 // The streams of an agent, each resumed in its own way.
 
 /// Asks the agent for its newest index, so that no event after this call is missed.
-AgentLink::Result<AgentLink::Feed> event_feed(const AgentLink& link,
-                                              std::optional<std::uint64_t> since,
-                                              std::function<void(const Event&)> callback);
+AgentLink::Result<AgentLink::Feed> event_feed(
+    const AgentLink& link, std::optional<std::uint64_t> since,
+    std::function<void(const std::string& json)> callback);
 AgentLink::Feed service_feed(const std::string& service, OnInstances callback);
 /// The whole group after each view.
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback);

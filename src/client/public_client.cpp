@@ -93,6 +93,17 @@ std::expected<MemberList, Error> Client::members() const {
 std::expected<Subscription, Error> Client::watch_events(std::optional<std::uint64_t> since,
                                                         std::function<void(const Event&)> callback,
                                                         OnError on_error) {
+  const auto read = [callback = std::move(callback)](const std::string& json) {
+    if (const auto event = api::from_api(api::answer_or_default<api::Event>(json))) {
+      callback(*event);
+    }
+  };
+  return watch_events_as_json(since, read, std::move(on_error));
+}
+
+std::expected<Subscription, Error> Client::watch_events_as_json(
+    std::optional<std::uint64_t> since, std::function<void(const std::string&)> callback,
+    OnError on_error) {
   auto feed = client::event_feed(*impl_, since, std::move(callback));
   if (!feed) return std::unexpected(std::move(feed).error());
   return impl_->watch(*std::move(feed), std::move(on_error));
