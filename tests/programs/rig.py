@@ -13,7 +13,7 @@ import subprocess
 import tempfile
 import time
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, Literal, TypeVar
 
 import rollcall
 
@@ -116,10 +116,11 @@ class Rig(contextlib.ExitStack):
         self._logs = itertools.count()
         self._machines: list[Machine] = []
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, *_: object) -> Literal[False]:
         ended = [one.agent.said() for one in self._machines if one.agent.poll() is not None]
         super().__exit__(None, None, None)
         assert not ended, "".join(ended)
+        return False
 
     def run(self, *words: object, **variables: str) -> Program:
         log = self.directory / f"{next(self._logs)}.log"
