@@ -21,5 +21,8 @@ endforeach()
 target_link_libraries(rollcall_shared PRIVATE sodium sqlite3 nghttp2 resolv OpenSSL::SSL Threads::Threads)
 # nodelete: its threads and fork handlers may outlive dlclose().
 target_link_options(rollcall_shared PRIVATE
-  "LINKER:--version-script=${version_script}" LINKER:-z,nodelete,-z,relro,--as-needed,--gc-sections
-  $<$<NOT:$<BOOL:${ROLLCALL_SANITIZE}>>:LINKER:--no-undefined>)
+  "LINKER:--version-script=${version_script}" LINKER:-z,nodelete,-z,relro,--as-needed,--gc-sections)
+# A sanitizer's symbols come from the program that loads the library.
+if(NOT ROLLCALL_SANITIZE)
+  target_link_options(rollcall_shared PRIVATE LINKER:--no-undefined)
+endif()
