@@ -47,6 +47,7 @@ class LeaseClient {
   [[nodiscard]] bool is_held() const { return keeper_.is_held(); }
   [[nodiscard]] std::size_t agent() const { return agent_; }
   [[nodiscard]] const std::string& id() const { return id_; }
+  [[nodiscard]] int failed_claims() const { return failed_claims_; }
 
  private:
   static HeartbeatResult result_of(
@@ -59,7 +60,7 @@ class LeaseClient {
     if (world_.now() < claim_at_) return;
     claim_at_ = never;
     world_.log(agent_)->read(5s, [this](const auto& registry) {
-      if (!registry) return claim_later();
+      if (!registry) return on_claim_failed();
       const registry::Group* const group = (*registry)->find(leased_group);
       if (group == nullptr || group->find(id_) == nullptr) {
         world_.after({}, [this] { join(); });
@@ -69,21 +70,25 @@ class LeaseClient {
     });
   }
   void claim_later() { claim_at_ = world_.now() + LeaseTerms::claim_pause; }
+  void on_claim_failed() {
+    ++failed_claims_;
+    claim_later();
+  }
 
   void join() {
     if (!world_.is_running(agent_)) return;
     registry::MemberSpec spec{
         .id = id_, .address = "10.20.0.7:8443", .ttl = lease_time, .meta = meta_};
     const auto on_joined = [this, sent = world_.now()](const auto& result) {
-      if (!result) return claim_later();
+      if (!result) return on_claim_failed();
       const registry::Registry& registry = world_.log(agent_)->registry();
       const registry::Member* const self = registry.find_member(name());
-      if (self == nullptr) return claim_later();
+      if (self == nullptr) return on_claim_failed();
       const JoinResult joined{.view = result->number,
                               .changed = result->status == registry::Status::done,
                               .leads = registry.find(leased_group)->leader() == self,
                               .incarnation = result->number};
-      if (!keeper_.claim(joined, self->since)) return claim_later();
+      if (!keeper_.claim(joined, self->since)) return on_claim_failed();
       keeper_.on_granted(sent, world_.now());
     };
     world_.log(agent_)->join({.group = std::string(leased_group), .member = spec}, 5s, on_joined);
@@ -105,6 +110,7 @@ class LeaseClient {
   Run run_;
   LeaseKeeper<Instant> keeper_{lease_time};
   Instant claim_at_{};
+  int failed_claims_ = 0;
   bool is_asking_ = false;
 };
 

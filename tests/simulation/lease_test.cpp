@@ -37,7 +37,11 @@ class Leases : public testing::TestWithParam<std::uint64_t> {
     // So that each seed meets another moment between two heartbeats.
     run_for(1ms * Prng(GetParam()).below(5000));
   }
-  void TearDown() override { EXPECT_EQ(script_.checkers.text(), ""); }
+  void TearDown() override {
+    EXPECT_EQ(script_.checkers.text(), "");
+    EXPECT_TRUE(holder_ && holder_->failed_claims() == 0);
+    EXPECT_TRUE(successor_ && successor_->failed_claims() == 0);
+  }
 
   /// Both clients work meanwhile, and may never lead together.
   bool run_until(const std::function<bool()>& condition, Duration limit) {
@@ -181,6 +185,7 @@ class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {
       client_.step();
       return client_.token() != 0;
     }));
+    ASSERT_EQ(client_.failed_claims(), 0);
   }
   void TearDown() override { EXPECT_EQ(script_.checkers.text(), ""); }
 
