@@ -215,6 +215,9 @@ class OfClient(Vocabulary, unittest.TestCase):
             self.it.close()
         eventually(lambda: not machine.ids(self.name))
 
+    def test_the_agent_knows_the_variable_of_the_package(self):
+        self.assertNotIn("ROLLCALL_LIBRARY", machine.agent.said())
+
     def test_a_wrong_token_is_not_waited_for(self):
         for token in (None, machine.token[:-4] + "AAAA"):
             it = rollcall.Client(machine.http, token=token)

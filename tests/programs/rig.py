@@ -43,11 +43,9 @@ class Program(subprocess.Popen[bytes]):
 
     def __init__(self, words: list[str], log: pathlib.Path, variables: dict[str, str]) -> None:
         self.log = log
-        own = {name: value for name, value in os.environ.items()
-               if words[0] != PROGRAM or name != "ROLLCALL_LIBRARY"}
         with log.open("ab") as out:
             super().__init__(words, stdin=subprocess.PIPE, stdout=out, stderr=out,
-                             env=own | variables, start_new_session=True)
+                             env=os.environ | variables, start_new_session=True)
 
     def said(self) -> str:
         return self.log.read_text()

@@ -32,10 +32,11 @@ constexpr std::array<ReferenceName, 5> reference_names = {{{"NODE_ID", "name"},
                                                            {"SEED_NODES", "join"},
                                                            {"SERVICES", "service"}}};
 
-/// Variables with our prefix that other commands of rollcall read.
+/// Variables with our prefix that other commands or the Python package read.
 constexpr auto other_variables = std::to_array<std::string_view>(
     {"ROLLCALL_CONFIG", "ROLLCALL_TOKEN", "ROLLCALL_NODE", "ROLLCALL_HOME", "ROLLCALL_STATE",
-     "ROLLCALL_KEY", "ROLLCALL_CA_FILE", "ROLLCALL_CERT_FILE", "ROLLCALL_CERT_KEY_FILE"});
+     "ROLLCALL_KEY", "ROLLCALL_CA_FILE", "ROLLCALL_CERT_FILE", "ROLLCALL_CERT_KEY_FILE",
+     "ROLLCALL_LIBRARY"});
 
 Assignment from_variable(std::string key, const std::string& variable, std::string value) {
   return {.key = std::move(key),
