@@ -183,6 +183,14 @@ class Witnesses(unittest.TestCase):
         self.hold(NEXT, access)
         self.expect_kept()
 
+    def test_a_damaged_list_of_own_leases_ends_no_lease(self):
+        first, access, directory = self.hold_as_member()
+        first.end()
+        note = directory / "own-leases"
+        note.write_bytes(note.read_bytes()[:-1])
+        self.hold(NEXT, access)
+        self.expect_kept()
+
     def test_a_closed_member_ends_no_lease_of_its_live_process(self):
         first, access, _ = self.hold_as_member(
             then="input(); cluster.close(); print('closed', flush=True)")
