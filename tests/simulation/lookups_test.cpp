@@ -5,6 +5,7 @@
 #include "core/facts/tags.hpp"
 #include "member/log/system_tags.hpp"
 #include "sim/agreement/trial.hpp"
+#include "simulation_test.hpp"
 
 /// What members say about services while agents restart.
 namespace rollcall::sim::agreement {
@@ -12,8 +13,8 @@ namespace {
 
 class Lookups : public testing::Test {
  protected:
-  explicit Lookups(const Tags& tags = WholeOptions().tags)
-      : trial_({.members = 5, .voter_replace_after = 30s, .tags = tags},
+  explicit Lookups(const Tags& tags = WholeOptions().tags, std::uint64_t seed = 1)
+      : trial_({.seed = seed, .members = 5, .voter_replace_after = 30s, .tags = tags},
                {.clients = 0, .groups = 1}, {.excuses_known_faults = false}) {}
 
   void SetUp() override {
@@ -53,17 +54,6 @@ TEST_F(Lookups, AnAgentWhoseNetworkComesLateSaysNothingUntilThen) {
   world_.mend_network();
   EXPECT_TRUE(world_.run_until([this] { return world_.answers_lookups(4); }, 35s));
   world_.run_for(5s);
-}
-
-TEST_F(Lookups, AgentsThatRestartTogetherDoNotTakeEachOtherForTheCluster) {
-  // Whom each of them reaches first is chance.
-  for (int restarts = 0; restarts < 300; ++restarts) {
-    for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
-    world_.run_for(20s);
-    world_.heal();
-    world_.run_for(15s);
-    ASSERT_TRUE(world_.answers_lookups(0));
-  }
 }
 
 TEST_F(Lookups, ARollingRestartNeverHidesAService) {
@@ -107,6 +97,26 @@ TEST_F(Lookups, AnAgentThatStartsDuringAnothersRestartWaitsForIt) {
   world_.start(4);
   EXPECT_TRUE(world_.run_until([this] { return world_.answers_lookups(3); }, 2s));
 }
+
+/// Many short runs: the checkers read a cluster's whole history again and again, so the cost of a
+/// run grows with the square of its length.
+class LookupsBySeed : public Lookups, public testing::WithParamInterface<std::uint64_t> {
+ protected:
+  LookupsBySeed() : Lookups(WholeOptions().tags, GetParam()) {}
+};
+
+TEST_P(LookupsBySeed, AgentsThatRestartTogetherDoNotTakeEachOtherForTheCluster) {
+  // Whom each of them reaches first is chance.
+  for (int restarts = 0; restarts < 10; ++restarts) {
+    for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
+    world_.run_for(20s);
+    world_.heal();
+    world_.run_for(15s);
+    ASSERT_TRUE(world_.answers_lookups(0));
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, LookupsBySeed, testing::ValuesIn(seeds(30)), seed_name);
 
 /// Lookups filter by a member's tags. Those that its record has no room for travel apart.
 class LookupsByTags : public Lookups {
