@@ -116,6 +116,20 @@ TEST_P(LookupsBySeed, AgentsThatRestartTogetherDoNotTakeEachOtherForTheCluster) 
   }
 }
 
+TEST_P(LookupsBySeed, AgentsThatReachEachOtherFirstWaitForTheRest) {
+  for (const std::size_t member : {0U, 1U, 2U}) world_.crash(member);
+  world_.run_for(20s);
+  world_.partition({0, 1, 2});
+  for (const std::size_t member : {0U, 1U, 2U}) world_.start(member);
+  const auto answers = [this] { return world_.answers_lookups(0); };
+
+  EXPECT_FALSE(world_.run_until(answers, 500ms));
+  ASSERT_EQ(world_.local(0).node().members().live_count(), 3U);
+  world_.mend_network();
+  EXPECT_TRUE(world_.run_until(answers, 5s));
+  EXPECT_EQ(world_.local(0).node().members().live_count(), 5U);
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, LookupsBySeed, testing::ValuesIn(seeds(30)), seed_name);
 
 /// Lookups filter by a member's tags. Those that its record has no room for travel apart.
