@@ -1,6 +1,6 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Three processes of etcd on loopback, as Debian has it, with its defaults (fsync on)."""
+"""Three processes of etcd on loopback, as Debian has it, with its defaults and TLS between them."""
 import http.client
 import json
 import pathlib
@@ -18,16 +18,16 @@ class Cluster:
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="etcd-bench-"))
         self.client_ports = [base_port + 2 * i for i in range(size)]
         self.processes: list[processes.Process] = []
-        peers = ",".join(f"e{i}=http://{LOOPBACK}:{base_port + 2 * i + 1}" for i in range(size))
+        peers = ",".join(f"e{i}=https://{LOOPBACK}:{base_port + 2 * i + 1}" for i in range(size))
         for i in range(size):
             client = f"http://{LOOPBACK}:{base_port + 2 * i}"
-            peer = f"http://{LOOPBACK}:{base_port + 2 * i + 1}"
+            peer = f"https://{LOOPBACK}:{base_port + 2 * i + 1}"
             self.processes.append(processes.Process(
                 ["etcd", "--name", f"e{i}", "--data-dir", str(self.directory / f"e{i}"),
                  "--listen-client-urls", client, "--advertise-client-urls", client,
                  "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                  "--initial-cluster", peers, "--initial-cluster-state", "new",
-                 "--log-level", "error"], self.directory / f"e{i}.log"))
+                 "--peer-auto-tls", "--log-level", "error"], self.directory / f"e{i}.log"))
 
     def __enter__(self) -> Self:
         processes.wait_until("etcd to have a leader", self.leader_port, step=0.2)

@@ -16,6 +16,7 @@ registry  100,000 members in 1,000 groups: memory of a voter, and how long a res
 cut       ten of 100 agents are killed together: how many views that takes, and how long
 """
 import argparse
+import functools
 import http.client
 import json
 import pathlib
@@ -25,7 +26,7 @@ import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Callable
 from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -35,6 +36,8 @@ sys.path.insert(0, str(ROOT / "bench" / "scale"))
 import agents  # noqa: E402
 import etcd  # noqa: E402
 import processes  # noqa: E402
+import production  # noqa: E402
+import wire  # noqa: E402
 
 SCRIPT = pathlib.Path(__file__).with_name("requests.lua")
 CLIENTS = (1, 64, 256)
@@ -50,35 +53,14 @@ def emit(figure: str, subject: str, unit: str, value: float, arguments: argparse
                       "command": command, **more}), flush=True)
 
 
-class Voters(agents.Cluster):
-    """Members of which the first three vote once they are all there."""
-
-    def __init__(self, binary: pathlib.Path, count: int = 3, flags: Sequence[str] = ()) -> None:
-        super().__init__(binary, count, flags, base_port=26000, base_http=27000)
-
-    def start_voting(self) -> None:
-        """Every agent runs, three vote, and the view has all."""
-        first = self.agents[0]
-        first.start("--is-introducer")
-        processes.wait_until(f"{first.name} to answer", first.answers)
-        for agent in self.agents[1:]:
-            agent.start("--join", first.address)
-        for agent in self.agents:
-            processes.wait_until(f"{agent.name} to answer", agent.answers)
-        processes.wait_until("three voters", lambda: len(self.agreement(first)["voters"]) >= 3)
-        processes.wait_until("a view of all", lambda: self.view(first) == len(self.agents))
+class Voters(production.Cluster):
+    def __init__(self, binary: pathlib.Path, count: int = 3) -> None:
+        super().__init__(binary, count)
 
     @staticmethod
     def agreement(agent: agents.Agent) -> agents.Json:
         agreement: agents.Json = agent.request("GET", "/v1/status")["agreement"]
         return agreement
-
-    @staticmethod
-    def view(agent: agents.Agent) -> int:
-        try:
-            return len(agent.request("GET", "/v1/views/current")["members"])
-        except processes.GaveUp:
-            return 0
 
     def leader(self) -> agents.Agent:
         """The member that commits."""
@@ -93,12 +75,13 @@ class Voters(agents.Cluster):
         return processes.wait_until("somebody to lead", look)
 
 
-def load(port: int, clients: int, kind: str, prefix: str, seconds: float) -> agents.Json:
+def load(port: int, clients: int, kind: str, prefix: str, seconds: float,
+         token: str = "") -> agents.Json:
     """wrk's own summary."""
     done = subprocess.run(
         ["wrk", "--threads", "1", "--connections", str(clients), "--duration", f"{seconds:g}s",
          "--timeout", "10s", "--script", str(SCRIPT), f"http://127.0.0.1:{port}", "--", kind,
-         prefix], capture_output=True, text=True, check=True)
+         prefix, token], capture_output=True, text=True, check=True)
     for line in done.stdout.splitlines():
         if line.startswith("RESULT "):
             result: agents.Json = json.loads(line[7:])
@@ -108,22 +91,33 @@ def load(port: int, clients: int, kind: str, prefix: str, seconds: float) -> age
     raise processes.GaveUp(f"wrk said nothing: {done.stdout}{done.stderr}")
 
 
+def load_by_grpc(port: int, clients: int, prefix: str, seconds: float) -> agents.Json:
+    result: agents.Json = json.loads(subprocess.check_output(
+        [ROOT / "build/bench/etcd_bench", f"-port={port}", f"-clients={clients}",
+         f"-prefix={prefix}", f"-duration={seconds}s"]))
+    return result
+
+
 def joins(arguments: argparse.Namespace) -> None:
-    def measure(port: int, subject: str) -> None:
-        for clients in CLIENTS:
-            load(port, clients, subject, f"w{clients}", 1)  # warm
-            rounds = [load(port, clients, subject, f"r{clients}x{i}", arguments.seconds)
-                      for i in range(arguments.repetitions)]
-            rates = [one["requests"] / one["seconds"] for one in rounds]
-            emit(f"joins-{clients}", subject, "/s", statistics.median(rates), arguments)
-            emit(f"joins-{clients}-p99", subject, "ms",
-                 statistics.median(one["p99_ms"] for one in rounds), arguments,
-                 p50=statistics.median(one["p50_ms"] for one in rounds))
-    with Voters(arguments.binary) as cluster:
-        cluster.start_voting()
-        measure(cluster.leader().http_port, "rollcall")
-    with etcd.Cluster() as peer:
-        measure(processes.wait_until("etcd to have a leader", peer.leader_port), "etcd")
+    def measure(subject: str, clients: int, run: Callable[[str, float], agents.Json]) -> None:
+        run("warm", 1)
+        rounds = [run(f"r{i}", arguments.seconds) for i in range(arguments.repetitions)]
+        rates = [one["requests"] / one["seconds"] for one in rounds]
+        emit(f"joins-{clients}", subject, "/s", statistics.median(rates), arguments)
+        emit(f"joins-{clients}-p99", subject, "ms",
+             statistics.median(one["p99_ms"] for one in rounds), arguments)
+    for clients in CLIENTS:
+        with Voters(arguments.binary) as cluster:
+            cluster.form()
+            port = cluster.leader().http_port
+            measure("rollcall", clients,
+                    functools.partial(load, port, clients, "rollcall", token=cluster.token))
+        with etcd.Cluster() as peer:
+            port = processes.wait_until("etcd to have a leader", peer.leader_port)
+            measure("etcd", clients, functools.partial(load, port, clients, "etcd"))
+        with etcd.Cluster() as peer:
+            port = processes.wait_until("etcd to have a leader", peer.leader_port)
+            measure("etcd-grpc", clients, functools.partial(load_by_grpc, port, clients))
 
 
 def try_join(agent: agents.Agent, identity: str, timeout: float) -> bool:
@@ -140,7 +134,7 @@ def failover(arguments: argparse.Namespace) -> None:
     samples = []
     for repetition in range(arguments.repetitions):
         with Voters(arguments.binary) as cluster:
-            cluster.start_voting()
+            cluster.form()
             leader = cluster.leader()
             other = next(agent for agent in cluster.agents if agent is not leader)
             processes.wait_until(
@@ -173,7 +167,7 @@ class Watcher:
 
 def watch(arguments: argparse.Namespace) -> None:
     with Voters(arguments.binary) as cluster:
-        cluster.start_voting()
+        cluster.form()
         leader = cluster.leader()
 
         def join(identity: str) -> int:
@@ -245,7 +239,7 @@ def settled_memory(cluster: Voters) -> int:
 
 def registry(arguments: argparse.Namespace) -> None:
     with Voters(arguments.binary) as cluster:
-        cluster.start_voting()
+        cluster.form()
         fill(cluster.leader().http_port)
         for agent in cluster.agents:
             processes.wait_until(f"{agent.name} to have all",
@@ -263,7 +257,7 @@ def registry(arguments: argparse.Namespace) -> None:
 
 def cut(arguments: argparse.Namespace) -> None:
     with Voters(arguments.binary, count=100) as cluster:
-        cluster.start_voting()
+        cluster.form()
         before = cluster.agents[0].request("GET", "/v1/views/current")["view"]
         victims = cluster.agents[-10:]
         names = {agent.name for agent in victims}
@@ -297,6 +291,7 @@ def main() -> None:
 
 
 if __name__ == "__main__":
+    wire.isolate()
     try:
         main()
     except processes.GaveUp as problem:

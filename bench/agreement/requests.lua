@@ -2,7 +2,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 --
 -- For wrk: one small write a request, each of a new key, to rollcall or to etcd's HTTP gateway.
--- Arguments behind "--": rollcall|etcd PREFIX. Prints one JSON line at the end.
+-- Arguments behind "--": rollcall|etcd PREFIX TOKEN. Prints one JSON line at the end.
 
 local alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
@@ -30,7 +30,10 @@ local kind, prefix, count = "rollcall", "x", 0
 local address = "10.11.12.13:14150"
 local value = '{"address":"' .. address .. '","ttl":"60s","meta":{"zone":"a","version":"1.4.2"}}'
 
+local headers = { ["Content-Type"] = "application/json" }
+
 function init(arguments)
+  if arguments[3] ~= "" then headers["Authorization"] = "Bearer " .. arguments[3] end
   kind, prefix = arguments[1], arguments[2]
 end
 
@@ -40,10 +43,9 @@ function request()
   local group = "g" .. (count % 16)
   if kind == "etcd" then
     local body = '{"key":"' .. base64("/" .. group .. "/" .. id) .. '","value":"' .. base64(value) .. '"}'
-    return wrk.format("POST", "/v3/kv/put", { ["Content-Type"] = "application/json" }, body)
+    return wrk.format("POST", "/v3/kv/put", headers, body)
   end
-  return wrk.format("PUT", "/v1/groups/" .. group .. "/members/" .. id,
-                    { ["Content-Type"] = "application/json" }, value)
+  return wrk.format("PUT", "/v1/groups/" .. group .. "/members/" .. id, headers, value)
 end
 
 function done(summary, latency, _)

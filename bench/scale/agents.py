@@ -40,6 +40,7 @@ class Agent:
         data.mkdir(exist_ok=True)
         data.chmod(0o777)
         self._log = directory / f"{self.name}.log"
+        self.headers: dict[str, str] = {}  # of every request
         self._prefix = prefix
         self._arguments = ["agent", "--name", self.name,
                            "--bind", self.address, "--http", f"{LOOPBACK}:{http_port}",
@@ -70,7 +71,8 @@ class Agent:
         connection = http.client.HTTPConnection(LOOPBACK, self.http_port, timeout=timeout)
         try:
             headers = {"Content-Type": "application/json"} if body is not None else {}
-            connection.request(method, path, None if body is None else json.dumps(body), headers)
+            connection.request(method, path, None if body is None else json.dumps(body),
+                               headers | self.headers)
             response = connection.getresponse()
             text = response.read()
             if response.status >= 400:
@@ -122,7 +124,7 @@ class Agent:
         if last <= since:
             return found
         connection = http.client.HTTPConnection(LOOPBACK, self.http_port, timeout=30.0)
-        connection.request("GET", f"/v1/events?since={since}")
+        connection.request("GET", f"/v1/events?since={since}", headers=self.headers)
         response = connection.getresponse()
         index = since
         while index < last:

@@ -4,8 +4,9 @@
 import argparse
 import json
 import pathlib
+import statistics
 import sys
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 import processes
@@ -24,6 +25,12 @@ def emit(figure: str, subject: str, unit: str, value: float, arguments: argparse
     print(json.dumps({"figure": figure, "subject": subject, "members": arguments.members,
                       "unit": unit, "value": round(value, 6), "command": command, **more}),
           flush=True)
+
+
+def emit_samples(figure: str, samples: Sequence[float], arguments: argparse.Namespace,
+                 unit: str = "s") -> None:
+    emit(figure, "rollcall", unit, statistics.median(samples), arguments,
+         samples=[round(sample, 4) for sample in samples])
 
 
 def run(description: str | None, figures: Mapping[str, Figure]) -> None:

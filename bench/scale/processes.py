@@ -1,10 +1,12 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """What is common to every cluster that is measured: processes that we start, read and end."""
+import contextlib
+import os
 import pathlib
 import subprocess
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import TypeVar
 
 PATIENCE_SECONDS = 120.0
@@ -27,6 +29,17 @@ def wait_until(what: str, so: Callable[[], Found | None], step: float = 0.02,
         if time.monotonic() > deadline:
             raise GaveUp(f"waited {patience:.0f} s for {what}")
         time.sleep(step)
+
+
+@contextlib.contextmanager
+def ahead_of_others() -> Iterator[None]:
+    """Keeps the processes that this one wakes from taking its core, so that "at once" holds."""
+    before = os.getpriority(os.PRIO_PROCESS, 0)
+    os.setpriority(os.PRIO_PROCESS, 0, -20)
+    try:
+        yield
+    finally:
+        os.setpriority(os.PRIO_PROCESS, 0, before)
 
 
 class Process:

@@ -1,6 +1,8 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""A cluster of `serf agent`s with their defaults, each a process of its own on loopback."""
+"""A cluster of `serf agent`s with their defaults and a key. A tag stands for the service."""
+import base64
+import os
 import pathlib
 import shutil
 import subprocess
@@ -29,11 +31,13 @@ class Cluster:
         shutil.rmtree(self.directory, ignore_errors=True)
 
     def start_joined(self) -> None:
+        key = base64.b64encode(os.urandom(32)).decode()
         for i in range(self._count):
             join = [] if i == 0 else [f"-retry-join={LOOPBACK}:{self._base_port}",
                                       "-retry-interval=1s"]
             self.processes.append(processes.Process(
                 ["serf", "agent", f"-node={samples.host_name(i + 1)}",
+                 f"-encrypt={key}", "-tag=checkout=8080",
                  f"-bind={LOOPBACK}:{self._base_port + i}",
                  f"-rpc-addr={LOOPBACK}:{self._base_rpc + i}", *join],
                 self.directory / f"node{i + 1}.log"))
