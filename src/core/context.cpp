@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "core/context.hpp"
 
+#include "wire/stream.hpp"
+
 namespace rollcall::core {
 
 std::vector<Slot> Context::ring_judges_of(Slot slot) const {
@@ -24,6 +26,13 @@ std::vector<Slot> Context::around(Slot slot, std::size_t places) const {
     if (2 * step < ring.size()) near.push_back(ring[(place + ring.size() - step) % ring.size()]);
   }
   return near;
+}
+
+void Context::reply(StreamId id, const wire::StreamMessage& message, AfterReply then) const {
+  ByteVector& buffer = effects->buffer();
+  const std::size_t offset = buffer.size();
+  wire::encode_frame(envelope(), message, buffer);
+  effects->add(Reply{.id = id, .frame = {offset, buffer.size() - offset}, .then = then});
 }
 
 }  // namespace rollcall::core

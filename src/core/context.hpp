@@ -72,6 +72,8 @@ struct Context {
   Instant last_change{};
   /// When a probe of this node was last not answered in time.
   Instant last_loss{};
+  /// Zero unless routine changes travel in batches (dissemination/batch_server.hpp).
+  Duration batch_interval{};
   /// The part of the digest that is the version of the settings.
   std::uint64_t settings_digest = 0;
   /// The cluster's settings, as others are told them; nothing while only number 0 is known. The
@@ -108,6 +110,7 @@ struct Context {
   [[nodiscard]] bool knows_links(Slot slot) const {
     return std::min(config.protocol, table.at(slot).protocol) >= wire::protocol_with_links;
   }
+  [[nodiscard]] bool has_batches() const { return batch_interval != Duration::zero(); }
   /// Whether this node takes part: answers, probes, spreads.
   [[nodiscard]] bool is_taking_part() const {
     return phase == Phase::joining || phase == Phase::alone || phase == Phase::joined;
@@ -155,7 +158,8 @@ struct Context {
   [[nodiscard]] Duration patience(Slot slot) const {
     static constexpr Duration floor = std::chrono::milliseconds(100);
     const Duration ceiling = config.probe_timeout;
-    const Duration usual = rtt.timeout(floor, ceiling);
+    // A member that is reading a batch answers late.
+    const Duration usual = has_batches() ? ceiling : rtt.timeout(floor, ceiling);
     const Duration of_member = std::min(3 * table.at(slot).rtt, ceiling);
     const Duration slowness = std::min(2 * health.lag(), ceiling);
     return std::max(usual, of_member) + slowness;
@@ -179,6 +183,8 @@ struct Context {
     effects->add(SendDatagram{to, payload, *link});
     if (*link != LinkId::none && routes.is_in_doubt(*link)) effects->add(SendDatagram{to, payload});
   }
+
+  void reply(StreamId id, const wire::StreamMessage& message, AfterReply then) const;
 
   void publish(EventKind kind, const Record& record, std::string by = {},
                std::string message = {}) const {

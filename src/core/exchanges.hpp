@@ -13,7 +13,7 @@
 namespace rollcall::core {
 
 /// What a stream that this node opened is for.
-enum class ExchangePurpose : std::uint8_t { join, stream_ping, sync, facts };
+enum class ExchangePurpose : std::uint8_t { join, stream_ping, sync, facts, batch };
 
 struct Exchange {
   ExchangePurpose purpose{};
@@ -36,6 +36,7 @@ class Exchanges {
   std::optional<ExchangeId> start(const Exchange& exchange, const wire::StreamMessage& request,
                                   Duration timeout);
   void go_on(ExchangeId id, const wire::StreamMessage& request, Duration timeout);
+  void set_purpose(ExchangeId id, ExchangePurpose purpose) { open_.at(id).purpose = purpose; }
   /// Closes an exchange; unknown ones are closed already.
   void end(ExchangeId id);
   void end_all();

@@ -133,7 +133,9 @@ void Node::State::handle(const wire::Ack& ack, const Address& from, const LifeId
   context.path.on_report(sender, ack.lost, context.now);
   // A rival for the name is looked at, and told nothing.
   if (!context.is_taking_part() || ping->purpose == PingPurpose::rival) return;
-  if (ack.stranger) outbox_.send_record(from, compose_update(context.self_record()));
+  if (ack.stranger && !context.has_batches()) {
+    outbox_.send_record(from, compose_update(context.self_record()));
+  }
   const auto slot = context.table.find(sender);
   if (!slot || !is_live(context.table.at(*slot).state)) return;
   if (ping->purpose == PingPurpose::compare) {
@@ -152,7 +154,7 @@ void Node::State::on_answered(const SentPing& ping, const LifeId& sender) {
     const Duration rtt = context.now - ping.sent_at;
     context.rtt.on_sample(rtt);
     context.counters.round_trips.add(rtt);
-    context.table.set_rtt(*ping.slot, rtt);
+    if (!context.has_batches()) context.table.set_rtt(*ping.slot, rtt);
   }
   switch (ping.purpose) {
     case PingPurpose::helper:
@@ -225,6 +227,8 @@ void Node::State::handle(const wire::Later& message, const Address&, const LifeI
         own_address_.on_seen_at(*address);
       }
       return;
+    case wire::Notice::batch_offer:
+      return on_batch_offer(sender);
     case wire::Notice::padding:
       arrival_.is_padded = message.body.size() > wire::datagram_bytes_max / 2;
       return;
@@ -235,6 +239,15 @@ void Node::State::handle(const wire::Later& message, const Address&, const LifeI
       return;
   }
   ++context.counters.messages_passed_over;
+}
+
+/// Of two servers, the one with the lower id goes on.
+void Node::State::on_batch_offer(const LifeId& sender) {
+  const auto server = context.table.find(sender);
+  if (!server || !is_live(context.table.at(*server).state)) return;
+  if (batch_server_.is_serving() && context.self_record().life.id < sender) return;
+  batch_server_.stop();
+  batch_client_.on_offer(*server);
 }
 
 void Node::State::handle(const wire::Seek&, const Address& from, const LifeId& sender) {

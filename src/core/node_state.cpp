@@ -99,6 +99,7 @@ void Node::State::on_deadline() {
   streams_.on_deadline();
   anti_entropy_.on_deadline();
   gossip_.on_deadline();
+  batch_server_.on_deadline();
   membership_.on_deadline();
   log_removal_.on_deadline();
   peer_saver_.on_deadline();
@@ -120,7 +121,7 @@ Instant Node::State::earliest_deadline() const {
        anti_entropy_.next_deadline(), gossip_.next_deadline(), membership_.next_deadline(),
        peer_saver_.next_deadline(), leaver_.next_deadline(), context.path.next_deadline(),
        standing_aside_.next_deadline(), log_removal_.next_deadline(), partners_.next_deadline(),
-       fallback_.next_deadline(), own_address_.next_deadline()});
+       fallback_.next_deadline(), own_address_.next_deadline(), batch_server_.next_deadline()});
 }
 
 QueueSizes Node::State::queue_sizes() const {
@@ -182,6 +183,7 @@ void Node::State::on_joined() {
   standing_aside_.stop();  // whoever let it in has ended that
   if (!context.is_taking_part()) take_part();
   set_phase(Phase::joined);
+  if (batch_client_.is_active()) return;  // its first batch does all of this
   anti_entropy_.settle_in();
   membership_.announce_self();
   facts_.announce_own();
@@ -260,6 +262,8 @@ void Node::State::move_to(const Address& address) {
 }
 
 void Node::State::stop_all() {
+  batch_server_.stop();
+  batch_client_.stop();
   facts_.stop();
   detector_->stop();
   streams_.stop();
@@ -313,6 +317,7 @@ void Node::State::on_member_changed(Slot slot) {
   if (!context.is_taking_part()) return;
   streams_.on_ring_changed();
   if (context.is_self(slot)) return;
+  batch_client_.on_member_changed(slot);
   detector_->on_member_changed(slot);
   // Whoever still looks whether its name is free is not in because it hears of others.
   const bool is_waiting = (context.phase == Phase::alone || context.phase == Phase::joining) &&
@@ -387,6 +392,8 @@ void Node::State::execute(CommandId id, const LeaveCommand&) {
   if (context.phase == Phase::leaving) return;
   joiner_.cancel();
   standing_aside_.stop();
+  batch_server_.stop();
+  batch_client_.stop();
   name_claim_.stop();
   detector_->stop();
   streams_.stop();

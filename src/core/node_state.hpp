@@ -15,6 +15,8 @@
 #include "core/detector/ping_log.hpp"
 #include "core/detector/standing_aside.hpp"
 #include "core/dissemination/anti_entropy.hpp"
+#include "core/dissemination/batch_client.hpp"
+#include "core/dissemination/batch_server.hpp"
 #include "core/dissemination/gossip.hpp"
 #include "core/dissemination/outbox.hpp"
 #include "core/exchanges.hpp"
@@ -90,7 +92,7 @@ class Node::State final : private Registrar,
   void on_failed_elsewhere(Slot slot) override;
   void on_found_unfit() override;
   void on_rival(const wire::Update& rival) override;
-  void on_welcomed(const wire::JoinReply& reply) override { settings_.on_welcomed(reply.settings); }
+  void on_welcomed(const wire::JoinReply& reply) override;
   void on_joined() override;
   void on_not_joined() override;
   void on_name_in_use(const NameClaim::Rival& holder) override;
@@ -115,6 +117,7 @@ class Node::State final : private Registrar,
   void answer_ping(const wire::Ping& ping, const Address& from, const LifeId& sender);
   void add_notices(Slot asker, wire::DatagramWriter& writer) const;
   void introduce_itself(wire::DatagramWriter& writer) const;
+  void on_batch_offer(const LifeId& sender);
   void on_answered(const SentPing& ping, const LifeId& sender);
 
   // Requests on streams, one handler a message.
@@ -123,18 +126,21 @@ class Node::State final : private Registrar,
   void answer(StreamId id, const wire::SyncRecords& request, const LifeId& sender);
   void answer(StreamId id, const wire::FactsOpen& request, const LifeId& sender);
   void answer(StreamId id, const wire::FactsExchange& request, const LifeId& sender);
+  void answer(StreamId id, const wire::Batch& request, const LifeId& sender);
   void answer(StreamId id, const wire::StreamPing& request, const LifeId& sender);
   void answer(StreamId id, const wire::Watch& request, const LifeId& sender);
   /// Anything else is an answer, and no request.
   template <class Other>
   void answer(StreamId id, const Other& request, const LifeId& sender);
-  void reply(StreamId id, const wire::StreamMessage& message, AfterReply then) const;
   void refuse(StreamId id, wire::RefusalCode code, const std::string& detail) const;
   [[nodiscard]] std::string unreachable_at(const Address& from, const Address& told) const;
   void reply_in_the_way(StreamId id, wire::JoinStatus status, const Record& record) const;
-  [[nodiscard]] wire::JoinReply welcome_reply() const;
+  [[nodiscard]] wire::JoinReply welcome_reply(std::uint16_t batch_ms = 0) const;
 
   // Answers on own exchanges.
+  void on_join_reply(ExchangeId id, const wire::Envelope& envelope,
+                     const wire::StreamMessage& message);
+  void on_batch_reply(const wire::StreamMessage& message);
   void on_sync_reply(ExchangeId id, const wire::StreamMessage& message);
   void on_stream_ping_answer(const Exchange& exchange, const LifeId& sender);
 
@@ -186,6 +192,10 @@ class Node::State final : private Registrar,
   Partners partners_{context, pings_};
   UdpFallback fallback_{context, pings_};
   OwnAddress own_address_{context, streams_};
+  BatchServer batch_server_{context, gossip_};
+  BatchClient batch_client_{context, gossip_, exchanges_, anti_entropy_};
+  /// The stream of the welcome being read, if it offers batches.
+  std::optional<ExchangeId> offered_stream_;
 
   /// How the datagram being read came.
   struct Arrival {

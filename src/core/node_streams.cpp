@@ -11,15 +11,8 @@ namespace rollcall::core {
 
 // --- Requests --------------------------------------------------------------------------------
 
-void Node::State::reply(StreamId id, const wire::StreamMessage& message, AfterReply then) const {
-  ByteVector& buffer = context.effects->buffer();
-  const std::size_t offset = buffer.size();
-  wire::encode_frame(context.envelope(), message, buffer);
-  context.effects->add(Reply{.id = id, .frame = {offset, buffer.size() - offset}, .then = then});
-}
-
 void Node::State::refuse(StreamId id, wire::RefusalCode code, const std::string& detail) const {
-  reply(id, wire::Refused{.code = code, .detail = detail}, AfterReply::close);
+  context.reply(id, wire::Refused{.code = code, .detail = detail}, AfterReply::close);
 }
 
 /// Why a member on another host and this one could not be of one cluster, as one of them tells
@@ -65,13 +58,15 @@ void Node::State::on_request(StreamId id, const Address& from, Bytes frame) {
   std::visit([&](const auto& one) { answer(id, one, head->envelope.sender); }, *request);
 }
 
-wire::JoinReply Node::State::welcome_reply() const {
+wire::JoinReply Node::State::welcome_reply(std::uint16_t batch_ms) const {
   wire::JoinReply welcome{.status = wire::JoinStatus::welcome,
                           .cluster_name = context.config.cluster,
                           .records = {},
-                          .settings = context.settings};
+                          .settings = context.settings,
+                          .batch_ms = batch_ms};
   welcome.records.push_back(to_update(context.self_record()));
   for (const Slot slot : context.table.slots()) {
+    if (batch_ms != 0 && batch_server_.is_pending(slot)) continue;
     if (!context.is_self(slot)) welcome.records.push_back(to_update(context.table.at(slot)));
   }
   return welcome;
@@ -79,7 +74,7 @@ wire::JoinReply Node::State::welcome_reply() const {
 
 void Node::State::reply_in_the_way(StreamId id, wire::JoinStatus status,
                                    const Record& record) const {
-  reply(
+  context.reply(
       id,
       wire::JoinReply{
           .status = status, .cluster_name = context.config.cluster, .records = {to_update(record)}},
@@ -89,14 +84,14 @@ void Node::State::reply_in_the_way(StreamId id, wire::JoinStatus status,
 void Node::State::answer(StreamId id, const wire::JoinRequest& request, const LifeId& sender) {
   if (request.cluster_name != context.config.cluster) {
     ++context.counters.wrong_cluster;
-    return reply(id,
-                 wire::JoinReply{.status = wire::JoinStatus::wrong_cluster,
-                                 .cluster_name = context.config.cluster,
-                                 .records = {}},
-                 AfterReply::close);
+    return context.reply(id,
+                         wire::JoinReply{.status = wire::JoinStatus::wrong_cluster,
+                                         .cluster_name = context.config.cluster,
+                                         .records = {}},
+                         AfterReply::close);
   }
   if (sender == context.self_record().life.id) {
-    return reply(id, welcome_reply(), AfterReply::close);
+    return context.reply(id, welcome_reply(), AfterReply::close);
   }
   const auto known = context.table.find(request.self.name);
   if (known && context.table.at(*known).life != request.self.life) {
@@ -126,8 +121,19 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
   wire::Update newcomer = request.self;
   newcomer.age = wire::Age::news;
   // A member of another cluster with this name is not learned, and sees that from the reply.
+  const bool is_unknown = !context.table.find(newcomer.life.id);
   learn(newcomer, Provenance::datagram);
-  reply(id, welcome_reply(), AfterReply::close);
+  const auto slot = context.table.find(newcomer.life.id);
+  if (is_unknown && slot && !batch_client_.is_active()) batch_server_.on_newcomer(*slot);
+  const std::uint16_t batch_ms = batch_server_.on_welcome(id, newcomer.life.id);
+  context.reply(id, welcome_reply(batch_ms),
+                batch_ms != 0 ? AfterReply::keep_open : AfterReply::close);
+}
+
+void Node::State::answer(StreamId id, const wire::Batch& request, const LifeId& sender) {
+  for (const wire::Update& record : request.records) learn(record, Provenance::datagram);
+  for (const wire::Facts& facts : request.facts) facts_.on_told(facts, sender);
+  batch_server_.on_request(id, sender);
 }
 
 void Node::State::answer(StreamId id, const wire::SyncOpen& request, const LifeId& sender) {
@@ -138,29 +144,30 @@ void Node::State::answer(StreamId id, const wire::SyncOpen& request, const LifeI
   }
   const auto asker = context.table.find(sender);
   if (asker && context.tells_facts(*asker)) entries.facts = context.table.facts().digest();
-  reply(id, entries, AfterReply::keep_open);
+  context.reply(id, entries, AfterReply::keep_open);
 }
 
 void Node::State::answer(StreamId id, const wire::SyncRecords& request, const LifeId&) {
-  reply(id, anti_entropy_.answer(request), AfterReply::close);
+  context.reply(id, anti_entropy_.answer(request), AfterReply::close);
 }
 
 void Node::State::answer(StreamId id, const wire::FactsOpen& request, const LifeId&) {
-  reply(id, facts_.answer(request), AfterReply::keep_open);
+  context.reply(id, facts_.answer(request), AfterReply::keep_open);
 }
 
 /// More may be asked for, where there was more than one answer holds.
 void Node::State::answer(StreamId id, const wire::FactsExchange& request, const LifeId&) {
-  reply(id, facts_.answer(request), AfterReply::keep_open);
+  context.reply(id, facts_.answer(request), AfterReply::keep_open);
 }
 
+// NOLINTNEXTLINE(readability-make-member-function-const): the template would be chosen instead
 void Node::State::answer(StreamId id, const wire::StreamPing&, const LifeId&) {
-  reply(id, wire::StreamAck{.digest = context.digest()}, AfterReply::close);
+  context.reply(id, wire::StreamAck{.digest = context.digest()}, AfterReply::close);
 }
 
 void Node::State::answer(StreamId id, const wire::Watch&, const LifeId& sender) {
   streams_.on_watched_by(id, sender);
-  reply(id, wire::WatchAck{}, AfterReply::keep_open);
+  context.reply(id, wire::WatchAck{}, AfterReply::keep_open);
 }
 
 template <class Other>
@@ -169,6 +176,7 @@ void Node::State::answer(StreamId id, const Other&, const LifeId&) {
 }
 
 void Node::State::on_stream_closed(StreamId id) {
+  batch_server_.on_stream_closed(id);
   const auto slot = streams_.on_watcher_closed(id);
   if (slot && context.is_taking_part()) detector_->on_stream_ended(*slot);
 }
@@ -186,7 +194,9 @@ void Node::State::on_exchange_reply(ExchangeId id, Bytes frame) {
   if (!message) return on_exchange_failed(id, ExchangeError::malformed);
   switch (exchange.purpose) {
     case ExchangePurpose::join:
-      return joiner_.on_reply(id, head->envelope, *message);
+      return on_join_reply(id, head->envelope, *message);
+    case ExchangePurpose::batch:
+      return on_batch_reply(*message);
     case ExchangePurpose::stream_ping:
       exchanges_.end(id);
       // Whoever refuses to answer for a life is not that life.
@@ -202,6 +212,34 @@ void Node::State::on_exchange_reply(ExchangeId id, Bytes frame) {
     return exchanges_.end(id);
   }
   on_sync_reply(id, *message);
+}
+
+void Node::State::on_join_reply(ExchangeId id, const wire::Envelope& envelope,
+                                const wire::StreamMessage& message) {
+  const auto* const welcome = std::get_if<wire::JoinReply>(&message);
+  if (welcome != nullptr && welcome->batch_ms != 0 && !batch_server_.is_serving() &&
+      !batch_client_.is_active()) {
+    offered_stream_ = id;
+  } else {
+    exchanges_.end(id);
+  }
+  joiner_.on_reply(id, envelope, message);
+  if (std::exchange(offered_stream_, std::nullopt)) exchanges_.end(id);
+}
+
+void Node::State::on_welcomed(const wire::JoinReply& reply) {
+  settings_.on_welcomed(reply.settings);
+  if (!offered_stream_ || reply.records.empty()) return;
+  batch_client_.on_welcome(*offered_stream_, reply);
+  offered_stream_.reset();
+}
+
+void Node::State::on_batch_reply(const wire::StreamMessage& message) {
+  const auto* const batch = std::get_if<wire::Batch>(&message);
+  if (batch == nullptr) return batch_client_.on_failure();
+  for (const wire::Update& record : batch->records) learn(record, Provenance::join);
+  for (const wire::Facts& facts : batch->facts) facts_.on_served(facts);
+  batch_client_.on_batch(*batch);
 }
 
 void Node::State::on_sync_reply(ExchangeId id, const wire::StreamMessage& message) {
@@ -237,6 +275,7 @@ void Node::State::on_exchange_failed(ExchangeId id, ExchangeError error) {
   const auto exchange = exchanges_.take(id);
   if (!exchange) return;
   if (exchange->purpose == ExchangePurpose::join) return joiner_.on_failed(id, error);
+  if (exchange->purpose == ExchangePurpose::batch) return batch_client_.on_failure();
   if (exchange->purpose == ExchangePurpose::sync || exchange->purpose == ExchangePurpose::facts) {
     return facts_.on_exchange_ended(id);
   }

@@ -173,6 +173,7 @@ std::string stream_message_text(const wire::StreamMessage& message, const Names&
               }
               return text;
             },
+            [&](const wire::Batch& batch) { return "batch" + updates_text(batch.records, names); },
             [&](const wire::StreamPing& ping) { return "stream-ping " + names.text(ping.target); },
             [&](const wire::StreamAck&) { return std::string("stream-ack"); },
             [&](const wire::Watch& watch) { return "watch " + names.text(watch.target); },

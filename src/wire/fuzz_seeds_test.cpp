@@ -166,6 +166,7 @@ TEST(FuzzSeedsTest, ForStreams) {
        {"sync-records", frame(SyncRecords{{1, 2}, {full()}})},
        {"facts-open", frame(FactsOpen{{1, 2, 3, 4}})},
        {"facts-marks", frame(FactsMarks{{1, 3}, {{seed_a, 1, 7}, {seed_b, 2, 9}}})},
+       {"batch", frame(Batch{.wait_ms = 250, .facts = {changed_facts()}})},
        {"facts-exchange", frame(FactsExchange{{{seed_a, 1, 0}}, {changed_facts()}})},
        {"stream-ping", frame(StreamPing{seed_b})},
        {"stream-ack", frame(StreamAck{7})},

@@ -254,6 +254,11 @@ TEST(GoldenTest, AgreementStreams) {
             envelope_hex + " 05 00 00 00 00 00 00 19 05 02 6e 6f");
 }
 
+TEST(GoldenTest, Batches) {
+  EXPECT_EQ(frame_hex(Batch{.wait_ms = 250}),
+            envelope_hex + " 0b 00 00 00 00 00 00 1f fa 00 00 00 00 00 00 00 00 00");
+}
+
 TEST(GoldenTest, Questions) {
   EXPECT_EQ(frame_hex(Question{.asker = "db1", .name = "up", .payload = "?", .patience_ms = 1000}),
             envelope_hex + " 0f 00 00 00 00 00 00 30 03 64 62 31 02 75 70 e8 03 00 00 01 00 3f");

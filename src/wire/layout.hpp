@@ -55,6 +55,7 @@ enum class Kind : std::uint8_t {
   facts_open = 28,
   facts_marks = 29,
   facts_exchange = 30,
+  batch = 31,
 
   // From here on a message says its size, so that it can be passed over.
   more_settings = 32,

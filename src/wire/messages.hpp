@@ -30,6 +30,7 @@ inline constexpr std::uint8_t version = 1;
 /// probe-interval auto.
 inline constexpr std::uint8_t protocol_latest = 3;
 inline constexpr std::uint8_t protocol_with_links = 3;
+inline constexpr std::uint8_t protocol_with_batches = 3;
 inline constexpr std::uint8_t protocol_with_facts = 2;
 inline constexpr std::uint8_t protocol_oldest = 1;
 /// A datagram that we send is never longer, so that it crosses an Ethernet link unfragmented,
@@ -211,6 +212,7 @@ enum class Notice : std::uint8_t {
   still_running = 34,  // the sender's process is the one that was declared failed; no body
   seen_at = 35,        // the receiver's ping came from this address, as text, and not from its own
   padding = 36,        // fills a ping, and its ack, to test the path for large datagrams
+  batch_offer = 37,    // many join through the sender, which serves the changes in batches
 };
 
 /// A notice, or a message that only a later version knows and that is passed over.
@@ -263,6 +265,8 @@ struct JoinReply {
   std::vector<Update> records;
   /// Those in force at the answerer, if they are anybody's but its own.
   std::optional<Settings> settings = {};
+  /// Unless 0, the stream stays open for batches, and this is their interval.
+  std::uint16_t batch_ms = 0;
   bool operator==(const JoinReply&) const = default;
 };
 
@@ -328,6 +332,15 @@ struct FactsExchange {
   std::vector<FactsMark> wanted;
   std::vector<Facts> facts;
   bool operator==(const FactsExchange&) const = default;
+};
+
+/// What has changed at the sender since its last batch on this stream. Both request and answer.
+struct Batch {
+  /// In an answer, how long the next may take if nothing changes; 0 ends the stream.
+  std::uint16_t wait_ms = 0;
+  std::vector<Update> records = {};
+  std::vector<Facts> facts = {};
+  bool operator==(const Batch&) const = default;
 };
 
 /// A probe over TCP, for paths that lose datagrams.
@@ -446,7 +459,7 @@ struct Refused {
 using StreamMessage =
     std::variant<JoinRequest, JoinReply, SyncOpen, SyncEntries, SyncRecords, StreamPing, StreamAck,
                  Watch, WatchAck, Refused, AgreementHello, AgreementWelcome, FactsOpen, FactsMarks,
-                 FactsExchange, Question, AnswerWanted, Answer, LinkHello, LinkData>;
+                 FactsExchange, Question, AnswerWanted, Answer, LinkHello, LinkData, Batch>;
 
 /// Why bytes were not read. Every byte string decodes to a message or to one of these.
 enum class DecodeError : std::uint8_t {

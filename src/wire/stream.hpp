@@ -34,6 +34,7 @@ std::expected<StreamMessage, DecodeError> decode_frame_body(Bytes body);
 
 /// Whether a whole frame is a Question or AnswerWanted, by its kind.
 bool is_question(Bytes frame);
+bool is_batch(Bytes frame);
 
 /// Appends a whole frame, head and body, to out.
 ///

@@ -153,6 +153,7 @@ void get(BodyReader& in, JoinReply& reply) {
   reply.cluster_name = get_cluster_name(in);
   in.settings(reply.settings);
   get_records(in, reply.records);
+  if (in.left() > 0 && Kind{in.u8()} == Kind::batch) reply.batch_ms = in.u16();
 }
 
 void get(BodyReader& in, SyncOpen& open) {
@@ -193,13 +194,21 @@ void get(BodyReader& in, FactsMarks& marks) {
   get_marks(in, marks.marks);
 }
 
+void get_facts(BodyReader& in, std::vector<Facts>& facts) {
+  const std::size_t count = in.checked_count(in.u32(), 4 + facts_fixed_bytes);
+  facts.reserve(count);
+  for (std::size_t i = 0; i < count && !in.has_failed(); ++i) in.facts(facts.emplace_back());
+}
+
 void get(BodyReader& in, FactsExchange& exchange) {
   get_marks(in, exchange.wanted);
-  const std::size_t count = in.checked_count(in.u32(), 4 + facts_fixed_bytes);
-  exchange.facts.reserve(count);
-  for (std::size_t i = 0; i < count && !in.has_failed(); ++i) {
-    in.facts(exchange.facts.emplace_back());
-  }
+  get_facts(in, exchange.facts);
+}
+
+void get(BodyReader& in, Batch& batch) {
+  batch.wait_ms = in.u16();
+  get_records(in, batch.records);
+  get_facts(in, batch.facts);
 }
 
 void get(BodyReader& in, StreamPing& ping) {
@@ -283,6 +292,11 @@ std::expected<FrameHead, DecodeError> decode_frame_head(Bytes head) {
   return FrameHead{*envelope, body_bytes};
 }
 
+bool is_batch(Bytes frame) {
+  return frame.size() > frame_head_bytes &&
+         static_cast<Kind>(frame[frame_head_bytes]) == Kind::batch;
+}
+
 bool is_question(Bytes frame) {
   if (frame.size() <= frame_head_bytes) return false;
   const auto kind = static_cast<Kind>(frame[frame_head_bytes]);
@@ -324,6 +338,8 @@ std::expected<StreamMessage, DecodeError> decode_frame_body(Bytes body) {
       return read<FactsMarks>(in);
     case Kind::facts_exchange:
       return read<FactsExchange>(in);
+    case Kind::batch:
+      return read<Batch>(in);
     case Kind::question:
       return read<Question>(in);
     case Kind::answer_wanted:

@@ -105,6 +105,17 @@ std::span<const Facts> fitting(std::span<const Facts> facts, std::size_t room) {
   return facts.first(count);
 }
 
+/// As many as the room holds.
+template <class Writer>
+void put_facts(Writer& out, std::span<const Facts> all, std::size_t room) {
+  const auto facts = fitting(all, room);
+  out.u32(static_cast<std::uint32_t>(facts.size()));
+  for (const Facts& one : facts) {
+    out.u32(static_cast<std::uint32_t>(encoded_bytes(one)));
+    write_facts(out, one);
+  }
+}
+
 std::size_t settings_size(const std::optional<Settings>& settings) {
   if (!settings) return 1;
   return 1 + (has_more_values(*settings) ? 2 : 0) + encoded_bytes(*settings);
@@ -128,8 +139,11 @@ void put(Writer& out, const JoinReply& reply) {
   put_name(out, reply.cluster_name);
   put_settings(out, reply.settings);
   const std::size_t head =
-      1 + 1 + 1 + reply.cluster_name.size() + settings_size(reply.settings) + 4;
+      1 + 1 + 1 + reply.cluster_name.size() + settings_size(reply.settings) + 4 + 1 + 2;
   put_records(out, fitting(reply.records, frame_bytes_max - head));
+  if (reply.batch_ms == 0) return;
+  put_kind(out, Kind::batch);
+  out.u16(reply.batch_ms);
 }
 
 template <class Writer>
@@ -191,13 +205,16 @@ void put(Writer& out, const FactsExchange& exchange) {
   const std::size_t for_marks = (frame_bytes_max - head) / 2;
   put_marks(out, exchange.wanted, for_marks);
   const std::size_t marks = std::min(exchange.wanted.size(), for_marks / facts_mark_bytes);
-  const auto facts = fitting(std::span<const Facts>(exchange.facts),
-                             frame_bytes_max - head - marks * facts_mark_bytes);
-  out.u32(static_cast<std::uint32_t>(facts.size()));
-  for (const Facts& one : facts) {
-    out.u32(static_cast<std::uint32_t>(encoded_bytes(one)));
-    write_facts(out, one);
-  }
+  put_facts(out, exchange.facts, frame_bytes_max - head - marks * facts_mark_bytes);
+}
+
+template <class Writer>
+void put(Writer& out, const Batch& batch) {
+  constexpr std::size_t half = (frame_bytes_max - 1 - 2 - 4 - 4) / 2;
+  put_kind(out, Kind::batch);
+  out.u16(batch.wait_ms);
+  put_records(out, fitting(batch.records, half));
+  put_facts(out, batch.facts, half);
 }
 
 template <class Writer>

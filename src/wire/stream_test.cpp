@@ -70,6 +70,8 @@ RC_GTEST_PROP(StreamTest, RefusesEveryBodyThatWasCutAndPassesOverWhatALaterVersi
   if (std::holds_alternative<AgreementWelcome>(message.value)) older -= 1;
   const auto* const entries = std::get_if<SyncEntries>(&message.value);
   if (entries != nullptr && entries->facts) older -= 9;
+  const auto* const welcome = std::get_if<JoinReply>(&message.value);
+  if (welcome != nullptr && welcome->batch_ms != 0) older -= 3;
 
   for (std::size_t size = 0; size < body.size(); ++size) {
     if (size == older) continue;
@@ -169,7 +171,7 @@ TEST(FrameHeadTest, AcceptsTheLongestBodyAndNoLonger) {
 
 TEST(FrameBodyTest, RefusesKindsThatBelongToDatagramsOrToNothing) {
   for (unsigned kind = 0; kind < 256; ++kind) {
-    if ((kind >= 16 && kind <= 30) || (kind >= 48 && kind <= 52)) continue;
+    if ((kind >= 16 && kind <= 31) || (kind >= 48 && kind <= 52)) continue;
     const ByteVector body = {std::byte(kind)};
     EXPECT_EQ(stream_refusal(body), DecodeError::unknown_kind) << kind;
   }

@@ -345,7 +345,7 @@ inline Refused any_refused(Kept<StreamMessage>& kept) {
 
 inline Kept<StreamMessage> any_stream_message() {
   Kept<StreamMessage> kept;
-  switch (*rc::gen::inRange(0, 18)) {
+  switch (*rc::gen::inRange(0, 19)) {
     case 0:
       kept.value = JoinRequest{kept.keep(any_name()), kept.adopt(any_update()),
                                *rc::gen::element(LifeId(), any_life_id())};
@@ -354,7 +354,8 @@ inline Kept<StreamMessage> any_stream_message() {
       const auto status = *rc::gen::element(JoinStatus::welcome, JoinStatus::raise_boot,
                                             JoinStatus::name_in_use, JoinStatus::wrong_cluster);
       const std::string_view name = *rc::gen::arbitrary<bool>() ? kept.keep(any_name()) : "";
-      kept.value = JoinReply{status, name, any_records(kept), maybe_settings(kept)};
+      kept.value = JoinReply{status, name, any_records(kept), maybe_settings(kept),
+                             *rc::gen::element<std::uint16_t>(0, 50, 2000)};
       break;
     }
     case 2:
@@ -403,6 +404,10 @@ inline Kept<StreamMessage> any_stream_message() {
       break;
     case 16:
       kept.value = any_answer(kept);
+      break;
+    case 17:
+      kept.value =
+          Batch{*rc::gen::arbitrary<std::uint16_t>(), any_records(kept), {kept.adopt(any_facts())}};
       break;
     default:
       kept.value = any_refused(kept);

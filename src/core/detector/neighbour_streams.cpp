@@ -22,6 +22,12 @@ void NeighbourStreams::stop() {
 
 void NeighbourStreams::on_deadline() {
   if (context_.now < next_refresh_) return;
+  // Each batch brings other neighbours, and each new stream costs a handshake.
+  if (context_.has_batches()) {
+    next_refresh_ =
+        context_.now + context_.prng.between(context_.batch_interval, 3 * context_.batch_interval);
+    return;
+  }
   next_refresh_ = never;
   refresh();
 }

@@ -64,7 +64,7 @@ void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
 void AntiEntropy::on_compared(Slot slot, std::uint64_t digest) {
   has_synced_ = has_synced_ || digest == context_.digest_for(slot);
   if (digest == context_.digest_for(slot) || is_mutant(Mutant::digests_always_equal)) return;
-  if (exchanges_.count(ExchangePurpose::sync) > 0) return;
+  if (exchanges_.count(ExchangePurpose::sync) > 0 || context_.has_batches()) return;
   compare_with(slot);
 }
 
@@ -162,6 +162,7 @@ void AntiEntropy::on_records(ExchangeId id, const wire::SyncRecords& records) {
 void AntiEntropy::on_deadline() {
   if (context_.now < next_compare_) return;
   schedule();
+  if (context_.has_batches()) return;
   // Where most are of a version that knows no facts, the few others are asked every other time.
   const bool is_for_all = (++comparisons_ & 1U) == 0;
   const auto is_asked = [&](Slot slot) { return is_for_all || context_.tells_facts(slot); };

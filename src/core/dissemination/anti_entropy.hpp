@@ -44,6 +44,8 @@ class AntiEntropy {
   /// This node has just joined. Others that joined at the same time may not know of it, nor it of
   /// them, so it compares a few times, at growing intervals.
   void settle_in();
+  /// It brought all members that its sender has.
+  void on_batch() { has_synced_ = true; }
 
   /// A member's digest, as it came with a datagram.
   void on_digest(Slot slot, std::uint64_t digest);

@@ -5,18 +5,21 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/facts/topics.hpp"
 #include "core/mutants.hpp"
 
 namespace rollcall::core {
 
 void Gossip::announce(Slot slot, wire::Age age, std::optional<LifeId> witness) {
   if (is_mutant(Mutant::news_not_spread)) return;
+  if (journal_) journal_->note(slot);
   queue_.add(slot, age, witness);
   if (context_.config.profile == Profile::rollcall) push_.add(slot, age, witness);
   schedule_tick();
 }
 
 void Gossip::mention(Slot slot) {
+  if (journal_) journal_->note(slot);
   queue_.add(slot, wire::Age::history);
   schedule_tick();
 }
@@ -27,8 +30,42 @@ void Gossip::announce_settings() {
 }
 
 void Gossip::announce_facts(Slot slot, std::uint8_t topic, std::uint64_t since, wire::Age age) {
+  if (journal_) {
+    journal_->note(slot, topic);
+    const bool is_of_newcomer = since == 0 && Topic{topic} != Topic::events;
+    if (is_of_newcomer || !rules_of(Topic{topic}).is_urgent) return;
+  }
   facts_.add(slot, topic, since, age);
   schedule_tick();
+}
+
+ChangeJournal& Gossip::begin_batches() {
+  journal_ = std::make_unique<ChangeJournal>(context_);
+  // The server hears of these from their owners.
+  for (const Slot slot : context_.table.live()) {
+    if (context_.table.at(slot).state == State::alive) queue_.remove(slot);
+  }
+  if (!facts_.has_settings()) facts_.clear();
+  return *journal_;
+}
+
+void Gossip::end_batches(std::uint64_t delivered) {
+  const std::unique_ptr<ChangeJournal> ended = std::move(journal_);
+  context_.batch_interval = {};
+  for (const auto& [subject, number] : ended->entries()) {
+    const auto [slot, topic] = subject;
+    if (number <= delivered || !context_.table.is_used(slot)) continue;
+    if (topic != ChangeJournal::record) {
+      announce_facts(slot, static_cast<std::uint8_t>(topic), 0, wire::Age::news);
+    } else if (context_.table.at(slot).state == State::alive) {
+      announce(slot, wire::Age::news);
+    }
+  }
+}
+
+bool Gossip::defer(Slot slot) {
+  if (journal_) journal_->note(slot);
+  return journal_ != nullptr;
 }
 
 void Gossip::clear() {

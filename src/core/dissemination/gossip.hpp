@@ -4,9 +4,11 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <optional>
 
 #include "core/context.hpp"
+#include "core/dissemination/change_journal.hpp"
 #include "core/dissemination/eager_push.hpp"
 #include "core/dissemination/update_queue.hpp"
 #include "core/facts/fact_spread.hpp"
@@ -45,6 +47,15 @@ class Gossip {
   void announce_facts(Slot slot, std::uint8_t topic, std::uint64_t since, wire::Age age);
   void clear();
 
+  /// From now on all changes are noted, and routine ones are not gossiped (batch_server.hpp).
+  ChangeJournal& begin_batches();
+  /// Gossips the changes after that one.
+  void end_batches(std::uint64_t delivered);
+  /// Null while there are no batches.
+  [[nodiscard]] ChangeJournal* journal() const { return journal_.get(); }
+  /// Leaves a routine change of a record to the next batch; false if there is none.
+  bool defer(Slot slot);
+
   /// Call at the end of every input.
   void flush() {
     push_.flush_if_due();
@@ -62,6 +73,7 @@ class Gossip {
   UpdateQueue queue_;
   EagerPush push_;
   FactSpread facts_;
+  std::unique_ptr<ChangeJournal> journal_;
   Instant next_tick_ = never;
   Instant last_tick_{};
 };

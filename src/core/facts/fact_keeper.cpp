@@ -117,7 +117,8 @@ void FactKeeper::on_told(const wire::Facts& told, const LifeId& teller) {
 }
 
 /// Of a life that is not known (yet) nothing can be kept: digests will tell that it lacks.
-void FactKeeper::learn(const wire::Facts& told, std::optional<Slot> teller, wire::Age age) {
+void FactKeeper::learn(const wire::Facts& told, std::optional<Slot> teller,
+                       std::optional<wire::Age> age) {
   const auto slot = context_.table.find(told.owner);
   if (!slot || !is_live(context_.table.at(*slot).state)) return;
   const std::uint64_t known = version_of(*slot, told.topic);
@@ -125,13 +126,13 @@ void FactKeeper::learn(const wire::Facts& told, std::optional<Slot> teller, wire
   if (told.upto <= known || !is_plausible(*slot, told.upto, known)) return;
   if (context_.is_self(*slot)) return overrule(told.topic, told.upto);
   if (FactList::is_lacking(told, known)) {
-    if (teller) note_lack({*slot, told.topic}, *teller, age);
+    if (teller && age) note_lack({*slot, told.topic}, *teller, *age);
     return;
   }
   take(*slot, told, age);
 }
 
-void FactKeeper::take(Slot slot, const wire::Facts& told, wire::Age age) {
+void FactKeeper::take(Slot slot, const wire::Facts& told, std::optional<wire::Age> age) {
   const FactTable& table = context_.table.facts();
   const FactList* const known = table.find(slot, told.topic);
   FactList list = known != nullptr ? *known : FactList(told.topic, told.is_urgent);
@@ -160,7 +161,7 @@ void FactKeeper::take(Slot slot, const wire::Facts& told, wire::Age age) {
   } else if (rules_of(Topic{told.topic}).is_for_world) {
     context_.effects->add(FactsTold{Topic{told.topic}, context_.table.at(slot).name});
   }
-  gossip_.announce_facts(slot, told.topic, before, age);
+  if (age) gossip_.announce_facts(slot, told.topic, before, *age);
 }
 
 // --- Asking for what is lacking --------------------------------------------------------------

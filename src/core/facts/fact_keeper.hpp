@@ -52,6 +52,8 @@ class FactKeeper {
 
   // --- others' ---
   void on_told(const wire::Facts& told, const LifeId& teller);
+  /// Every member gets them from the batch server, so they are not passed on.
+  void on_served(const wire::Facts& told) { learn(told, std::nullopt, std::nullopt); }
   /// Asks for facts that it lacks. Call at the end of every input.
   void flush();
   void stop() { lacks_.clear(); }
@@ -80,8 +82,9 @@ class FactKeeper {
     std::optional<ExchangeId> asked;
   };
 
-  void learn(const wire::Facts& told, std::optional<Slot> teller, wire::Age age);
-  void take(Slot slot, const wire::Facts& told, wire::Age age);
+  /// Without an age, they are not passed on.
+  void learn(const wire::Facts& told, std::optional<Slot> teller, std::optional<wire::Age> age);
+  void take(Slot slot, const wire::Facts& told, std::optional<wire::Age> age);
   void overrule(std::uint8_t topic, std::uint64_t claimed);
   /// Puts them in the list, with their proof if there are identities; false if nothing changes.
   bool fill(FactList& list, const FactMap& facts) const;

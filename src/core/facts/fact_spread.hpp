@@ -55,6 +55,7 @@ class FactSpread {
   [[nodiscard]] bool is_for(Slot receiver) const {
     return !entries_.empty() && (has_settings() || context_.tells_facts(receiver));
   }
+  [[nodiscard]] bool has_settings() const { return entries_.contains({cluster_slot, 0}); }
   [[nodiscard]] bool empty() const { return entries_.empty(); }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
 
@@ -95,7 +96,6 @@ class FactSpread {
   /// The list is not longer than the room; its size is added to `bytes`.
   [[nodiscard]] Fit put(const Entry& entry, std::size_t room, wire::DatagramWriter& writer,
                         std::size_t& bytes);
-  [[nodiscard]] bool has_settings() const { return entries_.contains({cluster_slot, 0}); }
   void queue(const Subject& subject, const LifeId& owner, std::uint64_t since);
   /// Puts an entry that was taken out of the order back, or forgets it.
   void count(Key key);

@@ -119,7 +119,6 @@ void Joiner::on_failed(ExchangeId id, ExchangeError error) {
 
 void Joiner::on_reply(ExchangeId id, const wire::Envelope& envelope,
                       const wire::StreamMessage& reply) {
-  exchanges_.end(id);
   if (const auto place = find(id)) {
     place->its_address().exchange.reset();
     place->its_seed().has_answered = true;

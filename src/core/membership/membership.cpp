@@ -110,7 +110,7 @@ void Membership::set_own_tags(ByteVector tags) {
   ++record.incarnation;
   put_own(std::move(record));
   context_.publish(EventKind::member_update, context_.self_record());
-  announce_self();
+  if (!gossip_.defer(context_.self)) announce_self();
 }
 
 void Membership::refute(std::uint32_t accused_incarnation) {
@@ -262,7 +262,7 @@ void Membership::learn_new_name(const wire::Update& told, Provenance provenance)
     context_.publish(EventKind::member_suspect, record, context_.name_of(record.witness));
   }
   listener_.on_member_changed(slot);
-  spread(slot, update->state, update->age, provenance);
+  if (!defer(slot, provenance)) spread(slot, update->state, update->age, provenance);
 }
 
 void Membership::learn_known(Slot slot, const wire::Update& told, Provenance provenance) {
@@ -351,8 +351,11 @@ void Membership::replace(Slot slot, const wire::Update& update, Provenance prove
     next_reap_ = std::min(next_reap_, context_.now + reap_interval);
   }
   note_flap(before, now_known);
+  const bool is_routine = before.life != now_known.life ||
+                          (before.state == State::alive && before.tags != now_known.tags);
   publish_change(before, now_known);
   listener_.on_member_changed(slot);
+  if (is_routine && defer(slot, provenance)) return;
   spread(slot, update.state, update.age, provenance);
 }
 
@@ -401,6 +404,12 @@ void Membership::publish_live_change(const Record& before, const Record& after,
   }
   const bool is_changed = after.tags != before.tags || after.address != before.address;
   if (is_changed && !is_new_life) context_.publish(EventKind::member_update, after);
+}
+
+/// For joins and changed tags. Accusations, refutations and ends never wait for a batch.
+bool Membership::defer(Slot slot, Provenance provenance) {
+  return provenance != Provenance::join && context_.table.at(slot).state == State::alive &&
+         gossip_.defer(slot);
 }
 
 void Membership::spread(Slot slot, State state, wire::Age age, Provenance provenance) {

@@ -94,6 +94,7 @@ class Membership {
   void note_flap(const Record& before, const Record& after);
   void publish_change(const Record& before, const Record& after);
   void publish_live_change(const Record& before, const Record& after, const std::string& by);
+  bool defer(Slot slot, Provenance provenance);
   void spread(Slot slot, State state, wire::Age age, Provenance provenance);
   void refute(std::uint32_t accused_incarnation);
   Slot put_own(Record record);

@@ -7,6 +7,8 @@
 #include <string>
 #include <utility>
 
+#include <sys/resource.h>
+
 #include "runtime/system/forks.hpp"
 #include "wire/stream.hpp"
 
@@ -208,7 +210,14 @@ bool InboundStreams::make_room(const Address& from) {
   const bool has_too_many =
       same_ip != count_by_ip_.end() && !from.is_loopback() && same_ip->second >= streams_per_ip_max;
   if (has_too_many) return false;
-  return streams_.size() < streams_max || evict_unproven();
+  if (streams_.size() < streams_max / 4) return true;
+  const auto unproven = std::ranges::count_if(
+      streams_, [](const auto& stream) { return stream.second.standing == Standing::unproven; });
+  if (std::cmp_greater_equal(unproven, streams_max / 2)) return evict_unproven();
+  // They leave three quarters of the descriptors to the rest of the process.
+  rlimit limit{};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  return streams_.size() < std::min<rlim_t>(streams_max, limit.rlim_cur / 4) || evict_unproven();
 }
 
 /// Closes the oldest stream that never said anything whole.
@@ -254,7 +263,8 @@ void InboundStreams::on_frame(core::StreamId id, Bytes frame) {
     }
     entry.standing = Standing::asking;
   }
-  set_deadline(id, times_.idle_time_max);
+  // A request for a batch waits for its turn.
+  set_deadline(id, (wire::is_batch(frame) ? 4 : 1) * times_.idle_time_max);
   host_.on_request(id, entry.from, frame);
 }
 

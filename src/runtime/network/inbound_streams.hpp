@@ -37,7 +37,8 @@ namespace rollcall::runtime {
 /// Threads: none; the loop's thread only.
 class InboundStreams {
  public:
-  static constexpr std::size_t streams_max = 512;
+  /// With room for the readers of a core::BatchServer.
+  static constexpr std::size_t streams_max = 2048;
   /// One host cannot take every place. Loopback is exempt: all of a test cluster lives there.
   static constexpr std::size_t streams_per_ip_max = 256;
   static constexpr std::size_t unfinished_bytes_max = std::size_t{64} << 20U;

@@ -182,24 +182,40 @@ TEST_F(InboundStreamsTest, KeepsAWatchForAsLongAsItLasts) {
   EXPECT_TRUE(until_reported("stream 1 closed: end"));
 }
 
+/// While it lives, the process has descriptors for so many inbound streams.
+struct StreamPlaces {
+  static constexpr std::size_t count = 600;
+  StreamPlaces() {
+    ::getrlimit(RLIMIT_NOFILE, &before);
+    const rlimit limit{.rlim_cur = 4 * count, .rlim_max = before.rlim_max};
+    EXPECT_EQ(::setrlimit(RLIMIT_NOFILE, &limit), 0);
+  }
+  ~StreamPlaces() { ::setrlimit(RLIMIT_NOFILE, &before); }
+  StreamPlaces(const StreamPlaces&) = delete;
+  StreamPlaces& operator=(const StreamPlaces&) = delete;
+  rlimit before{};
+};
+
 TEST_F(InboundStreamsTest, GivesThePlaceOfASilentStreamToANewcomer) {
+  const StreamPlaces places;
   listen();
   std::deque<RawPeer> silent;
-  for (std::size_t i = 0; i < InboundStreams::streams_max; ++i) silent.push_back(connect());
-  ASSERT_TRUE(run_until(io_, [&] { return streams_->size() == InboundStreams::streams_max; }));
+  for (std::size_t i = 0; i < StreamPlaces::count; ++i) silent.push_back(connect());
+  ASSERT_TRUE(run_until(io_, [&] { return streams_->size() == StreamPlaces::count; }));
 
   RawPeer newcomer = connect();
   newcomer.say(ping_);
 
   ASSERT_TRUE(run_until(io_, [&] { return newcomer.heard() == ack_; }));
   EXPECT_TRUE(silent.front().is_ended());
-  EXPECT_EQ(streams_->size(), InboundStreams::streams_max);
+  EXPECT_EQ(streams_->size(), StreamPlaces::count);
 }
 
 TEST_F(InboundStreamsTest, RefusesANewcomerWhenEveryPlaceIsInUse) {
+  const StreamPlaces places;
   listen();
   std::deque<RawPeer> askers;
-  for (std::size_t i = 0; i < InboundStreams::streams_max; ++i) {
+  for (std::size_t i = 0; i < StreamPlaces::count; ++i) {
     askers.push_back(connect());
     askers.back().say(ping_);
     ASSERT_TRUE(run_until(io_, [&] { return askers.back().heard() == ack_; }));
