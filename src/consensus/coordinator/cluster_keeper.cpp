@@ -34,6 +34,12 @@ const registry::MemberSpec* first_refused(const std::vector<registry::MemberSpec
   return nullptr;
 }
 
+/// A view costs each member a pass over all members, so a burst of joins should make few.
+Duration join_spacing(std::size_t members) {
+  constexpr Duration per_member = std::chrono::milliseconds(4);
+  return std::min<Duration>(per_member * members, std::chrono::seconds(2));
+}
+
 /// Counts what goes into one change.
 class Room {
  public:
@@ -210,6 +216,9 @@ void ClusterKeeper::on_committed(Bytes command, const ClusterPicture& picture,
   if (const auto* const refused = first_refused(under_way_->joined, joining_)) {
     trouble_ = "Member '" + refused->id + "' cannot join the agreed view: a limit is reached.";
     joins_not_before_ = moment.now + report_interval_;
+  } else if (under_way_->joined.size() > 1 && command.size() < change_bytes_max / 2) {
+    // After a full change, the rest is waiting already.
+    joins_not_before_ = moment.now + join_spacing(moment.registry.cluster().size());
   }
   retry_ = {};
   give_up(moment.now);
