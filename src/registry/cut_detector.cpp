@@ -87,10 +87,16 @@ std::vector<ClusterRemoval> CutDetector::take_cut(Instant now) {
                    .cause = subject.is_leaving ? Cause::left : Cause::failed});
   }
   if (cut.empty()) return {};
-  const bool is_quiet = now - last >= config_.settle;
+  const bool is_quiet = now - last >= (cut.size() == missed_ ? short_settle() : config_.settle);
   if (!is_quiet && now - first < config_.patience) return {};
   for (const ClusterRemoval& one : cut) subjects_.find(one.id)->second.is_cut = true;
   return cut;
+}
+
+/// Crashes are proven within milliseconds, but the more members there are, the more may have
+/// crashed next to each other.
+Duration CutDetector::short_settle() const {
+  return std::min<Duration>(config_.settle_per_member * subjects_.size(), config_.settle);
 }
 
 void CutDetector::on_cut_refused() {
@@ -140,6 +146,7 @@ Instant CutDetector::next_deadline() const {
   for (const std::string& name : reported_) {
     const Subject& subject = subjects_.find(name)->second;
     if (!subject.is_cut) {
+      if (missed_) consider(subject.settled_since, short_settle());
       consider(subject.settled_since, config_.settle);
       consider(subject.settled_since, config_.patience);
       consider(subject.waiting_since, config_.patience);

@@ -116,7 +116,7 @@ TEST(AgreementClusterTest, MakesOneViewOfTwoThatDieTogether) {
     form(world);
     world.kill("m02"_host);
     world.tell_peers();
-    world.run(30ms);
+    world.run(members * 2ms);
     world.kill("m03"_host);
     world.tell_peers();
     world.run(3s);
