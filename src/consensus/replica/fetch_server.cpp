@@ -16,11 +16,17 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   }
   const bool waits = is_for_this_log && log_.participates() &&
                      fetch.after >= log_.raft()->applied() && fetch.patience_ms > 0;
-  if (!waits || held_.size() >= context_.config.fetches_held_max) return answer(from, fetch);
+  if (!waits || held_.size() >= context_.config.fetches_held_max)
+    return answer(from, reply_to(fetch));
   const Duration asked = std::chrono::milliseconds(fetch.patience_ms);
   const Instant due = context_.now + std::min(asked, context_.config.fetch_patience);
-  held_[from] = {.fetch = fetch, .due = due};
-  due_.emplace(due, from);
+  const Duration stands = asked >= standing_fetch_time ? standing_fetch_time : Duration();
+  hold(from, {.fetch = fetch, .due = due, .stands_until = context_.now + stands});
+}
+
+void FetchServer::hold(const std::string& follower, const Held& held) {
+  held_[follower] = held;
+  due_.emplace(held.due, follower);
 }
 
 void FetchServer::drop(const std::string& follower) {
@@ -28,12 +34,17 @@ void FetchServer::drop(const std::string& follower) {
 }
 
 void FetchServer::release(const std::string& follower) {
-  answer(follower, held_.at(follower).fetch);
+  Held held = held_.at(follower);
   drop(follower);
+  FetchReply reply = reply_to(held.fetch);
+  held.due = context_.now + context_.config.fetch_patience;
+  if (context_.now < held.stands_until && has_no_news(reply, held.fetch.after)) {
+    hold(follower, held);
+  }
+  answer(follower, std::move(reply));
 }
 
-void FetchServer::answer(const std::string& to, const Fetch& fetch) {
-  FetchReply reply = reply_to(fetch);
+void FetchServer::answer(const std::string& to, FetchReply reply) {
   const auto* piece = std::get_if<FetchedPiece>(&reply.what);
   if (piece == nullptr) return context_.send(to, std::move(reply));
   const raft::Position snapshot = piece->snapshot;
@@ -113,7 +124,7 @@ void FetchServer::tick() {
     served_ = applied;
   }
   if (next_deadline() > context_.now) return;
-  // Those that are due soon are answered with the first, and ask again together: a voter to which a
+  // Those that are due soon are answered with the first, and stay together: a voter to which a
   // hundred members come wakes up a few times a second, and not for each of them.
   const Instant soon = context_.now + context_.config.fetch_patience / 2;
   while (next_deadline() <= soon) release(std::string(due_.begin()->second));

@@ -32,9 +32,11 @@ class FetchServer {
   struct Held {
     Fetch fetch;
     Instant due{};
+    Instant stands_until{};
   };
 
-  void answer(const std::string& to, const Fetch& fetch);
+  void answer(const std::string& to, FetchReply reply);
+  void hold(const std::string& follower, const Held& held);
   void release(const std::string& follower);
   [[nodiscard]] FetchReply reply_to(const Fetch& fetch) const;
   [[nodiscard]] FetchedEntries entries_after(raft::Index after) const;

@@ -141,17 +141,25 @@ void Fetcher::take_next_source() {
   source_ = (next == voters.end() ? voters.front() : *next)->name;
 }
 
-void Fetcher::send_fetch() {
+void Fetcher::await_reply() {
   const ReplicaConfig& config = context_.config;
-  const auto wait_ms = std::clamp<std::int64_t>(
-      std::chrono::ceil<std::chrono::milliseconds>(config.fetch_patience).count(), 0, UINT32_MAX);
-  sent_at_ = context_.now;
   timeout_at_ = context_.now + config.fetch_patience + config.fetch_timeout;
   hedges_ = 0;
   hedge_at_ = is_level_
                   ? context_.now + (has_turned_ ? Duration() : config.fetch_patience) + hedge_gap
                   : never;
   send_at_ = never;
+}
+
+void Fetcher::send_fetch() {
+  const Peer* const source = context_.peer(source_);
+  const bool stands = is_level_ && source != nullptr && source->applies_version_3;
+  stands_after_ = stands ? std::optional(log_.delivered()) : std::nullopt;
+  const Duration patience = stands ? standing_fetch_time : context_.config.fetch_patience;
+  const auto wait_ms = std::clamp<std::int64_t>(
+      std::chrono::ceil<std::chrono::milliseconds>(patience).count(), 0, UINT32_MAX);
+  sent_at_ = context_.now;
+  await_reply();
   context_.send(source_, Fetch{.log = log_.id(),
                                .token = ++token_,
                                .after = log_.delivered(),
@@ -182,6 +190,8 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
     ++context_.counters.frames_late;
     return;
   }
+  const bool stands = from == source_ && stands_after_ && has_no_news(reply, *stands_after_) &&
+                      context_.now + context_.config.fetch_timeout < sent_at_ + standing_fetch_time;
   timeout_at_ = never;
   source_ = from;
   is_level_ = false;
@@ -194,6 +204,7 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
   leader_.on_fetch_reply(reply);
   std::visit([this](auto& what) { on_fetched(what); }, reply.what);
   if (has_turned_) take_next_source();
+  if (stands) await_reply();
 }
 
 void Fetcher::on_fetched(FetchedEntries& fetched) {

@@ -39,6 +39,7 @@ class Fetcher {
   void stop();
   void fail_source();
   void send_fetch();
+  void await_reply();
   void send_hedge();
   [[nodiscard]] std::vector<const Peer*> voter_sources() const;
   [[nodiscard]] bool answers_hedge(const FetchReply& reply) const;
@@ -50,16 +51,17 @@ class Fetcher {
   LocalLog& log_;
   LeaderTracker& leader_;
   const LogMerge& merge_;
-  Instant hedge_at_ = never;    // when another voter is asked too, while the source is silent
-  std::size_t hedges_ = 0;      // of the open fetch
-  bool is_level_ = false;       // the latest reply left nothing to fetch
-  bool has_turned_ = false;     // that reply was stale, and the new source has not been heard yet
-  std::string source_;          // the member asked; empty: to be chosen, and no fetch is under way
-  std::uint64_t token_;         // of the latest fetch; replies to others are late
-  Instant sent_at_{};           // of the latest fetch
-  Instant timeout_at_ = never;  // never unless a fetch is under way
-  Instant send_at_ = never;     // never while a fetch is under way, or none is needed
-  std::size_t failures_ = 0;    // in a row; selects the next source
+  Instant hedge_at_ = never;  // when another voter is asked too, while the source is silent
+  std::size_t hedges_ = 0;    // of the open fetch
+  bool is_level_ = false;     // the latest reply left nothing to fetch
+  bool has_turned_ = false;   // that reply was stale, and the new source has not been heard yet
+  std::string source_;        // the member asked; empty: to be chosen, and no fetch is under way
+  std::uint64_t token_;       // of the latest fetch; replies to others are late
+  Instant sent_at_{};         // of the latest fetch
+  std::optional<raft::Index> stands_after_;  // what the latest fetch asked, if it stands
+  Instant timeout_at_ = never;               // never unless a fetch is under way
+  Instant send_at_ = never;                  // never while a fetch is under way, or none is needed
+  std::size_t failures_ = 0;                 // in a row; selects the next source
   Duration backoff_ = context_.config.fetch_retry_min;  // doubles with each failure
   bool lacks_source_ = false;                           // so the next member list ends the wait
   bool log_exists_ = false;                             // by the latest member list

@@ -11,6 +11,16 @@
 
 namespace rollcall::consensus {
 
+/// A fetch with at least this patience stands: a reply without news does not end it.
+inline constexpr Duration standing_fetch_time = std::chrono::seconds(30);
+
+/// Whether the reply says only that the follower is still up to date.
+inline bool has_no_news(const FetchReply& reply, raft::Index after) {
+  const auto* const fetched = std::get_if<FetchedEntries>(&reply.what);
+  return fetched != nullptr && fetched->upto == after && reply.stale_ms == 0 &&
+         !reply.leader.empty();
+}
+
 /// What all parts of a replica share: the configuration, the member list, the time of the current
 /// input and the list that its effects go to.
 struct ReplicaContext {
