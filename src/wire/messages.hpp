@@ -375,7 +375,8 @@ enum class RefusalCode : std::uint8_t {
 
 /// The versions of the frames of the agreement that this program speaks. Version 1 had a hello
 /// without a version.
-inline constexpr std::uint8_t agreement_version = 2;
+inline constexpr std::uint8_t agreement_version = 3;
+inline constexpr std::uint8_t agreement_version_with_repeats = 3;
 inline constexpr std::uint8_t agreement_version_oldest = 2;
 /// Begins a stream for frames of the agreement (consensus/frames.hpp), which follow the welcome in
 /// both directions until one side closes it. The name is that of the member that opens it.

@@ -90,6 +90,7 @@ void PeerLinks::Link::on_answer(const std::expected<Bytes, StreamFailure>& frame
     return fail();
   }
   is_welcome_ = true;
+  if (welcome->version >= wire::agreement_version_with_repeats) repeats_.emplace();
   resume();
 }
 
@@ -112,6 +113,7 @@ void PeerLinks::Link::begin(Connection connection, bool is_v4, std::uint8_t vers
       wire::AgreementWelcome{.name = owner_->setup_.self, .version = version, .proof = proof},
       welcome);
   write(std::move(welcome));
+  if (version >= wire::agreement_version_with_repeats) repeats_.emplace();
   read();
 }
 
@@ -189,7 +191,7 @@ bool PeerLinks::Link::take_frames() {
     if (end_ - begin_ < frame_length_bytes + length) break;
     const Bytes frame = Bytes(buffer_).subspan(begin_ + frame_length_bytes, length);
     begin_ += frame_length_bytes + length;
-    owner_->on_frame_bytes(*this, frame);
+    owner_->on_frame_bytes(*this, repeats_ ? repeats_->restore(frame) : frame);
     if (is_closed()) return false;
   }
   return true;
@@ -204,6 +206,7 @@ bool PeerLinks::Link::can_write() const {
 void PeerLinks::Link::write(ByteVector bytes) {
   ROLLCALL_CHECK(!is_writing());
   writing_ = std::move(bytes);
+  if (repeats_) repeats_->shorten(writing_);
   socket_.write(writing_, [self = shared_from_this()](const Error& error, std::size_t) {
     if (!self->is_closed()) self->on_written(error);
   });

@@ -10,13 +10,11 @@
 #include <utility>
 
 #include "base/time.hpp"
+#include "runtime/network/frame_repeats.hpp"
 #include "runtime/network/peer_links.hpp"
 
 /// What only PeerLinks itself knows of its links.
 namespace rollcall::runtime {
-
-/// Before each frame, little-endian.
-inline constexpr std::size_t frame_length_bytes = 4;
 
 /// One stream to a peer.
 ///
@@ -73,6 +71,7 @@ class PeerLinks::Link : public std::enable_shared_from_this<Link> {
 
   std::shared_ptr<FrameStream> opening_;  // until it is established
   SealedSocket socket_;
+  std::optional<FrameRepeats> repeats_;  // if both ends know them
   ByteVector writing_;
   ByteVector buffer_;  // what arrived lies from begin_ to end_
   std::size_t begin_ = 0;
