@@ -24,7 +24,7 @@ struct Config {
   /// from a majority for one of these steps down.
   Duration election_timeout = std::chrono::milliseconds(300);
   /// At most a third of election_timeout.
-  Duration heartbeat_interval = std::chrono::milliseconds(60);
+  Duration heartbeat_interval = std::chrono::milliseconds(100);
   /// After the disk refused, how soon to try again.
   Duration store_retry = std::chrono::milliseconds(500);
 

@@ -26,7 +26,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   VotersLogSetup setup;
   setup.config.self = options.name;
   setup.config.raft.election_timeout = agreement.election_timeout;
-  setup.config.raft.heartbeat_interval = agreement.election_timeout / 5;
+  setup.config.raft.heartbeat_interval = agreement.election_timeout / 3;
   setup.config.begins_alone = agreement.is_introducer || (agreement.bootstrap_expect == 0 &&
                                                           agreement.vote != VotePolicy::never &&
                                                           Store::may_found(options.data_dir));
