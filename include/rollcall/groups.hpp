@@ -266,6 +266,8 @@ class Groups {
   virtual void renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done);
   virtual void release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
                        Callback<GroupOutcome> done);
+  /// Like on_change(), for one group. Changes of other groups then cost nothing.
+  [[nodiscard]] virtual Subscription on_change_of(const std::string& group, OnChange callback);
 
   // --- for callers that may wait ---------------------------------------------------------------
   std::expected<GroupOutcome, Error> join(const std::string& group, const GroupMemberSpec& member,

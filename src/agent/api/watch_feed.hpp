@@ -39,7 +39,7 @@ std::string reset_frame(const Group& group);
 /// Limits:  frames_max and frame_bytes_max (but always the newest); a reader that falls behind
 ///          those has to start again. Beyond inbox_max waiting views, the inbox is dropped and its
 ///          views are fetched.
-/// Threads: add() and skip() any; the others the server's.
+/// Threads: the server's; changes arrive on the agreement's.
 class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
  public:
   static constexpr std::size_t frames_max = 1024;
@@ -50,10 +50,11 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
   WatchFeed(Groups& groups, std::string group, std::function<void()> wake)
       : groups_(groups),
         group_(std::move(group)),
-        wake_(std::move(wake)) {}
+        wake_(std::move(wake)),
+        news_(groups.on_change_of(
+            group_, [this](const Change& change) { change ? put(change) : put(Skipped{}); })) {}
 
-  void add(std::shared_ptr<const ViewChange> change) { put(std::move(change)); }
-  void skip() { put(Skipped{}); }
+  void unsubscribe() { news_ = {}; }
 
   /// A watcher has got all up to this number.
   void begin_at(std::uint64_t number);
@@ -106,6 +107,7 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
   bool is_catching_up_ = false;
   std::vector<Change> later_;  // what came meanwhile
   std::string failure_;
+  Subscription news_;  // last: no call finds any of the above gone
 };
 
 }  // namespace rollcall::agent

@@ -160,8 +160,14 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
 
 WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake)
     : groups_(groups),
-      wake_(wake),
-      news_(groups.on_change([this](const SharedChange& change) { on_change(change); })) {}
+      wake_(wake) {}
+
+/// Feeds may outlive the hub, and must not wake a server that is gone.
+WatchHub::~WatchHub() {
+  for (const auto& [group, kept] : feeds_) {
+    if (const auto feed = kept.lock()) feed->unsubscribe();
+  }
+}
 
 void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> since,
                      const http::Responder& responder, Unknown unknown) {
@@ -170,7 +176,6 @@ void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> sinc
 }
 
 std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
-  const std::lock_guard lock(mutex_);
   std::erase_if(feeds_, [](const auto& one) { return one.second.expired(); });
   std::weak_ptr<WatchFeed>& kept = feeds_[group];
   auto feed = kept.lock();
@@ -179,24 +184,6 @@ std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
     kept = feed;
   }
   return feed;
-}
-
-void WatchHub::on_change(const SharedChange& change) {
-  std::vector<std::shared_ptr<WatchFeed>> feeds;
-  {
-    const std::lock_guard lock(mutex_);
-    if (change) {
-      const auto found = feeds_.find(change->view.group);
-      if (found == feeds_.end()) return;
-      feeds.push_back(found->second.lock());
-    } else {
-      for (const auto& [group, feed] : feeds_) feeds.push_back(feed.lock());
-    }
-  }
-  for (const auto& feed : feeds) {
-    if (!feed) continue;
-    change ? feed->add(change) : feed->skip();
-  }
 }
 
 }  // namespace rollcall::agent

@@ -6,7 +6,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 
@@ -23,6 +22,7 @@ namespace rollcall::agent {
 class WatchHub {
  public:
   WatchHub(Groups& groups, const std::function<void()>& wake);
+  ~WatchHub();
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
 
@@ -38,13 +38,10 @@ class WatchHub {
   class Opening;
 
   std::shared_ptr<WatchFeed> feed_of(const std::string& group);
-  void on_change(const std::shared_ptr<const ViewChange>& change);
 
   Groups& groups_;
   std::function<void()> wake_;
-  std::mutex mutex_;
   std::map<std::string, std::weak_ptr<WatchFeed>, std::less<>> feeds_;
-  Subscription news_;  // last: no call finds any of the above gone
 };
 
 }  // namespace rollcall::agent

@@ -50,12 +50,11 @@ void AgreementLoop::note_changes() {
 
 void AgreementLoop::note_change(const registry::ViewDelta& delta) {
   const bool is_cluster = delta.group == registry::cluster_group;
-  if (!is_cluster && board_.changes.size() == 0) return;
+  const bool is_wanted = board_.changes.wants(delta.group);
+  if (!is_cluster && !is_wanted) return;
   const std::shared_ptr<const ViewChange> change = to_public(delta, registry());
   if (is_cluster) note_view(std::shared_ptr<const View>(change, &change->view));
-  if (board_.changes.size() > 0) {
-    calls_.emplace_back([this, change] { board_.changes.call(change); });
-  }
+  if (is_wanted) calls_.emplace_back([this, change] { board_.changes.call(change); });
 }
 
 void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {

@@ -12,6 +12,7 @@
 
 #include "consensus/log.hpp"
 #include "rollcall/groups.hpp"
+#include "runtime/agreement/change_subscribers.hpp"
 #include "runtime/system/callback_slot.hpp"
 
 namespace rollcall::runtime {
@@ -34,7 +35,7 @@ class GroupsBoard {
     write_times_.add(time);
   }
 
-  Subscribers<const std::shared_ptr<const ViewChange>&> changes;
+  ChangeSubscribers changes;
   Subscribers<const std::optional<ClusterLeader>&> leaders;
 
  private:

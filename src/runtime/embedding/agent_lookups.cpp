@@ -67,8 +67,7 @@ void report_group(Groups& groups, const std::string& name, const OnGroup& callba
                   const std::stop_token& stop) {
   runtime::Wakeup news;
   std::atomic<bool> is_due = true;
-  const Subscription waker = groups.on_change([&](const auto& change) {
-    if (change && change->view.group != name) return;
+  const Subscription waker = groups.on_change_of(name, [&](const auto&) {
     is_due = true;
     news.notify();
   });

@@ -15,15 +15,16 @@ class EmbeddedGroup final : public runtime::GroupAccess {
         timeout_(LeaseTerms{options.ttl}.request_timeout()) {}
 
   void listen(Listener listener) override {
-    watch_ = groups_.on_change([this, listener = std::move(listener)](const auto& change) {
-      if (change == nullptr) {
-        groups_.get(group_, Consistency::local, timeout_, [listener](const auto& group) {
-          if (group) listener.on_group(*group);
+    watch_ =
+        groups_.on_change_of(group_, [this, listener = std::move(listener)](const auto& change) {
+          if (change == nullptr) {
+            groups_.get(group_, Consistency::local, timeout_, [listener](const auto& group) {
+              if (group) listener.on_group(*group);
+            });
+          } else {
+            listener.on_change(*change);
+          }
         });
-      } else if (change->view.group == group_) {
-        listener.on_change(*change);
-      }
-    });
   }
   Subscription follow(std::uint64_t) override { return {}; }
   void read(Groups::Callback<Group> done) override {

@@ -26,6 +26,12 @@ void Groups::set_leader(const std::string&, Timeout, Callback<void> done) {
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody leads here", "name"}));
 }
 
+Subscription Groups::on_change_of(const std::string& group, OnChange callback) {
+  return on_change([group, callback = std::move(callback)](const auto& change) {
+    if (change == nullptr || change->view.group == group) callback(change);
+  });
+}
+
 void Groups::renew(const LeaseHolder& holder, Timeout timeout, Callback<GroupOutcome> done) {
   heartbeat(holder.group, holder.id, timeout, [done = std::move(done)](const auto& renewed) {
     renewed ? done(GroupOutcome()) : done(std::unexpected(renewed.error()));
@@ -356,6 +362,10 @@ AgreementStatus GroupsImpl::status() const {
 
 Subscription GroupsImpl::on_change(OnChange callback) {
   return loop_->board().changes.subscribe(std::move(callback));
+}
+
+Subscription GroupsImpl::on_change_of(const std::string& group, OnChange callback) {
+  return loop_->board().changes.subscribe(group, std::move(callback));
 }
 
 Subscription GroupsImpl::on_leader(OnLeader callback) {

@@ -53,6 +53,7 @@ class GroupsImpl final : public Groups {
   [[nodiscard]] std::expected<ClusterLeader, Error> leader() const override;
   [[nodiscard]] AgreementStatus status() const override;
   [[nodiscard]] Subscription on_change(OnChange callback) override;
+  [[nodiscard]] Subscription on_change_of(const std::string& group, OnChange callback) override;
   [[nodiscard]] Subscription on_leader(OnLeader callback) override;
 
   using Groups::get;
