@@ -20,7 +20,7 @@ bool reserves_its_group(const Member& leader) {
 
 const Member* Group::find(std::string_view id) const {
   const auto at = by_id_.find(id);
-  return at == by_id_.end() ? nullptr : *at;
+  return at == by_id_.end() ? nullptr : at->second;
 }
 
 const Member* Group::leader() const {
@@ -47,13 +47,15 @@ void Group::add(MemberSpec spec, std::uint64_t index, ViewDelta& draft) {
       .spec = std::move(spec), .since = number_ + 1, .standing = standing, .granted = index};
   draft.joined.push_back(member);
   const auto at = members_.emplace_hint(members_.end(), standing, std::move(member));
-  by_id_.insert(&at->second);
+  by_id_.emplace(at->second.spec.id, &at->second);
 }
 
 void Group::update(const Member& member, MemberSpec spec, std::uint64_t index, ViewDelta& draft) {
   ROLLCALL_CHECK(member.spec.id == spec.id);
   Member& mine = members_.at(member.standing);
+  by_id_.erase(mine.spec.id);  // the key views the id that is replaced
   mine.spec = std::move(spec);
+  by_id_.emplace(mine.spec.id, &mine);
   mine.granted = index;
   draft.updated.push_back(mine);
 }
@@ -66,7 +68,7 @@ void Group::remove(const Member& member, Cause cause, ViewDelta& draft) {
   const std::uint64_t standing = member.standing;
   draft.left.push_back(
       {.id = member.spec.id, .life = member.spec.life, .standing = standing, .cause = cause});
-  ROLLCALL_CHECK(by_id_.erase(&member) == 1);
+  ROLLCALL_CHECK(by_id_.erase(member.spec.id) == 1);
   members_.erase(standing);
 }
 
@@ -125,7 +127,7 @@ bool Group::restore(Member member) {
   if (!members_.empty() && members_.rbegin()->first >= standing) return false;
   if (find(member.spec.id) != nullptr) return false;
   const auto at = members_.emplace_hint(members_.end(), standing, std::move(member));
-  by_id_.insert(&at->second);
+  by_id_.emplace(at->second.spec.id, &at->second);
   return true;
 }
 

@@ -5,9 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 
 #include "registry/types.hpp"
@@ -81,13 +81,6 @@ class Group {
   void restore_reserved() { is_reserved_ = true; }
 
  private:
-  struct ById {
-    using is_transparent = void;
-    bool operator()(const Member* a, const Member* b) const { return a->spec.id < b->spec.id; }
-    bool operator()(const Member* a, std::string_view id) const { return a->spec.id < id; }
-    bool operator()(std::string_view id, const Member* b) const { return id < b->spec.id; }
-  };
-
   std::string name_;
   std::uint64_t number_;
   std::uint64_t next_standing_ = 1;
@@ -96,7 +89,7 @@ class Group {
   std::uint64_t index_ = 0;
   bool is_reserved_ = false;
   std::map<std::uint64_t, Member> members_;
-  std::set<const Member*, ById> by_id_;
+  std::unordered_map<std::string_view, const Member*> by_id_;  // never iterated
 };
 
 }  // namespace rollcall::registry
