@@ -91,7 +91,6 @@ void VotersLogImpl::take_turn() {
   if (std::exchange(is_due_, false) && current_instant() >= replica_.next_deadline()) {
     drive([this](Instant now) { replica_.on_deadline(now, effects_); });
   }
-  if (disk_) disk_->flush();
   for (std::string& message : std::exchange(warnings_, {})) host_.warn(std::move(message));
   finish_leaving();
   deliver();

@@ -219,7 +219,16 @@ void VotersLogDisk::read_piece(raft::Position last, std::uint64_t offset, std::u
 
 // --- The copy, and its snapshots -------------------------------------------------------------
 
+/// The copy is needed only for the next snapshot, so its thread is woken seldom.
+void VotersLogDisk::apply(RegistryCopy::Command command) {
+  constexpr std::size_t batch_bytes = std::size_t{128} << 10U;
+  unapplied_bytes_ += sizeof command + command.bytes.size();
+  unapplied_.push_back(std::move(command));
+  if (unapplied_bytes_ >= batch_bytes) flush();
+}
+
 void VotersLogDisk::flush() {
+  unapplied_bytes_ = 0;
   if (!unapplied_.empty()) copy_->apply(std::exchange(unapplied_, {}));
 }
 

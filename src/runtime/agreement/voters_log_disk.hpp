@@ -66,11 +66,10 @@ class VotersLogDisk {
   void keep(const consensus::KeepLog& keep);
   void store(raft::Store store);
   void store(raft::StoreChunk chunk);
-  void apply(RegistryCopy::Command command) { unapplied_.push_back(std::move(command)); }
+  void apply(RegistryCopy::Command command);
   /// Nothing: there is none for now.
   [[nodiscard]] std::optional<Result> next_result();
-  /// Hands over what was applied: once a turn.
-  void flush();
+
   void restore_copy(const raft::SnapshotMeta& snapshot);
   void take_snapshot(const raft::TakeSnapshot& take);
   /// The whole snapshot, for the registry itself. Empty if it is not the replica's any more.
@@ -115,6 +114,7 @@ class VotersLogDisk {
   void on_taken(std::uint64_t number, raft::SnapshotMeta meta,
                 std::expected<RegistryCopy::Taken, std::string> taken);
   void save_next_piece();
+  void flush();
   void forget_snapshot();
   void fail_snapshot(const std::string& why);
   void tell(Result result);
@@ -139,6 +139,7 @@ class VotersLogDisk {
   std::size_t pieces_being_read_ = 0;
 
   std::vector<RegistryCopy::Command> unapplied_;
+  std::size_t unapplied_bytes_ = 0;
   std::uint64_t snapshot_number_ = 0;  // of the last one asked for, or overtaken by another
   std::optional<Saving> saving_;
   VotersLog::SnapshotFigures figures_;
