@@ -99,6 +99,7 @@ struct PeerLinks::Peer {
   std::size_t piece_bytes = 0;
 
   boost::asio::steady_timer again;
+  bool is_pump_posted = false;
   bool is_resting = false;  // until `again`
   unsigned failures = 0;    // opened in vain, one after the other
 

@@ -114,7 +114,13 @@ void PeerLinks::send(const std::string& to, const consensus::Frame& frame) {
     ++counters_.frames_dropped;
     return;
   }
-  pump(peer);
+  // The frames of one turn share a write, and the receiver wakes once.
+  if (std::exchange(peer.is_pump_posted, true)) return;
+  asio::post(io_, [this, to, alive = alive_] {
+    if (!*alive) return;
+    peer_of(to).is_pump_posted = false;
+    pump(to);
+  });
 }
 
 bool PeerLinks::enqueue(Peer& peer, const consensus::Frame& frame) {
@@ -327,6 +333,9 @@ void PeerLinks::set_faults(StreamFaults faults) {
 }
 
 void PeerLinks::close_all() {
+  for (auto& [name, peer] : peers_) {
+    if (link_for_writing(peer) != nullptr) pump(peer);  // what the last turn has sent
+  }
   *alive_ = false;
   sweep_timer_.cancel();
   for (auto& [name, peer] : peers_) {

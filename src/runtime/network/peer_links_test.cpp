@@ -274,8 +274,8 @@ TEST_F(PeerLinksTest, LetsAHeartbeatOvertakePiecesOfSnapshots) {
 
   ASSERT_TRUE(until_heard(*b_, 21));
 
-  EXPECT_EQ(b_->heard[1].second, Frame(renew(1)));
-  for (std::uint64_t i = 1; i < 20; ++i) EXPECT_EQ(b_->heard[i + 1].second, Frame(piece(i)));
+  EXPECT_EQ(b_->heard[0].second, Frame(renew(1)));
+  for (std::uint64_t i = 0; i < 20; ++i) EXPECT_EQ(b_->heard[i + 1].second, Frame(piece(i)));
 }
 
 TEST_F(PeerLinksTest, BoundsWhatWaitsForASlowReader) {
