@@ -16,9 +16,9 @@ std::vector<Sighting> sightings(const core::MemberTable& members, core::Slot sel
     const core::Slot slot = live[(first + i) % live.size()];
     const Duration rtt = members.at(slot).rtt;
     if (slot == self || rtt <= Duration::zero()) continue;
-    if (const auto there = coordinates_of(members, slot)) {
-      seen.push_back({.there = *there, .rtt_ms = static_cast<float>(to_seconds(rtt) * 1000)});
-    }
+    // All begin at the origin.
+    seen.push_back({.there = coordinates_of(members, slot).value_or(Coordinates{}),
+                    .rtt_ms = static_cast<float>(to_seconds(rtt) * 1000)});
   }
   return seen;
 }
@@ -30,10 +30,17 @@ void CoordinateUpdater::on_deadline() {
   const core::MemberTable& members = context_.members();
   const auto self = members.find(context_.node().life().id);
   if (members.live_count() < 2 || !self) return;
-  // The first survey only publishes the place where all begin.
-  due_ = context_.now + (surveys_ == 0 ? Surveyor::rest_min : Surveyor::rest(members.live_count()));
+  const Duration rest = Surveyor::rest(members.live_count());
+  if (surveys_++ == 0) {
+    // Members that joined together do not all publish at once.
+    const double phase = Prng(context_.node().life().id.low).unit();
+    due_ = context_.now + Surveyor::rest_min +
+           std::chrono::duration_cast<Duration>((rest - Surveyor::rest_min) * phase);
+    return;
+  }
+  due_ = context_.now + rest;
   const auto moved =
-      surveyor_.survey(sightings(members, *self, surveys_++ * Surveyor::sightings_max));
+      surveyor_.survey(sightings(members, *self, surveys_ * Surveyor::sightings_max));
   if (!moved) return;
   context_.set_facts(core::Topic::coordinates,
                      {{std::string(coordinates_key), encode_coordinates(*moved)}});

@@ -72,14 +72,12 @@ float news_ms(const Coordinates& own, std::span<const Sighting> seen) {
 }  // namespace
 
 std::optional<Coordinates> Surveyor::survey(std::span<const Sighting> seen) {
-  // All begin at one place, for others need something to measure by.
-  if (!told_) return told_ = own_;
   if (seen.empty()) return std::nullopt;
   std::vector<float> rtts;
   for (const Sighting& one : seen) rtts.push_back(one.rtt_ms);
   const float error_max = error_share * median(std::move(rtts));
   for (int i = 0; i < steps; ++i) step(seen, error_max);
-  if (told_ == Coordinates{}) return told_ = own_;
+  if (!told_) return told_ = own_;
   const float moved =
       length(difference(own_.at, told_->at)) + std::abs(own_.access - told_->access);
   if (moved <= news_ms(own_, seen)) return std::nullopt;
