@@ -7,26 +7,28 @@ figures.py [--binary build/release/rollcall] [--seconds N] [--repetitions N] FIG
 
 joins     clients that join groups over HTTP as fast as they are answered: 1, 64 and 256 at once, at
           the member that leads; then the same number of puts of the same bytes into etcd through
-          its HTTP gateway. Both on the same disk, with fsync
+          its HTTP gateway, and over gRPC. All on the same disk, with fsync
 failover  SIGKILL of the member that leads, until the next write is committed, with the defaults
 watch     1,000 watchers of a group at one member: from the sending of a join until the last of them
           has the view; and the time of one join without them
 registry  100,000 members in 1,000 groups: memory of a voter, and how long a restart takes until
           it has them all again
-cut       ten of 100 agents are killed together: how many views that takes, and how long
+view      SIGKILL of one of five that does not lead the log, until all have the view without it
+cut       ten of 100 agents, and of 15, are killed together: how many views that takes, and how long
 """
 import argparse
 import functools
 import http.client
 import json
 import pathlib
+import random
 import selectors
 import socket
 import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -54,8 +56,8 @@ def emit(figure: str, subject: str, unit: str, value: float, arguments: argparse
 
 
 class Voters(production.Cluster):
-    def __init__(self, binary: pathlib.Path, count: int = 3) -> None:
-        super().__init__(binary, count)
+    def __init__(self, binary: pathlib.Path, count: int = 3, flags: Sequence[str] = ()) -> None:
+        super().__init__(binary, count, flags)
 
     @staticmethod
     def agreement(agent: agents.Agent) -> agents.Json:
@@ -155,6 +157,7 @@ class Watcher:
     def __init__(self, agent: agents.Agent, group: str) -> None:
         self.socket = socket.create_connection((agents.LOOPBACK, agent.http_port), timeout=30.0)
         self.socket.sendall(f"GET /v1/groups/{group}/watch HTTP/1.1\r\nHost: 127.0.0.1\r\n"
+                            f"Authorization: {agent.headers['Authorization']}\r\n"
                             "Accept: text/event-stream\r\n\r\n".encode())
         self.text = b""
 
@@ -210,10 +213,10 @@ def watch(arguments: argparse.Namespace) -> None:
              join_alone=statistics.median(alone))
 
 
-def fill(port: int) -> None:
+def fill(port: int, token: str) -> None:
     """MEMBERS joins, in GROUPS groups, over a few connections at once."""
     done = subprocess.run([sys.executable, str(pathlib.Path(__file__).with_name("fill.py")),
-                           str(port), str(MEMBERS), str(GROUPS)], check=False)
+                           str(port), str(MEMBERS), str(GROUPS), token], check=False)
     if done.returncode != 0:
         raise processes.GaveUp("the registry could not be filled")
 
@@ -240,7 +243,7 @@ def settled_memory(cluster: Voters) -> int:
 def registry(arguments: argparse.Namespace) -> None:
     with Voters(arguments.binary) as cluster:
         cluster.form()
-        fill(cluster.leader().http_port)
+        fill(cluster.leader().http_port, cluster.token)
         for agent in cluster.agents:
             processes.wait_until(f"{agent.name} to have all",
                                  lambda: count_members(agent) == MEMBERS, step=0.2)
@@ -255,26 +258,49 @@ def registry(arguments: argparse.Namespace) -> None:
         emit("registry-restart", "rollcall", "s", time.monotonic() - begin, arguments)
 
 
-def cut(arguments: argparse.Namespace) -> None:
-    with Voters(arguments.binary, count=100) as cluster:
-        cluster.form()
-        before = cluster.agents[0].request("GET", "/v1/views/current")["view"]
-        victims = cluster.agents[-10:]
-        names = {agent.name for agent in victims}
-        begin = time.monotonic()
+def remove(cluster: Voters, victims: list[agents.Agent]) -> tuple[float, int]:
+    """Kills them. Returns the time until all others had a view without them, and how many views."""
+    time.sleep(2)
+    others = [agent for agent in cluster.agents if agent not in victims]
+    indices = cluster.indices()
+    with processes.ahead_of_others():
+        begin = agents.now()
         for agent in victims:
             agent.process.signal(9)
-        observers = cluster.agents[:-10]
+    time.sleep(1)
+    views = []
+    for agent in others:
+        processes.wait_until("the view", lambda: production.view_size(agent) == len(others))
+        views.append([agents.seconds(event["time"]) - begin for event in
+                      agent.kept_events(indices[agent.name]) if event["type"] == "view"])
+    for agent in victims:
+        agent.process.wait()
+        agent.start()
+        processes.wait_until(f"{agent.name} to answer", agent.answers)
+    cluster.wait_for_view()
+    return max(times[-1] for times in views), max(len(times) for times in views)
 
-        def gone() -> agents.Json | None:
-            view = observers[0].request("GET", "/v1/views/current")
-            return None if names & set(view["members"]) else view
-        view = processes.wait_until("the ten to be out of the view", gone, step=0.005)
-        emit("cut-time", "rollcall", "s", time.monotonic() - begin, arguments)
-        emit("cut-views", "rollcall", "views", view["view"] - before, arguments)
+
+def removals(arguments: argparse.Namespace, figure: str, size: int, count: int) -> None:
+    with Voters(arguments.binary, size) as cluster:
+        cluster.form()
+        leader = cluster.leader()
+        spared = [leader.name] if count == 1 else cluster.agreement(leader)["voters"]
+        pool = [agent for agent in cluster.agents if agent.name not in spared]
+        times, views = zip(*(remove(cluster, random.Random(seed).sample(pool, count))
+                             for seed in range(arguments.repetitions)))
+    emit(f"{figure}-time", "rollcall", "s", statistics.median(times), arguments, samples=times)
+    emit(f"{figure}-views", "rollcall", "views", max(views), arguments)
 
 
-FIGURES = {"joins": joins, "failover": failover, "watch": watch, "registry": registry, "cut": cut}
+def cut(arguments: argparse.Namespace) -> None:
+    removals(arguments, "cut", 100, 10)
+    removals(arguments, "small-cut", 15, 10)
+
+
+FIGURES: dict[str, Callable[[argparse.Namespace], None]] = {
+    "joins": joins, "failover": failover, "watch": watch, "registry": registry, "cut": cut,
+    "view": functools.partial(removals, figure="view", size=5, count=1)}
 
 
 def main() -> None:

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Joins many members to many groups over HTTP: fill.py PORT MEMBERS GROUPS"""
+"""Joins many members to many groups over HTTP: fill.py PORT MEMBERS GROUPS TOKEN"""
 import asyncio
 import json
 import sys
@@ -9,7 +9,7 @@ import sys
 CONNECTIONS = 64
 
 
-async def worker(port: int, numbers: range, groups: int) -> None:
+async def worker(port: int, numbers: range, groups: int, token: str) -> None:
     reader, writer = await asyncio.open_connection("127.0.0.1", port)
     for number in numbers:
         body = json.dumps({"address": f"10.0.{number // 250 % 250}.{number % 250}:8080",
@@ -17,6 +17,7 @@ async def worker(port: int, numbers: range, groups: int) -> None:
         path = f"/v1/groups/service-{number % groups}/members/client-{number}"
         writer.write(f"PUT {path} HTTP/1.1\r\n"
                      f"Host: 127.0.0.1\r\nContent-Type: application/json\r\n"
+                     f"Authorization: Bearer {token}\r\n"
                      f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
         head = await reader.readuntil(b"\r\n\r\n")
         status = int(head.split(None, 2)[1])
@@ -28,12 +29,12 @@ async def worker(port: int, numbers: range, groups: int) -> None:
     writer.close()
 
 
-async def main(port: int, members: int, groups: int) -> None:
-    await asyncio.gather(*(worker(port, range(first, members, CONNECTIONS), groups)
+async def main(port: int, members: int, groups: int, token: str) -> None:
+    await asyncio.gather(*(worker(port, range(first, members, CONNECTIONS), groups, token)
                            for first in range(CONNECTIONS)))
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 4:
+    if len(sys.argv) != 5:
         sys.exit(__doc__)
-    asyncio.run(main(int(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3])))
+    asyncio.run(main(int(sys.argv[1]), int(sys.argv[2]), int(sys.argv[3]), sys.argv[4]))

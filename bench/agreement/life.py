@@ -32,7 +32,7 @@ import figures  # noqa: E402
 import processes  # noqa: E402
 
 SIZE = 3
-PORT = 26000
+PORT = 21000  # the first of agents.Cluster
 
 
 def is_ready(agent: agents.Agent) -> bool:

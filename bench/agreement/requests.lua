@@ -33,7 +33,9 @@ local value = '{"address":"' .. address .. '","ttl":"60s","meta":{"zone":"a","ve
 local headers = { ["Content-Type"] = "application/json" }
 
 function init(arguments)
-  if arguments[3] ~= "" then headers["Authorization"] = "Bearer " .. arguments[3] end
+  if arguments[1] ~= "etcd" and arguments[3] then
+    headers["Authorization"] = "Bearer " .. arguments[3]
+  end
   kind, prefix = arguments[1], arguments[2]
 end
 

@@ -1,15 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Measures clusters of real agents on this machine; prints one JSON line a figure.
+"""Measures failure detection (production.py); prints one JSON line a figure.
 
 figures.py [--binary build/release/rollcall] [--members N] [--repetitions N] FIGURE…
 
-join       N agents run; N-1 are told at once to join through the first, until all list all
-crash      SIGKILL of one, until every other lists it as failed
-agreed-…   join and crash in a cluster with a replicated log
-silent     every packet from and to one vanishes (own network namespace; needs root), until every
-           other lists it as failed
+crash      SIGKILL of one, until every other lists it as failed; memberlist-crash is the peer
+silent     every packet from and to one vanishes, until every other lists it as failed
+lan-silent the same with the manual's settings for a quiet LAN
+lan-loss   those settings while 5 % of all packets are lost; failures declared
 pause      SIGSTOP of one for 1.5 s while all processors are busy, then for 10 s; who was accused,
            and how long after SIGCONT until all list it as alive
 loss       30 % of datagrams dropped at every receiver; failures declared
@@ -17,86 +16,32 @@ loss-crash 20 % dropped; SIGKILL of one, until every other lists it as failed
 switch     100 changes of detector and suspicion under 5 % loss, in every tenth two at once: until
            all have one version; failures declared
 service    a service is registered or changed at one, until every other knows it
-footprint  memory and idle processor time of an agent, three of them voters, and of `serf agent`
-           right after
 """
 import argparse
-import json
-import math
+import contextlib
+import functools
 import os
-import pathlib
 import signal
-import socket
-import statistics
 import subprocess
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 import agents
 import command_line
-from command_line import emit
+from command_line import emit, emit_samples
+import memberlist
 import processes
-import serf
+import production
 import switching
+import wire
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 SETTLE_SECONDS = 3.0
-IDLE_SECONDS = 60.0
-# A user without any process but the victim, so that the packet filter can tell what it sends.
-VICTIM_USER = 61234
-
-
-def emit_samples(figure: str, samples: Sequence[float], arguments: argparse.Namespace) -> None:
-    ordered = sorted(samples)
-    p99 = ordered[min(len(ordered) - 1, math.ceil(0.99 * len(ordered)) - 1)]
-    emit(figure, "rollcall", "s", statistics.median(ordered), arguments, p99=p99,
-         samples=[round(sample, 4) for sample in samples])
-
-
-def join(arguments: argparse.Namespace, figure: str = "join", first: str = "") -> None:
-    samples = []
-    for _ in range(arguments.repetitions):
-        with agents.Cluster(arguments.binary, arguments.members) as cluster:
-            if first:
-                cluster.agents[0].add_flags(first)
-            cluster.start()
-            time.sleep(SETTLE_SECONDS)
-            samples.append(join_all(cluster))
-    emit_samples(figure, samples, arguments)
-
-
-def agreed_join(arguments: argparse.Namespace) -> None:
-    join(arguments, "agreed-join", "--is-introducer")
-
-
-def join_all(cluster: agents.Cluster) -> float:
-    """The requests are written to every agent before any answer is read."""
-    first, *rest = cluster.agents
-    body = json.dumps({"addresses": [first.address]}).encode()
-    sockets = [socket.create_connection((agents.LOOPBACK, agent.http_port)) for agent in rest]
-    indices = cluster.indices()
-    begin = agents.now()
-    for agent, connection in zip(rest, sockets):
-        connection.sendall(b"POST /v1/join HTTP/1.1\r\nHost: " + agents.LOOPBACK.encode() +
-                           b":%d\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n"
-                           % (agent.http_port, len(body)) + body)
-    # One look a second at one agent: watching must not be what is measured.
-    processes.wait_until("the first to list all",
-                         lambda: len(first.states()) == len(cluster.agents), step=0.5)
-    cluster.wait_all_alive()
-    for connection in sockets:
-        connection.close()
-    # An agent lists itself from the start; the event about the last other one is the end.
-    last = 0.0
-    for agent in cluster.agents:
-        seen = {name: at for kind, name, at in reversed(agent.events(indices[agent.name]))
-                if kind in ("member-join", "member-alive")}
-        missing = {other.name for other in cluster.others(agent)} - seen.keys()
-        if missing:
-            raise processes.GaveUp(f"{agent.name} has no event of joining about {missing}")
-        last = max(last, *(seen[other.name] - begin for other in cluster.others(agent)))
-    return last
+LAN_LOSS_SECONDS = 1800
+# As in docs/operations.md.
+QUIET_LAN = ["--probe-interval=200ms", "--probe-timeout=50ms", "--suspicion-time=450ms"]
+# The first of some groups without other processes, so that the firewall can tell who sends.
+VICTIM_GROUP = 61234
 
 
 def crash_samples(cluster: agents.Cluster, repetitions: int) -> list[float]:
@@ -108,6 +53,7 @@ def crash_samples(cluster: agents.Cluster, repetitions: int) -> list[float]:
         indices = cluster.indices()
         begin = agents.now()
         victim.process.signal(signal.SIGKILL)
+        time.sleep(0.5)  # asking takes CPU time from the agents
         cluster.wait_listed(others, victim.name, "failed")
         samples.append(cluster.last_seen(others, indices, ["member-failed"], victim.name, begin))
         wrong = cluster_accused(others, indices, victim.name)
@@ -128,26 +74,20 @@ def cluster_accused(observers: Sequence[agents.Agent], indices: Mapping[str, int
 
 
 def crash(arguments: argparse.Namespace) -> None:
-    with agents.Cluster(arguments.binary, arguments.members) as cluster:
-        cluster.start_joined()
+    with production.Cluster(arguments.binary, arguments.members) as cluster:
+        cluster.form()
         emit_samples("crash", crash_samples(cluster, arguments.repetitions), arguments)
 
 
-def agreed_crash(arguments: argparse.Namespace) -> None:
-    with agents.Cluster(arguments.binary, arguments.members) as cluster:
-        cluster.start_joined("--is-introducer")
-        emit_samples("agreed-crash", crash_samples(cluster, arguments.repetitions), arguments)
-
-
 def loss_crash(arguments: argparse.Namespace) -> None:
-    with agents.Cluster(arguments.binary, arguments.members, ["--drop-rate", "0.2"]) as cluster:
-        cluster.start_joined()
+    with production.Cluster(arguments.binary, arguments.members, ["--drop-rate", "0.2"]) as cluster:
+        cluster.form()
         emit_samples("loss-crash", crash_samples(cluster, arguments.repetitions), arguments)
 
 
 def loss(arguments: argparse.Namespace) -> None:
-    with agents.Cluster(arguments.binary, arguments.members, ["--drop-rate", "0.3"]) as cluster:
-        cluster.start_joined()
+    with production.Cluster(arguments.binary, arguments.members, ["--drop-rate", "0.3"]) as cluster:
+        cluster.form()
         indices = cluster.indices()
         time.sleep(arguments.seconds)
         emit("loss", "rollcall", "failures", len(cluster.accusations(indices)), arguments,
@@ -166,30 +106,22 @@ def switch(arguments: argparse.Namespace) -> None:
     emit("switch-failures", "rollcall", "failures", failures, arguments, suspicions=suspicions)
 
 
-class Filter:
-    """Drops every packet from and to one agent, in this process's own network namespace."""
-
-    TABLE = "inet rollcall_bench"
-
-    def __init__(self, port: int, http_port: int) -> None:
-        verdicts = [f"tcp sport {http_port} accept", f"tcp dport {http_port} accept",
-                    f"meta skuid {VICTIM_USER} drop",
-                    f"udp sport {port} drop", f"udp dport {port} drop",
-                    f"tcp sport {port} drop", f"tcp dport {port} drop"]
-        self._rules = "\n".join([f"table {self.TABLE} {{", "chain output {",
-                                 "type filter hook output priority 0", *verdicts, "}", "}"])
-
-    def __enter__(self) -> None:
-        subprocess.run(["nft", self._rules], check=True)
-
-    def __exit__(self, *_: object) -> None:
-        subprocess.run(["nft", f"delete table {self.TABLE}"], check=True)
+@contextlib.contextmanager
+def firewall(hook: str, *rules: str) -> Iterator[None]:
+    table = "table inet rollcall_bench"
+    subprocess.run(["nft", "\n".join([f"{table} {{", "chain faults {",
+                                      f"type filter hook {hook} priority 0", *rules, "}", "}"])],
+                   check=True)
+    try:
+        yield
+    finally:
+        subprocess.run(["nft", f"delete {table}"], check=True)
 
 
 def service(arguments: argparse.Namespace) -> None:
     samples = []
-    with agents.Cluster(arguments.binary, arguments.members) as cluster:
-        cluster.start_joined("--is-introducer")
+    with production.Cluster(arguments.binary, arguments.members) as cluster:
+        cluster.form()
         time.sleep(SETTLE_SECONDS)
         for repetition in range(arguments.repetitions):
             owner = cluster.agents[repetition * 7 % len(cluster.agents)]
@@ -208,42 +140,46 @@ def service(arguments: argparse.Namespace) -> None:
     emit_samples("service", samples, arguments)
 
 
-def silent(arguments: argparse.Namespace) -> None:
-    if not os.environ.get("ROLLCALL_BENCH_NAMESPACE"):
-        if os.geteuid() != 0:
-            raise processes.GaveUp("the figure 'silent' needs root, for its network namespace")
-        os.environ["ROLLCALL_BENCH_NAMESPACE"] = "1"
-        subprocess.run(["unshare", "--net", sys.executable, __file__,
-                        "--binary", str(arguments.binary), "--members", str(arguments.members),
-                        "--repetitions", str(arguments.repetitions), "silent"], check=True)
-        return
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+def silent(arguments: argparse.Namespace, flags: Sequence[str] = ()) -> None:
+    """Each victim is another member, because one that has failed before gets more time."""
     samples = []
-    index = arguments.members // 2
-    as_victim = ["setpriv", f"--reuid={VICTIM_USER}", "--clear-groups"]
-    with agents.Cluster(arguments.binary, arguments.members,
-                        prefixes={index: as_victim}) as cluster:
-        cluster.start_joined()
-        victim = cluster.agents[index]
-        others = cluster.others(victim)
-        for _ in range(arguments.repetitions):
-            time.sleep(SETTLE_SECONDS)
+    groups = {arguments.members - 1 - n: VICTIM_GROUP + n for n in range(arguments.repetitions)}
+    prefixes = {index: ["setpriv", f"--regid={group}", "--clear-groups"]
+                for index, group in groups.items()}
+    with production.Cluster(arguments.binary, arguments.members, flags, prefixes) as cluster:
+        cluster.form()
+        for index, group in groups.items():
+            victim = cluster.agents[index]
+            others = cluster.others(victim)
+            time.sleep(1)
             indices = cluster.indices()
             begin = agents.now()
-            with Filter(victim.port, victim.http_port):
-                cluster.wait_listed(others, victim.name, "failed", step=0.1)
+            with firewall("output", f"meta skgid {group} drop", f"th sport {victim.port} drop",
+                          f"th dport {victim.port} drop"):
+                cluster.wait_listed(others, victim.name, "failed", step=0.5)
             samples.append(cluster.last_seen(others, indices, ["member-failed"], victim.name,
                                              begin))
             wrong = cluster_accused(others, indices, victim.name)
             if wrong:
                 raise processes.GaveUp(f"others than {victim.name} were declared failed: {wrong}")
             cluster.wait_all_alive()
-    emit_samples("silent", samples, arguments)
+    emit_samples(arguments.invoked, samples, arguments)
+
+
+def lan_loss(arguments: argparse.Namespace) -> None:
+    with production.Cluster(arguments.binary, arguments.members, QUIET_LAN) as cluster:
+        cluster.form()
+        with firewall("input", "numgen random mod 100 < 5 drop"):
+            time.sleep(LAN_LOSS_SECONDS)
+        cluster.wait_all_alive()
+        failed = {name for agent in cluster.agents for _, kind, name, _ in production.logged(agent)
+                  if kind == "member-failed"}
+        emit("lan-loss", "rollcall", "members", len(failed), arguments)
 
 
 def pause(arguments: argparse.Namespace) -> None:
-    with agents.Cluster(arguments.binary, arguments.members) as cluster:
-        cluster.start_joined()
+    with production.Cluster(arguments.binary, arguments.members) as cluster:
+        cluster.form()
         time.sleep(SETTLE_SECONDS)
         short_pauses(cluster, arguments)
         long_pauses(cluster, arguments)
@@ -290,39 +226,13 @@ def long_pauses(cluster: agents.Cluster, arguments: argparse.Namespace) -> None:
          repetitions=arguments.repetitions)
 
 
-def footprint(arguments: argparse.Namespace) -> None:
-    with agents.Cluster(arguments.binary, arguments.members) as cluster:
-        first = cluster.agents[0]
-        cluster.start_joined("--is-introducer")  # what makes the members agree, too
-        processes.wait_until(
-            "three voters",
-            lambda: len(first.request("GET", "/v1/status")["agreement"]["voters"]) >= 3)
-        weigh("rollcall", [agent.process for agent in cluster.agents], arguments)
-    with serf.Cluster(arguments.members) as cluster:
-        cluster.start_joined()
-        weigh("serf", cluster.processes, arguments)
-
-
-def weigh(subject: str, running: Sequence[processes.Process],
-          arguments: argparse.Namespace) -> None:
-    """Medians over the processes: bytes after the idle time, and the processor's time in it."""
-    time.sleep(10 * SETTLE_SECONDS)  # what the joining caused has ebbed away
-    before = [process.cpu_seconds() for process in running]
-    time.sleep(IDLE_SECONDS)
-    shares = [(process.cpu_seconds() - at) / IDLE_SECONDS * 100
-              for process, at in zip(running, before)]
-    memory = [process.memory() for process in running]
-    emit("anonymous", subject, "MB", statistics.median(m[0] for m in memory) / 1e6, arguments,
-         largest=max(m[0] for m in memory) / 1e6)
-    emit("proportional", subject, "MB", statistics.median(m[1] for m in memory) / 1e6, arguments)
-    emit("idle", subject, "% of a core", statistics.median(shares), arguments)
-
-
 FIGURES: dict[str, command_line.Figure] = {
-    "join": join, "agreed-join": agreed_join, "crash": crash, "agreed-crash": agreed_crash,
-    "silent": silent, "service": service, "pause": pause, "loss": loss, "loss-crash": loss_crash,
-    "switch": switch, "footprint": footprint}
+    "crash": crash, "memberlist-crash": functools.partial(memberlist.measure, "crash"),
+    "silent": silent, "lan-silent": functools.partial(silent, flags=QUIET_LAN),
+    "lan-loss": lan_loss, "service": service, "pause": pause, "loss": loss,
+    "loss-crash": loss_crash, "switch": switch}
 
 
 if __name__ == "__main__":
+    wire.isolate()
     command_line.run(__doc__, FIGURES)

@@ -4,11 +4,13 @@
 """Measures what grows with a cluster (production.py); prints one JSON line a figure.
 
 join       N agents run; N-1 are told at once to join through the first. Times until all list all,
-           and until all know all services. Costs until no agent has logged for two seconds
+           and until all know all services. Costs until the agents have been quiet for seconds
 rest       traffic, CPU time and memory of an idle agent
-serf-rest  the same of `serf agent`
+
+memberlist-join and serf-rest measure the peers.
 """
 import argparse
+import functools
 import statistics
 import time
 from collections.abc import Sequence
@@ -16,6 +18,7 @@ from collections.abc import Sequence
 import agents
 import command_line
 from command_line import emit
+import memberlist
 import processes
 import production
 import serf
@@ -47,12 +50,12 @@ def knew_all(cluster: production.Cluster) -> tuple[float, float, int] | None:
 
 def join_once(cluster: production.Cluster) -> dict[str, float]:
     pairs = len(cluster.agents) * (len(cluster.agents) - 1)
-    before = spent(cluster.processes)
+    before = spent(cluster.running)
     begin = cluster.join_at_once()
 
     def look() -> dict[str, float] | None:
         cluster.wait_until_quiet()
-        packets, size, cpu = ((b - a) / pairs for a, b in zip(before, spent(cluster.processes)))
+        packets, size, cpu = ((b - a) / pairs for a, b in zip(before, spent(cluster.running)))
         if not (known := knew_all(cluster)):
             return None
         return {"join": known[0] - begin, "join-services": known[1] - begin, "failures": known[2],
@@ -91,7 +94,7 @@ def weigh(subject: str, running: Sequence[processes.Process],
 def rest(arguments: argparse.Namespace) -> None:
     with production.Cluster(arguments.binary, arguments.members) as cluster:
         cluster.form()
-        weigh("rollcall", cluster.processes, arguments)
+        weigh("rollcall", cluster.running, arguments)
 
 
 def serf_rest(arguments: argparse.Namespace) -> None:
@@ -102,4 +105,5 @@ def serf_rest(arguments: argparse.Namespace) -> None:
 
 if __name__ == "__main__":
     wire.isolate()
-    command_line.run(__doc__, {"join": join, "rest": rest, "serf-rest": serf_rest})
+    command_line.run(__doc__, {"join": join, "rest": rest, "serf-rest": serf_rest,
+                               "memberlist-join": functools.partial(memberlist.measure, "join")})

@@ -7,6 +7,7 @@ They have its key, its token file, data directories and the Raft log.
 import json
 import pathlib
 import re
+import selectors
 import socket
 import subprocess
 import time
@@ -33,8 +34,12 @@ class Cluster(agents.Cluster):
             agent.add_flags("--key-file", str(files / "cluster.key"), "--token-file",
                             str(files / "tokens"), "--service", "checkout:8080")
 
+    def __exit__(self, *_: object) -> None:
+        with processes.ahead_of_others():  # or the survivors keep both cores busy
+            super().__exit__()
+
     @property
-    def processes(self) -> list[processes.Process]:
+    def running(self) -> list[processes.Process]:
         return [agent.process for agent in self.agents]
 
     def start(self) -> None:
@@ -43,7 +48,7 @@ class Cluster(agents.Cluster):
         processes.wait_until("the log", lambda: view_size(self.agents[0]) == 1)
 
     def join_at_once(self) -> float:
-        """Tells all to join through the first, and returns when that began."""
+        """Tells all to join through the first, again after a timeout. Returns when that began."""
         first, *rest = self.agents
         body = json.dumps({"addresses": [first.address]})
         request = (f"POST /v1/join HTTP/1.1\r\nHost: {agents.LOOPBACK}\r\n"
@@ -55,20 +60,31 @@ class Cluster(agents.Cluster):
             begin = agents.now()
             for connection in sockets:
                 connection.sendall(request)
-        for connection in sockets:
-            with connection:
-                if b" 200 " not in (answer := connection.recv(4096)):
-                    raise processes.GaveUp(f"a join was answered with {answer!r}")
+        with selectors.DefaultSelector() as waiting:
+            for connection in sockets:
+                waiting.register(connection, selectors.EVENT_READ, connection)
+            while waiting.get_map():
+                if agents.now() - begin > processes.PATIENCE_SECONDS:
+                    raise processes.GaveUp(f"{len(waiting.get_map())} agents could not join")
+                time.sleep(0.25)
+                for key, _ in waiting.select(0):
+                    if key.data.recv(4096).startswith(b"HTTP/1.1 200"):
+                        waiting.unregister(key.data).data.close()
+                    else:
+                        key.data.sendall(request)
         return begin
 
     def wait_until_quiet(self) -> None:
-        """Until no agent has logged an event for two seconds. Sends no packet."""
+        """Until no agent has logged an event for a few seconds. Sends no packet."""
         before, size = -1.0, 0
+        deadline = time.monotonic() + processes.PATIENCE_SECONDS
         # Less than a line for each agent: they also log statistics.
         while before < 0 or size - before > 100 * len(self.agents):
+            if time.monotonic() > deadline:
+                raise processes.GaveUp("the agents did not come to rest")
             before = size
-            time.sleep(2)
-            size = sum(process.log.stat().st_size for process in self.processes)
+            time.sleep(2 + len(self.agents) / 150)
+            size = sum(process.log.stat().st_size for process in self.running)
 
     def form(self) -> None:
         """Every agent has the agreed view of all, and three vote."""

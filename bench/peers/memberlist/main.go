@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Measures hashicorp/memberlist with its LAN defaults, each member a process of its own, on
+// Measures hashicorp/memberlist with its LAN defaults and a key, each member a process, on
 // loopback: how long until all know of a SIGKILL, and how long until all list a cluster that
-// joins through one member at once. Prints one JSON line a figure.
+// joins through one member at once. The arguments are the names. Prints one JSON line a figure.
 //
 // Build, without a network, from Debian's golang-github-hashicorp-memberlist-dev:
 //
@@ -28,7 +28,7 @@ import (
 )
 
 // Our own limit on any single wait, far above what memberlist needs for 100 members.
-const patience = 120 * time.Second
+const patience = 300 * time.Second
 
 // ---- one member: a process that prints a line for everything its member list reports ----
 
@@ -49,6 +49,15 @@ func (r *reporter) NotifyJoin(node *memberlist.Node)   { r.say("up", node.Name) 
 func (r *reporter) NotifyLeave(node *memberlist.Node)  { r.say("down", node.Name) }
 func (r *reporter) NotifyUpdate(node *memberlist.Node) {}
 
+// service announces one service in the member's metadata.
+type service struct{}
+
+func (service) NodeMeta(int) []byte             { return []byte("checkout:8080") }
+func (service) NotifyMsg([]byte)                {}
+func (service) GetBroadcasts(int, int) [][]byte { return nil }
+func (service) LocalState(bool) []byte          { return nil }
+func (service) MergeRemoteState([]byte, bool)   {}
+
 func runMember(name string, port int) {
 	report := &reporter{out: bufio.NewWriter(os.Stdout)}
 	config := memberlist.DefaultLANConfig()
@@ -58,6 +67,8 @@ func runMember(name string, port int) {
 	config.BindPort = port
 	config.AdvertisePort = port
 	config.Events = report
+	config.Delegate = service{}
+	config.SecretKey = []byte(strings.Repeat("k", 32))
 	config.Logger = log.New(io.Discard, "", 0)
 	list, err := memberlist.Create(config)
 	if err != nil {
@@ -67,8 +78,12 @@ func runMember(name string, port int) {
 	report.say("ready", name)
 	input := bufio.NewScanner(os.Stdin)
 	for input.Scan() {
-		if _, err := list.Join([]string{input.Text()}); err != nil {
-			fmt.Fprintln(os.Stderr, "memberlist_bench: join:", err)
+		// A member refuses more than 128 joins at a time.
+		for {
+			if _, err := list.Join([]string{input.Text()}); err == nil {
+				break
+			}
+			time.Sleep(250 * time.Millisecond)
 		}
 	}
 }
@@ -100,7 +115,7 @@ type cluster struct {
 func start(count, basePort int) (*cluster, error) {
 	c := &cluster{lines: make(chan line, 1<<16)}
 	for i := 0; i < count; i++ {
-		m := &member{name: fmt.Sprintf("node%d", i+1), port: basePort + i}
+		m := &member{name: flag.Arg(i), port: basePort + i}
 		m.process = exec.Command("/proc/self/exe", "-member", m.name, "-port", fmt.Sprint(m.port))
 		m.process.Stderr = os.Stderr
 		output, err := m.process.StdoutPipe()
@@ -227,7 +242,6 @@ func print(figure string, count int, samples []time.Duration) {
 	json.NewEncoder(os.Stdout).Encode(map[string]any{
 		"figure": figure, "subject": "memberlist", "members": count, "unit": "s",
 		"value": seconds[len(seconds)/2], "samples": seconds,
-		"command": "memberlist_bench " + strings.Join(os.Args[1:], " "),
 	})
 }
 
@@ -274,7 +288,6 @@ func measureCrash(count, basePort, repetitions int) ([]time.Duration, error) {
 func main() {
 	name := flag.String("member", "", "run one member of this name (used by the driver)")
 	port := flag.Int("port", 0, "port of that member")
-	count := flag.Int("members", 100, "members of the cluster")
 	basePort := flag.Int("base-port", 27946, "port of the first member")
 	repetitions := flag.Int("repetitions", 5, "samples of each figure")
 	figure := flag.String("figure", "join,crash", "which to measure")
@@ -292,11 +305,11 @@ func main() {
 			fmt.Fprintf(os.Stderr, "memberlist_bench: no figure is called '%s'; there are: join, crash\n", f)
 			os.Exit(2)
 		}
-		samples, err := measure(*count, *basePort, *repetitions)
+		samples, err := measure(flag.NArg(), *basePort, *repetitions)
 		if err != nil {
 			fmt.Fprintln(os.Stderr, "memberlist_bench:", err)
 			os.Exit(1)
 		}
-		print(f, *count, samples)
+		print(f, flag.NArg(), samples)
 	}
 }
