@@ -181,6 +181,8 @@ struct Peer {
   bool avoids_leading = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
+  /// Only of this member itself: many are joining, and its list may lack some for a while.
+  bool awaits_members = false;
   std::string zone;     // of its tag "zone"
   std::string address;  // "host:port"
 

@@ -193,6 +193,14 @@ bool Node::is_trying_to_join() const {
   return state_->is_trying_to_join();
 }
 
+Duration Node::batch_interval() const {
+  return state_->context.batch_interval;
+}
+
+bool Node::awaits_first_batch() const {
+  return state_->awaits_first_batch();
+}
+
 bool Node::has_synced() const {
   return state_->has_synced();
 }

@@ -278,6 +278,9 @@ class Node {
   [[nodiscard]] bool is_trying_to_join() const;
   /// Whether it has had the whole member list of another node. One that was merely found has not.
   [[nodiscard]] bool has_synced() const;
+  /// Zero unless so many members join that their records arrive in batches.
+  [[nodiscard]] Duration batch_interval() const;
+  [[nodiscard]] bool awaits_first_batch() const;
   /// In the phase conflict: the tags of the running member that has this node's name.
   [[nodiscard]] Bytes name_holder_tags() const;
 

@@ -80,6 +80,9 @@ class Node::State final : private Registrar,
   Joiner& joiner() { return joiner_; }
   SettingsKeeper& settings() { return settings_; }
   [[nodiscard]] bool is_trying_to_join() const { return joiner_.is_trying(); }
+  [[nodiscard]] bool awaits_first_batch() const {
+    return batch_client_.is_active() && !has_synced();
+  }
   [[nodiscard]] bool has_synced() const { return anti_entropy_.has_synced(); }
 
  private:

@@ -140,7 +140,12 @@ void ClusterPicture::compare_both(const InView& member, const Known& known, Inst
 }
 
 void ClusterPicture::on_absent(const InView& member, Instant now) {
-  const Instant since = absent_since_.try_emplace(member.name, now).first->second;
+  Instant& since = absent_since_.try_emplace(member.name, now).first->second;
+  if (const Peer* const self = peer(self_); self != nullptr && self->awaits_members) {
+    since = never;
+    return;
+  }
+  since = std::min(since, now);
   if (now - since >= absent_after_) {
     failed_.push_back({.name = member.name, .life = member.life});
   } else {

@@ -65,5 +65,19 @@ TEST_F(LeaderChoiceTest, TellsAnOperatorWhatStandsInTheWay) {
   EXPECT_THAT(why_not_leader(peers_[1].name, picture()), HasSubstr("version of " + peers_[2].name));
 }
 
+TEST_F(LeaderChoiceTest, AnUnknownMemberIsNotFailedWhileBatchesMayBringIt) {
+  using std::chrono::seconds;
+  peers_.pop_back();
+  peers_[1].awaits_members = true;
+  ClusterPicture seen = picture();
+  seen.set_view(cluster_, Instant(seconds(30)));
+  EXPECT_TRUE(seen.failed().empty());
+  peers_[1].awaits_members = false;
+  seen.set_peers(peers_, Instant(seconds(40)));
+  EXPECT_TRUE(seen.failed().empty());
+  seen.on_deadline(Instant(seconds(45)));
+  EXPECT_EQ(seen.failed().size(), 1U);
+}
+
 }  // namespace
 }  // namespace rollcall::consensus

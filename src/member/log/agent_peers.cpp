@@ -48,13 +48,15 @@ consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {
 
 }  // namespace
 
-bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Slot> changed) {
+bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Slot> changed,
+                        bool knows_log) {
   bool is_news = forget_gone(table, changed);
   for (const core::Slot slot : changed) {
     if (!table.is_used(slot)) continue;
     consensus::Peer peer = to_peer(table, slot);
     names_[core::index_of(slot)] = peer.name;
     const auto [at, is_new] = peers_.try_emplace(peer.name, peer);
+    if (knows_log) at->second.knows_a_log = peer.knows_a_log;
     is_news = is_news || is_new || at->second != peer;
     at->second = std::move(peer);
   }

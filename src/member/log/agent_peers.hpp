@@ -20,7 +20,9 @@ namespace rollcall::member {
 class AgentPeers {
  public:
   /// Takes over the records in the given slots; true if the list is another now.
-  bool update(const core::MemberTable& table, std::span<const core::Slot> changed);
+  /// With `knows_log`, it is no news that another member has found the log too.
+  bool update(const core::MemberTable& table, std::span<const core::Slot> changed,
+              bool knows_log = false);
   [[nodiscard]] consensus::Peers list() const;
 
  private:

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/prng.hpp"
+
 namespace rollcall::member {
 
 Duration copy_interval(Duration time_per_member, const core::Node& node) {
@@ -28,6 +30,7 @@ bool LogBridge::on_command(CommandId id, const Command& command) {
 
 void LogBridge::advertise(const Advertisement& advertisement) {
   const consensus::LogId& log = advertisement.log;
+  knows_log_ = advertisement.knows_a_log || !log.is_nobody();
   if (!log.is_nobody() && std::exchange(persisted_log_, log) != log) {
     context_.persister.put(PersistLog{log});
   }
@@ -41,12 +44,38 @@ void LogBridge::set_tags(CommandId id, Tags tags) {
   context_.give_node(core::SetTagsCommand{std::move(tags)}, id);
 }
 
+/// Batches end everywhere at once, and the log is in no hurry to hear of that.
+void LogBridge::follow_batches(bool has_batches) {
+  constexpr Duration spread_per_member = std::chrono::milliseconds(30);
+  if (std::exchange(has_batches_, has_batches) != has_batches) {
+    const Duration spread = spread_per_member * (has_batches ? 0 : context_.members().live_count());
+    refresh_at_ = context_.now + scaled(spread, Prng(context_.node().life().id.high).unit());
+  }
+  if (context_.now < refresh_at_) return;
+  refresh_at_ = never;
+  are_peers_new_ = true;
+}
+
+void LogBridge::note_changes(std::span<const core::Slot> changed) {
+  const core::MemberTable& members = context_.members();
+  are_peers_new_ = true;
+  last_change_ = context_.now;
+  first_change_ = std::min(first_change_, context_.now);
+  has_any_ended_ = has_any_ended_ || std::ranges::any_of(changed, [&](core::Slot slot) {
+                     return members.is_used(slot) && !core::is_live(members.at(slot).state);
+                   });
+}
+
 /// A member that is still joining, or is kept out, must not be taken for alone: it could bootstrap
 /// a second log.
 void LogBridge::after_input(std::span<const core::Slot> changed) {
   if (!has_log_) return;
   const core::Node& node = context_.node();
-  if (!changed.empty() && peers_.update(node.members(), changed)) are_peers_new_ = true;
+  const bool has_batches = node.batch_interval() != Duration::zero();
+  if (!changed.empty() && peers_.update(node.members(), changed, has_batches && knows_log_)) {
+    note_changes(changed);
+  }
+  follow_batches(has_batches);
   const bool is_cut_off = node.join_trouble().were_most_silent && node.members().live_count() <= 1;
   if (std::exchange(is_cut_off_, is_cut_off) != is_cut_off) are_peers_new_ = true;
   if (!are_peers_new_) return;
@@ -55,13 +84,25 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
                                 phase != Phase::conflict && !node.is_shut_out());
   if (!has_looked_) return;
   due_ = published_ + copy_interval(time_per_member, node);
+  if (has_batches && first_change_ != never && !has_any_ended_) {
+    // The log gets a burst of joins as a whole, and not each batch of it.
+    const Instant paused = last_change_ + 2 * node.batch_interval();
+    due_ = std::max(due_, std::min(paused, first_change_ + 5 * node.batch_interval()));
+    if (node.awaits_first_batch()) {
+      first_change_ = context_.now;
+      due_ = never;
+    }
+  }
   if (context_.now < due_) return;
+  first_change_ = never;
+  has_any_ended_ = false;
   published_ = context_.now;
   due_ = never;
   are_peers_new_ = false;
   consensus::Peers peers = peers_.list();
   for (consensus::Peer& peer : peers) {
     peer.is_cut_off = is_cut_off && peer.name == node.config().name;
+    peer.awaits_members = has_batches && peer.name == node.config().name;
   }
   context_.add(PublishPeers{std::move(peers)});
 }

@@ -22,10 +22,12 @@ class LogBridge final : public Extension {
 
   bool on_command(CommandId id, const Command& command) override;
   void after_input(std::span<const core::Slot> changed) override;
-  [[nodiscard]] Instant next_deadline() const override { return due_; }
+  [[nodiscard]] Instant next_deadline() const override { return std::min(due_, refresh_at_); }
 
  private:
   void advertise(const Advertisement& advertisement);
+  void follow_batches(bool has_batches);
+  void note_changes(std::span<const core::Slot> changed);
   void set_tags(CommandId id, Tags tags);
 
   bool has_log_;
@@ -37,6 +39,13 @@ class LogBridge final : public Extension {
   bool has_looked_ = false;
   Instant published_{};
   Instant due_ = never;
+  bool has_batches_ = false;
+  bool knows_log_ = false;
+  Instant refresh_at_ = never;
+  // Of the changes that are not published yet.
+  bool has_any_ended_ = false;
+  Instant first_change_ = never;
+  Instant last_change_{};
 };
 
 }  // namespace rollcall::member
