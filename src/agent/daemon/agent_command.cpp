@@ -196,7 +196,10 @@ class Process {
       if (is_ready_) notify_service_manager("STATUS=");
       return never_again;
     }
-    if (!is_ready_ && Clock::now() < ready_by_) return Clock::now() + std::chrono::milliseconds(20);
+    if (const auto now = Clock::now(); !is_ready_ && now < ready_by_) {
+      const auto waited = start_duration - (ready_by_ - now);
+      return std::min(now + std::chrono::milliseconds(20) + waited / 8, ready_by_);
+    }
     if (!is_ready_) log_.write(LogLevel::warn, "not ready for lookups: " + why);
     notify_service_manager(is_ready_ ? "READY=1" : "READY=1\nSTATUS=" + why);
     return ready_by_ = never_again;

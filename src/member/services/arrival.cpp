@@ -11,8 +11,8 @@
 namespace rollcall::member {
 namespace {
 
-/// A look walks over all members.
-constexpr Duration arrival_look_interval = std::chrono::milliseconds(25);
+/// For the waits that end by time alone.
+constexpr Duration arrival_look_interval = std::chrono::milliseconds(500);
 /// Where nothing shows whether more is to come.
 constexpr Duration listen_time = std::chrono::seconds(1);
 /// For saved peers that nobody else knows, and that do not answer.
@@ -45,7 +45,6 @@ void Arrival::after_input(std::span<const core::Slot>) {
     next_look_ = never;
     return;
   }
-  if (next_look_ != never && context_.now < next_look_) return;
   is_over_ = has_heard_all();
   if (!is_over_ && !has_warned_ && context_.now - joined_at_ >= quiet_wait_max) warn_of_wait();
   if (!is_over_ && context_.now - joined_at_ >= wait_max) {
@@ -53,7 +52,8 @@ void Arrival::after_input(std::span<const core::Slot>) {
                   duration_text(wait_max) + "; lookups are answered without them");
     is_over_ = true;
   }
-  next_look_ = is_over_ ? never : context_.now + arrival_look_interval;
+  const auto looks = (context_.now - joined_at_) / arrival_look_interval;
+  next_look_ = is_over_ ? never : joined_at_ + (looks + 1) * arrival_look_interval;
 }
 
 void Arrival::warn_of_wait() {
@@ -77,14 +77,15 @@ bool Arrival::is_meant_to_be_alone() const {
          std::ranges::all_of(trouble.attempts, is_on_lan);
 }
 
-bool Arrival::has_heard_all() const {
+bool Arrival::has_heard_all() {
   const core::Node& node = context_.node();
   const Duration waited = context_.now - joined_at_;
   if (!node.has_synced() || (node.is_trying_to_join() && waited < silent_peer_time)) return false;
   // The seed that answered first may be a newcomer too.
   if (origin_.has_several_seeds && !origin_.remembers_peers && waited < listen_time) return false;
+  if (context_.members().is_used(awaited_) && !has_heard(awaited_)) return false;
   return std::ranges::all_of(context_.members().slots(),
-                             [this](core::Slot slot) { return has_heard(slot); });
+                             [this](core::Slot slot) { return has_heard(awaited_ = slot); });
 }
 
 bool Arrival::has_heard(core::Slot slot) const {

@@ -34,7 +34,7 @@ class Arrival final : public Extension {
  private:
   void warn_of_wait();
   [[nodiscard]] bool is_meant_to_be_alone() const;
-  [[nodiscard]] bool has_heard_all() const;
+  [[nodiscard]] bool has_heard_all();
   [[nodiscard]] bool has_heard(core::Slot slot) const;
 
   Origin origin_;
@@ -42,6 +42,7 @@ class Arrival final : public Extension {
   bool has_given_up_ = false;
   bool has_warned_ = false;
   Instant joined_at_ = never;
+  core::Slot awaited_{};  // looked at first, which saves most walks over all members
   Instant next_look_ = never;
 };
 
