@@ -84,6 +84,12 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
                                 phase != Phase::conflict && !node.is_shut_out());
   if (!has_looked_) return;
   due_ = published_ + copy_interval(time_per_member, node);
+  // A voter must hear at once that its leader has failed. Others first collect what belongs
+  // together.
+  if (persisted_log_.is_nobody() && first_change_ != never) {
+    const Duration gathering = gathering_per_member * (node.members().size() - 1);
+    due_ = std::max(due_, first_change_ + std::min(gathering, gathering_max));
+  }
   if (has_batches && first_change_ != never && !has_any_ended_) {
     // The log gets a burst of joins as a whole, and not each batch of it.
     const Instant paused = last_change_ + 2 * node.batch_interval();
