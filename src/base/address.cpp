@@ -68,7 +68,12 @@ std::optional<HostPort> parse_bracketed(std::string_view text,
 std::string ip_text(const Address& address) {
   std::array<char, INET6_ADDRSTRLEN> buffer{};
   if (address.is_v4()) {
-    inet_ntop(AF_INET, address.ip.data() + Address::v4_prefix.size(), buffer.data(), buffer.size());
+    // inet_ntop() would call sprintf(), for each event.
+    char* at = buffer.data();
+    for (std::size_t i = Address::v4_prefix.size(); i < address.ip.size(); ++i) {
+      if (at != buffer.data()) *at++ = '.';
+      at = std::to_chars(at, at + 3, address.ip[i]).ptr;
+    }
   } else {
     inet_ntop(AF_INET6, address.ip.data(), buffer.data(), buffer.size());
   }

@@ -16,7 +16,12 @@ std::string hex_text(std::uint64_t word) {
 }
 
 std::string to_text(const LifeId& id) {
-  return hex_text(id.high) + hex_text(id.low);
+  std::string text(32, '0');
+  for (std::size_t i = 0; i < 16; ++i) {
+    text[15 - i] = hex_digits[(id.high >> (4 * i)) & 0xFU];
+    text[31 - i] = hex_digits[(id.low >> (4 * i)) & 0xFU];
+  }
+  return text;
 }
 
 std::optional<LifeId> parse_life_id(std::string_view text) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "wire/cursor.hpp"
+#include "wire/versions.hpp"
 
 namespace rollcall::wire {
 namespace {
@@ -89,6 +90,16 @@ std::optional<std::string_view> find_tag(Bytes bytes, std::string_view key) {
     if (pair->key == key) return pair->value;
   }
   return std::nullopt;
+}
+
+Tags decode_user_tags(Bytes bytes) {
+  Tags tags;
+  for (TagReader in(bytes); !in.at_end();) {
+    const auto pair = in.next();
+    if (!pair) break;
+    if (!pair->key.starts_with(system_tag_prefix)) tags.emplace(pair->key, pair->value);
+  }
+  return tags;
 }
 
 ByteVector without_tag(Bytes bytes, std::string_view key) {

@@ -24,6 +24,8 @@ std::expected<ByteVector, DecodeError> encode_tags(const Tags& tags,
 /// Refused: anything that encode_tags() would not have written.
 std::expected<Tags, DecodeError> decode_tags(Bytes bytes, std::size_t bytes_max = tags_bytes_max);
 
+/// Those that are not rollcall's own, of bytes that are known to be valid.
+Tags decode_user_tags(Bytes bytes);
 /// The value of one of them, without building the map. The view points into the bytes.
 std::optional<std::string_view> find_tag(Bytes bytes, std::string_view key);
 

@@ -151,7 +151,7 @@ class LookupsByTags : public Lookups {
       if (!world_.answers_lookups(member)) return false;
       const core::MemberTable& members = world_.local(member).node().members();
       const core::Slot slot = members.find(world_.name(owner)).value();
-      return member::user_tags(core::tags_of(members, slot)) != all;
+      return core::user_tags_of(members, slot) != all;
     };
     return world_.world().run_until(misses, time, 500us);
   }

@@ -182,7 +182,9 @@ void Replica::on_peers(const Peers& peers, Instant now, ReplicaEffects& effects)
   state_->input(now, effects, [&] {
     const std::optional<Life> leader_before = state_->log.leader_life();
     state_->context.peers = peers;
-    std::ranges::sort(state_->context.peers, {}, &Peer::name);
+    if (!std::ranges::is_sorted(peers, {}, &Peer::name)) {
+      std::ranges::sort(state_->context.peers, {}, &Peer::name);
+    }
     state_->log.on_peers(leader_before);
     state_->autopilot.on_peers();
     state_->merge.on_peers();

@@ -81,6 +81,14 @@ PartedTags part_tags(const wire::Tags& tags, std::size_t room_kept) {
   return parted;
 }
 
+wire::Tags user_tags_of(const MemberTable& table, Slot slot) {
+  wire::Tags tags = wire::decode_user_tags(table.at(slot).tags);
+  if (const FactList* const more = more_tags_of(table, slot)) tags.merge(more->map());
+  std::erase_if(tags,
+                [](const auto& tag) { return tag.first.starts_with(wire::system_tag_prefix); });
+  return tags;
+}
+
 wire::Tags tags_of(const MemberTable& table, Slot slot) {
   auto tags = wire::decode_tags(table.at(slot).tags);
   if (!tags) return {};

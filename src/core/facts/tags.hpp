@@ -35,6 +35,8 @@ PartedTags part_tags(const wire::Tags& tags, std::size_t room_kept = 0);
 
 /// All tags of a member, as far as they are known here.
 wire::Tags tags_of(const MemberTable& table, Slot slot);
+/// The same without rollcall's own.
+wire::Tags user_tags_of(const MemberTable& table, Slot slot);
 std::optional<std::string_view> tag_of(const MemberTable& table, Slot slot, std::string_view key);
 
 }  // namespace rollcall::core

@@ -37,11 +37,6 @@ void add_version_tag(Tags& tags) {
                             std::to_string(wire::protocol_latest) + " " + std::string(version()));
 }
 
-Tags user_tags(Tags tags) {
-  std::erase_if(tags, [](const auto& tag) { return is_system_tag(tag.first); });
-  return tags;
-}
-
 std::string advertisement_text(const Advertisement& vote) {
   std::string text = hex_text(vote.voter) + ".";
   if (!vote.log.is_nobody()) text += to_text(vote.log);

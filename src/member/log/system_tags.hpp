@@ -47,9 +47,6 @@ inline bool is_system_tag(std::string_view key) {
 /// Adds which versions of the protocol this program speaks.
 void add_version_tag(Tags& tags);
 
-/// The tags without rollcall's own.
-Tags user_tags(Tags tags);
-
 /// Never empty: a member with this tag takes part in the agreement, even if there is nothing else
 /// to publish.
 std::string advertisement_text(const Advertisement& vote);

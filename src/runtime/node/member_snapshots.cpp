@@ -76,7 +76,7 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
     member.protocol = versions.latest;
   }
   member.has_identity = core::proof_of(record).has_value();
-  member.tags = member::user_tags(core::tags_of(table, slot));
+  member.tags = core::user_tags_of(table, slot);
   if (record.rtt > Duration::zero()) member.rtt = record.rtt;
   member.coordinates = member::coordinates_of(table, slot);
   if (member.coordinates == Coordinates{}) member.coordinates.reset();
@@ -191,18 +191,17 @@ Member MemberSnapshots::describe(const core::Publish& event, const core::MemberT
                                  Clocks clocks) {
   Member member;
   const auto slot = table.find(event.name);
-  const auto last = find(event.name);
-  const std::string id = to_text(event.life.id);
+  std::string id = to_text(event.life.id);
   if (slot && table.at(*slot).life == event.life) {
     member = make(table, *slot, wall_time(table.at(*slot).since, clocks));
-  } else if (last && last->id == id) {
+  } else if (const auto last = find(event.name); last && last->id == id) {
     member = *last;
     member.services = std::vector<Service>();  // they end with their life
   } else {
     member.since = clocks.wall;
   }
   member.name = event.name;
-  member.id = id;
+  member.id = std::move(id);
   member.incarnation = event.incarnation;
   member.address = to_text(event.address);
   if (const auto state = state_after(event.kind)) member.state = *state;

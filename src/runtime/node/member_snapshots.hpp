@@ -8,6 +8,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "core/effects.hpp"
@@ -84,9 +85,9 @@ class MemberSnapshots {
   const member::Services& own_services_;
   const std::set<core::Slot>* long_suspects_;
   const std::set<core::Slot>* restarting_;
-  std::map<std::string, MemberServices, std::less<>> services_;  // by member
-  std::vector<Entry> entries_;                                   // by slot
-  std::vector<core::Slot> order_;                                // the slots in use, by name
+  std::unordered_map<std::string, MemberServices> services_;  // by member
+  std::vector<Entry> entries_;                                // by slot
+  std::vector<core::Slot> order_;                             // the slots in use, by name
 };
 
 /// Whether the difference is one that readers are told as member-update, services aside.

@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <map>
 #include <memory>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "member/local_member.hpp"
@@ -66,7 +66,7 @@ class Publisher {
   std::vector<core::Slot> changed_;
   std::vector<NewEvent> events_;
   /// By name, the last of events_ that shows all of a member.
-  std::map<std::string, std::size_t, std::less<>> updates_;
+  std::unordered_map<std::string, std::size_t> updates_;
   Instant published_{};
   Instant due_ = never;
 };
