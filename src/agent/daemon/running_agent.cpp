@@ -466,10 +466,12 @@ void RunningAgent::log_new_events() {
       log_.write(LogLevel::warn, "events were lost before they could be logged",
                  {{"after", logged_}, {"until", batch.events.front()->index - 1}});
     }
+    std::string lines;
     for (const auto& event : batch.events) {
       metrics_.on_event(*event);
-      log_event(*event);
+      log_event(*event, lines);
     }
+    log_.flush(lines);
     logged_ = batch.events.back()->index;
     last_event_ = Clock::now();
   }
@@ -483,12 +485,17 @@ void RunningAgent::append_settings(LogFields& fields) const {
   fields["settings_by"] = now->by;
 }
 
-void RunningAgent::log_event(const Event& event) {
+void RunningAgent::log_event(const Event& event, std::string& lines) {
   if (auto record = views_.on_event(event)) {
+    log_.flush(lines);
     log_.record(level_of(event.type), std::move(*record));
   }
   if (event.type == EventType::view) return;  // all of it has been said
-  LogFields fields = {{"member", event.member.name}, {"address", event.member.address}};
+  constexpr std::size_t usual_fields = 8;
+  LogFields fields = LogFields::object();
+  fields.get_ref<LogFields::object_t&>().reserve(usual_fields);
+  fields["member"] = event.member.name;
+  fields["address"] = event.member.address;
   if (!event.by.empty()) fields["by"] = event.by;
   if (event.settings) append_change(fields, *event.settings);
   if (event.type == EventType::leader_changed) {
@@ -506,7 +513,8 @@ void RunningAgent::log_event(const Event& event) {
   const bool has_failure = std::ranges::any_of(event.services, [](const ServiceEvent& one) {
     return one.change == ServiceEvent::Change::health && one.health == Health::critical;
   });
-  log_.write(has_failure ? LogLevel::warn : level_of(event.type), to_text(event.type), fields);
+  log_.collect(lines, has_failure ? LogLevel::warn : level_of(event.type), to_text(event.type),
+               fields);
 }
 
 void RunningAgent::log_phase(Phase phase) const {

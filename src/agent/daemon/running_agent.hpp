@@ -113,7 +113,7 @@ class RunningAgent {
   void log_unreachable_address(const Settings& settings) const;
   void begin_event_log();
   void log_new_events();
-  void log_event(const Event& event);
+  void log_event(const Event& event, std::string& lines);
   void log_phase(Phase phase) const;
   void log_join_stages(const Status& status);
   void log_voters();

@@ -6,7 +6,9 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <climits>
 #include <cstdlib>
+#include <mutex>
 #include <utility>
 #include <vector>
 
@@ -68,24 +70,6 @@ std::string json_line(LogLevel level, std::string_view message, const LogFields&
   return whole_json(line);
 }
 
-constexpr const char* record_logger = "record";
-
-/// The time before a line of text; a record, and a line of JSON, is as it was made.
-class LineFormatter final : public spdlog::formatter {
- public:
-  void format(const spdlog::details::log_msg& message, spdlog::memory_buf_t& out) override {
-    const bool is_record = message.logger_name == record_logger;
-    (is_record ? bare_ : stamped_).format(message, out);
-  }
-  [[nodiscard]] std::unique_ptr<spdlog::formatter> clone() const override {
-    return std::make_unique<LineFormatter>();
-  }
-
- private:
-  spdlog::pattern_formatter bare_{bare_pattern};
-  spdlog::pattern_formatter stamped_{text_pattern};
-};
-
 }  // namespace
 
 /// Child processes inherit JOURNAL_STREAM, so it counts only if it names standard error.
@@ -101,8 +85,13 @@ std::string fields_text(const LogFields& fields) {
   for (const auto& [name, value] : fields.items()) {
     if (!text.empty()) text += ' ';
     text.append(name).append("=");
-    const bool is_word = value.is_string() && is_bare(value.get<std::string>());
-    text += is_word ? value.get<std::string>() : whole_json(value);
+    const bool is_word = value.is_string() && is_bare(value.get_ref<const std::string&>());
+    if (is_word) {
+      text += value.get_ref<const std::string&>();
+    } else {
+      text += value.is_number_unsigned() ? std::to_string(value.get<std::uint64_t>())
+                                         : whole_json(value);
+    }
   }
   return text;
 }
@@ -113,23 +102,30 @@ struct Log::Impl {
       : file(settings.log_file),
         is_json(settings.log_format == schema::LogFormat::json),
         least(settings.log_level) {
-    for (spdlog::logger* logger : {&lines, &records}) {
-      logger->flush_on(spdlog::level::info);
-      // The library's own words about a line that it could not write go nowhere: there is nowhere.
-      logger->set_error_handler([](const std::string&) {});
-    }
+    lines.flush_on(spdlog::level::info);
+    // The library's own words about a line that it could not write go nowhere: there is nowhere.
+    lines.set_error_handler([](const std::string&) {});
+  }
+
+  [[nodiscard]] const char* priority(LogLevel level) const {
+    return is_journal ? journal_priority(level) : "";
+  }
+
+  std::string line(LogLevel level, std::string_view message, const LogFields& fields) {
+    if (is_json) return priority(level) + json_line(level, message, fields);
+    const std::string text = text_line(level, message, fields);
+    if (is_journal) return priority(level) + text;  // the journal adds the time itself
+    spdlog::memory_buf_t stamped;
+    const std::lock_guard lock(stamp_mutex);
+    stamp.format({"", spdlog::level::info, text}, stamped);
+    return {stamped.data(), stamped.size()};
   }
 
   void write(LogLevel level, std::string_view message, const LogFields& fields) {
-    if (is_json) return put(records, level, json_line(level, message, fields));
-    // The journal adds the time itself.
-    put(is_journal ? records : lines, level, text_line(level, message, fields));
+    put(line(level, message, fields));
   }
 
-  void put(spdlog::logger& logger, LogLevel level, std::string line) const {
-    if (is_journal) line.insert(0, journal_priority(level));
-    logger.log(spdlog::level::info, spdlog::string_view_t(line));
-  }
+  void put(const std::string& text) { lines.log(spdlog::level::info, spdlog::string_view_t(text)); }
 
   std::string file;
   bool is_json;
@@ -138,7 +134,8 @@ struct Log::Impl {
   std::shared_ptr<spdlog::sinks::dist_sink_mt> sinks =
       std::make_shared<spdlog::sinks::dist_sink_mt>();
   spdlog::logger lines{"rollcall", sinks};
-  spdlog::logger records{record_logger, sinks};
+  std::mutex stamp_mutex;
+  spdlog::pattern_formatter stamp{text_pattern, spdlog::pattern_time_type::local, ""};
 };
 
 Log::Log(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -156,6 +153,20 @@ void Log::write(LogLevel level, std::string_view message, const LogFields& field
   if (level >= impl_->least) impl_->write(level, message, fields);
 }
 
+void Log::collect(std::string& lines, LogLevel level, std::string_view message,
+                  const LogFields& fields) const {
+  if (level < impl_->least) return;
+  const std::string line = impl_->line(level, message, fields);
+  // Up to this size, a pipe does not mix a write with those of other processes.
+  if (lines.size() + line.size() >= PIPE_BUF) flush(lines);
+  lines.append(lines.empty() ? "" : "\n").append(line);
+}
+
+void Log::flush(std::string& lines) const {
+  if (!lines.empty()) impl_->put(lines);
+  lines.clear();
+}
+
 void Log::warn_always(std::string_view message, const LogFields& fields) const {
   impl_->write(LogLevel::warn, message, fields);
 }
@@ -163,7 +174,7 @@ void Log::warn_always(std::string_view message, const LogFields& fields) const {
 void Log::record(LogLevel level, LogFields fields) const {
   if (level < impl_->least) return;
   fields["time"] = time_text(std::chrono::system_clock::now());
-  impl_->put(impl_->records, level, whole_json(fields));
+  impl_->put(impl_->priority(level) + whole_json(fields));
 }
 
 std::expected<void, std::string> Log::reopen() try {
@@ -173,7 +184,7 @@ std::expected<void, std::string> Log::reopen() try {
   } else {
     sink = std::make_shared<spdlog::sinks::basic_file_sink_mt>(impl_->file);
   }
-  sink->set_formatter(std::make_unique<LineFormatter>());
+  sink->set_formatter(std::make_unique<spdlog::pattern_formatter>(bare_pattern));
   impl_->sinks->set_sinks({std::move(sink)});
   return {};
 } catch (const spdlog::spdlog_ex& error) {

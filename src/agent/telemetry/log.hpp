@@ -34,6 +34,11 @@ class Log {
   ~Log();
 
   void write(LogLevel level, std::string_view message, const LogFields& fields = {}) const;
+  /// Like write(), but adds the line to `lines`, so that many share one system call.
+  void collect(std::string& lines, LogLevel level, std::string_view message,
+               const LogFields& fields) const;
+  /// Writes and clears them.
+  void flush(std::string& lines) const;
   /// Writes a warning at every log level. For a configuration that does not do what it says.
   void warn_always(std::string_view message, const LogFields& fields = {}) const;
 
