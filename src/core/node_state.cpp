@@ -312,6 +312,7 @@ void Node::State::stream_ping(Slot slot, Duration timeout) {
 
 void Node::State::on_member_changed(Slot slot) {
   peer_saver_.on_member_changed();
+  lost_members_.on_member_changed();
   context.routes.on_member_changed(slot);
   if (context.is_self(slot)) facts_.on_own_life();
   if (!context.is_taking_part()) return;

@@ -623,7 +623,8 @@ void RunningAgent::look(Clock::time_point now) {
   if (std::exchange(has_arrived_, has_arrived) != has_arrived) wake_readers();
   if (has_arrived && !are_voters_compared_) log_voters();
   const bool is_settled = phase != Phase::starting && phase != Phase::joining &&
-                          status.join_stage == JoinStage::none && has_arrived;
+                          status.join_stage == JoinStage::none &&
+                          (has_arrived || phase == Phase::joined);
   next_look_ = now + (is_settled ? Clock::duration(look_interval) : look_interval_joining);
 }
 

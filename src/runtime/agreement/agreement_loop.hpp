@@ -83,6 +83,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   static constexpr Duration refresh_interval = std::chrono::milliseconds(250);
   /// The same while all is well: an agent at rest is to sleep.
   static constexpr Duration rest_interval = std::chrono::seconds(1);
+  /// Added while the log is idle, so that its next heartbeat or reply comes before the timer.
+  static constexpr Duration idle_slack = std::chrono::milliseconds(100);
 
   explicit AgreementLoop(const AgreementSetup& setup);
   ~AgreementLoop();
@@ -278,6 +280,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Duration refresh_ = refresh_interval;
   std::string complaint_;
   std::uint64_t told_view_ = 0;
+  bool is_idle_ = false;             // the agreement has had no input since the last publish()
   bool has_told_caught_up_ = false;  // what was published last says so
   Instant looked_{};
   boost::asio::steady_timer timer_;
@@ -291,6 +294,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 template <class Input>
 void AgreementLoop::drive(Input input) {
   if (is_stopped_) return;
+  is_idle_ = false;
   input(current_instant());
   note_changes();
   want_turn();

@@ -109,7 +109,7 @@ Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
   std::string complaint = current.trouble + current.unready + current.voters_lack;
   const bool is_new = complaint != complaint_;
   complaint_ = std::move(complaint);
-  if (has_told_caught_up_ && complaint_.empty()) return rest_interval;
+  if (has_told_caught_up_ && complaint_.empty()) return rest_interval + idle_slack;
   const Duration longest =
       current.voters_lack.empty() ? rest_interval : member::voter_search_interval;
   refresh_ = is_new ? refresh_interval : std::min(2 * refresh_, longest);
@@ -121,10 +121,11 @@ Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
 void AgreementLoop::publish(Instant now) {
   const bool catches_up = !has_told_caught_up_ && has_caught_up();
   if (!catches_up && published_ != Instant{} && now - published_ < publish_interval) {
-    publish_due_ = published_ + publish_interval;
+    publish_due_ = published_ + publish_interval + (is_idle_ ? idle_slack : Duration());
     return;
   }
   published_ = now;
+  is_idle_ = true;
   has_told_caught_up_ = has_caught_up();
   consensus::LogStatus current = status();
   publish_due_ = now + refresh_after(current);

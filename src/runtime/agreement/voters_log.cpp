@@ -91,6 +91,8 @@ void VotersLogImpl::take_turn() {
   if (std::exchange(is_due_, false) && current_instant() >= replica_.next_deadline()) {
     drive([this](Instant now) { replica_.on_deadline(now, effects_); });
   }
+  // A follower keeps nothing in it.
+  if (disk_ && replica_.raft() != nullptr && !replica_.raft()->is_new()) disk_->watch_file();
   for (std::string& message : std::exchange(warnings_, {})) host_.warn(std::move(message));
   finish_leaving();
   deliver();

@@ -72,7 +72,6 @@ VotersLogDisk::VotersLogDisk(asio::io_context& io, RaftStore store, const Voters
         on_written(upto, error);
       }));
   copy_ = std::make_unique<RegistryCopy>(setup.cluster_id, reader_of(writer_, setup));
-  if (!file_.empty()) look_later();
 }
 
 VotersLogDisk::~VotersLogDisk() {
@@ -162,6 +161,10 @@ void VotersLogDisk::note_trouble(const std::optional<Error>& error) {
 
 /// The system tells nobody: a file that was removed takes writes as long as it is open, and then
 /// they are gone. The member goes on: it may be what is left to make a backup of.
+void VotersLogDisk::watch_file() {
+  if (!file_.empty() && !std::exchange(is_watching_, true)) look_later();
+}
+
 void VotersLogDisk::look_later() {
   look_timer_.expires_after(look_interval);
   look_timer_.async_wait([this, alive = alive_](const boost::system::error_code& error) {

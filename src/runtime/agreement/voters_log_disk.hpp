@@ -64,6 +64,8 @@ class VotersLogDisk {
   VotersLogDisk& operator=(const VotersLogDisk&) = delete;
 
   void keep(const consensus::KeepLog& keep);
+  /// From now on, warns if the file is removed.
+  void watch_file();
   void store(raft::Store store);
   void store(raft::StoreChunk chunk);
   void apply(RegistryCopy::Command command);
@@ -137,6 +139,7 @@ class VotersLogDisk {
   std::optional<raft::Store> held_store_;
 
   std::size_t pieces_being_read_ = 0;
+  bool is_watching_ = false;
 
   std::vector<RegistryCopy::Command> unapplied_;
   std::size_t unapplied_bytes_ = 0;
