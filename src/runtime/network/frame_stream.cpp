@@ -37,7 +37,7 @@ constexpr Duration finish_time_max = 1s;
 constexpr std::size_t finish_bytes_max = std::size_t{256} << 10U;
 
 constexpr KeepAlive frame_keep_alive{
-    .idle_seconds = 15, .interval_seconds = 5, .count = 3, .unacknowledged_ms_max = 30'000};
+    .idle_seconds = 60, .interval_seconds = 5, .count = 3, .unacknowledged_ms_max = 75'000};
 
 StreamFailure failure_of(const error_code& error) {
   if (error == asio::error::eof) return StreamFailure::end_of_stream;
