@@ -4,10 +4,13 @@
 
 #include <malloc.h>
 
+#include "runtime/storage/database.hpp"
+
 namespace rollcall::agent {
 
 void prefer_little_memory() {
   constexpr int threshold = 128 << 10;
+  runtime::Database::prefer_little_memory();
   mallopt(M_ARENA_MAX, 1);
   mallopt(M_MMAP_THRESHOLD, threshold);
   mallopt(M_TRIM_THRESHOLD, threshold);

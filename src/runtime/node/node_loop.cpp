@@ -17,7 +17,7 @@ namespace rollcall::runtime {
 namespace {
 
 /// Effects that grew beyond this by one large frame give their memory back.
-constexpr std::size_t effect_bytes_kept_max = std::size_t{256} << 10U;
+constexpr std::size_t effect_bytes_kept_max = std::size_t{16} << 10U;
 
 template <class Effect, class... List>
 constexpr bool is_one_of = (std::is_same_v<Effect, List> || ...);
@@ -201,10 +201,13 @@ void NodeLoop::perform_effects() {
   for (member::Effect& effect : effects_.own) {
     if (wakes_a_thread(effect)) std::visit(perform_one, effect);
   }
+  const bool is_oversized =
+      effects_.buffer().capacity() + effects_.list().size() * sizeof(core::Effect) >
+      effect_bytes_kept_max;
   effects_.clear();
   effects_.own.clear();
   effects_seen_ = {};
-  if (effects_.buffer().capacity() > effect_bytes_kept_max) effects_ = {};
+  if (is_oversized) effects_ = {};
   if (datagrams_.socket().has_reports()) report_unreachable();
   publish();
 }

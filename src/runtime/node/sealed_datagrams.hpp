@@ -25,7 +25,7 @@ namespace rollcall::runtime {
 /// member there; otherwise for any receiver, because a failed member may be back with another life,
 /// and should learn that others are looking for it.
 ///
-/// Limits:  the result of seal() stays valid until two more batches have been sealed.
+/// Limits:  the result of seal() stays valid until on_settled(), for at most two batches.
 /// Threads: none; the loop's thread only.
 class SealedDatagrams {
  public:
@@ -42,8 +42,9 @@ class SealedDatagrams {
   [[nodiscard]] Bytes seal_for_all(Bytes datagram);
   /// Nothing if it is not genuine, or came before; else valid until the next call.
   [[nodiscard]] std::optional<Bytes> open(const Address& from, Bytes sealed, Instant now);
-  /// The answers to what was opened have been sealed.
+  /// The answers to what was opened have been sealed, and all that was sealed is sent.
   void on_settled() {
+    next_ = 0;  // most buffers are then never touched, and take no memory
     heard_.clear();
     is_batch_new_ = true;
   }

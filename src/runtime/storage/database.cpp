@@ -129,7 +129,13 @@ Database::Done Database::run(const char* sql) {
   if (sqlite3_exec(database_.get(), sql, nullptr, nullptr, nullptr) != SQLITE_OK) {
     return last_error();
   }
+  sqlite3_db_release_memory(database_.get());  // such statements are rare
   return {};
+}
+
+void Database::prefer_little_memory() {
+  sqlite3_config(SQLITE_CONFIG_PAGECACHE, nullptr, 0, 0);
+  sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
 }
 
 std::expected<Database::Statement, Error> Database::prepare(std::string_view sql) {

@@ -57,6 +57,9 @@ class Database {
  public:
   static constexpr int cache_kilobytes = 64;
 
+  /// Allocates pages one by one. For the whole process, before its first database.
+  static void prefer_little_memory();
+
   using Done = std::expected<void, Error>;
   /// For the parameters of a statement, in their order.
   using Values = std::initializer_list<std::variant<std::string_view, std::uint64_t, Bytes>>;
