@@ -13,17 +13,19 @@ RaftWriter::RaftWriter(RaftStore store, Worker& disk, OnDone on_done)
 
 std::optional<std::uint64_t> RaftWriter::submit(RaftWrite write) {
   const std::size_t bytes = bytes_of(write);
-  const std::lock_guard lock(mutex_);
+  std::unique_lock lock(mutex_);
   if (!waiting_.empty() && waiting_bytes_ + bytes > waiting_bytes_max) return std::nullopt;
   waiting_bytes_ += bytes;
   waiting_.push_back(std::move(write));
-  schedule();
-  return ++submitted_;
+  const std::uint64_t number = ++submitted_;
+  const bool was_scheduled = std::exchange(is_scheduled_, true);
+  lock.unlock();
+  if (!was_scheduled) schedule();
+  return number;
 }
 
-/// With the lock held. One job at a time, so that there is always a place in the queue.
+/// One job at a time, so that there is always a place in the queue.
 void RaftWriter::schedule() {
-  if (std::exchange(is_scheduled_, true)) return;
   ROLLCALL_CHECK(disk_.post([self = shared_from_this()] { self->work(); }));
 }
 
@@ -36,8 +38,8 @@ void RaftWriter::work() {
     commit(batch);
   }
   const std::lock_guard lock(mutex_);
-  is_scheduled_ = false;
-  if (!waiting_.empty() || store_->has_garbage()) schedule();
+  is_scheduled_ = !waiting_.empty() || store_->has_garbage();
+  if (is_scheduled_) schedule();
 }
 
 std::vector<RaftWrite> RaftWriter::take() {

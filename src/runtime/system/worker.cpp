@@ -13,13 +13,15 @@ Worker::Worker(const char* name, std::size_t queue_max, AtEnd at_end)
       state_(std::make_shared<State>()) {}
 
 bool Worker::post(std::function<void()> job) {
-  const std::lock_guard lock(state_->mutex);
+  const std::shared_ptr<State> state = state_;  // the job may end this worker
+  std::unique_lock lock(state_->mutex);
   if (state_->jobs.size() >= queue_max_) return false;
   state_->jobs.push_back(std::move(job));
   if (!thread_.is_running()) {
-    thread_ = Thread(name_, Thread::helper_stack_bytes, [state = state_] { run(*state); });
+    thread_ = Thread(name_, Thread::helper_stack_bytes, [state] { run(*state); });
   }
-  state_->wake.notify_one();
+  lock.unlock();  // or the thread wakes only to wait for the lock
+  state->wake.notify_one();
   return true;
 }
 
