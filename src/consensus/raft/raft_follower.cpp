@@ -59,6 +59,10 @@ void Raft::State::on(VoterId from, Append& append) {
   leader_commit = std::max(leader_commit, append.commit);
   // The log is about to be replaced whole; the leader will ask again.
   if (installing()) return;
+  // Such news follows each commit, and the leader would learn nothing from an answer.
+  const bool only_commits = append.entries.empty() && append.round <= reply_round_ &&
+                            append.previous.index == follower_match_ && follower_match_ <= stored &&
+                            commit < std::min(append.commit, follower_match_) && !reply_;
   reply_round_ = std::max(reply_round_, append.round);
 
   const Index at = append.previous.index;
@@ -73,6 +77,7 @@ void Raft::State::on(VoterId from, Append& append) {
     return;
   }
   take_entries(append);
+  if (only_commits) reply_.reset();
 }
 
 /// Whether entries that begin before the log's base have another term than the base itself.

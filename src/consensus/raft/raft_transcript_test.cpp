@@ -171,7 +171,6 @@ stored #2
   -> 2 has 4 in term 1, round 0
 2 append in term 1 after 4@1, no entries, commit 4, round 0
   apply 3 to 4
-  -> 2 has 4 in term 1, round 0
 )");
 }
 

@@ -65,7 +65,7 @@ constexpr KnownBad known_bad[] = {
 static_assert(std::size(known_bad) == mutant_count<Mutant>);
 
 /// Some mistakes need a little luck to show.
-constexpr std::uint64_t seeds_a_mutant = 500;
+constexpr std::uint64_t seeds_a_mutant = 3000;
 
 constexpr int was_objected_to = 3;
 
