@@ -100,8 +100,18 @@ struct Context {
   [[nodiscard]] std::uint64_t digest() const { return table.digest() ^ settings_digest; }
   /// The same for a member that may know facts, which count too.
   [[nodiscard]] std::uint64_t digest_for(Slot slot) const {
-    return digest() + (tells_facts(slot) ? table.facts().digest() : 0);
+    if (!tells_facts(slot)) return digest();
+    const std::uint64_t apart = knows_links(slot) ? table.facts().coordinates_digest() : 0;
+    return (digest() + table.facts().digest() - apart) ^ (apart & coordinates_bits);
   }
+  /// Since version 3, coordinates change only these bits of it.
+  static constexpr std::uint64_t coordinates_bits = 0xFFFF;
+  /// All members move at about the same time, which is too much to gossip in a large cluster.
+  /// There, only the periodic comparisons spread coordinates.
+  [[nodiscard]] bool gossips_coordinates() const {
+    return table.live_count() <= coordinates_gossip_max;
+  }
+  static constexpr std::size_t coordinates_gossip_max = 128;
   /// Whether this node and that member tell one another facts.
   [[nodiscard]] bool tells_facts(Slot slot) const {
     return std::min(config.protocol, table.at(slot).protocol) >= wire::protocol_with_facts;

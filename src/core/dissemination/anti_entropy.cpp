@@ -52,7 +52,9 @@ void AntiEntropy::schedule() {
 }
 
 void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
-  has_synced_ = has_synced_ || digest == context_.digest_for(slot);
+  const bool has_same_members = (digest ^ context_.digest_for(slot)) <= Context::coordinates_bits;
+  has_synced_ = has_synced_ || (has_same_members && !context_.has_batches());
+  if (has_same_members && !context_.gossips_coordinates()) return;
   const bool is_swim = context_.config.profile == Profile::swim;
   if (is_swim && !context_.config.swim.compares_digests) return;
   if (context_.now < next_allowed_) return;
@@ -65,6 +67,12 @@ void AntiEntropy::on_compared(Slot slot, std::uint64_t digest) {
   has_synced_ = has_synced_ || digest == context_.digest_for(slot);
   if (digest == context_.digest_for(slot) || is_mutant(Mutant::digests_always_equal)) return;
   if (exchanges_.count(ExchangePurpose::sync) > 0 || context_.has_batches()) return;
+  // A comparison lists all members, so coordinates get fewer the more there are.
+  const bool is_for_coordinates = (digest ^ context_.digest_for(slot)) <= Context::coordinates_bits;
+  if (is_for_coordinates && !context_.gossips_coordinates() &&
+      context_.prng.below(context_.table.live_count()) >= Context::coordinates_gossip_max) {
+    return;
+  }
   compare_with(slot);
 }
 

@@ -35,6 +35,7 @@ void Gossip::announce_facts(Slot slot, std::uint8_t topic, std::uint64_t since, 
     const bool is_of_newcomer = since == 0 && Topic{topic} != Topic::events;
     if (is_of_newcomer || !rules_of(Topic{topic}).is_urgent) return;
   }
+  if (Topic{topic} == Topic::coordinates && !context_.gossips_coordinates()) return;
   facts_.add(slot, topic, since, age);
   schedule_tick();
 }

@@ -7,6 +7,7 @@
 
 #include "base/check.hpp"
 #include "base/prng.hpp"
+#include "core/facts/topics.hpp"
 
 namespace rollcall::core {
 namespace {
@@ -22,6 +23,7 @@ void FactTable::begin_as(const FactTable& base) {
   *this = FactTable();
   base_ = &base;
   digest_ = base.digest_;
+  coordinates_digest_ = base.coordinates_digest_;
 }
 
 const FactTable::Entry* FactTable::entry(Slot slot) const {
@@ -58,6 +60,10 @@ void FactTable::put(Slot slot, const LifeId& owner, FactList list) {
   if (is_new && base_ != nullptr) {
     if (const Entry* const shared = base_->entry(slot)) own = *shared;
   }
+  if (Topic{list.topic()} == Topic::coordinates) {
+    coordinates_digest_ -= std::exchange(own.coordinates_digest, digest_of_list(owner, list));
+    coordinates_digest_ += own.coordinates_digest;
+  }
   digest_ -= own.digest;
   const auto known = std::ranges::find(own.lists, list.topic(), &FactList::topic);
   if (known != own.lists.end()) {
@@ -75,6 +81,7 @@ void FactTable::erase(Slot slot) {
   const Entry* const known = entry(slot);
   if (known == nullptr) return;
   digest_ -= known->digest;
+  coordinates_digest_ -= known->coordinates_digest;
   if (base_ != nullptr) {
     entries_[slot] = {};
   } else {

@@ -35,6 +35,8 @@ class FactTable {
   /// Digests of the known versions: for all members, and for one.
   [[nodiscard]] std::uint64_t digest() const { return digest_; }
   [[nodiscard]] std::uint64_t digest_of(Slot slot) const;
+  /// The part of digest() that is of coordinates.
+  [[nodiscard]] std::uint64_t coordinates_digest() const { return coordinates_digest_; }
   [[nodiscard]] bool empty() const { return digest_ == 0; }
 
   /// Replaces the list for its topic. The owner is the member's life.
@@ -45,12 +47,14 @@ class FactTable {
   struct Entry {
     Lists lists;
     std::uint64_t digest = 0;
+    std::uint64_t coordinates_digest = 0;
   };
   [[nodiscard]] const Entry* entry(Slot slot) const;
 
   const FactTable* base_ = nullptr;
   std::unordered_map<Slot, Entry> entries_;  // looked up only, never iterated
   std::uint64_t digest_ = 0;
+  std::uint64_t coordinates_digest_ = 0;
 };
 
 }  // namespace rollcall::core
