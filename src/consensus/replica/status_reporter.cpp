@@ -173,9 +173,10 @@ std::string StatusReporter::other_log_text() const {
            to_text(log_.successor()) +
            ": its contents are saved aside, and this member follows the other log";
   }
+  if (!leader().empty()) return {};
   const auto foreign = std::ranges::find_if(
       context_.peers, [this](const Peer& peer) { return log_.is_foreign(peer); });
-  if (foreign == context_.peers.end() || !leader().empty()) return {};
+  if (foreign == context_.peers.end()) return {};
   const std::string others =
       ". Meanwhile " + foreign->name + " follows another Raft log, " + to_text(foreign->log);
   if (!log_.is_member()) {

@@ -173,6 +173,7 @@ void AgreementLoop::take_peers() {
   }
   if (is_stopped_) return;
   const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
+  own_life_ = self == peers_.end() ? LifeId{} : self->life.id;
   if (self != peers_.end()) links_.set_life(self->life.id);
   links_.on_peers(peers_);
   detour_.on_peers(peers_);

@@ -274,7 +274,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   std::optional<ClusterLeader> leader_;
   std::optional<LogEngine::Standing> standing_;  // as the others were told
-  LifeId ended_life_;                            // the last one that was found removed
+  LifeId own_life_;
+  LifeId ended_life_;  // the last one that was found removed
   Instant published_{};
   Instant publish_due_{};
   Duration refresh_ = refresh_interval;

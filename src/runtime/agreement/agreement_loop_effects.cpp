@@ -67,9 +67,7 @@ void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {
 }
 
 std::string AgreementLoop::why_leader_is_outdated() const {
-  const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
-  return member::why_leader_is_outdated(registry().cluster(), self_,
-                                        self == peers_.end() ? LifeId{} : self->life.id);
+  return member::why_leader_is_outdated(registry().cluster(), self_, own_life_);
 }
 
 void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {

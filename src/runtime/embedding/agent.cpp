@@ -88,16 +88,6 @@ void give(runtime::NodeLoop& node_loop, member::Command command, Agent::DoneCall
   });
 }
 
-/// What all who live speak.
-std::uint8_t protocol_of(const MemberList& members) {
-  std::uint8_t protocol = wire::protocol_latest;
-  for (const Member& member : members) {
-    const bool is_live = member.state == MemberState::alive || member.state == MemberState::suspect;
-    if (is_live) protocol = std::min(protocol, member.protocol);
-  }
-  return protocol;
-}
-
 /// Says which member it is about, and what can be done.
 void explain_force_leave(Error& error, const std::string& name, bool is_self) {
   if (error.code == ErrorCode::unknown_member) {
@@ -308,7 +298,7 @@ Status Agent::status() const {
                 .event_index = impl_->board()->events().newest(),
                 .faults = numbers.faults,
                 .protocol = wire::protocol_latest,
-                .cluster_protocol = protocol_of(impl_->board()->members()),
+                .cluster_protocol = impl_->board()->cluster_protocol(),
                 .sealed = keys && !keys->first().is_open(),
                 .accepts_open = !keys || keys->accepts_open(),
                 .has_identity = !options().identity_file.empty(),

@@ -50,6 +50,7 @@ class NoticeBoard {
         started_(SteadyClock::now()) {}
 
   void set_members(MemberList members) {
+    cluster_protocol_ = protocol_of(members);
     {
       const std::lock_guard lock(mutex_);
       std::swap(members_, members);
@@ -73,6 +74,7 @@ class NoticeBoard {
     const std::lock_guard lock(mutex_);
     return members_;
   }
+  [[nodiscard]] std::uint8_t cluster_protocol() const { return cluster_protocol_; }
   [[nodiscard]] StatusNumbers numbers() const {
     const std::lock_guard lock(mutex_);
     return numbers_;
@@ -95,7 +97,19 @@ class NoticeBoard {
   [[nodiscard]] Duration uptime() const { return SteadyClock::now() - started_; }
 
  private:
+  /// What all who live speak.
+  static std::uint8_t protocol_of(const MemberList& members) {
+    std::uint8_t protocol = wire::protocol_latest;
+    for (const Member& member : members) {
+      const bool is_live =
+          member.state == MemberState::alive || member.state == MemberState::suspect;
+      if (is_live) protocol = std::min(protocol, member.protocol);
+    }
+    return protocol;
+  }
+
   bool events_list_services_;
+  std::atomic<std::uint8_t> cluster_protocol_ = wire::protocol_latest;
   mutable std::mutex mutex_;
   MemberList members_;
   std::atomic<bool> knows_services_ = false;
