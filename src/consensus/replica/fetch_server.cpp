@@ -6,6 +6,13 @@
 #include "consensus/mutants.hpp"
 
 namespace rollcall::consensus {
+namespace {
+
+/// Idle followers are answered in groups of about this size, at up to as many phases of the
+/// patience.
+constexpr std::int64_t fetch_group = 32;
+
+}  // namespace
 
 void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   drop(from);
@@ -16,10 +23,13 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   }
   const bool waits = is_for_this_log && log_.participates() &&
                      fetch.after >= log_.raft()->applied() && fetch.patience_ms > 0;
-  if (!waits || held_.size() >= context_.config.fetches_held_max)
+  if (!waits || held_.size() >= context_.config.fetches_held_max) {
     return answer(from, reply_to(fetch));
+  }
   const Duration asked = std::chrono::milliseconds(fetch.patience_ms);
-  const Instant due = context_.now + std::min(asked, context_.config.fetch_patience);
+  const Duration longest = std::min(asked, context_.config.fetch_patience);
+  const std::int64_t phase = std::ssize(held_) / fetch_group % fetch_group;
+  const Instant due = context_.now + longest - longest * phase / fetch_group;
   const Duration stands = asked >= standing_fetch_time ? standing_fetch_time : Duration();
   hold(from, {.fetch = fetch, .due = due, .stands_until = context_.now + stands});
 }
@@ -126,7 +136,8 @@ void FetchServer::tick() {
   if (next_deadline() > context_.now) return;
   // Those that are due soon are answered with the first, and stay together: a voter to which a
   // hundred members come wakes up a few times a second, and not for each of them.
-  const Instant soon = context_.now + context_.config.fetch_patience / 2;
+  const std::int64_t share = std::ssize(held_) <= 2 * fetch_group ? 2 : 2 * fetch_group;
+  const Instant soon = context_.now + context_.config.fetch_patience / share;
   while (next_deadline() <= soon) release(std::string(due_.begin()->second));
 }
 
