@@ -14,6 +14,7 @@
 #include "base/address.hpp"
 #include "base/prng.hpp"
 #include "base/time.hpp"
+#include "sim/cost.hpp"
 #include "sim/event_queue.hpp"
 #include "sim/host_id.hpp"
 #include "sim/network.hpp"
@@ -93,6 +94,8 @@ class Fabric {
     const bool have_power = dark_count_ == 0 || (is_powered(from) && is_powered(to));
     return have_power && network_.is_open(from, to);
   }
+  /// Of streams and disks. Nodes count their datagrams themselves.
+  [[nodiscard]] Cost& cost() { return cost_; }
 
  private:
   struct Place {
@@ -130,6 +133,7 @@ class Fabric {
   EventQueue queue_;
   SlotPool<Task> tasks_;
   Network network_;
+  Cost cost_;
   std::vector<Place> places_;
   bool has_firewalls_ = false;
   std::size_t dark_count_ = 0;                 // hosts without power

@@ -105,6 +105,7 @@ void Streams::open(const OpenedKey& key, const Address& to, Bytes frame, Duratio
   connection.to = to;
   connection.end(Side::opener) = {process, true};
   connection.first_frame = copy_of(frame);
+  fabric_.cost().add_connection();
   by_process_[process].insert(id);
   expire_later(id, timeout);
   connect(id, 0);
@@ -177,6 +178,7 @@ void Streams::expire_later(ConnectionId id, Duration timeout) {
 
 void Streams::send(ConnectionId id, Side from, Item item) {
   bytes_sent_ += item.bytes.size();
+  fabric_.cost().add_frame(item.bytes.size());
   const std::uint64_t number = connections_.at(id).flow(from).sent++;
   transmit(id, from, number, std::move(item), 0);
 }

@@ -10,6 +10,7 @@ namespace rollcall::sim::agreement {
 
 void Links::send(HostId from, HostId to, ByteVector frame) {
   Stream& stream = streams_[{from, to}];
+  fabric_.cost().add_frame(frame.size());
   Duration delay = fabric_.network().draw_delay(from, to);
   if (fabric_.network().loses_segment(from, to)) delay += Streams::retry_first;
   stream.frames.emplace_back(fabric_.now() + delay, std::move(frame));

@@ -157,6 +157,7 @@ bool WholeCluster::share_key(HostId one, HostId other) const {
 void WholeCluster::after_write(std::size_t member, Fabric::Task task) {
   constexpr Duration fastest = 20us;
   const bool is_hanging = machine(member).directory.raft_db.is_hanging();
+  if (!is_hanging) ++world_.fabric().cost().disk_writes;
   const Duration delay = is_hanging ? 100ms : prng_.between(fastest, fastest + disk_delay_max_);
   after(delay, [this, member, run = world_.run(host(member)), task = std::move(task)]() mutable {
     if (!is_running(member) || world_.run(host(member)) != run) return;

@@ -1,0 +1,90 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include "crowd_test.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+/// Counts do not depend on the machine. Each bound is about a tenth above what is needed.
+class Costs : public testing::Test {
+ protected:
+  struct Bounds {
+    double packets = 0;
+    double bytes = 0;
+    double disk_writes = 0;
+  };
+
+  Cost total() {
+    for (const std::size_t member : crowd_.running()) {
+      sent_[member] = crowd_.node(member).counters();
+    }
+    Cost cost = crowd_.world.world().fabric().cost();
+    for (const auto& [member, one] : sent_) cost.add_datagrams(one.datagrams_sent, one.bytes_sent);
+    return cost;
+  }
+  void grow_to(std::size_t members) {
+    crowd_.join(members - crowd_.world.size());
+    ASSERT_TRUE(crowd_.agrees());
+    crowd_.world.run_for(25s);
+    before_ = total();
+  }
+  void expect_each_of(double count, const Bounds& most) {
+    const Cost now = total();
+    EXPECT_LE(static_cast<double>(now.packets - before_.packets) / count, most.packets);
+    EXPECT_LE(static_cast<double>(now.bytes - before_.bytes) / count, most.bytes);
+    EXPECT_LE(static_cast<double>(now.disk_writes - before_.disk_writes) / count, most.disk_writes);
+  }
+
+  Crowd crowd_;
+  std::map<std::size_t, core::Counters> sent_;
+  Cost before_;
+};
+
+TEST_F(Costs, OfAPairOfMembersWhenTwoHundredJoinAtOnce) {
+  crowd_.join(199);
+  EXPECT_TRUE(crowd_.meets(500ms));
+  ASSERT_TRUE(crowd_.agrees());
+  crowd_.world.run_for(5s);
+  expect_each_of(200 * 199, {0.9, 760, 0.012});
+  EXPECT_LE(crowd_.view().number(), 5U);
+}
+
+TEST_F(Costs, OfAMemberWhenOneJoins) {
+  grow_to(50);
+  crowd_.join(1);
+  crowd_.world.run_for(2s);
+  EXPECT_TRUE(crowd_.agrees(2ms));
+  expect_each_of(50, {46, 12'000, 0.12});
+}
+
+TEST_F(Costs, OfAMemberWhenOneCrashes) {
+  grow_to(50);
+  crowd_.world.crash(49);
+  ASSERT_TRUE(crowd_.agrees());
+  expect_each_of(50, {15, 2200, 0.07});
+}
+
+TEST_F(Costs, OfAnIdleSecondAmongFifty) {
+  // With jitter, coordinates take minutes to settle.
+  crowd_.world.world().set_link({.delay_min = 100us, .delay_max = 120us});
+  grow_to(50);
+  crowd_.world.run_for(60s);
+  expect_each_of(50 * 60, {4.7, 740, 0});
+}
+
+TEST_F(Costs, OfAnIdleSecondAmongTwoHundredWhileCoordinatesSpread) {
+  grow_to(200);
+  crowd_.world.run_for(20s);
+  expect_each_of(200 * 20, {4.5, 810, 0});
+}
+
+TEST_F(Costs, OfAWrite) {
+  grow_to(3);
+  ASSERT_TRUE(crowd_.write(0, 200));
+  expect_each_of(200, {7, 1300, 3.1});
+}
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
