@@ -342,5 +342,18 @@ RC_GTEST_PROP(CutDetectorTest, RemovesNobodyWithFewerThanHighReports, ()) {
   RC_ASSERT(cuts.views.empty());
 }
 
+TEST(CutDetectorSettling, IsShortOnlyIfTheLeaderMissesNobodyElse) {
+  for (const std::size_t missed : {1U, 2U}) {
+    Cuts cuts(5);
+    cuts.detector.set_missed(missed);
+    cuts.reports(0, 3, 4);
+    cuts.collect();
+    cuts.wait(20ms);
+    EXPECT_EQ(cuts.views.size(), missed == 1 ? 1U : 0U);
+    cuts.wait(100ms);
+    EXPECT_EQ(cuts.views.size(), 1U);
+  }
+}
+
 }  // namespace
 }  // namespace rollcall::registry
