@@ -1,6 +1,7 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """From the end of a holder until its successor prints its first line."""
+import json
 import math
 import random
 import signal
@@ -34,8 +35,9 @@ def succession(holder: Program, successor: Program) -> float:
 
 def report(name: str, samples: list[float]) -> float:
     median, p99 = statistics.median(samples), sorted(samples)[math.ceil(len(samples) * 0.99) - 1]
-    print(f"{name}: median {median * 1000:.1f} ms, p99 {p99 * 1000:.1f} ms, of {len(samples)}",
-          flush=True)
+    print(json.dumps({"figure": "handover", "subject": name, "unit": "s", "value": median,
+                      "p99": p99, "samples": [round(one, 4) for one in samples],
+                      "command": " ".join(["bench/failover/run", *sys.argv[1:]])}), flush=True)
     return median
 
 
@@ -62,14 +64,14 @@ def of_rollcall(name: str, words: Callable[[str], list[object]]) -> float:
             eventually(lambda: len(machines[0].ids("scheduler")) > min(number, 1), program.said)
             return program
 
-        return chain(name, start, 300, 0.03)
+        return chain(name, start, 100, 0.03)
 
 
 def of_etcd() -> float:
     with Rig() as rig, etcd.Cluster() as peer:
         return chain("etcdctl lock", lambda number: rig.run(
             "etcdctl", f"--endpoints=127.0.0.1:{peer.client_ports[number % 3]}", "lock",
-            "scheduler", "--", *JOB), 7, 1)
+            "scheduler", "--", *JOB), 3, 1)
 
 
 def of_zookeeper() -> float:
@@ -85,17 +87,16 @@ def of_zookeeper() -> float:
             rig.run("java", "-cp", "/usr/share/java/zookeeper.jar",
                     "org.apache.zookeeper.server.quorum.QuorumPeerMain", home / "zoo.cfg")
         return chain("ZooKeeper", lambda number: rig.run(
-            sys.executable, "-c", KAZOO, f"127.0.0.1:218{number % 3}"), 7, 1)
+            sys.executable, "-c", KAZOO, f"127.0.0.1:218{number % 3}"), 3, 1)
 
 
 def after_kill() -> None:
-    slowest = max(
-        of_rollcall("group lead",
-                    lambda name: [PROGRAM, "group", "lead", "scheduler", name, "--", *JOB]),
-        of_rollcall("C++", lambda name: [BUILD / "rollcall_example_standby", name]),
-        of_rollcall("Python", lambda _: [sys.executable, ROOT / "examples/python/leader.py"]))
-    for peer in (of_etcd, of_zookeeper):
-        print(f"  {peer() / slowest:.0f} times rollcall's slowest")
+    of_rollcall("group lead",
+                lambda name: [PROGRAM, "group", "lead", "scheduler", name, "--", *JOB])
+    of_rollcall("C++", lambda name: [BUILD / "rollcall_example_standby", name])
+    of_rollcall("Python", lambda _: [sys.executable, ROOT / "examples/python/leader.py"])
+    of_etcd()
+    of_zookeeper()
 
 
 def after_power_loss() -> None:

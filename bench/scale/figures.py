@@ -172,9 +172,7 @@ def lan_loss(arguments: argparse.Namespace) -> None:
         with firewall("input", "numgen random mod 100 < 5 drop"):
             time.sleep(LAN_LOSS_SECONDS)
         cluster.wait_all_alive()
-        failed = {name for agent in cluster.agents for _, kind, name, _ in production.logged(agent)
-                  if kind == "member-failed"}
-        emit("lan-loss", "rollcall", "members", len(failed), arguments)
+        emit("lan-loss", "rollcall", "members", cluster.count_failed(), arguments)
 
 
 def pause(arguments: argparse.Namespace) -> None:

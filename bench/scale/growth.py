@@ -5,7 +5,7 @@
 
 join       N agents run; N-1 are told at once to join through the first. Times until all list all,
            and until all know all services. Costs until the agents have been quiet for seconds
-rest       traffic, CPU time and memory of an idle agent
+rest       one such join; half a minute later, traffic, CPU time and memory of an idle agent
 
 memberlist-join and serf-rest measure the peers.
 """
@@ -30,7 +30,8 @@ UNITS = {"join": "s", "join-services": "s", "join-packets": "packets", "join-byt
 
 
 def spent(running: Sequence[processes.Process]) -> tuple[float, ...]:
-    return *wire.sent(), sum(process.cpu_seconds() for process in running)
+    with processes.ahead_of_others():
+        return *wire.sent(), sum(process.cpu_seconds() for process in running)
 
 
 def knew_all(cluster: production.Cluster) -> tuple[float, float, int] | None:
@@ -56,11 +57,19 @@ def join_once(cluster: production.Cluster) -> dict[str, float]:
     def look() -> dict[str, float] | None:
         cluster.wait_until_quiet()
         packets, size, cpu = ((b - a) / pairs for a, b in zip(before, spent(cluster.running)))
-        if not (known := knew_all(cluster)):
+        with processes.ahead_of_others():
+            known = knew_all(cluster)
+        if not known:
             return None
         return {"join": known[0] - begin, "join-services": known[1] - begin, "failures": known[2],
                 "join-packets": packets, "join-bytes": size, "join-cpu": cpu * 1e6}
     return processes.wait_until("all to know all services", look)
+
+
+def emit_joins(runs: Sequence[dict[str, float]], arguments: argparse.Namespace) -> None:
+    for figure, unit in UNITS.items():
+        command_line.emit_samples(figure, [run[figure] for run in runs], arguments, unit)
+    emit("join-failures", "rollcall", "members", sum(run["failures"] for run in runs), arguments)
 
 
 def join(arguments: argparse.Namespace) -> None:
@@ -70,15 +79,13 @@ def join(arguments: argparse.Namespace) -> None:
             cluster.start()
             runs.append(join_once(cluster))
             cluster.wait_for_view()
-    for figure, unit in UNITS.items():
-        command_line.emit_samples(figure, [run[figure] for run in runs], arguments, unit)
-    emit("join-failures", "rollcall", "members", sum(run["failures"] for run in runs), arguments)
+    emit_joins(runs, arguments)
 
 
 def weigh(subject: str, running: Sequence[processes.Process],
           arguments: argparse.Namespace) -> None:
     """Means for traffic and CPU time, so that the voters count."""
-    time.sleep(30 + len(running) / 10)  # until all have published their coordinates
+    time.sleep(30)
     before = spent(running)
     time.sleep(IDLE_SECONDS)
     packets, size, cpu = ((b - a) / IDLE_SECONDS / len(running)
@@ -93,8 +100,11 @@ def weigh(subject: str, running: Sequence[processes.Process],
 
 def rest(arguments: argparse.Namespace) -> None:
     with production.Cluster(arguments.binary, arguments.members) as cluster:
-        cluster.form()
+        cluster.start()
+        emit_joins([join_once(cluster)], arguments)
         weigh("rollcall", cluster.running, arguments)
+        emit("rest-failures", "rollcall", "members", cluster.count_failed(), arguments)
+        cluster.wait_for_view()
 
 
 def serf_rest(arguments: argparse.Namespace) -> None:

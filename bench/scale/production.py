@@ -74,6 +74,7 @@ class Cluster(agents.Cluster):
                         key.data.sendall(request)
         return begin
 
+    @processes.ahead_of_others()
     def wait_until_quiet(self) -> None:
         """Until no agent has logged an event for a few seconds. Sends no packet."""
         before, size = -1.0, 0
@@ -95,6 +96,13 @@ class Cluster(agents.Cluster):
         processes.wait_until("three voters", lambda: len(
             self.agents[0].request("GET", "/v1/status")["agreement"]["voters"]) >= 3)
 
+    def count_failed(self) -> int:
+        """The members that any agent has logged as failed."""
+        with processes.ahead_of_others():
+            return len({name for process in self.running for name in
+                        re.findall(rb" member-failed member=(\S+)", process.log.read_bytes())})
+
+    @processes.ahead_of_others()
     def wait_for_view(self) -> None:
         for agent in self.agents:
             processes.wait_until(f"{agent.name} to have a view of all",
