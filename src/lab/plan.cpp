@@ -45,6 +45,7 @@ Plan plan_of(const PlanQuestion& question, const Model& model) {
           .spread = {model.spread(0.5), model.spread(0.99)},
           .datagrams_per_second = sent.datagrams,
           .bytes_per_second = sent.bytes,
+          .all_bytes_per_second = with_key_and_log(sent, question.members),
           .processor_share = datagrams_both_ways * to_seconds(time_per_datagram),
           .suspicions_per_member_hour = suspicions * hour,
           .failures_per_member_year = suspicions * model.failures_per_suspicion() * year,

@@ -57,6 +57,8 @@ struct Plan {
   /// What one member sends, at rest and at this loss, with the headers of UDP and IP.
   double datagrams_per_second = 0;
   double bytes_per_second = 0;
+  /// The same with a key and the Raft log of three voters, as a mean over all members.
+  double all_bytes_per_second = 0;
   /// Of one core, by the cost of a datagram that docs/benchmarks.md measured.
   double processor_share = 0;
 

@@ -136,24 +136,26 @@ TEST(Plan, HasAnAnswerForTheSmallestAndTheLargestCluster) {
   }
 }
 
-/// The figure in a line of docs/benchmarks.md: what stands before "% of a core".
-double benchmarked_idle_percent() {
+/// For 50 members, from the table "At rest" in docs/benchmarks.md.
+double benchmarked(const std::string& row) {
   std::ifstream file(ROLLCALL_SOURCE_DIR "/docs/benchmarks.md");
   for (std::string line; std::getline(file, line);) {
-    if (!line.starts_with("| processor time of an idle agent, 100 members")) continue;
-    const std::size_t goal = line.find('|', 2);
-    const std::size_t ours = line.find('|', goal + 1);
-    return std::stod(line.substr(ours + 1));
+    if (line.starts_with("| " + row + " |")) return std::stod(line.substr(row.size() + 4));
   }
   return 0;
 }
 
+TEST(PlanTraffic, AgreesWithTheIdleAgentThatWasMeasured) {
+  const Plan plan = predict(question_of(core::Profile::rollcall, 50));
+  EXPECT_NEAR(plan.all_bytes_per_second / benchmarked("bytes a second"), 1, 0.1);
+}
+
 TEST(PlanProcessor, IsCalibratedByTheIdleAgentThatWasMeasured) {
-  EXPECT_NEAR(100 * idle_agent.processor_share / benchmarked_idle_percent(), 1, 0.15)
+  EXPECT_NEAR(100 * idle_agent.processor_share / benchmarked("% of a core"), 1, 0.15)
       << "the figure was measured anew: set IdleAgent in plan_traffic.hpp";
 
   const Plan plan = predict(question_of(core::Profile::rollcall, 100));
-  EXPECT_NEAR(100 * plan.processor_share / benchmarked_idle_percent(), 1, 0.3);
+  EXPECT_NEAR(100 * plan.processor_share / benchmarked("% of a core"), 1, 0.3);
   EXPECT_NEAR(plan.processor_share, 2 * plan.datagrams_per_second * to_seconds(time_per_datagram),
               1e-9);
 }

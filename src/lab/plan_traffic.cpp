@@ -46,6 +46,18 @@ double usual_record_bytes() {
 
 }  // namespace
 
+double with_key_and_log(const Traffic& detector, std::size_t members) {
+  constexpr double sealing = 24;
+  constexpr double ack = 52;               // IP and TCP with timestamps
+  constexpr double repeat = ack + 18 + 4;  // an encrypted empty frame
+  constexpr double renewals = 450.0 / 28;  // of a standing fetch
+  constexpr double heartbeats = 2 * 10 * (2 * repeat + ack);
+  const auto all = static_cast<double>(members);
+  const double voters = members < 3 ? 1 : 3;
+  const double log = (all - voters) * (repeat + ack + renewals) + (members < 3 ? 0 : heartbeats);
+  return detector.bytes + detector.datagrams * sealing + log / all;
+}
+
 Traffic plain_probe_traffic(double q) {
   return one(wire::Ping{}) + one(wire::Ack{}) * q;
 }

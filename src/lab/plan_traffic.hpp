@@ -8,12 +8,11 @@
 
 namespace rollcall::lab {
 
-/// What an idle agent was measured to need (docs/benchmarks.md, processor time of an idle agent).
-/// It wakes for each datagram alone, and for little else: so the time of one datagram is all of it
-/// by the datagrams of that run, 2.45 sent and as many received. To be set anew when the figure
-/// there is.
+/// What an idle agent among 50 was measured to need (docs/benchmarks.md, "At rest"). All of it is
+/// charged to the datagrams of that run, 2.45 sent and as many received. To be set anew when the
+/// figure there is.
 struct IdleAgent {
-  double processor_share = 0.00028;
+  double processor_share = 0.0007;
   double datagrams_per_second = 4.9;
 };
 inline constexpr IdleAgent idle_agent{};
@@ -41,6 +40,9 @@ struct Traffic {
   friend Traffic operator*(Traffic traffic, double times) { return traffic *= times; }
   friend Traffic operator+(Traffic one, const Traffic& other) { return one += other; }
 };
+
+/// The bytes a second of a member whose detector sends that much.
+[[nodiscard]] double with_key_and_log(const Traffic& detector, std::size_t members);
 
 /// A ping and, if it arrives, its ack. Sizes are those of the codec.
 [[nodiscard]] Traffic plain_probe_traffic(double q);

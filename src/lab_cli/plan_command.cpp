@@ -187,7 +187,9 @@ void show_json(const PlanQuestion& question, const PlanOptions& options, const P
       {"silent_loss", times_json(plan.silent_loss)},
       {"spread", times_json(plan.spread)},
       {"sent_per_member",
-       {{"datagrams_per_s", plan.datagrams_per_second}, {"bytes_per_s", plan.bytes_per_second}}},
+       {{"datagrams_per_s", plan.datagrams_per_second},
+        {"bytes_per_s", plan.bytes_per_second},
+        {"bytes_per_s_with_key_and_log", plan.all_bytes_per_second}}},
       {"processor_share_per_member", plan.processor_share},
       {"suspicions_per_member_hour", plan.suspicions_per_member_hour},
       {"false_failures_per_member_hour_at_most", plan.failures_per_member_year / (365.25 * 24)},
@@ -215,6 +217,7 @@ void show_text(const PlanQuestion& question, const PlanOptions& options, const P
   Table costs({{"EACH MEMBER"}, {"", Align::right}});
   costs.add({"sends", digits(plan.datagrams_per_second) + " datagrams/s"});
   costs.add({"with headers", digits(plan.bytes_per_second) + " B/s"});
+  costs.add({"with a key and the log", digits(plan.all_bytes_per_second) + " B/s"});
   costs.add({"CPU time", digits(100 * plan.processor_share) + " % of a core"});
   costs.add({"wrongly suspected", rate_text(plan.suspicions_per_member_hour, "an hour")});
   costs.add({"wrongly failed, at most", rate_text(plan.failures_per_member_year, "a year")});
