@@ -109,10 +109,18 @@ std::vector<const Peer*> Fetcher::sources() const {
   return all;
 }
 
-/// The next one after each failure.
+/// The next one after each failure. The voters get every other turn, however many members there
+/// are.
 std::string Fetcher::choose_source() const {
   const auto all = sources();
-  return all.empty() ? std::string() : all[failures_ % all.size()]->name;
+  if (all.empty()) return {};
+  const std::size_t voters = voter_sources().size();
+  if (voters == 0 || voters == all.size() || failures_ < voters) {
+    return all[failures_ % all.size()]->name;
+  }
+  const std::size_t later = failures_ - voters;
+  return all[later % 2 == 0 ? voters + later / 2 % (all.size() - voters) : later / 2 % voters]
+      ->name;
 }
 
 /// A source without a leader gets time for an election: it tells the result at once, and the next
