@@ -59,7 +59,9 @@ TEST_F(LogMeeting, AMemberThatWasAwayWhenItsLogEndedIsTold) {
 
   world.start(4);
 
-  EXPECT_TRUE(follow({4}, old_));
+  // It has saved no peers, and each of the two that knew it looks for it one second in five.
+  ASSERT_TRUE(soon([this] { return world.local(4).node().members().live_count() > 1; }));
+  EXPECT_TRUE(follow({4}, old_, 5s));
 }
 
 TEST_F(LogMeeting, ALogThatCannotDecideWaitsForItsVoters) {
