@@ -53,6 +53,7 @@ class Meeting {
     const std::size_t founder = prng_.below(world_.size());
     const std::size_t other = founder == 0 ? 1 : 0;
     world_.partition({founder});
+    world_.run_for(2ms);  // a datagram in flight would tell its next life of the log
     world_.restart(founder, Directory::lost);
     if (!write_some(founder)) return "the founder has begun no log";
     if (!write_some(other)) return "the others do not go on";
