@@ -107,6 +107,16 @@ TEST_P(Batches, DoNotDelayTheEndOfAService) {
       20ms));
 }
 
+TEST_P(Batches, DoNotLetAnIntroducerCreateASecondLog) {
+  const std::size_t late =
+      crowd_.start({.begins_alone = true, .begin_silence = 3s, .has_seeds = false});
+  world_.run_for(2800ms);
+  begin_burst();
+  world_.command(late, core::JoinCommand{{world_.world().seed_of(WholeCluster::host(0))}});
+  ASSERT_TRUE(crowd_.soon([&] { return !crowd_.status(late).log.is_nobody(); }));
+  EXPECT_EQ(crowd_.status(late).log, crowd_.status(0).log);
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, Batches, testing::Range<std::uint64_t>(1, 4));
 
 TEST(LargeCluster, GetsAllCoordinatesWithoutGossip) {

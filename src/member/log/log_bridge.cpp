@@ -31,6 +31,7 @@ bool LogBridge::on_command(CommandId id, const Command& command) {
 void LogBridge::advertise(const Advertisement& advertisement) {
   const consensus::LogId& log = advertisement.log;
   knows_log_ = advertisement.knows_a_log || !log.is_nobody();
+  may_create_log_ = advertisement.expects > 0 && !knows_log_;
   if (!log.is_nobody() && std::exchange(persisted_log_, log) != log) {
     context_.persister.put(PersistLog{log});
   }
@@ -84,13 +85,14 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
                                 phase != Phase::conflict && !node.is_shut_out());
   if (!has_looked_) return;
   due_ = published_ + copy_interval(time_per_member, node);
-  // A voter must hear at once that its leader has failed. Others first collect what belongs
-  // together.
-  if (persisted_log_.is_nobody() && first_change_ != never) {
+  // A voter must hear at once that its leader has failed, and a founder that a log exists. Others
+  // first collect what belongs together.
+  const bool can_wait = first_change_ != never && !may_create_log_;
+  if (can_wait && persisted_log_.is_nobody()) {
     const Duration gathering = gathering_per_member * (node.members().size() - 1);
     due_ = std::max(due_, first_change_ + std::min(gathering, gathering_max));
   }
-  if (has_batches && first_change_ != never && !has_any_ended_) {
+  if (can_wait && has_batches && !has_any_ended_) {
     // The log gets a burst of joins as a whole, and not each batch of it.
     const Instant paused = last_change_ + 2 * node.batch_interval();
     due_ = std::max(due_, std::min(paused, first_change_ + 5 * node.batch_interval()));

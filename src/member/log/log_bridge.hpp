@@ -43,6 +43,7 @@ class LogBridge final : public Extension {
   Instant due_ = never;
   bool has_batches_ = false;
   bool knows_log_ = false;
+  bool may_create_log_ = false;
   Instant refresh_at_ = never;
   // Of the changes that are not published yet.
   bool has_any_ended_ = false;
