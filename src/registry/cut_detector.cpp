@@ -87,14 +87,25 @@ std::vector<ClusterRemoval> CutDetector::take_cut(Instant now) {
                    .cause = subject.is_leaving ? Cause::left : Cause::failed});
   }
   if (cut.empty()) return {};
-  const bool is_quiet = now - last >= (cut.size() == missed_ ? short_settle() : config_.settle);
+  const bool is_quiet = now - last >= (is_unanimous(cut) ? short_settle() : config_.settle);
   if (!is_quiet && now - first < config_.patience) return {};
   for (const ClusterRemoval& one : cut) subjects_.find(one.id)->second.is_cut = true;
   return cut;
 }
 
-/// Crashes are proven within milliseconds, but the more members there are, the more may have
-/// crashed next to each other.
+/// A member that reports a failure has outlived it. One that is merely not suspected may have
+/// crashed at the same moment.
+bool CutDetector::is_unanimous(const std::vector<ClusterRemoval>& cut) const {
+  const auto stays = [&](const auto& report) {
+    return !std::ranges::binary_search(cut, report.first, {}, &ClusterRemoval::id);
+  };
+  return std::ranges::all_of(cut, [&](const ClusterRemoval& one) {
+    const auto witnesses = std::ranges::count_if(subjects_.find(one.id)->second.reports, stays);
+    return std::cmp_equal(witnesses, subjects_.size() - cut.size());
+  });
+}
+
+/// For members that are killed one right after the other.
 Duration CutDetector::short_settle() const {
   return std::min<Duration>(config_.settle_per_member * subjects_.size(), config_.settle);
 }
@@ -146,7 +157,7 @@ Instant CutDetector::next_deadline() const {
   for (const std::string& name : reported_) {
     const Subject& subject = subjects_.find(name)->second;
     if (!subject.is_cut) {
-      if (missed_) consider(subject.settled_since, short_settle());
+      consider(subject.settled_since, short_settle());
       consider(subject.settled_since, config_.settle);
       consider(subject.settled_since, config_.patience);
       consider(subject.waiting_since, config_.patience);

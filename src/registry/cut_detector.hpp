@@ -6,7 +6,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -31,7 +30,7 @@ struct CutConfig {
   /// From the latest who was settled, so that the reports of one event can all arrive; but from the
   /// first no longer than `patience`.
   Duration settle = std::chrono::milliseconds(200);
-  /// Shortens `settle` in a small cluster, if the cut has all whom the leader itself misses.
+  /// Shortens `settle` in a small cluster, if all who stay have reported the whole cut.
   Duration settle_per_member = std::chrono::milliseconds(3);
   /// A member that the leader has not heard for this long has no voice; see CutDetector::high().
   Duration voice_lifetime = std::chrono::seconds(2);
@@ -78,8 +77,6 @@ class CutDetector {
   void on_heard(std::string_view member, Instant now);
   /// The leader finds it failed itself: it has no voice, until it is heard again.
   void on_silent(std::string_view member);
-  /// How many members of the view the leader does not find alive, suspects included.
-  void set_missed(std::size_t members) { missed_ = members; }
   void on_report(std::string_view observer, std::string_view subject, const Life& life,
                  Instant now);
   /// The observer hears the subject again.
@@ -125,10 +122,10 @@ class CutDetector {
     return subject.heard != never && now - subject.heard < config_.voice_lifetime;
   }
 
+  [[nodiscard]] bool is_unanimous(const std::vector<ClusterRemoval>& cut) const;
   [[nodiscard]] Duration short_settle() const;
 
   CutConfig config_;
-  std::optional<std::size_t> missed_;
   Instant checked_ = Instant::min();  // the latest take_cut()
   Subjects subjects_;
   /// The members that have reports, which are the only ones that the detector examines. Other work

@@ -306,8 +306,9 @@ TEST(CutDetectorTest, GivesACutOnceAndAgainWhenItWasRefused) {
 
 RC_GTEST_PROP(CutDetectorTest, NeverMissesAMomentThatItDidNotName, ()) {
   // Asked only at reports and at its own deadlines, it does what it does when it is asked always.
-  Cuts always(8);
-  Cuts seldom(8);
+  const CutConfig on_the_steps{.settle = 100ms, .settle_per_member = 5ms};
+  Cuts always(8, on_the_steps);
+  Cuts seldom(8, on_the_steps);
   const int rounds = *rc::gen::inRange(1, 12);
   for (int i = 0; i < rounds; ++i) {
     const auto observer = *rc::gen::inRange<std::size_t>(0, 8);
@@ -342,17 +343,32 @@ RC_GTEST_PROP(CutDetectorTest, RemovesNobodyWithFewerThanHighReports, ()) {
   RC_ASSERT(cuts.views.empty());
 }
 
-TEST(CutDetectorSettling, IsShortOnlyIfTheLeaderMissesNobodyElse) {
-  for (const std::size_t missed : {1U, 2U}) {
+TEST(CutDetectorSettling, IsShortOnlyIfAllWhoStayHaveReported) {
+  for (const std::size_t observers : {3U, 4U}) {
     Cuts cuts(5);
-    cuts.detector.set_missed(missed);
-    cuts.reports(0, 3, 4);
+    cuts.reports(0, observers - 1, 4);
     cuts.collect();
     cuts.wait(20ms);
-    EXPECT_EQ(cuts.views.size(), missed == 1 ? 1U : 0U);
+    EXPECT_EQ(cuts.views.size(), observers == 4 ? 1U : 0U);
     cuts.wait(100ms);
-    EXPECT_EQ(cuts.views.size(), 1U);
+    EXPECT_EQ(cuts.views, Views{"m4"});
   }
+}
+
+TEST(CutDetectorSettling, DoesNotCountTheReportsOfThoseWhoGo) {
+  Cuts cuts(7);
+  cuts.reports(0, 3, 5);
+  cuts.reports(0, 3, 6);
+  cuts.report(5, 6);
+  cuts.report(6, 5);
+  cuts.wait(50ms);
+  EXPECT_EQ(cuts.views, Views{});
+  cuts.report(4, 5);
+  cuts.collect();
+  EXPECT_EQ(cuts.views, Views{});
+  cuts.report(4, 6);
+  cuts.collect();
+  EXPECT_EQ(cuts.views, Views{"m5 m6"});
 }
 
 }  // namespace

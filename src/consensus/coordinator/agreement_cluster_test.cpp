@@ -124,6 +124,24 @@ TEST(AgreementClusterTest, MakesOneViewOfTwoThatDieTogether) {
   }
 }
 
+TEST(AgreementClusterTest, MakesOneViewOfTwoThatDieTogetherIfOneIsFoundLater) {
+  for (const std::size_t members : {4U, 5U, 20U, 50U}) {
+    for (const Duration delay : {30ms, 100ms, 190ms}) {
+      AgreementWorld world({.members = members});
+      form(world);
+      world.kill("m02"_host);
+      world.dead.insert("m03"_host);
+      world.tell_peers();
+      world.run(delay);
+      world.kill("m03"_host);
+      world.tell_peers();
+      world.run(3s);
+      EXPECT_EQ(later_views(world), Views{"2 failed -m02 -m03"})
+          << members << " members, " << delay / 1ms << " ms";
+    }
+  }
+}
+
 TEST(AgreementClusterTest, RemovesNobodyForALinkThatWorksOneWayOnly) {
   for (const std::size_t members : {4U, 5U, 10U, 100U}) {
     AgreementWorld world({.members = members});

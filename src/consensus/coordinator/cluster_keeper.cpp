@@ -96,7 +96,6 @@ void ClusterKeeper::on_view(const Moment& moment) {
 
 void ClusterKeeper::on_picture(const ClusterPicture& picture, const Moment& moment) {
   if (!is_leading_) return;
-  cut_.set_missed(moment.registry.cluster().size() - picture.alive().size());
   hear(picture, moment.now);
   note_joining(picture, moment);
   act(picture, moment);
