@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "launcher/cluster.hpp"
 
+#include <algorithm>
 #include <csignal>
 #include <system_error>
 #include <utility>
@@ -24,6 +25,18 @@ Problem no_cluster(const std::filesystem::path& directory) {
   return {.what = "cluster",
           .why = "no cluster is running in " + directory.string(),
           .todo = "start one with 'rollcall cluster up --nodes 5', or name another with --dir"};
+}
+
+/// Signals all before it waits for any. A node that cannot be signalled is left as it is.
+void freeze(std::vector<NodeRecord*> nodes) {
+  std::erase_if(nodes, [](const NodeRecord* node) {
+    return send_signal(node->process, SIGSTOP) != SignalResult::sent;
+  });
+  wait_for(kernel_patience, [&nodes] {
+    return std::ranges::none_of(nodes, [](const NodeRecord* node) {
+      return state_of(node->process) == ProcessState::running;
+    });
+  });
 }
 
 }  // namespace
@@ -121,16 +134,23 @@ Done Cluster::kill(const Names& names, int signal) {
   if (auto opened = open_existing(); !opened) return opened;
   const auto chosen = pick(names);
   if (!chosen) return std::unexpected(chosen.error());
-  for (NodeRecord* node : *chosen) {
-    const int pid = node->process.pid;
-    switch (send_signal(node->process, signal)) {
+  // Otherwise the last would live to see the first fail.
+  if (signal == SIGKILL && chosen->size() > 1) freeze(*chosen);
+  std::vector<std::pair<const NodeRecord*, SignalResult>> results;
+  for (const NodeRecord* node : *chosen) {
+    results.emplace_back(node, send_signal(node->process, signal));
+  }
+  Done outcome;
+  for (const auto& [node, result] : results) {
+    switch (result) {
       case SignalResult::gone:
         setup_.notice(node->name + " was not running");
         continue;
       case SignalResult::not_permitted:
-        return std::unexpected(Problem{.what = node->name,
-                                       .why = "cannot be signalled: permission denied",
-                                       .todo = "run this as the user who started it"});
+        outcome = std::unexpected(Problem{.what = node->name,
+                                          .why = "cannot be signalled: permission denied",
+                                          .todo = "run this as the user who started it"});
+        continue;
       case SignalResult::sent:
         break;
     }
@@ -138,9 +158,10 @@ Done Cluster::kill(const Names& names, int signal) {
       wait_for(kernel_patience, [node] { return !is_running(*node); });
       reap(node->process);
     }
-    setup_.notice(node->name + " (pid " + std::to_string(pid) + ") got " + signal_name(signal));
+    setup_.notice(node->name + " (pid " + std::to_string(node->process.pid) + ") got " +
+                  signal_name(signal));
   }
-  return {};
+  return outcome;
 }
 
 Done Cluster::pause(const Names& names) {

@@ -1,7 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <chrono>
 #include <csignal>
 #include <fstream>
+#include <thread>
 
 #include <gmock/gmock.h>
 
@@ -87,6 +89,23 @@ TEST_F(ClusterTest, KillsPausesResumesAndStartsSingleNodes) {
   EXPECT_TRUE(eventually([&] { return node(node2)["process"] == "running"; }));
 
   EXPECT_EQ(cluster({"kill", node_prefix + "9"}).status, 1);
+}
+
+TEST_F(ClusterTest, KillsSeveralNodesSoThatNoneSeesAnotherFail) {
+  ASSERT_EQ(up(5).status, 0);
+  // Members see a crash at once only when they have opened their streams to each other.
+  std::this_thread::sleep_for(std::chrono::seconds(1));
+  const auto log_of = [&](const std::string& name) {
+    return read_file(place() / name / "agent.log");
+  };
+
+  ASSERT_EQ(cluster({"kill", node2, node3, node4, node5}).status, 0);
+
+  EXPECT_TRUE(eventually([&] { return log_of(node1).contains("member-failed"); }));
+  for (const std::string& name : {node2, node3, node4, node5}) {
+    EXPECT_EQ(node(name)["process"], "not running");
+    EXPECT_THAT(log_of(name), Not(HasSubstr("member-failed")));
+  }
 }
 
 TEST_F(ClusterTest, UpBringsBackWhatWasKilledOrPaused) {
