@@ -7,6 +7,7 @@
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
+#include "base/free_memory.hpp"
 #include "discovery/dns_message.hpp"
 
 namespace rollcall::discovery {
@@ -56,7 +57,7 @@ void DnsStream::write_answer() {
   out_[1] = static_cast<std::byte>(size & 0xFFU);
   boost::asio::async_write(socket_, boost::asio::buffer(out_.data(), length_.size() + size),
                            [self = shared_from_this()](const StreamError& error, std::size_t) {
-                             self->out_ = {};
+                             free_memory(self->out_);
                              error ? self->close() : self->read();
                            });
 }

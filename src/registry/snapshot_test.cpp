@@ -5,9 +5,9 @@
 #include <string>
 
 #include <gtest/gtest.h>
-#include <malloc.h>
 #include <rapidcheck/gtest.h>
 
+#include "base/heap_test.hpp"
 #include "base/sample_names_test.hpp"
 #include "registry/limits.hpp"
 #include "registry/registry.hpp"
@@ -107,11 +107,6 @@ RC_GTEST_PROP(SnapshotTest, BelievesNothingThatIsOnlyWellSealed, ()) {
   }
   registry->check_invariants();
   RC_ASSERT(registry->snapshot() == sealed(bytes));
-}
-
-std::size_t heap_bytes() {
-  const struct mallinfo2 info = mallinfo2();
-  return info.uordblks + info.hblkhd;
 }
 
 TEST(SnapshotTest, HoldsAHundredThousandMembersWithinItsBounds) {

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/free_memory.hpp"
 #include "base/ids.hpp"
 
 namespace rollcall::runtime::etcd {
@@ -24,7 +25,7 @@ void SnapshotDownload::load(const Manifest& manifest, Revision revision, Done do
 void SnapshotDownload::stop() {
   scope_.reset();
   piece_ = 0;
-  bytes_ = {};
+  free_memory(bytes_);
   done_ = nullptr;
 }
 

@@ -11,6 +11,7 @@
 #include <boost/asio/post.hpp>
 #include <netinet/tcp.h>
 
+#include "base/free_memory.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/system/socket_address.hpp"
 #include "wire/stream.hpp"
@@ -181,7 +182,7 @@ void FrameStream::start_write(Done done) {
   socket_.write(outgoing_, [self = shared_from_this(), done = std::move(done)](
                                const error_code& error, std::size_t) mutable {
     if (self->is_closed()) return;
-    self->outgoing_ = {};
+    free_memory(self->outgoing_);
     // A failure is the peer's word, or that of a host on the way.
     self->pass(error ? Passage::in : Passage::here, [done = std::move(done), error] {
       done(error ? std::optional(failure_of(error)) : std::nullopt);
@@ -250,7 +251,7 @@ void FrameStream::release_frame() {
   budget_->left += std::exchange(charged_, 0);
   frame_.clear();
   filled_ = 0;
-  if (frame_.capacity() > spare_bytes_max) frame_ = {};
+  if (frame_.capacity() > spare_bytes_max) free_memory(frame_);
 }
 
 void FrameStream::wait_for_end(Done done) {

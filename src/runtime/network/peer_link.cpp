@@ -10,6 +10,7 @@
 
 #include "base/byte_cursor.hpp"
 #include "base/check.hpp"
+#include "base/free_memory.hpp"
 #include "runtime/system/clock.hpp"
 #include "runtime/system/socket_address.hpp"
 #include "wire/stream.hpp"
@@ -157,7 +158,7 @@ void PeerLinks::Link::read() {
 void PeerLinks::Link::make_room() {
   if (begin_ == end_) {
     begin_ = end_ = 0;
-    if (buffer_.size() > kept_bytes_max) buffer_ = {};
+    if (buffer_.size() > kept_bytes_max) free_memory(buffer_);
   } else if (begin_ > 0 && buffer_.size() - end_ < read_bytes_min) {
     std::memmove(buffer_.data(), buffer_.data() + begin_, end_ - begin_);
     end_ -= std::exchange(begin_, 0);
@@ -218,7 +219,7 @@ void PeerLinks::Link::on_written(const Error& error) {
   if (error) return fail();
   written_ = current_instant();
   writing_.clear();
-  if (writing_.capacity() > kept_bytes_max) writing_ = {};
+  if (writing_.capacity() > kept_bytes_max) free_memory(writing_);
   owner_->pump(owner_->peer_of(peer_));
 }
 

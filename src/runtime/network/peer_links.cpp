@@ -7,6 +7,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "base/free_memory.hpp"
 #include "runtime/network/peer_link.hpp"
 #include "runtime/system/clock.hpp"
 
@@ -171,7 +172,7 @@ PeerLinks::Link* PeerLinks::link_for_writing(const Peer& peer) const {
 
 void PeerLinks::lose_waiting(Peer& peer) {
   counters_.frames_dropped += peer.waiting_frames + peer.pieces.size();
-  peer.waiting = {};
+  free_memory(peer.waiting);
   peer.waiting_frames = 0;
   peer.pieces.clear();
   peer.piece_bytes = 0;

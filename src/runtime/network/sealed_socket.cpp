@@ -12,6 +12,8 @@
 #include <boost/asio/read.hpp>
 #include <boost/asio/write.hpp>
 
+#include "base/free_memory.hpp"
+
 namespace rollcall::runtime {
 namespace {
 
@@ -35,7 +37,7 @@ auto buffer_of(std::span<std::byte> bytes) {
 
 void trim(ByteVector& buffer) {
   buffer.clear();
-  if (buffer.capacity() > kept_text_bytes_max) buffer = {};
+  if (buffer.capacity() > kept_text_bytes_max) free_memory(buffer);
 }
 
 }  // namespace

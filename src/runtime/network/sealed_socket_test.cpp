@@ -6,6 +6,7 @@
 
 #include <boost/asio/write.hpp>
 
+#include "base/heap_test.hpp"
 #include "runtime/test_support.hpp"
 #include "seal/keys_test.hpp"
 
@@ -75,8 +76,10 @@ TEST_F(SealedSocketTest, CarriesLongAndShortTextBothWays) {
   ASSERT_TRUE(run_until(io_, [this] { return accepted_.has_value(); }));
   EXPECT_EQ(as_text(first_), "hello");
   EXPECT_EQ(carry(acceptor_, opener_, "and back"), "and back");
+  const std::size_t before = heap_bytes();
   EXPECT_TRUE(carry(opener_, acceptor_, text) == text);
   EXPECT_TRUE(carry(acceptor_, opener_, text) == text);
+  EXPECT_LT(heap_bytes(), before + 16'000) << "an idle stream keeps no large buffer";
 }
 
 TEST_F(SealedSocketTest, GoesOnWhereItIsTakenTo) {

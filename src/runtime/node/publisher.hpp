@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/free_memory.hpp"
 #include "member/local_member.hpp"
 #include "runtime/node/member_snapshots.hpp"
 #include "runtime/node/notice_board.hpp"
@@ -45,7 +46,7 @@ class Publisher {
     before_events();
     if (has_arrived) board_->events().wake();
     if (!is_published) return;
-    updates_.clear();
+    free_memory(updates_);
     board_->events().append(std::exchange(events_, {}));
   }
   /// When publish() has something to do that it has put off.
