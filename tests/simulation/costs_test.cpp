@@ -63,7 +63,7 @@ TEST_F(Costs, OfAMemberWhenOneCrashes) {
   grow_to(50);
   crowd_.world.crash(49);
   ASSERT_TRUE(crowd_.agrees());
-  expect_each_of(50, {15, 2200, 0.07});
+  expect_each_of(50, {16.5, 2400, 0.07});
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongFifty) {

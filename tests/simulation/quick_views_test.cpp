@@ -31,6 +31,18 @@ TEST_P(QuickViews, TenCrashesAmongTwentyMakeOneView) {
   crash_followers(10, 20, 1s);
 }
 
+TEST_P(QuickViews, ACrashIsProvenSoonIfTheFirstPingsAreNotRefused) {
+  Crowd crowd(GetParam());
+  crowd.join(9);
+  crowd.world.run_for(5s);
+  World& world = crowd.world.world();
+  world.set_loss(WholeCluster::host(9), {.in = 1, .scope = LossScope::datagrams});
+  crowd.world.crash(9);
+  world.run_for(1500us);
+  world.set_loss(WholeCluster::host(9), {});
+  EXPECT_TRUE(crowd.meets(12ms));
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, QuickViews, testing::Range<std::uint64_t>(1, 9));
 
 }  // namespace

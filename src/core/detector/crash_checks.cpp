@@ -3,6 +3,7 @@
 #include "core/detector/crash_checks.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/detector/neighbour_streams.hpp"
 
@@ -19,17 +20,20 @@ void CrashChecks::look_at(Slot slot) {
   list_.push_back({.slot = slot,
                    .life = record.life.id,
                    .ends = context_.now + check_time,
-                   .next_look = context_.now});
+                   .next_look = context_.now,
+                   .gap = std::max(first_gap_min, 2 * std::max(record.rtt, context_.rtt.mean()))});
   look(list_.back());
 }
 
 /// Looks; once this node was refused itself, helpers look too.
 void CrashChecks::look(Check& check) {
-  check.next_look = context_.now + look_interval;
+  check.gap = std::min(check.gap, look_interval);
+  check.next_look = context_.now + std::exchange(check.gap, 2 * check.gap);
   if (!check.refused_here) {
     pings_.ping(check.slot, PingPurpose::probe);
     return;
   }
+  check.next_look = context_.now + look_interval;
   check.latest_asked = pick_helpers(check.slot);
   for (const Slot helper : check.latest_asked) {
     check.asked.push_back(context_.table.at(helper).address);

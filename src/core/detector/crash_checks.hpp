@@ -29,6 +29,9 @@ class CrashChecks {
   static constexpr std::size_t refusals_needed = 2;
   static constexpr Duration check_time = std::chrono::seconds(1);
   static constexpr Duration look_interval = std::chrono::milliseconds(100);
+  /// The kernel closes the sockets of a process one by one, so the first ping after the end of a
+  /// stream may be neither answered nor refused. The next ones follow after gaps that double.
+  static constexpr Duration first_gap_min = std::chrono::milliseconds(2);
 
   CrashChecks(Context& context, PingLog& pings, Registrar& registrar)
       : context_(context),
@@ -56,6 +59,7 @@ class CrashChecks {
     LifeId life;
     Instant ends{};
     Instant next_look{};
+    Duration gap{};
     bool refused_here = false;
     bool stream_refused = false;
     std::vector<Address> helpers_refused{};
