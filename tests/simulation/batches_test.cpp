@@ -119,6 +119,20 @@ TEST_P(Batches, DoNotLetAnIntroducerCreateASecondLog) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Batches, testing::Range<std::uint64_t>(1, 4));
 
+TEST(LargeBurst, ServesEarlierMembersBeforeAQueueOfSlowNewcomers) {
+  Crowd crowd;
+  crowd.join(4);
+  ASSERT_TRUE(crowd.agrees());
+  crowd.world.run_for(5s);
+  crowd.world.pause(4);
+  crowd.join(100);
+  crowd.world.run_for(15ms);
+  for (std::size_t member = 5; member < 105; ++member) crowd.world.pause(member);
+  crowd.world.resume(4);
+  ASSERT_EQ(crowd.node(0).members().live_count(), 105U);
+  EXPECT_TRUE(crowd.soon([&] { return crowd.node(4).members().live_count() == 105; }, 700ms));
+}
+
 TEST(LargeCluster, GetsAllCoordinatesWithoutGossip) {
   Crowd crowd;
   crowd.join(135);

@@ -58,8 +58,13 @@ std::uint16_t BatchServer::on_welcome(StreamId id, const LifeId& life) {
 
 void BatchServer::on_request(StreamId id, const LifeId& life) {
   if (!is_serving()) return context_.reply(id, wire::Batch{}, AfterReply::close);
-  readers_.try_emplace(id, Reader{life});
-  held_.emplace_back(id, context_.now);
+  // A member that has taken an offer goes first. It does not know how long the queue is, and would
+  // give up.
+  if (readers_.try_emplace(id, Reader{life}).second && !held_.empty()) {
+    held_.emplace_front(id, held_.front().second);
+  } else {
+    held_.emplace_back(id, context_.now);
+  }
   std::erase_if(unconfirmed_, [id](const auto& one) { return one.first == id; });
   answer_some();
 }
