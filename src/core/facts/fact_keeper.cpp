@@ -10,6 +10,17 @@
 #include "wire/signed_text.hpp"
 
 namespace rollcall::core {
+namespace {
+
+/// Nothing: they are not gossiped. Whoever gets hundreds of lists at once was behind the others,
+/// and those that are behind too make their own comparison.
+std::optional<wire::Age> age_in(const wire::FactsExchange& exchange, wire::Age age) {
+  constexpr std::size_t gossiped_max = 128;
+  if (age == wire::Age::history && exchange.facts.size() > gossiped_max) return std::nullopt;
+  return age;
+}
+
+}  // namespace
 
 // --- This member's own -----------------------------------------------------------------------
 
@@ -316,7 +327,9 @@ void FactKeeper::add_changes(const wire::FactsMark& wanted, std::size_t& room,
 }
 
 wire::FactsExchange FactKeeper::answer(const wire::FactsExchange& asked) {
-  for (const wire::Facts& told : asked.facts) learn(told, std::nullopt, wire::Age::history);
+  for (const wire::Facts& told : asked.facts) {
+    learn(told, std::nullopt, age_in(asked, wire::Age::history));
+  }
   wire::FactsExchange answer;
   lists_.clear();
   std::size_t room = answer_bytes_max;
@@ -330,7 +343,8 @@ void FactKeeper::on_facts(ExchangeId id, const wire::FactsExchange& told) {
   for (const wire::Facts& facts : told.facts) {
     const auto slot = context_.table.find(facts.owner);
     const auto lack = slot ? lacks_.find(Subject{*slot, facts.topic}) : lacks_.end();
-    learn(facts, std::nullopt, lack == lacks_.end() ? wire::Age::history : lack->second.age);
+    learn(facts, std::nullopt,
+          age_in(told, lack == lacks_.end() ? wire::Age::history : lack->second.age));
   }
   const std::vector<wire::FactsMark> still = marks_of(id);
   if (still.empty() || still.size() >= lacked) {

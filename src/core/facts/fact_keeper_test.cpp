@@ -97,6 +97,24 @@ TEST_F(FactKeeperTest, AsksWhoeverToldForWhatIsMissing) {
   EXPECT_EQ(effects_of<EndExchange>().size(), 1U);
 }
 
+TEST_F(FactKeeperTest, DoesNotGossipHundredsOfListsThatItLacked) {
+  theirs_.set({{"a", "1"}});
+  wire::Facts facts = theirs_.changes(other_life, 0, buffer_);
+  const wire::FactsExchange one{.wanted = {}, .facts = {facts}};
+  wire::FactsExchange many;
+  for (std::uint8_t host = 10; host < 210; ++host) {
+    facts.owner = {host, host};
+    put("ip-10-0-0-" + std::to_string(host), facts.owner, host);
+    many.facts.push_back(facts);
+  }
+
+  static_cast<void>(keeper_.answer(many));
+  EXPECT_NE(context_.table.facts().digest(), 0U);
+  EXPECT_TRUE(gossip_.facts().empty());
+  static_cast<void>(keeper_.answer(one));
+  EXPECT_FALSE(gossip_.facts().empty());
+}
+
 TEST_F(FactKeeperTest, AsksOnlyOncePerVersionAndTeller) {
   theirs_.set({{"a", std::string(5000, 'x')}});
   for (int i = 0; i < 5; ++i) tell(theirs_.version(other_life));
