@@ -133,6 +133,17 @@ TEST(LargeBurst, ServesEarlierMembersBeforeAQueueOfSlowNewcomers) {
   EXPECT_TRUE(crowd.soon([&] { return crowd.node(4).members().live_count() == 105; }, 700ms));
 }
 
+TEST(LargeBurst, GivesABusyServerMoreTimeThanThePauseBudget) {
+  Crowd crowd;
+  crowd.join(399);
+  ASSERT_TRUE(crowd.soon_all(
+      [&](std::size_t one) { return crowd.node(one).members().live_count() == 400; }, 2s));
+  crowd.world.pause(0);
+  ASSERT_TRUE(crowd.soon([&] { return crowd.node(1).counters().suspicions > 0; }));
+  crowd.world.run_for(2300ms);
+  EXPECT_EQ(crowd.failed, std::set<std::string>());
+}
+
 TEST(LargeCluster, GetsAllCoordinatesWithoutGossip) {
   Crowd crowd;
   crowd.join(135);

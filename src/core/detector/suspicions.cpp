@@ -150,8 +150,9 @@ void Suspicions::on_pause(Duration length) {
 Duration Suspicions::time_allowed(const Suspicion& suspicion) const {
   if (suspicion.cause == SuspicionCause::silent) return Duration::zero();
   if (is_mutant(Mutant::pause_budget_ignored)) return Duration::zero();
-  const Duration shortest =
-      context_.pause_budget() + context_.pause_budget() * context_.health.slowness() / 4;
+  // Hundreds that join at once keep the members busy, and their server most of all.
+  const Duration budget = std::max(context_.pause_budget(), 4 * context_.batch_interval);
+  const Duration shortest = budget + budget * context_.health.slowness() / 4;
   if (suspicion.cause == SuspicionCause::failed_elsewhere) return shortest;
   const std::size_t others = suspicion.witnesses.count_besides(context_.self_record().life.id);
   const Duration damped = stretched(shortest, suspicion.stretch);
