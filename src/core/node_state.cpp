@@ -100,6 +100,7 @@ void Node::State::on_deadline() {
   anti_entropy_.on_deadline();
   gossip_.on_deadline();
   batch_server_.on_deadline();
+  batch_client_.on_deadline();
   membership_.on_deadline();
   log_removal_.on_deadline();
   peer_saver_.on_deadline();
@@ -121,7 +122,8 @@ Instant Node::State::earliest_deadline() const {
        anti_entropy_.next_deadline(), gossip_.next_deadline(), membership_.next_deadline(),
        peer_saver_.next_deadline(), leaver_.next_deadline(), context.path.next_deadline(),
        standing_aside_.next_deadline(), log_removal_.next_deadline(), partners_.next_deadline(),
-       fallback_.next_deadline(), own_address_.next_deadline(), batch_server_.next_deadline()});
+       fallback_.next_deadline(), own_address_.next_deadline(), batch_server_.next_deadline(),
+       batch_client_.next_deadline()});
 }
 
 QueueSizes Node::State::queue_sizes() const {

@@ -133,6 +133,21 @@ TEST(LargeBurst, ServesEarlierMembersBeforeAQueueOfSlowNewcomers) {
   EXPECT_TRUE(crowd.soon([&] { return crowd.node(4).members().live_count() == 105; }, 700ms));
 }
 
+TEST(LargeBurst, ANewcomerVouchesForTheLogOnlyWhileAMemberHasIt) {
+  Crowd crowd;
+  const auto vouches = [&] {
+    return crowd.node(60).config().tags.at("rollcall.vote").contains('k');
+  };
+  crowd.join(59);
+  crowd.world.run_for(5ms);
+  crowd.join(1);
+  crowd.world.run_for(5ms);
+  ASSERT_TRUE(crowd.node(60).awaits_first_batch());
+  EXPECT_TRUE(vouches());
+  for (std::size_t member = 0; member < 60; ++member) crowd.world.crash(member);
+  EXPECT_TRUE(crowd.soon([&] { return !vouches(); }, 60s));
+}
+
 TEST(LargeBurst, GivesABusyServerMoreTimeThanThePauseBudget) {
   Crowd crowd;
   crowd.join(399);

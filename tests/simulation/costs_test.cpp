@@ -47,7 +47,7 @@ TEST_F(Costs, OfAPairOfMembersWhenTwoHundredJoinAtOnce) {
   EXPECT_TRUE(crowd_.meets(500ms));
   ASSERT_TRUE(crowd_.agrees());
   crowd_.world.run_for(5s);
-  expect_each_of(200 * 199, {0.9, 760, 0.012});
+  expect_each_of(200 * 199, {0.8, 580, 0.012});
   EXPECT_LE(crowd_.view().number(), 5U);
 }
 

@@ -11,7 +11,13 @@ void BatchClient::on_welcome(ExchangeId id, const wire::JoinReply& reply) {
   server_ = reply.records.front().life.id;
   exchanges_.set_purpose(id, ExchangePurpose::batch);
   set_interval(reply.batch_ms);
-  exchanges_.go_on(id, gossip_.journal()->read(sent_), timeout());
+  first_request_ = context_.now;
+}
+
+void BatchClient::on_deadline() {
+  if (!stream_ || context_.now < first_request_) return;
+  first_request_ = never;
+  exchanges_.go_on(*stream_, gossip_.journal()->read(sent_), timeout());
 }
 
 void BatchClient::on_offer(Slot server) {
@@ -70,6 +76,7 @@ void BatchClient::stop() {
 void BatchClient::end() {
   exchanges_.end(*stream_);
   stream_.reset();
+  first_request_ = never;
   gossip_.end_batches(std::exchange(confirmed_, 0));
 }
 

@@ -31,6 +31,8 @@ class BatchClient {
   void on_member_changed(Slot slot);
   void on_failure();
   void stop();
+  void on_deadline();
+  [[nodiscard]] Instant next_deadline() const { return first_request_; }
 
   [[nodiscard]] bool is_active() const { return stream_.has_value(); }
 
@@ -46,6 +48,8 @@ class BatchClient {
   AntiEntropy& anti_entropy_;
   std::optional<ExchangeId> stream_;
   LifeId server_;
+  /// An input after the welcome, so that it has what this member changes because of that.
+  Instant first_request_ = never;
   Instant takes_offers_from_{};
   ChangeJournal::Cursor sent_;
   std::uint64_t confirmed_ = 0;

@@ -123,7 +123,8 @@ bool BatchServer::is_over() const {
     return true;
   }
   const auto has_all = [&](const auto& one) { return one.second.cursor.facts == journal.newest(); };
-  return context_.now - journal.noted_at() >= quiet && std::ranges::all_of(readers_, has_all);
+  return context_.now - std::max(journal.noted_at(), last_first_batch_) >= quiet &&
+         std::ranges::all_of(readers_, has_all);
 }
 
 void BatchServer::offer() {

@@ -78,6 +78,11 @@ bool AgentPeers::forget_gone(const core::MemberTable& table, std::span<const cor
   return is_any_gone;
 }
 
+bool AgentPeers::has_live_log() const {
+  return std::ranges::any_of(
+      peers_, [](const auto& one) { return one.second.is_live() && !one.second.log.is_nobody(); });
+}
+
 consensus::Peers AgentPeers::list() const {
   consensus::Peers list;
   list.reserve(peers_.size());

@@ -24,6 +24,8 @@ class AgentPeers {
   bool update(const core::MemberTable& table, std::span<const core::Slot> changed,
               bool knows_log = false);
   [[nodiscard]] consensus::Peers list() const;
+  /// Whether a live member stores a log.
+  [[nodiscard]] bool has_live_log() const;
 
  private:
   bool forget_gone(const core::MemberTable& table, std::span<const core::Slot> changed);

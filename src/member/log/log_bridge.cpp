@@ -35,7 +35,21 @@ void LogBridge::advertise(const Advertisement& advertisement) {
   if (!log.is_nobody() && std::exchange(persisted_log_, log) != log) {
     context_.persister.put(PersistLog{log});
   }
-  context_.set_system_tag(advertisement_tag, advertisement_text(advertisement));
+  advertised_ = advertisement;
+  if (knows_log_) anticipates_log_ = false;
+  Advertisement told = advertisement;
+  told.knows_a_log = told.knows_a_log || anticipates_log_;
+  context_.set_system_tag(advertisement_tag, advertisement_text(told));
+}
+
+/// A newcomer among many says that it knows a log as soon as it sees a member that has one.
+/// Otherwise its record would travel to all a second time. It takes that back if all those end
+/// before it follows the log.
+void LogBridge::anticipate_log() {
+  if (!advertised_ || knows_log_ || may_create_log_) return;
+  if (!anticipates_log_ && !context_.node().awaits_first_batch()) return;
+  const bool exists = peers_.has_live_log();
+  if (std::exchange(anticipates_log_, exists) != exists) advertise(*advertised_);
 }
 
 void LogBridge::set_tags(CommandId id, Tags tags) {
@@ -75,6 +89,7 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   const bool has_batches = node.batch_interval() != Duration::zero();
   if (!changed.empty() && peers_.update(node.members(), changed, has_batches && knows_log_)) {
     note_changes(changed);
+    anticipate_log();
   }
   follow_batches(has_batches);
   const bool is_cut_off = node.join_trouble().were_most_silent && node.members().live_count() <= 1;

@@ -28,12 +28,15 @@ class LogBridge final : public Extension {
 
  private:
   void advertise(const Advertisement& advertisement);
+  void anticipate_log();
   void follow_batches(bool has_batches);
   void note_changes(std::span<const core::Slot> changed);
   void set_tags(CommandId id, Tags tags);
 
   bool has_log_;
   consensus::LogId persisted_log_;
+  std::optional<Advertisement> advertised_;
+  bool anticipates_log_ = false;
   AgentPeers peers_;
   bool are_peers_new_ = false;
   bool is_cut_off_ = false;
