@@ -117,6 +117,14 @@ TEST_P(Batches, DoNotLetAnIntroducerCreateASecondLog) {
   EXPECT_EQ(crowd_.status(late).log, crowd_.status(0).log);
 }
 
+TEST_P(Batches, ReachAllWhileTheDiskOfTheServerHangs) {
+  world_.disk(0)->set_hanging(true);
+  begin_burst();
+  EXPECT_TRUE(crowd_.meets(1s));
+  world_.disk(0)->mend();
+  expect_end(0);
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, Batches, testing::Range<std::uint64_t>(1, 4));
 
 TEST(LargeBurst, ServesEarlierMembersBeforeAQueueOfSlowNewcomers) {
