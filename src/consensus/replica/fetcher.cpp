@@ -3,7 +3,7 @@
 #include "consensus/replica/fetcher.hpp"
 
 #include <functional>
-#include <iterator>
+#include <map>
 
 #include "base/check.hpp"
 #include "registry/limits.hpp"
@@ -13,6 +13,17 @@ namespace {
 
 constexpr Duration hedge_gap = std::chrono::milliseconds(250);
 constexpr std::size_t hedges_max = 4;
+
+/// Each member has its own order, which spreads the load. A voter that has lost its disk may be
+/// named twice.
+std::vector<const Peer*> in_order_of(std::string_view member, std::vector<const Peer*> peers) {
+  const std::uint64_t salt = hash_bytes(member);
+  std::map<std::uint64_t, const Peer*> ordered;
+  for (const Peer* peer : peers) ordered.emplace(hash_combine(hash_bytes(peer->name), salt), peer);
+  peers.clear();
+  for (const auto& [order, peer] : ordered) peers.push_back(peer);
+  return peers;
+}
 
 }  // namespace
 
@@ -82,45 +93,37 @@ bool Fetcher::can_serve(const Peer& peer) const {
   return peer.is_live() && same_log && peer.voter != 0 && peer.name != context_.config.self;
 }
 
-/// First the voters that the last reply named, then the members that advertise the log. If none
-/// advertises it, any may have it already. And a member of another log may know what became of this
-/// one.
-std::vector<const Peer*> Fetcher::sources() const {
-  struct Choice {
-    std::uint64_t order = 0;
-    const Peer* peer = nullptr;
-  };
-  std::vector<Choice> named;
-  std::vector<Choice> others;
-  const std::uint64_t self = hash_bytes(context_.config.self);
-  const std::vector<std::string>& voters = leader_.hint().voters;
-  for (const Peer& peer : context_.peers) {
-    if (!can_serve(peer) && !(merge_.is_isolated() && log_.is_foreign(peer))) continue;
-    const Choice choice{.order = hash_combine(hash_bytes(peer.name), self), .peer = &peer};
-    (std::ranges::find(voters, peer.name) != voters.end() ? named : others).push_back(choice);
-  }
-  std::ranges::sort(named, {}, &Choice::order);
-  const auto has_log = [](const Choice& choice) { return !choice.peer->log.is_nobody(); };
-  if (std::ranges::any_of(others, has_log)) std::erase_if(others, std::not_fn(has_log));
-  std::ranges::sort(others, {}, &Choice::order);
-  named.insert(named.end(), others.begin(), others.end());
-  std::vector<const Peer*> all;
-  std::ranges::transform(named, std::back_inserter(all), &Choice::peer);
-  return all;
+/// A member of another log may know what became of this one.
+bool Fetcher::is_source(const Peer& peer) const {
+  return can_serve(peer) || (merge_.is_isolated() && log_.is_foreign(peer));
 }
 
-/// The next one after each failure. The voters get every other turn, however many members there
-/// are.
-std::string Fetcher::choose_source() const {
-  const auto all = sources();
-  if (all.empty()) return {};
-  const std::size_t voters = voter_sources().size();
-  if (voters == 0 || voters == all.size() || failures_ < voters) {
-    return all[failures_ % all.size()]->name;
+/// The members that advertise the log, beside the voters. If none does, any may have it already.
+std::vector<const Peer*> Fetcher::other_sources() const {
+  std::vector<const Peer*> others;
+  for (const Peer& peer : context_.peers) {
+    if (is_source(peer) && std::ranges::count(leader_.hint().voters, peer.name) == 0) {
+      others.push_back(&peer);
+    }
   }
-  const std::size_t later = failures_ - voters;
-  return all[later % 2 == 0 ? voters + later / 2 % (all.size() - voters) : later / 2 % voters]
-      ->name;
+  const auto has_log = [](const Peer* peer) { return !peer->log.is_nobody(); };
+  if (std::ranges::any_of(others, has_log)) std::erase_if(others, std::not_fn(has_log));
+  return in_order_of(context_.config.self, std::move(others));
+}
+
+/// The next one after each failure, first the voters that the last reply named. They get every
+/// other turn, however many members there are.
+std::string Fetcher::choose_source() const {
+  const auto voters = voter_sources();
+  if (failures_ < voters.size()) return voters[failures_]->name;
+  const auto others = other_sources();
+  if (voters.empty() || others.empty()) {
+    const auto& all = voters.empty() ? others : voters;
+    return all.empty() ? std::string() : all[failures_ % all.size()]->name;
+  }
+  const std::size_t later = failures_ - voters.size();
+  const auto& turn = later % 2 == 0 ? others : voters;
+  return turn[later / 2 % turn.size()]->name;
 }
 
 /// A source without a leader gets time for an election: it tells the result at once, and the next
@@ -133,11 +136,12 @@ bool Fetcher::is_from_stale_source(const FetchReply& reply) const {
 }
 
 std::vector<const Peer*> Fetcher::voter_sources() const {
-  auto voters = sources();
-  std::erase_if(voters, [this](const Peer* peer) {
-    return std::ranges::count(leader_.hint().voters, peer->name) == 0;
-  });
-  return voters;
+  std::vector<const Peer*> voters;
+  for (const std::string& name : leader_.hint().voters) {
+    const Peer* const peer = context_.peer(name);
+    if (peer != nullptr && is_source(*peer)) voters.push_back(peer);
+  }
+  return in_order_of(context_.config.self, std::move(voters));
 }
 
 /// Only among the voters, and without a back-off: while all are stale, one still holds a fetch.

@@ -32,7 +32,8 @@ class Fetcher {
  private:
   [[nodiscard]] Instant needed_from() const;
   [[nodiscard]] bool can_serve(const Peer& peer) const;
-  [[nodiscard]] std::vector<const Peer*> sources() const;
+  [[nodiscard]] bool is_source(const Peer& peer) const;
+  [[nodiscard]] std::vector<const Peer*> other_sources() const;
   [[nodiscard]] std::string choose_source() const;
   [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
   void take_next_source();

@@ -35,8 +35,8 @@ LogId LocalLog::announced_id() const {
 }
 
 bool LocalLog::is_foreign(const Peer& peer) const {
-  return peer.is_live() && peer.name != context_.config.self && !peer.log.is_nobody() &&
-         peer.log != id_ && context_.ended(peer.log) == nullptr;
+  return !peer.log.is_nobody() && peer.log != id_ && peer.is_live() &&
+         peer.name != context_.config.self && context_.ended(peer.log) == nullptr;
 }
 
 std::optional<LogRefusal> LocalLog::append(ByteVector command) {
@@ -80,6 +80,7 @@ void LocalLog::on_peers(const std::optional<Life>& leader_before) {
   for (const Peer& one : context_.peers) {
     if (one.voter == 0 || one.state == Peer::State::left) continue;
     std::string& name = names_[raft::VoterId{one.voter}];
+    if (name == one.name) continue;
     // Of two members that claim an id, the one that is alive keeps it.
     const Peer* known = context_.peer(name);
     const bool stands = known != nullptr && known->voter == one.voter &&

@@ -40,14 +40,14 @@ bool StatusReporter::has_stale_seat() const {
 
 /// As far as this member can see by itself: the leader's word may be from before it came.
 bool StatusReporter::do_enough_vote() const {
-  const auto candidates =
-      static_cast<std::size_t>(std::ranges::count_if(context_.peers, [](const Peer& one) {
-        return one.is_live() && one.voter != 0 && !one.gives_up_vote;
-      }));
   const auto* const own = log_.participates() ? &log_.raft()->membership() : nullptr;
   const std::size_t voters = own != nullptr ? own->voters.size() : leader_.hint().voters.size();
   const std::size_t wanted = own != nullptr ? own->wanted : leader_.hint().voters_wanted;
-  const std::size_t able = std::min(candidates, wanted);
+  std::size_t able = 0;
+  for (const Peer& one : context_.peers) {
+    if (able == wanted) break;
+    if (one.is_live() && one.voter != 0 && !one.gives_up_vote) ++able;
+  }
   return voters >= able - (able % 2 == 0 && able > 0 ? 1 : 0);
 }
 
