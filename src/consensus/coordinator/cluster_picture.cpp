@@ -18,20 +18,25 @@ std::string zone_of(const registry::MemberSpec& spec) {
   return at == spec.meta.end() ? std::string() : at->value;
 }
 
+std::string_view zone_of(const Peer& peer) {
+  return registry::is_meta_value(peer.zone) ? std::string_view(peer.zone) : std::string_view();
+}
+
+registry::MemberSpec spec_of(const Peer& peer) {
+  registry::MemberSpec spec;
+  spec.id = peer.name;
+  spec.life = peer.life;
+  spec.address = peer.address;
+  if (!zone_of(peer).empty()) spec.meta.push_back({std::string(zone_key), peer.zone});
+  return spec;
+}
+
 }  // namespace
 
 ClusterPicture::Known ClusterPicture::known(const Peer& peer) {
-  Known known;
-  known.peer = peer;
-  known.spec.id = peer.name;
-  known.spec.life = peer.life;
-  known.spec.address = peer.address;
-  if (!peer.zone.empty() && registry::is_meta_value(peer.zone)) {
-    known.spec.meta.push_back({std::string(zone_key), peer.zone});
-  }
-  known.is_allowed =
-      peer.takes_part && !peer.life.id.is_nobody() && !registry::problem_with(known.spec);
-  return known;
+  return {.peer = peer,
+          .is_allowed = peer.takes_part && !peer.life.id.is_nobody() &&
+                        !registry::problem_with(spec_of(peer))};
 }
 
 /// Most of them are as they were, and what follows from that is, too.
@@ -93,6 +98,7 @@ void ClusterPicture::compare(Instant now) {
     }
   }
   for (; known != peers_.end(); ++known) join_or_say_why_not(*known);
+  if (joining_.empty()) joining_.shrink_to_fit();
   alive_hashes_.clear();
   for (const std::string& name : alive_) alive_hashes_.push_back(hash_bytes(name));
 }
@@ -101,10 +107,10 @@ void ClusterPicture::compare(Instant now) {
 void ClusterPicture::join_or_say_why_not(const Known& known) {
   if (!known.peer.is_live() || !known.peer.takes_part) return;
   if (known.is_allowed) {
-    joining_.push_back(known.spec);
+    joining_.push_back(spec_of(known.peer));
     return;
   }
-  const auto problem = registry::problem_with(known.spec);
+  const auto problem = registry::problem_with(spec_of(known.peer));
   if (!trouble_.empty()) trouble_ += ' ';
   trouble_ += "Member '" + known.peer.name + "' is left out of the agreed view";
   if (problem) {
@@ -131,8 +137,8 @@ void ClusterPicture::compare_both(const InView& member, const Known& known, Inst
       if (is_same_life) alive_.push_back(member.name);
       [[fallthrough]];
     case Peer::State::suspect:
-      if (!is_same_life || (known.is_allowed && (known.spec.address != member.address ||
-                                                 zone_of(known.spec) != member.zone))) {
+      if (!is_same_life || (known.is_allowed && (known.peer.address != member.address ||
+                                                 zone_of(known.peer) != member.zone))) {
         join_or_say_why_not(known);
       }
       break;

@@ -71,7 +71,6 @@ class ClusterPicture {
   };
   struct Known {
     Peer peer;
-    registry::MemberSpec spec;
     bool is_allowed = false;
   };
 

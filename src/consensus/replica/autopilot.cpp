@@ -28,8 +28,15 @@ void Autopilot::before_input(Instant now) {
   if (was_paused && log_.leads()) listens_since_ = now;
 }
 
-void Autopilot::on_peers() {
+/// Most members never vote, and need no second list of all members.
+void Autopilot::inform_keeper() {
+  was_member_ = was_member_ || log_.is_member() || log_.leads();
+  if (!was_member_) return keeper_.note_ages(context_.peers, context_.now);
   keeper_.on_peers(context_.peers, context_.now);
+}
+
+void Autopilot::on_peers() {
+  inform_keeper();
   if (log_.leads()) wake();
   const Peer* const self = context_.peer(context_.config.self);
   if (self == nullptr) return;
@@ -81,6 +88,7 @@ bool Autopilot::leaves_no_majority() const {
 }
 
 void Autopilot::tick() {
+  if (!was_member_ && (log_.is_member() || log_.leads())) inform_keeper();
   if (!was_away_) is_still_needed_ = leaves_no_majority();
   if (!log_.leads() || context_.now < plan_at_) return;
   const raft::Config& config = context_.config.raft;

@@ -39,6 +39,7 @@ class Autopilot {
   [[nodiscard]] const std::string& shortfall() const { return shortfall_; }
 
  private:
+  void inform_keeper();
   [[nodiscard]] VotersNow voters_now(const std::vector<raft::PeerStatus>& progress) const;
   [[nodiscard]] std::optional<raft::MembershipChange> due_note() const;
   [[nodiscard]] VoterKeeper::Succession succession() const;
@@ -50,6 +51,7 @@ class Autopilot {
   LocalLog& log_;
   const LeaderTracker& leader_;
   VoterKeeper keeper_;
+  bool was_member_ = false;
   Instant plan_at_ = never;             // never unless this member leads
   Instant listens_since_{};             // it has led without a pause since then
   std::string shortfall_;               // as of the latest plan

@@ -76,15 +76,25 @@ void VoterKeeper::on_peers(const Peers& peers, Instant now) {
     const auto [known, fresh] = peers_.try_emplace(VoterId{peer.voter}, peer);
     if (!fresh && !known->second.is_live()) known->second = peer;
   }
-  std::map<VoterId, Instant> live;
-  std::map<VoterId, Instant> away;
-  for (const auto& [id, peer] : peers_) {
-    const auto& before = peer.is_live() ? live_since_ : away_since_;
-    const auto known = before.find(id);
-    (peer.is_live() ? live : away).emplace(id, known == before.end() ? now : known->second);
+  note_ages(peers, now);
+}
+
+void VoterKeeper::note_ages(const Peers& peers, Instant now) {
+  std::vector<Age> ages;
+  ages.reserve(peers.size());
+  for (const Peer& peer : peers) {
+    if (peer.voter != 0) ages.push_back({VoterId{peer.voter}, !peer.is_live(), now});
   }
-  live_since_ = std::move(live);
-  away_since_ = std::move(away);
+  std::ranges::sort(ages);
+  ages.erase(std::ranges::unique(ages, {}, &Age::id).begin(), ages.end());
+  for (Age& age : ages) age.since = unchanged_since(age.id, age.is_away).value_or(now);
+  ages_ = std::move(ages);
+}
+
+std::optional<Instant> VoterKeeper::unchanged_since(VoterId id, bool is_away) const {
+  const auto age = std::ranges::lower_bound(ages_, id, {}, &Age::id);
+  if (age == ages_.end() || age->id != id || age->is_away != is_away) return std::nullopt;
+  return age->since;
 }
 
 std::size_t VoterKeeper::wanted(const raft::Membership& membership) const {
@@ -169,7 +179,8 @@ VoterKeeper::Standing VoterKeeper::standing(VoterId id, const VotersNow& voters)
   if (peer->is_stopping && voters.membership.is_voter(id) && replaces_stopping(voters)) {
     return Standing::leaving;
   }
-  if (!peer->is_live()) return standing_since(away_since_.at(id), voters.now);
+  if (!peer->is_live())
+    return standing_since(unchanged_since(id, true).value_or(voters.now), voters.now);
   if (peer->is_stopping) return Standing::lapsing;
   // It lives, but its part in the log may not.
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);
@@ -197,8 +208,8 @@ bool VoterKeeper::is_heard(VoterId id, const VotersNow& voters) const {
 /// A vote that is kept in memory moves to a disk without delay.
 bool VoterKeeper::is_newcomer(const Peer& peer, const VotersNow& voters) const {
   if (!peer.votes_from_memory && has_voter_in_memory(voters.membership)) return false;
-  const auto since = live_since_.find(VoterId{peer.voter});
-  return since != live_since_.end() && voters.now - since->second < config_.age_min;
+  const auto live_since = unchanged_since(VoterId{peer.voter}, false);
+  return live_since && voters.now - *live_since < config_.age_min;
 }
 
 /// Everybody who could vote, and the voters that may come back.

@@ -85,6 +85,8 @@ class VoterKeeper {
   explicit VoterKeeper(const VoterKeeperConfig& config) : config_(config) {}
 
   void on_peers(const Peers& peers, Instant now);
+  /// The part of on_peers() that cannot be made up for when this member gets a vote.
+  void note_ages(const Peers& peers, Instant now);
 
   /// What to do next, the best first: the first step that the log takes is the only one to be made;
   /// ask again when it is done. Empty: all is as it should be.
@@ -138,13 +140,22 @@ class VoterKeeper {
   [[nodiscard]] Standing standing_since(Instant since, Instant now) const;
   void note_missing(const VotersNow& voters);
   [[nodiscard]] std::vector<Candidate> roster(const VotersNow& voters) const;
+  /// Nothing if that is not its state.
+  [[nodiscard]] std::optional<Instant> unchanged_since(raft::VoterId id, bool is_away) const;
+
+  struct Age {
+    raft::VoterId id{};
+    bool is_away = false;
+    Instant since{};
+
+    auto operator<=>(const Age&) const = default;
+  };
 
   VoterKeeperConfig config_;
   std::map<raft::VoterId, Peer> peers_;                    // with a voter's id
   std::map<std::string, raft::VoterId, std::less<>> ids_;  // by name, of those who live
-  std::map<raft::VoterId, Instant> live_since_;
-  std::map<raft::VoterId, Instant> away_since_;
-  std::map<raft::VoterId, Instant> missing_since_;  // of the membership, and nobody's
+  std::vector<Age> ages_;                                  // by id
+  std::map<raft::VoterId, Instant> missing_since_;         // of the membership, and nobody's
 };
 
 }  // namespace rollcall::consensus
