@@ -72,10 +72,10 @@ void Router::add(Route route) {
   place = std::move(route);
 }
 
-std::vector<Route> Router::routes() const {
-  std::vector<Route> list;
+std::vector<std::reference_wrapper<const Route>> Router::routes() const {
+  std::vector<std::reference_wrapper<const Route>> list;
   const auto add = [&list](const Actions& actions) {
-    for (const auto& [method, route] : actions) list.emplace_back(route).handler = nullptr;
+    for (const auto& [method, route] : actions) list.emplace_back(route);
   };
   for (const auto& [path, actions] : fixed_) add(actions);
   for (const Pattern& pattern : patterns_) add(pattern.actions);

@@ -51,6 +51,11 @@ struct Route {
 class Router {
  public:
   explicit Router(Guard guard) : guard_(std::move(guard)) {}
+  Router(Router&&) = default;
+  Router& operator=(Router&&) = default;
+  Router(const Router&) = delete;
+  Router& operator=(const Router&) = delete;
+  ~Router() = default;
 
   void add(Route route);
 
@@ -60,8 +65,9 @@ class Router {
   using Gate = std::function<std::optional<Response>(const Request& request, Right needed)>;
   void set_gate(Gate gate) { gate_ = std::move(gate); }
 
-  /// What has been added, for a description of it: with the rights filled in, and no handlers.
-  [[nodiscard]] std::vector<Route> routes() const;
+  /// What has been added, for a description of it: with the rights filled in. They stay valid when
+  /// the router is moved.
+  [[nodiscard]] std::vector<std::reference_wrapper<const Route>> routes() const;
 
   /// Answers 403 to what the guard objects to, 404 to an unknown path, 405 to a known path with
   /// another method, 400 to parameters that a change does not take; HEAD is answered as GET.

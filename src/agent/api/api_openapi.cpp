@@ -23,7 +23,7 @@ namespace rollcall::agent {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using RouteList = std::vector<http::Route>;
+using RouteList = std::vector<std::reference_wrapper<const http::Route>>;
 
 /// Writes schemas, and collects those that have a name.
 class Schemas {
@@ -139,7 +139,7 @@ std::string document_of(const RouteList& routes) {
   const std::vector<api::OperationSchema> operations = api::operation_schemas();
   Schemas schemas;
   Json paths = Json::object();
-  for (const auto& route : routes) {
+  for (const http::Route& route : routes) {
     const auto known = std::ranges::find_if(operations, [&route](const auto& one) {
       return one.operation.method == route.method && one.operation.pattern == route.pattern;
     });

@@ -41,7 +41,7 @@ TEST_F(ApiTest, RefusesSwitchesThatAreNone) {
 TEST_F(ApiTest, DescribesEveryPath) {
   const json document = json::parse(ask("GET", "/openapi.json")->body);
   const http::Router router = make_api(context(), http::Guard("0.0.0.0:7480"));
-  for (const auto& route : router.routes()) {
+  for (const http::Route& route : router.routes()) {
     const bool is_for_all = route.pattern.starts_with("/v1/") && route.pattern != "/v1/session";
     if (!is_for_all) continue;
     std::string method = route.method;
