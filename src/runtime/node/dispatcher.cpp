@@ -44,8 +44,9 @@ void Dispatcher::start() {
 }
 
 void Dispatcher::note_news(State& state) {
-  const std::lock_guard lock(state.mutex);
+  std::unique_lock lock(state.mutex);
   state.has_news = true;
+  lock.unlock();  // or the thread wakes only to wait for the lock
   state.wake.notify_one();
 }
 
