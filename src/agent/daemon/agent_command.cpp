@@ -42,6 +42,7 @@ constexpr auto trim_interval = std::chrono::seconds(30);
 /// never rest.
 constexpr auto trim_rest = std::chrono::seconds(3);
 constexpr auto trim_delay_max = std::chrono::minutes(1);
+constexpr auto reap_interval = std::chrono::seconds(1);
 
 /// Everything that was said at the start, kept for reading it again.
 struct Launch {
@@ -168,8 +169,10 @@ class Process {
     ready_by_ = Clock::now() + start_duration;
     trim_at_ = trim_due_ = Clock::now() + start_duration;
     for (;;) {
-      const auto signal =
-          loop_.wait(std::min({tell_readiness(), agent_->next_tick(), crash_at_, trim_at_}));
+      const auto reap_at =
+          is_first_process() ? Clock::now() + reap_interval : Clock::time_point::max();
+      const auto signal = loop_.wait(
+          std::min({tell_readiness(), agent_->next_tick(), crash_at_, trim_at_, reap_at}));
       const auto now = Clock::now();
       if (now >= crash_at_) crash();
       if (now >= trim_at_) trim(now);

@@ -35,6 +35,8 @@ constexpr auto http_grace = 500ms;
 /// How often the phase is looked at, while it is about to change and otherwise.
 constexpr auto look_interval_joining = 100ms;
 constexpr auto look_interval = 1s;
+/// In a cluster, an event comes with a change of the phase, and ends this wait.
+constexpr auto look_interval_resting = 10s;
 /// timeout(1), and a terminal beside a supervisor, signal a process twice in one go.
 constexpr auto same_signal = 100ms;
 /// A leave ends by itself after its own timeout, and may begin a second late, for what programs
@@ -127,6 +129,14 @@ bool is_loopback_host(const std::string& host_port) {
 Clock::time_point after(Clock::time_point now, Duration interval) {
   if (interval == Duration::zero()) return Clock::time_point::max();
   return now + std::chrono::duration_cast<Clock::duration>(interval);
+}
+
+/// The last member looks for others, which makes no event.
+bool is_at_rest(const Status& status, const MemberList& members) {
+  return status.phase == Phase::joined && status.join_stage == JoinStage::none &&
+         std::ranges::any_of(members, [&](const Member& one) {
+           return one.state == MemberState::alive && one.name != status.name;
+         });
 }
 
 /// Where clients find the API.
@@ -475,6 +485,10 @@ void RunningAgent::log_new_events() {
     logged_ = batch.events.back()->index;
     last_event_ = Clock::now();
   }
+  if (is_resting_ && !is_at_rest(agent_.status(), agent_.members())) {
+    is_resting_ = false;
+    loop_.post([] {});
+  }
 }
 
 /// Settings that were kept win over those that the agent was started with: that is said.
@@ -626,6 +640,8 @@ void RunningAgent::look(Clock::time_point now) {
                           status.join_stage == JoinStage::none &&
                           (has_arrived || phase == Phase::joined);
   next_look_ = now + (is_settled ? Clock::duration(look_interval) : look_interval_joining);
+  is_resting_ = has_arrived && is_at_rest(status, agent_.members()) && !certificate_ &&
+                (are_voters_compared_ || agent_.groups() == nullptr);
 }
 
 void RunningAgent::tick(Clock::time_point now) {
@@ -638,7 +654,7 @@ void RunningAgent::tick(Clock::time_point now) {
 }
 
 Clock::time_point RunningAgent::next_tick() const {
-  return std::min(next_look_, next_stats_);
+  return std::min(next_look_ + (is_resting_ ? look_interval_resting : 0s), next_stats_);
 }
 
 // --- The end ------------------------------------------------------------------------------------

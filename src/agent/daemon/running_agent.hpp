@@ -141,6 +141,7 @@ class RunningAgent {
   std::optional<CertificateWatch> certificate_;
   Stats stats_;
   Phase phase_ = Phase::starting;
+  std::atomic<bool> is_resting_ = false;
   bool has_arrived_ = false;
   bool are_voters_compared_ = false;
   JoinStage join_stage_ = JoinStage::none;
