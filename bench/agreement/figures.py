@@ -8,6 +8,7 @@ figures.py [--binary build/release/rollcall] [--seconds N] [--repetitions N] FIG
 joins     clients that join groups over HTTP as fast as they are answered: 1, 64 and 256 at once, at
           the member that leads; then the same number of puts of the same bytes into etcd through
           its HTTP gateway, and over gRPC. All on the same disk, with fsync
+changes   CPU time of three voters for a change of a member, in a group of 10 and of 10,000
 failover  SIGKILL of the member that leads, until the next write is committed, with the defaults
 watch     1,000 watchers of a group at one member: from the sending of a join until the last of them
           has the view; and the time of one join without them
@@ -120,6 +121,25 @@ def joins(arguments: argparse.Namespace) -> None:
         with etcd.Cluster() as peer:
             port = processes.wait_until("etcd to have a leader", peer.leader_port)
             measure("etcd-grpc", clients, functools.partial(load_by_grpc, port, clients))
+
+
+def changes(arguments: argparse.Namespace) -> None:
+    sizes = (10, 10_000)
+    with Voters(arguments.binary) as cluster:
+        cluster.form()
+        leader = cluster.leader()
+
+        def cost(size: int) -> float:
+            before = sum(process.cpu_seconds() for process in cluster.running)
+            done = load(leader.http_port, 64, "changes", str(size), arguments.seconds,
+                        cluster.token)
+            after = sum(process.cpu_seconds() for process in cluster.running)
+            return (after - before) / int(done["requests"]) * 1e6
+        processes.wait_until("full groups", lambda: all(map(cost, sizes))
+                             and count_members(leader) == sum(sizes))
+        rounds = [list(map(cost, sizes)) for _ in range(arguments.repetitions)]
+    for size, samples in zip(sizes, zip(*rounds)):
+        emit(f"change-{size}", "rollcall", "µs", statistics.median(samples), arguments)
 
 
 def try_join(agent: agents.Agent, identity: str, timeout: float) -> bool:
@@ -300,7 +320,7 @@ def cut(arguments: argparse.Namespace) -> None:
 
 FIGURES: dict[str, Callable[[argparse.Namespace], None]] = {
     "joins": joins, "failover": failover, "watch": watch, "registry": registry, "cut": cut,
-    "view": functools.partial(removals, figure="view", size=5, count=1)}
+    "changes": changes, "view": functools.partial(removals, figure="view", size=5, count=1)}
 
 
 def main() -> None:

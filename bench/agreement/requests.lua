@@ -3,6 +3,7 @@
 --
 -- For wrk: one small write a request, each of a new key, to rollcall or to etcd's HTTP gateway.
 -- Arguments behind "--": rollcall|etcd PREFIX TOKEN. Prints one JSON line at the end.
+-- With "changes SIZE TOKEN", each request changes a member of one group of that size.
 
 local alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
 
@@ -41,6 +42,10 @@ end
 
 function request()
   count = count + 1
+  if kind == "changes" then
+    local path = "/v1/groups/of-" .. prefix .. "/members/worker-" .. (count % tonumber(prefix))
+    return wrk.format("PUT", path, headers, (value:gsub("1.4.2", os.time() .. "." .. count)))
+  end
   local id = prefix .. "-" .. number .. "-" .. count
   local group = "g" .. (count % 16)
   if kind == "etcd" then
