@@ -53,11 +53,12 @@ def fill(lines: list[Line], field: str) -> str:
     try:
         first, *peers = (find(lines, key) for key in field.lstrip("!").split("/"))
     except IndexError:
-        return "gave up"
+        return "" if "/" in field else "gave up"
     if peers:
         return f"{first['value'] / peers[0]['value']:.2g} ×"
     if field.startswith("!"):
-        return f"{with_unit(max(first['samples']), first['unit'])} of {len(first['samples'])}"
+        runs = len(first["samples"])
+        return f"{with_unit(max(first['samples']), first['unit'])} in {runs} runs"
     return with_unit(first["value"], first["unit"])
 
 
