@@ -179,8 +179,9 @@ VoterKeeper::Standing VoterKeeper::standing(VoterId id, const VotersNow& voters)
   if (peer->is_stopping && voters.membership.is_voter(id) && replaces_stopping(voters)) {
     return Standing::leaving;
   }
-  if (!peer->is_live())
+  if (!peer->is_live()) {
     return standing_since(unchanged_since(id, true).value_or(voters.now), voters.now);
+  }
   if (peer->is_stopping) return Standing::lapsing;
   // It lives, but its part in the log may not.
   const auto heard = std::ranges::find(voters.progress, id, &raft::PeerStatus::id);

@@ -227,8 +227,9 @@ std::expected<raft::Stored, Error> RaftStore::load() {
   if (auto done = check_pieces(); !done) return std::unexpected(done.error());
   if (auto done = read_entries(stored); !done) return std::unexpected(done.error());
   if (auto done = look_for_garbage(); !done) return std::unexpected(done.error());
-  if (auto done = database_.run("PRAGMA shrink_memory"); !done)
+  if (auto done = database_.run("PRAGMA shrink_memory"); !done) {
     return std::unexpected(done.error());
+  }
   is_loaded_ = true;
   return stored;
 }
