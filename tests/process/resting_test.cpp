@@ -1,7 +1,5 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <thread>
-
 #include "process/agents.hpp"
 
 namespace rollcall::test {
@@ -10,10 +8,12 @@ namespace {
 class RestingTest : public ProcessTest {};
 
 TEST_F(RestingTest, AnIdleAgentLogsAChangeOfItsPhaseWithoutWaitingForItsNextLook) {
-  const auto agents = start_cluster(2, {"--agreement", "off"});
+  const auto agents = start_cluster(2, {"--agreement", "off", "--probe-interval", "1s"});
   ASSERT_TRUE(eventually([&] { return agents[1]->log().contains("is in the cluster"); }));
-  // It begins to rest with its next look. The test needs this to catch a fault, not to pass.
-  std::this_thread::sleep_for(std::chrono::milliseconds(1200));
+  // It begins to rest with its next look, which comes as often as a probe.
+  const auto probes = [&] { return agents[1]->get("/v1/status").value("probes", 0); };
+  const int before = probes();
+  ASSERT_TRUE(eventually([&] { return probes() >= before + 3; }));
 
   ASSERT_EQ(rollcall({"leave", "--http", agents[1]->http()}).status, 0);
 
