@@ -167,7 +167,7 @@ TEST(LargeBurst, GivesABusyServerMoreTimeThanThePauseBudget) {
   EXPECT_EQ(crowd.failed, std::set<std::string>());
 }
 
-TEST(LargeCluster, GossipsThatAVoterIsMissingOnlyIfItLasts) {
+TEST(LargeCluster, GossipsAMissingVoterAtOnceAndItsReturnOnlyIfItLasts) {
   Crowd crowd;
   crowd.join(159);
   ASSERT_TRUE(crowd.agrees());
@@ -180,10 +180,9 @@ TEST(LargeCluster, GossipsThatAVoterIsMissingOnlyIfItLasts) {
   for (int flap = 0; flap < 6; ++flap) {
     crowd.world.command(0, flap % 2 == 0 ? lacking : whole);
     crowd.world.run_for(100ms);
-    EXPECT_TRUE(tag().contains('w'));
+    EXPECT_FALSE(tag().contains('w'));
   }
-  crowd.world.command(0, lacking);
-  EXPECT_TRUE(crowd.soon([&] { return !tag().contains('w'); }, 200ms));
+  EXPECT_TRUE(crowd.soon([&] { return tag().contains('w'); }, 200ms));
 }
 
 TEST(LargeCluster, GetsAllCoordinatesWithoutGossip) {

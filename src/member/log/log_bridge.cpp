@@ -43,8 +43,9 @@ void LogBridge::advertise(const Advertisement& advertisement) {
   context_.set_system_tag(advertisement_tag, advertisement_text(told));
 }
 
-/// In a large cluster, only a change that has lasted is told. Each one keeps all members busy,
-/// which on overloaded hosts causes the next election and the next change.
+/// A large cluster hears that the voters are whole only when that has lasted. Each change keeps all
+/// members busy, which on overloaded hosts causes the next election. The opposite never waits:
+/// members decide by it whether a restart is safe.
 bool LogBridge::steady_wholeness(bool is_whole) {
   constexpr std::size_t small_max = 128;
   constexpr Duration per_member = std::chrono::milliseconds(5);
@@ -52,7 +53,7 @@ bool LogBridge::steady_wholeness(bool is_whole) {
   const std::size_t above = std::max(context_.members().live_count(), small_max) - small_max;
   const auto wait = std::min<Duration>(per_member * above, longest);
   wholeness_due_ = std::min(wholeness_due_, context_.now + wait);
-  if (context_.now >= wholeness_due_) is_told_whole_ = is_whole;
+  if (!is_whole || context_.now >= wholeness_due_) is_told_whole_ = is_whole;
   if (is_told_whole_ == is_whole) wholeness_due_ = never;
   return is_told_whole_;
 }
