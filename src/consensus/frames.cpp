@@ -35,7 +35,9 @@ enum class Kind : std::uint8_t {
   want_voters = 14,
   meet = 15,
   log_over = 16,
-  relay = 17
+  relay = 17,
+  raft_all_clear = 18,
+  fetch_reply_all_clear = 19
 };
 enum class Fetched : std::uint8_t { entries = 1, piece = 2, elsewhere = 3 };
 
@@ -52,14 +54,15 @@ std::string read_name(Reader& in) {
 }
 
 void write(Writer& out, const RaftFrame& frame) {
-  out.choice(Kind::raft);
+  out.choice(frame.is_all_clear ? Kind::raft_all_clear : Kind::raft);
   out.life_id(frame.log);
   out.voter(frame.from);
   out.voter(frame.to);
   raft::encode(frame.message, out.out());
 }
-Frame read_raft(Reader& in) {
+Frame read_raft(Reader& in, bool is_all_clear) {
   RaftFrame frame;
+  frame.is_all_clear = is_all_clear;
   frame.log = in.life_id();
   frame.from = in.voter();
   frame.to = in.voter();
@@ -219,7 +222,7 @@ void write(Writer& out, const FetchElsewhere&) {
 
 void write(Writer& out, const FetchReply& frame) {
   ROLLCALL_CHECK(frame.voters.size() <= raft::Membership::members_max);
-  out.choice(Kind::fetch_reply);
+  out.choice(frame.is_all_clear ? Kind::fetch_reply_all_clear : Kind::fetch_reply);
   out.life_id(frame.log);
   out.word(frame.token);
   out.term(frame.term);
@@ -230,8 +233,9 @@ void write(Writer& out, const FetchReply& frame) {
   out.word(frame.stale_ms);
   std::visit([&](const auto& what) { write(out, what); }, frame.what);
 }
-Frame read_fetch_reply(Reader& in) {
+Frame read_fetch_reply(Reader& in, bool is_all_clear) {
   FetchReply frame;
+  frame.is_all_clear = is_all_clear;
   frame.log = in.life_id();
   frame.token = in.word<std::uint64_t>();
   frame.term = in.term();
@@ -389,7 +393,8 @@ Frame read_relay(Reader& in) {
 std::optional<Frame> read(Kind kind, Reader& in) {
   switch (kind) {
     case Kind::raft:
-      return read_raft(in);
+    case Kind::raft_all_clear:
+      return read_raft(in, kind == Kind::raft_all_clear);
     case Kind::begin_ask:
       return read_begin_ask(in);
     case Kind::begin_reply:
@@ -405,7 +410,8 @@ std::optional<Frame> read(Kind kind, Reader& in) {
     case Kind::fetch:
       return read_fetch(in);
     case Kind::fetch_reply:
-      return read_fetch_reply(in);
+    case Kind::fetch_reply_all_clear:
+      return read_fetch_reply(in, kind == Kind::fetch_reply_all_clear);
     case Kind::renew:
       return read_renew(in);
     case Kind::renew_reply:

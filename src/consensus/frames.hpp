@@ -34,6 +34,8 @@ struct RaftFrame {
   raft::VoterId from{};
   raft::VoterId to{};
   raft::Message message;
+  /// The sender leads, and finds all wanted voters at work. Only to a Peer::applies_version_3.
+  bool is_all_clear = false;
   bool operator==(const RaftFrame&) const = default;
 };
 
@@ -118,6 +120,7 @@ struct FetchReply {
   std::uint8_t voters_wanted = 0;   // as the log says; 0: not known
   std::uint32_t stale_ms = 0;       // for how long the answerer has not been sure to be up to date
   std::variant<FetchedEntries, FetchedPiece, FetchElsewhere> what;
+  bool is_all_clear = false;  // the leader's latest word, as in RaftFrame
   bool operator==(const FetchReply&) const = default;
 };
 

@@ -172,6 +172,18 @@ TEST(Frames, ComeBackAsTheyWere) {
   }
 }
 
+TEST(Frames, CarryTheAllClearInTheirKind) {
+  const auto check = [](auto frame, unsigned kind) {
+    ByteVector expected = encoded(frame);
+    expected.at(0) = std::byte(kind);
+    frame.is_all_clear = true;
+    EXPECT_EQ(encoded(frame), expected);
+    EXPECT_EQ(decode_frame(expected).value(), Frame(frame));
+  };
+  check(std::get<RaftFrame>(samples().front().second), 18);
+  check(with_entries(), 19);
+}
+
 TEST(Frames, CutOffOrTooLongAreRefused) {
   for (const auto& [name, frame] : samples()) {
     ByteVector bytes = encoded(frame);
@@ -184,7 +196,7 @@ TEST(Frames, CutOffOrTooLongAreRefused) {
 }
 
 TEST(Frames, OfALaterVersionAreTold) {
-  for (const unsigned kind : {0U, 18U, 255U}) {
+  for (const unsigned kind : {0U, 20U, 255U}) {
     EXPECT_EQ(decode_frame(ByteVector{std::byte(kind)}).error(), FrameError::unknown_kind);
   }
   EXPECT_EQ(decode_frame({}).error(), FrameError::malformed);

@@ -164,7 +164,8 @@ struct Peer {
   bool votes_from_memory = false;
   /// It leaves for good (`rollcall leave`), or has `vote: never`: its vote is another's to take.
   bool gives_up_vote = false;
-  /// It leads the log, and all wanted voters are voting.
+  /// It leads the log, and all wanted voters are voting. Said only while a member cannot read that
+  /// from the frames: each change of a record keeps the whole cluster busy.
   bool finds_voters_whole = false;
   /// It follows a log of which it keeps nothing, so others cannot follow it; but nobody may begin
   /// another one.
@@ -175,7 +176,7 @@ struct Peer {
   bool is_preferred = false;
   /// It knows the frame Relay.
   bool relays = false;
-  /// It can apply version 3 of the registry's commands.
+  /// It can apply version 3 of the registry's commands, and reads the all-clear in frames.
   bool applies_version_3 = false;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;

@@ -167,24 +167,6 @@ TEST(LargeBurst, GivesABusyServerMoreTimeThanThePauseBudget) {
   EXPECT_EQ(crowd.failed, std::set<std::string>());
 }
 
-TEST(LargeCluster, GossipsAMissingVoterAtOnceAndItsReturnOnlyIfItLasts) {
-  Crowd crowd;
-  crowd.join(159);
-  ASSERT_TRUE(crowd.agrees());
-  crowd.world.run_for(3s);
-  const auto tag = [&] { return crowd.node(0).config().tags.at("rollcall.vote"); };
-  ASSERT_TRUE(tag().contains('w'));
-  const member::Advertisement whole = member::parse_advertisement(tag()).value();
-  member::Advertisement lacking = whole;
-  lacking.finds_voters_whole = false;
-  for (int flap = 0; flap < 6; ++flap) {
-    crowd.world.command(0, flap % 2 == 0 ? lacking : whole);
-    crowd.world.run_for(100ms);
-    EXPECT_FALSE(tag().contains('w'));
-  }
-  EXPECT_TRUE(crowd.soon([&] { return tag().contains('w'); }, 200ms));
-}
-
 TEST(LargeCluster, GetsAllCoordinatesWithoutGossip) {
   Crowd crowd;
   crowd.join(135);

@@ -37,6 +37,9 @@ void Autopilot::inform_keeper() {
 
 void Autopilot::on_peers() {
   inform_keeper();
+  has_old_peers_ = std::ranges::any_of(context_.peers, [](const Peer& one) {
+    return one.takes_part && !one.applies_version_3 && one.is_live();
+  });
   if (log_.leads()) wake();
   const Peer* const self = context_.peer(context_.config.self);
   if (self == nullptr) return;
@@ -96,6 +99,7 @@ void Autopilot::tick() {
   const VotersNow voters = voters_now(progress);
   const bool has_listened = context_.now - listens_since_ >= config.election_timeout;
   shortfall_ = has_listened ? keeper_.what_is_missing(voters) : std::string(still_listening);
+  log_.set_all_clear(shortfall_.empty());
   const auto steps = keeper_.next(voters);
   const auto note = due_note();
   // Before any step is taken: it may be committed at once, and wake the autopilot for the next.

@@ -34,7 +34,9 @@ class Autopilot {
   [[nodiscard]] bool is_stopping() const {
     return departure_ == Departure::stop && log_.is_member();
   }
-  [[nodiscard]] bool finds_voters_whole() const { return log_.leads() && shortfall_.empty(); }
+  [[nodiscard]] bool gossips_all_clear() const {
+    return has_old_peers_ && log_.leads() && log_.has_all_clear();
+  }
   /// On the leader: what the voters lack, as a sentence.
   [[nodiscard]] const std::string& shortfall() const { return shortfall_; }
 
@@ -52,6 +54,7 @@ class Autopilot {
   const LeaderTracker& leader_;
   VoterKeeper keeper_;
   bool was_member_ = false;
+  bool has_old_peers_ = false;          // they read the all-clear only from the leader's record
   Instant plan_at_ = never;             // never unless this member leads
   Instant listens_since_{};             // it has led without a pause since then
   std::string shortfall_;               // as of the latest plan

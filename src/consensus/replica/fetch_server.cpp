@@ -11,6 +11,8 @@ namespace {
 /// Idle followers are answered in groups of about this size, at up to as many phases of the
 /// patience.
 constexpr std::int64_t fetch_group = 32;
+/// A follower that has just been answered asks again within this time.
+constexpr Duration refetch_time = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -29,7 +31,10 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   const Duration asked = std::chrono::milliseconds(fetch.patience_ms);
   const Duration longest = std::min(asked, context_.config.fetch_patience);
   const std::int64_t phase = std::ssize(held_) / fetch_group % fetch_group;
-  const Instant due = context_.now + longest - longest * phase / fetch_group;
+  Instant due = context_.now + longest - longest * phase / fetch_group;
+  if (context_.now < stragglers_due_ && context_.reads_all_clear(from)) {
+    due = std::min(due, stragglers_due_);
+  }
   const Duration stands = asked >= standing_fetch_time ? standing_fetch_time : Duration();
   hold(from, {.fetch = fetch, .due = due, .stands_until = context_.now + stands});
 }
@@ -55,6 +60,8 @@ void FetchServer::release(const std::string& follower) {
 }
 
 void FetchServer::answer(const std::string& to, FetchReply reply) {
+  reply.is_all_clear =
+      log_.participates() && leader_.has_all_clear(context_.now) && context_.reads_all_clear(to);
   const auto* piece = std::get_if<FetchedPiece>(&reply.what);
   if (piece == nullptr) return context_.send(to, std::move(reply));
   const raft::Position snapshot = piece->snapshot;
@@ -120,7 +127,21 @@ FetchedEntries FetchServer::entries_after(raft::Index after) const {
   return fetched;
 }
 
+/// Its end never waits, because members decide by it whether a restart is safe. Many followers get
+/// its return with their next answers: waking all at once can starve a voter, and end it again.
+void FetchServer::pass_on_all_clear() {
+  const bool is_clear = log_.has_all_clear();
+  if (std::exchange(was_all_clear_, is_clear) == is_clear) return;
+  if (is_clear && std::ssize(held_) > fetch_group) return;
+  stragglers_due_ = context_.now + refetch_time;
+  if (has_leader_changed_) return;  // all are answered anyway
+  for (const auto& [due, follower] : std::set(due_)) {
+    if (context_.reads_all_clear(follower)) release(follower);
+  }
+}
+
 void FetchServer::tick() {
+  pass_on_all_clear();
   const bool has_leader_changed = std::exchange(has_leader_changed_, false);
   if (held_.empty()) return;
   const bool all = has_leader_changed || !log_.participates();

@@ -36,6 +36,7 @@ class FetchServer {
   };
 
   void answer(const std::string& to, FetchReply reply);
+  void pass_on_all_clear();
   void hold(const std::string& follower, const Held& held);
   void release(const std::string& follower);
   [[nodiscard]] FetchReply reply_to(const Fetch& fetch) const;
@@ -49,6 +50,8 @@ class FetchServer {
   std::set<std::pair<Instant, std::string>> due_;  // one for each of held_
   raft::Index served_{};                           // no held fetch lacks an entry up to here
   bool has_leader_changed_ = false;                // since the last tick
+  bool was_all_clear_ = false;                     // at the last tick
+  Instant stragglers_due_{};  // fetches that come before then may have missed its change
 };
 
 }  // namespace rollcall::consensus

@@ -37,6 +37,7 @@ void LeaderTracker::on_fetch_reply(FetchReply& reply) {
   hint_.expires = context_.now + timeouts_a_hint * context_.config.fetch_timeout;
   const auto* entries = std::get_if<FetchedEntries>(&reply.what);
   hint_.is_first_hand = entries != nullptr && reply.stale_ms == 0;
+  hint_.is_all_clear = reply.is_all_clear;
   const bool is_all = entries != nullptr && entries->upto >= entries->applied;
   if (!is_all || reply.stale_ms == UINT32_MAX || hint_.leader.empty()) return;
   const Instant fresh = context_.now - std::chrono::milliseconds(reply.stale_ms);
@@ -75,6 +76,13 @@ void LeaderTracker::publish(Leadership leadership) {
   published_lost_at_ = published_lost_at_.value_or(context_.now);
   if (!published_.leader.empty()) published_lost_at_.reset();
   context_.emit(published_);
+}
+
+bool LeaderTracker::has_all_clear(Instant now) const {
+  if (log_.leads()) return log_.has_all_clear();
+  const bool is_given =
+      log_.participates() ? log_.has_all_clear() : has_hint() && hint_.is_all_clear;
+  return is_given && stale_for(now) == Duration::zero();
 }
 
 Duration LeaderTracker::stale_for(Instant now) const {

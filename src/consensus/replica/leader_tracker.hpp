@@ -17,6 +17,7 @@ class LeaderTracker {
     std::vector<std::string> voters;
     std::uint8_t voters_wanted = 0;
     bool is_first_hand = false;  // the voter was up to date
+    bool is_all_clear = false;
     Instant expires{};  // of the term and the leader; the voters remain the best guess after it
   };
 
@@ -41,6 +42,8 @@ class LeaderTracker {
   [[nodiscard]] std::optional<Instant> core_leaderless_since() const { return core_lost_at_; }
   [[nodiscard]] std::optional<Instant> leaderless_since() const { return published_lost_at_; }
   [[nodiscard]] bool has_caught_up() const { return fresh_at_.has_value(); }
+  /// Whether the leader finds all wanted voters at work, by a frame that is recent.
+  [[nodiscard]] bool has_all_clear(Instant now) const;
   /// As LogStatus::stale_for.
   [[nodiscard]] Duration stale_for(Instant now) const;
 

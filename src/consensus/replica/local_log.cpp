@@ -64,6 +64,7 @@ void LocalLog::on_raft_frame(const std::string& from, RaftFrame& frame) {
   const bool has_room = names_.size() <= context_.peers.size() + forgotten_kept_max;
   if (has_room) names_.try_emplace(frame.from, from);
   input(&raft::Raft::on_message, frame.from, std::move(frame.message));
+  if (!leads() && raft_->leader() == frame.from) set_all_clear(frame.is_all_clear);
 }
 
 void LocalLog::tick() {
@@ -129,8 +130,9 @@ void LocalLog::perform_effects() {
 void LocalLog::perform(raft::Send& effect) {
   const std::string_view name = route_to(effect.to);
   if (name.empty()) return;
-  context_.send(name,
-                RaftFrame{id_, context_.config.raft.self, effect.to, std::move(effect.message)});
+  const bool is_all_clear = leads() && has_all_clear() && context_.reads_all_clear(name);
+  context_.send(name, RaftFrame{id_, context_.config.raft.self, effect.to,
+                                std::move(effect.message), is_all_clear});
 }
 
 void LocalLog::perform(raft::SendChunk& effect) {

@@ -66,6 +66,8 @@ class LocalLog {
   void mark_delivered(raft::Index index) { delivered_ = std::max(delivered_, index); }
   /// The leader answers nothing more, because the log is to end. Nobody: it answers again.
   void yield_to(const LogId& successor) { yields_to_ = successor; }
+  /// Whether the leader finds all wanted voters at work. Its frames pass that on.
+  void set_all_clear(bool is_clear) { all_clear_in_ = is_clear ? raft_->term() : raft::Term::none; }
 
   [[nodiscard]] const LogId& id() const { return id_; }
   [[nodiscard]] LogId announced_id() const;
@@ -83,6 +85,9 @@ class LocalLog {
     return raft_ && raft_->leader() != raft::VoterId::nobody;
   }
   [[nodiscard]] bool leads() const { return raft_ && raft_->role() == raft::Role::leader; }
+  [[nodiscard]] bool has_all_clear() const {
+    return hears_leader() && all_clear_in_ == raft_->term();
+  }
   /// It leads, and has applied everything of earlier terms.
   [[nodiscard]] bool has_taken_over() const {
     return leads() && led_term_ == raft_->term() && raft_->applied() >= term_start_;
@@ -127,6 +132,7 @@ class LocalLog {
   raft::Index delivered_{};      // only grows; never below what the core has applied
   bool is_removed_ = false;      // a leader removed this member, and none has been heard since
   raft::Term led_term_{};        // the latest term that this member led
+  raft::Term all_clear_in_{};    // none unless that term's leader gave it in its latest frame
   raft::Index term_start_{};     // the no-op that began led_term_
   raft::Index membership_at_{};  // the latest membership entry that was appended
   std::map<raft::VoterId, std::string> names_;  // learned from the member list and from frames

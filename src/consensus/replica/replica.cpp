@@ -273,8 +273,8 @@ bool Replica::is_stopping() const {
   return state_->autopilot.is_stopping();
 }
 
-bool Replica::finds_voters_whole() const {
-  return state_->autopilot.finds_voters_whole();
+bool Replica::gossips_all_clear() const {
+  return state_->autopilot.gossips_all_clear();
 }
 const ReplicaConfig& Replica::config() const {
   return state_->context.config;

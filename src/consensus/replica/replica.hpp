@@ -192,7 +192,7 @@ class Replica {
   /// What to tell the others of this member's vote (Peer's).
   [[nodiscard]] bool gives_up_vote() const;
   [[nodiscard]] bool is_stopping() const;
-  [[nodiscard]] bool finds_voters_whole() const;
+  [[nodiscard]] bool gossips_all_clear() const;
   [[nodiscard]] const ReplicaConfig& config() const;
   [[nodiscard]] const LogId& log() const;
   /// What others may hear of it: not yet a log that a crash would take back.

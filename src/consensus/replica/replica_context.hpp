@@ -48,6 +48,11 @@ struct ReplicaContext {
     const auto found = std::ranges::lower_bound(peers, name, {}, &Peer::name);
     return found == peers.end() || found->name != name ? nullptr : &*found;
   }
+  /// A member that has ended may come back as an older version.
+  [[nodiscard]] bool reads_all_clear(std::string_view name) const {
+    const Peer* const found = peer(name);
+    return found != nullptr && found->applies_version_3 && found->is_live();
+  }
   /// Null unless this member took part in that log and saw it end.
   [[nodiscard]] const EndedLog* ended(const LogId& log) const {
     const auto found = std::ranges::find(config.ended, log, &EndedLog::log);

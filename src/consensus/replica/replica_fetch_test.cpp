@@ -350,5 +350,14 @@ TEST(ReplicaServeTest, WhoHasNoVoteSaysWhoHas) {
   EXPECT_EQ(reply.voters, (std::vector<std::string>{"b"_host, "c"_host}));
 }
 
+TEST(FetchServer, KeepsTheAllClearFromMembersThatCannotReadIt) {
+  Driven voter(1);
+  voter.wait(2s);
+  ASSERT_TRUE(voter.replica().gossips_all_clear());
+  voter.sent.clear();
+  voter.hear("b"_host, Fetch{});
+  EXPECT_FALSE(voter.only<FetchReply>().is_all_clear);
+}
+
 }  // namespace
 }  // namespace rollcall::consensus

@@ -21,10 +21,14 @@ constexpr std::string_view behind_text =
 void StatusReporter::tick() {
   if (was_whole_ || !leader_.has_caught_up() || leader().empty()) return;
   if (has_stale_seat() || !do_enough_vote()) return;
-  const Peer* const peer = context_.peer(leader());
-  was_whole_ =
-      log_.leads() ? autopilot_.finds_voters_whole() : peer != nullptr && peer->finds_voters_whole;
+  was_whole_ = has_all_clear(context_.now);
   if (is_mutant(LifeMutant::ready_at_once)) was_whole_ = true;
+}
+
+bool StatusReporter::has_all_clear(Instant now) const {
+  if (log_.leads()) return log_.has_all_clear();
+  const Peer* const peer = context_.peer(leader());
+  return peer != nullptr && (peer->finds_voters_whole || leader_.has_all_clear(now));
 }
 
 /// Whether another voter has this member's name: an earlier life, whose disk is lost.
@@ -67,7 +71,7 @@ LogStatus StatusReporter::status(Instant now) const {
                    .stale_for = leader_.stale_for(now),
                    .trouble = trouble(now),
                    .unready = unready(now),
-                   .voters_lack = voters_lack()};
+                   .voters_lack = voters_lack(now)};
   for (const std::string& name : status.voters) {
     const Peer* const peer = context_.peer(name);
     if (peer != nullptr && peer->votes_from_memory) status.voters_in_memory.push_back(name);
@@ -87,7 +91,7 @@ LogStatus StatusReporter::status(Instant now) const {
 }
 
 /// Only the leader knows what; the others know that there is something.
-std::string StatusReporter::voters_lack() const {
+std::string StatusReporter::voters_lack(Instant now) const {
   if (log_.leads()) return autopilot_.shortfall();
   const Peer* const peer = context_.peer(leader());
   if (peer == nullptr) return {};
@@ -96,14 +100,19 @@ std::string StatusReporter::voters_lack() const {
     return peer->name +
            " has left, but still leads the Raft log: add a member that can take its vote";
   }
-  if (peer->finds_voters_whole) return {};
-  if (const auto missing = known_voters().missing; !missing.empty()) {
+  // The member list can be ahead of the leader's word.
+  const Voters voters = known_voters();
+  if (const auto& missing = voters.missing; !missing.empty()) {
     return missing.size() == 1 ? "voter " + missing.front() + " is missing"
                                : "voters " + joined(missing) + " are missing";
   }
+  for (const std::string& name : voters.all) {
+    const Peer* const voter = context_.peer(name);
+    if (voter != nullptr && voter->is_stopping) return "voter " + name + " is stopping";
+  }
+  if (has_all_clear(now)) return {};
   return peer->name +
-         ", the Raft log's leader, reports that a voter is missing or not ready; run 'rollcall "
-         "voters' "
+         ", the Raft log's leader, does not confirm that all voters work; run 'rollcall voters' "
          "there for details";
 }
 

@@ -36,12 +36,13 @@ class StatusReporter {
 
   [[nodiscard]] const std::string& leader() const { return leader_.published().leader; }
   [[nodiscard]] bool has_stale_seat() const;
+  [[nodiscard]] bool has_all_clear(Instant now) const;
   [[nodiscard]] bool do_enough_vote() const;
   [[nodiscard]] bool is_election_overdue() const;
   [[nodiscard]] Voters known_voters() const;
   [[nodiscard]] std::string role_text() const;
   [[nodiscard]] std::string voter_text(raft::VoterId id) const;
-  [[nodiscard]] std::string voters_lack() const;
+  [[nodiscard]] std::string voters_lack(Instant now) const;
   [[nodiscard]] std::string unready(Instant now) const;
   [[nodiscard]] std::string trouble(Instant now) const;
   [[nodiscard]] std::string disk_trouble(Instant now) const;

@@ -39,27 +39,7 @@ void LogBridge::advertise(const Advertisement& advertisement) {
   if (knows_log_) anticipates_log_ = false;
   Advertisement told = advertisement;
   told.knows_a_log = told.knows_a_log || anticipates_log_;
-  told.finds_voters_whole = steady_wholeness(told.finds_voters_whole);
   context_.set_system_tag(advertisement_tag, advertisement_text(told));
-}
-
-/// A large cluster hears that the voters are whole only when that has lasted. Each change keeps all
-/// members busy, which on overloaded hosts causes the next election. The opposite never waits:
-/// members decide by it whether a restart is safe.
-bool LogBridge::steady_wholeness(bool is_whole) {
-  constexpr std::size_t small_max = 128;
-  constexpr Duration per_member = std::chrono::milliseconds(5);
-  constexpr Duration longest = std::chrono::seconds(5);
-  const std::size_t above = std::max(context_.members().live_count(), small_max) - small_max;
-  const auto wait = std::min<Duration>(per_member * above, longest);
-  wholeness_due_ = std::min(wholeness_due_, context_.now + wait);
-  if (!is_whole || context_.now >= wholeness_due_) is_told_whole_ = is_whole;
-  if (is_told_whole_ == is_whole) wholeness_due_ = never;
-  return is_told_whole_;
-}
-
-void LogBridge::on_deadline() {
-  if (advertised_ && context_.now >= wholeness_due_) advertise(*advertised_);
 }
 
 /// A newcomer among many says that it knows a log as soon as it sees a member that has one.

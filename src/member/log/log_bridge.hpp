@@ -24,17 +24,13 @@ class LogBridge final : public Extension {
 
   bool on_command(CommandId id, const Command& command) override;
   void after_input(std::span<const core::Slot> changed) override;
-  void on_deadline() override;
-  [[nodiscard]] Instant next_deadline() const override {
-    return std::min({due_, refresh_at_, wholeness_due_});
-  }
+  [[nodiscard]] Instant next_deadline() const override { return std::min(due_, refresh_at_); }
 
  private:
   void advertise(const Advertisement& advertisement);
   void anticipate_log();
   void follow_batches(bool has_batches);
   void note_changes(std::span<const core::Slot> changed);
-  bool steady_wholeness(bool is_whole);
   void set_tags(CommandId id, Tags tags);
 
   bool has_log_;
@@ -48,8 +44,6 @@ class LogBridge final : public Extension {
   bool has_looked_ = false;
   Instant published_{};
   Instant due_ = never;
-  bool is_told_whole_ = false;
-  Instant wholeness_due_ = never;
   bool has_batches_ = false;
   bool knows_log_ = false;
   bool may_create_log_ = false;

@@ -45,7 +45,7 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .expects = expects,
           .votes_from_memory = votes_from_memory,
           .gives_up_vote = replica.gives_up_vote(),
-          .finds_voters_whole = replica.finds_voters_whole(),
+          .finds_voters_whole = replica.gossips_all_clear(),
           .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log),
           .is_stopping = replica.is_stopping(),
           .is_preferred = replica.config().is_preferred,
