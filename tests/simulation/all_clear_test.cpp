@@ -91,6 +91,12 @@ TEST_P(AllClear, EndsAsSoonAsAVoterSaysThatItStops) {
   EXPECT_TRUE(all_refuse_within(100ms));  // gossip may miss a few, the next heartbeat does not
 }
 
+TEST_P(AllClear, IsNotGivenDuringAnElection) {
+  world.partition({leader});
+  ASSERT_TRUE(soon([&] { return status(leader).leader.empty(); }, 1s));
+  EXPECT_FALSE(allows_restart(leader));
+}
+
 TEST_P(AllClear, IsGossipedWhileAnOlderMemberRuns) {
   const std::size_t older = follower();
   member::Advertisement said = member::parse_advertisement(tag(older)).value();

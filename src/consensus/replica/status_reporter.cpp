@@ -94,7 +94,9 @@ LogStatus StatusReporter::status(Instant now) const {
 std::string StatusReporter::voters_lack(Instant now) const {
   if (log_.leads()) return autopilot_.shortfall();
   const Peer* const peer = context_.peer(leader());
-  if (peer == nullptr) return {};
+  if (peer == nullptr) {
+    return was_whole_ ? "no leader of the Raft log confirms that all voters work" : "";
+  }
   // A leader that has left goes on while nobody can take over, and its record stays as it was.
   if (peer->state == Peer::State::left) {
     return peer->name +
