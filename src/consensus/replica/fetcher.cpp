@@ -11,8 +11,16 @@
 namespace rollcall::consensus {
 namespace {
 
-constexpr Duration hedge_gap = std::chrono::milliseconds(250);
 constexpr std::size_t hedges_max = 4;
+/// Early enough for the answer to come before the follower counts as stale.
+constexpr Duration first_hedge_max = std::chrono::milliseconds(750);
+
+/// Voters that are slow from overload get the hedges of all members, so their sum is bounded.
+Duration hedge_gap(const Peers& peers) {
+  constexpr Duration shortest = std::chrono::milliseconds(250);
+  constexpr Duration per_member = std::chrono::milliseconds(2);
+  return std::max(shortest, per_member * std::ssize(peers));
+}
 
 /// Each member has its own order, which spreads the load. A voter that has lost its disk may be
 /// named twice.
@@ -157,9 +165,10 @@ void Fetcher::await_reply() {
   const ReplicaConfig& config = context_.config;
   timeout_at_ = context_.now + config.fetch_patience + config.fetch_timeout;
   hedges_ = 0;
-  hedge_at_ = is_level_
-                  ? context_.now + (has_turned_ ? Duration() : config.fetch_patience) + hedge_gap
-                  : never;
+  const Duration held = has_turned_ ? Duration() : config.fetch_patience;
+  const Duration wait =
+      std::min(held + hedge_gap(context_.peers), config.fetch_patience + first_hedge_max);
+  hedge_at_ = is_level_ ? context_.now + wait : never;
   send_at_ = never;
 }
 
@@ -185,7 +194,7 @@ void Fetcher::send_fetch() {
 void Fetcher::send_hedge() {
   auto voters = voter_sources();
   std::erase_if(voters, [this](const Peer* peer) { return peer->name == source_; });
-  hedge_at_ = ++hedges_ < hedges_max ? context_.now + hedge_gap : never;
+  hedge_at_ = ++hedges_ < hedges_max ? context_.now + hedge_gap(context_.peers) : never;
   if (voters.empty()) return;
   context_.send(
       voters[hedges_ % voters.size()]->name,

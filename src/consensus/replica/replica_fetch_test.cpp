@@ -25,7 +25,8 @@ raft::Entry command(std::uint64_t index) {
 
 class Driven {
  public:
-  explicit Driven(std::uint64_t voter, std::size_t held_max = 8, std::uint64_t seed = 0) {
+  explicit Driven(std::uint64_t voter, std::size_t held_max = 8, std::uint64_t seed = 0,
+                  std::size_t members = 3) {
     ReplicaConfig config;
     config.seed = seed;
     config.self = "a"_host;
@@ -38,6 +39,9 @@ class Driven {
       peers[i].name = host_lettered(i);
       if (i > 0 && voter == 0) peers[i].voter = i + 1;
       if (i > 0 && voter == 0) peers[i].log = fetched_log;
+    }
+    for (std::size_t i = peers.size(); i < members; ++i) {
+      peers.emplace_back().name = "payments-api-7c9d8f6b5d-" + std::to_string(i);
     }
     replica_->on_peers(peers, now, effects_);
     settle();
@@ -134,6 +138,21 @@ TEST(ReplicaFollowTest, GivesUpEachCommandOnce) {
 
   follower.hear(voter, reply_to(fetch, 5, {command(2), command(3), command(5)}));
   EXPECT_EQ(follower.given, (std::vector<std::uint64_t>{2, 3, 5}));
+}
+
+TEST(ReplicaFollowTest, HedgesLessOftenAmongManyButBeforeItIsStale) {
+  for (const auto& [members, hedges] : {std::pair{3U, 4U}, {1000U, 1U}}) {
+    Driven follower(0, 8, 0, members);
+    std::string voter;
+    const auto fetch = follower.only<Fetch>(&voter);
+    follower.hear(voter, reply_to(fetch, 2, {command(2)}));
+    follower.only<Fetch>();
+
+    follower.wait(1750ms);
+    EXPECT_FALSE(follower.sent.empty()) << members;
+    follower.wait(1200ms);
+    EXPECT_EQ(follower.sent.size(), hedges) << members;
+  }
 }
 
 /// That process had come farther, so the answer would leave out entries.
