@@ -39,6 +39,12 @@ bool LocalLog::is_foreign(const Peer& peer) const {
          peer.name != context_.config.self && context_.ended(peer.log) == nullptr;
 }
 
+const Peer* LocalLog::first_foreign() const {
+  const auto found =
+      std::ranges::find_if(holders_, [this](const Peer* peer) { return is_foreign(*peer); });
+  return found == holders_.end() ? nullptr : *found;
+}
+
 std::optional<LogRefusal> LocalLog::append(ByteVector command) {
   if (is_ending()) return LogRefusal::no_leader;
   const auto proposed = request(&raft::Raft::propose, std::move(command));
@@ -78,7 +84,9 @@ void LocalLog::check_invariants() const {
 
 // --- names -------------------------------------------------------------------------------------
 void LocalLog::on_peers(const std::optional<Life>& leader_before) {
+  holders_.clear();
   for (const Peer& one : context_.peers) {
+    if (!one.log.is_nobody()) holders_.push_back(&one);
     if (one.voter == 0 || one.state == Peer::State::left) continue;
     std::string& name = names_[raft::VoterId{one.voter}];
     if (name == one.name) continue;

@@ -100,6 +100,8 @@ class LocalLog {
   [[nodiscard]] bool is_ending() const { return !successor().is_nobody(); }
   /// Whether the peer is live and has another log, which is not known to have ended.
   [[nodiscard]] bool is_foreign(const Peer& peer) const;
+  /// Null if there is none.
+  [[nodiscard]] const Peer* first_foreign() const;
   /// Empty if it is not known.
   [[nodiscard]] std::string_view name_of(raft::VoterId id) const;
   /// Of the core's leader; nothing if that member is not known or not live.
@@ -126,15 +128,16 @@ class LocalLog {
   ReplicaContext& context_;
   Listener& listener_;
   std::optional<raft::Raft> raft_;
-  raft::Effects raft_effects_;   // empty between calls of the core
-  LogId id_;                     // nobody only while the core has stored nothing
-  LogId yields_to_;              // nobody unless this member leads
-  raft::Index delivered_{};      // only grows; never below what the core has applied
-  bool is_removed_ = false;      // a leader removed this member, and none has been heard since
-  raft::Term led_term_{};        // the latest term that this member led
-  raft::Term all_clear_in_{};    // none unless that term's leader gave it in its latest frame
-  raft::Index term_start_{};     // the no-op that began led_term_
-  raft::Index membership_at_{};  // the latest membership entry that was appended
+  raft::Effects raft_effects_;        // empty between calls of the core
+  LogId id_;                          // nobody only while the core has stored nothing
+  LogId yields_to_;                   // nobody unless this member leads
+  raft::Index delivered_{};           // only grows; never below what the core has applied
+  bool is_removed_ = false;           // a leader removed this member, and none has been heard since
+  raft::Term led_term_{};             // the latest term that this member led
+  raft::Term all_clear_in_{};         // none unless that term's leader gave it in its latest frame
+  raft::Index term_start_{};          // the no-op that began led_term_
+  raft::Index membership_at_{};       // the latest membership entry that was appended
+  std::vector<const Peer*> holders_;  // the few of the context's peers that advertise a log
   std::map<raft::VoterId, std::string> names_;  // learned from the member list and from frames
 };
 

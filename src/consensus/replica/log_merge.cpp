@@ -88,10 +88,9 @@ void LogMerge::on_peers() {
   const auto shares_log = [this](const Peer& peer) {
     return peer.is_live() && peer.name != context_.config.self && peer.log == log_.id();
   };
-  const auto foreign =
-      std::ranges::find_if(peers, [this](const Peer& peer) { return log_.is_foreign(peer); });
+  const Peer* const foreign = log_.first_foreign();
   is_isolated_ =
-      !log_.id().is_nobody() && foreign != peers.end() && std::ranges::none_of(peers, shares_log);
+      !log_.id().is_nobody() && foreign != nullptr && std::ranges::none_of(peers, shares_log);
   if (!is_isolated_) return isolated_since_.reset();
   if (!isolated_since_) isolated_since_ = context_.now;
   foreign_log_ = foreign->log;

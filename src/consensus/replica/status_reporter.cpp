@@ -185,9 +185,8 @@ std::string StatusReporter::other_log_text() const {
            ": its contents are saved aside, and this member follows the other log";
   }
   if (!leader().empty()) return {};
-  const auto foreign = std::ranges::find_if(
-      context_.peers, [this](const Peer& peer) { return log_.is_foreign(peer); });
-  if (foreign == context_.peers.end()) return {};
+  const Peer* const foreign = log_.first_foreign();
+  if (foreign == nullptr) return {};
   const std::string others =
       ". Meanwhile " + foreign->name + " follows another Raft log, " + to_text(foreign->log);
   if (!log_.is_member()) {
