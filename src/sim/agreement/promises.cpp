@@ -115,7 +115,11 @@ void Promises::look_at_lookups(std::size_t member) {
              : nullptr;
     if (facts != nullptr && facts->find(common_service)) continue;
     // A verdict on that member is knowledge, right or wrong.
-    if (slot && !core::is_live(members.at(*slot).state)) continue;
+    Instant& excused_until = asked_[member].excused_until[other];
+    if (slot && !core::is_live(members.at(*slot).state)) {
+      excused_until = world_.now() + return_time_max;
+    }
+    if (world_.now() < excused_until) continue;
     checkers_.object("lookups", world_.name(member) + " answers lookups without " +
                                     std::string(common_service) + " at " + world_.name(other));
   }

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -34,6 +35,7 @@ class Promises {
   static constexpr Duration write_time_max = std::chrono::seconds(8);
   static constexpr Duration overlap_max = std::chrono::seconds(10);
   static constexpr Duration spread_time_max = std::chrono::seconds(10);
+  static constexpr Duration return_time_max = std::chrono::seconds(2);
   /// After a known fault has ended, its consequences are excused for so long.
   static constexpr Duration recovery_time = std::chrono::seconds(10);
 
@@ -48,6 +50,8 @@ class Promises {
     Instant ready_since = never;
     Instant leading_since = never;
     Instant next_probe{};
+    /// By member that it found failed: until when that one's services may be on their way back.
+    std::map<std::size_t, Instant> excused_until = {};
   };
 
   void look();
