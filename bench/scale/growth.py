@@ -5,12 +5,14 @@
 
 join       N agents run; N-1 are told at once to join through the first. Times until all list all,
            and until all know all services. Costs until the agents have been quiet for seconds
-rest       one such join; half a minute later, traffic, CPU time and memory of an idle agent
+rest       one such join; half a minute later, traffic, CPU time and memory of an idle agent.
+           Then the Raft leader is paused, and the elections that follow are counted
 
 memberlist-join and serf-rest measure the peers.
 """
 import argparse
 import functools
+import signal
 import statistics
 import time
 from collections.abc import Sequence
@@ -98,11 +100,25 @@ def weigh(subject: str, running: Sequence[processes.Process],
     emit("rest-memory-most", subject, "MB", max(memory), arguments)
 
 
+def elections_after_pause(cluster: production.Cluster) -> int:
+    """One is needed. More mean that an election overloads the voters."""
+    status = functools.partial(cluster.agents[0].request, "GET", "/v1/status")
+    name = processes.wait_until("a Raft leader", lambda: str(status()["agreement"]["leader"]))
+    before = status()["agreement"]["term"]
+    leader = next(agent for agent in cluster.agents if agent.name == name)
+    leader.process.signal(signal.SIGSTOP)
+    time.sleep(0.9)
+    leader.process.signal(signal.SIGCONT)
+    time.sleep(30)
+    return int(status()["agreement"]["term"] - before)
+
+
 def rest(arguments: argparse.Namespace) -> None:
     with production.Cluster(arguments.binary, arguments.members) as cluster:
         cluster.start()
         emit_joins([join_once(cluster)], arguments)
         weigh("rollcall", cluster.running, arguments)
+        emit("rest-elections", "rollcall", "elections", elections_after_pause(cluster), arguments)
         emit("rest-failures", "rollcall", "members", cluster.count_failed(), arguments)
         cluster.wait_for_view()
 
