@@ -64,10 +64,10 @@ TEST_P(AllClear, OutlastsAnElectionWithoutGossip) {
   EXPECT_EQ(tags(), before);
 }
 
-TEST_P(AllClear, EndsEverywhereWithinAHeartbeatOfTheLeadersFinding) {
+TEST_P(AllClear, EndsEverywhereAsSoonAsAtTheLeader) {
   world.cut(voter, leader);
   ASSERT_TRUE(soon([&] { return !allows_restart(leader); }, 2s));
-  EXPECT_TRUE(all_refuse_within(150ms));
+  EXPECT_TRUE(all_refuse_within(10ms));
 
   world.mend_network();
   EXPECT_TRUE(all_allow_within(10s));
@@ -78,6 +78,11 @@ TEST_P(AllClear, EndsForThoseWhoFetchFromASilentVoter) {
   EXPECT_TRUE(all_refuse_within(1600ms));
 }
 
+TEST_P(AllClear, EndsForAVoterAnElectionTimeoutAfterTheLastHeartbeat) {
+  world.cut(leader, voter);
+  EXPECT_TRUE(soon([&] { return !allows_restart(voter); }, 304ms));
+}
+
 TEST_P(AllClear, EndsForAFollowerThatIsCutOff) {
   const std::size_t lonely = follower();
   world.partition({lonely});
@@ -86,9 +91,7 @@ TEST_P(AllClear, EndsForAFollowerThatIsCutOff) {
 
 TEST_P(AllClear, EndsAsSoonAsAVoterSaysThatItStops) {
   world.leave(voter, consensus::Departure::stop);
-  const auto refuses = [this](std::size_t member) { return !allows_restart(member); };
-  EXPECT_TRUE(soon([&] { return std::ranges::all_of(voters(), refuses); }, 20ms));
-  EXPECT_TRUE(all_refuse_within(100ms));  // gossip may miss a few, the next heartbeat does not
+  EXPECT_TRUE(all_refuse_within(20ms));
 }
 
 TEST_P(AllClear, IsNotGivenDuringAnElection) {

@@ -71,6 +71,12 @@ void Raft::on_failed(VoterId replica, Instant now, Effects& effects) {
   state_->settle();
 }
 
+void Raft::hasten_heartbeat(Instant now, Effects& effects) {
+  state_->begin(now, effects);
+  state_->hasten_heartbeat();
+  state_->settle();
+}
+
 void Raft::on_stored(StoreId id, Instant now, Effects& effects) {
   state_->begin(now, effects);
   state_->on_stored(id);

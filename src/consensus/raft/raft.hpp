@@ -131,6 +131,8 @@ class Raft {
   /// campaigns soon instead of after an election timeout; if the leader is heard after all, it is
   /// followed again. For other replicas this has no effect.
   void on_failed(VoterId replica, Instant now, Effects& effects);
+  /// Makes a leader's next heartbeat due now.
+  void hasten_heartbeat(Instant now, Effects& effects);
 
   void on_stored(StoreId id, Instant now, Effects& effects);
   void on_store_refused(StoreId id, Instant now, Effects& effects);

@@ -49,6 +49,10 @@ bool Raft::State::has_quorum_contact() const {
   return heard >= membership().quorum();
 }
 
+void Raft::State::hasten_heartbeat() {
+  if (role == Role::leader) heartbeat_at_ = now_;
+}
+
 void Raft::State::heartbeat() {
   heartbeat_at_ = now_ + config.heartbeat_interval;
   // A disk that hangs is as bad as one that refuses: somebody else may have a better one.

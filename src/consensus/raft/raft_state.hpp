@@ -26,6 +26,7 @@ class Raft::State {
   void bootstrap(const Membership& first);
   void on_message(VoterId from, Message& message);
   void on_failed(VoterId replica);
+  void hasten_heartbeat();
   void on_stored(StoreId id);
   void on_store_refused(StoreId id);
   void on_chunk_stored(ChunkId id);

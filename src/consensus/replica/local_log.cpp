@@ -73,6 +73,18 @@ void LocalLog::on_raft_frame(const std::string& from, RaftFrame& frame) {
   if (!leads() && raft_->leader() == frame.from) set_all_clear(frame.is_all_clear);
 }
 
+void LocalLog::set_all_clear(bool is_clear) {
+  const bool is_news = is_clear != has_all_clear();
+  all_clear_in_ = is_clear ? raft_->term() : raft::Term::none;
+  all_clear_until_ = context_.now + context_.config.raft.election_timeout;
+  if (is_news && leads()) input(&raft::Raft::hasten_heartbeat);
+}
+
+Instant LocalLog::next_deadline() const {
+  if (!raft_) return never;
+  return std::min(raft_->next_deadline(), has_all_clear() && !leads() ? all_clear_until_ : never);
+}
+
 void LocalLog::tick() {
   if (hears_leader()) is_removed_ = false;
 }

@@ -55,6 +55,7 @@ class LocalLog {
   void on_peers(const std::optional<Life>& leader_before);
   void tick();
   void check_invariants() const;
+  [[nodiscard]] Instant next_deadline() const;
 
   /// Takes part in that log from now on, with or without a vote, and persists its id.
   void adopt(const LogId& log);
@@ -67,7 +68,7 @@ class LocalLog {
   /// The leader answers nothing more, because the log is to end. Nobody: it answers again.
   void yield_to(const LogId& successor) { yields_to_ = successor; }
   /// Whether the leader finds all wanted voters at work. Its frames pass that on.
-  void set_all_clear(bool is_clear) { all_clear_in_ = is_clear ? raft_->term() : raft::Term::none; }
+  void set_all_clear(bool is_clear);
 
   [[nodiscard]] const LogId& id() const { return id_; }
   [[nodiscard]] LogId announced_id() const;
@@ -86,7 +87,8 @@ class LocalLog {
   }
   [[nodiscard]] bool leads() const { return raft_ && raft_->role() == raft::Role::leader; }
   [[nodiscard]] bool has_all_clear() const {
-    return hears_leader() && all_clear_in_ == raft_->term();
+    return hears_leader() && all_clear_in_ == raft_->term() &&
+           (leads() || context_.now < all_clear_until_);
   }
   /// It leads, and has applied everything of earlier terms.
   [[nodiscard]] bool has_taken_over() const {
@@ -135,6 +137,7 @@ class LocalLog {
   bool is_removed_ = false;           // a leader removed this member, and none has been heard since
   raft::Term led_term_{};             // the latest term that this member led
   raft::Term all_clear_in_{};         // none unless that term's leader gave it in its latest frame
+  Instant all_clear_until_{};         // when that frame is too old
   raft::Index term_start_{};          // the no-op that began led_term_
   raft::Index membership_at_{};       // the latest membership entry that was appended
   std::vector<const Peer*> holders_;  // the few of the context's peers that advertise a log

@@ -51,9 +51,9 @@ class Replica::State final : public LocalLog::Listener {
 
   [[nodiscard]] Instant next_deadline() const {
     if (!has_started_) return context.now;
-    return std::min({log.raft() != nullptr ? log.raft()->next_deadline() : never,
-                     bootstrap.next_deadline(), merge.next_deadline(), fetcher.next_deadline(),
-                     server.next_deadline(), reads.next_deadline(), autopilot.next_deadline()});
+    return std::min({log.next_deadline(), bootstrap.next_deadline(), merge.next_deadline(),
+                     fetcher.next_deadline(), server.next_deadline(), reads.next_deadline(),
+                     autopilot.next_deadline()});
   }
 
   void check_invariants() const {
