@@ -7,8 +7,19 @@
 namespace rollcall::sim::agreement {
 namespace {
 
-/// Counts do not depend on the machine. Each bound is about a tenth above what is needed.
-class Costs : public testing::Test {
+class CostMeter {
+ public:
+  explicit CostMeter(std::uint64_t seed = 1) : crowd_(seed) {}
+
+  void add_crash(Cost& sum) {
+    grow_to(50);
+    std::size_t follower = 49;
+    while (crowd_.voters().contains(follower)) --follower;
+    crowd_.world.crash(follower);
+    ASSERT_TRUE(crowd_.agrees());
+    add_spent(sum);
+  }
+
  protected:
   struct Bounds {
     double packets = 0;
@@ -30,17 +41,30 @@ class Costs : public testing::Test {
     crowd_.world.run_for(25s);
     before_ = total();
   }
-  void expect_each_of(double count, const Bounds& most) {
+  void add_spent(Cost& sum) {
     const Cost now = total();
-    EXPECT_LE(static_cast<double>(now.packets - before_.packets) / count, most.packets);
-    EXPECT_LE(static_cast<double>(now.bytes - before_.bytes) / count, most.bytes);
-    EXPECT_LE(static_cast<double>(now.disk_writes - before_.disk_writes) / count, most.disk_writes);
+    sum.packets += now.packets - before_.packets;
+    sum.bytes += now.bytes - before_.bytes;
+    sum.disk_writes += now.disk_writes - before_.disk_writes;
+  }
+  static void expect_within(const Cost& sum, double count, const Bounds& most) {
+    EXPECT_LE(static_cast<double>(sum.packets) / count, most.packets);
+    EXPECT_LE(static_cast<double>(sum.bytes) / count, most.bytes);
+    EXPECT_LE(static_cast<double>(sum.disk_writes) / count, most.disk_writes);
+  }
+  void expect_each_of(double count, const Bounds& most) {
+    Cost sum;
+    add_spent(sum);
+    expect_within(sum, count, most);
   }
 
   Crowd crowd_;
   std::map<std::size_t, core::Counters> sent_;
   Cost before_;
 };
+
+/// Counts do not depend on the machine. Each bound is about a tenth above what is needed.
+class Costs : public testing::Test, public CostMeter {};
 
 TEST_F(Costs, OfAPairOfMembersWhenTwoHundredJoinAtOnce) {
   crowd_.join(199);
@@ -61,9 +85,11 @@ TEST_F(Costs, OfAMemberWhenOneJoins) {
 
 TEST_F(Costs, OfAMemberWhenOneCrashes) {
   grow_to(50);
-  crowd_.world.crash(49);
-  ASSERT_TRUE(crowd_.agrees());
-  expect_each_of(50, {16.5, 2400, 0.07});
+  // One crash varies too much with the random choices of gossip.
+  constexpr std::uint64_t seeds = 10;
+  Cost sum;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) CostMeter(seed).add_crash(sum);
+  expect_within(sum, 50 * seeds, {16, 2350, 0.07});
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongFifty) {
