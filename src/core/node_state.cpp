@@ -56,18 +56,19 @@ Node::State::State(Config config, std::uint64_t boot, std::uint64_t seed, Instan
 
 void Node::State::enter(Instant now, Effects& effects) {
   ROLLCALL_CHECK(now >= context.now);
-  context.now = now;
+  const Instant last_input = std::exchange(context.now, now);
   context.effects = &effects;
-  note_lateness(now);
+  note_lateness(last_input, now);
 }
 
-void Node::State::note_lateness(Instant now) {
-  const Instant due = next_deadline_;
-  // One pause may have passed several deadlines.
-  if (now <= due || due < lateness_noted_at_) return;
-  lateness_noted_at_ = now;
+void Node::State::note_lateness(Instant last_input, Instant now) {
+  // The time until the last input is already counted, but a pause may have begun after it.
+  const Instant due = std::max(next_deadline_, last_input);
+  if (now <= due) return;
   const Duration late = now - due;
-  context.health.on_lateness(late);
+  // Reading a backlog quickly does not show that timers are on time again.
+  const bool was_overdue = next_deadline_ < last_input;
+  if (!was_overdue || late > context.health.lag()) context.health.on_lateness(late);
   if (late >= UpdateQueue::news_time) {
     reads_backlog_ = true;
     link_backlog_until_ = now + pause_min;

@@ -171,7 +171,7 @@ class Node::State final : private Registrar,
   void finish_leaving();
   void settle_claim();
   void stop_all();
-  void note_lateness(Instant now);
+  void note_lateness(Instant last_input, Instant now);
   [[nodiscard]] Instant earliest_deadline() const;
 
   Gossip gossip_;
@@ -214,7 +214,6 @@ class Node::State final : private Registrar,
   /// The heartbeats that came with it, which are answered alike.
   std::optional<wire::Heartbeats> heartbeats_;
   std::vector<CommandId> leave_commands_;
-  Instant lateness_noted_at_ = Instant::min();
   /// This node was paused, or received nothing, for so long that waiting updates may be outdated:
   /// anything that arrives before its next deadline has an unknown age.
   bool reads_backlog_ = false;

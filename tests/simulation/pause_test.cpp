@@ -7,7 +7,24 @@
 namespace rollcall::sim {
 namespace {
 
-class Pause : public SimulationTest {};
+class Pause : public SimulationTest {
+ protected:
+  /// After an input that came between a deadline and its timer, as happens on a busy host.
+  void freeze_with_a_timer_due(HostId host) {
+    bool is_due = false;
+    const auto input = [&](auto& to, Instant now, auto& effects) {
+      to.on_unreachable({}, core::Unreachable::network, now, effects);
+      is_due = to.next_deadline() < now;
+    };
+    ASSERT_TRUE(world().run_until(
+        [&] {
+          world().give(host, [&](const Turn& turn) { turn.give(input); });
+          return is_due;
+        },
+        5s, 20us));
+    world().freeze(host);
+  }
+};
 
 TEST_P(Pause, BelowTheBudgetFailsNobody) {
   make_joined(10);
@@ -131,6 +148,40 @@ TEST_P(Pause, OfFourSuspicionTimesIsCountedAndMakesNoAccuser) {
   EXPECT_EQ(counters.suspicions, 0U);
   EXPECT_EQ(counters.failures, 0U);
   EXPECT_EQ(counters.pauses, 1U);
+  EXPECT_EQ(cluster_->converge(1s), "");
+}
+
+TEST_P(Pause, WithATimerDueIsCountedOnceAtItsFullLength) {
+  make_joined(4);
+  world().run_for(5s);
+  const HostId host = draw_host();
+
+  freeze_with_a_timer_due(host);
+  world().run_for(1500ms);
+  world().thaw(host);
+
+  EXPECT_GT(world().node(host).lag(), 1490ms);
+  world().run_for(10s);
+  EXPECT_EQ(world().node(host).counters().pauses, 1U);
+}
+
+TEST_P(Pause, WithATimerDueDoesNotCountAgainstASuspect) {
+  make_joined(2);
+  world().run_for(5s);
+  const HostId accuser{0};
+  const HostId suspect{1};
+  world().freeze(suspect);
+  ASSERT_TRUE(
+      world().run_until([&] { return verdicts().count(core::EventKind::member_suspect) > 0; }, 5s));
+
+  freeze_with_a_timer_due(accuser);
+  world().run_for(1min);
+  world().thaw(accuser);
+  world().run_for(1s);
+  world().thaw(suspect);
+  world().run_for(20s);
+
+  EXPECT_EQ(failures(), 0U);
   EXPECT_EQ(cluster_->converge(1s), "");
 }
 
