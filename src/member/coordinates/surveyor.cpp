@@ -47,6 +47,9 @@ constexpr float error_share = 3;
 /// A change is told that is more than this, and than this share of the usual round trip.
 constexpr float news_ms_min = 0.5F;
 constexpr float news_share = 0.1F;
+/// It must also make the estimates better by this much on average. Many places fit a few round
+/// trips equally well, and jitter alone moves a member among them.
+constexpr float gain_ms_min = 0.25F;
 /// No network is larger: half a minute.
 constexpr std::int64_t microseconds_max = 30'000'000;
 
@@ -69,6 +72,12 @@ float news_ms(const Coordinates& own, std::span<const Sighting> seen) {
       {news_ms_min, news_share * median(std::move(rtts)), 2 * median(std::move(errors))});
 }
 
+float mean_error_ms(const Coordinates& own, std::span<const Sighting> seen) {
+  float sum = 0;
+  for (const Sighting& one : seen) sum += std::abs(distance_ms(own, one.there) - one.rtt_ms);
+  return sum / static_cast<float>(seen.size());
+}
+
 }  // namespace
 
 std::optional<Coordinates> Surveyor::survey(std::span<const Sighting> seen) {
@@ -81,6 +90,7 @@ std::optional<Coordinates> Surveyor::survey(std::span<const Sighting> seen) {
   const float moved =
       length(difference(own_.at, told_->at)) + std::abs(own_.access - told_->access);
   if (moved <= news_ms(own_, seen)) return std::nullopt;
+  if (mean_error_ms(*told_, seen) - mean_error_ms(own_, seen) <= gain_ms_min) return std::nullopt;
   return told_ = own_;
 }
 

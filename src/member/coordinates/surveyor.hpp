@@ -43,8 +43,8 @@ class Surveyor {
 
   explicit Surveyor(std::uint64_t seed) : prng_(seed) {}
 
-  /// The coordinates, if they have changed by more than the measurements are uncertain, so that the
-  /// others should be told.
+  /// The coordinates, if they have changed by more than the measurements are uncertain and fit them
+  /// clearly better, so that the others should be told.
   std::optional<Coordinates> survey(std::span<const Sighting> seen);
 
  private:

@@ -129,6 +129,26 @@ TEST(SurveyorTest, SaysLittleWhereRoundTripsVary) {
   EXPECT_LT(world.news(), 50 * 15);
 }
 
+TEST(SurveyorTest, IsQuietOnALanAfterHalfAMinute) {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    World world(50, 1, 0.3, seed);
+    world.run(30);
+    const int before = world.news();
+    world.run(300);
+    EXPECT_LT(world.news() - before, 50 / 2) << seed;
+    EXPECT_LT(world.error_ms(0.9), 1) << seed;
+  }
+}
+
+TEST(SurveyorTest, TellsThatItsRoundTripsHaveGrownByAMillisecond) {
+  Surveyor surveyor(1);
+  std::vector<Sighting> seen(49, {.there = {}, .rtt_ms = 0.3F});
+  surveyor.survey(seen);
+  for (Sighting& one : seen) one.rtt_ms = 1.3F;
+  const auto moved = surveyor.survey(seen).value_or(Coordinates{});
+  EXPECT_NEAR(Milliseconds(estimated_rtt(moved, {})).count(), 1.3, 0.05);
+}
+
 TEST(SurveyorTest, TellsWhatItFirstFinds) {
   Surveyor surveyor(1);
   EXPECT_EQ(surveyor.survey({}), std::nullopt);
