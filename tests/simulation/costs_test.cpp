@@ -35,10 +35,10 @@ class CostMeter {
     for (const auto& [member, one] : sent_) cost.add_datagrams(one.datagrams_sent, one.bytes_sent);
     return cost;
   }
-  void grow_to(std::size_t members) {
+  void grow_to(std::size_t members, Duration rest = 25s) {
     crowd_.join(members - crowd_.world.size());
     ASSERT_TRUE(crowd_.agrees());
-    crowd_.world.run_for(25s);
+    crowd_.world.run_for(rest);
     before_ = total();
   }
   void add_spent(Cost& sum) {
@@ -76,7 +76,8 @@ TEST_F(Costs, OfAPairOfMembersWhenTwoHundredJoinAtOnce) {
 }
 
 TEST_F(Costs, OfAMemberWhenOneJoins) {
-  grow_to(50);
+  // Long enough that the coordinates of the others are not charged to the join.
+  grow_to(50, 90s);
   crowd_.join(1);
   crowd_.world.run_for(2s);
   EXPECT_TRUE(crowd_.agrees(2ms));
@@ -93,8 +94,6 @@ TEST_F(Costs, OfAMemberWhenOneCrashes) {
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongFifty) {
-  // With jitter, coordinates take minutes to settle.
-  crowd_.world.world().set_link({.delay_min = 100us, .delay_max = 120us});
   grow_to(50);
   crowd_.world.run_for(60s);
   expect_each_of(50 * 60, {4.7, 740, 0});

@@ -16,9 +16,8 @@ std::vector<Sighting> sightings(const core::MemberTable& members, core::Slot sel
     const core::Slot slot = live[(first + i) % live.size()];
     const Duration rtt = members.at(slot).rtt;
     if (slot == self || rtt <= Duration::zero()) continue;
-    // All begin at the origin.
-    seen.push_back({.there = coordinates_of(members, slot).value_or(Coordinates{}),
-                    .rtt_ms = static_cast<float>(to_seconds(rtt) * 1000)});
+    seen.push_back(
+        sighting_of(coordinates_of(members, slot), static_cast<float>(to_seconds(rtt) * 1000)));
   }
   return seen;
 }
@@ -30,15 +29,15 @@ void CoordinateUpdater::on_deadline() {
   const core::MemberTable& members = context_.members();
   const auto self = members.find(context_.node().life().id);
   if (members.live_count() < 2 || !self) return;
-  const Duration rest = Surveyor::rest(members.live_count());
   if (surveys_++ == 0) {
+    const Duration rest = Surveyor::rest(members.live_count());
     // Members that joined together do not all publish at once.
     const double phase = Prng(context_.node().life().id.low).unit();
     due_ = context_.now + Surveyor::rest_min +
            std::chrono::duration_cast<Duration>((rest - Surveyor::rest_min) * phase);
     return;
   }
-  due_ = context_.now + rest;
+  due_ = context_.now + surveyor_.draw_rest(members.live_count());
   const auto moved =
       surveyor_.survey(sightings(members, *self, surveys_ * Surveyor::sightings_max));
   if (!moved) return;

@@ -50,6 +50,8 @@ constexpr float news_share = 0.1F;
 /// It must also make the estimates better by this much on average. Many places fit a few round
 /// trips equally well, and jitter alone moves a member among them.
 constexpr float gain_ms_min = 0.25F;
+/// Beyond this, a round trip is distance rather than the members' connections.
+constexpr float assumed_access_ms_max = 1;
 /// No network is larger: half a minute.
 constexpr std::int64_t microseconds_max = 30'000'000;
 
@@ -79,6 +81,11 @@ float mean_error_ms(const Coordinates& own, std::span<const Sighting> seen) {
 }
 
 }  // namespace
+
+Sighting sighting_of(const std::optional<Coordinates>& there, float rtt_ms) {
+  const Coordinates assumed{.access = std::min(rtt_ms / 2, assumed_access_ms_max)};
+  return {.there = there.value_or(assumed), .rtt_ms = rtt_ms};
+}
 
 std::optional<Coordinates> Surveyor::survey(std::span<const Sighting> seen) {
   if (seen.empty()) return std::nullopt;

@@ -23,6 +23,10 @@ struct Sighting {
   float rtt_ms = 0;
 };
 
+/// A member that has no coordinates yet counts as at the origin. It will soon claim half of a short
+/// round trip, which is left to it, so that the first estimates on a LAN are not twice too long.
+Sighting sighting_of(const std::optional<Coordinates>& there, float rtt_ms);
+
 /// Finds this member's coordinates, from those that others tell and its round trips to them.
 ///
 /// Each survey moves them to where they agree best with everything that is known (Ng and Zhang's
@@ -42,6 +46,9 @@ class Surveyor {
   }
 
   explicit Surveyor(std::uint64_t seed) : prng_(seed) {}
+
+  /// About rest(). Members that survey in step each correct the same error, and overshoot.
+  Duration draw_rest(std::size_t members) { return scaled(rest(members), 0.5 + prng_.unit()); }
 
   /// The coordinates, if they have changed by more than the measurements are uncertain and fit them
   /// clearly better, so that the others should be told.

@@ -17,7 +17,7 @@ namespace {
 using Milliseconds = std::chrono::duration<double, std::milli>;
 
 /// Members in a few places of the world that probe one another as agents do: a random one every
-/// five seconds, and the same neighbour each second.
+/// five seconds, and the same neighbour each second. All start together, and news takes a second.
 class World {
  public:
   World(std::size_t members, std::size_t places, double noise_ms, std::uint64_t seed)
@@ -38,13 +38,13 @@ class World {
   }
 
   void run(int seconds) {
-    const int rest = static_cast<int>(Surveyor::rest(members_.size()) / std::chrono::seconds(1));
     for (const int end = second_ + seconds; second_ < end; ++second_) {
+      for (Member& member : members_) member.heard = member.told;
       for (std::size_t i = 0; i < members_.size(); ++i) {
         measure(i, (i + 1) % members_.size());
         const int turn = second_ + static_cast<int>(i);
         if (turn % 5 == 0) measure(i, prng_.below(members_.size()));
-        if (turn % rest == 0) survey(members_[i]);
+        if (std::chrono::seconds(second_) >= members_[i].due) survey(members_[i]);
       }
     }
   }
@@ -70,6 +70,8 @@ class World {
     Surveyor surveyor;
     std::optional<Coordinates> told;
     std::vector<float> rtt;
+    std::optional<Coordinates> heard = {};
+    Duration due = Surveyor::rest_min;
   };
 
   [[nodiscard]] double real_ms(std::size_t i, std::size_t j) const {
@@ -83,10 +85,11 @@ class World {
     members_[i].rtt[j] = static_cast<float>(real_ms(i, j) - noise_ms_ * std::log(1 - prng_.unit()));
   }
   void survey(Member& member) {
+    member.due += member.surveyor.draw_rest(members_.size());
     std::vector<Sighting> seen;
     for (std::size_t j = 0; j < members_.size(); ++j) {
       if (member.rtt[j] == 0) continue;
-      seen.push_back({members_[j].told.value_or(Coordinates{}), member.rtt[j]});
+      seen.push_back(sighting_of(members_[j].heard, member.rtt[j]));
     }
     const auto news = member.surveyor.survey(seen);
     if (!news) return;
@@ -114,6 +117,19 @@ TEST(SurveyorTest, KnowsDistancesInTwoMinutes) {
   }
 }
 
+TEST(SurveyorTest, TwoSitesThatStartTogetherDoNotSwing) {
+  constexpr std::uint64_t seeds = 40;
+  double sum_ms = 0;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    World world(50, 2, 0.2, seed);
+    world.run(120);
+    sum_ms += world.error_ms(0.5);
+    world.run(180);
+    EXPECT_LT(world.error_ms(0.5), 5) << seed;
+  }
+  EXPECT_LT(sum_ms / seeds, 3);
+}
+
 TEST(SurveyorTest, SaysLittleWhereNothingChanges) {
   World world(50, 4, 0.2, 1);
   world.run(300);
@@ -127,6 +143,16 @@ TEST(SurveyorTest, SaysLittleWhereRoundTripsVary) {
   World world(50, 1, 3, 1);
   world.run(600);
   EXPECT_LT(world.news(), 50 * 15);
+}
+
+TEST(SurveyorTest, FirstEstimatesOnALanAreGoodEnoughToKeep) {
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    World world(50, 1, 0.3, seed);
+    world.run(11);
+    EXPECT_LT(world.error_ms(0.9), 0.6) << seed;
+    world.run(60);
+    EXPECT_LT(world.news(), 60) << seed;
+  }
 }
 
 TEST(SurveyorTest, IsQuietOnALanAfterHalfAMinute) {
