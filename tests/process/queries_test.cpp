@@ -112,6 +112,10 @@ TEST_F(QueriesTest, DistancesAreKnownOfOtherMembers) {
   EXPECT_EQ(agents_[0]->count("member-update", host_name(2)), 0U) << "which is no news";
   result = rollcall({"rtt", host_name(9), "--http", agents_.front()->http()});
   EXPECT_THAT(result.err, HasSubstr("no member named '" + host_name(9) + "' is known"));
+
+  agents_[2]->kill();
+  EXPECT_TRUE(eventually([&] { return !knows(); }));
+  EXPECT_THAT(result.err, HasSubstr("'" + host_name(3) + "' has failed, and only live members"));
 }
 
 }  // namespace

@@ -91,6 +91,22 @@ http::Response unknown_member(const std::string& name) {
                                .field = "name"});
 }
 
+bool has_ended(const Member& member) {
+  return member.state == MemberState::failed || member.state == MemberState::left;
+}
+
+http::Response not_measured(const Member& member) {
+  const std::string why =
+      has_ended(member)
+          ? std::string(to_text(member.state)) + ", and only live members have network coordinates"
+          : "not announced its network coordinates: a member does so about ten seconds after its "
+            "start, and not at all before rollcall 0.2";
+  return http::error_response({.status = 503,
+                               .code = "not-measured",
+                               .message = "'" + member.name + "' has " + why,
+                               .field = {}});
+}
+
 /// Between that member and ?to=, or this agent's.
 http::Response rtt_response(const MemberList& members, const std::string& from,
                             const http::Request& request) {
@@ -99,16 +115,7 @@ http::Response rtt_response(const MemberList& members, const std::string& from,
   const Member* const other = members.find(to);
   if (one == nullptr || other == nullptr) return unknown_member(one == nullptr ? from : to);
   const auto distance = discovery::distance_between(members, *one, *other);
-  if (!distance) {
-    const std::string& silent = one->coordinates ? to : from;
-    return http::error_response(
-        {.status = 503,
-         .code = "not-measured",
-         .message = "'" + silent +
-                    "' has not announced its network coordinates: a member does so about ten "
-                    "seconds after its start, and not at all before rollcall 0.2",
-         .field = {}});
-  }
+  if (!distance) return not_measured(one->coordinates || has_ended(*other) ? *other : *one);
   return json_answer(api::RoundTrip{
       .from = from, .to = to, .rtt_ms = distance->rtt, .measured = distance->is_measured});
 }
