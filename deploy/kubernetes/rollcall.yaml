@@ -80,7 +80,7 @@ spec:
             matchLabels: {app: rollcall}
       containers:
         - name: rollcall
-          image: rollcall:0.2.0
+          image: rollcall:0.3.0
           args:
             - agent
             - --join=rollcall
