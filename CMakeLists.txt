@@ -22,6 +22,13 @@ include(rollcall_embed)
 rollcall_room(base)
 set_source_files_properties(src/base/version.cpp PROPERTIES
   COMPILE_DEFINITIONS ROLLCALL_VERSION="${PROJECT_VERSION}")
+set(commit_source "${PROJECT_BINARY_DIR}/generated/build_commit.cpp")
+add_custom_target(rollcall_commit BYPRODUCTS "${commit_source}" COMMENT "Looking up the commit" VERBATIM
+  COMMAND "${CMAKE_COMMAND}" "-DSOURCE=${PROJECT_SOURCE_DIR}" "-DOUTPUT=${commit_source}"
+          "-DCOMMIT=${ROLLCALL_COMMIT}" -P "${PROJECT_SOURCE_DIR}/cmake/write_commit.cmake")
+set_source_files_properties("${commit_source}" PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+target_sources(rollcall_base PRIVATE "${commit_source}")
+add_dependencies(rollcall_base rollcall_commit)
 rollcall_room(schema DEPENDS base)
 rollcall_room(wire DEPENDS base)
 rollcall_room(core DEPENDS wire schema)

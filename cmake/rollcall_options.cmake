@@ -17,6 +17,7 @@ set(ROLLCALL_BATCH_SIZE 60 CACHE STRING
     "Sources in a batch; a smaller one needs less memory and rebuilds sooner after a change")
 option(ROLLCALL_PCH "Precompile the headers that nearly every file includes" ON)
 set(ROLLCALL_SANITIZE "" CACHE STRING "Sanitizers: 'address,undefined' or 'thread'")
+set(ROLLCALL_COMMIT "" CACHE STRING "The commit that --version names; by default git is asked")
 
 # These are made of the programs' parts.
 if(ROLLCALL_TESTS OR ROLLCALL_BENCH OR ROLLCALL_FUZZ)

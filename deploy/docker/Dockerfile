@@ -15,7 +15,9 @@ WORKDIR /src
 COPY scripts/lib.sh scripts/packages.txt scripts/setup scripts/
 RUN scripts/setup --build && rm -rf /var/lib/apt/lists/*
 COPY . .
-RUN cmake --preset release \
+# For `rollcall --version`, because .git is not copied.
+ARG COMMIT=unknown
+RUN cmake --preset release -DROLLCALL_COMMIT="$COMMIT" \
  && cmake --build --preset release --target rollcall \
  && install -D --strip build/release/rollcall /out/rollcall
 

@@ -11,6 +11,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/version.hpp"
 #include "cli/test_run.hpp"
 
 namespace rollcall::cli {
@@ -195,7 +196,8 @@ TEST(CliProgram, TellsItsVersion) {
   const Result result = run({"version"});
 
   EXPECT_EQ(result.status, 0);
-  EXPECT_THAT(result.out, StartsWith("rollcall "));
+  EXPECT_EQ(result.out, "rollcall " + std::string(version()) + " (commit " +
+                            std::string(build_commit()) + ")\n");
   EXPECT_EQ(run({"--version"}).out, result.out);
 }
 

@@ -148,7 +148,7 @@ bool asks_for_help(const Words& words) {
 }
 
 int show_version() {
-  std::cout << "rollcall " << version() << '\n';
+  std::cout << "rollcall " << version() << " (commit " << build_commit() << ")\n";
   return finish(ExitCode::done);
 }
 

@@ -70,6 +70,7 @@ api::Status status_of(const AgentPort& agent, const Config& config) {
           .id = members.self().id,
           .address = members.self().address,
           .version = std::string(version()),
+          .commit = std::string(build_commit()),
           .protocol = {.speaks = status.protocol, .cluster = status.cluster_protocol},
           .security = security_of(status, members, config.settings),
           .phase = status.phase,

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/api/api_fixture_test.hpp"
+#include "base/version.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -27,6 +28,7 @@ TEST_F(ApiTest, ShowsTheStatus) {
             json({{"saved-peers", 0}, {"seeds", 7}, {"hosts-file", 6}, {"lan", 0}}));
   EXPECT_EQ(status["cluster"], "test");
   EXPECT_EQ(status["phase"], "joined");
+  EXPECT_EQ(status["commit"], std::string(build_commit()));
   EXPECT_EQ(status["uptime_s"], 1.5);
   EXPECT_EQ(status["loop_lag_ms"], 0.25);
   EXPECT_EQ(status["health"], 2);

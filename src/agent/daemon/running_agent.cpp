@@ -358,6 +358,7 @@ void RunningAgent::log_start() const {
   const Settings& settings = config->settings;
   const MemberList members = agent_.members();
   LogFields fields = {{"version", version()},
+                      {"commit", build_commit()},
                       {"name", settings.name},
                       {"id", members.self().id},
                       {"cluster", settings.cluster},

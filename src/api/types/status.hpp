@@ -87,6 +87,7 @@ struct Status {
   std::string id = {};
   std::string address = {};
   std::string version = {};
+  std::string commit = {};
   ProtocolVersions protocol = {};
   Security security = {};
   Phase phase = {};
@@ -111,11 +112,12 @@ struct Status {
   Counters counters = {};
 };
 BOOST_DESCRIBE_STRUCT(Status, (),
-                      (cluster, name, id, address, version, protocol, security, phase, join_stage,
-                       shut_out, risks_second_log, uptime_s, health, loop_lag_ms, transport, links,
-                       udp_unreachable, address_trouble, reload_trouble, probe_interval_ms,
-                       event_index, faults, descriptors_max, members, join_tries, agreement,
-                       counters));
+                      (cluster, name, id, address, version, commit, protocol, security, phase,
+                       join_stage, shut_out, risks_second_log, uptime_s, health, loop_lag_ms,
+                       transport, links, udp_unreachable, address_trouble, reload_trouble,
+                       probe_interval_ms, event_index, faults, descriptors_max, members, join_tries,
+                       agreement, counters));
+ROLLCALL_API_FIELD(Status::commit, .help = "The commit that the agent was built from.");
 ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
 ROLLCALL_API_FIELD(Status::reload_trouble, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Status::counters, .is_flat = true);
