@@ -76,6 +76,13 @@ class LeaseKeeper {
     }
   }
 
+  /// The answer to a heartbeat for the incarnation `renewed` says that it leads in `view`. This is
+  /// how a client without a stream of views learns that its turn has come.
+  void on_leads(std::uint64_t renewed, std::uint64_t view) {
+    if (renewed == 0 || renewed != incarnation()) return;
+    on_view({.view = view, .leads = true, .joined = renewed});
+  }
+
   /// A heartbeat for that incarnation was refused, and `group` was read afterwards. A recovery
   /// gives every member a new incarnation, with which it goes on.
   void on_refused(std::uint64_t refused, const GroupStanding::News& group, Time now) {

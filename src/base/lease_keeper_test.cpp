@@ -45,6 +45,33 @@ TEST_F(LeaseKeeperTest, RenewsAfterAQuarterOfTheLeaseAndRetriesAfterATwentieth) 
   EXPECT_EQ(keeper.next_heartbeat(), at(6500ms));
 }
 
+TEST_F(LeaseKeeperTest, LeadsByTheAnswerToAHeartbeatAndKeepsThatToken) {
+  Keeper keeper(10s);
+  keeper.on_granted(at(0s), at(0s));
+  ASSERT_TRUE(keeper.claim({.view = 5, .changed = true, .incarnation = 5}, 5));
+
+  keeper.on_leads(4, 8);
+  EXPECT_EQ(keeper.token(at(1s)), 0U) << "that was another incarnation";
+  keeper.on_leads(5, 9);
+  EXPECT_EQ(keeper.token(at(1s)), 9U);
+
+  keeper.on_view({.view = 6});
+  keeper.on_leads(5, 12);
+  keeper.on_view({.view = 13, .leads = true});
+  EXPECT_EQ(keeper.token(at(1s)), 9U);
+}
+
+TEST_F(LeaseKeeperTest, IgnoresWhoLeadsByAHeartbeatWithoutAnIncarnation) {
+  Keeper keeper(10s);
+  keeper.on_granted(at(0s), at(0s));
+  ASSERT_TRUE(keeper.claim({.view = 5, .changed = true}, 5));
+
+  keeper.on_leads(0, 9);
+
+  EXPECT_EQ(keeper.token(at(1s)), 0U);
+  EXPECT_TRUE(keeper.is_held());
+}
+
 TEST_F(LeaseKeeperTest, StopsLeadingByItsOwnClockWhenTheLeaseCannotBeRenewed) {
   Keeper keeper = leader();
 

@@ -157,6 +157,10 @@ HeartbeatResult GroupLease::send_heartbeat(std::uint64_t incarnation) const {
       ask(agent_, place_.what, api::renew_lease,
           client::renewal_request({place_.group, place_.id, incarnation},
                                   LeaseTerms{.ttl = place_.spec.ttl}.request_timeout()));
+  if (answer && answer->standing && answer->standing->leads) {
+    const std::lock_guard lock(session_->mutex);
+    session_->keeper.on_leads(incarnation, answer->standing->view);
+  }
   if (answer) return HeartbeatResult::renewed;
   return answer.error().agent_code == "unknown-member" ? HeartbeatResult::unknown_member
                                                        : HeartbeatResult::failed;

@@ -239,6 +239,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
       if (group) return keeper_.on_refused(own.incarnation, news_of(*group), LeaseClock::now());
     }
     keeper_.on_heartbeat(result_of(answer), sent, LeaseClock::now());
+    if (answer && answer->leads) keeper_.on_leads(own.incarnation, answer->view);
     if (!answer) note(answer.error());
     if (answer && keeper_.is_held()) trouble_.reset();
   }
