@@ -24,7 +24,8 @@ enum class ErrorCode : std::uint8_t {
   not_allowed,       // refused in this state; nothing changed
   version_mismatch,  // the settings have another version: read them again; nothing changed
   no_quorum,         // no majority of voters can be reached; nothing changed: try again
-  overloaded,        // too many requests are waiting; nothing changed: try again later
+  overloaded,        // too many requests are waiting, or this process is short of descriptors or
+                     // threads; nothing changed: try again later
   gone,              // the requested history is no longer kept: start from the current state
   frozen,            // the member is frozen on purpose (Agent::set_faults); nothing changed
   closed,            // the agent is closed; nothing changed

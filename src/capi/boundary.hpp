@@ -13,6 +13,7 @@
 #include "rollcall/agent.hpp"
 #include "rollcall/client.hpp"
 #include "rollcall/rollcall.h"
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/forks.hpp"
 #include "schema/errors.hpp"
 
@@ -46,8 +47,8 @@ rollcall_error* guarded(Work work) {
     return nullptr;
   } catch (const Refusal& refusal) {
     return new rollcall_error{refusal.error};
-  } catch (const std::exception& thrown) {  // out of memory or descriptors
-    return new rollcall_error{{ErrorCode::overloaded, thrown.what()}};
+  } catch (const std::exception&) {
+    return new rollcall_error{runtime::exception_error()};
   }
 }
 

@@ -3,10 +3,12 @@
 #include "client/agent_link.hpp"
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdlib>
 #include <filesystem>
 
 #include "runtime/storage/durable_file.hpp"
+#include "runtime/system/process_limits.hpp"
 #include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
@@ -33,7 +35,11 @@ Client::Result<std::string> token_of(const std::string& given) {
                     (problem ? problem.message() : "not a regular file"));
     }
     const auto bytes = runtime::read_file(given.substr(1), token_bytes_max);
-    if (!bytes) return refuse(bytes.error().message);
+    if (!bytes) {
+      const auto limit = runtime::limit_text(errno);
+      if (!limit) return refuse(bytes.error().message);
+      return std::unexpected(http::ClientError{http::ClientErrorCode::exhausted, *limit});
+    }
     token = as_text(*bytes);
     if (token.starts_with("\xEF\xBB\xBF")) token.erase(0, 3);
   }
@@ -85,6 +91,9 @@ AgentLink::Result<AgentLink> AgentLink::open(ClientOptions options) {
                    .authorities = options.ca_file};
   }
   if (const auto token = token_of(options.token); !token) {
+    if (token.error().code == http::ClientErrorCode::exhausted) {
+      return std::unexpected(Error{ErrorCode::overloaded, token.error().message});
+    }
     return std::unexpected(invalid_option("token", token.error().message));
   }
   return AgentLink(Client(*server, [given = options.token] { return token_of(given); }), options);
@@ -102,6 +111,7 @@ void AgentLink::close() {
 
 Error AgentLink::error_of(const http::ClientError& error, bool is_read) const {
   using Code = http::ClientErrorCode;
+  if (error.code == Code::exhausted) return {ErrorCode::overloaded, error.message};
   const api::ErrorDetail told = api::answer_or_default<api::Error>(error.body).error;
   if (told.code == "token-missing") {
     return {ErrorCode::denied, "the agent requires a token: give one, or set ROLLCALL_TOKEN",

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "http/client.hpp"
 
+#include <memory>
 #include <optional>
 #include <utility>
 
@@ -10,6 +11,8 @@
 
 #include "base/address.hpp"
 #include "runtime/http/connection.hpp"
+#include "runtime/system/exceptions.hpp"
+#include "runtime/system/process_limits.hpp"
 #include "runtime/tls/byte_stream.hpp"
 
 namespace rollcall::http {
@@ -51,9 +54,19 @@ bool is_lookup_error(ErrorCode code) {
          code == asio::error::no_data || code == asio::error::no_recovery;
 }
 
+ClientError exhausted(std::string limit) {
+  return {.code = ClientErrorCode::exhausted, .message = std::move(limit)};
+}
+
 ClientError error_of(const runtime::HttpError& failure, const ServerAddress& server) {
   const ErrorCode code = failure.code;
+  if (failure.phase < runtime::HttpError::Phase::requesting &&
+      code.category() == boost::system::system_category()) {
+    if (auto limit = runtime::limit_text(code.value())) return exhausted(*std::move(limit));
+  }
   if (is_lookup_error(code)) {
+    // The C library also says this if it cannot open /etc/hosts or a socket.
+    if (auto shortage = runtime::descriptor_shortage()) return exhausted(shortage->message);
     return {.code = ClientErrorCode::no_such_host,
             .message = "no address is known for host \"" + server.host + "\""};
   }
@@ -80,6 +93,7 @@ ClientError error_of(const runtime::HttpError& failure, const ServerAddress& ser
 }
 
 ClientError unusable(const runtime::TlsFiles& files, const runtime::TlsProblem& problem) {
+  if (auto limit = runtime::limit_text(problem.os_error)) return exhausted(*std::move(limit));
   using About = runtime::TlsProblem::About;
   std::string what = "TLS is not available here: ";
   if (problem.about == About::authorities) {
@@ -142,6 +156,17 @@ class BlockingRequest {
   std::stop_callback<std::function<void()>> on_stop_;
 };
 
+std::expected<std::unique_ptr<BlockingRequest>, ClientError> prepare_request(
+    const ServerAddress& server, const std::stop_token& stop) {
+  const auto tls = tls_context_for(server);
+  if (!tls) return std::unexpected(tls.error());
+  try {
+    return std::make_unique<BlockingRequest>(*tls, stop);
+  } catch (const boost::system::system_error&) {  // an io_context needs descriptors
+    return std::unexpected(exhausted(runtime::exception_error().message));
+  }
+}
+
 /// Turns the body of an event stream into callbacks, and leaves any other body alone.
 class EventStreamReader {
  public:
@@ -200,11 +225,10 @@ std::expected<ServerAddress, ClientError> parse_server(std::string_view text) {
 std::expected<ClientResponse, ClientError> fetch(const ServerAddress& server,
                                                  const ClientRequest& request,
                                                  std::chrono::milliseconds timeout) {
-  const auto tls = tls_context_for(server);
-  if (!tls) return std::unexpected(tls.error());
-  auto response =
-      BlockingRequest(*tls, request.stop)
-          .run(server, to_http(request, {.body_bytes_max = client_response_bytes_max}), timeout);
+  const auto prepared = prepare_request(server, request.stop);
+  if (!prepared) return std::unexpected(prepared.error());
+  auto response = (*prepared)->run(
+      server, to_http(request, {.body_bytes_max = client_response_bytes_max}), timeout);
   if (!response) return std::unexpected(error_of(response.error(), server));
   return ClientResponse{.status = response->status,
                         .content_type = std::move(response->content_type),
@@ -215,9 +239,9 @@ std::expected<StreamEnd, ClientError> follow(const ServerAddress& server,
                                              const ClientRequest& request,
                                              const FollowTimeouts& timeouts,
                                              const StreamCallbacks& callbacks) {
-  const auto tls = tls_context_for(server);
-  if (!tls) return std::unexpected(tls.error());
-  BlockingRequest blocking(*tls, request.stop);
+  const auto prepared = prepare_request(server, request.stop);
+  if (!prepared) return std::unexpected(prepared.error());
+  BlockingRequest& blocking = **prepared;
   EventStreamReader reader(blocking.connection(), timeouts.silence, callbacks);
   auto response =
       blocking.run(server, to_http(request, {}), timeouts.open,

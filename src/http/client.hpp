@@ -23,9 +23,11 @@ inline constexpr std::uint16_t client_port_default = 7480;
 inline constexpr std::size_t client_response_bytes_max = std::size_t{256} << 20U;
 
 /// Why there is no answer. In every case nothing is known about what the other side did, except
-/// with bad_address, no_such_host, refused, not_tls and untrusted, where nothing was sent.
+/// with bad_address, exhausted, no_such_host, refused, not_tls and untrusted, where nothing was
+/// sent.
 enum class ClientErrorCode : std::uint8_t {
   bad_address,   // not HOST:PORT
+  exhausted,     // this process has no descriptor or thread for the request
   no_such_host,  // the name has no address
   refused,       // nothing listens there, or the network has no way to it
   timeout,       // not done within the time allowed

@@ -112,6 +112,8 @@ Failure failure_of(const http::ClientError& error, const AgentOptions& options,
               .what = what,
               .why = "--http: " + error.message,
               .todo = "write it as 127.0.0.1:7480 or [::1]:7480"};
+    case http::ClientErrorCode::exhausted:
+      return {.code = ExitCode::no_agent, .what = what, .why = error.message};
     case http::ClientErrorCode::not_http:
       return not_an_agent(options, what, error.message);
     case http::ClientErrorCode::bad_status:

@@ -9,6 +9,7 @@
 
 #include <boost/asio/connect.hpp>
 #include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include "runtime/system/socket_address.hpp"
@@ -36,10 +37,16 @@ class AsioHttpConnection final : public HttpConnection,
     SocketError is_name;
     const auto address = asio::ip::make_address(server.host, is_name);
     if (!is_name) return connect(Endpoints::create({address, server.port}, server.host, port));
-    resolver_.async_resolve(server.host, port,
-                            [self = shared_from_this()](SocketError error, const Endpoints& found) {
-                              if (self->may_continue(error)) self->connect(found);
-                            });
+    try {
+      resolver_.async_resolve(
+          server.host, port,
+          [self = shared_from_this()](SocketError error, const Endpoints& found) {
+            if (self->may_continue(error)) self->connect(found);
+          });
+    } catch (const boost::system::system_error& thrown) {  // Asio resolves names on a new thread
+      asio::post(timer_.get_executor(),
+                 [self = shared_from_this(), error = thrown.code()] { self->fail(error); });
+    }
   }
 
   void stream(const HttpRequest& request, Duration timeout, OnProgress on_progress,
@@ -88,9 +95,22 @@ class AsioHttpConnection final : public HttpConnection,
     phase_ = Phase::connecting;
     asio::async_connect(
         socket_, endpoints,
-        [self = shared_from_this()](SocketError error, const asio::ip::tcp::endpoint&) {
+        [self = shared_from_this(), endpoints](SocketError error, const asio::ip::tcp::endpoint&) {
+          if (error == asio::error::operation_aborted && self->on_open_) {
+            error = self->open_error(endpoints);
+          }
           if (self->may_continue(error)) self->handshake();
         });
+  }
+
+  /// async_connect() reports a socket that it could not open as cancelled. This finds the cause.
+  SocketError open_error(const Endpoints& endpoints) {
+    for (const auto& entry : endpoints) {
+      SocketError error;
+      asio::ip::tcp::socket(socket_.get_executor()).open(entry.endpoint().protocol(), error);
+      if (error) return error;
+    }
+    return asio::error::no_descriptors;  // one has become free meanwhile
   }
 
   void handshake() {

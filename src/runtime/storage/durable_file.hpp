@@ -18,6 +18,7 @@ enum class Readers : int { owner = 0600, group = 0640 };
 std::expected<void, Error> write_durably(const std::filesystem::path& wanted, Bytes bytes,
                                          Readers readers = Readers::group);
 /// Errors: also for a file that is longer than `bytes_max`.
+/// After an error, errno has the cause.
 std::expected<ByteVector, Error> read_file(const std::filesystem::path& path,
                                            std::size_t bytes_max);
 

@@ -20,7 +20,8 @@ using Code = boost::system::error_code;
 using About = TlsProblem::About;
 
 std::unexpected<TlsProblem> problem(About about, const Code& code) {
-  return std::unexpected(TlsProblem{about, code.message()});
+  const bool is_errno = code.category() == boost::system::system_category();
+  return std::unexpected(TlsProblem{about, code.message(), is_errno ? code.value() : 0});
 }
 
 /// OpenSSL may be missing on this machine (openssl_on_demand.cpp), or unable to serve.

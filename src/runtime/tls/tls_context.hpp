@@ -30,6 +30,8 @@ struct TlsProblem {
   enum class About : std::uint8_t { openssl, certificate, key, authorities } about{};
   /// OpenSSL's words for it, or the system's.
   std::string what = {};
+  /// The errno if a file could not be opened, otherwise 0.
+  int os_error = 0;
 };
 
 /// For a client. Without authorities, those that the system trusts are believed.

@@ -1,0 +1,39 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/system/exceptions.hpp"
+
+#include <cerrno>
+#include <new>
+#include <string>
+#include <system_error>
+
+#include <boost/system/system_error.hpp>
+
+#include "runtime/system/process_limits.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+std::string exception_text(const std::exception_ptr& exception) {
+  try {
+    std::rethrow_exception(exception);
+  } catch (const std::system_error& thrown) {
+    return limit_text(thrown.code().value()).value_or(thrown.what());
+  } catch (const boost::system::system_error& thrown) {
+    return limit_text(thrown.code().value()).value_or(thrown.what());
+  } catch (const std::bad_alloc& thrown) {
+    return limit_text(ENOMEM).value_or(thrown.what());
+  } catch (const std::exception& thrown) {
+    return std::string("internal error: ") + thrown.what();
+  } catch (...) {
+    return "internal error: an unknown exception";
+  }
+}
+
+}  // namespace
+
+Error exception_error(const std::exception_ptr& exception) {
+  return {ErrorCode::overloaded, exception_text(exception)};
+}
+
+}  // namespace rollcall::runtime

@@ -1,0 +1,27 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <exception>
+#include <expected>
+
+#include "rollcall/error.hpp"
+
+/// What becomes of exceptions in the library's own code. Nearly all of them mean that descriptors,
+/// threads or memory have run out. For exceptions from users' callbacks, see shielded.hpp.
+namespace rollcall::runtime {
+
+/// An `overloaded` error, which names the limit if the exception was caused by one.
+Error exception_error(const std::exception_ptr& exception = std::current_exception());
+
+/// Calls `work`, which returns a std::expected<T, Error>, and turns an exception into its error.
+template <class Work>
+auto or_error(Work work) -> decltype(work()) {
+  try {
+    return work();
+  } catch (...) {
+    return std::unexpected(exception_error());
+  }
+}
+
+}  // namespace rollcall::runtime
