@@ -136,6 +136,7 @@ Error AgentLink::error_of(const http::ClientError& error, bool is_read) const {
 
 AgentLink::Result<Subscription> AgentLink::follow(Feed feed) const {
   if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
+  if (auto shortage = runtime::descriptor_shortage()) return std::unexpected(*std::move(shortage));
   return runtime::in_background(closing(),
                                 [link = *this, feed = std::move(feed)](const auto& stop) {
                                   link.keep_following(feed, stop);
@@ -158,7 +159,9 @@ void AgentLink::keep_following(const Feed& feed, const std::stop_token& stop) co
   };
   for (; !stop.stop_requested(); runtime::Wakeup().wait(stop, pause)) {
     pause = std::min(2 * pause, pause_max);
-    auto target = feed.target(stop);
+    // A stream keeps its descriptors, so it must not take those that renewals need.
+    const auto shortage = runtime::descriptor_shortage();
+    auto target = shortage ? std::unexpected(*shortage) : feed.target(stop);
     if (target) {
       const auto end = client_.follow({.target = *target, .stop = stop}, {}, {on_open, on_event});
       if (end) continue;

@@ -7,6 +7,7 @@
 #include "client/feeds.hpp"
 #include "client/remote_group.hpp"
 #include "rollcall/client.hpp"
+#include "runtime/system/process_limits.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {
@@ -176,6 +177,7 @@ std::expected<GroupOutcome, Error> Client::leave_group(const std::string& name,
 std::expected<Candidate, Error> Client::lead(const CandidateOptions& options,
                                              Candidate::OnChange on_change) {
   if (auto closed = impl_->why_closed()) return std::unexpected(*std::move(closed));
+  if (auto shortage = runtime::descriptor_shortage()) return std::unexpected(*std::move(shortage));
   return runtime::GroupAccess::stand(std::make_unique<client::RemoteGroup>(*impl_, options),
                                      options, std::move(on_change));
 }

@@ -30,8 +30,8 @@ class RemoteGroup final : public runtime::GroupAccess {
   ~RemoteGroup() override { ending_.request_stop(); }
 
   void listen(Listener listener) override { listener_ = std::move(listener); }
-  Subscription follow(std::uint64_t view) override {
-    return link_.follow(view_feed(group_, view, listener_)).value_or(Subscription());
+  std::expected<Subscription, Error> follow(std::uint64_t view) override {
+    return link_.follow(view_feed(group_, view, listener_));
   }
   void read(Groups::Callback<Group> done) override {
     ask(api::get_group, read_request(group_, Consistency::linearizable, timeout_), done);

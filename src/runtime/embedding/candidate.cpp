@@ -197,7 +197,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
                    "another came as " + spec_.id + " to " + group_ + " at the same moment"});
     }
     keeper_.on_granted(sent, LeaseClock::now());
-    views_ = access_->follow(joined->view);
+    joined_view_ = joined->view;
     trouble_.reset();
     return true;
   }
@@ -215,6 +215,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   /// Until the lease is lost, or may be another's.
   void keep(Lock& lock) {
     while (!is_ending_ && !is_spent_ && keeper_.is_held()) {
+      follow_views();
       send_heartbeat(lock);
       has_named_process_ = true;
       pause(lock, keeper_.next_heartbeat(),
@@ -224,8 +225,14 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
       note({ErrorCode::unknown_member, spec_.id + " was removed from " + group_});
     }
     lock.unlock();
-    views_ = {};
+    views_.reset();
     lock.lock();
+  }
+
+  /// While the process has no room for the stream, the heartbeats say who leads.
+  void follow_views() {
+    if (views_) return;
+    if (auto views = access_->follow(joined_view_)) views_ = *std::move(views);
   }
 
   void send_heartbeat(Lock& lock) {
@@ -324,7 +331,8 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   mutable bool is_spent_ = false;
   std::optional<Error> trouble_;
 
-  Subscription views_;
+  std::uint64_t joined_view_ = 0;
+  std::optional<Subscription> views_;
   std::thread thread_;
 };
 

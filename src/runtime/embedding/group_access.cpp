@@ -26,7 +26,7 @@ class EmbeddedGroup final : public runtime::GroupAccess {
           }
         });
   }
-  Subscription follow(std::uint64_t) override { return {}; }
+  std::expected<Subscription, Error> follow(std::uint64_t) override { return {}; }
   void read(Groups::Callback<Group> done) override {
     groups_.get(group_, Consistency::linearizable, timeout_, std::move(done));
   }

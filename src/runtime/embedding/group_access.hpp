@@ -36,7 +36,7 @@ class GroupAccess {
   /// Once, before all else.
   virtual void listen(Listener listener) = 0;
   /// The listener needs all views after this one, for as long as the result lives.
-  virtual Subscription follow(std::uint64_t view) = 0;
+  virtual std::expected<Subscription, Error> follow(std::uint64_t view) = 0;
   /// Linearizable.
   virtual void read(Groups::Callback<Group> done) = 0;
   virtual void join(const GroupMemberSpec& member, Groups::Callback<GroupOutcome> done) = 0;
