@@ -77,7 +77,8 @@ class Candidate {
   /// token.
   using OnChange = std::function<void()>;
 
-  /// `groups` must outlive the candidate. Errors: invalid_option, with the field.
+  /// `groups` must outlive the candidate. Errors: invalid_option, with the field; overloaded, if no
+  /// thread can start.
   static std::expected<Candidate, Error> create(Groups& groups, const CandidateOptions& options,
                                                 OnChange on_change = {});
   Candidate(Candidate&&) noexcept;

@@ -29,7 +29,10 @@ class RemoteGroup final : public runtime::GroupAccess {
         timeout_(LeaseTerms{options.ttl}.request_timeout()) {}
   ~RemoteGroup() override { ending_.request_stop(); }
 
-  void listen(Listener listener) override { listener_ = std::move(listener); }
+  void listen(Listener listener) override {
+    listener_ = std::move(listener);
+    worker_.start();
+  }
   std::expected<Subscription, Error> follow(std::uint64_t view) override {
     return link_.follow(view_feed(group_, view, listener_));
   }

@@ -41,7 +41,7 @@ Subscription answer_key_file_checks(const schema::Settings& settings, Agent& age
           const bool is_taken = reader->post([check, answer, in_use = joined(report->keys, " ")] {
             answer(check.difference_from(in_use));
           });
-          if (!is_taken) answer(std::unexpected("its disk is busy"));
+          if (!is_taken) answer(std::unexpected(reader->why_refused("its disk is busy")));
         });
       });
 }

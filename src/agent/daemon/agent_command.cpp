@@ -25,6 +25,7 @@
 #include "agent/daemon/running_agent.hpp"
 #include "agent/telemetry/log.hpp"
 #include "runtime/system/children.hpp"
+#include "runtime/system/exceptions.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -367,8 +368,8 @@ int run(const std::vector<std::string>& arguments) {
 int run_agent(int argc, const char* const* argv) {
   try {
     return run(std::vector<std::string>(argv + std::min(argc, 1), argv + argc));
-  } catch (const std::exception& error) {
-    complain("agent: internal error: " + std::string(error.what()));
+  } catch (const std::exception&) {
+    complain("agent: " + runtime::exception_error().message);
     return exit_refused;
   }
 }

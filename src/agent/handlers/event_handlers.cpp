@@ -188,7 +188,7 @@ class EventHandlers::Handler {
       const auto posted = post_to_hook(action, body, post_time_max);
       answer->set_value(posted ? std::string() : posted.error());
     });
-    if (!is_taken) return "the previous POST is still in progress";
+    if (!is_taken) return poster_.why_refused("the previous POST is still in progress");
     while (trouble.wait_for(stop_look) != std::future_status::ready) {
       if (is_at_end()) return "it was abandoned because this agent stopped";
     }

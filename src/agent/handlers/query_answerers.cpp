@@ -97,7 +97,8 @@ class QueryAnswerers::Answerer {
       answer(is_hook(action) ? post_to_hook(action, input, std::chrono::ceil<Milliseconds>(left))
                              : run(action, input, left, stop));
     });
-    if (!is_taken) answer(std::unexpected("too many queries are waiting for its handler"));
+    if (is_taken) return;
+    answer(std::unexpected(worker_.why_refused("too many queries are waiting for its handler")));
   }
 
   std::string action_;

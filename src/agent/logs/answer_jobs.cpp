@@ -9,11 +9,13 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <system_error>
 #include <utility>
 
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/thread.hpp"
 
 namespace rollcall::agent {
@@ -139,15 +141,22 @@ std::unique_ptr<AnswerSource> AnswerJobs::start(Job job) {
     number = count_->next_number++;
     count_->running.emplace(number, [parts] { parts->leave(); });
   }
-  runtime::Thread thread("rollcall-logs", job_stack_bytes,
-                         [parts, number, count = count_, job = std::move(job)] {
-                           yield_to_the_protocol();
-                           parts->end(result_of(job, *parts));
-                           const std::lock_guard lock(count->mutex);
-                           count->running.erase(number);
-                           count->change.notify_all();
-                         });
-  thread.detach();
+  const auto forget = [number, count = count_] {
+    const std::lock_guard lock(count->mutex);
+    count->running.erase(number);
+    count->change.notify_all();
+  };
+  try {
+    runtime::Thread thread("rollcall-logs", job_stack_bytes, [parts, forget, job = std::move(job)] {
+      yield_to_the_protocol();
+      parts->end(result_of(job, *parts));
+      forget();
+    });
+    thread.detach();
+  } catch (const std::system_error&) {
+    parts->end(std::unexpected(runtime::exception_error().message));
+    forget();
+  }
   return answer;
 }
 

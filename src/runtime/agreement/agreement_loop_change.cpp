@@ -8,6 +8,7 @@
 #include "runtime/agreement/left_log.hpp"
 #include "runtime/storage/backup.hpp"
 #include "runtime/system/clock.hpp"
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/random_seed.hpp"
 
 /// The log that this member took part in has given way to another: what was agreed in it goes into
@@ -114,7 +115,7 @@ void AgreementLoop::forget_log() {
 
 void AgreementLoop::open_next_log() {
   if (when_stopped_) return std::exchange(when_stopped_, nullptr)();
-  auto engine = open_engine_(room_->io, *this, ended_);
+  auto engine = or_error([this] { return open_engine_(room_->io, *this, ended_); });
   if (!engine) {
     warn("this member does not take part in the agreement for now: " + engine.error().message);
     return call_later(try_again_after, [](AgreementLoop& loop) { loop.open_next_log(); });

@@ -27,6 +27,7 @@ RegistryCopy::RegistryCopy(const LifeId& cluster, Read read)
       read_(std::move(read)),
       registry_(cluster),
       thread_("rollcall-copy", jobs_max, Worker::AtEnd::finish) {
+  thread_.start();
   post([] { give_way(); });
 }
 

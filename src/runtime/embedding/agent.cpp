@@ -11,6 +11,8 @@
 #include "runtime/embedding/agent_impl.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/node/settings_conversion.hpp"
+#include "runtime/system/exceptions.hpp"
+#include "runtime/system/process_limits.hpp"
 #include "schema/errors.hpp"
 #include "wire/messages.hpp"
 
@@ -104,7 +106,9 @@ void explain_force_leave(Error& error, const std::string& name, bool is_self) {
 }  // namespace
 
 std::expected<Agent, Error> Agent::create(Options options) {
-  auto impl = Impl::create(std::move(options));
+  // Otherwise a file that cannot be opened could pass for a damaged one.
+  if (auto shortage = runtime::descriptor_shortage()) return std::unexpected(*std::move(shortage));
+  auto impl = runtime::or_error([&] { return Impl::create(std::move(options)); });
   if (!impl) return std::unexpected(impl.error());
   return Agent(std::move(*impl));
 }

@@ -14,6 +14,7 @@
 #include "registry/limits.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/group_access.hpp"
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/forks.hpp"
 #include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
@@ -353,10 +354,12 @@ std::expected<Candidate, Error> runtime::GroupAccess::stand(std::unique_ptr<Grou
   if (auto join = runtime::checked_join(options.group, Impl::spec_of(options)); !join) {
     return std::unexpected(join.error());
   }
-  auto impl =
-      runtime::owned_by_this_process(new Impl(std::move(access), options, std::move(on_change)));
-  impl->begin();
-  return Candidate(std::move(impl));
+  return or_error([&]() -> std::expected<Candidate, Error> {
+    auto impl =
+        runtime::owned_by_this_process(new Impl(std::move(access), options, std::move(on_change)));
+    impl->begin();
+    return Candidate(std::move(impl));
+  });
 }
 
 Candidate::Candidate(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}

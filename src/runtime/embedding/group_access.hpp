@@ -28,12 +28,12 @@ class GroupAccess {
   GroupAccess& operator=(const GroupAccess&) = delete;
   virtual ~GroupAccess() = default;
 
-  /// Errors: invalid_option, with the field.
+  /// Errors: invalid_option, with the field; overloaded.
   static std::expected<Candidate, Error> stand(std::unique_ptr<GroupAccess> access,
                                                const CandidateOptions& options,
                                                Candidate::OnChange on_change);
 
-  /// Once, before all else.
+  /// Once, before all else. Throws if it needs a thread that cannot start.
   virtual void listen(Listener listener) = 0;
   /// The listener needs all views after this one, for as long as the result lives.
   virtual std::expected<Subscription, Error> follow(std::uint64_t view) = 0;

@@ -136,7 +136,7 @@ void Snapshotter::make() {
     *job = {};
     boost::asio::post(io, on_made);
   });
-  if (!is_posted) end("an earlier one is still being written");
+  if (!is_posted) end(worker_.why_refused("an earlier one is still being written"));
 }
 
 void Snapshotter::write_piece() {

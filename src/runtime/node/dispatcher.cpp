@@ -3,8 +3,12 @@
 #include "runtime/node/dispatcher.hpp"
 
 #include <chrono>
+#include <cstdio>
 #include <string>
+#include <system_error>
 #include <utility>
+
+#include "runtime/system/exceptions.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -16,6 +20,9 @@ constexpr std::size_t events_per_turn = 64;
 
 Dispatcher::Dispatcher(std::shared_ptr<EventLog> log) : state_(std::make_shared<State>()) {
   state_->log = std::move(log);
+  waker_ = state_->log->on_append([this] {
+    if (has_subscribed_) wake();
+  });
 }
 
 Dispatcher::~Dispatcher() {
@@ -29,18 +36,25 @@ Subscription Dispatcher::subscribe(std::function<void(const Event&)> callback) {
     if (state_->closing) return {};
     state_->subscribers.push_back(subscriber);
   }
-  note_news(*state_);  // an event may have come before the waker was in place
-  start();
+  has_subscribed_ = true;
+  wake();  // an event may have come meanwhile
   auto* const slot = &subscriber->slot;
   return Subscription(
       end_on_release(std::shared_ptr<CallbackSlot<const Event&>>(std::move(subscriber), slot)));
 }
 
-void Dispatcher::start() {
+/// Starts the thread if it does not run yet.
+void Dispatcher::wake() {
+  note_news(*state_);
   const std::lock_guard lock(thread_mutex_);
   if (thread_.is_running() || is_closing(*state_)) return;
-  waker_ = state_->log->on_append([state = state_] { note_news(*state); });
-  thread_ = Thread("rollcall-events", Thread::user_stack_bytes, [state = state_] { run(*state); });
+  try {
+    thread_ =
+        Thread("rollcall-events", Thread::user_stack_bytes, [state = state_] { run(*state); });
+  } catch (const std::system_error&) {
+    if (std::exchange(has_reported_, true)) return;
+    std::fprintf(stderr, "rollcall: events are delayed: %s\n", exception_error().message.c_str());
+  }
 }
 
 void Dispatcher::note_news(State& state) {
@@ -110,7 +124,6 @@ void Dispatcher::close() {
   Thread ending;
   {
     const std::lock_guard lock(thread_mutex_);
-    waker_ = {};
     ending = std::move(thread_);
   }
   ending.finish();  // from a callback: it holds its state, and ends after that

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
@@ -21,6 +22,7 @@ namespace rollcall::runtime {
 /// subscriber.
 ///
 /// Order:   each subscriber gets every event after its subscription once, in order.
+/// Errors:  if the thread cannot start, events wait in the log, and each new one tries again.
 /// Limits:  events wait in the log for a slow subscriber. Those that the log drops in the meantime
 ///          are replaced by one protocol_warning event that says how many.
 /// Threads: subscribe() and close() from any thread, also from a callback. close() waits for the
@@ -60,12 +62,14 @@ class Dispatcher {
   static void note_news(State& state);
   static bool deliver_some(State& state, Subscriber& subscriber);
   static bool is_closing(State& state);
-  void start();
+  void wake();
 
   std::shared_ptr<State> state_;
+  std::atomic<bool> has_subscribed_ = false;
   std::mutex thread_mutex_;
+  bool has_reported_ = false;  // that the thread could not start
   Thread thread_;
-  Subscription waker_;
+  Subscription waker_;  // last: it uses the others
 };
 
 }  // namespace rollcall::runtime

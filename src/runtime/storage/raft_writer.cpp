@@ -9,7 +9,9 @@ namespace rollcall::runtime {
 RaftWriter::RaftWriter(RaftStore store, Worker& disk, OnDone on_done)
     : disk_(disk),
       on_done_(std::move(on_done)),
-      store_(std::move(store)) {}
+      store_(std::move(store)) {
+  disk_.start();
+}
 
 std::optional<std::uint64_t> RaftWriter::submit(RaftWrite write) {
   const std::size_t bytes = bytes_of(write);

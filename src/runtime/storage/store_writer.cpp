@@ -50,7 +50,9 @@ struct PersistVisitor {
 StoreWriter::StoreWriter(std::optional<Store> store, std::string key_file, Worker& disk)
     : disk_(disk),
       files_(std::make_shared<Files>(Files{std::move(store), std::move(key_file)})),
-      has_files_(files_->store || !files_->key_file.empty()) {}
+      has_files_(files_->store || !files_->key_file.empty()) {
+  if (has_files_) disk_.start();
+}
 
 void StoreWriter::write(member::Persist value, std::function<void(const WriteResult&)> done) {
   ROLLCALL_CHECK(disk_.post([files = files_, value = std::move(value), done = std::move(done)] {

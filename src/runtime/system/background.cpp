@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/forks.hpp"
 #include "runtime/system/thread.hpp"
 
@@ -31,9 +32,11 @@ class BackgroundWork {
 
 }  // namespace
 
-Subscription in_background(const std::stop_token& owner,
-                           std::function<void(const std::stop_token&)> work) {
-  return Subscription(owned_by_this_process(new BackgroundWork(owner, std::move(work))));
+std::expected<Subscription, Error> in_background(const std::stop_token& owner,
+                                                 std::function<void(const std::stop_token&)> work) {
+  return or_error([&]() -> std::expected<Subscription, Error> {
+    return Subscription(owned_by_this_process(new BackgroundWork(owner, std::move(work))));
+  });
 }
 
 void Wakeup::notify() {

@@ -3,19 +3,22 @@
 #pragma once
 
 #include <condition_variable>
+#include <expected>
 #include <functional>
 #include <mutex>
 #include <stop_token>
 
 #include "base/time.hpp"
+#include "rollcall/error.hpp"
 #include "rollcall/subscription.hpp"
 
 namespace rollcall::runtime {
 
 /// Runs `work` on a thread of its own, and tells it to stop when the subscription ends or `owner`
 /// stops. The end of the subscription waits for it, except on that thread.
-[[nodiscard]] Subscription in_background(const std::stop_token& owner,
-                                         std::function<void(const std::stop_token&)> work);
+/// Errors: overloaded, if the thread cannot start.
+[[nodiscard]] std::expected<Subscription, Error> in_background(
+    const std::stop_token& owner, std::function<void(const std::stop_token&)> work);
 
 /// Lets one thread sleep until another has news.
 class Wakeup {

@@ -7,6 +7,8 @@
 #include <boost/asio/post.hpp>
 #include <sys/eventfd.h>
 
+#include "runtime/system/exceptions.hpp"
+
 namespace rollcall::runtime {
 
 CommandPool::~CommandPool() {
@@ -44,19 +46,28 @@ CommandPool::Line* CommandPool::free_line() {
 }
 
 void CommandPool::begin(Line& line, Job job) {
-  if (!stop_) stop_ = std::make_shared<UniqueFd>(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  const auto work = [this, &line, is_alive = is_alive_, stop = stop_, job = std::move(job)] {
-    CommandResult result = run_command(job.plan, stop->get());
+  if (!stop_ || !stop_->is_open()) {
+    stop_ = std::make_shared<UniqueFd>(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
+  }
+  const auto finish = [this, &line, is_alive = is_alive_,
+                       done = std::move(job.done)](CommandResult result) {
     // The io_context is still there: whoever ends it first waits for this.
-    boost::asio::post(io_, [this, &line, is_alive, done = job.done, result = std::move(result)] {
+    boost::asio::post(io_, [this, &line, is_alive, done, result = std::move(result)] {
       if (!*is_alive) return;
       line.is_busy = false;
       begin_next();
       done(result);
     });
   };
-  // The line has nothing else to do, so it takes this.
-  line.is_busy = line.worker.post(work);
+  line.is_busy = true;
+  const bool is_taken = line.worker.post([finish, stop = stop_, plan = std::move(job.plan)] {
+    try {
+      finish(run_command(plan, stop->get()));
+    } catch (const std::exception&) {
+      finish({.output = exception_error().message});
+    }
+  });
+  if (!is_taken) finish({.output = line.worker.why_refused("too many commands are waiting")});
 }
 
 }  // namespace rollcall::runtime

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <memory>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "base/check.hpp"
@@ -44,8 +45,7 @@ Thread::Thread(const char* name, std::size_t stack_bytes, std::function<void()> 
   pthread_attr_setstacksize(&attributes, stack_bytes);
   const int error = create_with_signals_blocked(&handle_, &attributes, start.get());
   pthread_attr_destroy(&attributes);
-  // A process that cannot have one more thread is beyond what a library can mend.
-  ROLLCALL_CHECK(error == 0);
+  if (error != 0) throw std::system_error(error, std::generic_category(), "cannot start a thread");
   static_cast<void>(start.release());  // run_thread owns it now
   running_ = true;
 }

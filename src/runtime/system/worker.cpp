@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/system/worker.hpp"
 
+#include <system_error>
 #include <utility>
+
+#include "runtime/system/exceptions.hpp"
 
 namespace rollcall::runtime {
 
@@ -12,14 +15,33 @@ Worker::Worker(const char* name, std::size_t queue_max, AtEnd at_end)
       at_end_(at_end),
       state_(std::make_shared<State>()) {}
 
+void Worker::start() {
+  const std::lock_guard lock(state_->mutex);
+  start_locked();
+}
+
+void Worker::start_locked() {
+  if (thread_.is_running()) return;
+  thread_ = Thread(name_, Thread::helper_stack_bytes, [state = state_] { run(*state); });
+  start_error_ = nullptr;
+}
+
+std::string Worker::why_refused(std::string if_full) const {
+  const std::lock_guard lock(state_->mutex);
+  return start_error_ ? exception_error(start_error_).message : std::move(if_full);
+}
+
 bool Worker::post(std::function<void()> job) {
   const std::shared_ptr<State> state = state_;  // the job may end this worker
   std::unique_lock lock(state_->mutex);
   if (state_->jobs.size() >= queue_max_) return false;
-  state_->jobs.push_back(std::move(job));
-  if (!thread_.is_running()) {
-    thread_ = Thread(name_, Thread::helper_stack_bytes, [state] { run(*state); });
+  try {
+    start_locked();
+  } catch (const std::system_error&) {
+    start_error_ = std::current_exception();
+    return false;
   }
+  state_->jobs.push_back(std::move(job));
   lock.unlock();  // or the thread wakes only to wait for the lock
   state->wake.notify_one();
   return true;

@@ -6,9 +6,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 
 #include "runtime/system/thread.hpp"
 
@@ -31,8 +33,12 @@ class Worker {
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
 
-  /// False when the queue is full: the job will not run.
+  /// Starts the thread now, for an owner that cannot do without it later. Throws as Thread does.
+  void start();
+  /// False if the queue is full or the thread cannot start: the job will not run.
   [[nodiscard]] bool post(std::function<void()> job);
+  /// After post() has returned false: why the thread could not start, or else `if_full`.
+  [[nodiscard]] std::string why_refused(std::string if_full) const;
 
  private:
   /// Shared with the thread, which outlives an abandoning worker.
@@ -45,11 +51,13 @@ class Worker {
   };
 
   static void run(State& state);
+  void start_locked();
 
   const char* name_;
   std::size_t queue_max_;
   AtEnd at_end_;
   std::shared_ptr<State> state_;
+  std::exception_ptr start_error_;  // null once the thread runs; guarded by the mutex
   Thread thread_;
 };
 
