@@ -334,6 +334,36 @@ TEST_F(AgentPartsTest, WaitForTheReaderAndEndWithIt) {
   EXPECT_EQ(made_, 2);
 }
 
+TEST_F(AgentPartsTest, ASourceThatThrowsFailsOnlyItsAnswer) {
+  struct Throwing final : AnswerSource {
+    void next(GivePart) override { throw std::runtime_error("on purpose"); }
+  };
+  const auto parts = agents_[1].answer_in_parts(
+      "count", [](const ReceivedQuery&) { return std::make_unique<Throwing>(); });
+  std::promise<AnswerState> state;
+  const auto on_answer = [&state](const QueryAnswer& answer) {
+    if (answer.state != AnswerState::heard) state.set_value(answer.state);
+  };
+
+  agents_.front().query(
+      {.name = "count", .members = {"b"_host}},
+      {.on_answer = on_answer, .on_part = [](const auto&, const auto&, const auto&) {}});
+
+  EXPECT_EQ(state.get_future().get(), AnswerState::failed);
+  EXPECT_TRUE(agents_[1].send_event("deploy"));
+}
+
+TEST_F(AgentPartsTest, GoOnIfIsWantedThrows) {
+  const auto parts = count(1, 3);
+
+  agents_.front().query({.name = "count", .members = {"b"_host}},
+                        {.is_wanted = []() -> bool { throw std::runtime_error("on purpose"); },
+                         .on_part = [](const auto&, const auto&, const auto& next) { next(); }});
+
+  EXPECT_TRUE(eventually([this] { return ended_ == 1; }));
+  EXPECT_EQ(made_, 3);
+}
+
 /// Who may send any query must not reach these by their name.
 TEST_F(AgentPartsTest, GoOnlyToThoseWhoAskForParts) {
   const auto parts = count(1, 1);

@@ -42,17 +42,26 @@ AnswerQuery once(AnswerQuery answer) {
   };
 }
 
-/// Refuses parts that are too long.
+/// Refuses parts that are too long, and fails the answer if its source throws.
 class CheckedSource final : public AnswerSource {
  public:
   explicit CheckedSource(std::unique_ptr<AnswerSource> source) : source_(std::move(source)) {}
 
   void next(GivePart give) override {
-    source_->next([give = std::move(give)](const std::expected<AnswerPart, std::string>& part) {
-      const std::size_t bytes = part ? part->text.size() : part.error().size();
-      if (bytes <= QueryHandlers::answer_bytes_max) return give(part);
-      give(std::unexpected(too_long(bytes)));
+    const auto is_given = std::make_shared<std::atomic<bool>>(false);
+    const GivePart give_once =
+        [is_given, give = std::move(give)](const std::expected<AnswerPart, std::string>& part) {
+          if (is_given->exchange(true)) return;
+          const std::size_t bytes = part ? part->text.size() : part.error().size();
+          if (bytes <= QueryHandlers::answer_bytes_max) return give(part);
+          give(std::unexpected(too_long(bytes)));
+        };
+    bool has_returned = false;
+    call_shielded([&] {
+      source_->next(give_once);
+      has_returned = true;
     });
+    if (!has_returned) give_once(std::unexpected("its handler threw an exception"));
   }
 
  private:

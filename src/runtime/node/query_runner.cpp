@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {
@@ -43,7 +44,9 @@ void QueryRunner::with_hooks(member::CommandId query, Call call) {
 
 bool QueryRunner::cancel_unless_wanted(member::CommandId query, const QueryHooks& hooks) {
   const Submit submit = submitter();
-  if (!hooks.is_wanted || hooks.is_wanted()) return true;
+  bool is_wanted = true;
+  if (hooks.is_wanted) call_shielded([&] { is_wanted = hooks.is_wanted(); });
+  if (is_wanted) return true;
   submit(member::CancelQuery{query});
   return false;
 }
