@@ -37,6 +37,8 @@
 namespace rollcall {
 
 /// A thread that drives members. Several members, even hundreds, can share one loop.
+/// If the thread cannot start, Agent::create() says so. If it fails later, all its members stop
+/// (Agent::failure). In both cases, try again with a new loop.
 class Loop {
  public:
   Loop();
@@ -307,7 +309,8 @@ class Agent {
   /// Calls back for each new event, in order and one at a time, on a separate thread of the agent.
   /// The callback may call any function, end its subscription or even destroy the agent. It may
   /// also be slow: up to Options::events_kept events wait for it, and if older ones had to be
-  /// dropped, a protocol_warning says how many.
+  /// dropped, a protocol_warning says how many. If the thread cannot start, that is reported on
+  /// standard error, and the events wait until it can start at a later event.
   [[nodiscard]] Subscription subscribe(std::function<void(const Event&)> callback);
   /// The kept events with an index above `since`, at most `max` of them. Does not wait.
   [[nodiscard]] EventBatch events_since(std::uint64_t since, std::size_t max = 1024) const;
@@ -348,6 +351,11 @@ class Agent {
 
   /// Stops without leaving. Later calls return ErrorCode::closed.
   void close();
+  /// Why this member has stopped by itself; empty if it has not. It stops, as if it had crashed,
+  /// when one of its threads runs out of memory or meets an internal error. Requests then return
+  /// ErrorCode::closed, watches end, and snapshots such as members() stay as they were. Destroy the
+  /// agent and create a new one.
+  [[nodiscard]] std::optional<Error> failure() const;
 
  private:
   class Impl;

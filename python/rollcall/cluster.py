@@ -157,7 +157,11 @@ class Agent(Cluster):
             if value is not None:
                 text(field, value)
         super().__init__(lib.rollcall_agent_create, {"name": name, "bind": bind, **settings})
-        self.name: str = self._ask(lib.rollcall_members).json()["self"]
+        try:
+            self.name: str = self._ask(lib.rollcall_members).json()["self"]
+        except Exception:
+            self.close()  # the caller cannot, and the data directory would stay locked
+            raise
 
     @property
     def address(self) -> str:

@@ -8,8 +8,15 @@
 
 namespace rollcall::capi {
 
+void refuse_if_failed(const rollcall_handle::Shared& shared) {
+  const Agent* const agent = std::get_if<Agent>(&shared.access);
+  if (agent == nullptr) return;
+  if (auto failure = agent->failure()) throw Refusal(*std::move(failure));
+}
+
 rollcall_handle::Shared& opened(rollcall_handle* handle) {
   rollcall_handle::Shared& shared = *own(handle, "handle").shared;
+  refuse_if_failed(shared);
   if (!shared.closing.stop_requested()) return shared;
   const bool is_member = std::holds_alternative<Agent>(shared.access);
   throw Refusal(is_member ? closed_error() : Error{ErrorCode::closed, "the client is closed"});

@@ -85,6 +85,8 @@ T& own(T* object, std::string_view name) {
   return *object;
 }
 
+/// Refuses with Agent::failure(), if there is one.
+void refuse_if_failed(const rollcall_handle::Shared& shared);
 rollcall_handle::Shared& opened(rollcall_handle* handle);
 
 /// Calls what Agent and Client have in common.

@@ -9,7 +9,8 @@
 struct rollcall_watch : rollcall::capi::Waitable {
  public:
   using Result = rollcall::capi::Result;
-  using Waitable::Waitable;
+
+  explicit rollcall_watch(rollcall_handle* handle) : Waitable(handle), owner_(handle->shared) {}
 
   void keep(rollcall::Subscription source) { source_ = std::move(source); }
 
@@ -44,6 +45,7 @@ struct rollcall_watch : rollcall::capi::Waitable {
 
   Result take(std::int64_t timeout_ms) {
     using rollcall::capi::Refusal;
+    if (const auto owner = owner_.lock()) rollcall::capi::refuse_if_failed(*owner);
     Lock lock = locked();
     if (!wait(lock, timeout_ms, [this] { return state_ || count_ > 0 || error_; })) {
       throw Refusal({rollcall::ErrorCode::closed, "the watch is closed"});
@@ -64,6 +66,7 @@ struct rollcall_watch : rollcall::capi::Waitable {
   }
 
  private:
+  std::weak_ptr<rollcall_handle::Shared> owner_;
   Result state_;
   std::string events_;
   std::size_t count_ = 0;

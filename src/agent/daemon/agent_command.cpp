@@ -351,6 +351,7 @@ int run(const std::vector<std::string>& arguments) {
     static_cast<void>(std::fputs(help_text().c_str(), stdout));
     return exit_done;
   }
+  runtime::abort_on_reported_exceptions();
   prefer_little_memory();
   allow_descriptors();
   std::optional<Daemon> daemon;

@@ -3,7 +3,6 @@
 #include "runtime/agreement/agreement_loop.hpp"
 
 #include <algorithm>
-#include <future>
 #include <utility>
 #include <variant>
 
@@ -59,30 +58,46 @@ void AgreementLoop::start(NodeHooks hooks) {
   hooks_ = std::move(hooks);
   thread_ = Thread("rollcall-agree", Thread::user_stack_bytes,
                    [room = room_, self = shared_from_this()]() mutable {
-                     room->io.run();
+                     const std::stop_callback on_failure(room->fail_stop.token(),
+                                                         [&self] { self->on_exception(); });
+                     room->fail_stop.run(room->io);
                      self.reset();
                    });
 }
 
 void AgreementLoop::close() {
-  if (is_closing_.exchange(true) || !thread_.is_running()) return;
-  gate_.open();
-  const auto stopped = std::make_shared<std::promise<void>>();
-  boost::asio::post(room_->io, [self = shared_from_this(), stopped] {
-    // The engine says so on a thread of its own, where nothing of this may end.
-    self->stop([room = self->room_, self, stopped]() mutable {
-      boost::asio::post(room->io, [self = std::move(self), stopped] {
-        self->room_->work.reset();
-        stopped->set_value();
-      });
-    });
-  });
+  if (is_closed_.exchange(true) || !thread_.is_running()) return;
+  request_stop();
   if (thread_.is_current()) return witness_.stop();  // while the directory is still locked
-  stopped->get_future().wait();
   thread_.join();
 }
 
-void AgreementLoop::stop(std::function<void()> done) {
+void AgreementLoop::halt(const std::string& why) {
+  board_.set_stopped(why);
+  request_stop();
+}
+
+void AgreementLoop::request_stop() {
+  if (is_closing_.exchange(true)) return;
+  gate_.open();
+  post_weakly([](AgreementLoop& loop) { loop.stop(); });
+}
+
+/// Stops again if it was stopping, because the exception may have interrupted that.
+void AgreementLoop::on_exception() noexcept {
+  is_stopped_ = true;
+  try {
+    post_weakly([](AgreementLoop& loop) { loop.stop(); });
+  } catch (const std::bad_alloc&) {
+    room_->io.stop();  // so that close() does not wait for ever
+  }
+}
+
+void AgreementLoop::stop() {
+  is_closing_ = true;
+  // The thread can end once all copies of this are gone, even if an exception destroys them.
+  const auto work = boost::asio::make_work_guard(room_->io);
+  room_->work.reset();
   take_turn();  // what has been decided is told as it is
   is_stopped_ = true;
   timer_.cancel();
@@ -91,11 +106,7 @@ void AgreementLoop::stop(std::function<void()> done) {
   resolver_.stop();
   links_.close_all();
   refuse_all();
-  if (is_between_logs_) {
-    when_stopped_ = std::move(done);
-  } else {
-    engine_->stop(std::move(done));
-  }
+  if (!is_between_logs_) engine_->stop([work] {});
 }
 
 /// Whoever still waits is told.
@@ -106,10 +117,16 @@ void AgreementLoop::refuse_all() {
     std::swap(jobs, jobs_);
   }
   for (const Job& job : jobs) job(Standing::closed);
-  const auto why = std::unexpected(consensus::RequestFailure::no_leader);
-  for (const auto& [token, done] : std::exchange(results_, {})) done(why);
-  for (const auto& [token, done] : std::exchange(reads_, {})) done(why);
-  for (const auto& [token, done] : std::exchange(heartbeats_, {})) done(why);
+  const auto refuse = [](auto& waiting) {
+    for (const auto& [token, done] : std::exchange(waiting, {})) {
+      // It is empty if an exception came while it was being answered.
+      if (done) done(std::unexpected(consensus::RequestFailure::no_leader));
+    }
+  };
+  refuse(results_);
+  refuse(reads_);
+  refuse(heartbeats_);
+  calls_.clear();  // those of a turn that an exception has ended
   tell_leavers();
 }
 
@@ -215,7 +232,7 @@ void AgreementLoop::prepare_to_leave(consensus::Departure departure,
 
 void AgreementLoop::tell_leavers() {
   published_ = Instant{};
-  publish(current_instant());  // whether its vote was taken over
+  if (!fail_stop().error()) publish(current_instant());  // whether its vote was taken over
   for (const auto& done : std::exchange(leavers_, {})) done();
 }
 

@@ -33,6 +33,7 @@
 #include "runtime/network/peer_links.hpp"
 #include "runtime/network/resolver.hpp"
 #include "runtime/system/clock.hpp"
+#include "runtime/system/fail_stop.hpp"
 #include "runtime/system/forks.hpp"
 #include "runtime/system/freeze_gate.hpp"
 #include "runtime/system/thread.hpp"
@@ -98,6 +99,10 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Stops the loop and fails pending requests. Waits until the data directory is released, except
   /// on the agreement's own thread, where it stops after the callback.
   void close();
+  /// After an exception on one of the member's threads: stops without waiting, and names no leader
+  /// from now on. close() must still follow.
+  void halt(const std::string& why);
+  [[nodiscard]] const FailStop& fail_stop() const { return room_->fail_stop; }
   [[nodiscard]] bool is_current() const { return thread_.is_current(); }
 
   // --- from the node loop
@@ -157,6 +162,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
     boost::asio::io_context io{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work{
         io.get_executor()};
+    FailStop fail_stop;
   };
   template <class Answer>
   using Waiting = std::map<consensus::RequestToken, Answer>;
@@ -183,7 +189,9 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void end_lease(const registry::MemberName& holder);
   void take_peers();
   void take_frame(const std::string& from, consensus::Frame frame);
-  void stop(std::function<void()> done);
+  void request_stop();
+  void on_exception() noexcept;
+  void stop();
   void refuse_all();
   void tell_leavers();
   void arm_timer();
@@ -235,6 +243,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   ForkMark fork_;
   std::atomic<bool> is_frozen_ = false;
   std::atomic<bool> is_closing_ = false;
+  std::atomic<bool> is_closed_ = false;  // close() was called
 
   // What other threads leave here.
   std::mutex mutex_;
@@ -256,7 +265,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   OpenEngine open_engine_;
   std::vector<consensus::EndedLog> ended_;
   bool is_between_logs_ = false;
-  std::function<void()> when_stopped_;  // waits for the end of that
   consensus::Peers peers_;
   bool is_stopped_ = false;
   bool wants_turn_ = false;  // something is left to do

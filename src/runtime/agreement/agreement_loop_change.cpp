@@ -39,7 +39,8 @@ void AgreementLoop::leave_log(const consensus::Ended& ended) {
               .index = registry().index()});
   is_between_logs_ = true;
   forget_log();
-  engine_->stop([weak = weak_from_this(), room = room_, ended, left] {
+  // With `work`, close() waits until the engine has let go of its files.
+  engine_->stop([weak = weak_from_this(), room = room_, work = room_->work, ended, left] {
     boost::asio::post(room->io, [weak, ended, left] {
       if (const auto self = weak.lock()) self->put_aside(ended, left);
     });
@@ -59,7 +60,7 @@ std::string AgreementLoop::backup(Consistency consistency) const {
 
 void AgreementLoop::put_aside(const consensus::Ended& ended,
                               const std::shared_ptr<const LeftLog>& left) {
-  if (when_stopped_) return std::exchange(when_stopped_, nullptr)();
+  if (is_stopped_) return;
   std::string where = "without a data directory, this member keeps no copy of the old log";
   if (!setup_.directory.empty()) {
     auto earlier = put_log_aside(setup_.directory, *left);
@@ -114,7 +115,7 @@ void AgreementLoop::forget_log() {
 }
 
 void AgreementLoop::open_next_log() {
-  if (when_stopped_) return std::exchange(when_stopped_, nullptr)();
+  if (is_stopped_) return;
   auto engine = or_error([this] { return open_engine_(room_->io, *this, ended_); });
   if (!engine) {
     warn("this member does not take part in the agreement for now: " + engine.error().message);

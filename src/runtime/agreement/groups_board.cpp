@@ -25,6 +25,7 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
   std::shared_ptr<const Published> published;
   {
     const std::lock_guard lock(mutex_);
+    if (is_stopped_) return std::unexpected(Error{ErrorCode::closed, status_->status.trouble});
     leader = leader_;
     published = status_;
   }
@@ -89,13 +90,23 @@ AgreementStatus GroupsBoard::status() const {
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {
   auto next = leader ? std::make_shared<const ClusterLeader>(std::move(*leader)) : nullptr;
   const std::lock_guard lock(mutex_);
-  std::swap(leader_, next);
+  if (!is_stopped_) std::swap(leader_, next);
 }
 
 void GroupsBoard::set_status(consensus::LogStatus status, Instant now) {
   auto next = std::make_shared<const Published>(Published{std::move(status), now});
   const std::lock_guard lock(mutex_);
-  std::swap(status_, next);
+  if (!is_stopped_) std::swap(status_, next);
+}
+
+void GroupsBoard::set_stopped(const std::string& why) {
+  const auto last = std::make_shared<Published>();
+  last->status.stale_for = stale_forever;
+  last->status.trouble = last->status.unready = why;
+  const std::lock_guard lock(mutex_);
+  is_stopped_ = true;
+  leader_ = nullptr;
+  status_ = last;
 }
 
 }  // namespace rollcall::runtime

@@ -30,6 +30,8 @@ class GroupsBoard {
 
   void set_leader(std::optional<ClusterLeader> leader);
   void set_status(consensus::LogStatus status, Instant now);
+  /// From any thread. Withdraws the leader and the status for good.
+  void set_stopped(const std::string& why);
   void add_write(Duration time) {
     const std::lock_guard lock(mutex_);
     write_times_.add(time);
@@ -49,6 +51,7 @@ class GroupsBoard {
   std::shared_ptr<const Published> status_ = std::make_shared<const Published>(
       Published{.status = {.unready = "this member has just started"}});
   DurationHistogram write_times_;
+  bool is_stopped_ = false;
 };
 
 }  // namespace rollcall::runtime

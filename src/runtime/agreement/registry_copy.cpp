@@ -22,18 +22,23 @@ void give_way() {
 
 }  // namespace
 
-RegistryCopy::RegistryCopy(const LifeId& cluster, Read read)
+RegistryCopy::RegistryCopy(const LifeId& cluster, Read read, Worker::OnException on_exception)
     : cluster_(cluster),
       read_(std::move(read)),
       registry_(cluster),
-      thread_("rollcall-copy", jobs_max, Worker::AtEnd::finish) {
+      thread_("rollcall-copy", jobs_max, Worker::AtEnd::finish, std::move(on_exception)) {
   thread_.start();
   post([] { give_way(); });
 }
 
 void RegistryCopy::post(std::function<void()> job) {
   ROLLCALL_CHECK(thread_.post([this, job = std::move(job)] {
-    if (!is_stopped_) job();
+    try {
+      if (!is_stopped_) job();
+    } catch (...) {
+      stop();  // a half-applied command must not get into a snapshot
+      throw;
+    }
   }));
 }
 

@@ -47,7 +47,7 @@ class RegistryCopy {
     ByteVector bytes;
   };
 
-  RegistryCopy(const LifeId& cluster, Read read);
+  RegistryCopy(const LifeId& cluster, Read read, Worker::OnException on_exception = {});
   /// Waits for the job that runs; those that wait are skipped.
   ~RegistryCopy() { stop(); }
   RegistryCopy(const RegistryCopy&) = delete;

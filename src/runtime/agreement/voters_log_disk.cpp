@@ -10,6 +10,7 @@
 
 #include "base/check.hpp"
 #include "runtime/system/clock.hpp"
+#include "runtime/system/fail_stop.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -65,13 +66,15 @@ VotersLogDisk::VotersLogDisk(asio::io_context& io, RaftStore store, const Voters
       file_(setup.directory.empty() ? std::filesystem::path()
                                     : setup.directory / RaftStore::file_name),
       look_timer_(io),
-      disk_(std::make_unique<Worker>("rollcall-raft", disk_jobs_max, Worker::AtEnd::finish)) {
+      disk_(std::make_unique<Worker>("rollcall-raft", disk_jobs_max, Worker::AtEnd::finish,
+                                     rethrow_on(io))) {
   writer_ = std::make_shared<RaftWriter>(
       std::move(store), *disk_,
       on_io([this](std::uint64_t upto, const std::optional<Error>& error) {
         on_written(upto, error);
       }));
-  copy_ = std::make_unique<RegistryCopy>(setup.cluster_id, reader_of(writer_, setup));
+  copy_ =
+      std::make_unique<RegistryCopy>(setup.cluster_id, reader_of(writer_, setup), rethrow_on(io));
 }
 
 VotersLogDisk::~VotersLogDisk() {

@@ -11,6 +11,7 @@
 #include "runtime/embedding/agent_impl.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/node/settings_conversion.hpp"
+#include "runtime/system/always_answered.hpp"
 #include "runtime/system/exceptions.hpp"
 #include "runtime/system/process_limits.hpp"
 #include "schema/errors.hpp"
@@ -138,10 +139,10 @@ void Agent::join(const std::vector<std::string>& seeds, JoinCallback done) {
 
 void Agent::Impl::leave(consensus::Departure departure, DoneCallback done) {
   if (is_closed() || !agreement_) return command(core::LeaveCommand{}, std::move(done));
-  agreement_->prepare_to_leave(departure,
-                               [loop = loop_, node_loop = node_loop_, done = std::move(done)] {
-                                 give(*node_loop, core::LeaveCommand{}, done);
-                               });
+  agreement_->prepare_to_leave(departure, [loop = loop_, node_loop = node_loop_,
+                                           done = runtime::always_answered(std::move(done))] {
+    give(*node_loop, core::LeaveCommand{}, done);
+  });
 }
 
 void Agent::Impl::command(member::Command command, DoneCallback done) {
@@ -174,17 +175,19 @@ void Agent::change_settings(const SettingsChange& change, SettingsScope scope,
 
 void Agent::unsteady(UnsteadyCallback done) const {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
-  impl_->node_loop().inspect([done = std::move(done)](const member::LocalMember* local) {
-    if (local == nullptr) return done(std::unexpected(closed_error()));
-    done(runtime::steadiness_of_members(local->node(), runtime::read_clocks()));
-  });
+  impl_->node_loop().inspect(
+      [done = runtime::always_answered(std::move(done))](const member::LocalMember* local) {
+        if (local == nullptr) return done(std::unexpected(closed_error()));
+        done(runtime::steadiness_of_members(local->node(), runtime::read_clocks()));
+      });
 }
 
 void Agent::keys(KeysCallback done) const {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
-  impl_->node_loop().inspect([done = std::move(done)](const member::LocalMember* local) {
-    done(local == nullptr ? std::unexpected(closed_error()) : local->key_report());
-  });
+  impl_->node_loop().inspect(
+      [done = runtime::always_answered(std::move(done))](const member::LocalMember* local) {
+        done(local == nullptr ? std::unexpected(closed_error()) : local->key_report());
+      });
 }
 
 void Agent::change_keys(const KeyChange& change, KeysCallback done) {
@@ -231,10 +234,11 @@ void Agent::set_faults(const FaultPlan& plan, DoneCallback done) {
   }
   auto checked = runtime::check_faults(plan, impl_->board()->members());
   if (!checked) return done(std::unexpected(std::move(checked).error()));
-  impl_->node_loop().set_faults(std::move(*checked), [done = std::move(done)](bool is_open) {
-    if (!is_open) return done(std::unexpected(closed_error()));
-    done({});
-  });
+  impl_->node_loop().set_faults(std::move(*checked),
+                                [done = runtime::always_answered(std::move(done))](bool is_open) {
+                                  if (!is_open) return done(std::unexpected(closed_error()));
+                                  done({});
+                                });
 }
 
 void Agent::cancel_join() {
@@ -283,7 +287,7 @@ void Agent::report_service(const std::string& id, Health health, const std::stri
 // --- Queries ---------------------------------------------------------------------------------
 
 bool Agent::knows_services() const {
-  return impl_->board()->knows_services();
+  return !failure() && impl_->board()->knows_services();
 }
 
 Status Agent::status() const {
@@ -371,6 +375,10 @@ Subscription Agent::on_new_events(std::function<void()> wake) {
 
 Groups* Agent::groups() const {
   return impl_->groups();
+}
+
+std::optional<Error> Agent::failure() const {
+  return impl_->failure();
 }
 
 void Agent::close() {

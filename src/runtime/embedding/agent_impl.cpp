@@ -15,6 +15,7 @@
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/store.hpp"
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
 
@@ -142,6 +143,7 @@ std::expected<std::shared_ptr<Agent::Impl>, Error> Agent::Impl::create(Options o
   }
 
   auto loop = checked->options.loop ? checked->options.loop : std::make_shared<Loop>();
+  if (auto error = loop->impl().fail_stop().error()) return std::unexpected(*std::move(error));
   auto impl = runtime::owned_by_this_process(new Impl(std::move(loop), std::move(checked->options),
                                                       std::move(setup), std::move(agreement)));
   impl->start();
@@ -169,24 +171,55 @@ Agent::Impl::~Impl() {
 
 /// Waits until this member lists itself, so that no reader finds an empty list.
 void Agent::Impl::start() {
-  std::promise<void> started;
-  boost::asio::dispatch(loop_->impl().io(), [this, &started] {
-    node_loop_->start();
-    started.set_value();
+  on_loop_failure_.emplace(loop_->impl().fail_stop().token(), [this] { halt(); });
+  std::packaged_task<void()> start_node([this] {
+    try {
+      node_loop_->start();
+    } catch (...) {
+      node_loop_->halt();
+      throw;
+    }
   });
-  started.get_future().wait();
-  if (agreement_) agreement_->start(runtime::hooks_to(node_loop_));
+  auto started = start_node.get_future();
+  boost::asio::dispatch(loop_->impl().io(), [task = std::move(start_node)]() mutable { task(); });
+  started.get();
+  if (!agreement_) return;
+  on_agreement_failure_.emplace(agreement_->fail_stop().token(), [this] { halt(); });
+  agreement_->start(runtime::hooks_to(node_loop_));
+}
+
+std::optional<Error> Agent::Impl::failure() const {
+  auto cause = loop_->impl().fail_stop().error();
+  if (!cause && agreement_) cause = agreement_->fail_stop().error();
+  if (!cause) return std::nullopt;
+  return Error{ErrorCode::closed, "this member has stopped: " + cause->message};
+}
+
+/// Both loops stop if one fails, or the cluster would take a member that does not work for alive.
+void Agent::Impl::halt() noexcept {
+  closing_.request_stop();
+  try {
+    if (loop_->impl().is_current()) {
+      node_loop_->halt();
+    } else {
+      boost::asio::post(loop_->impl().io(), [node_loop = node_loop_] { node_loop->halt(); });
+    }
+    if (agreement_) agreement_->halt(failure().value_or(closed_error()).message);
+  } catch (...) {
+    runtime::report_exception("this member could not stop completely");
+  }
 }
 
 void Agent::Impl::close() {
   if (fork_.is_inherited() || is_closed_.exchange(true)) return;
   closing_.request_stop();
   if (agreement_) agreement_->close();
-  const auto stopped = std::make_shared<std::promise<void>>();
-  boost::asio::dispatch(loop_->impl().io(), [node_loop = node_loop_, stopped] {
+  auto stopped = std::make_shared<std::promise<void>>();
+  const auto is_stopped = stopped->get_future();  // also ready if an exception drops the promise
+  boost::asio::dispatch(loop_->impl().io(), [node_loop = node_loop_, stopped = std::move(stopped)] {
     node_loop->stop([stopped] { stopped->set_value(); });
   });
-  stopped->get_future().wait();
+  is_stopped.wait();
   dispatcher_.close();
 }
 

@@ -6,6 +6,7 @@
 #include <expected>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 
@@ -33,6 +34,7 @@ class Agent::Impl {
   /// Any command whose only result is that it was done.
   void command(member::Command command, DoneCallback done);
   void close();
+  [[nodiscard]] std::optional<Error> failure() const;
 
   [[nodiscard]] bool may_wait() const {
     return !loop_->impl().is_current() && !(agreement_ && agreement_->is_current());
@@ -42,7 +44,7 @@ class Agent::Impl {
     return agreement_;
   }
   [[nodiscard]] Groups* groups() const { return groups_.get(); }
-  [[nodiscard]] bool is_closed() const { return is_closed_ || fork_.is_inherited(); }
+  [[nodiscard]] bool is_closed() const { return is_closed_ || fork_.is_inherited() || failure(); }
   /// Null where there are none.
   [[nodiscard]] runtime::SharedKeys keys() const { return keys_ ? keys_->all() : nullptr; }
   [[nodiscard]] runtime::NodeLoop& node_loop() const { return *node_loop_; }
@@ -54,6 +56,7 @@ class Agent::Impl {
   Impl(std::shared_ptr<Loop> loop, Options options, runtime::NodeSetup setup,
        std::shared_ptr<runtime::AgreementLoop> agreement);
   void start();
+  void halt() noexcept;
 
   std::shared_ptr<Loop> loop_;  // first: what follows lives on it
   Options options_;
@@ -66,6 +69,9 @@ class Agent::Impl {
   std::atomic<bool> is_closed_ = false;
   runtime::ForkMark fork_;
   std::stop_source closing_;
+  // Last: they use the others.
+  std::optional<std::stop_callback<std::function<void()>>> on_loop_failure_;
+  std::optional<std::stop_callback<std::function<void()>>> on_agreement_failure_;
 };
 
 }  // namespace rollcall

@@ -10,8 +10,8 @@
 #include "registry/registry.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_copies.hpp"
+#include "runtime/system/always_answered.hpp"
 #include "runtime/system/clock.hpp"
-#include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {
@@ -82,7 +82,7 @@ Error failure_error(AgreementLoop& loop, RequestFailure failure) {
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
 template <class Done, class Work>
 void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
-  const auto shared = std::make_shared<Done>(shielded(std::move(done)));
+  const auto shared = std::make_shared<Done>(always_answered(std::move(done)));
   const auto refusal = loop->post(
       [&loop = *loop, shared, work = std::move(work)](AgreementLoop::Standing standing) mutable {
         if (standing == AgreementLoop::Standing::closed) {

@@ -21,6 +21,7 @@
 #include "runtime/etcd/page_size.hpp"
 #include "runtime/etcd/scope.hpp"
 #include "runtime/etcd/snapshot_download.hpp"
+#include "runtime/system/fail_stop.hpp"
 #include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime::etcd {
@@ -83,7 +84,7 @@ class Snapshotter {
   Follower& follower_;
   Scope scope_;
   SnapshotDownload download_;
-  Worker worker_{"rollcall-etcd", 1, Worker::AtEnd::finish};
+  Worker worker_{"rollcall-etcd", 1, Worker::AtEnd::finish, rethrow_on(io_)};
 
   std::uint64_t term_ = 0;  // 0: does not lead
   bool is_under_way_ = false;

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/network/loop.hpp"
 
+#include <system_error>
+
 #include <boost/asio/post.hpp>
 
 namespace rollcall {
@@ -9,12 +11,17 @@ namespace rollcall {
 Loop::Loop() : impl_(std::make_unique<Impl>()) {}
 Loop::~Loop() = default;
 
-Loop::Impl::Impl()
-    : state_(std::make_shared<State>()),
-      thread_("rollcall-loop", runtime::Thread::user_stack_bytes,
-              [state = state_] { state->io.run(); }) {}
+Loop::Impl::Impl() : state_(std::make_shared<State>()) {
+  try {
+    thread_ = runtime::Thread("rollcall-loop", runtime::Thread::user_stack_bytes,
+                              [state = state_] { state->fail_stop.run(state->io); });
+  } catch (const std::system_error&) {
+    state_->fail_stop.fail();  // Agent::create() returns the error
+  }
+}
 
 Loop::Impl::~Impl() {
+  if (!thread_.is_running()) return;
   // The thread ends when nothing is under way any more; its members were closed before.
   boost::asio::post(state_->io, [state = state_] {
     state->resolver.stop();

@@ -10,6 +10,7 @@
 #include "rollcall/agent.hpp"
 #include "runtime/network/datagram_batch.hpp"
 #include "runtime/network/resolver.hpp"
+#include "runtime/system/fail_stop.hpp"
 #include "runtime/system/thread.hpp"
 #include "runtime/system/worker.hpp"
 
@@ -32,6 +33,7 @@ class Loop::Impl {
   [[nodiscard]] runtime::DatagramBatch& batch() { return state_->batch; }
   [[nodiscard]] runtime::Resolver& resolver() { return state_->resolver; }
   [[nodiscard]] runtime::Worker& disk() { return state_->disk; }
+  [[nodiscard]] const runtime::FailStop& fail_stop() const { return state_->fail_stop; }
   /// Whether the caller is on the loop's thread, which must never wait.
   [[nodiscard]] bool is_current() const { return thread_.is_current(); }
 
@@ -45,7 +47,9 @@ class Loop::Impl {
         io.get_executor()};
     runtime::DatagramBatch batch;
     runtime::Resolver resolver{io};
-    runtime::Worker disk{"rollcall-disk", disk_jobs_max, runtime::Worker::AtEnd::finish};
+    runtime::Worker disk{"rollcall-disk", disk_jobs_max, runtime::Worker::AtEnd::finish,
+                         runtime::rethrow_on(io)};
+    runtime::FailStop fail_stop;
   };
 
   std::shared_ptr<State> state_;

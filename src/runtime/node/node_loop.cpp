@@ -10,6 +10,7 @@
 #include "runtime/node/check_rules.hpp"
 #include "runtime/node/member_report.hpp"
 #include "runtime/node/settings_conversion.hpp"
+#include "runtime/system/always_answered.hpp"
 #include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
@@ -104,8 +105,8 @@ void NodeLoop::start() {
   wait_for_datagrams();
 }
 
-void NodeLoop::stop(std::function<void()> done) {
-  if (std::exchange(is_stopped_, true)) return done();
+void NodeLoop::disconnect() {
+  is_stopped_ = true;
   agreement_ = {};
   datagrams_.close();
   exchanges_.close_all();
@@ -117,7 +118,11 @@ void NodeLoop::stop(std::function<void()> done) {
   checks_.stop();
   if (faults_) faults_->stop();
   timer_.timer.cancel();
+}
 
+void NodeLoop::stop(std::function<void()> done) {
+  if (is_stopped_) return store_.close(std::move(done));
+  disconnect();
   member::Effects last;
   member_.stop(current_instant(), last);
   for (member::Effect& effect : last.own) {
@@ -126,10 +131,19 @@ void NodeLoop::stop(std::function<void()> done) {
       commands_.extract(answer->id).mapped()(answer->outcome);
     }
   }
+  refuse_commands();
+  store_.close(std::move(done));
+}
+
+void NodeLoop::halt() {
+  if (!is_stopped_) disconnect();
+  post([this] { refuse_commands(); });  // later, because a callback may destroy the agent
+}
+
+void NodeLoop::refuse_commands() {
   for (const auto& [id, on_done] : std::exchange(commands_, {})) {
     on_done(std::unexpected(closed_error()));
   }
-  store_.close(std::move(done));
 }
 
 // --- The cycle: input, effects, publish, timer -----------------------------------------------
@@ -545,7 +559,7 @@ void NodeLoop::on_agreement_stream(AgreementStream stream) {
 // --- Calls from other threads ----------------------------------------------------------------
 
 void NodeLoop::command(member::Command command, OnDone done) {
-  post([this, command = std::move(command), done = shielded(std::move(done))]() mutable {
+  post([this, command = std::move(command), done = always_answered(std::move(done))]() mutable {
     execute(member::CommandId{++last_command_}, command, std::move(done));
   });
 }
@@ -553,7 +567,7 @@ void NodeLoop::command(member::Command command, OnDone done) {
 void NodeLoop::query(Query query, QueryHooks hooks) {
   hooks.on_answer = shielded(std::move(hooks.on_answer));
   hooks.on_part = shielded(std::move(hooks.on_part));
-  hooks.done = shielded(std::move(hooks.done));
+  hooks.done = always_answered(std::move(hooks.done));
   post([this, query = std::move(query), hooks = std::move(hooks)]() mutable {
     const member::CommandId id{++last_command_};
     const member::StartQuery start{std::move(query), hooks.on_part != nullptr};

@@ -78,6 +78,9 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   /// Stops immediately, without leaving. Pending commands fail. `done` is called, on any thread,
   /// when the data directory is released.
   void stop(std::function<void()> done);
+  /// After an exception: closes the sockets and fails pending commands, without another input to
+  /// the member. The data directory stays locked until stop().
+  void halt();
 
   // --- From any thread. Callbacks run on the loop's, and may do anything but wait. ---------------
 
@@ -119,6 +122,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   template <class Input>
   void drive(Input input);
   void execute(member::CommandId id, const member::Command& command, OnDone done);
+  void disconnect();
+  void refuse_commands();
   void add_events();
   void perform_effects();
   void publish();

@@ -28,7 +28,14 @@ std::optional<std::uint64_t> RaftWriter::submit(RaftWrite write) {
 
 /// One job at a time, so that there is always a place in the queue.
 void RaftWriter::schedule() {
-  ROLLCALL_CHECK(disk_.post([self = shared_from_this()] { self->work(); }));
+  ROLLCALL_CHECK(disk_.post([self = shared_from_this()] {
+    try {
+      self->work();
+    } catch (...) {
+      self->store_.reset();  // a batch may be lost, and later ones must not follow the gap
+      throw;
+    }
+  }));
 }
 
 void RaftWriter::work() {

@@ -2,7 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/system/exceptions.hpp"
 
+#include <atomic>
 #include <cerrno>
+#include <cstdio>
+#include <cstdlib>
 #include <new>
 #include <string>
 #include <system_error>
@@ -13,6 +16,8 @@
 
 namespace rollcall::runtime {
 namespace {
+
+std::atomic<bool> aborts_on_report = false;
 
 std::string exception_text(const std::exception_ptr& exception) {
   try {
@@ -34,6 +39,19 @@ std::string exception_text(const std::exception_ptr& exception) {
 
 Error exception_error(const std::exception_ptr& exception) {
   return {ErrorCode::overloaded, exception_text(exception)};
+}
+
+void report_exception(const char* consequence) noexcept {
+  try {
+    std::fprintf(stderr, "rollcall: %s: %s\n", consequence, exception_error().message.c_str());
+  } catch (const std::bad_alloc&) {
+    std::fprintf(stderr, "rollcall: %s: this process is out of memory\n", consequence);
+  }
+  if (aborts_on_report) std::abort();
+}
+
+void abort_on_reported_exceptions() {
+  aborts_on_report = true;
 }
 
 }  // namespace rollcall::runtime

@@ -24,4 +24,12 @@ auto or_error(Work work) -> decltype(work()) {
   }
 }
 
+/// In a catch block that has no caller to tell: prints the consequence and its cause on standard
+/// error.
+void report_exception(const char* consequence) noexcept;
+
+/// Makes report_exception() abort the process. This is for the daemon, which its service manager
+/// restarts. The library never calls it.
+void abort_on_reported_exceptions();
+
 }  // namespace rollcall::runtime

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "runtime/system/exceptions.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -21,7 +22,11 @@ struct Start {
 extern "C" void* run_thread(void* argument) {
   const std::unique_ptr<Start> start(static_cast<Start*>(argument));
   pthread_setname_np(pthread_self(), start->name.substr(0, 15).c_str());
-  start->body();
+  try {
+    start->body();
+  } catch (...) {
+    report_exception("a thread has ended");
+  }
   return nullptr;
 }
 

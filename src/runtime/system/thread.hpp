@@ -14,7 +14,8 @@ namespace rollcall::runtime {
 /// All signals are blocked in it: a program's handlers run on the program's own threads, and no
 /// system call here is interrupted by them.
 ///
-/// Errors:  the constructor throws std::system_error if the thread cannot start.
+/// Errors:  the constructor throws std::system_error if the thread cannot start. An exception
+///          from the body is reported, and ends only this thread.
 /// Limits:  the stack is the one asked for; only touched pages of it are resident.
 /// Threads: join() and detach() by one thread at a time. One of them must come before the end.
 class Thread {

@@ -6,14 +6,28 @@
 #include <utility>
 
 #include "runtime/system/exceptions.hpp"
+#include "runtime/system/shielded.hpp"
 
 namespace rollcall::runtime {
+namespace {
 
-Worker::Worker(const char* name, std::size_t queue_max, AtEnd at_end)
+void run_job(const std::function<void()>& job, const Worker::OnException& on_exception) noexcept {
+  try {
+    job();
+  } catch (...) {
+    on_exception ? call_shielded(on_exception) : report_exception("a background job has failed");
+  }
+}
+
+}  // namespace
+
+Worker::Worker(const char* name, std::size_t queue_max, AtEnd at_end, OnException on_exception)
     : name_(name),
       queue_max_(queue_max),
       at_end_(at_end),
-      state_(std::make_shared<State>()) {}
+      state_(std::make_shared<State>()) {
+  state_->on_exception = std::move(on_exception);
+}
 
 void Worker::start() {
   const std::lock_guard lock(state_->mutex);
@@ -56,7 +70,7 @@ void Worker::run(State& state) {
     state.jobs.pop_front();
     state.is_busy = true;
     lock.unlock();
-    job();
+    run_job(job, state.on_exception);
     job = nullptr;  // what it holds goes without the lock
     lock.lock();
     state.is_busy = false;
@@ -65,7 +79,7 @@ void Worker::run(State& state) {
 
 Worker::~Worker() {
   bool is_left_to_itself = false;
-  std::deque<std::function<void()>> dropped;
+  std::list<std::function<void()>> dropped;
   {
     const std::lock_guard lock(state_->mutex);
     state_->is_ending = true;

@@ -5,9 +5,9 @@
 #include <condition_variable>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <exception>
 #include <functional>
+#include <list>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -19,6 +19,7 @@ namespace rollcall::runtime {
 /// One thread for jobs that may block; it starts with the first job.
 ///
 /// Order:   jobs run one after the other, in the order of post().
+/// Errors:  after a job that throws, the next one runs.
 /// Limits:  at most queue_max jobs wait; more are refused.
 /// Threads: post() from any thread.
 class Worker {
@@ -28,7 +29,10 @@ class Worker {
     abandon  // jobs that wait are dropped, and the one that runs is left to itself
   };
 
-  Worker(const char* name, std::size_t queue_max, AtEnd at_end);
+  /// Called in the catch block for a job's exception. Without one, the exception is reported.
+  using OnException = std::function<void()>;
+
+  Worker(const char* name, std::size_t queue_max, AtEnd at_end, OnException on_exception = {});
   ~Worker();
   Worker(const Worker&) = delete;
   Worker& operator=(const Worker&) = delete;
@@ -43,9 +47,10 @@ class Worker {
  private:
   /// Shared with the thread, which outlives an abandoning worker.
   struct State {
+    OnException on_exception;
     std::mutex mutex;
     std::condition_variable wake;
-    std::deque<std::function<void()>> jobs;
+    std::list<std::function<void()>> jobs;  // an empty deque would allocate in the destructor
     bool is_busy = false;
     bool is_ending = false;
   };

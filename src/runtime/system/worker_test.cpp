@@ -6,6 +6,7 @@
 #include <future>
 #include <optional>
 
+#include "runtime/system/exceptions.hpp"
 #include "runtime/test_support.hpp"
 
 namespace rollcall::runtime {
@@ -22,6 +23,18 @@ TEST(WorkerTest, RunsJobsInOrderAndFinishesThemAtTheEnd) {
 
   ASSERT_EQ(order.size(), 50U);
   EXPECT_TRUE(std::ranges::is_sorted(order));
+}
+
+TEST(WorkerTest, RunsTheNextJobAfterOneThatThrows) {
+  std::vector<std::string> seen;
+  {
+    Worker worker("test", 2, Worker::AtEnd::finish,
+                  [&seen] { seen.push_back(exception_error().message); });
+    EXPECT_TRUE(worker.post([] { throw std::bad_alloc(); }));
+    EXPECT_TRUE(worker.post([&seen] { seen.emplace_back("next"); }));
+  }
+
+  EXPECT_EQ(seen, (std::vector<std::string>{"this process is out of memory", "next"}));
 }
 
 TEST(WorkerTest, RefusesMoreThanItsQueueHolds) {
