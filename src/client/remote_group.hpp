@@ -7,6 +7,7 @@
 #include "client/agent_link.hpp"
 #include "client/feeds.hpp"
 #include "client/lease_requests.hpp"
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/worker.hpp"
 
 namespace rollcall::client {
@@ -57,9 +58,10 @@ class RemoteGroup final : public runtime::GroupAccess {
   template <class T, class Body, class Done>
   void ask(const api::Operation<T, Body>& operation, Request<Body> request, const Done& done) {
     request.stop = ending_.get_token();
-    if (worker_.post([=, link = link_] { done(converted(link.call_once(operation, request))); })) {
-      return;
-    }
+    const auto job = [=, link = link_] {
+      done(runtime::or_error([&] { return converted(link.call_once(operation, request)); }));
+    };
+    if (worker_.post(job)) return;
     done(std::unexpected(Error{ErrorCode::overloaded, "earlier requests are still open"}));
   }
 

@@ -43,7 +43,8 @@ void report_instances(runtime::NoticeBoard& board, const std::string& service,
   }
 }
 
-void report_events(runtime::EventLog& log, std::uint64_t since,
+/// Advances `since`, so that a new run after an exception repeats no event.
+void report_events(runtime::EventLog& log, std::uint64_t& since,
                    const std::function<void(const Event&)>& callback, const std::stop_token& stop) {
   constexpr std::size_t batch_max = 256;
   runtime::Wakeup news;
@@ -128,11 +129,11 @@ std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64
   const auto log = impl_->board()->shared_events();
   const std::uint64_t newest = log->newest();
   // An index from the future is one from before a restart.
-  const std::uint64_t from = since > newest ? 0 : since.value_or(newest);
-  return runtime::in_background(impl_->closing(),
-                                [log, from, callback = std::move(callback)](const auto& stop) {
-                                  report_events(*log, from, callback, stop);
-                                });
+  std::uint64_t from = since > newest ? 0 : since.value_or(newest);
+  return runtime::in_background(
+      impl_->closing(), [log, from, callback = std::move(callback)](const auto& stop) mutable {
+        report_events(*log, from, callback, stop);
+      });
 }
 
 std::expected<Subscription, Error> Agent::watch_group(const std::string& name, OnGroup callback) {

@@ -74,6 +74,7 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
     }
     wake_.notify_all();
     thread_.join();
+    views_.reset();
     access_.reset();
   }
 
@@ -142,8 +143,28 @@ class Candidate::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   // --- on its own thread -------------------------------------------------------------------------
-  void run() {
-    Lock lock(mutex_);
+  /// An exception counts as a failed request: the lease goes on if a later renewal is in time.
+  void run() noexcept {
+    for (std::exception_ptr thrown;;) {
+      try {
+        Lock lock(mutex_);
+        if (thrown) resume(lock, thrown);
+        return compete(lock);
+      } catch (...) {
+        thrown = std::current_exception();
+      }
+      const std::lock_guard lock(mutex_);
+      if (is_ending_) return;  // the lease runs out
+    }
+  }
+
+  void resume(Lock& lock, const std::exception_ptr& thrown) {
+    pause(lock, LeaseClock::now() + LeaseTerms{.ttl = ttl_}.retry_interval());
+    note(runtime::exception_error(thrown));
+    keep(lock);
+  }
+
+  void compete(Lock& lock) {
     while (!is_ending_) {
       if (only_token_ != 0) {
         pause(lock, Time::max());

@@ -8,6 +8,7 @@
 #include <system_error>
 #include <utility>
 
+#include "runtime/system/background.hpp"
 #include "runtime/system/exceptions.hpp"
 
 namespace rollcall::runtime {
@@ -49,8 +50,12 @@ void Dispatcher::wake() {
   const std::lock_guard lock(thread_mutex_);
   if (thread_.is_running() || is_closing(*state_)) return;
   try {
-    thread_ =
-        Thread("rollcall-events", Thread::user_stack_bytes, [state = state_] { run(*state); });
+    thread_ = Thread("rollcall-events", Thread::user_stack_bytes, [state = state_] {
+      rerun_after_exceptions({}, [&state] {
+        note_news(*state);
+        run(*state);
+      });
+    });
   } catch (const std::system_error&) {
     if (std::exchange(has_reported_, true)) return;
     std::fprintf(stderr, "rollcall: events are delayed: %s\n", exception_error().message.c_str());

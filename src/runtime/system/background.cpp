@@ -16,7 +16,9 @@ class BackgroundWork {
   BackgroundWork(const std::stop_token& owner, std::function<void(const std::stop_token&)> work)
       : with_owner_(owner, [this] { stop_.request_stop(); }),
         thread_("rollcall-watch", Thread::user_stack_bytes,
-                [work = std::move(work), stop = stop_.get_token()] { work(stop); }) {}
+                [work = std::move(work), stop = stop_.get_token()] {
+                  rerun_after_exceptions(stop, [&] { work(stop); });
+                }) {}
   BackgroundWork(const BackgroundWork&) = delete;
   BackgroundWork& operator=(const BackgroundWork&) = delete;
   ~BackgroundWork() {
@@ -37,6 +39,19 @@ std::expected<Subscription, Error> in_background(const std::stop_token& owner,
   return or_error([&]() -> std::expected<Subscription, Error> {
     return Subscription(owned_by_this_process(new BackgroundWork(owner, std::move(work))));
   });
+}
+
+void rerun_after_exceptions(const std::stop_token& stop, const std::function<void()>& work) {
+  constexpr Duration backoff = std::chrono::milliseconds(500);
+  // The wait needs memory too, so it is inside the try block.
+  for (bool has_thrown = false; !stop.stop_requested(); has_thrown = true) {
+    try {
+      if (!has_thrown || Wakeup().wait(stop, backoff)) work();
+      return;
+    } catch (...) {
+      if (!has_thrown) report_exception("a watch was interrupted, and starts again");
+    }
+  }
 }
 
 void Wakeup::notify() {

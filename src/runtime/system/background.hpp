@@ -16,9 +16,12 @@ namespace rollcall::runtime {
 
 /// Runs `work` on a thread of its own, and tells it to stop when the subscription ends or `owner`
 /// stops. The end of the subscription waits for it, except on that thread.
-/// Errors: overloaded, if the thread cannot start.
+/// Errors: overloaded, if the thread cannot start. Work that throws is run again.
 [[nodiscard]] std::expected<Subscription, Error> in_background(
     const std::stop_token& owner, std::function<void(const std::stop_token&)> work);
+
+/// Runs `work`. If it throws, reports that and runs it again after a pause, unless told to stop.
+void rerun_after_exceptions(const std::stop_token& stop, const std::function<void()>& work);
 
 /// Lets one thread sleep until another has news.
 class Wakeup {
