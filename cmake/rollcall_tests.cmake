@@ -176,6 +176,7 @@ endfunction()
 if(ROLLCALL_TESTS)
   rollcall_program_test(commit system ${ROLLCALL_PROCESS_SECONDS_MAX})
   rollcall_program_test(examples process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(limits process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(package process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(install system ${ROLLCALL_EMBEDDING_SECONDS_MAX}

@@ -1,0 +1,140 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""A program that runs out of descriptors or threads gets errors, and goes on."""
+import subprocess
+import sys
+import textwrap
+import unittest
+
+from rig import PATIENCE, Rig, eventually
+
+FIRST = "scheduler-7c9d8f6b5d-x2k4p"
+PRELUDE = """
+import contextlib, os, tempfile, rollcall
+from limits import *
+from rig import PATIENCE, eventually
+ID = "scheduler-7c9d8f6b5d-q8w7n"
+FOUNDER = dict(name=ID, bind="127.0.0.1:0", is_introducer=True, begin_after="0s")
+client = rollcall.Client(timeout=PATIENCE)
+"""
+
+
+def setUpModule():
+    global machine
+    machine, = unittest.enterModuleContext(Rig()).cluster(1)
+
+
+class LimitsTest(unittest.TestCase):
+    def start(self, code):
+        return machine.run(sys.executable, "-u", "-c", PRELUDE + textwrap.dedent(code))
+
+    def assert_passes(self, program):
+        self.assertEqual(program.wait(2 * PATIENCE), 0, program.said())
+
+    def test_a_request_names_the_limit_wherever_the_descriptors_end(self):
+        self.assert_passes(self.start("""
+            with tempfile.NamedTemporaryFile("w") as file:
+                print(os.environ["ROLLCALL_TOKEN"], file=file, flush=True)
+                client = rollcall.Client(token=f"@{file.name}", timeout=PATIENCE)
+                for count in range(4):
+                    with descriptors_left(count):
+                        assert "limit 256" in refusal(lambda: client.send_event("deploy")), count
+                client.send_event("deploy")
+        """))
+
+    def test_a_limit_is_not_taken_for_a_bad_certificate_or_an_unknown_host(self):
+        ca = machine.directory / "ca.pem"
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes",
+                        "-subj", "/CN=ca", "-keyout", ca.with_suffix(".key"), "-out", ca],
+                       check=True, capture_output=True)
+        self.assert_passes(self.start(f"""
+            secure = rollcall.Client("https://{machine.http}", ca_file="{ca}")
+            named = rollcall.Client("localhost:19480")
+            with descriptors_left(0):
+                assert "limit 256" in refusal(secure.members)
+            become_only_process_of_user()
+            with threads_at_most(1):
+                assert "pids limit" in refusal(named.members)
+            with descriptors_left(3):
+                assert "limit 256" in refusal(named.members)
+        """))
+
+    def test_a_lease_outlasts_a_renewal_without_descriptors(self):
+        self.assert_passes(self.start("""
+            import resource
+            with client.lead("burst", ID) as lease:
+                limits = resource.getrlimit(resource.RLIMIT_NOFILE)
+                resource.setrlimit(resource.RLIMIT_NOFILE, (3, limits[1]))
+                eventually(lambda: lease.time_left < 6.5)
+                resource.setrlimit(resource.RLIMIT_NOFILE, limits)
+                eventually(lambda: lease.time_left > 6.5)
+        """))
+
+    def test_one_lease_too_many_is_refused_and_the_others_are_renewed(self):
+        self.assert_passes(self.start("""
+            leases = []
+            with descriptors_left(100), contextlib.ExitStack() as held:
+                def take_all():
+                    for number in range(100):
+                        leases.append(held.enter_context(client.lead(f"order-{number}", ID)))
+                assert "limit 256" in refusal(take_all)
+                assert len(leases) >= 10
+                eventually(lambda: leases[-1].time_left < 8)
+                for lease in reversed(leases):
+                    eventually(lambda: lease.time_left > 8)
+        """))
+
+    def test_a_client_without_threads_refuses_watches_and_leases(self):
+        self.assert_passes(self.start("""
+            become_only_process_of_user()
+            with threads_at_most(1):
+                assert "pids limit" in refusal(lambda: client.watch("web"))
+                assert client.members()
+            for count in 1, 2:
+                with threads_at_most(count):
+                    assert "pids limit" in refusal(client.lead("threads", ID).__enter__)
+            with client.lead("threads", ID) as lease:
+                lease.check()
+        """))
+
+    def test_a_standby_without_a_thread_for_its_stream_takes_over(self):
+        with machine.client().lead("standby", FIRST) as lease:
+            standby = self.start("""
+                become_only_process_of_user()
+                with threads_at_most(3), client.lead("standby", ID) as lease:
+                    print("token", lease.token)
+            """)
+            eventually(lambda: len(machine.ids("standby")) == 2, standby.said)
+        self.assertGreater(standby.token(), lease.token)
+        self.assert_passes(standby)
+
+    def test_an_agent_is_refused_or_works_wherever_a_limit_lies(self):
+        self.assert_passes(self.start("""
+            become_only_process_of_user()
+            def work():
+                with rollcall.Agent(**FOUNDER, data_dir=directory) as agent:
+                    agent.wait_until_ready(PATIENCE)
+                    agent.register_service("web", 8080)
+                    agent.join_group("jobs", ID)
+            for limit, counts, text in [(threads_at_most, range(1, 20), "pids limit"),
+                                        (descriptors_left, range(64), "limit 256")]:
+                with tempfile.TemporaryDirectory(dir="/tmp") as directory:
+                    for count in counts:
+                        with limit(count):
+                            why = refusal(work)
+                        if text not in why:
+                            break
+                    assert count > 3 and not why, (count, why)
+        """))
+
+    def test_a_check_without_a_thread_fails_and_recovers(self):
+        self.assert_passes(self.start("""
+            become_only_process_of_user()
+            with rollcall.Agent(**FOUNDER) as agent, agent.events() as events:
+                agent.wait_until_ready(PATIENCE)
+                check = {"type": "command", "target": "true", "interval": "1s"}
+                with threads_at_most(1):
+                    agent.register_service("web", 8080, check=check)
+                    eventually(lambda: "pids limit" in repr(events.take(0)))
+                eventually(lambda: agent.lookup("web"))
+        """))
