@@ -58,7 +58,7 @@ class NoQuorum(Error):
 
 
 class Overloaded(Error):
-    """Too many requests. Nothing was changed; try again later."""
+    """Too many requests, or too few descriptors or threads. Nothing changed; try again later."""
 
 
 class Gone(Error):
