@@ -1,12 +1,15 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """A program that runs out of descriptors or threads gets errors, and goes on."""
+import os
+import signal
 import subprocess
 import sys
+import tempfile
 import textwrap
 import unittest
 
-from rig import PATIENCE, Rig, eventually
+from rig import PATIENCE, PROGRAM, Rig, eventually
 
 FIRST = "scheduler-7c9d8f6b5d-x2k4p"
 PRELUDE = """
@@ -27,6 +30,15 @@ def setUpModule():
 class LimitsTest(unittest.TestCase):
     def start(self, code):
         return machine.run(sys.executable, "-u", "-c", PRELUDE + textwrap.dedent(code))
+
+    def start_command(self, words, threads_max):
+        return self.start(f"""
+            program = os.open({PROGRAM!r}, os.O_RDONLY)
+            os.chdir("/")
+            become_only_process_of_user()
+            with threads_at_most({threads_max}):
+                os.execve(program, ["rollcall", *{words!r}], os.environ)
+        """)
 
     def assert_passes(self, program):
         self.assertEqual(program.wait(2 * PATIENCE), 0, program.said())
@@ -138,3 +150,18 @@ class LimitsTest(unittest.TestCase):
                     eventually(lambda: "pids limit" in repr(events.take(0)))
                 eventually(lambda: agent.lookup("web"))
         """))
+
+    def test_the_daemon_outlives_a_reload_with_more_handlers_than_threads(self):
+        config = self.enterContext(tempfile.NamedTemporaryFile("w", suffix=".yaml", dir="/tmp"))
+        os.chmod(config.name, 0o644)
+        print(f"name: {FIRST}", file=config, flush=True)
+        agent = self.start_command(["agent", "--config", config.name, "--bind", "127.0.0.1:0",
+                                    "--http", "127.0.0.1:0"], threads_max=12)
+        agent.says("commit")
+
+        print("handler:", [f"service:web-{n}=true" for n in range(12)], file=config, flush=True)
+        agent.send_signal(signal.SIGHUP)
+
+        agent.says("until the next reload: .* pids limit")
+        agent.terminate()
+        self.assert_passes(agent)

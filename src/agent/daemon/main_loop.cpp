@@ -4,17 +4,17 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <climits>
 #include <csignal>
 #include <cstdint>
+#include <system_error>
 #include <utility>
 
 #include <poll.h>
 #include <sys/eventfd.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
-
-#include "base/check.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -47,7 +47,9 @@ MainLoop::MainLoop() {
   std::signal(SIGPIPE, SIG_IGN);
   signals_.reset(signalfd(-1, &handled, SFD_CLOEXEC | SFD_NONBLOCK));
   wake_.reset(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK));
-  ROLLCALL_CHECK(signals_.is_open() && wake_.is_open());
+  if (!signals_.is_open() || !wake_.is_open()) {
+    throw std::system_error(errno, std::generic_category(), "cannot wait for signals");
+  }
 }
 
 MainLoop::~MainLoop() {

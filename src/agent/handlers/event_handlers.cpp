@@ -10,6 +10,7 @@
 #include <mutex>
 #include <optional>
 #include <string_view>
+#include <system_error>
 #include <utility>
 
 #include <sys/eventfd.h>
@@ -23,6 +24,7 @@
 #include "discovery/catalog.hpp"
 #include "member/services/service_facts.hpp"
 #include "runtime/system/command.hpp"
+#include "runtime/system/exceptions.hpp"
 #include "runtime/system/thread.hpp"
 #include "runtime/system/worker.hpp"
 
@@ -253,7 +255,12 @@ EventHandlers::EventHandlers(const Tags& handlers, Host host) : host_(std::move(
 }
 
 void EventHandlers::reload(const Tags& handlers) {
-  set(handlers, host_.agent.status().event_index);
+  try {
+    set(handlers, host_.agent.status().event_index);
+  } catch (const std::system_error&) {
+    host_.complain("some new or changed handlers do not run until the next reload: " +
+                   runtime::exception_error().message);
+  }
 }
 
 void EventHandlers::set(const Tags& handlers, std::uint64_t since) {
