@@ -165,3 +165,10 @@ class LimitsTest(unittest.TestCase):
         agent.says("until the next reload: .* pids limit")
         agent.terminate()
         self.assert_passes(agent)
+
+    def test_group_lead_without_threads_names_the_limit_and_leaves(self):
+        for count in 2, 3:
+            lead = self.start_command(["group", "lead", "backup", FIRST, "--", "true"], count)
+            self.assertEqual(lead.wait(PATIENCE), 1, lead.said())
+            self.assertIn("pids limit", lead.said())
+            self.assertEqual(machine.ids("backup"), [])

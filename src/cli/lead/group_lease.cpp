@@ -3,8 +3,11 @@
 #include "cli/lead/group_lease.hpp"
 
 #include <algorithm>
+#include <iostream>
+#include <system_error>
 #include <utility>
 
+#include "base/thread_limit.hpp"
 #include "cli/client/view_follower.hpp"
 #include "client/lease_requests.hpp"
 
@@ -71,7 +74,14 @@ ChangeAnswer GroupLease::join() {
   if (!answer->group.empty()) place_.group = answer->group;
   session_ = std::make_unique<Session>(place_.spec.ttl);
   session_->keeper.on_granted(sent, LeaseClock::now());
-  heartbeats_ = std::thread([this] { send_heartbeats(); });
+  try {
+    heartbeats_ = std::thread([this] { send_heartbeats(); });
+  } catch (const std::system_error&) {
+    if (answer->incarnation != 0) {
+      static_cast<void>(give_up_place(agent_, place_, answer->incarnation, ReleaseCause::left));
+    }
+    return refused(place_.what, thread_limit_text);
+  }
   return answer;
 }
 
@@ -84,8 +94,13 @@ bool GroupLease::claim(const api::GroupChange& joined, std::optional<std::uint64
     const std::lock_guard lock(session_->mutex);
     if (!session_->keeper.claim(result, member_since)) return false;
   }
-  views_ = std::jthread(
-      [this, since = result.view](const std::stop_token& stop) { follow_views(since, stop); });
+  try {
+    views_ = std::jthread(
+        [this, since = result.view](const std::stop_token& stop) { follow_views(since, stop); });
+  } catch (const std::system_error&) {
+    std::cerr << "rollcall: " << place_.what
+              << ": only heartbeats tell who leads: " << thread_limit_text << '\n';
+  }
   return true;
 }
 

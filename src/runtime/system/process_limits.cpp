@@ -9,6 +9,8 @@
 #include <fcntl.h>
 #include <sys/resource.h>
 
+#include "base/thread_limit.hpp"
+
 namespace rollcall::runtime {
 namespace {
 
@@ -33,8 +35,7 @@ std::optional<std::string> limit_text(int error) {
     case ENFILE:
       return "this host has no file descriptors left; raise the sysctl fs.file-max";
     case EAGAIN:
-      return "this process cannot start another thread; raise 'ulimit -u', TasksMax= (systemd) or "
-             "the container's pids limit, or 'ulimit -v' if that is set";
+      return thread_limit_text;
     case ENOMEM:
       return "this process is out of memory";
     default:
