@@ -172,3 +172,9 @@ class LimitsTest(unittest.TestCase):
             self.assertEqual(lead.wait(PATIENCE), 1, lead.said())
             self.assertIn("pids limit", lead.said())
             self.assertEqual(machine.ids("backup"), [])
+
+    def test_a_join_without_descriptors_does_not_blame_the_seed(self):
+        self.assert_passes(self.start(f"""
+            with rollcall.Agent(name=ID, bind="127.0.0.1:0") as agent, descriptors_left(0):
+                assert "limit 256" in refusal(lambda: agent.join(["{machine.bind}"]))
+        """))

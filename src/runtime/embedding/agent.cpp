@@ -76,6 +76,12 @@ Error to_error(const core::CommandDone& done) {
   return {ErrorCode::not_allowed, "this member is leaving; join again once it has left", {}};
 }
 
+/// Without descriptors, every seed looks unknown or unreachable.
+Error join_error(const Error& error) {
+  if (error.code != ErrorCode::join_failed) return error;
+  return runtime::descriptor_shortage().value_or(error);
+}
+
 /// A command that the node has refused is an error, too.
 member::Outcome with_refusals(const member::Outcome& outcome) {
   const auto* const done = outcome ? std::get_if<core::CommandDone>(&*outcome) : nullptr;
@@ -132,7 +138,9 @@ void Agent::join(const std::vector<std::string>& seeds, JoinCallback done) {
   impl_->node_loop().command(core::JoinCommand{std::move(*parsed)},
                              [done = std::move(done)](const member::Outcome& outcome) {
                                const member::Outcome result = with_refusals(outcome);
-                               if (!result) return done(std::unexpected(result.error()));
+                               if (!result) {
+                                 return done(std::unexpected(join_error(result.error())));
+                               }
                                done(JoinReport{std::get<core::CommandDone>(*result).attempts});
                              });
 }
