@@ -179,7 +179,8 @@ if(ROLLCALL_TESTS)
   rollcall_program_test(limits process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(package process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
-  rollcall_program_test(install system ${ROLLCALL_EMBEDDING_SECONDS_MAX}
+  rollcall_program_test(install system ${ROLLCALL_EMBEDDING_SECONDS_MAX})
+  rollcall_program_test(install_from_git long-system ${ROLLCALL_EMBEDDING_SECONDS_MAX}
     "${PROJECT_SOURCE_DIR}/tests/embedding/from_git" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}/pip")
   set_tests_properties(programs.install PROPERTIES FIXTURES_REQUIRED packages
                        PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})

@@ -22,7 +22,7 @@ export LD_LIBRARY_PATH=$PWD/usr/lib PKG_CONFIG_PATH=$PWD/usr/lib/pkgconfig
 """
 
 
-class Installing(unittest.TestCase):
+class InstallCase(unittest.TestCase):
     def type(self, script):
         variables = {name: value for name, value in os.environ.items()
                      if name not in ("PYTHONPATH", "ROLLCALL_LIBRARY")}
@@ -37,11 +37,10 @@ class Installing(unittest.TestCase):
                       venv/bin/pip install --no-index --no-cache-dir {what}
                       venv/bin/python -c "$USE" """)
 
+
+class Installing(InstallCase):
     def test_wheel(self):
         self.pip('"$P"/rollcall-*.whl')
-
-    def test_git_url(self):
-        self.pip('--config-settings cxxflags=-O0 "git+$ROLLCALL_URL"')
 
     def test_debian_packages(self):
         self.type(UNPACK + """
