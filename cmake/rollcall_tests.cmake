@@ -197,8 +197,9 @@ if(ROLLCALL_TESTS)
                    --build-generator "${CMAKE_GENERATOR}" --build-noclean
                    --build-options "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
                    --test-command "${CMAKE_CTEST_COMMAND}" --output-on-failure)
-  set_tests_properties(embedding.subproject PROPERTIES LABELS system
-                       PROCESSORS ${ROLLCALL_SLOTS_PER_CORE} TIMEOUT ${ROLLCALL_EMBEDDING_SECONDS_MAX})
+  # Its build uses all cores.
+  set_tests_properties(embedding.subproject PROPERTIES LABELS system RUN_SERIAL ON
+                       TIMEOUT ${ROLLCALL_EMBEDDING_SECONDS_MAX})
 endif()
 
 # tests/simulation/known_bad is linked with a core that can be told to be wrong: the same sources
