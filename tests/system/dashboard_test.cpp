@@ -61,6 +61,14 @@ class Page {
          "return name.scrollWidth <= name.clientWidth && inner.right <= cell.right + 1 && "
          "inner.height <= outer.height; })");
   }
+  /// From now on, a dialog's close event comes only after the next click, as in a busy browser.
+  void delays_close_events() {
+    does(
+        "wait_for\t!addEventListener('close', (event) => { if (!event.isTrusted) return;"
+        "const dialog = event.target; event.stopPropagation();"
+        "addEventListener('click', () => dialog.dispatchEvent(new Event('close')), {once: true});"
+        "}, true)");
+  }
   /// That dialog is open.
   void shows_dialog(const std::string& title) {
     does("wait_for\tdocument.querySelector('dialog[open] h2')?.textContent.includes('" + title +
@@ -163,6 +171,22 @@ TEST_F(DashboardTest, FitsAnyScreenAndNeedsNoMouse) {
   page.has("dialog[open]", "=== 0");
   page.presses("ArrowRight");
   page.presses("Enter");
+  page.shows_dialog(host_name(2));
+}
+
+TEST_F(DashboardTest, OpensADialogRightAfterAnotherWasClosed) {
+  const auto agents = start_cluster(2);
+  Page page(directory());
+  page.opens(*agents[0]);
+  page.shows("All 2 members are alive");
+  page.delays_close_events();
+  page.clicks(".tile", host_name(1));
+  page.shows_dialog(host_name(1));
+
+  page.presses("Escape");
+  page.has("dialog[open]", "=== 0");
+  page.clicks(".tile", host_name(2));
+
   page.shows_dialog(host_name(2));
 }
 

@@ -11,15 +11,28 @@ export function Dialog(props: {
 }) {
   const place = useRef<HTMLDialogElement>(null);
   useEffect(() => place.current?.showModal(), []);
+  // The browser sends its close event later, perhaps after the user has opened the next dialog.
+  // So the owner is told at once, and the event does nothing when this dialog is already gone.
+  const close = () => {
+    if (!place.current) return;
+    place.current.close();
+    props.onClose();
+  };
   const onClick = (event: MouseEvent) => {
-    if (event.target === place.current) place.current?.close();
+    if (event.target === place.current) close();
   };
   return (
-    <dialog ref={place} onClose={props.onClose} onClick={onClick} aria-labelledby="dialog-title">
+    <dialog
+      ref={place}
+      onCancel={close}
+      onClose={close}
+      onClick={onClick}
+      aria-labelledby="dialog-title"
+    >
       <div class="dialog-body">
         <header>
           <h2 id="dialog-title">{props.title}</h2>
-          <button class="quiet close" aria-label="Close" onClick={() => place.current?.close()}>
+          <button class="quiet close" aria-label="Close" onClick={close}>
             ×
           </button>
         </header>
