@@ -37,15 +37,16 @@ rollcall_room(consensus DEPENDS registry)
 rollcall_room(seal DEPENDS base LINKS sodium)
 rollcall_room(os DEPENDS base)
 rollcall_room(member DEPENDS core consensus seal)
-rollcall_room(runtime DEPENDS member os PCH asio
+rollcall_room(io DEPENDS schema os PCH asio LINKS Boost::headers Threads::Threads OpenSSL::SSL)
+rollcall_room(runtime DEPENDS member io PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
-                    OpenSSL::SSL ${rollcall_nghttp2})
-rollcall_room(http DEPENDS runtime PCH asio
+                    ${rollcall_nghttp2})
+rollcall_room(http DEPENDS io PCH asio
               LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
-rollcall_room(api DEPENDS runtime LINKS nlohmann_json::nlohmann_json Boost::headers)
-rollcall_room(client DEPENDS api http LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(api DEPENDS schema LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(client DEPENDS api http runtime LINKS nlohmann_json::nlohmann_json Boost::headers)
 # In the order in which a linker wants them.
-set(library_rooms client api http runtime member core consensus registry seal os wire schema base)
+set(library_rooms client api http runtime io member core consensus registry seal os wire schema base)
 if(NOT rollcall_has_quic)
   set_source_files_properties(src/runtime/quic/without_quic.cpp PROPERTIES
     COMPILE_DEFINITIONS ROLLCALL_WITHOUT_QUIC)

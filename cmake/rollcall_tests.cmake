@@ -32,7 +32,7 @@ if(ROLLCALL_TESTS)
 endif()
 
 # The rooms that start threads.
-set(rooms_with_threads runtime http capi agent launcher)
+set(rooms_with_threads io runtime http capi agent launcher)
 # The rooms whose tests run simulations and are worth optimising.
 set(rooms_with_simulations core consensus registry sim lab)
 if(ROLLCALL_SANITIZE)

@@ -91,7 +91,7 @@ class Layers(unittest.TestCase):
             ("include/rollcall/agent.hpp", '"core/node.hpp"'),
             ("src/core/node_test.cpp", '"runtime/network/loop.hpp"'),
             ("src/runtime/network/loop.cpp", '"runtime/node/node_loop.hpp"'),
-            ("src/runtime/loop.cpp", '"runtime/system/thread.hpp"'),
+            ("src/runtime/loop.cpp", '"runtime/node/node_loop.hpp"'),
         ]:
             self.assertEqual(1, len(layer_problems(path, f"#include {header}")), (path, header))
 
@@ -105,10 +105,10 @@ class Layers(unittest.TestCase):
         self.assertEqual(1, len(layer_problems("src/http/a.cpp", "#include <sqlite3.h>")))
         self.assertEqual(1, len(layer_problems("src/runtime/node/a.cpp",
                                                "#include <gtest/gtest.h>")))
-        for room, header in [("etcd", "nlohmann/json.hpp"), ("tls", "openssl/ssl.h"),
-                             ("tls", "boost/asio/ssl.hpp")]:
+        for room, header in [("runtime/etcd", "nlohmann/json.hpp"), ("io/tls", "openssl/ssl.h"),
+                             ("io/tls", "boost/asio/ssl.hpp")]:
             line = f"#include <{header}>"
-            self.assertEqual([], layer_problems(f"src/runtime/{room}/a.cpp", line), header)
+            self.assertEqual([], layer_problems(f"src/{room}/a.cpp", line), header)
             self.assertEqual(1, len(layer_problems("src/runtime/a.cpp", line)), header)
         self.assertEqual([], layer_problems("src/runtime/a_test.cpp", "#include <gtest/gtest.h>"))
 
@@ -118,7 +118,7 @@ class Layers(unittest.TestCase):
             ("src/core/node.cpp", "<vector>"),
             ("src/cli/main.cpp", '"agent/run.hpp"'),
             ("src/runtime/node/node_loop.cpp", '"runtime/network/loop.hpp"'),
-            ("src/runtime/system/thread_test.cpp", '"runtime/network/loop.hpp"'),
+            ("src/runtime/storage/database_test.cpp", '"runtime/network/loop.hpp"'),
             ("src/runtime/network/loop.cpp", "<boost/asio.hpp>"),
             ("src/runtime/network/loop.cpp", "<sys/socket.h>"),
             ("tests/process/a.cpp", '"runtime/network/loop.hpp"'),

@@ -22,6 +22,7 @@ ROOMS = {
     "wire": {"base", "wire"},
     "seal": {"base", "seal"},
     "os": {"base", "os"},
+    "io": {"base", "schema", "os", "io", "rollcall"},
     "core": {"base", "schema", "wire", "core", "rollcall"},
     "registry": {"base", "registry"},
     "consensus": {"base", "registry", "consensus"},
@@ -35,16 +36,16 @@ ROOMS = {
     "lab": {"base", "schema", "wire", "core", "documents", "charts", "sim", "lab"},
     "runtime": {
         "base", "schema", "wire", "core", "registry", "consensus", "runtime", "rollcall",
-        "seal", "os", "member"},
+        "seal", "os", "io", "member"},
     "launcher": {"base", "launcher", "os"},
-    "http": {"base", "http", "runtime", "rollcall"},
-    "discovery": {"base", "discovery", "runtime", "rollcall"},
-    "api": {"base", "api", "runtime", "rollcall"},
-    "client": {"base", "schema", "api", "client", "http", "runtime", "rollcall"},
-    "capi": {"base", "schema", "api", "capi", "runtime", "rollcall"},
+    "http": {"base", "http", "io", "rollcall"},
+    "discovery": {"base", "discovery", "io", "runtime", "rollcall"},
+    "api": {"base", "api", "schema", "rollcall"},
+    "client": {"base", "schema", "api", "client", "http", "io", "runtime", "rollcall"},
+    "capi": {"base", "schema", "api", "capi", "io", "runtime", "rollcall"},
     "agent": {
         "base", "schema", "agent", "api", "discovery", "documents", "http", "runtime", "rollcall",
-        "seal", "member"},
+        "io", "seal", "member"},
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
@@ -54,17 +55,17 @@ ROOMS = {
 }
 # The rooms inside a room: which others of it each may include. Tests may include all.
 INNER_ROOMS = {
-    "runtime/system": {"system"},
-    "runtime/tls": {"tls"},
-    "runtime/http": {"http", "system", "tls"},
-    "runtime/storage": {"storage", "system"},
-    "runtime/network": {"network", "http", "system", "tls"},
-    "runtime/agreement": {"agreement", "network", "storage", "system"},
-    "runtime/quic": {"quic", "network", "system"},
-    "runtime/etcd": {"etcd", "agreement", "http", "system", "tls"},
-    "runtime/node": {"quic", "node", "agreement", "network", "storage", "system"},
+    "io/system": {"system"},
+    "io/tls": {"tls"},
+    "io/http": {"http", "system", "tls"},
+    "runtime/storage": {"storage"},
+    "runtime/network": {"network"},
+    "runtime/agreement": {"agreement", "network", "storage"},
+    "runtime/quic": {"quic", "network"},
+    "runtime/etcd": {"etcd", "agreement"},
+    "runtime/node": {"quic", "node", "agreement", "network", "storage"},
     "runtime/embedding": {
-        "embedding", "quic", "node", "etcd", "agreement", "network", "storage", "system"},
+        "embedding", "quic", "node", "etcd", "agreement", "network", "storage"},
 }
 PURE = {"base", "schema", "wire", "core", "registry", "consensus", "member", "sim", "rollcall"}
 
@@ -73,8 +74,8 @@ PARTIES = {
     "boost": {
         "runtime/agreement", "runtime/embedding", "runtime/etcd", "runtime/network",
         "runtime/quic",
-        "runtime/node", "runtime/system", "runtime/tls", "http", "discovery", "agent", "cli",
-        "api", "runtime/http"},
+        "runtime/node", "io/system", "io/tls", "http", "discovery", "agent", "cli",
+        "api", "io/http"},
     "sodium.h": {"seal"},
     "sqlite3.h": {"runtime/storage"},
     "nghttp2/nghttp2.h": {"runtime/network"},
@@ -86,15 +87,15 @@ PARTIES = {
         "capi"},
     "gnutls": {"runtime/quic"},
     "ngtcp2": {"runtime/quic"},
-    "openssl": {"runtime/tls"},
+    "openssl": {"io/tls"},
     "spdlog": {"agent", "cli"},
     "fmt": {"agent", "cli"},
     "CLI": {"agent", "cli", "lab_cli", "terminal"},
 }
 # Parts of a third party that fewer may see than the rest of it.
 PARTS = {
-    "boost/asio/ssl": {"runtime/tls"},
-    "boost/beast/ssl": {"runtime/tls"},
+    "boost/asio/ssl": {"io/tls"},
+    "boost/beast/ssl": {"io/tls"},
 }
 TEST_PARTIES = {"gtest", "gmock", "rapidcheck.h", "rapidcheck", "benchmark"}
 

@@ -10,11 +10,11 @@
 #include <variant>
 
 #include "api/json.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/forks.hpp"
 #include "rollcall/agent.hpp"
 #include "rollcall/client.hpp"
 #include "rollcall/rollcall.h"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/forks.hpp"
 #include "schema/errors.hpp"
 
 // NOLINTBEGIN(readability-identifier-naming): the names of rollcall.h

@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "runtime/storage/durable_file.hpp"
-#include "runtime/system/process_limits.hpp"
-#include "runtime/system/shielded.hpp"
+#include "io/system/durable_file.hpp"
+#include "io/system/process_limits.hpp"
+#include "io/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::client {

@@ -7,9 +7,9 @@
 #include <stop_token>
 
 #include "client/client.hpp"
+#include "io/system/background.hpp"
+#include "io/system/forks.hpp"
 #include "rollcall/client.hpp"
-#include "runtime/system/background.hpp"
-#include "runtime/system/forks.hpp"
 
 namespace rollcall::client {
 

@@ -7,7 +7,7 @@
 #include <set>
 
 #include "api/conversions.hpp"
-#include "runtime/system/shielded.hpp"
+#include "io/system/shielded.hpp"
 
 namespace rollcall::client {
 namespace {

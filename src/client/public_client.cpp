@@ -6,8 +6,8 @@
 #include "client/agent_link.hpp"
 #include "client/feeds.hpp"
 #include "client/remote_group.hpp"
+#include "io/system/process_limits.hpp"
 #include "rollcall/client.hpp"
-#include "runtime/system/process_limits.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {

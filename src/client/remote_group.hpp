@@ -7,8 +7,8 @@
 #include "client/agent_link.hpp"
 #include "client/feeds.hpp"
 #include "client/lease_requests.hpp"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/worker.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/worker.hpp"
 
 namespace rollcall::client {
 

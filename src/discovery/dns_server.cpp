@@ -15,7 +15,7 @@
 #include "base/address.hpp"
 #include "discovery/dns_datagrams.hpp"
 #include "discovery/dns_stream.hpp"
-#include "runtime/system/thread.hpp"
+#include "io/system/thread.hpp"
 
 namespace rollcall::discovery {
 namespace {

@@ -10,10 +10,10 @@
 #include <boost/beast/http/error.hpp>
 
 #include "base/address.hpp"
-#include "runtime/http/connection.hpp"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/process_limits.hpp"
-#include "runtime/tls/byte_stream.hpp"
+#include "io/http/connection.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/process_limits.hpp"
+#include "io/tls/byte_stream.hpp"
 
 namespace rollcall::http {
 namespace {

@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "http/client_events.hpp"
-#include "runtime/tls/tls_context.hpp"
+#include "io/tls/tls_context.hpp"
 
 namespace rollcall::http {
 

@@ -18,7 +18,7 @@
 #include "http/late_answer.hpp"
 #include "http/message.hpp"
 #include "http/server.hpp"
-#include "runtime/tls/byte_stream.hpp"
+#include "io/tls/byte_stream.hpp"
 
 namespace rollcall::http {
 

@@ -14,7 +14,7 @@
 #include "http/event_stream.hpp"
 #include "http/late_answer.hpp"
 #include "http/message.hpp"
-#include "runtime/tls/tls_context.hpp"
+#include "io/tls/tls_context.hpp"
 
 namespace rollcall::http {
 

@@ -22,20 +22,17 @@
 
 #include "base/address.hpp"
 #include "base/bytes.hpp"
+#include "io/system/eventually_test.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/network/stream_host.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/unique_fd.hpp"
 #include "wire/datagram.hpp"
 #include "wire/stream.hpp"
 
 /// What the tests of this room share. Everything happens on loopback sockets, and every wait is
 /// for a condition, with a deadline that only a hung program reaches.
 namespace rollcall::runtime {
-
-using namespace std::chrono_literals;
-
-inline constexpr auto test_deadline = 20s;
 
 inline Address loopback(std::uint16_t port = 0) {
   return Address::v4(127, 0, 0, 1, port);
@@ -54,20 +51,6 @@ testing::AssertionResult run_until(boost::asio::io_context& io, Condition condit
     if (std::chrono::steady_clock::now() > end) return testing::AssertionFailure() << "timed out";
     io.restart();
     io.run_one_for(10ms);
-  }
-  return testing::AssertionSuccess();
-}
-
-/// Waits until the condition, which other threads bring about, holds.
-template <class Condition>
-testing::AssertionResult eventually(Condition condition) {
-  const auto end = std::chrono::steady_clock::now() + test_deadline;
-  std::mutex mutex;
-  std::condition_variable nobody_signals;
-  std::unique_lock lock(mutex);
-  while (!condition()) {
-    if (std::chrono::steady_clock::now() > end) return testing::AssertionFailure() << "timed out";
-    nobody_signals.wait_for(lock, 1ms);
   }
   return testing::AssertionSuccess();
 }

@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "agent/api/api_json.hpp"
-#include "runtime/system/unique_fd.hpp"
+#include "io/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 namespace {

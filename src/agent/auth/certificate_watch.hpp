@@ -14,8 +14,8 @@
 
 #include "agent/auth/file_version.hpp"
 #include "agent/telemetry/log.hpp"
+#include "io/tls/tls_context.hpp"
 #include "rollcall/error.hpp"
-#include "runtime/tls/tls_context.hpp"
 #include "schema/settings.hpp"
 
 namespace rollcall::agent {

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/phrases.hpp"
-#include "runtime/system/key_file.hpp"
-#include "runtime/system/worker.hpp"
+#include "io/system/worker.hpp"
+#include "runtime/storage/key_file.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -16,10 +16,10 @@
 #include "agent/daemon/discovery_ports.hpp"
 #include "base/peer_address.hpp"
 #include "http/server.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/network/resolver.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -24,8 +24,8 @@
 #include "agent/daemon/memory.hpp"
 #include "agent/daemon/running_agent.hpp"
 #include "agent/telemetry/log.hpp"
-#include "runtime/system/children.hpp"
-#include "runtime/system/exceptions.hpp"
+#include "io/system/children.hpp"
+#include "io/system/exceptions.hpp"
 
 namespace rollcall::agent {
 namespace {

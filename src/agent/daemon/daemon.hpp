@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "runtime/system/unique_fd.hpp"
+#include "io/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "http/guard.hpp"
-#include "runtime/system/random_seed.hpp"
+#include "io/system/random_seed.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <vector>
 
-#include "runtime/system/unique_fd.hpp"
+#include "io/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 

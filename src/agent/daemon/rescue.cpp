@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
+#include "io/system/durable_file.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/agreement/stopped_log.hpp"
 #include "runtime/storage/backup.hpp"
-#include "runtime/storage/durable_file.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -21,8 +21,8 @@
 #include "base/bytes.hpp"
 #include "base/version.hpp"
 #include "http/guard.hpp"
+#include "io/system/durable_file.hpp"
 #include "member/readiness.hpp"
-#include "runtime/storage/durable_file.hpp"
 
 namespace rollcall::agent {
 namespace {

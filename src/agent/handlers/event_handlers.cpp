@@ -22,11 +22,11 @@
 #include "agent/handlers/handler_trigger.hpp"
 #include "base/text.hpp"
 #include "discovery/catalog.hpp"
+#include "io/system/command.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/thread.hpp"
+#include "io/system/worker.hpp"
 #include "member/services/service_facts.hpp"
-#include "runtime/system/command.hpp"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/thread.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::agent {
 namespace {

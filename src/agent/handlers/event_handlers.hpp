@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "agent/api/agent_port.hpp"
+#include "io/system/unique_fd.hpp"
 #include "rollcall/error.hpp"
-#include "runtime/system/unique_fd.hpp"
 #include "schema/settings.hpp"
 
 namespace rollcall::agent {

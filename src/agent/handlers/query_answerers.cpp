@@ -13,10 +13,10 @@
 #include "agent/api/api_json.hpp"
 #include "agent/handlers/handler_hook.hpp"
 #include "agent/handlers/handler_trigger.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/command.hpp"
+#include "io/system/worker.hpp"
 #include "runtime/node/query_handlers.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/command.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "io/system/unique_fd.hpp"
 #include "rollcall/agent.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 

@@ -18,7 +18,7 @@
 #include <unistd.h>
 
 #include "base/text.hpp"
-#include "runtime/system/os_error.hpp"
+#include "io/system/os_error.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "agent/logs/line_time.hpp"
-#include "runtime/system/unique_fd.hpp"
+#include "io/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 

@@ -15,8 +15,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/thread.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/thread.hpp"
 
 namespace rollcall::agent {
 

@@ -15,8 +15,8 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#include "runtime/system/os_error.hpp"
-#include "runtime/system/unique_fd.hpp"
+#include "io/system/os_error.hpp"
+#include "io/system/unique_fd.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -12,7 +12,7 @@
 #include <unistd.h>
 #include <zlib.h>
 
-#include "runtime/system/os_error.hpp"
+#include "io/system/os_error.hpp"
 
 namespace rollcall::agent {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-#include "runtime/network/client_target.hpp"
+#include "schema/check_schemes.hpp"
 
 namespace rollcall::api {
 namespace {

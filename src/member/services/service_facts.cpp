@@ -15,38 +15,6 @@
 #include "wire/tags.hpp"
 #include "wire/versions.hpp"
 
-namespace rollcall {
-
-std::string_view to_text(CheckType type) {
-  switch (type) {
-    case CheckType::none:
-      return "none";
-    case CheckType::tcp:
-      return "tcp";
-    case CheckType::http:
-      return "http";
-    case CheckType::grpc:
-      return "grpc";
-    case CheckType::command:
-      return "command";
-  }
-  return "unknown";
-}
-
-std::string_view to_text(Health health) {
-  switch (health) {
-    case Health::passing:
-      return "passing";
-    case Health::warning:
-      return "warning";
-    case Health::critical:
-      return "critical";
-  }
-  return "unknown";
-}
-
-}  // namespace rollcall
-
 namespace rollcall::member {
 namespace {
 

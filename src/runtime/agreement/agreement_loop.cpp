@@ -9,7 +9,7 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.hpp"
-#include "runtime/system/clock.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -21,6 +21,11 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "consensus/coordinator/agreement.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/fail_stop.hpp"
+#include "io/system/forks.hpp"
+#include "io/system/freeze_gate.hpp"
+#include "io/system/thread.hpp"
 #include "member/commands.hpp"
 #include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
@@ -32,11 +37,6 @@
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/peer_links.hpp"
 #include "runtime/network/resolver.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/fail_stop.hpp"
-#include "runtime/system/forks.hpp"
-#include "runtime/system/freeze_gate.hpp"
-#include "runtime/system/thread.hpp"
 
 namespace rollcall::runtime {
 

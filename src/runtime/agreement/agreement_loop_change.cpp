@@ -4,12 +4,12 @@
 
 #include <boost/asio/post.hpp>
 
+#include "io/system/clock.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/random_seed.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/agreement/left_log.hpp"
 #include "runtime/storage/backup.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/random_seed.hpp"
 
 /// The log that this member took part in has given way to another: what was agreed in it goes into
 /// a file, and the member begins anew with an empty registry, as a voter that nobody knows yet.

@@ -4,9 +4,9 @@
 #include <utility>
 #include <variant>
 
+#include "io/system/clock.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
-#include "runtime/system/clock.hpp"
 
 /// What the agreement asks for, and what readers see of it.
 namespace rollcall::runtime {

@@ -7,8 +7,8 @@
 #include <mutex>
 #include <string>
 
+#include "io/system/callback_slot.hpp"
 #include "rollcall/groups.hpp"
-#include "runtime/system/callback_slot.hpp"
 
 namespace rollcall::runtime {
 

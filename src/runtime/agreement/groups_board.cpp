@@ -5,8 +5,8 @@
 #include <chrono>
 
 #include "base/ids.hpp"
+#include "io/system/clock.hpp"
 #include "runtime/agreement/log_engine.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -11,9 +11,9 @@
 #include <string>
 
 #include "consensus/log.hpp"
+#include "io/system/callback_slot.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/change_subscribers.hpp"
-#include "runtime/system/callback_slot.hpp"
 
 namespace rollcall::runtime {
 

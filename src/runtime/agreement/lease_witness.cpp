@@ -7,9 +7,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "io/system/unique_fd.hpp"
 #include "os/proc.hpp"
 #include "rollcall/groups.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 namespace {

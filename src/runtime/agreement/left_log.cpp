@@ -6,8 +6,8 @@
 #include <string_view>
 #include <system_error>
 
+#include "io/system/durable_file.hpp"
 #include "runtime/storage/backup.hpp"
-#include "runtime/storage/durable_file.hpp"
 #include "runtime/storage/whole_log.hpp"
 #include "schema/errors.hpp"
 

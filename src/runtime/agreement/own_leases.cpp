@@ -8,8 +8,8 @@
 
 #include <sys/stat.h>
 
+#include "io/system/durable_file.hpp"
 #include "os/proc.hpp"
-#include "runtime/storage/durable_file.hpp"
 #include "runtime/storage/store.hpp"
 
 namespace rollcall::runtime {

@@ -8,9 +8,9 @@
 #include <string>
 
 #include "consensus/log.hpp"
+#include "io/system/worker.hpp"
 #include "member/log/witness_rules.hpp"
 #include "registry/commands.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime {
 

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "base/check.hpp"
-#include "runtime/system/clock.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -14,9 +14,9 @@
 #include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "consensus/raft/effects.hpp"
+#include "io/system/worker.hpp"
 #include "registry/registry.hpp"
 #include "rollcall/error.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime {
 

@@ -7,11 +7,11 @@
 #include <utility>
 
 #include "consensus/replica/log_rank.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/random_seed.hpp"
 #include "registry/commands.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/vote_probe.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {

@@ -14,10 +14,10 @@
 #include "registry/registry.hpp"
 #include "rollcall/error.hpp"
 #include "runtime/storage/backup.hpp"
+#include "runtime/storage/key_file.hpp"
 #include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/store.hpp"
 #include "runtime/storage/whole_log.hpp"
-#include "runtime/system/key_file.hpp"
 
 namespace rollcall::runtime {
 

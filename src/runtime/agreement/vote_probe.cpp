@@ -7,9 +7,9 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "io/system/random_seed.hpp"
 #include "member/log/system_tags.hpp"
 #include "runtime/network/exchanges.hpp"
-#include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
 #include "wire/datagram.hpp"
 #include "wire/stream.hpp"

@@ -6,9 +6,9 @@
 
 #include <boost/asio/post.hpp>
 
+#include "io/system/clock.hpp"
 #include "runtime/agreement/voters_log_impl.hpp"
 #include "runtime/storage/backup.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

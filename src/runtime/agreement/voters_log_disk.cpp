@@ -9,8 +9,8 @@
 #include <boost/asio/post.hpp>
 
 #include "base/check.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/fail_stop.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/fail_stop.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/prng.hpp"
+#include "io/system/clock.hpp"
 #include "runtime/agreement/voters_log_impl.hpp"
-#include "runtime/system/clock.hpp"
 #include "schema/errors.hpp"
 
 /// What a data directory gives a member: a vote, none, or no start.

@@ -8,12 +8,12 @@
 
 #include "base/check.hpp"
 #include "base/prng.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/random_seed.hpp"
 #include "runtime/agreement/voters_log.hpp"
 #include "runtime/etcd/etcd_log.hpp"
 #include "runtime/storage/backup.hpp"
 #include "runtime/storage/store.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
 #include "wire/datagram.hpp"
 

@@ -10,13 +10,13 @@
 
 #include "base/check.hpp"
 #include "core/transport/routes.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/random_seed.hpp"
 #include "runtime/embedding/agent_agreement.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/network/bound_sockets.hpp"
 #include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/store.hpp"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/random_seed.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {

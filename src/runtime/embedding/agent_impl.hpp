@@ -11,13 +11,13 @@
 #include <string>
 
 #include "core/node.hpp"
+#include "io/system/forks.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/embedding/groups_impl.hpp"
 #include "runtime/node/dispatcher.hpp"
 #include "runtime/node/node_loop.hpp"
 #include "runtime/node/notice_board.hpp"
-#include "runtime/system/forks.hpp"
 
 namespace rollcall {
 

@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include "io/system/background.hpp"
+#include "io/system/shielded.hpp"
 #include "member/readiness.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/embedding/agent_impl.hpp"
 #include "runtime/node/instances.hpp"
-#include "runtime/system/background.hpp"
-#include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {

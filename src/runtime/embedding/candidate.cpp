@@ -11,12 +11,12 @@
 
 #include "base/lease_keeper.hpp"
 #include "base/text.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/forks.hpp"
+#include "io/system/shielded.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/group_access.hpp"
-#include "runtime/system/exceptions.hpp"
-#include "runtime/system/forks.hpp"
-#include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {

@@ -17,7 +17,7 @@
 #include "runtime/network/resolver.hpp"
 #include "runtime/node/hosts_file.hpp"
 #include "runtime/quic/quic.hpp"
-#include "runtime/system/key_file.hpp"
+#include "runtime/storage/key_file.hpp"
 #include "schema/cluster.hpp"
 #include "schema/errors.hpp"
 #include "schema/values.hpp"

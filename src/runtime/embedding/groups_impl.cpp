@@ -7,11 +7,11 @@
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
+#include "io/system/always_answered.hpp"
+#include "io/system/clock.hpp"
 #include "registry/registry.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_copies.hpp"
-#include "runtime/system/always_answered.hpp"
-#include "runtime/system/clock.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall {

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "io/http/codec.hpp"
 #include "runtime/etcd/api.hpp"
-#include "runtime/http/codec.hpp"
 
 /// What etcd means by an answer other than the one that was asked for.
 ///

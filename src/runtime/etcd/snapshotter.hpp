@@ -14,6 +14,8 @@
 
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
+#include "io/system/fail_stop.hpp"
+#include "io/system/worker.hpp"
 #include "runtime/etcd/client.hpp"
 #include "runtime/etcd/config.hpp"
 #include "runtime/etcd/follower.hpp"
@@ -21,8 +23,6 @@
 #include "runtime/etcd/page_size.hpp"
 #include "runtime/etcd/scope.hpp"
 #include "runtime/etcd/snapshot_download.hpp"
-#include "runtime/system/fail_stop.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime::etcd {
 

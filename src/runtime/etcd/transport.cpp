@@ -6,7 +6,7 @@
 
 #include <boost/beast/http/error.hpp>
 
-#include "runtime/tls/byte_stream.hpp"
+#include "io/tls/byte_stream.hpp"
 
 namespace rollcall::runtime::etcd {
 namespace {

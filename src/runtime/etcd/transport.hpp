@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "base/time.hpp"
+#include "io/http/connection.hpp"
 #include "runtime/etcd/config.hpp"
-#include "runtime/http/connection.hpp"
 
 /// How etcd's JSON gateway uses HTTP: its requests, its streams of lines, and the words for errors.
 namespace rollcall::runtime::etcd {

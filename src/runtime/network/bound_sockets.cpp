@@ -9,8 +9,8 @@
 #include <ifaddrs.h>
 #include <net/if.h>
 
-#include "runtime/system/os_error.hpp"
-#include "runtime/system/socket_address.hpp"
+#include "io/system/os_error.hpp"
+#include "io/system/socket_address.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "base/address.hpp"
 #include "base/address_range.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/unique_fd.hpp"
 #include "rollcall/error.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 

@@ -13,10 +13,10 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "io/system/clock.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/tls/byte_stream.hpp"
 #include "runtime/network/client_question.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/tls/byte_stream.hpp"
 
 namespace rollcall::runtime {
 namespace {

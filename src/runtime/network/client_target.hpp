@@ -10,14 +10,9 @@
 #include "base/address.hpp"
 #include "registry/types.hpp"
 #include "rollcall/health_check.hpp"
+#include "schema/check_schemes.hpp"
 
 namespace rollcall::runtime {
-
-enum class ClientTls : std::uint8_t {
-  none,
-  verified,   // the certificate is for its host, and of an authority that this machine trusts
-  unverified  // any certificate will do
-};
 
 /// Where and how a client is asked whether it is well.
 struct ClientTarget {
@@ -44,14 +39,6 @@ std::optional<ClientTarget> parse_target(const registry::Check& check);
 
 /// tcp for HOST:PORT, http or grpc for a URL; none: its scheme is unknown.
 CheckType type_of_target(std::string_view target);
-
-/// A check in one word: "tcp://10.0.0.7:80", "https://10.0.0.7/up", or a scheme alone, "https",
-/// for the member's own address. Nothing: the scheme is unknown.
-std::optional<GroupCheck> parse_check_word(std::string_view word);
-/// What parse_check_word() takes, for messages.
-inline constexpr std::string_view check_word_rule =
-    "tcp://HOST:PORT, http://HOST:PORT/PATH, https://…, grpc://HOST:PORT/SERVICE, grpcs://…, or "
-    "tcp, http, https, grpc or grpcs alone, for its own address";
 
 /// False for "", "https://" and "https:///up": these stand for the address of the checked client.
 bool names_host(std::string_view target);

@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 
 #include "base/bytes.hpp"
-#include "runtime/system/socket_address.hpp"
+#include "io/system/socket_address.hpp"
 
 namespace rollcall::runtime {
 

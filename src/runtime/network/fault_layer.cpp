@@ -6,7 +6,7 @@
 
 #include <boost/asio/post.hpp>
 
-#include "runtime/system/clock.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::runtime {
 

@@ -21,10 +21,10 @@
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
 #include "base/prng.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/fault_rules.hpp"
 #include "runtime/network/held_datagrams.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "io/system/clock.hpp"
 #include "runtime/network/udp_socket.hpp"
-#include "runtime/system/clock.hpp"
 #include "runtime/test_support.hpp"
 
 namespace rollcall::runtime {

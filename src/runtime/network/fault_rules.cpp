@@ -10,22 +10,6 @@
 #include "base/text.hpp"
 #include "schema/errors.hpp"
 
-namespace rollcall {
-
-std::string_view to_text(FaultDirection direction) {
-  switch (direction) {
-    case FaultDirection::in:
-      return "in";
-    case FaultDirection::out:
-      return "out";
-    case FaultDirection::both:
-      break;
-  }
-  return "both";
-}
-
-}  // namespace rollcall
-
 namespace rollcall::runtime {
 namespace {
 

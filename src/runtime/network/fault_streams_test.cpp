@@ -1,11 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include "io/system/clock.hpp"
 #include "runtime/network/exchanges.hpp"
 #include "runtime/network/fault_layer.hpp"
 #include "runtime/network/frame_stream.hpp"
 #include "runtime/network/inbound_streams.hpp"
 #include "runtime/network/watches.hpp"
-#include "runtime/system/clock.hpp"
 #include "runtime/test_support.hpp"
 #include "seal/keys_test.hpp"
 

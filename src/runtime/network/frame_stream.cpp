@@ -12,8 +12,8 @@
 #include <netinet/tcp.h>
 
 #include "base/free_memory.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/socket_address.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/socket_address.hpp"
 #include "wire/stream.hpp"
 
 namespace rollcall::runtime {

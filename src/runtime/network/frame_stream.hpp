@@ -18,10 +18,10 @@
 #include "base/bytes.hpp"
 #include "base/time.hpp"
 #include "core/node.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/fault_layer.hpp"
 #include "runtime/network/sealed_socket.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/unique_fd.hpp"
 #include "wire/messages.hpp"
 
 namespace rollcall::runtime {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "runtime/system/clock.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -16,10 +16,10 @@
 
 #include "base/prng.hpp"
 #include "consensus/coordinator/alarms.hpp"
+#include "io/system/command_pool.hpp"
 #include "rollcall/service.hpp"
 #include "runtime/network/client_probe.hpp"
 #include "runtime/network/resolver.hpp"
-#include "runtime/system/command_pool.hpp"
 
 namespace rollcall::runtime {
 

@@ -9,7 +9,7 @@
 
 #include <sys/resource.h>
 
-#include "runtime/system/forks.hpp"
+#include "io/system/forks.hpp"
 #include "wire/stream.hpp"
 
 namespace rollcall::runtime {

@@ -15,11 +15,11 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "core/effects.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/spare_descriptors.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/frame_stream.hpp"
 #include "runtime/network/stream_host.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/spare_descriptors.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/address.hpp"
-#include "runtime/system/socket_address.hpp"
+#include "io/system/socket_address.hpp"
 
 namespace rollcall::runtime {
 

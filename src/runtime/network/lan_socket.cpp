@@ -12,9 +12,9 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include "io/system/os_error.hpp"
+#include "io/system/socket_address.hpp"
 #include "runtime/network/datagram_batch.hpp"
-#include "runtime/system/os_error.hpp"
-#include "runtime/system/socket_address.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -18,9 +18,9 @@
 #include "base/address.hpp"
 #include "base/bytes.hpp"
 #include "base/time.hpp"
+#include "io/system/unique_fd.hpp"
 #include "rollcall/error.hpp"
 #include "runtime/network/lan_routes.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 

@@ -7,12 +7,12 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 
+#include "io/system/fail_stop.hpp"
+#include "io/system/thread.hpp"
+#include "io/system/worker.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/network/datagram_batch.hpp"
 #include "runtime/network/resolver.hpp"
-#include "runtime/system/fail_stop.hpp"
-#include "runtime/system/thread.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall {
 

@@ -11,8 +11,8 @@
 #include "base/byte_cursor.hpp"
 #include "base/check.hpp"
 #include "base/free_memory.hpp"
-#include "runtime/system/clock.hpp"
-#include "runtime/system/socket_address.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/socket_address.hpp"
 #include "wire/stream.hpp"
 
 namespace rollcall::runtime {

@@ -8,8 +8,8 @@
 #include <boost/asio/post.hpp>
 
 #include "base/free_memory.hpp"
+#include "io/system/clock.hpp"
 #include "runtime/network/peer_link.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

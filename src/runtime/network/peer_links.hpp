@@ -18,9 +18,9 @@
 #include "base/prng.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
+#include "io/system/socket_address.hpp"
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/frame_stream.hpp"
-#include "runtime/system/socket_address.hpp"
 #include "seal/stream_identity.hpp"
 #include "wire/messages.hpp"
 

@@ -12,8 +12,8 @@
 #include <resolv.h>
 
 #include "base/peer_address.hpp"
+#include "io/system/random_seed.hpp"
 #include "runtime/network/service_records.hpp"
-#include "runtime/system/random_seed.hpp"
 
 namespace rollcall::runtime {
 namespace {

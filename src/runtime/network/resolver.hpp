@@ -18,9 +18,9 @@
 #include "base/address.hpp"
 #include "base/time.hpp"
 #include "core/node.hpp"
-#include "runtime/system/post_gate.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/worker.hpp"
+#include "io/system/post_gate.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/worker.hpp"
 
 namespace rollcall::runtime {
 

@@ -13,8 +13,8 @@
 
 #include "base/address.hpp"
 #include "base/bytes.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/keys_in_force.hpp"
-#include "runtime/system/unique_fd.hpp"
 #include "seal/stream_seal.hpp"
 
 namespace rollcall::runtime {

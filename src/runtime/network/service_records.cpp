@@ -13,7 +13,7 @@
 #include <netinet/in.h>
 #include <resolv.h>
 
-#include "runtime/system/socket_address.hpp"
+#include "io/system/socket_address.hpp"
 
 namespace rollcall::runtime {
 namespace {

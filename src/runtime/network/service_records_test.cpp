@@ -13,8 +13,8 @@
 #include <netinet/in.h>
 #include <resolv.h>
 
+#include "io/system/socket_address.hpp"
 #include "runtime/network/resolver.hpp"
-#include "runtime/system/socket_address.hpp"
 #include "runtime/test_support.hpp"
 
 namespace rollcall::runtime {

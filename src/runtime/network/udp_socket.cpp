@@ -7,10 +7,15 @@
 
 #include <linux/errqueue.h>
 
-#include "runtime/system/os_error.hpp"
+#include "io/system/os_error.hpp"
 
 namespace rollcall::runtime {
 namespace {
+
+/// What an error for a datagram proves about the address it was sent to.
+core::Unreachable unreachable_kind(int error) {
+  return error == ECONNREFUSED ? core::Unreachable::port : core::Unreachable::network;
+}
 
 /// Reports kept between two calls of take_reports(). A flood of errors says nothing new.
 constexpr std::size_t reports_max = 1024;

@@ -18,9 +18,9 @@
 #include "base/bytes.hpp"
 #include "base/prng.hpp"
 #include "core/node.hpp"
+#include "io/system/socket_address.hpp"
+#include "io/system/unique_fd.hpp"
 #include "runtime/network/datagram_batch.hpp"
-#include "runtime/system/socket_address.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 

@@ -11,7 +11,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "core/node.hpp"
-#include "runtime/system/socket_address.hpp"
+#include "io/system/socket_address.hpp"
 
 namespace rollcall::runtime {
 

@@ -8,8 +8,8 @@
 #include <system_error>
 #include <utility>
 
-#include "runtime/system/background.hpp"
-#include "runtime/system/exceptions.hpp"
+#include "io/system/background.hpp"
+#include "io/system/exceptions.hpp"
 
 namespace rollcall::runtime {
 namespace {

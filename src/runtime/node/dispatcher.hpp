@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "io/system/callback_slot.hpp"
+#include "io/system/thread.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/node/event_log.hpp"
-#include "runtime/system/callback_slot.hpp"
-#include "runtime/system/thread.hpp"
 
 namespace rollcall::runtime {
 

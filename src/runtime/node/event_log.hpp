@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
+#include "io/system/callback_slot.hpp"
 #include "rollcall/agent.hpp"
 #include "rollcall/event.hpp"
 #include "runtime/node/service_version.hpp"
-#include "runtime/system/callback_slot.hpp"
 
 namespace rollcall::runtime {
 

@@ -16,7 +16,7 @@
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "base/written_text.hpp"
-#include "runtime/system/os_error.hpp"
+#include "io/system/os_error.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -13,7 +13,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/address.hpp"
-#include "runtime/system/worker.hpp"
+#include "io/system/worker.hpp"
 
 namespace rollcall::runtime {
 

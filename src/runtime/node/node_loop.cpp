@@ -7,11 +7,11 @@
 
 #include <sys/resource.h>
 
+#include "io/system/always_answered.hpp"
+#include "io/system/shielded.hpp"
 #include "runtime/node/check_rules.hpp"
 #include "runtime/node/member_report.hpp"
 #include "runtime/node/settings_conversion.hpp"
-#include "runtime/system/always_answered.hpp"
-#include "runtime/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {

@@ -8,13 +8,13 @@
 #include <utility>
 
 #include "core/node.hpp"
+#include "io/system/clock.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/settings.hpp"
 #include "runtime/network/fault_layer.hpp"
 #include "runtime/network/health_checks.hpp"
 #include "runtime/node/event_log.hpp"
 #include "runtime/node/message_tally.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/free_memory.hpp"
+#include "io/system/clock_steps.hpp"
 #include "member/local_member.hpp"
 #include "runtime/node/member_snapshots.hpp"
 #include "runtime/node/notice_board.hpp"
-#include "runtime/system/clock_steps.hpp"
 
 namespace rollcall::runtime {
 

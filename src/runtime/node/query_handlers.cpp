@@ -7,22 +7,6 @@
 
 namespace rollcall {
 
-std::string_view to_text(AnswerState state) {
-  switch (state) {
-    case AnswerState::heard:
-      return "heard";
-    case AnswerState::answered:
-      return "answered";
-    case AnswerState::failed:
-      return "failed";
-    case AnswerState::unknown:
-      return "unknown";
-    case AnswerState::silent:
-      return "silent";
-  }
-  return "unknown";
-}
-
 namespace runtime {
 namespace {
 

@@ -8,9 +8,9 @@
 #include <string>
 #include <string_view>
 
+#include "io/system/callback_slot.hpp"
 #include "rollcall/query.hpp"
 #include "rollcall/subscription.hpp"
-#include "runtime/system/callback_slot.hpp"
 
 namespace rollcall::runtime {
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "runtime/system/shielded.hpp"
+#include "io/system/shielded.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {

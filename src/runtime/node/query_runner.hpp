@@ -8,9 +8,9 @@
 
 #include <boost/asio/io_context.hpp>
 
+#include "io/system/post_gate.hpp"
 #include "member/effects.hpp"
 #include "runtime/node/query_handlers.hpp"
-#include "runtime/system/post_gate.hpp"
 
 namespace rollcall::runtime {
 

@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "io/system/clock.hpp"
 #include "runtime/network/link_transport.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -7,9 +7,9 @@
 
 #include <boost/asio/steady_timer.hpp>
 
+#include "io/system/clock.hpp"
 #include "runtime/quic/ngtcp2_connection.hpp"
 #include "runtime/quic/quic.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "base/byte_cursor.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/durable_file.hpp"
 #include "registry/limits.hpp"
-#include "runtime/storage/durable_file.hpp"
-#include "runtime/system/clock.hpp"
 
 namespace rollcall::runtime {
 namespace {

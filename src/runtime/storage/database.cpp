@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "runtime/system/os_error.hpp"
+#include "io/system/os_error.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {

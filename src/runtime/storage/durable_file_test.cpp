@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "runtime/storage/durable_file.hpp"
+#include "io/system/durable_file.hpp"
 
 #include <filesystem>
 #include <string_view>

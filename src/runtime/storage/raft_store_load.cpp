@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "base/check.hpp"
+#include "io/system/os_error.hpp"
 #include "runtime/storage/raft_store.hpp"
 #include "runtime/storage/raft_store_parts.hpp"
-#include "runtime/system/os_error.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {

@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "io/system/worker.hpp"
 #include "runtime/storage/raft_store.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime {
 

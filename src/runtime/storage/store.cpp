@@ -15,9 +15,9 @@
 #include <sys/file.h>
 
 #include "base/founding.hpp"
+#include "io/system/forks.hpp"
+#include "io/system/os_error.hpp"
 #include "runtime/storage/kept_settings.hpp"
-#include "runtime/system/forks.hpp"
-#include "runtime/system/os_error.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {

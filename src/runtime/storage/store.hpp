@@ -14,9 +14,9 @@
 #include "base/address.hpp"
 #include "consensus/log.hpp"
 #include "core/settings/cluster_settings.hpp"
+#include "io/system/unique_fd.hpp"
 #include "rollcall/error.hpp"
 #include "runtime/storage/database.hpp"
-#include "runtime/system/unique_fd.hpp"
 
 namespace rollcall::runtime {
 

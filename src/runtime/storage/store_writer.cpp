@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "runtime/storage/durable_file.hpp"
-#include "runtime/system/key_file.hpp"
+#include "io/system/durable_file.hpp"
+#include "runtime/storage/key_file.hpp"
 
 namespace rollcall::runtime {
 namespace {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "io/system/worker.hpp"
 #include "member/effects.hpp"
 #include "runtime/storage/store.hpp"
-#include "runtime/system/worker.hpp"
 
 namespace rollcall::runtime {
 

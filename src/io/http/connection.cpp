@@ -1,0 +1,198 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "io/http/connection.hpp"
+
+#include <array>
+#include <chrono>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/connect.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "io/system/socket_address.hpp"
+#include "io/tls/byte_stream.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+namespace asio = boost::asio;
+
+class AsioHttpConnection final : public HttpConnection,
+                                 public std::enable_shared_from_this<AsioHttpConnection> {
+ public:
+  AsioHttpConnection(asio::io_context& io, std::shared_ptr<TlsContext> tls)
+      : tls_(std::move(tls)),
+        resolver_(io),
+        timer_(io),
+        socket_(io) {}
+
+  void open(const HostPort& server, Duration timeout, OnOpen on_open) override {
+    server_ = server;
+    on_open_ = std::move(on_open);
+    set_timeout(timeout);
+    const std::string port = std::to_string(server.port);
+    SocketError is_name;
+    const auto address = asio::ip::make_address(server.host, is_name);
+    if (!is_name) return connect(Endpoints::create({address, server.port}, server.host, port));
+    try {
+      resolver_.async_resolve(
+          server.host, port,
+          [self = shared_from_this()](SocketError error, const Endpoints& found) {
+            if (self->may_continue(error)) self->connect(found);
+          });
+    } catch (const boost::system::system_error& thrown) {  // Asio resolves names on a new thread
+      asio::post(timer_.get_executor(),
+                 [self = shared_from_this(), error = thrown.code()] { self->fail(error); });
+    }
+  }
+
+  void stream(const HttpRequest& request, Duration timeout, OnProgress on_progress,
+              OnResponse on_response) override {
+    phase_ = Phase::requesting;
+    on_progress_ = std::move(on_progress);
+    on_response_ = std::move(on_response);
+    parser_.emplace(request.response_limits);
+    request_ = encode_request(request, to_text(server_));
+    set_timeout(timeout);
+    stream_->write_all(asio::buffer(request_),
+                       [self = shared_from_this()](SocketError error, std::size_t) {
+                         if (self->may_continue(error)) self->read();
+                       });
+  }
+
+  void set_timeout(Duration timeout) override {
+    timer_.expires_after(timeout);
+    timer_.async_wait([self = shared_from_this()](SocketError error) {
+      // A wait that had already ended when the timer was changed is not cancelled.
+      const bool has_expired = !error && self->timer_.expiry() <= TimerClock::now();
+      if (has_expired) self->fail(asio::error::timed_out);
+    });
+  }
+  void clear_timeout() override { timer_.expires_at(TimerClock::time_point::max()); }
+
+  void close() override {
+    on_open_ = nullptr;
+    on_progress_ = nullptr;
+    on_response_ = nullptr;
+    clear_timeout();
+    resolver_.cancel();
+    SocketError ignored;
+    socket_.close(ignored);
+  }
+  [[nodiscard]] bool is_open() const override { return socket_.is_open(); }
+
+ private:
+  using Endpoints = asio::ip::tcp::resolver::results_type;
+  using Phase = HttpError::Phase;
+  using TimerClock = asio::steady_timer::clock_type;
+
+  static constexpr std::size_t read_bytes_max = std::size_t{64} << 10U;
+
+  void connect(const Endpoints& endpoints) {
+    phase_ = Phase::connecting;
+    asio::async_connect(
+        socket_, endpoints,
+        [self = shared_from_this(), endpoints](SocketError error, const asio::ip::tcp::endpoint&) {
+          if (error == asio::error::operation_aborted && self->on_open_) {
+            error = self->open_error(endpoints);
+          }
+          if (self->may_continue(error)) self->handshake();
+        });
+  }
+
+  /// async_connect() reports a socket that it could not open as cancelled. This finds the cause.
+  SocketError open_error(const Endpoints& endpoints) {
+    for (const auto& entry : endpoints) {
+      SocketError error;
+      asio::ip::tcp::socket(socket_.get_executor()).open(entry.endpoint().protocol(), error);
+      if (error) return error;
+    }
+    return asio::error::no_descriptors;  // one has become free meanwhile
+  }
+
+  void handshake() {
+    SocketError ignored;
+    keep_from_children(socket_.native_handle());
+    socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
+    socket_.set_option(asio::socket_base::keep_alive(true), ignored);
+    stream_ = tls_ ? make_tls_stream(socket_, tls_) : make_plain_stream(socket_);
+    stream_->shake_hands(server_.host, [self = shared_from_this()](SocketError error, std::size_t) {
+      if (!self->may_continue(error)) return;
+      self->clear_timeout();
+      std::exchange(self->on_open_, nullptr)({});
+    });
+  }
+
+  void read() {
+    stream_->read_some(asio::buffer(buffer_),
+                       [self = shared_from_this()](SocketError error, std::size_t size) {
+                         if (self->on_response_) self->on_read(error, size);
+                       });
+  }
+
+  void on_read(SocketError error, std::size_t size) {
+    if (error == asio::error::eof) {
+      error = parser_->feed_end();
+    } else if (!error) {
+      phase_ = Phase::receiving;
+      error = parser_->feed({buffer_.data(), size});
+    }
+    // A copy, because the callback may close the connection.
+    if (const OnProgress on_progress = on_progress_; on_progress && parser_->has_head()) {
+      on_progress(parser_->response());
+    }
+    if (!may_continue(error)) return;
+    if (!parser_->is_complete()) return read();
+    complete();
+  }
+
+  void complete() {
+    const OnResponse on_response = std::exchange(on_response_, nullptr);
+    on_progress_ = nullptr;
+    clear_timeout();
+    if (!parser_->keeps_alive()) close();
+    on_response(std::move(parser_->response()));
+  }
+
+  /// Reports the error of a step, if there is one. False also if close() has been called.
+  bool may_continue(SocketError error) {
+    if (error) fail(error);
+    return !error && (on_open_ || on_response_);
+  }
+
+  void fail(SocketError code) {
+    const HttpError error{
+        .code = code, .phase = phase_, .certificate_error = stream_ ? stream_->objection() : ""};
+    const OnOpen on_open = std::exchange(on_open_, nullptr);
+    const OnResponse on_response = std::exchange(on_response_, nullptr);
+    close();
+    if (on_open) on_open(std::unexpected(error));
+    if (on_response) on_response(std::unexpected(error));
+  }
+
+  std::shared_ptr<TlsContext> tls_;
+  asio::ip::tcp::resolver resolver_;
+  asio::steady_timer timer_;
+  asio::ip::tcp::socket socket_;
+  std::unique_ptr<ByteStream> stream_;
+  HostPort server_;
+  Phase phase_ = Phase::resolving;
+  std::string request_;
+  std::array<char, read_bytes_max> buffer_{};
+  std::optional<HttpResponseParser> parser_;
+  OnOpen on_open_;
+  OnProgress on_progress_;
+  OnResponse on_response_;
+};
+
+}  // namespace
+
+std::shared_ptr<HttpConnection> make_http_connection(boost::asio::io_context& io,
+                                                     std::shared_ptr<TlsContext> tls) {
+  return std::make_shared<AsioHttpConnection>(io, std::move(tls));
+}
+
+}  // namespace rollcall::runtime

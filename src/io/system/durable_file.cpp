@@ -1,0 +1,87 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "io/system/durable_file.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <string>
+#include <system_error>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include "io/system/os_error.hpp"
+#include "io/system/unique_fd.hpp"
+#include "schema/errors.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+std::unexpected<Error> file_error(const std::string& what, const std::filesystem::path& path) {
+  return std::unexpected(Error{
+      ErrorCode::storage, "cannot " + what + " " + path.string() + ": " + os_text(errno), {}});
+}
+
+bool write_all(int fd, Bytes bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return false;
+    bytes = bytes.subspan(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+}  // namespace
+
+std::expected<void, Error> write_durably(const std::filesystem::path& wanted, Bytes bytes,
+                                         Readers readers) {
+  // The file that a link names is replaced, and a device, which a new file would take the place of,
+  // is not.
+  std::error_code error;
+  const auto found = std::filesystem::status(wanted, error);
+  if (std::filesystem::exists(found) && !std::filesystem::is_regular_file(found)) {
+    return std::unexpected(Error{
+        ErrorCode::storage, "cannot write " + wanted.string() + ": it is not a regular file", {}});
+  }
+  const auto real = std::filesystem::canonical(wanted, error);
+  const std::filesystem::path path = error ? wanted : real;
+  // Several processes may write the same file, as agents side by side that share one.
+  const std::filesystem::path draft = path.string() + "." + std::to_string(::getpid()) + ".part";
+  const UniqueFd file(
+      ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, static_cast<int>(readers)));
+  if (!file.is_open()) return file_error("write", path);
+  const bool is_written = write_all(file.get(), bytes) && ::fsync(file.get()) == 0;
+  if (!is_written || ::rename(draft.c_str(), path.c_str()) != 0) {
+    const int cause = errno;
+    ::unlink(draft.c_str());
+    errno = cause;
+    return file_error("write", path);
+  }
+  const std::filesystem::path folder = path.has_parent_path() ? path.parent_path() : ".";
+  const UniqueFd directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (!directory.is_open() || ::fsync(directory.get()) != 0) return file_error("write", path);
+  return {};
+}
+
+std::expected<ByteVector, Error> read_file(const std::filesystem::path& path,
+                                           std::size_t bytes_max) {
+  const UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.is_open()) return file_error("read", path);
+  ByteVector bytes;
+  std::array<std::byte, std::size_t{64} << 10U> piece{};
+  for (;;) {
+    const ssize_t size = ::read(file.get(), piece.data(), piece.size());
+    if (size < 0 && errno == EINTR) continue;
+    if (size < 0) return file_error("read", path);
+    if (size == 0) return bytes;
+    bytes.insert(bytes.end(), piece.begin(), piece.begin() + size);
+    if (bytes.size() > bytes_max) {
+      errno = EFBIG;
+      return file_error("read", path);
+    }
+  }
+}
+
+}  // namespace rollcall::runtime
