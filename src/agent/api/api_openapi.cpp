@@ -96,6 +96,29 @@ Json config_schema() {
   return json;
 }
 
+/// A name has the same type on all paths, except that `since` is a time in a search of logs.
+Json query_schema(const http::Route& route, std::string_view name) {
+  const auto is_among = [name](std::initializer_list<std::string_view> names) {
+    return std::ranges::count(names, name) > 0;
+  };
+  const auto one_of = [](const std::vector<std::string>& words) {
+    return Json{{"type", "string"}, {"enum", words}};
+  };
+  if (is_among({"count", "critical", "details", "follow", "ignore_case", "literal", "numbers",
+                "passing", "wait"})) {
+    return {{"type", "boolean"}};
+  }
+  if (is_among({"incarnation", "max"}) ||
+      (name == "since" && route.pattern != api::search_logs.pattern)) {
+    return {{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
+  }
+  if (name == "cause") return one_of({"left", "removed", "expired"});
+  if (name == "consistency") return one_of({"local", "linearizable"});
+  if (name == "scope") return one_of({"cluster", "local"});
+  if (name == "timeout") return {{"type", "string"}, {"example", "5s"}};
+  return {{"type", "string"}};
+}
+
 /// Those in the path, then those behind it.
 Json parameters_of(const http::Route& route) {
   Json list = Json::array();
@@ -110,7 +133,7 @@ Json parameters_of(const http::Route& route) {
   names.insert(names.end(), route.heeded.begin(), route.heeded.end());
   for (const std::string_view name : names) {
     const bool is_list = std::ranges::find(route.repeatable, name) != route.repeatable.end();
-    Json schema = {{"type", "string"}};
+    Json schema = query_schema(route, name);
     if (is_list) schema = {{"type", "array"}, {"items", {{"type", "string"}}}};
     list.push_back({{"name", name}, {"in", "query"}, {"schema", std::move(schema)}});
   }
