@@ -89,10 +89,11 @@ SignalResult send_signal(const ProcessIdentity& process, int signal) {
 bool signal_if(int pid, std::initializer_list<int> signals,
                const std::function<bool()>& condition) {
   const Descriptor pin(pidfd_open(pid, 0));
-  const auto send = [&pin](int signal) {
-    return pidfd_send_signal(pin.get(), signal, nullptr, 0) == 0;
+  const auto send = [&pin, pid](int signal) {
+    return (pin.is_open() ? pidfd_send_signal(pin.get(), signal, nullptr, 0) : kill(pid, signal)) ==
+           0;
   };
-  return pin.is_open() && condition() && std::ranges::all_of(signals, send);
+  return pid > 0 && condition() && std::ranges::all_of(signals, send);
 }
 
 std::optional<std::string> reap(const ProcessIdentity& process) {

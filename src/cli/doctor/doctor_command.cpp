@@ -19,6 +19,7 @@
 #include "cli/doctor/machine.hpp"
 #include "cli/install/machine_user.hpp"
 #include "cli/output/config_failure.hpp"
+#include "os/pidfd.hpp"
 #include "schema/key.hpp"
 #include "schema/values.hpp"
 #include "terminal/command_setup.hpp"
@@ -102,6 +103,7 @@ StartFacts look_at_start(const agent::Config& config) {
 /// What can be seen of this machine; an agent on another one keeps its data there.
 void look_at_machine(DoctorFacts& facts, const std::string& address, const std::string& data) {
   facts.clock_synchronised = is_clock_synchronised();
+  facts.lacks_pidfd = !os::open_pidfd(::getpid()).is_open();
   facts.interface = interface_of(address);
   // One that is named from where the agent was started cannot be found.
   const bool is_seen = data.empty() || data.starts_with('/') || !facts.agent;
@@ -132,6 +134,7 @@ Outcome<DoctorFacts> look(Options options) {
     facts.agent_todo = failure.todo;
     facts.agent_refuses = failure.code == ExitCode::refused || failure.answers;
     facts.clock_synchronised = is_clock_synchronised();
+    facts.lacks_pidfd = !os::open_pidfd(::getpid()).is_open();
   }
   return facts;
 }

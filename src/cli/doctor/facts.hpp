@@ -147,6 +147,7 @@ struct DoctorFacts {
   std::optional<DirectoryFacts> data = {};
   std::optional<InterfaceFacts> interface = {};
   std::optional<bool> clock_synchronised = {};
+  bool lacks_pidfd = false;
 };
 
 }  // namespace rollcall::cli::doctor

@@ -448,6 +448,15 @@ Finding judge_reload(const AgentFacts& agent) {
                       "rollcall config check FILE"}}};
 }
 
+Finding missing_pidfd() {
+  return {.check = "witness",
+          .verdict = Verdict::warning,
+          .text =
+              "pidfd_open is not available, so the successor of a killed program waits for the "
+              "whole lease",
+          .advice = {{"use Linux 5.3 or later, and allow pidfd_open in the seccomp profile"}}};
+}
+
 void judge_start(const StartFacts& start, std::vector<Finding>& findings) {
   findings.push_back(judge_configuration(start));
   if (start.address.empty()) return;
@@ -505,6 +514,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
   }
   if (facts.data) findings.push_back(judge_directory(*facts.data));
   if (facts.interface) findings.push_back(judge_interface(*facts.interface));
+  if (facts.lacks_pidfd) findings.push_back(missing_pidfd());
   findings.push_back(judge_clocks(facts));
   return findings;
 }

@@ -250,7 +250,9 @@ TEST(DoctorJudgement, LooksAtThisMachine) {
   facts.agent->descriptors_max = 64;
   facts.data->other_owner = "root";
   facts.interface->mtu = 1400;
+  facts.lacks_pidfd = true;
   const std::string found = complaints(facts);
+  EXPECT_THAT(found, HasSubstr("warning witness: pidfd_open is not available"));
   EXPECT_THAT(found,
               HasSubstr("wrong open files: the agent may open 64, and 3 members need up to"));
   EXPECT_THAT(found, HasSubstr("  chown -R rollcall /data\n"));

@@ -9,11 +9,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-// Debian 12's header (glibc 2.36) forgets to say that these are C functions.
-extern "C" {
-#include <sys/pidfd.h>
-}
-
 #include "cli/lead/group_lead_guard.hpp"
 
 namespace rollcall::cli {
@@ -49,7 +44,6 @@ Guardian::Guardian(const GuardianPlan& plan, std::array<int, 2> ends) : line_(en
   }
   // Here too: whoever is first, it is done before either goes on.
   if (pid_ > 0) setpgid(pid_, pid_);
-  if (pid_ > 0) process_.emplace(pidfd_open(pid_, 0));
   close(ends[1]);
 }
 
@@ -90,8 +84,11 @@ void Guardian::end() {
 }
 
 void Guardian::kill() {
-  // By its number it could be another process, if it has been waited for.
-  if (process_) pidfd_send_signal(process_->get(), SIGKILL, nullptr, 0);
+  // The pid may be reused after reaping, so make sure that it is still a child's.
+  siginfo_t child{};
+  const auto id = static_cast<id_t>(pid_);
+  if (pid_ > 0 && waitid(P_PID, id, &child, WEXITED | WNOHANG | WNOWAIT) == 0)
+    ::kill(pid_, SIGKILL);
 }
 
 std::optional<GuardianReport> Guardian::report() {
