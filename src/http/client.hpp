@@ -7,10 +7,12 @@
 #include <cstdint>
 #include <expected>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "http/client_events.hpp"
 #include "io/tls/tls_context.hpp"
@@ -46,9 +48,18 @@ struct ClientError {
   /// With bad_status, the answer that came instead of a stream.
   unsigned status = 0;
   std::string body = {};
+  /// No connection was made, so the server has done nothing.
+  bool is_unsent = false;
 };
 
 using TlsFiles = runtime::TlsFiles;
+
+/// What the latest connection to a server used. Looking a name up and reading certificates both
+/// need descriptors, so these stand in while the process has none.
+struct ServerCache {
+  std::string address;
+  std::shared_ptr<runtime::TlsContext> tls;
+};
 
 /// Where a server is, and how it is spoken to.
 struct ServerAddress {
@@ -56,6 +67,10 @@ struct ServerAddress {
   std::uint16_t port = client_port_default;
   /// The client certificate and the trusted authorities; absent for plain HTTP.
   std::optional<TlsFiles> tls = {};
+  /// The name of a Unix socket, in place of host and port.
+  std::string socket = {};
+  /// Optional. Only one thread may use the addresses that share it.
+  std::shared_ptr<ServerCache> cache = {};
 
   bool operator==(const ServerAddress&) const = default;
 };
@@ -72,6 +87,8 @@ struct ClientRequest {
   std::string if_match = {};
   /// Ends the question early, from any thread: it then fails as broken.
   std::stop_token stop = {};
+  /// Sent along over a Unix socket.
+  std::vector<int> descriptors = {};
 };
 
 struct ClientResponse {
@@ -82,6 +99,10 @@ struct ClientResponse {
 
 /// Reads "HOST:PORT", "HOST" and the same behind "http://" or "https://".
 std::expected<ServerAddress, ClientError> parse_server(std::string_view text);
+/// Reads one or more of those, or of "unix:PATH", with commas between them.
+std::expected<std::vector<ServerAddress>, ClientError> parse_servers(std::string_view text);
+/// As parse_servers() reads it.
+std::string server_text(const ServerAddress& server);
 
 /// Asks once, on a connection of its own, and waits for the whole answer: any status is an
 /// answer. The timeout covers everything from the look-up of the name to the last byte.

@@ -16,6 +16,7 @@
 #include "http/date.hpp"
 #include "http/refusals.hpp"
 #include "http/target.hpp"
+#include "io/system/unix_socket.hpp"
 
 namespace rollcall::http {
 namespace {
@@ -60,11 +61,12 @@ void append_hex(std::string& out, std::size_t number) {
 
 }  // namespace
 
-Connection::Connection(ConnectionId id, Socket socket, ConnectionHost& host)
+Connection::Connection(ConnectionId id, Socket socket, ConnectionHost& host, Listener listener)
     : id_(id),
       socket_(std::move(socket)),
       stream_(runtime::make_plain_stream(socket_)),
-      host_(host) {}
+      host_(host),
+      listener_(listener) {}
 
 void Connection::enter(State state, SteadyTime deadline) {
   state_ = state;
@@ -137,10 +139,24 @@ void Connection::begin_request() {
 }
 
 void Connection::read() {
+  if (listener_ != Listener::tcp) return read_with_descriptors();
   stream_->read_some(buffer_.prepare(read_bytes),
                      [self = shared_from_this()](const ErrorCode& error, std::size_t bytes) {
                        self->on_read(error, bytes);
                      });
+}
+
+void Connection::read_with_descriptors() {
+  descriptors_.clear();  // a client that stalls within a request must not tie them up
+  socket_.async_wait(Socket::wait_read, [self = shared_from_this()](const ErrorCode& error) {
+    if (error) return self->on_read(error, 0);
+    if (self->state_ != State::idle && self->state_ != State::reading) return;
+    char* const room = static_cast<char*>(self->buffer_.prepare(read_bytes).data());
+    const ssize_t size = runtime::receive_with_descriptors(self->socket_.native_handle(),
+                                                           {room, read_bytes}, self->descriptors_);
+    if (size > 0) return self->on_read({}, static_cast<std::size_t>(size));
+    size < 0 && errno == EAGAIN ? self->read() : self->on_read(asio::error::eof, 0);
+  });
 }
 
 void Connection::on_read(const ErrorCode& error, std::size_t bytes) {
@@ -242,6 +258,10 @@ void Connection::dispatch() {
     request.headers.emplace_back(view(field.name_string()), view(field.value()));
   }
   request.body = std::move(message.body());
+  request.listener = listener_;
+  if (!descriptors_.empty()) {
+    request.descriptors = std::make_shared<decltype(descriptors_)>(std::exchange(descriptors_, {}));
+  }
   enter(State::handling, SteadyTime::max());
   host_.on_request(id_, std::move(request));
 }
@@ -249,6 +269,7 @@ void Connection::dispatch() {
 // --- Answering ----------------------------------------------------------------------------------
 
 void Connection::refuse(const Problem& problem) {
+  descriptors_.clear();
   // What an earlier request of this connection was says nothing of the one refused.
   if (parser_ && parser_->is_header_done()) {
     note_manner();

@@ -52,7 +52,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   using Socket = boost::asio::ip::tcp::socket;
   using ErrorCode = boost::system::error_code;
 
-  Connection(ConnectionId id, Socket socket, ConnectionHost& host);
+  Connection(ConnectionId id, Socket socket, ConnectionHost& host,
+             Listener listener = Listener::tcp);
 
   /// With an identity, the client must use TLS. With a refusal, that is the only answer it gets.
   void start(std::shared_ptr<runtime::TlsContext> tls, std::optional<Problem> refusal);
@@ -101,6 +102,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void begin_request();
   void read();
+  void read_with_descriptors();
   void on_read(const ErrorCode& error, std::size_t bytes);
   void parse();
   void note_manner();
@@ -133,6 +135,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Socket socket_;
   std::unique_ptr<runtime::ByteStream> stream_;
   ConnectionHost& host_;
+  Listener listener_;
+  std::vector<runtime::UniqueFd> descriptors_;  // of the request being read
 
   State state_ = State::idle;
   std::optional<Problem> refusal_;

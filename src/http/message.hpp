@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,10 +11,18 @@
 #include <vector>
 
 #include "base/letters.hpp"
+#include "io/system/unique_fd.hpp"
 
 namespace rollcall::http {
 
 using Pairs = std::vector<std::pair<std::string, std::string>>;
+
+/// Where a client has connected.
+enum class Listener : std::uint8_t {
+  tcp,
+  socket_file,
+  abstract_socket  // open to all local users, so it serves only routes that say so
+};
 
 /// One request, read whole and checked for form.
 struct Request {
@@ -24,6 +33,9 @@ struct Request {
   Pairs query;
   Pairs headers;
   std::string body;
+  Listener listener = Listener::tcp;
+  /// Those that came with it over a Unix socket; null if none did.
+  std::shared_ptr<std::vector<runtime::UniqueFd>> descriptors = {};
 
   /// The value of the first header of that name, whatever its case.
   [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const;

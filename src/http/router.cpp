@@ -166,6 +166,9 @@ void Router::handle(const Request& request, const Responder& responder) const {
     return responder.respond(wrong_method(request, *match.actions));
   }
   const Route& route = action->second;
+  if (request.listener == Listener::abstract_socket && !route.serves_abstract_socket) {
+    return responder.respond(unknown_path(request));
+  }
   if (const auto problem = guard_.objection(request, route.access)) {
     return responder.respond(error_response(*problem));
   }

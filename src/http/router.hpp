@@ -42,6 +42,7 @@ struct Route {
   /// Of a path that reads and takes any: those that it heeds. One that is nearly written like them
   /// is refused, for it was meant to narrow the answer.
   std::vector<std::string_view> heeded = {};
+  bool serves_abstract_socket = false;
 };
 
 /// Finds the handler of a request by path and method, and refuses the rest with a reason.

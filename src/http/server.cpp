@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <csignal>
 #include <exception>
+#include <map>
 #include <set>
 #include <thread>
 #include <unordered_map>
@@ -20,6 +21,7 @@
 #include "base/address.hpp"
 #include "http/answer_inbox.hpp"
 #include "http/connection.hpp"
+#include "io/system/unix_socket.hpp"
 
 namespace rollcall::http {
 namespace {
@@ -59,6 +61,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   }
 
   std::expected<void, BindError> listen(const std::string& address);
+  std::expected<void, BindError> listen_unix(const std::string& name, mode_t mode) override;
   void start(Handler handler) override;
   void stop(std::chrono::milliseconds grace) override;
   void wake_streams() override { inbox_->wake_streams(); }
@@ -69,11 +72,17 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   [[nodiscard]] const std::string& address() const override { return address_; }
 
  private:
+  struct Entrance {
+    explicit Entrance(asio::io_context& io) : acceptor(io), pause(io) {}
+
+    Tcp::acceptor acceptor;  // Asio does not check the family, so it also takes a Unix socket
+    asio::steady_timer pause;
+  };
+
   void run();
-  void accept();
-  void on_accepted(const SystemError& error, Tcp::socket socket);
-  void pause_accepting();
-  void add_connection(Tcp::socket socket);
+  void accept(Listener listener);
+  void pause_accepting(Listener listener);
+  void add_connection(Tcp::socket socket, Listener listener);
   bool close_longest_stalled();
   void make_room_for_refusal();
   void keep_ticking();
@@ -99,8 +108,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   Handler handler_;
   std::shared_ptr<runtime::TlsContext> tls_;
   asio::io_context io_{1};
-  Tcp::acceptor acceptor_{io_};
-  asio::steady_timer accept_timer_{io_};
+  std::map<Listener, Entrance> entrances_;
   asio::steady_timer tick_timer_{io_};
   asio::steady_timer grace_timer_{io_};
   bool is_ticking_ = false;
@@ -155,20 +163,35 @@ std::expected<void, BindError> Server::Core::listen(const std::string& address) 
   const auto endpoint = find_endpoint(io_, address);
   if (!endpoint) return std::unexpected(endpoint.error());
   SystemError error;
-  acceptor_.open(endpoint->protocol(), error);
-  if (!error) acceptor_.set_option(Tcp::acceptor::reuse_address(true), error);
-  if (!error) acceptor_.bind(*endpoint, error);
-  if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
+  Tcp::acceptor& acceptor = entrances_.try_emplace(Listener::tcp, io_).first->second.acceptor;
+  acceptor.open(endpoint->protocol(), error);
+  if (!error) acceptor.set_option(Tcp::acceptor::reuse_address(true), error);
+  if (!error) acceptor.bind(*endpoint, error);
+  if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
   if (error) return cannot_bind(address, error);
-  const Tcp::endpoint bound = acceptor_.local_endpoint();
+  const Tcp::endpoint bound = acceptor.local_endpoint();
   address_ = to_text(HostPort{bound.address().to_string(), bound.port()});
+  return {};
+}
+
+std::expected<void, BindError> Server::Core::listen_unix(const std::string& name, mode_t mode) {
+  auto socket = runtime::listen_unix(name, mode);
+  if (!socket && socket.error() == EADDRINUSE) {
+    return std::unexpected(
+        BindError{BindError::Kind::in_use,
+                  "cannot listen on " + name +
+                      ": another process is listening there, or it is not a socket"});
+  }
+  if (!socket) return cannot_bind(name, {socket.error(), boost::system::system_category()});
+  const auto listener = name.starts_with('@') ? Listener::abstract_socket : Listener::socket_file;
+  entrances_.try_emplace(listener, io_).first->second.acceptor.assign(Tcp::v4(), socket->release());
   return {};
 }
 
 void Server::Core::start(Handler handler) {
   handler_ = std::move(handler);
   inbox_->open();
-  accept();
+  for (const auto& [listener, entrance] : entrances_) accept(listener);
   // The thread inherits the mask: a program's signal handlers run on its own threads.
   sigset_t all;
   sigset_t before;
@@ -184,27 +207,26 @@ void Server::Core::run() {
   io_.run();
 }
 
-void Server::Core::accept() {
-  acceptor_.async_accept([this](const SystemError& error, Tcp::socket socket) {
-    on_accepted(error, std::move(socket));
+void Server::Core::accept(Listener listener) {
+  entrances_.at(listener).acceptor.async_accept(
+      [this, listener](const SystemError& error, Tcp::socket socket) {
+        if (is_stopping_) return;
+        if (error) return pause_accepting(listener);
+        add_connection(std::move(socket), listener);
+        accept(listener);
+      });
+}
+
+void Server::Core::pause_accepting(Listener listener) {
+  asio::steady_timer& pause = entrances_.at(listener).pause;
+  pause.expires_after(accept_pause);
+  pause.async_wait([this, listener](const SystemError& error) {
+    if (!error && !is_stopping_) accept(listener);
   });
 }
 
-void Server::Core::on_accepted(const SystemError& error, Tcp::socket socket) {
-  if (is_stopping_) return;
-  if (error) return pause_accepting();
-  add_connection(std::move(socket));
-  accept();
-}
-
-void Server::Core::pause_accepting() {
-  accept_timer_.expires_after(accept_pause);
-  accept_timer_.async_wait([this](const SystemError& error) {
-    if (!error && !is_stopping_) accept();
-  });
-}
-
-void Server::Core::add_connection(Tcp::socket socket) {
+void Server::Core::add_connection(Tcp::socket socket, Listener listener) {
+  const auto tls = listener == Listener::tcp ? tls_ : nullptr;
   SystemError ignored;
   socket.set_option(Tcp::no_delay(true), ignored);
   if (limits_.send_buffer_bytes > 0) {
@@ -213,16 +235,16 @@ void Server::Core::add_connection(Tcp::socket socket) {
   const auto id = ConnectionId{++last_id_};
   const bool is_full =
       connections_.size() - refused_.size() >= limits_.connections_max && !close_longest_stalled();
-  const auto connection = std::make_shared<Connection>(id, std::move(socket), *this);
+  const auto connection = std::make_shared<Connection>(id, std::move(socket), *this, listener);
   connections_.emplace(id, connection);
   keep_ticking();
-  if (!is_full) return connection->start(tls_, std::nullopt);
+  if (!is_full) return connection->start(tls, std::nullopt);
   make_room_for_refusal();
   refused_.insert(id);
-  connection->start(tls_, Problem{.status = 503,
-                                  .code = "too-many-connections",
-                                  .message = "all " + std::to_string(limits_.connections_max) +
-                                             " connections are in use; try again later"});
+  connection->start(tls, Problem{.status = 503,
+                                 .code = "too-many-connections",
+                                 .message = "all " + std::to_string(limits_.connections_max) +
+                                            " connections are in use; try again later"});
 }
 
 /// A client that does not go on makes room for one that may want something: else a few that only
@@ -333,8 +355,10 @@ void Server::Core::stop(std::chrono::milliseconds grace) {
 void Server::Core::begin_stop(std::chrono::milliseconds grace) {
   is_stopping_ = true;
   SystemError ignored;
-  acceptor_.close(ignored);
-  accept_timer_.cancel();
+  for (auto& [listener, entrance] : entrances_) {
+    entrance.acceptor.close(ignored);
+    entrance.pause.cancel();
+  }
   grace_timer_.expires_after(grace);
   grace_timer_.async_wait([this, grace](const SystemError& error) {
     if (error) return;

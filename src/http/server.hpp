@@ -111,6 +111,8 @@ class Server {
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
 
+  /// Before start(): also listens on a Unix socket (io/system/unix_socket.hpp), without TLS.
+  virtual std::expected<void, BindError> listen_unix(const std::string& name, mode_t mode) = 0;
   virtual void start(Handler handler) = 0;
 
   /// Connections that come from now on speak TLS, and are shown this.

@@ -31,6 +31,8 @@ struct HttpRequest {
   /// Sent as application/json unless empty.
   std::string body = {};
   HttpLimits response_limits = {};
+  /// Sent along over a Unix socket. The request must be short then.
+  std::vector<int> descriptors = {};
 };
 
 struct HttpResponse {

@@ -11,8 +11,10 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <poll.h>
 
 #include "io/system/socket_address.hpp"
+#include "io/system/unix_socket.hpp"
 #include "io/tls/byte_stream.hpp"
 
 namespace rollcall::runtime {
@@ -41,13 +43,31 @@ class AsioHttpConnection final : public HttpConnection,
       resolver_.async_resolve(
           server.host, port,
           [self = shared_from_this()](SocketError error, const Endpoints& found) {
-            if (self->may_continue(error)) self->connect(found);
+            self->on_resolved(error, found);
           });
     } catch (const boost::system::system_error& thrown) {  // Asio resolves names on a new thread
-      asio::post(timer_.get_executor(),
-                 [self = shared_from_this(), error = thrown.code()] { self->fail(error); });
+      asio::post(timer_.get_executor(), [self = shared_from_this(), error = thrown.code()] {
+        self->on_resolved(error, {});
+      });
     }
   }
+
+  /// Asio does not check a socket's family, so the same types serve both.
+  void open_unix(const std::string& name, OnOpen on_open) override {
+    constexpr std::uint16_t http_port = 80;
+    server_ = {"localhost", http_port};
+    on_open_ = std::move(on_open);
+    phase_ = Phase::connecting;
+    auto fd = connect_unix(name);
+    SocketError error(fd ? 0 : fd.error(), boost::system::system_category());
+    if (fd && !socket_.assign(asio::ip::tcp::v4(), fd->get(), error))
+      static_cast<void>(fd->release());
+    asio::post(timer_.get_executor(), [self = shared_from_this(), error] {
+      if (self->may_continue(error)) self->handshake();
+    });
+  }
+
+  void set_fallback_address(std::string address) override { fallback_ = std::move(address); }
 
   void stream(const HttpRequest& request, Duration timeout, OnProgress on_progress,
               OnResponse on_response) override {
@@ -57,6 +77,11 @@ class AsioHttpConnection final : public HttpConnection,
     parser_.emplace(request.response_limits);
     request_ = encode_request(request, to_text(server_));
     set_timeout(timeout);
+    if (!request.descriptors.empty()) {
+      const int fd = socket_.native_handle();
+      if (!send_with_descriptors(fd, request_, request.descriptors)) ::shutdown(fd, SHUT_RDWR);
+      return read();
+    }
     stream_->write_all(asio::buffer(request_),
                        [self = shared_from_this()](SocketError error, std::size_t) {
                          if (self->may_continue(error)) self->read();
@@ -83,6 +108,16 @@ class AsioHttpConnection final : public HttpConnection,
     socket_.close(ignored);
   }
   [[nodiscard]] bool is_open() const override { return socket_.is_open(); }
+  [[nodiscard]] bool is_reusable() override {
+    pollfd polled{.fd = socket_.native_handle(), .events = POLLIN, .revents = 0};
+    return is_open() && ::poll(&polled, 1, 0) == 0;
+  }
+  [[nodiscard]] std::string peer_address() const override { return peer_.to_string(); }
+  [[nodiscard]] bool is_local() const override {
+    SocketError ignored;
+    return peer_.is_loopback() || peer_.is_unspecified() ||
+           peer_ == socket_.local_endpoint(ignored).address();
+  }
 
  private:
   using Endpoints = asio::ip::tcp::resolver::results_type;
@@ -91,16 +126,24 @@ class AsioHttpConnection final : public HttpConnection,
 
   static constexpr std::size_t read_bytes_max = std::size_t{64} << 10U;
 
+  void on_resolved(SocketError error, const Endpoints& found) {
+    if (error && on_open_ && !fallback_.empty()) {
+      return connect(Endpoints::create({asio::ip::make_address(fallback_), server_.port}, "", ""));
+    }
+    if (may_continue(error)) connect(found);
+  }
+
   void connect(const Endpoints& endpoints) {
     phase_ = Phase::connecting;
-    asio::async_connect(
-        socket_, endpoints,
-        [self = shared_from_this(), endpoints](SocketError error, const asio::ip::tcp::endpoint&) {
-          if (error == asio::error::operation_aborted && self->on_open_) {
-            error = self->open_error(endpoints);
-          }
-          if (self->may_continue(error)) self->handshake();
-        });
+    asio::async_connect(socket_, endpoints,
+                        [self = shared_from_this(), endpoints](
+                            SocketError error, const asio::ip::tcp::endpoint& peer) {
+                          self->peer_ = peer.address();
+                          if (error == asio::error::operation_aborted && self->on_open_) {
+                            error = self->open_error(endpoints);
+                          }
+                          if (self->may_continue(error)) self->handshake();
+                        });
   }
 
   /// async_connect() reports a socket that it could not open as cancelled. This finds the cause.
@@ -179,6 +222,8 @@ class AsioHttpConnection final : public HttpConnection,
   asio::ip::tcp::socket socket_;
   std::unique_ptr<ByteStream> stream_;
   HostPort server_;
+  std::string fallback_;
+  asio::ip::address peer_;
   Phase phase_ = Phase::resolving;
   std::string request_;
   std::array<char, read_bytes_max> buffer_{};

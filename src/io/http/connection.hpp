@@ -54,6 +54,10 @@ class HttpConnection {
 
   /// Resolves the name unless it is an address, connects, and completes the TLS handshake.
   virtual void open(const HostPort& server, Duration timeout, OnOpen on_open) = 0;
+  /// The same for a Unix socket (system/unix_socket.hpp).
+  virtual void open_unix(const std::string& name, OnOpen on_open) = 0;
+  /// Before open(): the IP address to use if the name cannot be resolved.
+  virtual void set_fallback_address(std::string address) = 0;
   /// The timeout covers the whole response.
   void request(const HttpRequest& request, Duration timeout, OnResponse on_response) {
     stream(request, timeout, {}, std::move(on_response));
@@ -66,6 +70,11 @@ class HttpConnection {
   virtual void clear_timeout() = 0;
   virtual void close() = 0;
   [[nodiscard]] virtual bool is_open() const = 0;
+  /// Between requests: the server has neither closed the connection nor sent anything.
+  [[nodiscard]] virtual bool is_reusable() = 0;
+  /// The server's IP address, and whether it is one of this network namespace.
+  [[nodiscard]] virtual std::string peer_address() const = 0;
+  [[nodiscard]] virtual bool is_local() const = 0;
 };
 
 /// Plain if `tls` is null.
