@@ -34,35 +34,44 @@ rollcall_room(wire DEPENDS base)
 rollcall_room(core DEPENDS wire schema)
 rollcall_room(registry DEPENDS base)
 rollcall_room(consensus DEPENDS registry)
+rollcall_room(election DEPENDS registry)
 rollcall_room(seal DEPENDS base LINKS sodium)
 rollcall_room(os DEPENDS base)
 rollcall_room(member DEPENDS core consensus seal)
 rollcall_room(io DEPENDS schema os PCH asio LINKS Boost::headers Threads::Threads OpenSSL::SSL)
-rollcall_room(runtime DEPENDS member io PCH asio
+rollcall_room(lease DEPENDS election io)
+rollcall_room(runtime DEPENDS member lease PCH asio
               LINKS Boost::headers SQLite::SQLite3 Threads::Threads resolv nlohmann_json::nlohmann_json
                     ${rollcall_nghttp2})
 rollcall_room(http DEPENDS io PCH asio
               LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
 rollcall_room(api DEPENDS schema LINKS nlohmann_json::nlohmann_json Boost::headers)
-rollcall_room(client DEPENDS api http runtime LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(client DEPENDS api http lease PCH asio LINKS nlohmann_json::nlohmann_json Boost::headers)
 # In the order in which a linker wants them.
-set(library_rooms client api http runtime io member core consensus registry seal os wire schema base)
+set(client_rooms client api http lease io election registry os schema base)
+set(library_rooms client api http runtime lease io election member core consensus registry seal os wire schema base)
 if(NOT rollcall_has_quic)
   set_source_files_properties(src/runtime/quic/without_quic.cpp PROPERTIES
     COMPILE_DEFINITIONS ROLLCALL_WITHOUT_QUIC)
 endif()
 
-# What an embedding program links: the public headers, and the rooms behind them.
-add_library(rollcall_library INTERFACE)
-add_library(rollcall::rollcall ALIAS rollcall_library)
-set_target_properties(rollcall_library PROPERTIES EXPORT_NAME rollcall)
-target_include_directories(rollcall_library INTERFACE
-  "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
-  "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
-target_compile_features(rollcall_library INTERFACE cxx_std_23)
-target_link_libraries(rollcall_library INTERFACE "$<LINK_ONLY:rollcall_client>")
+# What a program links: the public headers, and the rooms behind them.
+function(rollcall_public_library target name)
+  add_library(${target} INTERFACE)
+  add_library(rollcall::${name} ALIAS ${target})
+  set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
+  target_include_directories(${target} INTERFACE
+    "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
+    "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
+  target_compile_features(${target} INTERFACE cxx_std_23)
+  foreach(room IN LISTS ARGN)
+    target_link_libraries(${target} INTERFACE "$<LINK_ONLY:rollcall_${room}>")
+  endforeach()
+endfunction()
+rollcall_public_library(rollcall_library rollcall client runtime)
+rollcall_public_library(rollcall_client_only client_only client)
 
-rollcall_room(capi DEPENDS client LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(capi DEPENDS client runtime LINKS nlohmann_json::nlohmann_json Boost::headers)
 include(rollcall_shared)
 
 # --- the daemon, the simulator and their command lines -----------------------------------------

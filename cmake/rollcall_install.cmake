@@ -19,7 +19,7 @@ install(FILES LICENSE DESTINATION "${CMAKE_INSTALL_DOCDIR}" COMPONENT license)
 list(TRANSFORM library_rooms PREPEND rollcall_ OUTPUT_VARIABLE room_targets)
 install(DIRECTORY include/rollcall DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT library
         FILES_MATCHING PATTERN "*.hpp" PATTERN "*.h")
-install(TARGETS rollcall_library ${room_targets}
+install(TARGETS rollcall_library rollcall_client_only ${room_targets}
         EXPORT rollcall_targets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}" COMPONENT library)
 install(EXPORT rollcall_targets FILE rollcallTargets.cmake NAMESPACE rollcall:: DESTINATION "${package_dir}"
         COMPONENT library)
@@ -37,8 +37,12 @@ cmake_path(RELATIVE_PATH CMAKE_INSTALL_PREFIX BASE_DIRECTORY "${CMAKE_INSTALL_PR
            OUTPUT_VARIABLE way_to_prefix)
 list(TRANSFORM room_targets PREPEND -l OUTPUT_VARIABLE room_flags)
 list(JOIN room_flags " " room_flags)
-configure_file(cmake/rollcall.pc.in "${PROJECT_BINARY_DIR}/rollcall.pc" @ONLY)
-install(FILES "${PROJECT_BINARY_DIR}/rollcall.pc" DESTINATION "${pkgconfig_dir}" COMPONENT library)
+list(TRANSFORM client_rooms PREPEND -lrollcall_ OUTPUT_VARIABLE client_flags)
+list(JOIN client_flags " " client_flags)
+foreach(name IN ITEMS rollcall rollcall-client)
+  configure_file(cmake/${name}.pc.in "${PROJECT_BINARY_DIR}/${name}.pc" @ONLY)
+  install(FILES "${PROJECT_BINARY_DIR}/${name}.pc" DESTINATION "${pkgconfig_dir}" COMPONENT library)
+endforeach()
 
 # --- the shared library, for C and Python ------------------------------------------------------
 install(TARGETS rollcall_shared EXPORT rollcall_c_targets

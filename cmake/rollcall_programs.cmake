@@ -5,7 +5,11 @@
 # with the warnings that such programs turn on, all of them; bench/*.cpp see every room.
 function(rollcall_example name source)
   add_executable(${name} "${source}")
-  target_link_libraries(${name} PRIVATE rollcall::rollcall)
+  if(name MATCHES "_(standby|balance)$")  # these use only a Client
+    target_link_libraries(${name} PRIVATE rollcall::client_only)
+  else()
+    target_link_libraries(${name} PRIVATE rollcall::rollcall)
+  endif()
   target_compile_options(${name} PRIVATE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
                          $<$<BOOL:${ROLLCALL_WERROR}>:-Werror>)
 endfunction()

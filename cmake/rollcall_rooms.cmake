@@ -10,7 +10,7 @@
 set_property(GLOBAL PROPERTY rollcall_rooms "")
 
 # These wait more than they compute. With a sanitizer, optimising them takes longer than all their tests.
-set(rooms_that_wait io runtime http discovery api client capi agent launcher terminal cli lab_cli)
+set(rooms_that_wait io lease runtime http discovery api client capi agent launcher terminal cli lab_cli)
 
 function(rollcall_room name)
   cmake_parse_arguments(room "" "PCH" "DEPENDS;LINKS" ${ARGN})

@@ -32,7 +32,7 @@ if(ROLLCALL_TESTS)
 endif()
 
 # The rooms that start threads.
-set(rooms_with_threads io runtime http capi agent launcher)
+set(rooms_with_threads io lease client runtime http capi agent launcher)
 # The rooms whose tests run simulations and are worth optimising.
 set(rooms_with_simulations core consensus registry sim lab)
 if(ROLLCALL_SANITIZE)
@@ -119,7 +119,7 @@ if(ROLLCALL_TESTS)
   rollcall_test_folder(scenario SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 1 SANITIZERS asan
                        LINKS rollcall_sim)
   rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
-                       SANITIZERS asan LINKS rollcall_lab)
+                       SANITIZERS asan LINKS rollcall_lab rollcall_election)
 endif()
 
 # rollcall_real_tests(KIND [FILE…]): all of tests/KIND as one program that starts real processes.
@@ -174,10 +174,13 @@ function(rollcall_program_test name label seconds)
 endfunction()
 
 if(ROLLCALL_TESTS)
+  rollcall_program_test(children process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(client process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(commit system ${ROLLCALL_PROCESS_SECONDS_MAX})
   rollcall_program_test(examples process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(limits process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(package process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(servers process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(install system ${ROLLCALL_EMBEDDING_SECONDS_MAX})
   rollcall_program_test(install_from_git long-system ${ROLLCALL_EMBEDDING_SECONDS_MAX}
@@ -239,9 +242,9 @@ if(ROLLCALL_TESTS)
                         LINKS rollcall_consensus_mutable)
 endif()
 
-# tests/simulation/known_bad/agreement likewise, with both rooms of the agreement and the member. The registry's
-# objects are linked one by one, so that none comes from the right registry behind the consensus
-# room.
+# tests/simulation/known_bad/agreement likewise, with both rooms of the agreement, the member and the
+# election. The registry's objects are linked one by one, so that none comes from the right registry
+# behind the consensus room.
 if(ROLLCALL_TESTS)
   get_target_property(registry_sources rollcall_registry SOURCES)
   add_library(rollcall_registry_mutable OBJECT EXCLUDE_FROM_ALL ${registry_sources})
@@ -254,6 +257,11 @@ if(ROLLCALL_TESTS)
   target_compile_definitions(rollcall_member_mutable PUBLIC ROLLCALL_MUTANTS)
   target_link_libraries(rollcall_member_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
   rollcall_use_pch(rollcall_member_mutable std)
+  get_target_property(election_sources rollcall_election SOURCES)
+  add_library(rollcall_election_mutable OBJECT EXCLUDE_FROM_ALL ${election_sources})
+  target_compile_definitions(rollcall_election_mutable PUBLIC ROLLCALL_MUTANTS)
+  target_link_libraries(rollcall_election_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
+  rollcall_use_pch(rollcall_election_mutable std)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/agreement/*.cpp")
   rollcall_test_program(rollcall_agreement_known_bad_tests LABEL simulation
@@ -261,6 +269,7 @@ if(ROLLCALL_TESTS)
                         SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim>
                                 $<TARGET_OBJECTS:rollcall_registry_mutable>
                                 $<TARGET_OBJECTS:rollcall_member_mutable>
+                                $<TARGET_OBJECTS:rollcall_election_mutable>
                         LINKS rollcall_consensus_mutable rollcall_core rollcall_seal)
 endif()
 

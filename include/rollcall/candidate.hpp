@@ -13,15 +13,17 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "rollcall/error.hpp"
 #include "rollcall/groups.hpp"
 
 namespace rollcall {
 
-namespace runtime {
-class GroupAccess;
-}
+namespace lease {
+class Guard;
+class Scheduler;
+}  // namespace lease
 
 /// A clock that keeps running while the host sleeps, as leases do; std::chrono::steady_clock stops.
 struct LeaseClock {
@@ -34,8 +36,9 @@ struct LeaseClock {
 };
 
 struct CandidateOptions {
-  /// Any group except `auto` and `cluster`, and an id in it that no other program uses.
+  /// Any group except `auto` and `cluster`.
   std::string group = {};
+  /// An id that no other candidate in the group uses. If it is empty, a unique one is made.
   std::string id = {};
   /// What others see of this candidate, as in GroupMemberSpec.
   std::string address = {};
@@ -44,13 +47,20 @@ struct CandidateOptions {
   /// 24 h.
   std::chrono::nanoseconds ttl = std::chrono::seconds(10);
   /// Ends the lease as soon as this process is known to have ended: by the local agent of a Client,
-  /// or by an Agent that restarts with its data directory. Turn this off if other processes, such
-  /// as children, work under the lease.
+  /// or by an Agent that restarts with its data directory. That does not happen while child
+  /// processes may live on. Turn this off if work goes on elsewhere, such as in another service.
   bool ends_with_process = true;
   /// See GroupMemberSpec.
   bool ends_with_member = false;
   /// Once a leadership that leadership() has shown is lost, neither renews nor joins again.
   bool leads_once = false;
+  /// Does not report a lost leadership or a missing witness on standard error.
+  bool is_quiet = false;
+  /// Called like Candidate::OnChange, but for every change of leadership(), status() or error(),
+  /// including each renewal of a leader.
+  std::function<void()> on_status = {};
+  /// See GroupMemberSpec. A candidate that fails it is removed, even if it still works.
+  GroupCheck check = {};
 };
 
 /// Competes for the leadership of a group of clients: joins the group, renews its lease, waits for
@@ -59,9 +69,9 @@ struct CandidateOptions {
 /// If the id is already in the group, for example after a crash, the candidate waits for that lease
 /// to end.
 ///
-/// Threads: any function may be called from any thread. on_change runs on the candidate's own
-///          thread, perhaps before create() has returned. It must return quickly, because the lease
-///          is not renewed meanwhile, and must not destroy the candidate.
+/// Threads: any function may be called from any thread. on_change runs on a thread of the library,
+///          perhaps before create() has returned, and must not destroy the candidate. The lease is
+///          renewed however long it takes.
 class Candidate {
  public:
   struct Leadership {
@@ -72,6 +82,23 @@ class Candidate {
     /// The leader must stop acting by this time, unless a later call returns a later one: after it,
     /// another candidate can lead. It lies before the end of the lease, to leave a margin.
     LeaseClock::time_point until = {};
+  };
+  struct Status {
+    /// One whole attempt to lead is over: the candidate leads, waits for its turn, or has an
+    /// error().
+    bool has_tried = false;
+    /// After resign(): the group has no entry that is known to be this candidate's.
+    bool has_left = false;
+    /// See LeaseHolder; 0 while the candidate is not in the group.
+    std::uint64_t incarnation = 0;
+    /// The id of the group's leader at the latest renewal; empty if that is not known.
+    std::string leader = {};
+    /// If this process dies, a witness ends the lease at once.
+    bool is_watched = false;
+    /// Half a sentence that says why there is no witness, where one could be expected.
+    std::string why_unwatched = {};
+
+    bool operator==(const Status&) const = default;
   };
   /// Called when the result of leadership() changes: leadership was gained, lost, or has a new
   /// token.
@@ -84,9 +111,23 @@ class Candidate {
   Candidate(Candidate&&) noexcept;
   Candidate& operator=(Candidate&&) noexcept;
   /// Leaves the group, so that the next candidate can lead immediately. Waits for that up to a
-  /// quarter of the lease, at most 5 s.
+  /// quarter of the lease, at most 5 s. After that, its Client or Agent keeps trying.
   ~Candidate();
 
+  /// Leaves the group for good, and does not wait. Stop the work first.
+  void resign();
+
+  /// Runs a program from PATH, and waits until it and all its descendants have ended. Returns its
+  /// exit code, or 128 plus the fatal signal. It gets ROLLCALL_GROUP, ROLLCALL_ID and the token as
+  /// ROLLCALL_VIEW. A guard process stops it before the lease can end, even if this process is
+  /// killed or paused: SIGTERM, and SIGKILL after a quarter of the lease, at most 5 s.
+  ///
+  /// Errors: not_allowed, if the candidate does not lead or the guard had to stop the program;
+  ///         invalid_option, if it cannot be executed; overloaded.
+  [[nodiscard]] std::expected<int, Error> run(const std::vector<std::string>& command) const;
+
+  [[nodiscard]] const std::string& id() const;
+  [[nodiscard]] Status status() const;
   /// Empty if this program must not act as the leader now. Does not wait.
   [[nodiscard]] std::optional<Leadership> leadership() const;
   /// A sentence that says why the candidate is not in the group or could not renew its lease; empty
@@ -96,11 +137,16 @@ class Candidate {
   [[nodiscard]] std::optional<Error> error() const;
 
  private:
-  friend class runtime::GroupAccess;
+  friend class lease::Guard;
+  friend class lease::Scheduler;
   class Impl;
   explicit Candidate(std::shared_ptr<Impl> impl);
   std::shared_ptr<Impl> impl_;
 };
+
+/// Call this before you start a child that closes its inherited descriptors, unless you start it
+/// with fork(). The leases of this process then do not end early while the child may still work.
+void note_child_process() noexcept;
 
 }  // namespace rollcall
 

@@ -22,7 +22,8 @@ namespace rollcall {
 /// Empty fields come from the same variables as for the command line: ROLLCALL_HTTP,
 /// ROLLCALL_TOKEN, ROLLCALL_CA_FILE, ROLLCALL_CERT_FILE and ROLLCALL_CERT_KEY_FILE.
 struct ClientOptions {
-  /// "[https://]HOST:PORT" of the agent; by default 127.0.0.1:7480.
+  /// "[https://]HOST:PORT" or "unix:PATH" of the agent; by default 127.0.0.1:7480. With several,
+  /// separated by commas, the client moves on when one fails. Its services belong to the first.
   std::string http = {};
   /// The token, or "@FILE" for a file that begins with it and is read for each request.
   std::string token = {};
@@ -39,14 +40,17 @@ struct ClientOptions {
 ///
 /// Threads: any function may be called from any thread. Watches and candidates reconnect by
 ///          themselves until they, or the client, are destroyed.
-/// Errors:  those of Agent, and unreachable and denied. In a child after fork(): closed.
+///          A client has one thread for its connections, and one for callbacks. Another starts only
+///          while a callback blocks. The callbacks of one watch or candidate never overlap.
+/// Fork:    new calls work in a child. Watches and candidates stay with the parent.
+/// Errors:  those of Agent, and unreachable and denied.
 class Client {
  public:
-  /// Called on a watch's thread when it begins to fail, or fails for another reason. Without one,
+  /// Called when a watch begins to fail, or fails for another reason. Without one,
   /// that is reported on standard error.
   using OnError = std::function<void(const Error&)>;
 
-  /// Does not need the agent yet. Errors: invalid_option, with the field.
+  /// Does not need the agent yet. Errors: invalid_option, with the field; overloaded.
   static std::expected<Client, Error> create(const ClientOptions& options = {});
 
   /// The other can then only be assigned or destroyed.
@@ -90,7 +94,8 @@ class Client {
   [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,
                                                      Candidate::OnChange on_change = {});
 
-  /// Ends all waits, watches and renewals. Later calls return ErrorCode::closed.
+  /// Ends all waits, watches and renewals. Later calls return ErrorCode::closed. If a candidate
+  /// could not leave yet, this and the destructor wait for that, up to the timeout.
   void close();
 
  private:

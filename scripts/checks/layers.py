@@ -5,7 +5,8 @@
 
 base <- {wire, schema} <- core; base <- registry <- consensus;
 {core, consensus, seal} <- member <- {runtime, sim};
-runtime <- {http, discovery} <- agent <- cli; sim <- lab <- lab_cli; launcher, documents and charts
+io <- http; {io, election} <- lease <- {runtime, client}; {api, http} <- {client, agent};
+runtime <- discovery <- agent <- cli; sim <- lab <- lab_cli; launcher, documents and charts
 stand on base; terminal is what cli and lab_cli share.
 The pure rooms see neither the operating system nor a third party.
 """
@@ -25,6 +26,8 @@ ROOMS = {
     "io": {"base", "schema", "os", "io", "rollcall"},
     "core": {"base", "schema", "wire", "core", "rollcall"},
     "registry": {"base", "registry"},
+    "election": {"base", "registry", "election", "rollcall"},
+    "lease": {"base", "schema", "os", "io", "registry", "election", "lease", "rollcall"},
     "consensus": {"base", "registry", "consensus"},
     "member": {
         "base", "schema", "wire", "core", "registry", "consensus", "seal", "member", "rollcall"},
@@ -36,16 +39,17 @@ ROOMS = {
     "lab": {"base", "schema", "wire", "core", "documents", "charts", "sim", "lab"},
     "runtime": {
         "base", "schema", "wire", "core", "registry", "consensus", "runtime", "rollcall",
-        "seal", "os", "io", "member"},
+        "seal", "os", "io", "election", "lease", "member"},
     "launcher": {"base", "launcher", "os"},
     "http": {"base", "http", "io", "rollcall"},
     "discovery": {"base", "discovery", "io", "runtime", "rollcall"},
-    "api": {"base", "api", "schema", "rollcall"},
-    "client": {"base", "schema", "api", "client", "http", "io", "runtime", "rollcall"},
-    "capi": {"base", "schema", "api", "capi", "io", "runtime", "rollcall"},
+    "api": {"base", "api", "schema", "election", "rollcall"},
+    "client": {
+        "base", "schema", "api", "client", "http", "os", "io", "election", "lease", "rollcall"},
+    "capi": {"base", "schema", "api", "capi", "io", "lease", "runtime", "rollcall"},
     "agent": {
         "base", "schema", "agent", "api", "discovery", "documents", "http", "runtime", "rollcall",
-        "io", "seal", "member"},
+        "io", "election", "lease", "seal", "member"},
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
@@ -67,7 +71,8 @@ INNER_ROOMS = {
     "runtime/embedding": {
         "embedding", "quic", "node", "etcd", "agreement", "network", "storage"},
 }
-PURE = {"base", "schema", "wire", "core", "registry", "consensus", "member", "sim", "rollcall"}
+PURE = {
+    "election", "base", "schema", "wire", "core", "registry", "consensus", "member", "sim", "rollcall"}
 
 # third party: the rooms that may see it, or the folder of a room.
 PARTIES = {

@@ -11,6 +11,7 @@
 #include "api/types/faults.hpp"
 #include "api/types/groups.hpp"
 #include "api/types/keys.hpp"
+#include "api/types/leases.hpp"
 #include "api/types/members.hpp"
 #include "api/types/queries.hpp"
 #include "api/types/services.hpp"
@@ -112,6 +113,14 @@ inline constexpr Operation<GroupChange> leave_group{
     "leaveGroup", "DELETE", "/v1/groups/{group}/members/{id}", "Leave a group"};
 inline constexpr Operation<Renewed> renew_lease{
     "renewLease", "POST", "/v1/groups/{group}/members/{id}/heartbeat", "Renew a lease"};
+inline constexpr Operation<LeaseAnswers, LeaseCalls> call_leases{
+    "callLeases", "POST", "/v1/leases", "Take, renew or release many leases"};
+inline constexpr Operation<Registered> add_witness{"addWitness", "PUT", "/v1/witnesses/{id}",
+                                                   "Have the agent watch the calling process"};
+inline constexpr Operation<Stream<WatchMark>> open_watches{"openWatches", "GET", "/v1/watches",
+                                                           "Open a stream for many watches"};
+inline constexpr Operation<WatchStream, WatchChanges> change_watches{
+    "changeWatches", "PATCH", "/v1/watches/{id}", "Add watches to such a stream, or remove them"};
 inline constexpr Operation<ServiceList> list_services{"listServices", "GET", "/v1/services",
                                                       "All services"};
 inline constexpr Operation<Instances> look_up_service{"lookUpService", "GET", "/v1/services/{name}",
@@ -165,7 +174,8 @@ inline constexpr std::tuple all_operations{
     register_service, report_service, deregister_service, drain_service,   resume_service,
     drain_member,     resume_member,  send_event,         send_query,      search_logs,
     generate_logs,    list_keys,      change_keys,        remove_key,      get_faults,
-    set_faults,       clear_faults,   get_openapi};
+    set_faults,       clear_faults,   call_leases,        add_witness,     open_watches,
+    change_watches,   get_openapi};
 
 /// One form of an answer or a body.
 struct Content {

@@ -7,63 +7,30 @@
 namespace rollcall {
 namespace {
 
-/// In its group since view 5, which it leads from then on.
-GroupStanding leading_since_5() {
-  GroupStanding standing;
-  standing.join(5, true);
-  return standing;
+using namespace std::chrono_literals;
+
+TEST(LeaseTermsTest, FollowFromTheTtl) {
+  const LeaseTerms terms{.ttl = 10s};
+
+  EXPECT_EQ(terms.heartbeat_interval(), 2500ms);
+  EXPECT_EQ(terms.request_timeout(), 2500ms);
+  EXPECT_EQ(terms.retry_interval(), 250ms);
+  EXPECT_EQ(terms.margin(), 650ms);
 }
 
-TEST(GroupStandingTest, LeadsFromTheFirstViewThatNamesIt) {
-  GroupStanding standing;
-  standing.join(5, false);
-  EXPECT_EQ(standing.leads_since(), 0U);
-  standing.see({.view = 6, .leads = true});
-  standing.see({.view = 7, .leads = true});
-  EXPECT_EQ(standing.leads_since(), 6U);
-  standing.see({.view = 8});
-  EXPECT_EQ(standing.leads_since(), 0U);
+TEST(LeaseTermsTest, RetrySoonHoweverLongTheLeaseIs) {
+  const LeaseTerms terms{.ttl = 24h};
+
+  EXPECT_EQ(terms.request_timeout(), 5s);
+  EXPECT_EQ(terms.retry_interval(), 250ms);
 }
 
-TEST(GroupStandingTest, NewsMayComeBeforeTheAnswerAndInAnyOrder) {
-  GroupStanding standing;
-  standing.see({.view = 5, .leads = true, .joined = 5});
-  standing.join(5, true);
-  standing.see({.view = 4, .has_left = true});
-  EXPECT_FALSE(standing.is_out());
-  EXPECT_EQ(standing.leads_since(), 5U);
-}
-
-TEST(GroupStandingTest, IsOutWhenAnotherOfItsNameHasComeInItsPlace) {
-  GroupStanding removed = leading_since_5();
-  removed.see({.view = 6, .has_left = true});
-  removed.see({.view = 7, .leads = true});
-  EXPECT_TRUE(removed.is_out());
-  EXPECT_EQ(removed.leads_since(), 0U);
-
-  GroupStanding skipped = leading_since_5();
-  skipped.see({.view = 9, .leads = true, .joined = 8});
-  EXPECT_TRUE(skipped.is_out());
-  skipped.join(12, true);
-  EXPECT_FALSE(skipped.is_out());
-  EXPECT_EQ(skipped.leads_since(), 12U);
-}
-
-TEST(GroupStandingTest, StaysInWhenAllNumbersAreRaised) {
-  GroupStanding standing = leading_since_5();
-  standing.see({.view = 1000, .leads = true, .is_renumbered = true});
-  EXPECT_EQ(standing.leads_since(), 1000U) << "a new token, for old ones may have been given twice";
-  standing.see({.view = 1002, .leads = true, .joined = 1000});
-  EXPECT_FALSE(standing.is_out());
-  EXPECT_EQ(standing.leads_since(), 1000U);
-}
-
-TEST(GroupStandingTest, KeepsItsTokenWhenTheNumbersAreRaisedAroundIt) {
-  GroupStanding standing = leading_since_5();
-  standing.see({.view = 1000, .leads = true, .joined = 5, .is_renumbered = true});
-  EXPECT_EQ(standing.leads_since(), 5U);
-  standing.see({.view = 2000, .leads = true, .joined = 1002, .is_renumbered = true});
-  EXPECT_TRUE(standing.is_out()) << "another of its name";
+TEST(LeaseTermsTest, LeaveTimeForASecondAttemptToRenew) {
+  for (Duration ttl = LeaseTerms::ttl_min; ttl <= 24h; ttl *= 2) {
+    const LeaseTerms terms{.ttl = ttl};
+    EXPECT_LT(terms.heartbeat_interval() + 2 * terms.request_timeout() + terms.retry_interval(),
+              ttl - terms.margin());
+  }
 }
 
 }  // namespace

@@ -7,84 +7,83 @@
 #include <stop_token>
 
 #include "client/client.hpp"
-#include "io/system/background.hpp"
-#include "io/system/forks.hpp"
+#include "client/tokens.hpp"
 #include "rollcall/client.hpp"
 
 namespace rollcall::client {
 
-/// The way from a rollcall::Client to its agent, with the errors of the library.
+/// All that one process has of a rollcall::Client: its thread and its connections. Candidates and
+/// watches keep it alive.
 ///
-/// Threads: any. Copies are closed together.
-class AgentLink {
+/// Threads: any, except the link's own.
+class AgentLink : public std::enable_shared_from_this<AgentLink> {
  public:
   template <class T>
   using Result = std::expected<T, Error>;
 
-  /// One stream of server-sent events, over any number of connections.
+  /// A program's watch. All functions run on a callback thread, one at a time.
   struct Feed {
-    /// Called before each connection.
-    std::function<Result<std::string>(const std::stop_token&)> target;
+    /// Called before each start, after all earlier events. It may wait.
+    std::function<Result<api::Watch>(const std::stop_token&)> resume;
     std::function<void(const http::StreamEvent&)> on_event;
-    std::function<void()> on_open = {};
+    /// The watch works again after on_error was called.
+    std::function<void()> on_recovery = {};
     rollcall::Client::OnError on_error = {};
   };
 
-  static Result<AgentLink> open(ClientOptions options);
+  /// Fills empty fields from the environment.
+  static ClientOptions with_defaults(ClientOptions options);
+  /// Errors: invalid_option, with the field; overloaded.
+  static Result<std::shared_ptr<AgentLink>> open(const ClientOptions& options,
+                                                 const TokenSource& fallback_token = default_token);
+  ~AgentLink();
+  AgentLink(const AgentLink&) = delete;
+  AgentLink& operator=(const AgentLink&) = delete;
 
+  /// Tries each agent at most once.
   template <class T, class Body>
   [[nodiscard]] Result<AnswerOf<T>> call_once(const api::Operation<T, Body>& operation,
-                                              Request<Body> request) const {
-    if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
-    if (!request.stop.stop_possible()) request.stop = closing();
-    auto answer = client_.call(operation, request);
-    if (answer || answer.error().status != 0) *has_answered_ = true;
-    if (!answer) return std::unexpected(error_of(answer.error(), operation.method == "GET"));
-    return *std::move(answer);
+                                              const Request<Body>& request) {
+    return decoded<T>(fetch(encode(operation, request), request.timeout));
   }
-
-  /// Waits for an agent that has answered before: it is probably restarting.
+  /// Also waits for an agent that has answered before: it is probably restarting.
   template <class T, class Body>
   [[nodiscard]] Result<AnswerOf<T>> call(const api::Operation<T, Body>& operation,
-                                         Request<Body> request = {}) const {
-    constexpr std::chrono::milliseconds answer_margin{500};
-    request.timeout = std::chrono::ceil<std::chrono::milliseconds>(timeout_) + answer_margin;
-    Result<AnswerOf<T>> answer;
-    runtime::poll_until(closing(), timeout_, [&] {
-      answer = call_once(operation, request);
-      return answer || answer.error().code != ErrorCode::unreachable || !*has_answered_;
-    });
-    return answer;
+                                         const Request<Body>& request = {}) {
+    return decoded<T>(fetch_with_retries(encode(operation, request)));
   }
 
-  [[nodiscard]] Result<Subscription> follow(Feed feed) const;
+  [[nodiscard]] Result<Subscription> follow(Feed feed);
+  [[nodiscard]] Result<Candidate> lead(const CandidateOptions& options,
+                                       Candidate::OnChange on_change);
 
   [[nodiscard]] Duration timeout() const { return timeout_; }
   [[nodiscard]] std::stop_token closing() const { return closing_.get_token(); }
   [[nodiscard]] std::optional<Error> why_closed() const;
+  /// Ends all calls, watches and renewals, and waits for the releases that are under way.
   void close();
-  /// A copy that close() does not reach.
-  [[nodiscard]] AgentLink detached() const {
-    AgentLink copy = *this;
-    copy.closing_ = {};
-    return copy;
-  }
 
  private:
-  AgentLink(Client client, const ClientOptions& options)
-      : client_(std::move(client)),
-        address_(options.http),
-        timeout_(options.timeout) {}
+  struct Parts;
 
-  [[nodiscard]] Error error_of(const http::ClientError& error, bool is_read) const;
-  void keep_following(const Feed& feed, const std::stop_token& stop) const;
+  AgentLink(std::unique_ptr<Parts> parts, Duration timeout);
 
-  Client client_;
-  std::string address_;
+  template <class T>
+  static Result<AnswerOf<T>> decoded(Result<std::string> body) {
+    if (!body) return std::unexpected(std::move(body).error());
+    if (auto answer = decode<T>(*std::move(body))) return *std::move(answer);
+    return std::unexpected(Error{ErrorCode::unreachable,
+                                 "the server is not a rollcall agent: its answer is not JSON",
+                                 "http"});
+  }
+  Result<std::string> fetch_with_retries(const http::ClientRequest& request);
+  Result<std::string> fetch(const http::ClientRequest& request, Duration timeout);
+  Result<std::string> await_reply(const http::ClientRequest& request, Duration timeout);
+
   Duration timeout_;
   std::stop_source closing_;
-  std::shared_ptr<std::atomic<bool>> has_answered_ = std::make_shared<std::atomic<bool>>(false);
-  runtime::ForkMark fork_;
+  std::atomic<bool> has_answered_ = false;
+  std::unique_ptr<Parts> parts_;
 };
 
 }  // namespace rollcall::client

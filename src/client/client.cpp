@@ -8,6 +8,12 @@
 
 namespace rollcall::client {
 
+bool is_for_first_agent(const http::ClientRequest& request) {
+  if (request.method == "GET") return false;
+  return !request.target.starts_with("/v1/groups/") &&
+         !request.target.starts_with("/v1/user-events/");
+}
+
 std::string target_of(std::string_view pattern, std::span<const std::string> path,
                       const Parameters& query) {
   ROLLCALL_CHECK(std::cmp_equal(std::ranges::count(pattern, '{'), path.size()));
@@ -25,27 +31,40 @@ std::string target_of(std::string_view pattern, std::span<const std::string> pat
   return target;
 }
 
+Client::Result<std::string> body_of(Client::Result<http::ClientResponse> response) {
+  if (!response) return std::unexpected(std::move(response).error());
+  if (response->status / 100 == 2) return std::move(response->body);
+  return std::unexpected(http::ClientError{.code = http::ClientErrorCode::bad_status,
+                                           .message = "the agent refused",
+                                           .status = response->status,
+                                           .body = std::move(response->body)});
+}
+
+template <class T, class Send>
+Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send) const {
+  Result<T> result;
+  for (const http::ServerAddress& server : servers_) {
+    const Token token = token_(server);
+    request.token = token.value_or("");
+    result = token ? send(server) : std::unexpected(token.error());
+    const bool is_sent = token && (result || !result.error().is_unsent);
+    if (is_sent || is_for_first_agent(request)) break;
+  }
+  return result;
+}
+
 Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
                                                const http::FollowTimeouts& timeouts,
                                                const http::StreamCallbacks& callbacks) const {
-  auto token = token_();
-  if (!token) return std::unexpected(std::move(token).error());
-  request.token = *std::move(token);
-  return http::follow(server_, request, timeouts, callbacks);
+  return at_first_reachable<http::StreamEnd>(request, [&](const auto& server) {
+    return http::follow(server, request, timeouts, callbacks);
+  });
 }
 
 Client::Result<std::string> Client::fetch(http::ClientRequest request,
                                           std::chrono::milliseconds timeout) const {
-  auto token = token_();
-  if (!token) return std::unexpected(std::move(token).error());
-  request.token = *std::move(token);
-  auto answer = http::fetch(server_, request, timeout);
-  if (!answer) return std::unexpected(std::move(answer).error());
-  if (answer->status / 100 == 2) return std::move(answer->body);
-  return std::unexpected(http::ClientError{.code = http::ClientErrorCode::bad_status,
-                                           .message = "the agent refused",
-                                           .status = answer->status,
-                                           .body = std::move(answer->body)});
+  return at_first_reachable<std::string>(
+      request, [&](const auto& server) { return body_of(http::fetch(server, request, timeout)); });
 }
 
 Client::Result<std::optional<api::QueryEnd>> Client::follow_query(

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "api/operations.hpp"
+#include "client/tokens.hpp"
 #include "http/client.hpp"
 
 /// A typed client of an agent's HTTP API, for the operations of api/operations.hpp.
@@ -55,7 +56,44 @@ using AnswerOf = Answer<typename WholeOf<T>::type>;
 std::string target_of(std::string_view pattern, std::span<const std::string> path,
                       const Parameters& query = {});
 
-/// Works with agents of any version: fields that an answer lacks have their defaults.
+template <class T, class Body>
+[[nodiscard]] http::ClientRequest encode(const api::Operation<T, Body>& operation,
+                                         const Request<Body>& request) {
+  http::ClientRequest encoded{.method = std::string(operation.method),
+                              .target = target_of(operation.pattern, request.path, request.query),
+                              .if_match = request.if_match,
+                              .stop = request.stop};
+  if constexpr (std::same_as<Body, api::Text>) {
+    encoded.body = request.body.text;
+  } else if constexpr (!std::same_as<Body, api::None>) {
+    encoded.body = api::to_json(request.body);
+  }
+  return encoded;
+}
+
+/// Whether a request may change the agent itself, as registering a service or leaving the cluster
+/// does. Another agent must not get it in place of the first.
+bool is_for_first_agent(const http::ClientRequest& request);
+
+/// Empty if the body is not JSON.
+template <class T>
+std::optional<AnswerOf<T>> decode(std::string body) {
+  using Whole = typename WholeOf<T>::type;
+  if constexpr (api::Described<Whole>) {
+    auto value = api::from_answer<Whole>(body);
+    if (!value) return std::nullopt;
+    return AnswerOf<T>{*std::move(value), std::move(body)};
+  } else {
+    return AnswerOf<T>{{}, std::move(body)};
+  }
+}
+
+/// Errors: bad_status for a status other than 2xx.
+std::expected<std::string, http::ClientError> body_of(
+    std::expected<http::ClientResponse, http::ClientError> response);
+
+/// For commands that make a few requests and need no thread. Works with agents of any version:
+/// fields that an answer lacks have their defaults.
 ///
 /// Errors:  as http::fetch(); bad_status for a status other than 2xx, with a body that
 ///          api::from_answer<api::Error>() reads; not_http for an answer that is not JSON.
@@ -66,11 +104,11 @@ class Client {
   using Result = std::expected<T, http::ClientError>;
 
   explicit Client(http::ServerAddress server, std::string token = {})
-      : server_(std::move(server)),
-        token_([token = std::move(token)] { return Result<std::string>(token); }) {}
-  /// Asks for the token before each connection. An error fails the call, and nothing is sent.
-  Client(http::ServerAddress server, std::function<Result<std::string>()> token)
-      : server_(std::move(server)),
+      : servers_{std::move(server)},
+        token_([token = std::move(token)](const auto&) { return Token(token); }) {}
+  /// Each request goes to the first of the servers that takes a connection.
+  Client(std::vector<http::ServerAddress> servers, TokenSource token)
+      : servers_(std::move(servers)),
         token_(std::move(token)) {}
 
   template <class T, class Body>
@@ -78,14 +116,8 @@ class Client {
                                          const Request<Body>& request = {}) const {
     auto body = fetch(encode(operation, request), request.timeout);
     if (!body) return std::unexpected(std::move(body).error());
-    using Whole = typename WholeOf<T>::type;
-    if constexpr (api::Described<Whole>) {
-      auto value = api::from_answer<Whole>(*body);
-      if (!value) return std::unexpected(not_json());
-      return AnswerOf<T>{*std::move(value), *std::move(body)};
-    } else {
-      return AnswerOf<T>{{}, *std::move(body)};
-    }
+    if (auto answer = decode<T>(*std::move(body))) return *std::move(answer);
+    return std::unexpected(not_json());
   }
 
   /// Reads the events of a stream until the callback stops it or the connection ends.
@@ -114,23 +146,11 @@ class Client {
                                           std::chrono::milliseconds timeout) const;
   static http::ClientError not_json();
 
-  template <class T, class Body>
-  [[nodiscard]] http::ClientRequest encode(const api::Operation<T, Body>& operation,
-                                           const Request<Body>& request) const {
-    http::ClientRequest encoded{.method = std::string(operation.method),
-                                .target = target_of(operation.pattern, request.path, request.query),
-                                .if_match = request.if_match,
-                                .stop = request.stop};
-    if constexpr (std::same_as<Body, api::Text>) {
-      encoded.body = request.body.text;
-    } else if constexpr (!std::same_as<Body, api::None>) {
-      encoded.body = api::to_json(request.body);
-    }
-    return encoded;
-  }
+  template <class T, class Send>
+  Result<T> at_first_reachable(http::ClientRequest& request, const Send& send) const;
 
-  http::ServerAddress server_;
-  std::function<Result<std::string>()> token_;
+  std::vector<http::ServerAddress> servers_;
+  TokenSource token_;
 };
 
 }  // namespace rollcall::client

@@ -16,6 +16,7 @@ namespace {
 struct EventCursor {
   std::function<void(const std::string& json)> callback;
   std::uint64_t since = 0;
+  std::string agent;
   /// The agent's life, and when it was last seen with that.
   std::string life;
   LeaseClock::time_point seen = LeaseClock::now();
@@ -35,7 +36,12 @@ struct EventCursor {
     const auto now = LeaseClock::now();
     const bool is_younger =
         std::chrono::duration<double>(status.uptime_s) < now - std::exchange(seen, now);
-    if (std::exchange(life, status.id) != status.id && is_younger) {
+    const bool is_new_life = std::exchange(life, status.id) != status.id;
+    const bool is_other = std::exchange(agent, status.name) != status.name;
+    if (is_other) {
+      warn(status.event_index, "events now come from " + agent +
+                                   ", which has its own event numbers; some may be missing");
+    } else if (is_new_life && is_younger) {
       warn(0, "the agent was restarted, and its event numbers start at 1 again");
     }
   }
@@ -77,44 +83,44 @@ auto read_frame(const http::StreamEvent& frame) {
 }  // namespace
 
 AgentLink::Result<AgentLink::Feed> event_feed(
-    const AgentLink& link, std::optional<std::uint64_t> since,
+    AgentLink& link, std::optional<std::uint64_t> since,
     std::function<void(const std::string& json)> callback) {
   const auto first = link.call(api::get_status);
   if (!first) return std::unexpected(first.error());
   const auto cursor = std::make_shared<EventCursor>(
-      EventCursor{std::move(callback), since.value_or(first->event_index), first->id});
-  const auto target = [link,
-                       cursor](const std::stop_token& stop) -> AgentLink::Result<std::string> {
+      EventCursor{std::move(callback), since.value_or(first->event_index), first->name, first->id});
+  const auto resume = [&link,
+                       cursor](const std::stop_token& stop) -> AgentLink::Result<api::Watch> {
     const auto status = link.call_once(api::get_status, {.stop = stop});
     if (!status) return std::unexpected(status.error());
     cursor->on_status(*status);
-    return target_of(api::follow_events.pattern, {}, {{"since", std::to_string(cursor->since)}});
+    return api::Watch{.type = api::WatchType::events, .since = cursor->since};
   };
-  return AgentLink::Feed{target, std::bind_front(&EventCursor::on_frame, cursor)};
+  return AgentLink::Feed{resume, std::bind_front(&EventCursor::on_frame, cursor)};
 }
 
 AgentLink::Feed service_feed(const std::string& service, OnInstances callback) {
-  const auto target = [service](const std::stop_token&) {
-    return target_of(api::watch_service.pattern, {&service, 1});
+  const auto resume = [service](const std::stop_token&) {
+    return api::Watch{.type = api::WatchType::service, .name = service};
   };
-  auto on_event = [callback = std::move(callback), told = std::optional<ServiceInstances>()](
-                      const http::StreamEvent& frame) mutable {
+  const auto told = std::make_shared<std::optional<ServiceInstances>>();
+  auto on_event = [callback = std::move(callback), told](const http::StreamEvent& frame) {
     auto found = api::from_answer<api::InstanceList>(frame.data);
-    if (frame.type != "service" || !found || found->instances == told) return;
-    callback(told.emplace(std::move(found->instances)));
+    if (frame.type != "service" || !found || found->instances == *told) return;
+    callback(told->emplace(std::move(found->instances)));
   };
-  return {target, std::move(on_event)};
+  return {resume, std::move(on_event), [told] { told->reset(); }};
 }
 
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback) {
   const auto group = std::make_shared<Group>();
-  const auto target = [name, group](const std::stop_token&) {
+  const auto resume = [name, group](const std::stop_token&) {
     *group = {};  // the agent may follow another log by now
-    return target_of(api::watch_group.pattern, {&name, 1}, {{"wait", "true"}});
+    return api::Watch{.type = api::WatchType::group, .name = name};
   };
   using Stamp = std::pair<std::uint64_t, std::uint64_t>;
-  auto on_event = [group, callback = std::move(callback),
-                   told = std::optional<Stamp>()](const http::StreamEvent& frame) mutable {
+  const auto told = std::make_shared<std::optional<Stamp>>();
+  auto on_event = [group, told, callback = std::move(callback)](const http::StreamEvent& frame) {
     if (frame.type == "reset") {
       *group = read_frame<api::Group>(frame);
     } else if (frame.type == "view") {
@@ -123,23 +129,9 @@ AgentLink::Feed group_feed(const std::string& name, OnGroup callback) {
       return;
     }
     const Stamp stamp(group->view.number, group->view.index);
-    if (std::exchange(told, stamp) != stamp) callback(*group);
+    if (std::exchange(*told, stamp) != stamp) callback(*group);
   };
-  return {target, std::move(on_event)};
-}
-
-AgentLink::Feed view_feed(const std::string& name, std::uint64_t since,
-                          const runtime::GroupAccess::Listener& listener) {
-  const auto last = std::make_shared<std::string>(std::to_string(since));
-  const auto target = [name, last](const std::stop_token&) {
-    return target_of(api::watch_group.pattern, {&name, 1}, {{"since", *last}});
-  };
-  const auto on_event = [listener, last](const http::StreamEvent& frame) {
-    if (!frame.id.empty()) *last = frame.id;
-    if (frame.type == "reset") listener.on_group(read_frame<api::Group>(frame));
-    if (frame.type == "view") listener.on_change(read_frame<api::ViewChange>(frame));
-  };
-  return {target, on_event, listener.on_reconnect};
+  return {resume, std::move(on_event), [told] { told->reset(); }};
 }
 
 }  // namespace rollcall::client

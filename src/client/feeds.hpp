@@ -3,7 +3,6 @@
 #pragma once
 
 #include "client/agent_link.hpp"
-#include "runtime/embedding/group_access.hpp"
 
 namespace rollcall::client {
 
@@ -11,13 +10,10 @@ namespace rollcall::client {
 
 /// Asks the agent for its newest index, so that no event after this call is missed.
 AgentLink::Result<AgentLink::Feed> event_feed(
-    const AgentLink& link, std::optional<std::uint64_t> since,
+    AgentLink& link, std::optional<std::uint64_t> since,
     std::function<void(const std::string& json)> callback);
 AgentLink::Feed service_feed(const std::string& service, OnInstances callback);
 /// The whole group after each view.
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback);
-/// Every view after `since`.
-AgentLink::Feed view_feed(const std::string& name, std::uint64_t since,
-                          const runtime::GroupAccess::Listener& listener);
 
 }  // namespace rollcall::client

@@ -10,10 +10,12 @@
 
 namespace rollcall::client {
 
+/// A client waits this much longer than it lets the agent wait.
+inline constexpr std::chrono::milliseconds answer_margin{500};
+
 /// A request that needs the voters. The agent gives up first, and says why.
 template <class Body = api::None>
 Request<Body> agreed_request(const std::vector<std::string>& path, Duration timeout) {
-  constexpr std::chrono::milliseconds answer_margin{500};
   const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
   return {
       .path = path, .query = {{"timeout", duration_text(time)}}, .timeout = time + answer_margin};
@@ -37,7 +39,6 @@ inline Request<> renewal_request(const LeaseHolder& holder, Duration timeout) {
   Request<> request = agreed_request({holder.group, holder.id}, timeout);
   if (holder.incarnation == 0) return request;
   request.query.emplace_back("incarnation", std::to_string(holder.incarnation));
-  if (!holder.process.empty()) request.query.emplace_back("process", holder.process);
   return request;
 }
 

@@ -1,12 +1,17 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <atomic>
 #include <cstdio>
+#include <mutex>
 
+#include "api/conversions.hpp"
 #include "client/agent_link.hpp"
 #include "client/feeds.hpp"
-#include "client/remote_group.hpp"
-#include "io/system/process_limits.hpp"
+#include "client/lease_requests.hpp"
+#include "io/system/background.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/forks.hpp"
 #include "rollcall/client.hpp"
 #include "schema/errors.hpp"
 
@@ -19,6 +24,14 @@ std::expected<void, Error> without_value(const std::expected<T, Error>& answer) 
   return {};
 }
 
+/// An answer as the library's own type.
+template <class T>
+auto converted(const std::expected<client::Answer<T>, Error>& answer)
+    -> std::expected<decltype(api::from_api(*answer)), Error> {
+  if (!answer) return std::unexpected(answer.error());
+  return api::from_api(*answer);
+}
+
 /// In a path, an empty value would name another operation.
 std::unexpected<Error> missing_value(std::string_view field) {
   return std::unexpected(invalid_option(field, "it must not be empty"));
@@ -26,28 +39,92 @@ std::unexpected<Error> missing_value(std::string_view field) {
 
 }  // namespace
 
-class Client::Impl : public client::AgentLink {
+/// Has one link for each process: a forked child opens its own at its first call.
+class Client::Impl {
  public:
-  explicit Impl(AgentLink link) : AgentLink(std::move(link)) {}
+  using AgentLink = client::AgentLink;
+
+  explicit Impl(const ClientOptions& options) : options_(AgentLink::with_defaults(options)) {}
   Impl(const Impl&) = delete;
   Impl& operator=(const Impl&) = delete;
-  ~Impl() { close(); }
+  ~Impl() {
+    try {
+      close();
+    } catch (...) {
+      runtime::report_exception("a client was not closed in order");
+    }
+    delete current_.load();
+  }
 
-  [[nodiscard]] Result<Subscription> watch(Feed feed, OnError on_error) const {
+  /// Takes no lock of the parent, because one of its threads might have held it during the fork.
+  std::expected<std::shared_ptr<AgentLink>, Error> link() {
+    ProcessLink& own = of_this_process();
+    const std::lock_guard lock(own.mutex);
+    if (is_closed_) return std::unexpected(Error{ErrorCode::closed, "the client is closed"});
+    if (own.link) return own.link;
+    auto opened = AgentLink::open(options_);
+    if (opened) own.link = *opened;
+    return opened;
+  }
+
+  /// The link's thread and connections end with its last candidate or watch.
+  void close() {
+    ProcessLink& own = of_this_process();
+    std::unique_lock lock(own.mutex);
+    is_closed_ = true;
+    const auto closing = std::exchange(own.link, nullptr);
+    lock.unlock();
+    if (closing) closing->close();
+  }
+
+  /// Calls `use` with the link, or returns why there is none.
+  template <class Use>
+  std::invoke_result_t<Use, AgentLink&> with_link(const Use& use) {
+    const auto own = link();
+    if (!own) return std::unexpected(own.error());
+    return use(**own);
+  }
+
+  template <class T, class Body>
+  auto call(const api::Operation<T, Body>& operation, const client::Request<Body>& request = {}) {
+    return with_link([&](AgentLink& own) { return own.call(operation, request); });
+  }
+
+  [[nodiscard]] Duration timeout() const { return options_.timeout; }
+
+  std::expected<Subscription, Error> watch(AgentLink::Feed feed, OnError on_error) {
     feed.on_error = std::move(on_error);
     if (!feed.on_error) {
       feed.on_error = [](const Error& error) {
         std::fprintf(stderr, "rollcall: a watch is out of date: %s\n", error.message.c_str());
       };
     }
-    return follow(std::move(feed));
+    return with_link([&](AgentLink& own) { return own.follow(std::move(feed)); });
   }
+
+ private:
+  struct ProcessLink {
+    std::shared_ptr<AgentLink> link;
+    runtime::ForkMark fork;
+    std::mutex mutex;
+  };
+
+  ProcessLink& of_this_process() {
+    ProcessLink* known = current_;
+    if (known != nullptr && !known->fork.is_inherited()) return *known;
+    auto own = std::make_unique<ProcessLink>();
+    return current_.compare_exchange_strong(known, own.get()) ? *own.release() : *known;
+  }
+
+  ClientOptions options_;
+  std::atomic<ProcessLink*> current_ = nullptr;
+  std::atomic<bool> is_closed_ = false;
 };
 
 std::expected<Client, Error> Client::create(const ClientOptions& options) {
-  auto link = client::AgentLink::open(options);
-  if (!link) return std::unexpected(std::move(link).error());
-  return Client(std::make_shared<Impl>(*std::move(link)));
+  auto impl = std::make_shared<Impl>(options);
+  if (const auto link = impl->link(); !link) return std::unexpected(link.error());
+  return Client(std::move(impl));
 }
 
 Client::Client(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -61,21 +138,24 @@ void Client::close() {
 
 std::expected<void, Error> Client::wait_until_ready(std::chrono::nanoseconds timeout) {
   using std::chrono::milliseconds;
+  const auto own = impl_->link();
+  if (!own) return std::unexpected(own.error());
+  client::AgentLink& link = **own;
   const auto each = std::chrono::ceil<milliseconds>(
       std::clamp<Duration>(timeout, milliseconds(100), impl_->timeout()));
   std::expected<void, Error> ready;
-  runtime::poll_until(impl_->closing(), timeout, [&] {
+  runtime::poll_until(link.closing(), timeout, [&] {
     ready = without_value(
-        impl_->call_once(api::get_readiness, {.query = {{"for", "serving"}}, .timeout = each}));
+        link.call_once(api::get_readiness, {.query = {{"for", "serving"}}, .timeout = each}));
     if (!ready && ready.error().field == "for") {  // an older agent
-      ready = without_value(impl_->call_once(api::get_readiness, {.timeout = each}));
+      ready = without_value(link.call_once(api::get_readiness, {.timeout = each}));
     }
     // This also tries the token.
-    if (ready) ready = without_value(impl_->call_once(api::list_services, {.timeout = each}));
+    if (ready) ready = without_value(link.call_once(api::list_services, {.timeout = each}));
     return ready || (ready.error().code != ErrorCode::not_ready &&
                      ready.error().code != ErrorCode::unreachable);
   });
-  if (auto closed = impl_->why_closed()) return std::unexpected(*std::move(closed));
+  if (auto closed = link.why_closed()) return std::unexpected(*std::move(closed));
   return ready;
 }
 
@@ -105,7 +185,8 @@ std::expected<Subscription, Error> Client::watch_events(std::optional<std::uint6
 std::expected<Subscription, Error> Client::watch_events_as_json(
     std::optional<std::uint64_t> since, std::function<void(const std::string&)> callback,
     OnError on_error) {
-  auto feed = client::event_feed(*impl_, since, std::move(callback));
+  auto feed = impl_->with_link(
+      [&](auto& link) { return client::event_feed(link, since, std::move(callback)); });
   if (!feed) return std::unexpected(std::move(feed).error());
   return impl_->watch(*std::move(feed), std::move(on_error));
 }
@@ -148,7 +229,7 @@ std::expected<void, Error> Client::report_service(const std::string& id, Health 
 
 std::expected<Group, Error> Client::group(const std::string& name, Consistency consistency) const {
   if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
-  return client::converted(
+  return converted(
       impl_->call(api::get_group, client::read_request(name, consistency, impl_->timeout())));
 }
 
@@ -162,7 +243,7 @@ std::expected<GroupOutcome, Error> Client::join_group(const std::string& name,
                                                       const GroupMemberSpec& member) {
   if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
   if (auto error = name_error("id", member.id)) return std::unexpected(*std::move(error));
-  return client::converted(
+  return converted(
       impl_->call(api::join_group, client::join_request(name, member, impl_->timeout())));
 }
 
@@ -170,16 +251,13 @@ std::expected<GroupOutcome, Error> Client::leave_group(const std::string& name,
                                                        const std::string& id) {
   if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
   if (auto error = name_error("id", id)) return std::unexpected(*std::move(error));
-  return client::converted(
+  return converted(
       impl_->call(api::leave_group, client::agreed_request({name, id}, impl_->timeout())));
 }
 
 std::expected<Candidate, Error> Client::lead(const CandidateOptions& options,
                                              Candidate::OnChange on_change) {
-  if (auto closed = impl_->why_closed()) return std::unexpected(*std::move(closed));
-  if (auto shortage = runtime::descriptor_shortage()) return std::unexpected(*std::move(shortage));
-  return runtime::GroupAccess::stand(std::make_unique<client::RemoteGroup>(*impl_, options),
-                                     options, std::move(on_change));
+  return impl_->with_link([&](auto& link) { return link.lead(options, std::move(on_change)); });
 }
 
 }  // namespace rollcall

@@ -33,6 +33,7 @@ struct Settings : Options {
   std::string http_cert_file;
   std::string http_key_file;
   std::string http_client_ca_file;
+  std::string http_socket;
   /// "HOST:PORT"; empty: no DNS.
   std::string dns;
   std::string dns_domain = "rollcall";

@@ -120,6 +120,8 @@ constexpr auto keys = std::to_array<Key>({
     {"http",
      of<&S::http>(AddressField{.default_port = http_port, .off = AddressField::Off::allowed}),
      "Address of the HTTP API, or off.", Scope::local, Reload::at_start, http_aliases},
+    {"http-socket", of<&S::http_socket>(PathField{}),
+     "Also serve the HTTP API on this Unix socket, with the same tokens and without TLS."},
     {"http.allow_get_mutations", of<&S::http_allow_get_mutations>(SwitchField{}),
      "Also accept GET for /join, /leave, /switch and /set, which older clients use."},
     {"token-file", of<&S::token_file>(PathField{}),

@@ -62,3 +62,9 @@ class Installing(InstallCase):
                 $(pkg-config --cflags --libs rollcall)
             g++ -std=c++23 -shared -fPIC -Wl,-z,defs "$ROOT/examples/standby.cpp" \\
                 $(pkg-config --cflags --libs rollcall)""")
+
+    def test_a_client_links_without_the_member(self):
+        self.type(UNPACK + """
+            g++ -std=c++23 "$ROOT/examples/standby.cpp" \\
+                $(pkg-config --cflags --libs rollcall-client)
+            test "$(nm -C a.out | grep -c -e sqlite3 -e sodium -e consensus::)" = 0""")

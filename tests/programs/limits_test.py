@@ -18,7 +18,6 @@ from limits import *
 from rig import PATIENCE, eventually
 ID = "scheduler-7c9d8f6b5d-q8w7n"
 FOUNDER = dict(name=ID, bind="127.0.0.1:0", is_introducer=True, begin_after="0s")
-client = rollcall.Client(timeout=PATIENCE)
 """
 
 
@@ -48,10 +47,13 @@ class LimitsTest(unittest.TestCase):
             with tempfile.NamedTemporaryFile("w") as file:
                 print(os.environ["ROLLCALL_TOKEN"], file=file, flush=True)
                 client = rollcall.Client(token=f"@{file.name}", timeout=PATIENCE)
-                for count in range(4):
-                    with descriptors_left(count):
-                        assert "limit 256" in refusal(lambda: client.send_event("deploy")), count
+                with descriptors_left(0):
+                    assert "limit 256" in refusal(lambda: client.send_event("deploy"))
                 client.send_event("deploy")
+                for count in range(2):
+                    with descriptors_left(count):
+                        assert "limit 256" in refusal(rollcall.Client), count
+                        client.send_event("deploy")
         """))
 
     def test_a_limit_is_not_taken_for_a_bad_certificate_or_an_unknown_host(self):
@@ -61,64 +63,56 @@ class LimitsTest(unittest.TestCase):
                        check=True, capture_output=True)
         self.assert_passes(self.start(f"""
             secure = rollcall.Client("https://{machine.http}", ca_file="{ca}")
-            named = rollcall.Client("localhost:19480")
             with descriptors_left(0):
                 assert "limit 256" in refusal(secure.members)
+            secure.close()
             become_only_process_of_user()
+            named = rollcall.Client("localhost:19480")
             with threads_at_most(1):
                 assert "pids limit" in refusal(named.members)
-            with descriptors_left(3):
+            with descriptors_left(0):
                 assert "limit 256" in refusal(named.members)
         """))
 
-    def test_a_lease_outlasts_a_renewal_without_descriptors(self):
-        self.assert_passes(self.start("""
-            import resource
-            with client.lead("burst", ID) as lease:
-                limits = resource.getrlimit(resource.RLIMIT_NOFILE)
-                resource.setrlimit(resource.RLIMIT_NOFILE, (3, limits[1]))
-                eventually(lambda: lease.time_left < 6.5)
-                resource.setrlimit(resource.RLIMIT_NOFILE, limits)
-                eventually(lambda: lease.time_left > 6.5)
-        """))
+    def test_a_release_reaches_a_restarted_agent_without_a_free_descriptor(self):
+        holder = self.start("""
+            client = rollcall.Client(timeout=PATIENCE)
+            with contextlib.ExitStack() as later, client.lead("burst", ttl=3600) as lease:
+                later.enter_context(descriptors_left(0))
+                print("token", lease.token)
+                input()
+        """)
+        holder.token()
+        machine.stop()
+        machine.start()
+        machine.client()
+        holder.communicate(b"\n", PATIENCE)
+        self.assert_passes(holder)
+        self.assertEqual(machine.ids("burst"), [])
 
-    def test_one_lease_too_many_is_refused_and_the_others_are_renewed(self):
+    def test_further_leases_and_their_renewals_need_no_descriptor_or_thread(self):
         self.assert_passes(self.start("""
-            leases = []
-            with descriptors_left(100), contextlib.ExitStack() as held:
-                def take_all():
-                    for number in range(100):
-                        leases.append(held.enter_context(client.lead(f"order-{number}", ID)))
-                assert "limit 256" in refusal(take_all)
-                assert len(leases) >= 10
+            become_only_process_of_user()
+            client = rollcall.Client(timeout=PATIENCE)
+            with client.lead("order"), descriptors_left(0), threads_at_most(1), \\
+                    contextlib.ExitStack() as held:
+                leases = [held.enter_context(client.lead(f"order-{n}")) for n in range(300)]
                 eventually(lambda: leases[-1].time_left < 8)
-                for lease in reversed(leases):
-                    eventually(lambda: lease.time_left > 8)
+                eventually(lambda: all(lease.time_left > 8 for lease in leases))
         """))
 
     def test_a_client_without_threads_refuses_watches_and_leases(self):
         self.assert_passes(self.start("""
             become_only_process_of_user()
+            client = rollcall.Client(timeout=PATIENCE)
             with threads_at_most(1):
+                assert "pids limit" in refusal(rollcall.Client)
                 assert "pids limit" in refusal(lambda: client.watch("web"))
+                assert "pids limit" in refusal(client.lead("threads", ID).__enter__)
                 assert client.members()
-            for count in 1, 2:
-                with threads_at_most(count):
-                    assert "pids limit" in refusal(client.lead("threads", ID).__enter__)
-            with client.lead("threads", ID) as lease:
+            with threads_at_most(3), client.lead("threads", ID) as lease:
                 lease.check()
         """))
-
-    def test_a_standby_without_a_thread_for_its_stream_takes_over(self):
-        with machine.client().lead("standby", FIRST) as lease:
-            standby = self.start("""
-                become_only_process_of_user()
-                with threads_at_most(3), client.lead("standby", ID) as lease:
-                    print("token", lease.token)
-            """)
-            eventually(lambda: len(machine.ids("standby")) == 2, standby.said)
-        self.assertGreater(standby.token(), lease.token)
-        self.assert_passes(standby)
 
     def test_an_agent_is_refused_or_works_wherever_a_limit_lies(self):
         self.assert_passes(self.start("""

@@ -73,14 +73,15 @@ class Machine:
         init = rig.run(PROGRAM, "init", "--dir", self.directory, "--name", self.name, "--data-dir",
                        self.directory / "data", "--bind", self.bind, "--http", self.http, *joining)
         assert init.wait() == 0, init.said()
-        self.token, line = subprocess.check_output(
-            [PROGRAM, "token", "create", "write"], text=True).splitlines()
+        self.token = rig.token
+        self.socket = rig.directory / f"{self.host}.sock"
         with (self.directory / "tokens").open("a") as tokens:
-            print(line, file=tokens)
+            print(rig.token_line, file=tokens)
         self.start()
 
     def start(self) -> None:
-        self.agent = self.rig.run(PROGRAM, "agent", "--config", self.directory / "rollcall.yaml")
+        self.agent = self.rig.run(PROGRAM, "agent", "--config", self.directory / "rollcall.yaml",
+                                  "--http-socket", self.socket)
 
     def stop(self, how: int = signal.SIGTERM) -> None:
         self.agent.send_signal(how)
@@ -111,6 +112,8 @@ class Rig(contextlib.ExitStack):
     def __init__(self) -> None:
         super().__init__()
         self.directory = pathlib.Path(self.enter_context(tempfile.TemporaryDirectory()))
+        self.token, self.token_line = subprocess.check_output(
+            [PROGRAM, "token", "create", "write"], text=True).splitlines()
         self._logs = itertools.count()
         self._machines: list[Machine] = []
 

@@ -6,6 +6,7 @@ import os
 import pathlib
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 import unittest
@@ -127,14 +128,50 @@ class Witnesses(unittest.TestCase):
         first.end()
         self.expect_kept()
 
-    def test_a_client_in_another_pid_namespace_keeps_its_full_lease(self):
-        wrapper = ["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc"]
+    def container(self, *flags):
+        wrapper = ["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc", *flags]
         if subprocess.run([*wrapper, "true"]).returncode != 0:
             self.skipTest("namespaces are not allowed here")
-        first = self.hold(wrapper=wrapper)
+        return wrapper
+
+    def test_a_client_in_another_pid_namespace_is_watched(self):
+        first = self.hold(wrapper=self.container(), then="print(lease.watched, flush=True)")
+        first.says("True")
+        first.end()
+        self.expect_gone()
+
+    def test_a_client_in_another_network_is_watched_through_the_socket(self):
+        first = self.hold(access=f"Client('unix:{self.here.socket}')",
+                          wrapper=self.container("--net"))
         first.token()
         first.end()
-        self.expect_kept()
+        self.expect_gone()
+
+    def test_the_end_of_a_container_ends_the_lease_of_group_lead(self):
+        for init in [], ["sh", "-c", '"$@"; true', "sh"]:
+            first = self.here.run(*self.container(), *init, PROGRAM, "group", "lead", self.group,
+                                  FIRST, "--ttl", "1h", "--", "sh", "-c", "echo token 1; exec cat")
+            first.token()
+            first.end()
+            self.expect_gone()
+
+    def test_the_abstract_socket_takes_only_an_offer_and_only_once(self):
+        call = {"action": "join", "group": self.group, "id": FIRST, "watch": True}
+        offer = self.here.ask("POST", "/v1/leases", {"calls": [call]})[1]["offer"]
+        descriptors = [*os.pipe(), os.pidfd_open(os.getpid())]
+        for descriptor in descriptors:
+            self.addCleanup(os.close, descriptor)
+
+        def status(request):
+            with socket.socket(socket.AF_UNIX) as agent:
+                agent.connect("\0" + offer["socket"][1:])
+                head = f"{request} HTTP/1.0\r\nAuthorization: Bearer {self.here.token}\r\n\r\n"
+                socket.send_fds(agent, [head.encode()], descriptors[::2])
+                return int(agent.recv(4096).split()[1])
+
+        self.assertEqual(status("GET /v1/members"), 404)
+        self.assertEqual(status("PUT /v1/witnesses/guessed"), 400)
+        self.assertEqual([status(f"PUT /v1/witnesses/{offer['id']}") for _ in range(2)], [200, 400])
 
     def test_only_the_very_process_is_watched(self):
         bystander = self.rig.run("cat")
@@ -168,13 +205,22 @@ class Witnesses(unittest.TestCase):
         eventually(lambda: note.exists() and FIRST in note.read_text())
         return first, access, directory
 
-    def test_a_member_restarts_and_leads_although_its_child_lives(self):
-        first, access, _ = self.hold_as_member(
-            then="os.fork() or print('child leads:', lease.held, flush=True)")
+    def test_a_member_restarts_and_leads(self):
+        first, access, _ = self.hold_as_member()
+        token = first.token()
+        first.end()
+        self.assertGreater(self.hold(access=access).token(), token)
+
+    def test_a_member_restarts_but_ends_no_lease_while_its_child_lives(self):
+        first, access, directory = self.hold_as_member(
+            then="input(); os.fork() or print('child leads:', lease.held, flush=True)")
+        os.write(first.stdin.fileno(), b"\n")
         first.says("child leads: False")
+        eventually(lambda: FIRST not in (directory / "own-leases").read_text())
         first.kill()
         first.wait()
-        self.assertGreater(self.hold(access=access).token(), first.token())
+        self.hold(NEXT, access)
+        self.expect_kept()
 
     def test_a_copy_of_the_data_directory_ends_no_lease(self):
         first, access, directory = self.hold_as_member()

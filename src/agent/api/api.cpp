@@ -62,12 +62,13 @@ std::optional<http::Response> refuse_unless_operator(const ApiContext& context,
   return context.sign_in->objection(request, http::Right::operate, TokenGate::Clock::now());
 }
 
-http::Response failure_response(const Error& error) {
+http::Problem failure_problem(const Error& error) {
   const Meaning meaning = meaning_of(error.code);
-  http::Response response = http::error_response({.status = meaning.status,
-                                                  .code = meaning.code,
-                                                  .message = error.message,
-                                                  .field = error.field});
+  return {meaning.status, meaning.code, error.message, error.field};
+}
+
+http::Response failure_response(const Error& error) {
+  http::Response response = http::error_response(failure_problem(error));
   const bool is_worth_another_try =
       error.code == ErrorCode::no_quorum || error.code == ErrorCode::overloaded;
   if (is_worth_another_try) response.headers.emplace_back("Retry-After", "1");
@@ -92,6 +93,8 @@ http::Router make_api(const ApiContext& context, http::Guard guard) {
   add_reference_routes(routes);
   add_switch_routes(routes);
   add_group_routes(routes);
+  add_lease_routes(routes);
+  add_watch_routes(routes, router);
   add_openapi_route(routes, router);
   return router;
 }

@@ -34,6 +34,8 @@ struct ApiContext {
   Metrics* metrics = nullptr;
   /// Null where the agent asks for no token.
   SignIn* sign_in = nullptr;
+  /// The abstract socket that takes the descriptors of clients; empty if there is none.
+  std::string witness_socket = {};
 };
 
 /// The refusal if the client may not operate this agent, for a route that also serves other roles.
@@ -46,6 +48,7 @@ std::optional<http::Response> refuse_unless_operator(const ApiContext& context,
 http::Router make_api(const ApiContext& context, http::Guard guard);
 
 /// How an error of the embedding API is answered.
+http::Problem failure_problem(const Error& error);
 http::Response failure_response(const Error& error);
 
 }  // namespace rollcall::agent

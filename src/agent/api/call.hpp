@@ -132,6 +132,9 @@ void add_session_routes(Routes& routes);
 void add_reference_routes(Routes& routes);
 void add_switch_routes(Routes& routes);
 void add_group_routes(Routes& routes);
+void add_lease_routes(Routes& routes);
+/// After the routes of groups, services and events, which it uses.
+void add_watch_routes(Routes& routes, const http::Router& router);
 /// Describes what the router has by then.
 void add_openapi_route(Routes& routes, const http::Router& router);
 

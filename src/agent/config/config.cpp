@@ -26,6 +26,7 @@
 #include "base/unicode_controls.hpp"
 #include "discovery/dns_message.hpp"
 #include "http/server.hpp"
+#include "io/system/unix_socket.hpp"
 #include "runtime/embedding/checked_options.hpp"
 #include "runtime/network/resolver.hpp"
 #include "runtime/node/hosts_file.hpp"
@@ -34,6 +35,15 @@
 
 namespace rollcall::agent {
 namespace {
+
+std::vector<FieldProblem> problems_of_socket(const Settings& settings) {
+  const std::string& path = settings.http_socket;
+  if (path.starts_with('@') || path.contains(',') || path.size() > runtime::socket_name_bytes_max) {
+    return {{"http-socket", "allowed: the path of a file, with at most 107 bytes and no comma"}};
+  }
+  if (path.empty() || !settings.http.empty()) return {};
+  return {{"http-socket", "the HTTP API is off; also set http, for example to 127.0.0.1:7480"}};
+}
 
 using Json = nlohmann::ordered_json;
 
@@ -126,7 +136,7 @@ class Resolver {
     for (const auto& problems :
          {runtime::problems_of(settings), problems_of_domain(settings.dns_domain),
           problems_of_agreement(settings), problems_of_certificate(settings),
-          problems_of_handlers(settings)}) {
+          problems_of_handlers(settings), problems_of_socket(settings)}) {
       for (const FieldProblem& problem : problems) problems_.push_back(config_.placed(problem));
     }
   }

@@ -22,6 +22,7 @@
 #include "base/version.hpp"
 #include "http/guard.hpp"
 #include "io/system/durable_file.hpp"
+#include "io/system/random_seed.hpp"
 #include "member/readiness.hpp"
 
 namespace rollcall::agent {
@@ -165,6 +166,22 @@ std::string weakness_of_api(const Settings& settings, const std::string& address
   return text;
 }
 
+std::optional<StartFailure> listen_on_socket_file(http::Server& server, const Settings& settings) {
+  if (settings.http_socket.empty()) return std::nullopt;
+  // Nobody shows a certificate there, so the file's owner and group stand in for it.
+  const mode_t mode = settings.http_client_ca_file.empty() ? 0666 : 0660;
+  const auto bound = server.listen_unix(settings.http_socket, mode);
+  if (bound) return std::nullopt;
+  return StartFailure{
+      1, "agent: the HTTP API " + bound.error().message + "; choose another --http-socket PATH"};
+}
+
+/// The name is random, so that no other user can take it first. Empty if it cannot be bound.
+std::string listen_for_witnesses(http::Server& server) {
+  const std::string name = "@rollcall-" + random_word() + random_word();
+  return server.listen_unix(name, 0) ? name : "";
+}
+
 /// Clients of both APIs get at most half of the file descriptors: the member needs the rest.
 http::Limits api_limits(const Settings& settings) {
   http::Limits limits;
@@ -188,6 +205,8 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
     if (!bound) return std::unexpected(http_failure(config, bound.error()));
     server = std::move(*bound);
     config.settings.http = server->address();
+    if (auto failure = listen_on_socket_file(*server, config.settings))
+      return std::unexpected(*failure);
   }
   auto ports = DiscoveryPorts::bind(config.settings, limits);
   if (!ports) return std::unexpected(port_failure(config, ports.error()));
@@ -249,7 +268,8 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .knows_services = [this] { return this->knows_services(); },
       .wake_streams = [server = server_.get()] { server->wake_streams(); },
       .metrics = &metrics_,
-      .sign_in = sign_in_ ? &*sign_in_ : nullptr};
+      .sign_in = sign_in_ ? &*sign_in_ : nullptr,
+      .witness_socket = listen_for_witnesses(*server_)};
   router_.emplace(make_api(context, http::Guard(server_->address())));
   if (!sign_in_) return;
   router_->set_gate([this](const http::Request& request, http::Right needed) {

@@ -53,7 +53,9 @@ Failure not_an_agent(const AgentOptions& options, const std::string& what, const
 }  // namespace
 
 void add_agent_flags(CLI::App& command, AgentOptions& options) {
-  command.add_option("--http", options.http, "The agent's HTTP address")
+  command
+      .add_option("--http", options.http,
+                  "The agent's HTTP address or unix:PATH; several with commas")
       ->envname("ROLLCALL_HTTP")
       ->type_name("[https://]HOST:PORT")
       ->capture_default_str();
@@ -95,13 +97,16 @@ AgentOptions agent_of_environment(const std::string& http) {
                   .authorities = variable("ROLLCALL_CA_FILE").value_or("")}};
 }
 
-std::expected<http::ServerAddress, http::ClientError> server_of(const AgentOptions& options) {
-  auto server = http::parse_server(agent::without_quotes(options.http));
-  if (server && server->tls) {
-    server->tls = options.tls;
-    if (server->tls->key.empty()) server->tls->key = options.tls.certificate;
+std::expected<std::vector<http::ServerAddress>, http::ClientError> servers_of(
+    const AgentOptions& options) {
+  auto servers = http::parse_servers(agent::without_quotes(options.http));
+  if (!servers) return servers;
+  for (http::ServerAddress& server : *servers) {
+    if (!server.tls) continue;
+    server.tls = options.tls;
+    if (server.tls->key.empty()) server.tls->key = options.tls.certificate;
   }
-  return server;
+  return servers;
 }
 
 Failure failure_of(const http::ClientError& error, const AgentOptions& options,
@@ -145,7 +150,8 @@ Failure failure_of(const http::ClientError& error, const AgentOptions& options,
   return {.code = ExitCode::no_agent,
           .what = what,
           .why = "no agent answers at " + options.http + " (" + error.message + ")",
-          .todo = advice_on_absence(server_of(options).value_or(http::ServerAddress()))};
+          .todo = advice_on_absence(
+              servers_of(options).value_or(std::vector{http::ServerAddress()}).front())};
 }
 
 Failure failure_of_status(unsigned status, const std::string& body, const std::string& what) {
@@ -180,13 +186,13 @@ Failure failure_of_status(unsigned status, const std::string& body, const std::s
 }
 
 Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what) {
-  const auto server = server_of(options);
-  if (!server) return std::unexpected(failure_of(server.error(), options, what));
+  const auto servers = servers_of(options);
+  if (!servers) return std::unexpected(failure_of(servers.error(), options, what));
   if (const std::string problem = token_file_problem(options.token); !problem.empty()) {
     return bad_usage(what, "--token: " + problem);
   }
   return client::Client(
-      *server, [server = *server, given = options.token] { return token_for(server, given); });
+      *servers, [given = options.token](const auto& server) { return token_for(server, given); });
 }
 
 Outcome<void> ask_members(const AgentOptions& options, const std::string& what,

@@ -23,7 +23,7 @@ namespace rollcall::cli {
 
 /// Which agent a command talks to, and how its answer is shown.
 struct AgentOptions {
-  /// "HOST:PORT", or the same behind "https://".
+  /// As http::parse_servers() reads it.
   std::string http = "127.0.0.1:7480";
   std::string token = {};
   /// What an agent behind TLS is checked by, and shown.
@@ -44,8 +44,9 @@ AgentOptions agent_of_environment(const std::string& http);
 /// A client of the agent; `what` is the command, for messages. Errors: usage.
 Outcome<client::Client> client_of(const AgentOptions& options, const std::string& what);
 
-/// The address of the agent, read.
-std::expected<http::ServerAddress, http::ClientError> server_of(const AgentOptions& options);
+/// The addresses of the agents, read. There is at least one.
+std::expected<std::vector<http::ServerAddress>, http::ClientError> servers_of(
+    const AgentOptions& options);
 /// The failure that an error of the client means to the user.
 Failure failure_of(const http::ClientError& error, const AgentOptions& options,
                    const std::string& what);

@@ -10,13 +10,15 @@
 #include <unistd.h>
 
 #include "agent/config/config.hpp"
-#include "cli/client/listeners.hpp"
 #include "cli/install/machine_files.hpp"
 #include "cli/install/machine_unit.hpp"
+#include "client/tokens.hpp"
 #include "documents/documents.hpp"
 
 namespace rollcall::cli {
 namespace {
+
+using client::destinations_of;
 
 constexpr std::size_t token_file_bytes_max = 4096;
 
@@ -51,18 +53,6 @@ std::expected<std::string, std::string> token_in_file(const std::filesystem::pat
   std::string token = text->substr(0, text->find_first_of(" \t\r\n"));
   if (token.empty()) return std::unexpected("does not start with a token");
   return token;
-}
-
-/// Where a connection may arrive. Empty for a host name, which could resolve to anything.
-std::vector<Address> destinations_of(const http::ServerAddress& server) {
-  const auto numeric = [&](const std::string& host) {
-    return parse_address(to_text(HostPort{host, server.port}));
-  };
-  const auto address = numeric(server.host);
-  if (server.host == "localhost" || (address && address->is_unspecified())) {
-    return {*numeric("127.0.0.1"), *numeric("::1")};
-  }
-  return address ? std::vector{*address} : std::vector<Address>();
 }
 
 bool is_local_agent(const http::ServerAddress& server) {
@@ -108,15 +98,7 @@ std::expected<std::string, http::ClientError> token_for(const http::ServerAddres
   if (!given.empty()) return given;
   const auto token = token_in_file(local_agent().paths.operator_token);
   if (!token || !is_local_agent(server)) return "";
-  bool is_listening = false;
-  for (const Address& address : destinations_of(server)) {
-    const auto users = users_listening_at(address);
-    if (!users || !std::ranges::all_of(*users, may_run_agent)) return "";
-    is_listening = is_listening || !users->empty();
-  }
-  if (is_listening) return *token;
-  // An agent that starts right now would answer a request without a token with a final 401.
-  return std::unexpected(http::ClientError{http::ClientErrorCode::refused, "Connection refused"});
+  return client::if_listener_is_trusted(*token, server, may_run_agent);
 }
 
 std::string token_file_problem(const std::string& given) {
@@ -135,6 +117,7 @@ std::string advice_on_token() {
 }
 
 std::string advice_on_absence(const http::ServerAddress& server) {
+  if (!server.socket.empty()) return "check that it runs, and that its http-socket is this file";
   const LocalAgent& local = local_agent();
   const bool is_set_up = is_present(local.paths.config);
   if (is_set_up && is_local_agent(server)) return advice_on_start();

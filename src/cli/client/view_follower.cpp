@@ -3,9 +3,8 @@
 #include "cli/client/view_follower.hpp"
 
 #include <algorithm>
-#include <condition_variable>
 #include <iostream>
-#include <mutex>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -58,29 +57,19 @@ std::string next_target(const ViewPlan& plan) {
                      *plan.since);
 }
 
-void remark_on(const ViewPlan& plan, const std::string& text) {
-  if (!plan.is_quiet) remark(plan.what, text);
-}
-
-void pause_unless_stopped(const ViewPlan& plan, std::chrono::milliseconds time) {
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  std::condition_variable_any().wait_for(lock, plan.stop, time, [] { return false; });
-}
-
 /// Hands on a view, and has the plan go on after it.
 http::Flow take_view(const http::StreamEvent& event, ViewPlan& plan, const OnView& on_view) {
   const auto mark = api::answer_or_default<StreamMark>(event.data);
   const std::optional<std::uint64_t> number = mark.*plan.number;
   if (!number || (event.type != plan.event && event.type != "reset")) {
-    remark_on(plan, mark.message.empty() ? event.data : mark.message);
+    remark(plan.what, mark.message.empty() ? event.data : mark.message);
     return http::Flow::go_on;
   }
   if (event.type == "reset" && plan.since) {
     const std::string last = std::to_string(*plan.since);
-    remark_on(plan, (*plan.since > *number ? "there is no view " + last + " yet"
-                                           : "the views after " + last + " are no longer kept") +
-                        "; continuing with the current one");
+    remark(plan.what, (*plan.since > *number ? "there is no view " + last + " yet"
+                                             : "the views after " + last + " are no longer kept") +
+                          "; continuing with the current one");
   }
   plan.since = number;
   return on_view(event.data);
@@ -96,14 +85,14 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   for (bool is_first = true;; is_first = false) {
     bool has_opened = false;
     const auto end = client->follow(
-        {.target = next_target(plan), .stop = plan.stop}, {},
+        {.target = next_target(plan)}, {},
         {.opened = [&has_opened] { has_opened = true; },
          .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
-    if (plan.stop.stop_requested() || end == http::StreamEnd::stopped) return ExitCode::done;
+    if (end == http::StreamEnd::stopped) return ExitCode::done;
     if (!end && plan.awaits_group && is_unknown_group(end.error())) {
-      if (is_first) remark_on(plan, "nobody has joined this group yet; waiting");
+      if (is_first) remark(plan.what, "nobody has joined this group yet; waiting");
       well_at = Clock::now();
-      pause_unless_stopped(plan, retry_pause_min);
+      std::this_thread::sleep_for(retry_pause_min);
       continue;
     }
     if (has_opened) {
@@ -115,10 +104,10 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
       return std::unexpected(failure_of(end.error(), agent, plan.what));
     }
     if (has_opened) {
-      remark_on(plan, "the agent at " + agent.http + " stopped answering; trying again");
+      remark(plan.what, "the agent at " + agent.http + " stopped answering; trying again");
     }
     // An agent that ends every stream at once is not asked in a tight circle.
-    pause_unless_stopped(plan, pause);
+    std::this_thread::sleep_for(pause);
     pause = std::min(pause * 2, retry_pause_max);
   }
 }

@@ -34,12 +34,8 @@ struct ViewPlan {
   std::optional<std::uint64_t> StreamMark::* number = &StreamMark::view;
   /// How long to try again when the agent stops answering.
   std::chrono::milliseconds retry{60'000};
-  /// Whether remarks about the stream itself are left out; otherwise they go to stderr.
-  bool is_quiet = false;
   /// Whether to wait for a group that does not exist yet, instead of failing.
   bool awaits_group = false;
-  /// Ends the reading, from any thread.
-  std::stop_token stop = {};
 };
 
 /// Gets one view as the agent sent it. After a reset it is the whole group, and what was between is
@@ -47,7 +43,7 @@ struct ViewPlan {
 using OnView = std::function<http::Flow(const std::string& data)>;
 
 /// Reads the views of a group through broken connections and restarts, each once and none left
-/// out, until the callback has enough or the plan is stopped.
+/// out, until the callback has enough.
 ///
 /// Errors: what the agent said where it refused; no_agent when it did not answer at first, or not
 ///         again within the time to retry.

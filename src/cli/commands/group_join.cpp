@@ -5,18 +5,17 @@
 
 #include <fmt/format.h>
 
+#include "base/leading.hpp"
 #include "cli/commands/group_options.hpp"
 #include "cli/signal_queue.hpp"
+#include "client/lease_requests.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {
 namespace {
 
-using namespace std::chrono_literals;
-
 constexpr const char* ttl_default = "10s";
-constexpr auto retry_pause = 500ms;
 
 void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOptions& agent) {
   if (agent.json) return print_body(joined.body);
@@ -26,16 +25,27 @@ void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOpt
             << '\n';
 }
 
-/// Stays until a signal ends it; joins again when it was lost.
-Outcome<ExitCode> keep(GroupLease& lease, const std::string& what, const SignalQueue& signals) {
-  while (!signals.wait(retry_pause)) {
-    if (!lease.is_lost()) continue;
-    remark(what, "it was removed; joining again");
-    if (const auto joined = lease.join(); !joined) {
-      std::cerr << to_text(joined.error());
-    }
+/// Whether the client has a lease now. It joins again if it was removed.
+bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place) {
+  const auto renewed = ask(agent, place.what, api::renew_lease,
+                           client::renewal_request({place.group, place.id},
+                                                   LeaseTerms{place.spec.ttl}.request_timeout()));
+  if (renewed || renewed.error().agent_code != "unknown-member") return renewed.has_value();
+  remark(place.what, "it was removed; joining again");
+  const auto joined = take_place(agent, place);
+  if (!joined) std::cerr << to_text(joined.error());
+  return joined.has_value();
+}
+
+/// Stays until a signal ends it. This is no election: it shares an id that is in use.
+Outcome<ExitCode> keep(const AgentOptions& agent, const GroupPlace& place,
+                       const SignalQueue& signals) {
+  const LeaseTerms terms{place.spec.ttl};
+  bool is_held = true;
+  while (!signals.wait(is_held ? terms.heartbeat_interval() : terms.retry_interval())) {
+    is_held = renew_or_rejoin(agent, place);
   }
-  const auto left = lease.leave();
+  const auto left = give_up_place(agent, place, 0, ReleaseCause::left);
   if (!left && left.error().agent_code != "unknown-member") return std::unexpected(left.error());
   return ExitCode::done;
 }
@@ -46,7 +56,7 @@ struct GroupJoinOptions : ClientOptions {
 
 Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
   if (options.keeps && options.ttl.empty()) options.ttl = ttl_default;
-  const auto place = place_of(options, "group join");
+  auto place = place_of(options, "group join");
   if (!place) return std::unexpected(place.error());
   if (!options.keeps) {
     const auto answer = take_place(options.agent, *place);
@@ -55,12 +65,12 @@ Outcome<ExitCode> run_group_join(GroupJoinOptions& options) {
     return ExitCode::done;
   }
   const SignalQueue signals({SIGTERM, SIGINT, SIGHUP});
-  GroupLease lease(options.agent, *place, [] {});
-  const auto answer = lease.join();
+  const auto answer = take_place(options.agent, *place);
   if (!answer) return std::unexpected(answer.error());
   print_joined(*answer, options.agent);
   std::cout << std::flush;
-  return keep(lease, place->what, signals);
+  if (!answer->group.empty()) place->group = answer->group;
+  return keep(options.agent, *place, signals);
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
-#include "cli/lead/group_lease.hpp"
+#include "cli/lead/group_place.hpp"
 
 namespace rollcall::cli {
 

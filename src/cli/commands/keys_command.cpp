@@ -180,10 +180,11 @@ Outcome<ExitCode> tell(const KeysOptions& options, const KeysAnswer& report,
 
 /// Whether nobody can read what is sent to the agent.
 bool is_private(const AgentOptions& agent) {
-  const auto server = server_of(agent);
-  if (!server) return true;  // asking it says what is wrong
-  return server->tls || server->host.starts_with("127.") || server->host == "localhost" ||
-         server->host == "::1";
+  const auto servers = servers_of(agent);
+  if (!servers) return true;  // asking it says what is wrong
+  const http::ServerAddress& server = servers->front();
+  return server.tls || !server.socket.empty() || server.host.starts_with("127.") ||
+         server.host == "localhost" || server.host == "::1";
 }
 
 /// What was given on the command line, on standard input or in a file; "" if nothing was.

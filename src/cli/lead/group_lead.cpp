@@ -6,15 +6,20 @@
 #include <array>
 #include <csignal>
 #include <cstring>
+#include <thread>
 #include <utility>
 
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agent/config/config_sources.hpp"
+#include "base/leading.hpp"
+#include "cli/client/local_agent.hpp"
 #include "cli/lead/descendants.hpp"
 #include "cli/lead/group_lead_guardian.hpp"
 #include "cli/lead/group_lead_memory.hpp"
 #include "cli/signal_queue.hpp"
+#include "client/agent_link.hpp"
 #include "os/spawn.hpp"
 #include "terminal/text.hpp"
 
@@ -28,6 +33,9 @@ constexpr auto look_pause = 500ms;
 /// Between two looks at what a killed guardian left behind.
 constexpr auto orphan_pause = 10ms;
 
+/// The longest that a release is retried once the command has ended.
+constexpr Duration release_wait_max = 1min;
+
 /// Ends a wait for signals; from any thread.
 void nudge() {
   kill(getpid(), SIGRTMIN);
@@ -36,6 +44,42 @@ void nudge() {
 bool may_be_granted_later(const Failure& failure) {
   return failure.agent_code == "no-quorum" || failure.agent_code == "overloaded" ||
          failure.agent_code == "timeout" || failure.agent_code == "not-ready";
+}
+
+/// Runs in the guard after `group lead` was killed. If it fails, the lease runs out.
+void end_lease(const LeadPlan& plan, std::uint64_t incarnation) {
+  ::close(STDOUT_FILENO);  // a reader of the job's output must not wait for this
+  ::close(STDERR_FILENO);
+  const auto end = LeaseClock::now() + std::min(plan.place.spec.ttl, release_wait_max);
+  for (; LeaseClock::now() < end; std::this_thread::sleep_for(LeaseTerms::claim_pause)) {
+    const auto ended = give_up_place(plan.agent, plan.place, incarnation, ReleaseCause::expired);
+    if (ended) return;
+    if (ended.error().code != ExitCode::no_agent && !may_be_granted_later(ended.error())) return;
+  }
+}
+
+auto open_link(const AgentOptions& agent) {
+  return client::AgentLink::open({.http = std::string(agent::without_quotes(agent.http)),
+                                  .token = agent.token,
+                                  .ca_file = agent.tls.authorities,
+                                  .cert_file = agent.tls.certificate,
+                                  .cert_key_file = agent.tls.key},
+                                 [](const auto& server) { return token_for(server, ""); });
+}
+
+CandidateOptions candidate_options(const GroupPlace& place) {
+  return {.group = place.group,
+          .id = place.id,
+          .address = place.spec.address,
+          .meta = place.spec.meta,
+          .ttl = place.spec.ttl,
+          // The guard is a child, so the agent acts only if the whole container ends.
+          .ends_with_process = true,
+          .ends_with_member = place.spec.ends_with_member,
+          .leads_once = true,
+          .is_quiet = true,
+          .on_status = nudge,
+          .check = place.spec.check};
 }
 
 /// What the command finds, but for the view.
@@ -61,67 +105,40 @@ class Leading {
         others_(std::move(others)),
         margin_(LeaseTerms{.ttl = plan.place.spec.ttl}.margin()),
         give_up_at_(plan.wait ? LeaseClock::now() + *plan.wait : LeaseClock::time_point::max()),
-        memory_(plan.agent, plan.place.what, plan.place.group),
-        lease_(plan.agent, plan.place, nudge) {}
+        memory_(plan.agent, plan.place.what, plan.place.group) {}
 
   Outcome<ExitCode> run() {
-    if (auto ended = claim()) return *ended;
-    if (auto ended = await_turn()) {
-      static_cast<void>(lease_.leave());
-      return *ended;
-    }
+    if (auto ended = meet_agent()) return *ended;
+    auto link = open_link(plan_.agent);
+    if (!link) return refused(plan_.place.what, link.error().message);
+    link_ = *std::move(link);
+    if (auto ended = await_turn()) return *ended;
     return run_command();
   }
 
  private:
   using Ended = std::optional<Outcome<ExitCode>>;
 
-  /// Becomes a member of the group. An id that is there already is another process's, or that of an
-  /// earlier life, whose lease must end first: two processes of one id would both lead.
-  Ended claim() {
-    for (bool is_first = true;; is_first = false) {
-      const Outcome<bool> has = try_claim();
-      // An agent that has answered comes back; one that never did may have another address.
-      const bool is_away = has_met_agent_ && !has && has.error().code == ExitCode::no_agent;
-      if (!has && !is_away && !may_be_granted_later(has.error())) {
-        return std::unexpected(has.error());
+  /// An agent that has answered comes back, but one that never did may have another address.
+  Ended meet_agent() {
+    const auto answer = ask(plan_.agent, plan_.place.what, api::get_leader);
+    const bool has_others = plan_.agent.http.contains(',');
+    if (!answer && !may_be_granted_later(answer.error()) && !has_others) {
+      return std::unexpected(answer.error());
+    }
+    while (plan_.once_for) {
+      const auto last = memory_.last();
+      if (last) {
+        run_before_ = *last ? (*last)->view : 0;
+        break;
       }
-      if (has && *has) return std::nullopt;
-      if (is_first) {
-        remark(has ? plan_.place.id + " is in " + plan_.place.group +
-                         " already; waiting for its lease to end"
-                   : has.error().why + "; trying again");
+      if (!may_be_granted_later(last.error()) && last.error().code != ExitCode::no_agent) {
+        return std::unexpected(last.error());
       }
+      remark_once(last.error().why + "; trying again");
       if (auto ended = pause(LeaseClock::now() + LeaseTerms::claim_pause)) return ended;
     }
-  }
-
-  Outcome<bool> try_claim() {
-    if (plan_.once_for && !run_before_) {
-      const auto last = memory_.last();
-      if (!last) return std::unexpected(last.error());
-      run_before_ = *last ? (*last)->view : 0;
-    }
-    const auto before = member_since();
-    if (!before) return std::unexpected(before.error());
-    if (*before) return false;
-    const auto joined = lease_.join();
-    if (!joined) return std::unexpected(joined.error());
-    guardian_.witness(joined->incarnation);
-    if (joined->incarnation != 0) return lease_.claim(*joined, joined->incarnation);
-    const auto since = member_since();
-    if (since && lease_.claim(*joined, *since)) return true;
-    lease_.stop();
-    if (!since) return std::unexpected(since.error());
-    return false;
-  }
-
-  /// The view that a member of this id joined with; nothing: there is none.
-  Outcome<std::optional<std::uint64_t>> member_since() {
-    const auto group = agreed_group(plan_.agent, plan_.place.what, plan_.place.group);
-    if (group || group.error().code != ExitCode::no_agent) has_met_agent_ = true;
-    if (!group) return std::unexpected(group.error());
-    return joined_with(*group, plan_.place.id);
+    return std::nullopt;
   }
 
   /// Until the command may run; how to end, where it need not.
@@ -151,17 +168,57 @@ class Leading {
   }
 
   Ended await_leadership() {
-    while ((token_ = token_now()) == 0) {
-      if (!lease_.keeper().is_held()) {
-        remark("the lease has ended; joining again");
-        guardian_.witness(0);
-        lease_.stop();
-        if (auto ended = claim()) return ended;
-        continue;
+    for (;;) {
+      if (!candidate_ || (token_ != 0 && leadership().token == 0)) {
+        candidate_.reset();
+        auto next = link_->lead(candidate_options(plan_.place), {});
+        if (!next) return refused(plan_.place.what, next.error().message);
+        candidate_ = *std::move(next);
       }
-      if (auto ended = pause(LeaseClock::now() + 1s)) return ended;
+      const Candidate::Status status = candidate_->status();
+      if (auto ended = report_progress(status)) return ended;
+      token_ = leadership().token;
+      if (token_ != 0 && token_now() == token_) return std::nullopt;
+      const auto until = LeaseClock::now() + 1s;
+      if (status.has_tried) {
+        if (auto ended = pause(until)) return ended;
+      } else if (const auto signal = next_signal(until)) {  // --wait allows one whole attempt
+        return code(128 + *signal);
+      }
     }
+  }
+
+  /// Tells the guard and the user how the wait goes. Ends it if the agent refuses the join for
+  /// good.
+  Ended report_progress(const Candidate::Status& status) {
+    const std::uint64_t before = std::exchange(incarnation_, status.incarnation);
+    if (before != incarnation_) guardian_.witness(incarnation_);
+    if (before != incarnation_ && before != 0) remark("the lease has ended; joining again");
+    if (::getpid() == 1 && !status.why_unwatched.empty() && !std::exchange(has_warned_, true)) {
+      remark("if this container is killed, the lease lasts until its TTL: " + status.why_unwatched);
+    }
+    const auto error = candidate_->error();
+    if (!error || error->code == ErrorCode::unknown_member) return std::nullopt;
+    const bool is_final = error->code == ErrorCode::invalid_option ||
+                          error->code == ErrorCode::not_allowed || error->code == ErrorCode::denied;
+    if (is_final && incarnation_ == 0) {
+      const bool names_field = error->code == ErrorCode::invalid_option && !error->field.empty();
+      return refused(plan_.place.what, (names_field ? error->field + ": " : "") + error->message);
+    }
+    remark_once(error->message + (error->code == ErrorCode::name_in_use ? "" : "; trying again"));
     return std::nullopt;
+  }
+
+  /// Waits for an agent that restarts, unless a signal has asked this process to end.
+  void leave() {
+    candidate_->resign();
+    const auto end = LeaseClock::now() + std::min(plan_.place.spec.ttl, release_wait_max);
+    while (!is_told_to_end_ && !candidate_->status().has_left && LeaseClock::now() < end) {
+      if (const auto error = candidate_->error()) {
+        remark_once("the lease is not released yet: " + error->message + "; trying again");
+      }
+      if (next_signal(end)) return;
+    }
   }
 
   /// Until the moment or any news; how to end, where a signal or the patience says so.
@@ -188,30 +245,33 @@ class Leading {
 
   /// What the command may be begun with; 0: it may not.
   [[nodiscard]] std::uint64_t token_now() const {
-    return lease_.keeper().token(LeaseClock::now() + plan_.grace);
+    const auto [token, until] = leadership();
+    return LeaseClock::now() + plan_.grace < until ? token : 0;
+  }
+  [[nodiscard]] Candidate::Leadership leadership() const {
+    return candidate_->leadership().value_or(Candidate::Leadership());
   }
   /// So that the command has its grace and is gone before the lease could be another's.
-  [[nodiscard]] LeaseClock::time_point term_at() const { return kill_at() - plan_.grace; }
-  [[nodiscard]] LeaseClock::time_point kill_at() const { return lease_.keeper().deadline(); }
+  [[nodiscard]] LeaseClock::time_point term_at() { return kill_at() - plan_.grace; }
+  [[nodiscard]] LeaseClock::time_point kill_at() {
+    return deadline_ = std::max(deadline_, leadership().until);
+  }
 
   Outcome<ExitCode> run_command() {
     const WallTime began = std::chrono::system_clock::now();
     guardian_.hold_until(kill_at());
-    guardian_.witness(lease_.keeper().incarnation());
+    guardian_.witness(candidate_->status().incarnation);
     guardian_.run(token_);
     const GuardianReport end = supervise();
     if (end.kind == GuardianReport::Kind::lost) end_orphans();
     if (!loss_.empty()) {
-      // Without leaving: what is not this process's any more may be another's of the same id, and
-      // who could not be asked to renew will not answer now.
-      lease_.stop();
       return std::unexpected(Failure{.code = static_cast<ExitCode>(leadership_lost),
                                      .what = plan_.place.what,
                                      .why = loss_ + ", so the command was ended"});
     }
     const bool has_failed = end.kind == GuardianReport::Kind::failed;
     if (plan_.once_for && !has_failed && end.status == 0) remember(began);
-    static_cast<void>(lease_.leave());
+    leave();
     if (!has_failed) return code(end.status);
     return refused(plan_.place.what,
                    std::string("cannot start a process: ") + std::strerror(end.status));
@@ -244,16 +304,17 @@ class Leading {
       const auto next = std::min(LeaseClock::now() + look_pause, gone_by);
       const auto signal = next_signal(next, guardian_.reports());
       if (signal) guardian_.signal(*signal);
+      if (signal == SIGTERM || signal == SIGINT) is_told_to_end_ = true;
     }
   }
 
   [[nodiscard]] std::string loss_now() const {
     const std::string& group = plan_.place.group;
-    const GroupLease::Keeper keeper = lease_.keeper();
-    if (keeper.state() == LeaseState::removed) return plan_.place.id + " was removed from " + group;
-    if (keeper.leads_since() != token_) return plan_.place.id + " no longer leads " + group;
-    if (keeper.token(LeaseClock::now() + plan_.grace) == 0) return lapse_text();
-    return {};
+    if (token_now() == token_) return {};
+    if (candidate_->status().incarnation == 0) return plan_.place.id + " was removed from " + group;
+    if (LeaseClock::now() + plan_.grace < deadline_)
+      return plan_.place.id + " no longer leads " + group;
+    return lapse_text();
   }
   [[nodiscard]] std::string lapse_text() const {
     return "the lease of " + plan_.place.id + " in " + plan_.place.group +
@@ -301,6 +362,9 @@ class Leading {
 
   static Outcome<ExitCode> code(int status) { return static_cast<ExitCode>(status); }
   void remark(const std::string& text) const { cli::remark(plan_.place.what, text); }
+  void remark_once(const std::string& text) {
+    if (std::exchange(last_remark_, text) != text) remark(text);
+  }
 
   const LeadPlan& plan_;
   const SignalQueue& signals_;
@@ -309,8 +373,13 @@ class Leading {
   std::chrono::nanoseconds margin_;
   LeaseClock::time_point give_up_at_;
   RunMemory memory_;
-  GroupLease lease_;
-  bool has_met_agent_ = false;
+  std::shared_ptr<client::AgentLink> link_;
+  std::optional<Candidate> candidate_;  // its destructor leaves the group
+  std::uint64_t incarnation_ = 0;
+  LeaseClock::time_point deadline_;  // the latest that the leadership has had
+  std::string last_remark_;
+  bool has_warned_ = false;
+  bool is_told_to_end_ = false;
   std::optional<std::uint64_t> run_before_;  // the view of the last good run before this wait
   std::uint64_t token_ = 0;                  // of the leadership that the command runs in
   std::string loss_;                         // why the command has to end
@@ -328,15 +397,11 @@ Outcome<ExitCode> lead(const LeadPlan& plan) {
       {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD, SIGRTMIN});
   adopt_orphans();
   std::vector<pid_t> others = own_children();
-  const auto end_lease = [&plan](std::uint64_t incarnation) {
-    // If this fails, the lease runs out.
-    static_cast<void>(give_up_place(plan.agent, plan.place, incarnation, ReleaseCause::expired));
-  };
   Guardian guardian({.command = plan.command,
                      .environment = command_environment(plan.place),
                      .blocked = signals.before(),
                      .grace = plan.grace,
-                     .end_lease = end_lease});
+                     .end_lease = std::bind_front(end_lease, std::cref(plan))});
   if (guardian.error() != 0) {
     return refused(plan.place.what,
                    std::string("cannot start a process: ") + std::strerror(guardian.error()));

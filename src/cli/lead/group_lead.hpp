@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "cli/client/agent_client.hpp"
-#include "cli/lead/group_lease.hpp"
+#include "cli/lead/group_place.hpp"
 #include "terminal/failure.hpp"
 
 namespace rollcall::cli {

@@ -12,7 +12,7 @@
 #include <signal.h>
 #include <sys/types.h>
 
-#include "cli/lead/group_lease.hpp"
+#include "cli/lead/group_place.hpp"
 #include "launcher/system.hpp"
 
 namespace rollcall::cli {
@@ -89,7 +89,6 @@ class Guardian {
   int error_ = 0;
   pid_t pid_ = -1;
   launcher::Descriptor line_;
-  std::optional<launcher::Descriptor> process_;
   LeaseClock::time_point held_until_;
 };
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "cli/client/agent_client.hpp"
-#include "cli/lead/group_lease.hpp"
+#include "cli/lead/group_place.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli {

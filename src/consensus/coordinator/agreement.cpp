@@ -275,6 +275,10 @@ std::string Agreement::why_not_leader(const std::string& name) const {
   return consensus::why_not_leader(name, state_->picture());
 }
 
+bool Agreement::releases_by_incarnation() const {
+  return state_->picture().outdated_member().empty();
+}
+
 void Agreement::read(RequestToken token, Instant until, Instant now, AgreementEffects& effects) {
   state_->set_now(now);
   state_->read(token, until, effects);

@@ -171,6 +171,9 @@ class Agreement {
   void submit_leader(RequestToken token, const std::string& name, Instant until, Instant now,
                      AgreementEffects& effects);
   [[nodiscard]] std::string why_not_leader(const std::string& name) const;
+  /// Whether the log checks the incarnation of a client that leaves. Beside older members it
+  /// cannot.
+  [[nodiscard]] bool releases_by_incarnation() const;
   void read(RequestToken token, Instant until, Instant now, AgreementEffects& effects);
   void heartbeat(RequestToken token, registry::MemberName member, Instant until, Instant now,
                  AgreementEffects& effects);

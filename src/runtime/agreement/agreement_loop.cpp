@@ -369,8 +369,9 @@ void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult don
 
 void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, OnResult done) {
   const Instant end = until(timeout, current_instant());
-  // Beside older members, the log does not check the incarnation of one that leaves.
-  if (removal.cause != registry::Cause::left && registry().find_member(removal.member) != nullptr) {
+  const bool is_exact =
+      removal.cause != registry::Cause::left || agreement_.releases_by_incarnation();
+  if (is_exact && registry().find_member(removal.member) != nullptr) {
     return submit_removal(removal, end, std::move(done));
   }
   read(timeout, [this, removal, end, done = std::move(done)](const auto& is_current) {
@@ -379,11 +380,12 @@ void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, 
   });
 }
 
-/// If this fails, the lease runs out.
 void AgreementLoop::end_lease(const registry::MemberName& holder) {
   post([this, holder, logs = ended_.size()](Standing standing) {
     if (standing == Standing::closed || is_between_logs_ || logs != ended_.size()) return;
-    remove({holder, registry::Cause::expired}, timeout_max, [](const auto&) {});
+    if (!ending_.insert(holder).second) return;
+    remove({holder, registry::Cause::expired}, timeout_max,
+           [this, holder](const auto&) { ending_.erase(holder); });
   });
 }
 

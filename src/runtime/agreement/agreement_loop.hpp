@@ -144,6 +144,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void want_voters(std::uint8_t wanted, Instant until, std::function<void(bool)> done);
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
+  /// Waits up to an hour for a majority. If this fails, the lease runs out.
+  void end_lease(const registry::MemberName& holder);
   /// As `rollcall restore` takes it.
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Whether what is here was up to date since the start; before, much may be missing.
@@ -186,7 +188,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_turn();
   void take_round();
   void run_jobs();
-  void end_lease(const registry::MemberName& holder);
   void take_peers();
   void take_frame(const std::string& from, consensus::Frame frame);
   void request_stop();
@@ -260,6 +261,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Resolver resolver_;
   ClientChecks checks_;
   LeaseWitness witness_;
+  std::set<registry::MemberName> ending_;  // by end_lease()
   std::unique_ptr<LogEngine> engine_;
   AgreementSetup setup_;
   OpenEngine open_engine_;

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "base/leading.hpp"
 #include "base/text.hpp"
 #include "registry/limits.hpp"
 #include "registry/rules.hpp"
@@ -123,6 +124,7 @@ GroupMemberSpec public_spec(const registry::MemberSpec& spec) {
   member.address = spec.address;
   member.ttl = spec.ttl;
   for (const registry::MetaEntry& entry : spec.meta) {
+    if (entry.key == claim_meta_key) continue;
     member.meta.emplace_hint(member.meta.end(), entry.key, entry.value);
   }
   member.check.type = to_type(spec.check);

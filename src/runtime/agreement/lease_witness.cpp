@@ -4,10 +4,10 @@
 
 #include <sys/resource.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "io/system/unique_fd.hpp"
+#include "os/pidfd.hpp"
 #include "os/proc.hpp"
 #include "rollcall/groups.hpp"
 
@@ -35,11 +35,11 @@ bool LeaseWitness::watch(const registry::MemberName& holder, const member::Proce
     watches_.erase(known);
   }
   // Pinned, then compared: the pid may have become another's.
-  UniqueFd fd(static_cast<int>(::syscall(SYS_pidfd_open, process.pid, 0)));
+  UniqueFd fd = os::open_pidfd(process.pid);
   const auto local = local_process(process.pid);
   if (!local || !member::may_witness(process, *local)) return false;
   if (process.pid == ::getpid()) {
-    if (own_.size() < OwnLeases::count_max && own_.insert(holder).second) note_.note(log_, own_);
+    set_own(holder, /*ends_with_restart=*/true);
     return false;
   }
   if (!fd.is_open() || watches_.size() >= process_watches_max()) return false;
@@ -57,17 +57,26 @@ bool LeaseWitness::watch(const registry::MemberName& holder, const member::Proce
   return true;
 }
 
+void LeaseWitness::set_own(const registry::MemberName& holder, bool ends_with_restart) {
+  const bool is_changed = ends_with_restart
+                              ? own_.size() < OwnLeases::count_max && own_.insert(holder).second
+                              : own_.erase(holder) > 0;
+  if (is_changed) note_.note(log_, own_);
+}
+
 void LeaseWitness::on_log(const consensus::LogId& log) {
   if (std::exchange(log_, log) != log && !own_.empty()) note_.note(log_, own_);
   for (const registry::MemberName& holder : note_.take_earlier(log)) on_ended_(holder);
 }
 
 void LeaseWitness::forget_ended(const registry::Registry& registry) {
+  tethers_.forget_ended(registry);
   std::erase_if(watches_, [&](const auto& one) { return registry.has_ended(one.first); });
   std::erase_if(own_, [&](const auto& one) { return registry.has_ended(one); });
 }
 
 void LeaseWitness::forget_all() {
+  tethers_.forget_all();
   watches_.clear();
   own_.clear();
 }

@@ -12,11 +12,12 @@
 
 #include "registry/registry.hpp"
 #include "runtime/agreement/own_leases.hpp"
+#include "runtime/agreement/tether_witness.hpp"
 
 namespace rollcall::runtime {
 
-/// Knows when a process on this host that holds a lease has ended: another process by its pidfd,
-/// an earlier life of this one by OwnLeases.
+/// Knows when a process on this host that holds a lease has ended: another process by its pid
+/// or by TetherWitness, an earlier life of this one by OwnLeases.
 ///
 /// Limits:  watches take at most a quarter of the descriptors. Other holders keep their full lease.
 /// Threads: the agreement's.
@@ -28,10 +29,14 @@ class LeaseWitness {
                OnEnded on_ended)
       : io_(io),
         note_(directory),
-        on_ended_(std::move(on_ended)) {}
+        on_ended_(std::move(on_ended)),
+        tethers_(io, on_ended_) {}
 
   /// Whether the end of the process will be noticed at once.
   bool watch(const registry::MemberName& holder, const member::ProcessName& process);
+  /// Sets whether a restart of this very process ends the lease.
+  void set_own(const registry::MemberName& holder, bool ends_with_restart);
+  [[nodiscard]] TetherWitness& tethers() { return tethers_; }
   /// This member is up to date with that log.
   void on_log(const consensus::LogId& log);
   void forget_ended(const registry::Registry& registry);
@@ -48,6 +53,7 @@ class LeaseWitness {
   boost::asio::io_context& io_;
   OwnLeases note_;
   OnEnded on_ended_;
+  TetherWitness tethers_;
   consensus::LogId log_;
   OwnLeases::Holders own_;
   std::map<registry::MemberName, Watch> watches_;

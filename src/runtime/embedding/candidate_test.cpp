@@ -7,7 +7,6 @@
 
 #include "base/sample_names_test.hpp"
 #include "os/spawn.hpp"
-#include "runtime/embedding/group_access.hpp"
 #include "runtime/embedding/groups_rig_test.hpp"
 
 namespace rollcall::runtime {
@@ -48,37 +47,6 @@ TEST_F(CandidateTest, LeadsUntilItLeavesAndTheNextOneHasAHigherToken) {
 
   EXPECT_TRUE(eventually([&] { return token(next) > 1; })) << next.trouble();
   EXPECT_EQ(members(a_, "jobs"), Names{"y"_id});
-}
-
-/// An empty group that throws at the first renewal. Each join gives a new token.
-class ThrowingGroup final : public GroupAccess {
- public:
-  void listen(Listener) override {}
-  std::expected<Subscription, Error> follow(std::uint64_t) override { return {}; }
-  void read(Groups::Callback<Group> done) override { done({}); }
-  void join(const GroupMemberSpec&, Groups::Callback<GroupOutcome> done) override {
-    ++view_;
-    done(GroupOutcome{.changed = true, .view = view_, .leads = true, .incarnation = view_});
-  }
-  void renew(const LeaseHolder&, Groups::Callback<GroupOutcome> done) override {
-    if (!std::exchange(has_thrown_, true)) throw std::bad_alloc();
-    done({});
-  }
-  void release(const LeaseHolder&, Groups::Callback<GroupOutcome>) override {
-    throw std::bad_alloc();
-  }
-
- private:
-  std::uint64_t view_ = 0;
-  bool has_thrown_ = false;
-};
-
-TEST_F(CandidateTest, KeepsItsLeaseAfterAnExceptionOnItsThread) {
-  const auto candidate = GroupAccess::stand(std::make_unique<ThrowingGroup>(),
-                                            {.group = "jobs", .id = "x"_id, .ttl = lasting}, {});
-
-  ASSERT_TRUE(candidate);
-  EXPECT_TRUE(eventually([&] { return token(*candidate) == 1; })) << candidate->trouble();
 }
 
 /// How long that takes is tested in virtual time (tests/simulation/lease_test.cpp).

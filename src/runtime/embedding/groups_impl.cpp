@@ -7,6 +7,7 @@
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
+#include "election/position.hpp"
 #include "io/system/always_answered.hpp"
 #include "io/system/clock.hpp"
 #include "registry/registry.hpp"
@@ -248,6 +249,15 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
   });
 }
 
+void GroupsImpl::add_witness(const std::string& id,
+                             std::shared_ptr<std::vector<UniqueFd>> descriptors,
+                             Callback<void> done) {
+  run(loop_, std::move(done),
+      [id, sent = std::move(descriptors)](AgreementLoop& loop, const auto& answer) {
+        answer(loop.witness().tethers().add(id, std::move(*sent)));
+      });
+}
+
 void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<void> done) {
   if (!is_valid_name(name)) {
     return done(std::unexpected(
@@ -328,6 +338,17 @@ void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout 
   run_read(loop_, consistency, timeout, std::move(done), [group](AgreementLoop& loop, auto answer) {
     copy_group(loop, group, unless_behind(loop, std::move(answer)));
   });
+}
+
+void GroupsImpl::read_position(const registry::MemberName& name, const std::string& claim,
+                               Timeout timeout, Callback<election::Position> done) {
+  run_read(loop_, Consistency::linearizable, timeout, std::move(done),
+           [name, claim](AgreementLoop& loop, const auto& answer) {
+             election::Position position = election::position_in(loop.registry(), name);
+             if (!claim.empty())
+               position.creator = election::creator_in(loop.registry(), name, claim);
+             answer(position);
+           });
 }
 
 void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {

@@ -4,9 +4,13 @@
 
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
+#include "election/messages.hpp"
+#include "io/system/forks.hpp"
+#include "rollcall/candidate.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 
@@ -63,9 +67,21 @@ class GroupsImpl final : public Groups {
 
   [[nodiscard]] bool may_wait() const { return may_wait_(); }
 
+  // For elections; see lease_service.hpp.
+  [[nodiscard]] AgreementLoop& loop() const { return *loop_; }
+  void read_position(const registry::MemberName& name, const std::string& claim, Timeout timeout,
+                     Callback<election::Position> done);
+  void add_witness(const std::string& id, std::shared_ptr<std::vector<UniqueFd>> descriptors,
+                   Callback<void> done);
+  /// Drives this member's candidates. The first call starts it, and throws if it cannot.
+  std::expected<std::shared_ptr<lease::Scheduler>, Error> scheduler();
+
  private:
   std::shared_ptr<AgreementLoop> loop_;
   std::function<bool()> may_wait_;
+  ForkMark fork_;
+  std::mutex scheduler_mutex_;
+  std::shared_ptr<lease::Scheduler> scheduler_;
 };
 
 }  // namespace rollcall::runtime

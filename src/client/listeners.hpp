@@ -9,10 +9,10 @@
 
 #include "base/address.hpp"
 
-namespace rollcall::cli {
+namespace rollcall::client {
 
 /// The users whose sockets on this machine could accept a TCP connection to the address. Wildcard
 /// sockets count for loopback addresses only. Nothing if /proc does not tell.
 std::optional<std::vector<uid_t>> users_listening_at(const Address& address);
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::client

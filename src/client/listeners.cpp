@@ -1,6 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/client/listeners.hpp"
+#include "client/listeners.hpp"
 
 #include <charconv>
 #include <cstring>
@@ -8,7 +8,7 @@
 #include <sstream>
 #include <string>
 
-namespace rollcall::cli {
+namespace rollcall::client {
 namespace {
 
 std::uint32_t proc_number(std::string_view hex) {
@@ -59,4 +59,4 @@ std::optional<std::vector<uid_t>> users_listening_at(const Address& address) {
   return users;
 }
 
-}  // namespace rollcall::cli
+}  // namespace rollcall::client

@@ -1,0 +1,132 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <deque>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "agent/api/call.hpp"
+#include "agent/auth/sign_in.hpp"
+#include "base/text.hpp"
+#include "io/system/random_seed.hpp"
+#include "runtime/embedding/lease_service.hpp"
+
+/// The libraries' way to hold leases: many calls in one request, and a witness for their process.
+namespace rollcall::agent {
+namespace {
+
+/// The ids under which a process may send its descriptors. An id works once, and stands in for the
+/// token, which a client never sends to a socket that it was not configured with.
+///
+/// Threads: any.
+class WitnessOffers {
+ public:
+  std::string make() {
+    constexpr std::size_t open_max = 1024;
+    const std::lock_guard lock(mutex_);
+    if (open_.size() == open_max) open_.pop_front();
+    return open_.emplace_back(random_word() + random_word());
+  }
+  bool take(const std::string& id) {
+    const std::lock_guard lock(mutex_);
+    return std::erase(open_, id) > 0;
+  }
+
+ private:
+  std::mutex mutex_;
+  std::deque<std::string> open_;
+};
+
+lease::Call checked_call(Call& call, api::LeaseCall given, std::size_t place) {
+  using election::Action;
+  const auto field = [place](const char* name) {
+    return "calls[" + std::to_string(place) + "]." + name;
+  };
+  if (!is_valid_name(given.group)) call.refuse_value(field("group"), given.group, name_rule);
+  if (given.group == "auto") call.refuse_value(field("group"), given.group, "the name of a group");
+  if (!is_valid_name(given.id)) call.refuse_value(field("id"), given.id, name_rule);
+  if (!given.claim.empty() && !is_valid_name(given.claim)) {
+    call.refuse_value(field("claim"), given.claim, name_rule);
+  }
+  if (given.incarnation == 0 &&
+      (given.action == Action::renew || given.action == Action::release)) {
+    call.refuse_value(field("incarnation"), "0", "the incarnation in the answer to the join");
+  }
+  lease::Call checked{.request = {given.action, given.incarnation},
+                      .group = std::move(given.group),
+                      .member = std::move(given.member).value_or(GroupMemberSpec()),
+                      .claim = std::move(given.claim),
+                      .wants_witness = given.watch};
+  checked.member.id = std::move(given.id);
+  call.expect_no_command(checked.member.check);
+  return checked;
+}
+
+api::LeaseAnswer shown_answer(const election::Answer& answer) {
+  if (answer) return {.position = *answer};
+  const http::Problem problem = failure_problem(answer.error());
+  api::ErrorDetail error{.code = std::string(problem.code), .message = problem.message};
+  if (!problem.field.empty()) error.field = problem.field;
+  return {.status = problem.status, .error = std::move(error)};
+}
+
+void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
+  Groups* const groups = call.groups();
+  auto given = call.read<api::LeaseCalls>(call.object("calls, witness"));
+  if (given.calls.size() > api::LeaseCalls::calls_max) {
+    call.refuse_value("calls", std::to_string(given.calls.size()) + " calls",
+                      "at most " + std::to_string(api::LeaseCalls::calls_max));
+  }
+  lease::Batch batch{.timeout = call.timeout()};
+  std::vector<bool> wants_witness;
+  for (api::LeaseCall& one : given.calls) {
+    wants_witness.push_back(one.watch);
+    batch.calls.push_back(checked_call(call, std::move(one), batch.calls.size()));
+  }
+  if (call.is_refused) return;
+  const auto answer = [offers, wants_witness, responder = call.responder,
+                       socket = call.context.witness_socket](const lease::Answers& answers) {
+    api::LeaseAnswers shown;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+      shown.answers.push_back(shown_answer(answers[i]));
+      const bool is_member = answers[i] && answers[i]->incarnation != 0;
+      if (is_member && wants_witness[i] && !answers[i]->is_watched && !shown.offer) {
+        shown.offer = {offers->make(), socket};
+      }
+    }
+    responder.respond(json_answer(shown));
+  };
+  runtime::serve_leases(*groups, batch, {.witness = given.witness}, answer);
+}
+
+void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
+  SignIn* const sign_in = call.context.sign_in;
+  if (sign_in != nullptr && call.request.listener != http::Listener::abstract_socket) {
+    auto refusal = sign_in->objection(call.request, http::Right::write, TokenGate::Clock::now());
+    if (refusal) return call.respond(*std::move(refusal));
+  }
+  Groups* const groups = call.groups();
+  const std::string& id = call.path.at(0);
+  if (!call.request.descriptors) {
+    call.refuse(invalid_value("send them with this request, over a Unix socket", "descriptors"));
+  } else if (!offers->take(id)) {
+    call.refuse(invalid_value("allowed: the id of an unused offer from POST /v1/leases", "id"));
+  }
+  if (call.is_refused) return;
+  runtime::add_witness(*groups, id, call.request.descriptors, call.confirm(api::Registered{id}));
+}
+
+}  // namespace
+
+void add_lease_routes(Routes& routes) {
+  const auto offers = std::make_shared<WitnessOffers>();
+  routes.add(api::call_leases, std::bind_front(post_leases, offers),
+             {.right = http::Right::write, .parameters = {"timeout"}});
+  routes.add(api::add_witness, std::bind_front(put_witness, offers),
+             {.right = http::Right::open, .serves_abstract_socket = true});
+}
+
+}  // namespace rollcall::agent

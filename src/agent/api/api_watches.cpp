@@ -1,0 +1,173 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <atomic>
+#include <map>
+#include <memory>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "agent/api/call.hpp"
+#include "io/system/random_seed.hpp"
+
+/// Streams that carry many watches. Each watch is served by the route of its own stream.
+namespace rollcall::agent {
+namespace {
+
+class SharedStream;
+
+/// Threads: the server's.
+struct SharedStreams {
+  /// Of all streams together, and of one.
+  static constexpr std::size_t watches_max = 65'536;
+  static constexpr std::size_t watches_per_stream_max = 16'384;
+
+  std::map<api::WatchType, const http::Route*> routes;
+  std::map<std::string, SharedStream*> by_id;
+  std::size_t watches = 0;
+};
+
+/// Takes the answer of a watch's route, which may come on any thread.
+class WatchTicket final : public http::Responder::Ticket {
+ public:
+  explicit WatchTicket(std::function<void()> wake) : wake_(std::move(wake)) {}
+
+  void respond(http::Response response) override {
+    refusal = std::move(response);
+    publish();
+  }
+  void stream(std::unique_ptr<http::StreamSource> opened) override {
+    source = std::move(opened);
+    publish();
+  }
+  void wait(http::WaitingAnswer) override {
+    respond(http::error_response(not_allowed("this is not a stream")));
+  }
+
+  /// The other two may be read once this is set.
+  std::atomic<bool> is_answered = false;
+  std::unique_ptr<http::StreamSource> source;
+  http::Response refusal;
+
+ private:
+  void publish() {
+    is_answered = true;
+    wake_();
+  }
+
+  std::function<void()> wake_;
+};
+
+class SharedStream final : public http::StreamSource {
+ public:
+  explicit SharedStream(std::shared_ptr<SharedStreams> all) : all_(std::move(all)) {
+    all_->by_id[id_] = this;
+  }
+  ~SharedStream() override {
+    all_->by_id.erase(id_);
+    all_->watches -= watches_.size();
+  }
+
+  void remove(std::uint64_t key) { all_->watches -= watches_.erase(key); }
+
+  [[nodiscard]] bool has_room_for(std::size_t count) const {
+    return all_->watches + count <= SharedStreams::watches_max &&
+           watches_.size() + count <= SharedStreams::watches_per_stream_max;
+  }
+
+  void add(const api::Watch& watch, const std::function<void()>& wake) {
+    const auto ticket = std::make_shared<WatchTicket>(wake);
+    if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
+    http::Request request{.method = "GET"};
+    if (watch.type == api::WatchType::group) request.query.emplace_back("wait", "true");
+    if (watch.since) request.query.emplace_back("since", std::to_string(*watch.since));
+    all_->routes.at(watch.type)->handler(request, {watch.name}, http::Responder(ticket));
+  }
+
+  /// Goes on where it stopped, so that a busy watch does not starve the others.
+  http::StreamState fill(std::string& out, std::size_t bytes) override {
+    if (!std::exchange(has_begun_, true)) {
+      http::append_frame(out, {.event = "stream", .data = api::to_json(api::WatchStream{id_})});
+    }
+    auto next = watches_.upper_bound(last_key_);
+    for (std::size_t left = watches_.size(); left > 0 && out.size() < bytes; --left) {
+      if (next == watches_.end()) next = watches_.begin();
+      last_key_ = next->first;
+      WatchTicket& watch = *(next++)->second;
+      if (watch.is_answered && !fill_from(last_key_, watch, out, bytes)) remove(last_key_);
+    }
+    return out.empty() ? http::StreamState::waiting : http::StreamState::more;
+  }
+
+ private:
+  /// False if the watch has ended.
+  static bool fill_from(std::uint64_t key, WatchTicket& watch, std::string& out,
+                        std::size_t bytes) {
+    const auto mark = [&out](const api::WatchMark& data) {
+      http::append_frame(out, {.event = "watch", .data = api::to_json(data)});
+    };
+    if (!watch.source) {
+      mark({.key = key,
+            .ended = true,
+            .status = watch.refusal.status,
+            .error = api::answer_or_default<api::Error>(*watch.refusal.body).error});
+      return false;
+    }
+    std::string frames;
+    const bool has_ended = watch.source->fill(frames, bytes) == http::StreamState::ended;
+    if (!frames.empty()) {
+      mark({.key = key});
+      out += frames;
+    }
+    if (has_ended) mark({.key = key, .ended = true});
+    return !has_ended;
+  }
+
+  std::shared_ptr<SharedStreams> all_;
+  std::string id_ = random_word() + random_word();
+  std::map<std::uint64_t, std::shared_ptr<WatchTicket>> watches_;
+  std::uint64_t last_key_ = 0;
+  bool has_begun_ = false;
+};
+
+void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
+  const auto changes = call.read<api::WatchChanges>(call.object("add, remove"));
+  const auto found = all->by_id.find(call.path.at(0));
+  if (found == all->by_id.end()) {
+    call.refuse({.status = 404,
+                 .code = "unknown-stream",
+                 .message = "this agent has no such stream; open one with GET /v1/watches",
+                 .field = "id"});
+  }
+  if (call.is_refused) return;
+  SharedStream& stream = *found->second;
+  for (const std::uint64_t key : changes.remove) stream.remove(key);
+  if (!stream.has_room_for(changes.add.size())) {
+    return call.refuse({.status = 503,
+                        .code = "too-many-watches",
+                        .message = "no watch was added; allowed: " +
+                                   std::to_string(SharedStreams::watches_per_stream_max) +
+                                   " on a stream, and " +
+                                   std::to_string(SharedStreams::watches_max) + " at an agent"});
+  }
+  for (const api::Watch& watch : changes.add) stream.add(watch, call.context.wake_streams);
+  call.respond(json_answer(api::WatchStream{found->first}));
+}
+
+}  // namespace
+
+void add_watch_routes(Routes& routes, const http::Router& router) {
+  const auto all = std::make_shared<SharedStreams>();
+  routes.add(api::open_watches,
+             [all](Call& call) { call.responder.stream(std::make_unique<SharedStream>(all)); });
+  routes.add(api::change_watches, std::bind_front(patch_watches, all),
+             {.right = http::Right::read});
+  for (const http::Route& route : router.routes()) {
+    if (route.method != "GET") continue;
+    if (route.pattern == api::watch_group.pattern) all->routes[api::WatchType::group] = &route;
+    if (route.pattern == api::watch_service.pattern) all->routes[api::WatchType::service] = &route;
+    if (route.pattern == api::follow_events.pattern) all->routes[api::WatchType::events] = &route;
+  }
+}
+
+}  // namespace rollcall::agent

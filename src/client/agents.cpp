@@ -1,0 +1,185 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "client/agents.hpp"
+
+#include <utility>
+
+#include "client/lease_requests.hpp"
+
+namespace rollcall::client {
+namespace {
+
+/// The pool shrinks to this many idle connections, soon after a burst of requests.
+constexpr std::size_t idle_connections_max = 2;
+constexpr Duration trim_delay = std::chrono::seconds(1);
+
+ErrorCode code_of_answer(unsigned status, std::string_view word) {
+  if (word == "stopping") return ErrorCode::unreachable;
+  if (word == "unknown-group") return ErrorCode::unknown_member;
+  if (status == 401 || status == 403) return ErrorCode::denied;
+  for (int number = 0; number <= static_cast<int>(ErrorCode::denied); ++number) {
+    if (to_text(static_cast<ErrorCode>(number)) == word) return static_cast<ErrorCode>(number);
+  }
+  if (status == 429 || status == 503) return ErrorCode::overloaded;
+  if (status == 409) return ErrorCode::not_allowed;
+  return status >= 500 ? ErrorCode::storage : ErrorCode::invalid_option;
+}
+
+Error error_of_failure(const http::ClientError& error, const std::string& address, bool is_read) {
+  using Code = http::ClientErrorCode;
+  if (error.code == Code::exhausted) return {ErrorCode::overloaded, error.message};
+  const api::ErrorDetail told = api::answer_or_default<api::Error>(error.body).error;
+  if (!told.code.empty()) return error_of(error.status, told);
+  const std::string why =
+      error.status == 0 ? error.message : "HTTP status " + std::to_string(error.status);
+  if (error.code == Code::untrusted || error.code == Code::unknown_here ||
+      error.code == Code::not_tls) {
+    return {ErrorCode::denied, address + ": " + why};
+  }
+  if (!is_read && !error.is_unsent) {
+    return {ErrorCode::timeout,
+            "the outcome is unknown: the agent at " + address + " did not answer (" + why + ")"};
+  }
+  return {ErrorCode::unreachable, "no agent answers at " + address + " (" + why + ")"};
+}
+
+Refusal refusal_of(const http::ClientError& error, const http::ServerAddress& server,
+                   bool is_read) {
+  return {error_of_failure(error, http::server_text(server), is_read), error.status,
+          error.is_unsent};
+}
+
+}  // namespace
+
+Error error_of(unsigned status, const api::ErrorDetail& told) {
+  if (told.code == "token-missing") {
+    return {ErrorCode::denied, "the agent requires a token: give one, or set ROLLCALL_TOKEN",
+            "token"};
+  }
+  return {code_of_answer(status, told.code), told.message, told.field.value_or("")};
+}
+
+// --- Agents --------------------------------------------------------------------------------------
+
+Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_moved)
+    : loop_(loop),
+      config_(std::move(config)),
+      on_moved_(std::move(on_moved)),
+      choice_(count()),
+      trim_alarm_(loop,
+                  [this] {
+                    while (idle_.size() > idle_connections_max) idle_.pop_back();
+                  }),
+      probe_alarm_(loop, [this] { probe_first(); }) {
+  for (auto& one : config_.servers) one.cache = std::make_shared<http::ServerCache>();
+}
+
+Agents::~Agents() = default;
+
+void Agents::on_failure(std::size_t agent, ErrorCode code) {
+  const std::size_t before = current();
+  choice_.on_failure(agent, code);
+  if (current() == before) return;
+  probe_alarm_.ring_within(election::AgentChoice::probe_interval);
+  loop_.post(on_moved_);
+}
+
+/// Any group will do: only an agent with a majority can say that there is none of this name.
+void Agents::probe_first() {
+  if (current() == 0) return;
+  probe_alarm_.ring_within(election::AgentChoice::probe_interval);
+  const auto request =
+      read_request("rollcall.probe", Consistency::linearizable, std::chrono::seconds(1));
+  fetch(0, encode(api::get_group, request), request.timeout, [this](const Reply& reply) {
+    if (!reply && election::AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
+    choice_.on_probe_passed();
+    on_moved_();
+  });
+}
+
+Token Agents::token_for(std::size_t agent, const std::optional<std::string>& in_use) {
+  if (config_.token.empty()) return in_use ? *in_use : config_.fallback_token(server(agent));
+  Token token = token_of(config_.token);
+  if (token) return latest_token_ = *token;
+  const bool is_short_of_descriptors = token.error().code == http::ClientErrorCode::exhausted;
+  return is_short_of_descriptors && !latest_token_.empty() ? latest_token_ : token;
+}
+
+void Agents::fetch(std::size_t agent, http::ClientRequest request, Duration timeout, OnReply done) {
+  if (idle_.empty()) idle_.emplace_back(*this, http::ClientConnection::Use::kept);
+  const auto channel = idle_.begin();
+  channel->fetch(agent, std::move(request), timeout,
+                 [this, channel, done = std::move(done)](Reply reply) {
+                   idle_.splice(idle_.begin(), busy_, channel);
+                   if (idle_.size() > idle_connections_max) trim_alarm_.ring_within(trim_delay);
+                   done(std::move(reply));
+                 });
+  busy_.splice(busy_.end(), idle_, channel);
+}
+
+// --- Channel -------------------------------------------------------------------------------------
+
+Channel::Channel(Agents& agents, http::ClientConnection::Use use)
+    : agents_(agents),
+      connection_(agents.loop().io(), use) {}
+
+bool Channel::authorise(std::size_t agent, http::ClientRequest& request, const OnError& on_error) {
+  on_token_error_.reset();
+  if (!connection_.is_open_to(agents_.server(agent))) {
+    connection_.close();
+    token_.reset();
+  }
+  Token token = agents_.token_for(agent, token_);
+  if (token) {
+    token_ = request.token = *std::move(token);
+    return true;
+  }
+  token.error().is_unsent = true;
+  on_token_error_ = std::make_shared<OnError>(on_error);
+  agents_.loop().post([weak = std::weak_ptr(on_token_error_), error = token.error()] {
+    if (const auto report = weak.lock()) (*report)(error);
+  });
+  return false;
+}
+
+void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration timeout,
+                    OnReply done) {
+  const auto on_error = [this, agent, done,
+                         is_read = request.method == "GET"](const http::ClientError& error) {
+    Refusal refusal = refusal_of(error, agents_.server(agent), is_read);
+    if (error.code != http::ClientErrorCode::exhausted)
+      agents_.on_failure(agent, refusal.error.code);
+    done(std::unexpected(std::move(refusal)));
+  };
+  if (!authorise(agent, request, on_error)) return;
+  connection_.fetch(agents_.server(agent), request, timeout,
+                    [on_error, done = std::move(done)](auto response) {
+                      auto body = body_of(std::move(response));
+                      body ? done(*std::move(body)) : on_error(body.error());
+                    });
+}
+
+void Channel::follow(std::size_t agent, std::string target,
+                     std::function<void(const http::StreamEvent&)> on_event, OnEnd on_end,
+                     std::function<void()> on_open) {
+  const auto on_error = [this, agent, on_end](const http::ClientError& error) {
+    Refusal refusal = refusal_of(error, agents_.server(agent), /*is_read=*/true);
+    // An agent that only refuses streams still serves leases.
+    if (error.status == 0 && error.code != http::ClientErrorCode::exhausted) {
+      agents_.on_failure(agent, refusal.error.code);
+    }
+    on_end(std::move(refusal));
+  };
+  http::ClientRequest request{.target = std::move(target)};
+  if (!authorise(agent, request, on_error)) return;
+  const auto pass_on = [on_event = std::move(on_event)](const http::StreamEvent& event) {
+    on_event(event);
+    return http::Flow::go_on;
+  };
+  connection_.follow(agents_.server(agent), request, {}, {std::move(on_open), pass_on},
+                     [on_error, on_end = std::move(on_end)](const auto& end) {
+                       end ? on_end(std::nullopt) : on_error(end.error());
+                     });
+}
+
+}  // namespace rollcall::client

@@ -1,0 +1,109 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "api/types/status.hpp"
+#include "client/tokens.hpp"
+#include "election/agent_choice.hpp"
+#include "http/client_connection.hpp"
+#include "io/system/event_loop.hpp"
+
+namespace rollcall::client {
+
+/// A failed request, with the library's error.
+struct Refusal {
+  Error error;
+  /// Of the agent's answer; 0 if none came.
+  unsigned status = 0;
+  bool is_unsent = false;
+};
+/// The body of a 2xx answer.
+using Reply = std::expected<std::string, Refusal>;
+using OnReply = std::function<void(Reply)>;
+
+/// What an error in an agent's answer means.
+Error error_of(unsigned status, const api::ErrorDetail& told);
+
+class Channel;
+
+/// A client's agents: which of them is in use, and a pool of connections for ordinary requests.
+///
+/// Threads: the event loop's. No callback runs within the call that was given it.
+class Agents {
+ public:
+  struct Config {
+    std::vector<http::ServerAddress> servers;
+    /// As in ClientOptions. If it is empty, `fallback_token` is asked for each connection.
+    std::string token;
+    TokenSource fallback_token;
+  };
+
+  /// `on_moved`: current() has changed.
+  Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_moved);
+  ~Agents();
+  Agents(const Agents&) = delete;
+  Agents& operator=(const Agents&) = delete;
+
+  [[nodiscard]] runtime::EventLoop& loop() const { return loop_; }
+  /// Any thread may ask this.
+  [[nodiscard]] std::size_t count() const { return config_.servers.size(); }
+  [[nodiscard]] std::size_t current() const { return choice_.current(); }
+  [[nodiscard]] const http::ServerAddress& server(std::size_t agent) const {
+    return config_.servers.at(agent);
+  }
+  /// Moves on to the next agent, if another might do better.
+  void on_failure(std::size_t agent, ErrorCode code);
+
+  /// `in_use` is the token of the open connection, if there is one.
+  Token token_for(std::size_t agent, const std::optional<std::string>& in_use);
+  /// Uses an idle connection, or opens another, so that a slow request holds up no other.
+  void fetch(std::size_t agent, http::ClientRequest request, Duration timeout, OnReply done);
+
+ private:
+  void probe_first();
+
+  runtime::EventLoop& loop_;
+  Config config_;
+  std::function<void()> on_moved_;
+  election::AgentChoice choice_;
+  std::string latest_token_;
+  std::list<Channel> idle_;
+  std::list<Channel> busy_;
+  runtime::Alarm trim_alarm_;
+  runtime::Alarm probe_alarm_;
+};
+
+/// One kept connection to any of the agents. It adds the token, and reports failures to Agents.
+///
+/// Order: as for http::ClientConnection.
+class Channel {
+ public:
+  using OnEnd = std::function<void(std::optional<Refusal>)>;
+
+  Channel(Agents& agents, http::ClientConnection::Use use);
+
+  void fetch(std::size_t agent, http::ClientRequest request, Duration timeout, OnReply done);
+  void follow(std::size_t agent, std::string target,
+              std::function<void(const http::StreamEvent&)> on_event, OnEnd on_end,
+              std::function<void()> on_open = {});
+  [[nodiscard]] bool is_local() const { return connection_.is_local(); }
+
+ private:
+  using OnError = std::function<void(const http::ClientError&)>;
+
+  /// False if there is no token; `on_error` then runs later.
+  bool authorise(std::size_t agent, http::ClientRequest& request, const OnError& on_error);
+
+  Agents& agents_;
+  http::ClientConnection connection_;
+  std::optional<std::string> token_;
+  std::shared_ptr<OnError> on_token_error_;
+};
+
+}  // namespace rollcall::client

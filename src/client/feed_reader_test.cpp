@@ -1,0 +1,61 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <atomic>
+#include <future>
+
+#include "http/server.hpp"
+#include "io/system/eventually_test.hpp"
+#include "rollcall/client.hpp"
+
+namespace rollcall::client {
+namespace {
+
+using runtime::eventually;
+
+/// Events of 16 KiB, up to number 200: three times what may wait for a callback.
+class LargeEvents final : public http::StreamSource {
+ public:
+  static constexpr int count = 200;
+
+  LargeEvents(int since, std::atomic<int>& closed) : index_(since), closed_(closed) {}
+  ~LargeEvents() override { ++closed_; }
+
+  http::StreamState fill(std::string& out, std::size_t) override {
+    if (index_ == count) return http::StreamState::waiting;
+    const std::string id = std::to_string(++index_);
+    http::append_frame(out, {"user-event", id, id + std::string(16'384, ' ')});
+    return http::StreamState::more;
+  }
+
+ private:
+  int index_;
+  std::atomic<int>& closed_;
+};
+
+TEST(FeedReaderTest, AWatchPausesForASlowCallbackAndLosesNothing) {
+  std::atomic<int> closed = 0;
+  const auto agent = http::Server::bind("127.0.0.1:0", {}).value();
+  agent->start([&](const http::Request& request, const http::Responder& responder) {
+    if (const auto since = request.parameter("since")) {
+      return responder.stream(
+          std::make_unique<LargeEvents>(std::stoi(std::string(*since)), closed));
+    }
+    responder.respond(http::json_response(request.raw_path == "/v1/status" ? 200 : 404, "{}"));
+  });
+  auto program = rollcall::Client::create({.http = agent->address()}).value();
+  std::promise<void> gate;
+  std::atomic<int> seen = 0;
+
+  const auto watch = program.watch_events_as_json(
+      0, [&, opened = gate.get_future().share()](const std::string& event) {
+        opened.wait();
+        EXPECT_EQ(std::stoi(event), ++seen);
+      });
+
+  EXPECT_TRUE(eventually([&] { return closed > 0; }));
+  gate.set_value();
+  EXPECT_TRUE(eventually([&] { return seen == LargeEvents::count; }));
+}
+
+}  // namespace
+}  // namespace rollcall::client

@@ -1,0 +1,209 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "client/remote_leases.hpp"
+
+#include <utility>
+
+#include "api/conversions.hpp"
+#include "client/lease_requests.hpp"
+#include "io/system/clock.hpp"
+#include "lease/positions.hpp"
+
+namespace rollcall::client {
+namespace {
+
+using election::Action;
+
+/// An older agent is asked again after this time, because it may have been upgraded.
+constexpr Duration version_recheck = std::chrono::seconds(10);
+constexpr std::size_t single_calls_max = 8;
+
+api::LeaseCall shown_call(const lease::Call& call) {
+  const bool is_join = call.request.action == Action::join;
+  return {.action = call.request.action,
+          .group = call.group,
+          .id = call.member.id,
+          .incarnation = call.request.incarnation,
+          .member = is_join ? std::optional(call.member) : std::nullopt,
+          .claim = call.claim,
+          .watch = call.wants_witness};
+}
+
+/// An agent that answers that it is stopping, or broken, may still have done the call.
+std::unexpected<Error> failed_call(Refusal refusal) {
+  ErrorCode& code = refusal.error.code;
+  if (refusal.status != 0 && (code == ErrorCode::unreachable || code == ErrorCode::storage)) {
+    code = ErrorCode::timeout;
+  }
+  return std::unexpected(std::move(refusal.error));
+}
+
+/// It names no process, because an older agent would end the lease while children still work.
+http::ClientRequest single_request(const lease::Call& call, Duration timeout) {
+  const LeaseHolder holder{call.group, call.member.id, call.request.incarnation};
+  switch (call.request.action) {
+    case Action::join:
+      return encode(api::join_group, join_request(call.group, call.member, timeout));
+    case Action::renew:
+      return encode(api::renew_lease, renewal_request(holder, timeout));
+    case Action::release:
+      return encode(api::leave_group, release_request(holder, ReleaseCause::left, timeout));
+    case Action::read:
+      break;
+  }
+  return encode(api::get_group, read_request(call.group, Consistency::linearizable, timeout));
+}
+
+template <class T>
+auto read_reply(const Reply& reply) -> std::expected<decltype(api::from_api(T())), Error> {
+  if (!reply) return failed_call(reply.error());
+  if (const auto value = api::from_answer<T>(*reply)) return api::from_api(*value);
+  return std::unexpected(Error{ErrorCode::timeout, "the agent's answer is not JSON"});
+}
+
+election::Answer single_answer(const lease::Call& call, const Reply& reply) {
+  const Action action = call.request.action;
+  if (action == Action::read)
+    return lease::after_read(read_reply<api::Group>(reply), call.member.id);
+  return lease::after_write(action == Action::renew ? read_reply<api::Renewed>(reply)
+                                                    : read_reply<api::GroupChange>(reply),
+                            action);
+}
+
+}  // namespace
+
+RemoteLeases::RemoteLeases(Agents& agents, Watches& watches, std::function<void()> on_witness)
+    : agents_(agents),
+      watches_(watches),
+      on_witness_(std::move(on_witness)),
+      older_until_(agents.count()) {
+  for (std::size_t agent = 0; agent < agents.count(); ++agent)
+    witnesses_.emplace_back(agents, agent);
+}
+
+bool RemoteLeases::is_older(std::size_t agent) const {
+  return runtime::current_instant() < older_until_.at(agent);
+}
+
+std::size_t RemoteLeases::calls_max() const {
+  const bool was_older = older_until_.at(agents_.current()) != Instant();
+  return was_older ? single_calls_max : api::LeaseCalls::calls_max;
+}
+
+void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers done) {
+  // Before the first join, so that its renewals and its release are sure of their descriptors.
+  while (channels_.size() < lease::lane_count) {
+    channels_.emplace_back(agents_, http::ClientConnection::Use::reserved);
+  }
+  attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done)}));
+}
+
+void RemoteLeases::attempt(const ExchangePtr& exchange) {
+  exchange->agent = agents_.current();
+  exchange->answers.clear();
+  if (is_older(exchange->agent)) return send_next_singly(exchange);
+  auto request = agreed_request<api::LeaseCalls>({}, exchange->batch.timeout);
+  request.body.witness = exchange->witness = witnesses_.at(exchange->agent).id();
+  for (const lease::Call& call : exchange->batch.calls)
+    request.body.calls.push_back(shown_call(call));
+  const auto on_reply = [this, exchange](const Reply& reply) {
+    if (reply) return on_answers(exchange, api::answer_or_default<api::LeaseAnswers>(*reply));
+    if (reply.error().status != 404) return on_refusal(exchange, reply.error());
+    older_until_.at(exchange->agent) = runtime::current_instant() + version_recheck;
+    send_next_singly(exchange);
+  };
+  channel_of(*exchange).fetch(exchange->agent, encode(api::call_leases, request), request.timeout,
+                              on_reply);
+}
+
+void RemoteLeases::on_refusal(const ExchangePtr& exchange, const Refusal& refusal) {
+  const bool is_untouched = refusal.is_unsent && exchange->answers.empty();
+  if (is_untouched && ++exchange->attempts < agents_.count()) return attempt(exchange);
+  exchange->answers.resize(exchange->batch.calls.size(), failed_call(refusal));
+  exchange->done(std::move(exchange->answers));
+}
+
+void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswers& told) {
+  if (told.answers.size() != exchange->batch.calls.size()) {
+    agents_.on_failure(exchange->agent, ErrorCode::unreachable);
+    return on_refusal(exchange, {{ErrorCode::unreachable, "the server is not a rollcall agent"}});
+  }
+  older_until_.at(exchange->agent) = {};
+  for (const api::LeaseAnswer& one : told.answers) {
+    if (one.position) {
+      exchange->answers.emplace_back(*one.position);
+      continue;
+    }
+    const Error error = error_of(one.status, one.error.value_or(api::ErrorDetail()));
+    agents_.on_failure(exchange->agent, error.code);
+    exchange->answers.emplace_back(failed_call({error, one.status}));
+  }
+  if (!told.offer) return exchange->done(std::move(exchange->answers));
+  if (std::exchange(exchange->has_seen_offer, true)) {
+    why_unwatched_ = "its requests reach different agents";
+    return exchange->done(std::move(exchange->answers));
+  }
+  WitnessLink& witness = witnesses_.at(exchange->agent);
+  if (witness.id() != exchange->witness) return on_offer_taken(exchange);  // by another lane
+  witness.accept(*told.offer, channel_of(*exchange).is_local(), exchange->batch.timeout / 4,
+                 [this, exchange] { on_offer_taken(exchange); });
+}
+
+/// No candidate begins to lead before the new witness knows of its lease.
+void RemoteLeases::on_offer_taken(const ExchangePtr& exchange) {
+  const WitnessLink& witness = witnesses_.at(exchange->agent);
+  why_unwatched_ = witness.failure();
+  if (witness.id() == exchange->witness) return exchange->done(std::move(exchange->answers));
+  if (exchange->lane == lease::Lane::renewals) return attempt(exchange);
+  for (std::size_t i = 0; i < exchange->answers.size(); ++i) {
+    election::Answer& answer = exchange->answers[i];
+    if (answer && exchange->batch.calls[i].wants_witness) answer->view = 0;  // it renews at once
+  }
+  on_witness_();
+  exchange->done(std::move(exchange->answers));
+}
+
+void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
+  why_unwatched_ = "its agent is older than version 0.3";
+  if (exchange->answers.size() == exchange->batch.calls.size()) {
+    return exchange->done(std::move(exchange->answers));
+  }
+  lease::Call& call = exchange->batch.calls[exchange->answers.size()];
+  const auto on_reply = [this, exchange, &call](const Reply& reply) {
+    if (!reply && election::AgentChoice::is_fault_of_agent(reply.error().error.code)) {
+      return on_refusal(exchange, reply.error());
+    }
+    if (reply || reply.error().error.field != "incarnation" || call.request.incarnation == 0) {
+      exchange->answers.push_back(single_answer(call, reply));
+    } else if (call.request.action == Action::renew || call.request.is_unexpired) {
+      call.request.incarnation = 0;  // the oldest agents know none
+    } else {
+      exchange->answers.emplace_back();  // the id may be another's by now, so the lease runs out
+    }
+    send_next_singly(exchange);
+  };
+  const Duration timeout = exchange->batch.timeout;
+  channel_of(*exchange).fetch(exchange->agent, single_request(call, timeout),
+                              timeout + answer_margin, on_reply);
+}
+
+Subscription RemoteLeases::follow(const std::string& group, OnView on_view) {
+  const auto reader = std::make_shared<Watches::Reader>();
+  const auto is_first = std::make_shared<bool>();
+  reader->on_due = [this, group, weak = std::weak_ptr(reader)] {
+    watches_.start(weak.lock(), {.type = api::WatchType::group, .name = group});
+  };
+  reader->on_open = [is_first] { *is_first = true; };
+  reader->on_event = [on_view, is_first](const http::StreamEvent& event) {
+    if (std::exchange(*is_first, false) || event.type == "reset") return on_view(nullptr);
+    if (event.type != "view") return;
+    const ViewChange change = api::from_api(api::answer_or_default<api::ViewChange>(event.data));
+    on_view(&change);
+  };
+  reader->on_error = [](const Error&) {};  // the renewals tell who leads
+  watches_.add(reader);
+  return Subscription(
+      std::shared_ptr<void>(nullptr, [this, reader](void*) { watches_.remove(reader); }));
+}
+
+}  // namespace rollcall::client

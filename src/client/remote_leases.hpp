@@ -1,0 +1,60 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <deque>
+#include <memory>
+
+#include "client/watches.hpp"
+#include "client/witness_link.hpp"
+#include "lease/backend.hpp"
+
+namespace rollcall::client {
+
+/// Carries the batches of a lease::Scheduler to an agent, with one kept connection for each lane.
+/// An agent before version 0.3 gets the calls of a batch one by one.
+class RemoteLeases final : public lease::Backend {
+ public:
+  /// `on_witness`: an agent has begun to watch this process, and learns its leases as they renew.
+  RemoteLeases(Agents& agents, Watches& watches, std::function<void()> on_witness);
+
+  void send(lease::Lane lane, lease::Batch batch, lease::OnAnswers done) override;
+  Subscription follow(const std::string& group, OnView on_view) override;
+  [[nodiscard]] std::size_t calls_max() const override;
+  [[nodiscard]] std::size_t attempts_max() const override { return agents_.count(); }
+  [[nodiscard]] std::string why_unwatched() const override { return why_unwatched_; }
+
+ private:
+  struct Exchange {
+    lease::Lane lane;
+    lease::Batch batch;
+    lease::OnAnswers done;
+    std::size_t agent = 0;
+    std::size_t attempts = 0;
+    std::string witness = {};
+    bool has_seen_offer = false;
+    lease::Answers answers = {};
+  };
+  using ExchangePtr = std::shared_ptr<Exchange>;
+
+  void attempt(const ExchangePtr& exchange);
+  void on_answers(const ExchangePtr& exchange, const api::LeaseAnswers& told);
+  void on_offer_taken(const ExchangePtr& exchange);
+  void on_refusal(const ExchangePtr& exchange, const Refusal& refusal);
+  void send_next_singly(const ExchangePtr& exchange);
+  [[nodiscard]] bool is_older(std::size_t agent) const;
+  Channel& channel_of(const Exchange& exchange) {
+    return channels_.at(static_cast<std::size_t>(exchange.lane));
+  }
+
+  Agents& agents_;
+  Watches& watches_;
+  std::function<void()> on_witness_;
+  std::deque<Channel> channels_;
+  // For each agent.
+  std::deque<WitnessLink> witnesses_;
+  std::vector<Instant> older_until_;
+  std::string why_unwatched_;
+};
+
+}  // namespace rollcall::client

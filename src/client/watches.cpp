@@ -1,0 +1,197 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "client/watches.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/client.hpp"
+#include "io/system/process_limits.hpp"
+
+namespace rollcall::client {
+namespace {
+
+constexpr Duration watch_backoff_min = std::chrono::milliseconds(10);
+constexpr Duration watch_backoff_max = std::chrono::milliseconds(500);
+/// Of additions and of removals; with the longest names, they still fit into one request.
+constexpr std::size_t watch_changes_max = 200;
+
+std::string own_target(const api::Watch& watch) {
+  Parameters query;
+  if (watch.since) query.emplace_back("since", std::to_string(*watch.since));
+  if (watch.type == api::WatchType::events) return target_of(api::follow_events.pattern, {}, query);
+  const bool is_group = watch.type == api::WatchType::group;
+  if (is_group) query.emplace_back("wait", "true");
+  return target_of(is_group ? api::watch_group.pattern : api::watch_service.pattern,
+                   {&watch.name, 1}, query);
+}
+
+std::optional<Error> error_in(const std::optional<Refusal>& refusal) {
+  return refusal ? std::optional(refusal->error) : std::nullopt;
+}
+
+}  // namespace
+
+Watches::Watches(Agents& agents)
+    : agents_(agents),
+      synchronise_alarm_(agents.loop(), [this] { synchronise(); }),
+      pause_alarm_(agents.loop(), [this] { wake_paused(); }) {}
+
+// --- Readers -------------------------------------------------------------------------------------
+
+void Watches::add(const ReaderPtr& reader) {
+  if (is_closed_) return;
+  readers_[reader] = 0;
+  reader->on_due();
+}
+
+void Watches::remove(const ReaderPtr& reader) {
+  if (!readers_.contains(reader)) return;
+  stop(reader);
+  paused_.erase(reader);
+  readers_.erase(reader);
+}
+
+void Watches::close() {
+  is_closed_ = true;
+  while (!readers_.empty()) remove(ReaderPtr(readers_.begin()->first));
+}
+
+void Watches::start(const ReaderPtr& reader, api::Watch watch) {
+  if (!readers_.contains(reader)) return;
+  on_agent_moved();
+  watch.key = readers_[reader] = ++last_key_;
+  runs_[last_key_] = {reader, std::move(watch)};
+  to_add_.insert(last_key_);
+  synchronise_alarm_.ring_within({});
+}
+
+void Watches::stop(const ReaderPtr& reader) {
+  const std::uint64_t key = std::exchange(readers_.at(reader), 0);
+  if (runs_.erase(key) == 0) return;
+  if (to_add_.erase(key) == 0 && stream_) to_remove_.push_back(key);
+  if (runs_.empty()) can_share_ = true;  // the agent may be upgraded meanwhile
+  synchronise_alarm_.ring_within({});
+}
+
+void Watches::restart_later(const ReaderPtr& reader) {
+  if (!readers_.contains(reader)) return;
+  stop(reader);
+  paused_.insert(reader);
+  pause_alarm_.ring_within(std::max(backoff_, watch_backoff_min));
+}
+
+void Watches::wake_paused() {
+  backoff_ = std::clamp(2 * backoff_, watch_backoff_min, watch_backoff_max);
+  for (const ReaderPtr& reader : std::exchange(paused_, {})) reader->on_due();
+}
+
+void Watches::on_agent_moved() {
+  if (std::exchange(agent_, agents_.current()) != agents_.current()) end_all_runs(std::nullopt);
+}
+
+// --- Runs ----------------------------------------------------------------------------------------
+
+void Watches::on_open(std::uint64_t key) {
+  const auto run = runs_.find(key);
+  if (run == runs_.end() || std::exchange(run->second.is_open, true)) return;
+  backoff_ = {};
+  run->second.reader->on_open();
+}
+
+void Watches::on_event(std::uint64_t key, const http::StreamEvent& event) {
+  const auto run = runs_.find(key);
+  if (run != runs_.end()) ReaderPtr(run->second.reader)->on_event(event);
+}
+
+void Watches::end_run(std::uint64_t key, const std::optional<Error>& error) {
+  const auto run = runs_.find(key);
+  if (run == runs_.end()) return;
+  const ReaderPtr reader = run->second.reader;
+  restart_later(reader);
+  if (error) reader->on_error(*error);
+}
+
+void Watches::end_all_runs(const std::optional<Error>& error) {
+  close_stream();
+  while (!runs_.empty()) end_run(runs_.begin()->first, error);
+}
+
+// --- Connections ---------------------------------------------------------------------------------
+
+void Watches::synchronise() {
+  if (runs_.empty()) return close_stream();
+  if (!can_share_) {
+    for (const std::uint64_t key : std::exchange(to_add_, {})) open_own_channel(key);
+  } else if (!stream_) {
+    open_stream();
+  } else if (!stream_id_.empty() && !is_changing_ && to_add_.size() + to_remove_.size() > 0) {
+    send_changes();
+  }
+}
+
+void Watches::open_stream() {
+  auto stream = std::make_unique<Channel>(agents_, http::ClientConnection::Use::once);
+  stream->follow(agent_, std::string(api::open_watches.pattern),
+                 std::bind_front(&Watches::on_stream_event, this),
+                 std::bind_front(&Watches::on_stream_failure, this));
+  stream_ = std::move(stream);
+}
+
+void Watches::close_stream() {
+  stream_.reset();
+  stream_id_.clear();
+  to_remove_.clear();
+  is_changing_ = false;
+}
+
+void Watches::on_stream_event(const http::StreamEvent& event) {
+  if (event.type == "stream") {
+    stream_id_ = api::answer_or_default<api::WatchStream>(event.data).id;
+    return synchronise();
+  }
+  if (event.type != "watch") return on_event(marked_key_, event);
+  const auto mark = api::answer_or_default<api::WatchMark>(event.data);
+  marked_key_ = mark.key;
+  if (!mark.ended) return on_open(mark.key);
+  end_run(mark.key, mark.error ? std::optional(error_of(mark.status, *mark.error)) : std::nullopt);
+}
+
+void Watches::on_stream_failure(const std::optional<Refusal>& refusal) {
+  const bool is_unknown = refusal && refusal->status == 404;
+  end_all_runs(is_unknown ? std::nullopt : error_in(refusal));
+  can_share_ = !is_unknown;
+}
+
+void Watches::send_changes() {
+  Request<api::WatchChanges> request{.path = {stream_id_}};
+  api::WatchChanges& changes = request.body;
+  while (!to_add_.empty() && changes.add.size() < watch_changes_max) {
+    changes.add.push_back(runs_.at(to_add_.extract(to_add_.begin()).value()).watch);
+  }
+  for (; !to_remove_.empty() && changes.remove.size() < watch_changes_max; to_remove_.pop_back()) {
+    changes.remove.push_back(to_remove_.back());
+  }
+  const auto on_reply = [this, id = stream_id_, added = changes.add](const Reply& reply) {
+    if (id != stream_id_) return;
+    is_changing_ = false;
+    if (reply) return synchronise();
+    // If there was only no room for the new watches, the others go on.
+    if (reply.error().error.code != ErrorCode::overloaded) return on_stream_failure(reply.error());
+    for (const api::Watch& watch : added) end_run(watch.key, reply.error().error);
+  };
+  agents_.fetch(agent_, encode(api::change_watches, request), request.timeout, on_reply);
+  is_changing_ = true;
+}
+
+void Watches::open_own_channel(std::uint64_t key) {
+  if (const auto shortage = runtime::descriptor_shortage()) return end_run(key, shortage);
+  Run& run = runs_.at(key);
+  run.own_channel = std::make_unique<Channel>(agents_, http::ClientConnection::Use::once);
+  run.own_channel->follow(
+      agent_, own_target(run.watch), std::bind_front(&Watches::on_event, this, key),
+      [this, key](const std::optional<Refusal>& refusal) { end_run(key, error_in(refusal)); },
+      [this, key] { on_open(key); });
+}
+
+}  // namespace rollcall::client

@@ -1,0 +1,91 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+
+#include "api/types/leases.hpp"
+#include "client/agents.hpp"
+
+namespace rollcall::client {
+
+/// All watches of a client, on one stream. Each gets a connection of its own where that is not
+/// possible: at an older agent, or behind a load balancer that sends each connection elsewhere.
+///
+/// Threads: the event loop's.
+class Watches {
+ public:
+  /// One watch, over any number of connections.
+  struct Reader {
+    /// The watch is not running, and its pause is over. Call start(), now or later.
+    std::function<void()> on_due;
+    std::function<void()> on_open;
+    std::function<void(const http::StreamEvent&)> on_event;
+    std::function<void(const Error&)> on_error;
+  };
+  using ReaderPtr = std::shared_ptr<Reader>;
+
+  explicit Watches(Agents& agents);
+
+  /// Calls on_due.
+  void add(const ReaderPtr& reader);
+  void remove(const ReaderPtr& reader);
+  /// Starts the watch at the current agent; `watch.key` is filled in here.
+  void start(const ReaderPtr& reader, api::Watch watch);
+  /// Stops the watch, and calls on_due after a pause.
+  void restart_later(const ReaderPtr& reader);
+  void on_agent_moved();
+  /// Removes all watches, and ignores later ones.
+  void close();
+
+ private:
+  /// One start of a watch. Each has a new key, so that late events of an earlier one are dropped.
+  struct Run {
+    ReaderPtr reader;
+    api::Watch watch;
+    bool is_open = false;
+    std::unique_ptr<Channel> own_channel = {};
+  };
+
+  void stop(const ReaderPtr& reader);
+  void end_run(std::uint64_t key, const std::optional<Error>& error);
+  void end_all_runs(const std::optional<Error>& error);
+  void on_open(std::uint64_t key);
+  void on_event(std::uint64_t key, const http::StreamEvent& event);
+  void wake_paused();
+
+  void synchronise();
+  void open_stream();
+  void close_stream();
+  void on_stream_event(const http::StreamEvent& event);
+  void on_stream_failure(const std::optional<Refusal>& refusal);
+  void send_changes();
+  void open_own_channel(std::uint64_t key);
+
+  Agents& agents_;
+  /// The key of each reader's run; 0 if it has none.
+  std::map<ReaderPtr, std::uint64_t> readers_;
+  std::map<std::uint64_t, Run> runs_;
+  std::uint64_t last_key_ = 0;
+  std::set<ReaderPtr> paused_;
+  Duration backoff_{};
+
+  std::size_t agent_ = 0;  // of all runs
+  std::unique_ptr<Channel> stream_;
+  std::string stream_id_;  // empty until the stream is open
+  std::uint64_t marked_key_ = 0;
+  std::set<std::uint64_t> to_add_;
+  std::vector<std::uint64_t> to_remove_;
+  bool is_changing_ = false;
+  bool can_share_ = true;
+  bool is_closed_ = false;
+
+  runtime::Alarm synchronise_alarm_;
+  runtime::Alarm pause_alarm_;
+};
+
+}  // namespace rollcall::client

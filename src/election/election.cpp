@@ -1,0 +1,290 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "election/election.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "election/mutants.hpp"
+
+namespace rollcall::election {
+namespace {
+
+Error removal_error(const Election::Config& config) {
+  return {ErrorCode::unknown_member, config.id + " was removed from " + config.group};
+}
+
+}  // namespace
+
+Election::Election(Config config, Instant now)
+    : config_(std::move(config)),
+      terms_{.ttl = config_.ttl},
+      action_(config_.is_id_unique ? Action::join : Action::read),
+      due_at_(now) {}
+
+Instant Election::next_request_at() const {
+  const bool is_too_late = final_token_ != 0 && due_at_ >= deadline();
+  const bool is_idle = has_ended_ || ((is_halted_ || is_too_late) && !has_resigned());
+  return sent_at_ || is_idle ? never : due_at_;
+}
+
+std::uint64_t Election::token(Instant at) const {
+  const bool is_replaced = final_token_ != 0 && token_ != final_token_;
+  return at < deadline() && !has_resigned() && !is_replaced ? token_ : 0;
+}
+
+Request Election::send(Instant now) {
+  sent_at_ = now;
+  if (action_ == Action::join) stream_ = {};
+  if (action_ != Action::read) is_renewal_wanted_ = false;
+  return {.action = action_, .incarnation = incarnation_, .is_unexpired = now < expires_at_};
+}
+
+void Election::schedule(Action action, Instant at) {
+  action_ = action;
+  due_at_ = at;
+}
+
+// --- Answers -------------------------------------------------------------------------------------
+
+void Election::on_answer(Action action, const Answer& answer, Instant now) {
+  if (!sent_at_ || action != action_) return;  // a release has taken its place
+  halt_if_final_leadership_is_lost(now);
+  if (!answer) {
+    on_failure(action, answer.error(), now);
+  } else if (action == Action::join) {
+    on_joined(*answer, now);
+  } else if (action == Action::renew) {
+    on_renewed(*answer, now);
+  } else if (action == Action::release) {
+    forget_settled_join();
+    on_released(now);
+  } else if (incarnation_ == 0) {
+    on_id_checked(*answer, now);
+  } else {
+    on_entry_checked(*answer, now);
+  }
+  sent_at_.reset();
+  apply_stream(now);
+  halt_if_final_leadership_is_lost(now);
+}
+
+void Election::on_failure(Action action, const Error& error, Instant now) {
+  const bool is_gone = error.code == ErrorCode::unknown_member;
+  const bool names_entry = action == Action::renew || action == Action::release;
+  if (is_gone && names_entry) return on_refused(action, now);
+  report(error);
+  has_tried_ = true;
+  if (action == Action::join && error.code == ErrorCode::timeout) {
+    join_pending_until_ = now + terms_.request_timeout();
+  }
+  // If the release took effect, the id may name a successor's lease from now on.
+  const bool may_be_released = action == Action::release && error.code == ErrorCode::timeout;
+  if (may_be_released && !config_.is_id_unique) expires_at_ = {};
+  schedule(incarnation_ == 0 ? Action::read : action, now + terms_.retry_interval());
+  if (!has_resigned()) return;
+  const bool may_have_entry = incarnation_ != 0 || join_pending_until_;
+  has_ended_ = is_gone || !may_have_entry || error.code == ErrorCode::closed ||
+               now >= give_up_at_ || is_mutant(Mutant::releases_once);
+}
+
+/// The incarnation has ended, but a recovery may have given the entry a new one.
+void Election::on_refused(Action action, Instant now) {
+  token_ = 0;
+  position_ = {};
+  if (action == Action::renew) report(removal_error(config_));
+  // Once a release was sent, an entry with an id that others may have could be a successor's.
+  if (action == Action::release && !config_.is_id_unique) return on_released(now);
+  schedule(Action::read, now);
+}
+
+/// A join that timed out earlier may still arrive, and create another entry.
+void Election::on_released(Instant now) {
+  lose_entry(now);
+  has_ended_ = !join_pending_until_;
+  if (has_ended_) error_.reset();
+  schedule(Action::read, now);
+}
+
+/// The lease of another candidate with the same id must end first, or both would lead.
+void Election::on_id_checked(const Position& position, Instant now) {
+  position_ = position;
+  forget_settled_join();
+  if (is_own(position)) return hold(position.incarnation, now);
+  schedule(Action::read, now + LeaseTerms::claim_pause);
+  if (has_resigned()) {
+    has_ended_ = !join_pending_until_;
+    if (has_ended_) error_.reset();
+  } else if (position.incarnation == 0) {
+    schedule(Action::join, now);
+  } else {
+    has_tried_ = true;
+    report({ErrorCode::name_in_use,
+            config_.id + " is in " + config_.group + " already; waiting for its lease to end"});
+  }
+}
+
+bool Election::is_own(const Position& position) const {
+  if (position.incarnation == 0 || is_mutant(Mutant::disowns_lost_join)) return false;
+  if (config_.is_id_unique || is_mutant(Mutant::adopts_any_entry)) return true;
+  if (position.creator != Creator::unknown) return position.creator == Creator::self;
+  return position.incarnation == created_view_;
+}
+
+void Election::on_joined(const Position& position, Instant now) {
+  if (position.incarnation == 0) {
+    created_view_ = position.created_view;
+    expires_at_ = *sent_at_ + config_.ttl;
+    if (!join_pending_until_) join_pending_until_ = now;
+    return schedule(Action::read, now);
+  }
+  hold(position.incarnation, now);
+  expires_at_ = *sent_at_ + config_.ttl;
+  is_watched_ = position.is_watched;
+  if (position.view != 0 && !has_resigned()) confirm(position, now);
+}
+
+void Election::on_renewed(const Position& position, Instant now) {
+  if (incarnation_ == 0) return schedule(Action::read, now);
+  is_watched_ = position.is_watched;
+  if (now < expires_at_ && position.view != 0) {
+    expires_at_ = *sent_at_ + config_.ttl;
+    return confirm(position, now);
+  }
+  if (position_.view != 0 && now >= expires_at_ && is_mutant(Mutant::abandons_late_lease)) {
+    lose_entry(now);
+    return schedule(Action::read, now + config_.ttl);
+  }
+  // An older member renews whichever entry has the id, and that may be another's by now.
+  renewed_until_ = *sent_at_ + config_.ttl;
+  schedule(Action::read, now);
+}
+
+void Election::on_entry_checked(const Position& position, Instant now) {
+  const auto renewed_until = std::exchange(renewed_until_, std::nullopt);
+  const bool is_foreign = position.creator == Creator::other && !is_own(position);
+  if (position.incarnation == incarnation_ && !is_foreign) {
+    if (has_resigned()) return schedule(Action::release, now + terms_.retry_interval());
+    // If the renewal was refused, the cluster is about to evict the entry.
+    expires_at_ = renewed_until.value_or(Instant());
+    if (!renewed_until) return schedule(Action::renew, now + terms_.retry_interval());
+    return confirm(position, now);
+  }
+  const bool is_renumbered = position.is_renumbered && position.incarnation == position.view;
+  if (is_renumbered && now < expires_at_) return hold(position.incarnation, now);
+  lose_entry(now);
+  on_id_checked(position, now);
+}
+
+/// The entry is the candidate's own. It cannot lead before confirm().
+void Election::hold(std::uint64_t incarnation, Instant now) {
+  incarnation_ = incarnation;
+  token_ = 0;
+  if (incarnation != created_view_) expires_at_ = {};
+  position_ = {};
+  created_view_ = 0;
+  schedule(has_resigned() ? Action::release : Action::renew, now);
+}
+
+/// A member leads until it leaves, so even an old view in which it leads is still right.
+void Election::confirm(const Position& position, Instant now) {
+  forget_settled_join();
+  if (is_halted_) return;
+  const bool is_ignored = position_.view != 0 && is_mutant(Mutant::ignores_leads);
+  if (position.leads && token_ == 0 && !is_ignored) token_ = position.view;
+  if (position.view >= position_.view) position_ = position;
+  has_tried_ = true;
+  error_.reset();
+  // All leases with the same TTL are due at the same time, and can share a request.
+  const Duration interval = terms_.heartbeat_interval();
+  const Instant renewed_at = expires_at_ - config_.ttl;
+  const Instant next = renewed_at + interval - renewed_at.time_since_epoch() % interval;
+  schedule(Action::renew, is_renewal_wanted_ ? now : std::max(now, next));
+}
+
+void Election::lose_entry(Instant now) {
+  incarnation_ = 0;
+  token_ = 0;
+  renewed_until_.reset();
+  stream_ = {};
+  report(removal_error(config_));
+  halt_if_final_leadership_is_lost(now);
+}
+
+/// The answer to the open request shows the effect of every join that was over when it was sent.
+void Election::forget_settled_join() {
+  if (sent_at_ >= join_pending_until_) join_pending_until_.reset();
+}
+
+/// Keeps the reason for a halt.
+void Election::report(Error error) {
+  if (!is_halted_ || has_resigned() || !error_) error_ = std::move(error);
+}
+
+// --- The stream of views -------------------------------------------------------------------------
+
+void Election::on_change(const Change& change, Instant now) {
+  if (change.view != stream_.to + 1 || change.has_left) {
+    stream_.from = change.has_left ? change.view : change.view - 1;
+    stream_.leads_in = 0;
+  }
+  stream_.to = change.view;
+  const bool is_succeeded = token_ != 0 && change.view > token_ && !change.leads;
+  if (change.has_left || is_succeeded) stream_.left_in = std::max(stream_.left_in, change.view);
+  if (change.leads && stream_.leads_in == 0) stream_.leads_in = change.view;
+  apply_stream(now);
+  // After missed views, the leader may be another candidate with the same id.
+  if (change.leads && token_ == 0 && action_ != Action::join) renew_soon(now);
+}
+
+void Election::apply_stream(Instant now) {
+  if (incarnation_ == 0 || has_resigned()) return;
+  if (stream_.left_in > incarnation_) {
+    lose_entry(now);
+    if (!sent_at_) schedule(Action::read, now);
+    return;
+  }
+  const bool is_unbroken = position_.view != 0 && stream_.from <= position_.view;
+  if (token_ == 0 && !is_halted_ && is_unbroken && stream_.leads_in > position_.view) {
+    token_ = stream_.leads_in;
+  }
+}
+
+void Election::renew_soon(Instant now) {
+  is_renewal_wanted_ = true;
+  if (action_ == Action::renew) due_at_ = std::min(due_at_, now);
+}
+
+// --- The end -------------------------------------------------------------------------------------
+
+void Election::make_leadership_final(Instant now) {
+  if (final_token_ == 0) final_token_ = token(now);
+}
+
+void Election::halt_if_final_leadership_is_lost(Instant now) {
+  if (final_token_ == 0 || token(now) != 0) return;
+  token_ = 0;
+  is_halted_ = true;
+}
+
+void Election::halt(Error why) {
+  if (has_resigned()) return;
+  is_halted_ = true;
+  has_tried_ = true;
+  error_ = std::move(why);
+}
+
+void Election::resign(Instant now) {
+  if (has_resigned()) return;
+  give_up_at_ = now + release_time_max;
+  if (incarnation_ != 0) {
+    sent_at_.reset();
+    return schedule(Action::release, now);
+  }
+  if (sent_at_ && action_ == Action::join) return;  // its answer has the incarnation
+  has_ended_ = !join_pending_until_;
+  if (has_ended_ || action_ != Action::read) sent_at_.reset();
+  schedule(Action::read, now);
+}
+
+}  // namespace rollcall::election

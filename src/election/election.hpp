@@ -1,0 +1,136 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "base/leading.hpp"
+#include "base/time.hpp"
+#include "election/messages.hpp"
+
+namespace rollcall::election {
+
+/// One candidate's side of an election: when to read, join, renew and release, what to retry, and
+/// until when the candidate may act as the leader. It does no I/O and reads no clock.
+///
+/// The driver calls send() at next_request_at(), and on_answer() exactly once for each request. The
+/// answers alone are enough to find the leader; on_change() only makes that sooner.
+///
+/// A lease is counted from before the request that renewed it was sent. The cluster counts from a
+/// later moment, so the lease always expires here first.
+///
+/// Units:   instants of a clock that keeps running while the host sleeps.
+/// Order:   `now` must not decrease. One request is open at a time, except that a release does not
+///          wait for a renewal or a read.
+/// Threads: none; the caller serialises calls.
+class Election {
+ public:
+  struct Config {
+    std::string group = {};
+    std::string id = {};
+    Duration ttl{};
+    /// No other candidate can have this id, so a join needs no read before it.
+    bool is_id_unique = false;
+  };
+
+  /// For how long a candidate that has resigned tries to remove its entry. This is not the TTL,
+  /// because the cluster gives every lease its full time again after an outage.
+  static constexpr Duration release_time_max = std::chrono::hours(24);
+
+  Election(Config config, Instant now);
+
+  /// `never` while an answer is awaited, or if there is nothing to do.
+  [[nodiscard]] Instant next_request_at() const;
+  [[nodiscard]] Action next_action() const { return action_; }
+  Request send(Instant now);
+  void on_answer(Action action, const Answer& answer, Instant now);
+
+  /// A view from the group's stream. Views may be missing, late or repeated.
+  void on_change(const Change& change, Instant now);
+  /// Asks for a renewal at once, for example because views were missed.
+  void renew_soon(Instant now);
+
+  /// Once the present leadership is lost, the candidate neither renews nor joins again.
+  void make_leadership_final(Instant now);
+  /// Stops joining and renewing. The entry stays until resign(), because work may still go on.
+  void halt(Error why);
+  /// All work has ended: gives up the leadership at once, and then removes the entry.
+  void resign(Instant now);
+
+  /// The fencing token with which the candidate may act at that time; 0 if it may not.
+  [[nodiscard]] std::uint64_t token(Instant at) const;
+  /// A leader must have stopped acting by then.
+  [[nodiscard]] Instant deadline() const { return expires_at_ - terms_.margin(); }
+  /// Of the candidate's entry in the group; 0 if it knows of none.
+  [[nodiscard]] std::uint64_t incarnation() const { return incarnation_; }
+  /// One whole attempt to lead is over: the candidate leads, waits for its turn, or has an error.
+  [[nodiscard]] bool has_tried() const { return has_tried_; }
+  [[nodiscard]] bool has_resigned() const { return give_up_at_ != never; }
+  /// It has resigned, and has nothing left to do.
+  [[nodiscard]] bool has_ended() const { return has_ended_; }
+  /// The latest answer that named a view.
+  [[nodiscard]] const Position& position() const { return position_; }
+  [[nodiscard]] bool is_watched() const { return incarnation_ != 0 && is_watched_; }
+  /// Why the candidate is not in the group, or why its latest request failed.
+  [[nodiscard]] const std::optional<Error>& error() const { return error_; }
+
+ private:
+  /// What the stream has told since the latest join was sent.
+  struct Stream {
+    /// All views after `from` and up to `to` have come, and the id left in none of them.
+    std::uint64_t from = 0;
+    std::uint64_t to = 0;
+    /// The first of those views in which the id leads, and the latest view in which it was gone.
+    std::uint64_t leads_in = 0;
+    std::uint64_t left_in = 0;
+  };
+
+  void on_failure(Action action, const Error& error, Instant now);
+  void on_id_checked(const Position& position, Instant now);
+  void on_joined(const Position& position, Instant now);
+  void on_renewed(const Position& position, Instant now);
+  void on_entry_checked(const Position& position, Instant now);
+  void on_refused(Action action, Instant now);
+  void on_released(Instant now);
+
+  [[nodiscard]] bool is_own(const Position& position) const;
+  void hold(std::uint64_t incarnation, Instant now);
+  void confirm(const Position& position, Instant now);
+  void apply_stream(Instant now);
+  void lose_entry(Instant now);
+  void forget_settled_join();
+  void report(Error error);
+  void halt_if_final_leadership_is_lost(Instant now);
+  void schedule(Action action, Instant at);
+
+  Config config_;
+  LeaseTerms terms_;
+
+  Action action_;  // the request that is open, or the next one
+  Instant due_at_;
+  std::optional<Instant> sent_at_;  // of the open request
+  bool is_renewal_wanted_ = false;
+
+  std::uint64_t incarnation_ = 0;
+  std::uint64_t token_ = 0;
+  Instant expires_at_{};
+  /// What expires_at_ becomes once a read shows that the latest renewal was of the right entry.
+  std::optional<Instant> renewed_until_;
+  std::uint64_t created_view_ = 0;  // by a join whose answer had no incarnation
+  /// Until then, a join whose outcome is unknown may still take effect.
+  std::optional<Instant> join_pending_until_;
+  Position position_;
+  Stream stream_;
+  bool is_watched_ = false;
+
+  std::uint64_t final_token_ = 0;
+  Instant give_up_at_ = never;
+  bool is_halted_ = false;
+  bool has_tried_ = false;
+  bool has_ended_ = false;
+  std::optional<Error> error_;
+};
+
+}  // namespace rollcall::election

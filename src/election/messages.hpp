@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <expected>
+#include <string>
+
+#include "rollcall/error.hpp"
+
+/// What a candidate asks the cluster, and what it learns.
+namespace rollcall::election {
+
+enum class Action : std::uint8_t {
+  read,  // linearizable
+  join,
+  renew,
+  release
+};
+
+struct Request {
+  Action action = Action::read;
+  /// For a renewal or a release.
+  std::uint64_t incarnation = 0;
+  /// The lease has not run out, so its id names it at an agent that knows no incarnations.
+  bool is_unexpired = false;
+};
+
+/// Whose join created the entry that has the candidate's id.
+enum class Creator : std::uint8_t { unknown, self, other };
+
+/// The place of the candidate's id in one view of its group.
+struct Position {
+  /// 0 if the agent does not tell. The answer to a read always has it, if the group exists.
+  std::uint64_t view = 0;
+  /// Of the entry with this id; 0 if there is none. After a join, 0 unless that join created it.
+  std::uint64_t incarnation = 0;
+  bool leads = false;
+  /// The id of the leader; empty if there is none, or if the agent does not tell.
+  std::string leader = {};
+  /// After a read.
+  Creator creator = Creator::unknown;
+  /// This view comes from a recovery, which gives every entry a new incarnation.
+  bool is_renumbered = false;
+  /// After a join: the view that it created, or 0.
+  std::uint64_t created_view = 0;
+  /// After a join or a renewal: the agent watches the candidate's process.
+  bool is_watched = false;
+};
+
+/// Errors: unknown_member, if the incarnation has ended; timeout, if the outcome is unknown;
+///         closed, if no request can succeed any more. After all others, nothing has changed.
+using Answer = std::expected<Position, Error>;
+
+/// What one view from the group's stream says about the candidate's id.
+struct Change {
+  std::uint64_t view = 0;
+  bool leads = false;
+  bool has_left = false;
+};
+
+}  // namespace rollcall::election

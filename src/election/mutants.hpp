@@ -1,0 +1,21 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+
+#include "base/mutants.hpp"
+
+/// Deliberately broken elections (base/mutants.hpp), for the checkers of the simulation.
+namespace rollcall::election {
+
+enum class Mutant : std::uint8_t {
+  none,
+  ignores_leads,        // only the stream of views can tell a standby that it leads
+  releases_once,        // a release that fails is dropped
+  disowns_lost_join,    // the entry of a join whose answer was lost counts as a stranger's
+  abandons_late_lease,  // after an outage, the candidate waits for its own entry to expire
+  adopts_any_entry,     // an entry with the candidate's id counts as its own
+};
+
+}  // namespace rollcall::election

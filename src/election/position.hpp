@@ -1,0 +1,21 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string_view>
+
+#include "election/messages.hpp"
+#include "registry/registry.hpp"
+
+namespace rollcall::election {
+
+/// The agent's side of an election: the position of a member in its copy of the registry. Empty if
+/// `name` has an incarnation that the copy does not have.
+Position position_in(const registry::Registry& registry, const registry::MemberName& name);
+
+/// Whether a join with this claim in its meta (claim_meta_key) created the member. Only the history
+/// can tell, because a later join with the same id overwrites the meta.
+Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
+                   std::string_view claim);
+
+}  // namespace rollcall::election

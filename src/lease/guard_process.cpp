@@ -1,0 +1,184 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "lease/guard_process.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <optional>
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/eventfd.h>
+#include <sys/prctl.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "lease/guard_proc_fs.hpp"
+#include "os/unique_fd.hpp"
+
+namespace rollcall::lease {
+namespace {
+
+std::atomic<int> guard_wakeup = -1;
+
+class GuardProcess {
+ public:
+  explicit GuardProcess(const GuardPlan& plan) : plan_(plan), page_(*plan.page) {}
+
+  /// Returns in the job.
+  void start() {
+    sigset_t all;
+    sigset_t holder_mask;
+    sigfillset(&all);
+    ::sigprocmask(SIG_SETMASK, &all, &holder_mask);
+    std::signal(SIGCHLD, SIG_DFL);
+    ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+    ::prctl(PR_SET_PDEATHSIG, SIGCHLD);
+    page_.stage = Stage::running;
+    if (must_stop()) finish(Stage::stopped, 0);
+
+    // Only the holder's process group may read from its terminal, and gets Ctrl-C.
+    if (::getpgrp() != self_ && has_terminal()) shared_group_ = ::getpgrp();
+    ::setpgid(0, 0);
+    timer_ = ::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
+    if (timer_ < 0 || ::pipe2(tripwire_.data(), O_CLOEXEC) != 0) finish(Stage::failed, errno);
+    job_ = ::_Fork();
+    if (job_ < 0) finish(Stage::failed, errno);
+    ::setpgid(job_, shared_group_);  // in both, because either may run first
+    if (job_ != 0) supervise();
+    tie_job_to_guard();
+    for (int number = 1; number < NSIG; ++number) {
+      if (std::signal(number, SIG_DFL) == SIG_IGN) std::signal(number, SIG_IGN);
+    }
+    ::sigprocmask(SIG_SETMASK, &holder_mask, nullptr);
+  }
+
+ private:
+  using Stage = GuardPage::Stage;
+  /// Between two searches for processes that are to be killed.
+  static constexpr Duration kill_interval = std::chrono::milliseconds(20);
+
+  static bool has_terminal() {
+    return os::UniqueFd(::open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC)).is_open();
+  }
+
+  /// For kill(2): the job's process group, if it has its own.
+  [[nodiscard]] pid_t target(pid_t job) const { return shared_group_ == 0 ? -job : job; }
+
+  /// Only the guard keeps the tripwire open. When it dies, the end that closes first makes the
+  /// kernel send the other end's signal. That kills the job's whole process group.
+  void tie_job_to_guard() const {
+    for (const int end : tripwire_) {
+      ::fcntl(end, F_SETOWN, target(::getpid()));
+      ::fcntl(end, F_SETSIG, SIGKILL);
+      ::fcntl(end, F_SETFL, O_ASYNC);
+      ::close(end);
+    }
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (::getppid() != self_) ::_exit(1);
+  }
+
+  [[noreturn]] void supervise() {
+    rename_this_process("lease-guard");  // so that killing the holder by name spares the guard
+    close_other_descriptors();
+    wake_on_sigchld();
+    while (reap() && !status_ && !must_stop()) sleep_until(term_at());
+
+    const Stage result = status_ ? Stage::ended : Stage::stopped;
+    const auto kill_at = std::min(LeaseClock::now() + plan_.grace, page_.deadline.load());
+    if (reap()) signal_all(SIGTERM);
+    while (reap() && LeaseClock::now() < kill_at) sleep_until(kill_at);
+    ::close(tripwire_[0]);  // reaches the group even without /proc, and after the job was reaped
+    while (reap()) {
+      signal_all(SIGKILL);
+      sleep_until(LeaseClock::now() + kill_interval);
+    }
+    finish(result, status_.value_or(0));
+  }
+
+  void close_other_descriptors() const {
+    const std::array kept{plan_.wakeup, plan_.tether, timer_, tripwire_[0], tripwire_[1]};
+    const int highest = std::ranges::max(kept);
+    for (int fd = 0; fd < highest; ++fd) {
+      if (std::ranges::count(kept, fd) == 0) ::close(fd);
+    }
+    ::closefrom(highest + 1);
+  }
+
+  void wake_on_sigchld() const {
+    guard_wakeup = plan_.wakeup;
+    std::signal(SIGCHLD, [](int) { ::eventfd_write(guard_wakeup, 1); });
+    sigset_t others;
+    sigfillset(&others);
+    sigdelset(&others, SIGCHLD);
+    ::sigprocmask(SIG_SETMASK, &others, nullptr);
+  }
+
+  [[nodiscard]] LeaseClock::time_point term_at() const {
+    return page_.deadline.load() - plan_.grace;
+  }
+
+  [[nodiscard]] bool must_stop() const {
+    return page_.should_stop || ::getppid() != plan_.holder || LeaseClock::now() >= term_at();
+  }
+
+  /// Returns whether any child is left.
+  bool reap() {
+    for (;;) {
+      int status = 0;
+      const pid_t pid = ::waitpid(-1, &status, WNOHANG | __WALL);
+      if (pid <= 0) return pid == 0;
+      if (pid == job_ && !status_) status_ = status;
+    }
+  }
+
+  void signal_all(int signal) const {
+    if (!status_) {  // the pid may be reused after reaping
+      const pid_t whom = ::getpgid(job_) == job_ ? -job_ : job_;
+      ::kill(whom, signal);
+      ::kill(whom, SIGCONT);
+    }
+    signal_descendants(signal, status_ ? 0 : job_);
+  }
+
+  /// Or until the holder or a child has news. The time that the host sleeps counts.
+  void sleep_until(LeaseClock::time_point time) const {
+    const auto since = time.time_since_epoch();
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(since);
+    const itimerspec setting{{}, {seconds.count(), (since - seconds).count()}};
+    ::timerfd_settime(timer_, TFD_TIMER_ABSTIME, &setting, nullptr);
+    std::array<pollfd, 2> both{{{plan_.wakeup, POLLIN, 0}, {timer_, POLLIN, 0}}};
+    ::poll(both.data(), both.size(), -1);
+    eventfd_t count = 0;
+    ::eventfd_read(plan_.wakeup, &count);
+  }
+
+  [[noreturn]] void finish(Stage stage, int status) {
+    page_.status = status;
+    page_.stage = stage;
+    ::close(plan_.tether);  // exiting would first free the copy of the holder's memory
+    ::_exit(0);
+  }
+
+  const GuardPlan& plan_;
+  GuardPage& page_;
+  pid_t self_ = ::getpid();
+  pid_t job_ = 0;
+  /// The holder's process group, if the job stays in it.
+  pid_t shared_group_ = 0;
+  int timer_ = -1;
+  std::array<int, 2> tripwire_{};
+  /// Of the job, once it has been reaped.
+  std::optional<int> status_;
+};
+
+}  // namespace
+
+void become_guard(const GuardPlan& plan) noexcept {
+  GuardProcess(plan).start();
+}
+
+}  // namespace rollcall::lease

@@ -1,0 +1,236 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "lease/scheduler.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "io/system/exceptions.hpp"
+
+namespace rollcall::lease {
+namespace {
+
+using election::Election;
+
+/// A leader's group is followed only after about this time, and a group is followed for about as
+/// long after its last candidate. Short turns with a lock then neither open nor close a watch.
+constexpr Duration review_delay = std::chrono::milliseconds(200);
+/// The loop's timers stop while the host sleeps, but leases do not.
+constexpr Duration sleep_max = std::chrono::seconds(5);
+/// An agent accepts a body of 64 KiB, and the last call of a batch may add 30 KiB to this.
+constexpr std::size_t batch_bytes_max = std::size_t{32} << 10U;
+
+/// An upper bound of a call's size as JSON.
+std::size_t encoded_bytes(const Call& call) {
+  constexpr std::size_t fixed_bytes = 100;
+  constexpr std::size_t escape_bytes = 6;
+  std::size_t text = call.member.address.size() + call.member.check.target.size();
+  for (const auto& [key, value] : call.member.meta) text += key.size() + value.size() + 1;
+  return fixed_bytes + call.group.size() + call.member.id.size() + call.claim.size() +
+         escape_bytes * text;
+}
+
+}  // namespace
+
+Scheduler::Scheduler(runtime::EventLoop& loop, runtime::CallbackPool& pool, Backend& backend)
+    : loop_(loop),
+      pool_(pool),
+      backend_(backend),
+      dispatch_alarm_(loop, [this] { dispatch(); }),
+      review_alarm_(loop, [this] { review_groups(); }) {}
+
+// --- From any thread -----------------------------------------------------------------------------
+
+void Scheduler::resign(const SeatPtr& seat) {
+  {
+    const std::lock_guard lock(leaving_mutex_);
+    if (!seat->resign()) return;
+    leaving_.insert(seat);
+  }
+  loop_.post([this, seat] {
+    update(seat);
+    dispatch();
+  });
+}
+
+void Scheduler::renew_all() {
+  loop_.post([this] { update_all(&Election::renew_soon); });
+}
+
+void Scheduler::halt(const Error& why) {
+  loop_.post([this, why] {
+    halted_ = why;
+    update_all([&why](Election& election, Instant) { election.halt(why); });
+  });
+}
+
+void Scheduler::await_releases(Duration limit) {
+  std::unique_lock lock(leaving_mutex_);
+  const std::set<SeatPtr> leaving = leaving_;
+  lock.unlock();
+  for (const SeatPtr& seat : leaving) seat->await_leaving(limit);
+}
+
+// --- Seats ---------------------------------------------------------------------------------------
+
+void Scheduler::add(const SeatPtr& seat) {
+  groups_[seat->group()].seats.insert(seat);
+  request_timeouts_.insert(seat->request_timeout());
+  seats_.try_emplace(seat);
+  update(seat, [this](Election& election, Instant) {
+    if (halted_) election.halt(*halted_);
+  });
+  dispatch();
+}
+
+void Scheduler::remove(const SeatPtr& seat) {
+  seats_.erase(seat);
+  request_timeouts_.erase(request_timeouts_.find(seat->request_timeout()));
+  GroupState& group = groups_.at(seat->group());
+  group.seats.erase(seat);
+  if (group.seats.empty()) review_group_later(seat->group());
+  const std::lock_guard lock(leaving_mutex_);
+  leaving_.erase(seat);
+}
+
+void Scheduler::update(const SeatPtr& seat, const Input& input) {
+  const auto found = seats_.find(seat);
+  if (found == seats_.end()) return;
+  const Seat::Agenda next = seat->apply(input);
+  const Seat::Agenda before = std::exchange(found->second, next);
+  state_of(before.lane).due.erase({before.request_at, seat});
+  leaderships_.erase({before.leads_until, seat});
+  if (next.has_ended) return remove(seat);
+  if (next.request_at != never) state_of(next.lane).due.emplace(next.request_at, seat);
+  if (next.leads_until != never) leaderships_.emplace(next.leads_until, seat);
+  if (!next.is_in_group || before.is_in_group) return;
+  next.leads_until == never ? follow(seat->group()) : review_group_later(seat->group());
+}
+
+void Scheduler::update_all(const Input& input) {
+  for (auto next = seats_.begin(); next != seats_.end();) update(SeatPtr((next++)->first), input);
+  dispatch();
+}
+
+// --- Requests ------------------------------------------------------------------------------------
+
+void Scheduler::dispatch() {
+  if (seats_.empty()) return;
+  dispatch_alarm_.ring_within(sleep_max);  // first, in case the rest throws
+  const Instant now = lease_now();
+  while (!leaderships_.empty() && leaderships_.begin()->first <= now) {
+    update(SeatPtr(leaderships_.begin()->second));
+  }
+  for (const Lane lane : {Lane::renewals, Lane::releases, Lane::claims}) {
+    if (state_of(lane).overdue_at <= now) {
+      fail_batch(lane, {ErrorCode::timeout, "the request was not answered in time"});
+    }
+    try {
+      if (state_of(lane).open.empty()) send_batch(lane);
+    } catch (...) {
+      fail_batch(lane, runtime::exception_error());
+    }
+  }
+  Instant next = leaderships_.empty() ? never : leaderships_.begin()->first;
+  for (const LaneState& lane : lanes_) {
+    const bool can_send = lane.open.empty() && !lane.due.empty();
+    next = std::min(next, can_send ? lane.due.begin()->first : lane.overdue_at);
+  }
+  dispatch_alarm_.ring_within(std::min(next, now + sleep_max) - now);
+}
+
+void Scheduler::send_batch(Lane lane) {
+  LaneState& state = state_of(lane);
+  const Instant now = lease_now();
+  Batch batch{.timeout = Duration::max()};
+  std::size_t bytes = 0;
+  state.open.reserve(backend_.calls_max());
+  while (!state.due.empty() && state.due.begin()->first <= now && bytes < batch_bytes_max &&
+         batch.calls.size() < backend_.calls_max()) {
+    const SeatPtr seat = state.due.begin()->second;
+    if (auto call = seat->take_call(lane)) {
+      state.open.emplace_back(seat, call->request.action);
+      bytes += encoded_bytes(*call);
+      batch.timeout = std::min(batch.timeout, seat->request_timeout());
+      batch.calls.push_back(*std::move(call));
+    }
+    update(seat);
+  }
+  if (batch.calls.empty()) return;
+  if (lane == Lane::renewals && !request_timeouts_.empty()) {
+    batch.timeout = *request_timeouts_.begin();  // the shortest lease may be next in this lane
+  }
+  if (lane != Lane::releases) {
+    Tether& tether = Tether::of_this_process();
+    tether.refresh();
+    if (!tether_mark_) tether_mark_.emplace(loop_, tether.reading_end(), [this] { renew_all(); });
+    if (!tether.is_marked()) tether_mark_->wait();
+  }
+  const auto attempts = static_cast<int>(backend_.attempts_max());
+  state.overdue_at = now + attempts * (batch.timeout + std::chrono::seconds(2));
+  backend_.send(lane, std::move(batch),
+                [this, lane, number = state.batch_number](const Answers& answers) {
+                  if (state_of(lane).batch_number == number) on_answers(lane, answers);
+                  dispatch();
+                });
+}
+
+void Scheduler::on_answers(Lane lane, const Answers& answers) {
+  LaneState& state = state_of(lane);
+  for (std::size_t i = 0; i < state.open.size(); ++i) {
+    const SeatPtr& seat = state.open[i].first;
+    const election::Action action = state.open[i].second;
+    const election::Answer& answer = answers.at(i);
+    if (answer && !answer->is_watched) seat->set_why_unwatched(backend_.why_unwatched());
+    update(seat, [&](Election& election, Instant now) { election.on_answer(action, answer, now); });
+  }
+  state.open.clear();
+  state.overdue_at = never;
+  ++state.batch_number;
+}
+
+void Scheduler::fail_batch(Lane lane, const Error& error) {
+  state_of(lane).overdue_at = lease_now();  // if this throws, it is tried again
+  on_answers(lane, Answers(state_of(lane).open.size(), std::unexpected(error)));
+}
+
+// --- Views ---------------------------------------------------------------------------------------
+
+void Scheduler::follow(const std::string& name) {
+  GroupState& group = groups_.at(name);
+  if (group.views) return;
+  group.views =
+      backend_.follow(name, [this, name](const ViewChange* change) { on_view(name, change); });
+}
+
+void Scheduler::on_view(const std::string& name, const ViewChange* change) {
+  const auto group = groups_.find(name);
+  if (group == groups_.end()) return;
+  const std::set<SeatPtr>& seats = group->second.seats;
+  for (auto next = seats.begin(); next != seats.end();) {
+    const SeatPtr seat = *next++;
+    update(seat, [&](Election& election, Instant now) {
+      if (change == nullptr) return election.renew_soon(now);
+      const auto left = std::ranges::count(change->left, seat->id(), &ViewChange::Departure::id);
+      election.on_change({change->view.number, change->view.leader == seat->id(), left > 0}, now);
+    });
+  }
+  dispatch();
+}
+
+void Scheduler::review_group_later(const std::string& name) {
+  groups_to_review_.insert(name);
+  review_alarm_.ring_within(review_delay);
+}
+
+void Scheduler::review_groups() {
+  for (const std::string& name : std::exchange(groups_to_review_, {})) {
+    if (groups_.at(name).seats.empty()) {
+      groups_.erase(name);
+    } else {
+      follow(name);
+    }
+  }
+}
+
+}  // namespace rollcall::lease

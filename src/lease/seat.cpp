@@ -1,0 +1,225 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "lease/seat.hpp"
+
+#include <array>
+#include <cstdio>
+#include <utility>
+
+#include <unistd.h>
+
+#include "base/text.hpp"
+#include "io/system/random_seed.hpp"
+#include "io/system/shielded.hpp"
+#include "registry/limits.hpp"
+#include "registry/rules.hpp"
+#include "schema/errors.hpp"
+
+namespace rollcall::lease {
+namespace {
+
+using election::Action;
+
+/// "HOST-PID-RANDOM", so that an operator can find the holder.
+std::string unique_id() {
+  std::array<char, 65> host{};
+  ::gethostname(host.data(), host.size() - 1);
+  const std::string prefix = is_valid_name(host.data()) ? host.data() : "host";
+  return prefix + "-" + std::to_string(::getpid()) + "-" + random_word();
+}
+
+CandidateOptions completed(CandidateOptions options) {
+  if (options.id.empty()) options.id = unique_id();
+  options.meta.try_emplace(std::string(auto_meta_key), auto_meta_off);
+  return options;
+}
+
+Lane lane_of(const election::Election& election) {
+  if (election.next_action() == Action::release) return Lane::releases;
+  return election.incarnation() == 0 ? Lane::claims : Lane::renewals;
+}
+
+/// A process hears of a missing witness once, however many leases it takes.
+std::atomic<bool> has_warned_of_witness = false;
+
+}  // namespace
+
+std::optional<Error> Seat::check(const CandidateOptions& options) {
+  if (options.group == registry::auto_group) {
+    return invalid_option("group", "the group to lead must be named; found 'auto'");
+  }
+  if (options.ttl < LeaseTerms::ttl_min || options.ttl > registry::ttl_max) {
+    return invalid_option("ttl", "found " + duration_text(options.ttl) + "; allowed: " +
+                                     duration_text(LeaseTerms::ttl_min) + " to 24h");
+  }
+  const CandidateOptions whole = completed(options);
+  if (auto error = name_error("group", whole.group)) return error;
+  if (auto error = name_error("id", whole.id)) return error;
+  registry::MemberSpec spec{.id = whole.id, .address = whole.address, .ttl = whole.ttl};
+  for (const auto& [key, value] : whole.meta) spec.meta.push_back({key, value});
+  auto problem = registry::problem_with_group_name(whole.group);
+  if (!problem) problem = registry::problem_with(spec);
+  if (!problem) return std::nullopt;
+  return invalid_option(problem->field, "allowed: " + std::string(problem->allowed));
+}
+
+Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool)
+    : claim_(options.id.empty() ? "" : random_word()),
+      options_(completed(std::move(options))),
+      queue_(pool.make_queue()),
+      election_({options_.group, options_.id, options_.ttl, claim_.empty()}, lease_now()),
+      callbacks_(new Callbacks{std::move(on_change), std::exchange(options_.on_status, nullptr)}) {
+  ::pthread_sigmask(SIG_SETMASK, nullptr, &creator_signals_);
+}
+
+// --- For the program -----------------------------------------------------------------------------
+
+std::optional<Candidate::Leadership> Seat::leadership() {
+  const std::lock_guard lock(mutex_);
+  const Instant now = lease_now();
+  const std::uint64_t token = election_.token(now);
+  if (token == 0) return std::nullopt;
+  if (options_.leads_once) election_.make_leadership_final(now);
+  return {{token, LeaseClock::time_point(election_.deadline().time_since_epoch())}};
+}
+
+Candidate::Status Seat::status() const {
+  const std::lock_guard lock(mutex_);
+  return status_locked();
+}
+
+Candidate::Status Seat::status_locked() const {
+  const bool is_doubtful = election_.incarnation() == 0 && election_.error();
+  Candidate::Status status{
+      .has_tried = election_.has_tried(),
+      .has_left = election_.has_ended() || (election_.has_resigned() && is_doubtful),
+      .incarnation = election_.incarnation(),
+      .leader = published_token_ != 0 ? id() : election_.position().leader};
+  if (!options_.ends_with_process || status.incarnation == 0 || !status.has_tried) return status;
+  if (!election_.is_watched()) {
+    status.why_unwatched = why_unwatched_;
+  } else if (tether_.is_marked() && ::getpid() != 1) {  // the kernel ends all others with process 1
+    status.why_unwatched = "it has started child processes, which could go on working";
+  } else {
+    status.is_watched = true;
+  }
+  return status;
+}
+
+std::optional<Error> Seat::error() const {
+  const std::lock_guard lock(mutex_);
+  return election_.error();
+}
+
+bool Seat::resign() {
+  const std::lock_guard lock(mutex_);
+  if (election_.has_resigned()) return false;
+  resigned_at_ = lease_now();
+  election_.resign(resigned_at_);
+  leading_.reset();
+  return true;
+}
+
+void Seat::await_leaving(Duration limit) {
+  std::unique_lock lock(mutex_);
+  changed_.wait_for(lock, resigned_at_ + limit - lease_now(),
+                    [this] { return status_locked().has_left; });
+}
+
+void Seat::close_callbacks() {
+  queue_->close();
+  std::shared_ptr<const Callbacks> dropped;  // destroyed after the lock is released
+  const std::lock_guard lock(mutex_);
+  dropped.swap(callbacks_);
+}
+
+// --- For the event loop --------------------------------------------------------------------------
+
+Seat::Agenda Seat::apply(const std::function<void(election::Election&, Instant)>& input) {
+  const std::lock_guard lock(mutex_);
+  const Instant now = lease_now();
+  if (input) input(election_, now);
+  publish(now);
+  return {.request_at = election_.next_request_at(),
+          .lane = lane_of(election_),
+          .leads_until = published_token_ == 0 ? never : election_.deadline(),
+          .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
+          .has_ended = election_.has_ended()};
+}
+
+std::optional<Call> Seat::take_call(Lane lane) {
+  const std::lock_guard lock(mutex_);
+  const Instant now = lease_now();
+  if (election_.next_request_at() > now || lane_of(election_) != lane) return std::nullopt;
+  const Action action = election_.next_action();
+  Call call{.group = group(), .member = {.id = id()}};
+  if (action == Action::join) {
+    call.member = {.id = id(),
+                   .address = options_.address,
+                   .ttl = options_.ttl,
+                   .meta = options_.meta,
+                   .check = options_.check,
+                   .ends_with_member = options_.ends_with_member};
+  }
+  if (action == Action::join || action == Action::read) call.claim = claim_;
+  call.wants_witness =
+      options_.ends_with_process && (action == Action::join || action == Action::renew);
+  call.request = election_.send(now);
+  return call;
+}
+
+void Seat::set_why_unwatched(std::string why) {
+  const std::lock_guard lock(mutex_);
+  why_unwatched_ = std::move(why);
+}
+
+void Seat::publish(Instant now) {
+  const std::uint64_t token = election_.token(now);
+  if (token != 0 && !leading_) leading_ = tether_.hold_for_leadership();
+  const std::uint64_t before = std::exchange(published_token_, token);
+  const Instant deadline = token == 0 ? Instant() : election_.deadline();
+  Candidate::Status status = status_locked();
+  std::string error = election_.error() ? election_.error()->message : "";
+  if (token == before && deadline == published_deadline_ && status == published_status_ &&
+      error == published_error_) {
+    return;
+  }
+  if (!options_.is_quiet && !election_.has_resigned()) {
+    if (before != 0 && token == 0) {
+      warning_ = id() + " has lost the leadership of " + group() + ": " +
+                 (error.empty() ? "its lease was not renewed in time" : error);
+    } else if (!status.why_unwatched.empty() && !has_warned_of_witness.exchange(true)) {
+      warning_ = "if this process dies, its leases last until their TTL: " + status.why_unwatched;
+    }
+  }
+  has_new_token_ = has_new_token_ || token != before;
+  published_deadline_ = deadline;
+  published_status_ = std::move(status);
+  published_error_ = std::move(error);
+  changed_.notify_all();
+  if (is_callback_posted_ || !callbacks_) return;
+  if (!has_new_token_ && warning_.empty() && !callbacks_->on_status) return;
+  queue_->post([self = shared_from_this()] { self->run_callbacks(); });
+  is_callback_posted_ = true;
+}
+
+/// Warnings are written here too, because standard error can block.
+void Seat::run_callbacks() {
+  std::unique_lock lock(mutex_);
+  is_callback_posted_ = false;
+  const auto callbacks = callbacks_;
+  const bool has_new_token = std::exchange(has_new_token_, false);
+  const std::string warning = std::exchange(warning_, {});
+  lock.unlock();
+  if (callbacks->on_status) runtime::call_shielded(callbacks->on_status);
+  if (has_new_token && callbacks->on_change) {
+    // A job that on_change starts inherits the signal mask.
+    sigset_t own;
+    ::pthread_sigmask(SIG_SETMASK, &creator_signals_, &own);
+    runtime::call_shielded(callbacks->on_change);
+    ::pthread_sigmask(SIG_SETMASK, &own, nullptr);
+  }
+  if (!warning.empty()) std::fprintf(stderr, "rollcall: %s\n", warning.c_str());
+}
+
+}  // namespace rollcall::lease

@@ -1,0 +1,95 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "lease/tether.hpp"
+
+#include <array>
+#include <cerrno>
+#include <system_error>
+
+#include <fcntl.h>
+#include <pthread.h>
+#include <sys/wait.h>
+
+namespace rollcall::lease {
+namespace {
+
+/// Never destroyed: the pipe must stay open until the process has ended.
+std::atomic<Tether*> process_tether = nullptr;
+thread_local bool is_starting_guard = false;
+
+bool has_children() {
+  siginfo_t child{};
+  return ::waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 || errno != ECHILD;
+}
+
+Tether::Hold counted_in(std::atomic<std::size_t>& count) {
+  ++count;
+  return {&count, [](std::atomic<std::size_t>* counted) { --*counted; }};
+}
+
+}  // namespace
+
+Tether::Tether() {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0) {
+    throw std::system_error(errno, std::generic_category(), "pipe");
+  }
+  reading_end_.reset(ends[0]);
+  const runtime::UniqueFd original(ends[1]);
+  // The copy survives exec(), and is above the numbers that shell scripts redirect.
+  constexpr int number_min = 10;
+  writing_end_.reset(::fcntl(original.get(), F_DUPFD, number_min));
+  if (!writing_end_.is_open()) throw std::system_error(EMFILE, std::generic_category(), "dup");
+}
+
+Tether& Tether::of_this_process() {
+  [[maybe_unused]] static const int once = ::pthread_atfork(
+      [] {
+        note_child();
+        is_starting_guard = false;
+      },
+      nullptr, [] { process_tether = nullptr; });
+  Tether* known = process_tether;
+  if (known != nullptr) return *known;
+  std::unique_ptr<Tether> made(new Tether);
+  return process_tether.compare_exchange_strong(known, made.get()) ? *made.release() : *known;
+}
+
+void Tether::note_child() noexcept {
+  Tether* const tether = process_tether;
+  if (tether == nullptr || is_starting_guard) return;
+  const std::lock_guard lock(tether->mutex_);
+  tether->set_mark(true);
+}
+
+void Tether::set_starting_guard(bool is_starting) noexcept {
+  is_starting_guard = is_starting;
+}
+
+void Tether::refresh() {
+  const std::lock_guard lock(mutex_);
+  if (has_guards()) return;  // waitid() cannot tell them from other children
+  if (has_children()) return set_mark(true);
+  if (leaderships_ == 0) set_mark(false);
+}
+
+Tether::Hold Tether::hold_for_leadership() {
+  refresh();
+  const std::lock_guard lock(mutex_);
+  return counted_in(leaderships_);
+}
+
+Tether::Hold Tether::hold_for_guard() {
+  refresh();
+  const std::lock_guard lock(mutex_);
+  return counted_in(guards_);
+}
+
+void Tether::set_mark(bool is_marked) noexcept {
+  if (is_marked_.exchange(is_marked) == is_marked) return;
+  char mark = 0;
+  [[maybe_unused]] const ssize_t size =
+      is_marked ? ::write(writing_end(), &mark, 1) : ::read(reading_end(), &mark, 1);
+}
+
+}  // namespace rollcall::lease

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <mutex>
+
+#include "io/system/unique_fd.hpp"
+
+namespace rollcall::lease {
+
+/// Tells a witness whether any work may outlive this process.
+///
+/// The tether is a pipe. The witness gets its reading end, and children inherit its writing end. So
+/// the pipe hangs up only when the process and those children have ended. A child may close its
+/// descriptors, so the process also marks the pipe with a byte as soon as it knows of a child. A
+/// witness ends no lease early while that byte is there.
+///
+/// The mark stays for as long as the process leads anything, because a child that has ended may
+/// have left children of its own.
+///
+/// Threads: any.
+class Tether {
+ public:
+  /// Ends a scope when it is destroyed.
+  using Hold = std::shared_ptr<void>;
+
+  /// Created at the first call, and again in a forked child. Throws if descriptors are short.
+  static Tether& of_this_process();
+  /// Call this before starting a child; fork() does so by itself.
+  static void note_child() noexcept;
+
+  /// Looks for children, and sets or clears the mark.
+  void refresh();
+  /// For as long as work may run under a lease.
+  [[nodiscard]] Hold hold_for_leadership();
+  /// For the life of a guard: a child that keeps the writing end until all its work has ended.
+  [[nodiscard]] Hold hold_for_guard();
+  /// While this is set, the children that the calling thread starts are guards, and set no mark.
+  /// The next fork() clears it.
+  static void set_starting_guard(bool is_starting) noexcept;
+
+  [[nodiscard]] bool is_marked() const { return is_marked_; }
+  [[nodiscard]] bool has_guards() const { return guards_ > 0; }
+  [[nodiscard]] int reading_end() const { return reading_end_.get(); }
+  [[nodiscard]] int writing_end() const { return writing_end_.get(); }
+
+ private:
+  Tether();
+  void set_mark(bool is_marked) noexcept;
+
+  runtime::UniqueFd reading_end_;
+  runtime::UniqueFd writing_end_;
+  std::mutex mutex_;
+  std::atomic<bool> is_marked_ = false;
+  std::atomic<std::size_t> leaderships_ = 0;
+  std::atomic<std::size_t> guards_ = 0;
+};
+
+}  // namespace rollcall::lease

@@ -1,0 +1,135 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "runtime/embedding/lease_service.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <utility>
+
+#include "base/leading.hpp"
+#include "election/position.hpp"
+#include "lease/positions.hpp"
+#include "runtime/agreement/groups_conversion.hpp"
+#include "runtime/embedding/groups_impl.hpp"
+#include "schema/errors.hpp"
+
+namespace rollcall::runtime {
+namespace {
+
+using OnPosition = Groups::Callback<election::Position>;
+
+/// One call. `member_` is null for a program's own implementation of Groups, which then gets only
+/// the public functions.
+class ServedCall {
+ public:
+  ServedCall(Groups& groups, const lease::Call& call, const LeaseCaller& caller, Duration timeout)
+      : groups_(groups),
+        member_(dynamic_cast<GroupsImpl*>(&groups)),
+        call_(call),
+        caller_(caller),
+        holder_{call.group, call.member.id, call.request.incarnation},
+        timeout_(timeout) {}
+
+  void start(const OnPosition& done) const {
+    switch (call_.request.action) {
+      case election::Action::read:
+        return read(done);
+      case election::Action::join:
+        return groups_.join(call_.group, claimed_spec(), timeout_, then_locate(done));
+      case election::Action::renew:
+        return groups_.renew(holder_, timeout_, then_locate(done));
+      case election::Action::release:
+        return release(done);
+    }
+  }
+
+ private:
+  [[nodiscard]] registry::MemberName name() const {
+    return {holder_.group, holder_.id, holder_.incarnation};
+  }
+  [[nodiscard]] AgreementLoop* loop() const { return member_ ? &member_->loop() : nullptr; }
+
+  void read(const OnPosition& done) const {
+    if (member_)
+      return member_->read_position({holder_.group, holder_.id}, call_.claim, timeout_, done);
+    groups_.get(call_.group, Consistency::linearizable, timeout_,
+                [done, id = holder_.id](const auto& group) { done(lease::after_read(group, id)); });
+  }
+
+  /// Without the claim if the meta has no room for it.
+  [[nodiscard]] GroupMemberSpec claimed_spec() const {
+    if (call_.claim.empty() || member_ == nullptr) return call_.member;
+    GroupMemberSpec spec = call_.member;
+    spec.meta[std::string(claim_meta_key)] = call_.claim;
+    if (spec.ends_with_member) spec.meta[std::string(ends_with_meta_key)] = loop()->self();
+    return checked_join(call_.group, spec) ? spec : call_.member;
+  }
+
+  /// A member reports success on the agreement's thread.
+  [[nodiscard]] Groups::Callback<GroupOutcome> then_locate(const OnPosition& done) const {
+    return [done, here = loop(), name = name(), action = call_.request.action, caller = caller_,
+            wants_witness = call_.wants_witness](const auto& outcome) mutable {
+      if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
+      if (action == election::Action::join) name.incarnation = outcome->incarnation;
+      if (name.incarnation == 0) return done({});
+      election::Position position = election::position_in(here->registry(), name);
+      if (here->is_stopped()) return done(position);
+      if (caller.is_self) {
+        here->witness().set_own(name, wants_witness);
+      } else if (wants_witness) {
+        position.is_watched = here->witness().tethers().watch(name, caller.witness);
+      }
+      done(position);
+    };
+  }
+
+  void release(const OnPosition& done) const {
+    groups_.release(holder_, ReleaseCause::left, timeout_,
+                    [done, here = loop(), name = name()](const auto& outcome) {
+                      if (outcome) return done({});
+                      const ErrorCode code = outcome.error().code;
+                      // These two come from the agreement's thread.
+                      if (here && (code == ErrorCode::no_quorum || code == ErrorCode::timeout)) {
+                        here->end_lease(name);
+                      }
+                      done(std::unexpected(outcome.error()));
+                    });
+  }
+
+  Groups& groups_;
+  GroupsImpl* member_;
+  const lease::Call& call_;
+  const LeaseCaller& caller_;
+  LeaseHolder holder_;
+  Duration timeout_;
+};
+
+}  // namespace
+
+void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
+                  lease::OnAnswers done) {
+  struct Gathering {
+    lease::Answers answers;
+    std::atomic<std::size_t> missing;
+    lease::OnAnswers done;
+  };
+  const std::size_t count = batch.calls.size();
+  if (count == 0) return done({});
+  const auto all = std::make_shared<Gathering>(lease::Answers(count), count, std::move(done));
+  for (std::size_t i = 0; i < count; ++i) {
+    ServedCall(groups, batch.calls[i], caller, batch.timeout)
+        .start([all, i](election::Answer answer) {
+          all->answers[i] = std::move(answer);
+          if (--all->missing == 0) all->done(std::move(all->answers));
+        });
+  }
+}
+
+void add_witness(Groups& groups, const std::string& id,
+                 std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done) {
+  auto* const member = dynamic_cast<GroupsImpl*>(&groups);
+  if (member) return member->add_witness(id, std::move(descriptors), std::move(done));
+  done(std::unexpected(Error{ErrorCode::not_allowed, "this member cannot watch processes"}));
+}
+
+}  // namespace rollcall::runtime

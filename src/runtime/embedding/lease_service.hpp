@@ -1,0 +1,34 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "io/system/unique_fd.hpp"
+#include "lease/backend.hpp"
+#include "rollcall/groups.hpp"
+
+/// A member's side of elections, for its own candidates and for those of the HTTP API.
+/// Threads: as for Groups.
+namespace rollcall::runtime {
+
+/// The process that a batch comes from.
+struct LeaseCaller {
+  /// Another process, by the id that add_witness() was given.
+  std::string witness = {};
+  /// Or the member's own process.
+  bool is_self = false;
+};
+
+/// Serves all calls at the same time. If a release fails, the member keeps trying by itself,
+/// because its caller may exit.
+void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
+                  lease::OnAnswers done);
+
+/// See TetherWitness::add().
+void add_witness(Groups& groups, const std::string& id,
+                 std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done);
+
+}  // namespace rollcall::runtime
