@@ -60,6 +60,8 @@ class GuardProcess {
   using Stage = GuardPage::Stage;
   /// Between two searches for processes that are to be killed.
   static constexpr Duration kill_interval = std::chrono::milliseconds(20);
+  /// Most jobs end within this time, and a search through /proc would only delay the handover.
+  static constexpr Duration search_delay = std::chrono::milliseconds(10);
 
   static bool has_terminal() {
     return os::UniqueFd(::open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC)).is_open();
@@ -135,13 +137,16 @@ class GuardProcess {
     }
   }
 
-  void signal_all(int signal) const {
-    if (!status_) {  // the pid may be reused after reaping
-      const pid_t whom = ::getpgid(job_) == job_ ? -job_ : job_;
+  void signal_all(int signal) {
+    const pid_t job = status_ ? 0 : job_;  // the pid may be reused after reaping
+    if (job != 0) {
+      const pid_t whom = ::getpgid(job) == job ? -job : job;
       ::kill(whom, signal);
       ::kill(whom, SIGCONT);
+      const auto search_at = std::min(LeaseClock::now() + search_delay, page_.deadline.load());
+      while (reap() && LeaseClock::now() < search_at) sleep_until(search_at);
     }
-    signal_descendants(signal, status_ ? 0 : job_);
+    if (reap()) signal_descendants(signal, job);
   }
 
   /// Or until the holder or a child has news. The time that the host sleeps counts.
