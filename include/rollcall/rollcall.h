@@ -1,14 +1,15 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// The C interface (C99, and C++ of any version). Link with -lrollcall. See docs/programs.md.
+// The C interface (C99, and C++ of any version). Link with -lrollcall. See docs/python.md.
 //
 // Errors:  a function that returns rollcall_error* returns NULL on success, and sets *out to NULL
 //          on failure. `out` itself must not be NULL.
 // Memory:  inputs are copied; text is UTF-8. Each object has one _free function, which accepts
 //          NULL. Objects can be freed in any order. Their strings live as long as they do.
 // Threads: any, but nothing may use an object while it is freed. The library never calls back.
-// Fork:    in a child, inherited handles, watches and candidates give ROLLCALL_CLOSED.
+// Fork:    in a child, an inherited client works. Inherited members, watches, candidates and
+//          pollers give ROLLCALL_CLOSED.
 // Time:    a timeout of 0 does not wait, and a negative one waits for ever.
 #ifndef ROLLCALL_ROLLCALL_H
 #define ROLLCALL_ROLLCALL_H
@@ -26,8 +27,12 @@ typedef struct rollcall_result rollcall_result;
 typedef struct rollcall_handle rollcall_handle;
 typedef struct rollcall_watch rollcall_watch;
 typedef struct rollcall_candidate rollcall_candidate;
+typedef struct rollcall_guard rollcall_guard;
+typedef struct rollcall_poller rollcall_poller;
 
 const char* rollcall_version(void);
+/// The nanoseconds in a duration such as "1m30s"; -1 if the text is not one.
+int64_t rollcall_parse_duration(const char* text);
 
 // --- Errors ------------------------------------------------------------------------------------
 
@@ -82,7 +87,8 @@ void rollcall_result_free(rollcall_result* result);
 // --- Handles -----------------------------------------------------------------------------------
 
 /// `settings` is NULL, or "NAME=VALUE" texts with NULL after the last. A member takes the settings
-/// of `rollcall agent`, except those of the daemon itself, such as http.
+/// of `rollcall agent`, except those of the daemon itself, such as http. A duration without a unit
+/// is in seconds.
 rollcall_error* rollcall_agent_create(const char* const* settings, rollcall_handle** out);
 /// Settings: http, token, ca-file, cert-file, cert-key-file and timeout, as in client.hpp.
 rollcall_error* rollcall_client_create(const char* const* settings, rollcall_handle** out);
@@ -103,6 +109,9 @@ rollcall_error* rollcall_send_event(rollcall_handle* handle, const char* name, c
 
 rollcall_error* rollcall_lookup(rollcall_handle* handle, const char* service,
                                 rollcall_result** out);
+/// Only the instances that have all `tags`, a list with NULL after the last.
+rollcall_error* rollcall_lookup_tagged(rollcall_handle* handle, const char* service,
+                                       const char* const* tags, rollcall_result** out);
 rollcall_error* rollcall_register_service(rollcall_handle* handle, const char* name,
                                           const char* details);
 rollcall_error* rollcall_deregister_service(rollcall_handle* handle, const char* id);
@@ -131,7 +140,10 @@ rollcall_error* rollcall_watch_group(rollcall_handle* handle, const char* group,
 /// reports each outage once, and goes on after any error but ROLLCALL_CLOSED.
 rollcall_error* rollcall_watch_take(rollcall_watch* watch, int64_t timeout_ms,
                                     rollcall_result** out);
+/// Returns 1 once rollcall_watch_take() would not wait, or 0 after the timeout or a signal handler.
+int rollcall_watch_wait(rollcall_watch* watch, int64_t timeout_ms);
 /// For poll(): readable while rollcall_watch_take() would not wait. Do not read or close it.
+/// The first call opens it, and returns -1 if no descriptor is free.
 int rollcall_watch_fd(const rollcall_watch* watch);
 void rollcall_watch_close(rollcall_watch* watch);
 void rollcall_watch_free(rollcall_watch* watch);
@@ -139,10 +151,11 @@ void rollcall_watch_free(rollcall_watch* watch);
 // --- Leadership --------------------------------------------------------------------------------
 
 /// Joins the group in the background, renews the lease, and joins again if it is lost. `details`
-/// may have address, meta, ttl, ends_with_process, ends_with_member and leads_once, as in
-/// candidate.hpp.
+/// may have address, meta, ttl, ends_with_process, ends_with_member, leads_once and is_quiet, as in
+/// candidate.hpp. If `id` is NULL, a unique one is made.
 rollcall_error* rollcall_lead(rollcall_handle* handle, const char* group, const char* id,
                               const char* details, rollcall_candidate** out);
+const char* rollcall_candidate_id(const rollcall_candidate* candidate);
 /// The fencing token, or 0 if this process must not act as the leader now. Unless it is NULL,
 /// `left_ns` gets the time for which it may act without asking again.
 uint64_t rollcall_candidate_token(const rollcall_candidate* candidate, int64_t* left_ns);
@@ -150,12 +163,84 @@ uint64_t rollcall_candidate_token(const rollcall_candidate* candidate, int64_t* 
 /// why the candidate cannot join or renew, or NULL if nothing is wrong. It keeps trying either way.
 rollcall_error* rollcall_candidate_wait(rollcall_candidate* candidate, int64_t timeout_ms,
                                         uint64_t* token);
-/// For poll(): readable if the token may have changed since rollcall_candidate_wait().
+/// For poll(): readable if the token may have changed since rollcall_candidate_wait(). The first
+/// call opens it, and returns -1 if no descriptor is free.
 int rollcall_candidate_fd(const rollcall_candidate* candidate);
-/// Leaves the group, so stop the work first. Call it before closing a member.
+
+/// The bits of a candidate's state.
+enum {
+  ROLLCALL_STATE_LEADING = 0x01,
+  ROLLCALL_STATE_NOT_LEADING = 0x02,
+  /// One whole attempt to lead is over.
+  ROLLCALL_STATE_TRIED = 0x04,
+  /// rollcall_candidate_wait() says why it cannot join or renew.
+  ROLLCALL_STATE_FAILING = 0x08,
+  /// If this process dies, a witness ends the lease at once.
+  ROLLCALL_STATE_WATCHED = 0x10,
+  /// A witness could be expected, but there is none.
+  ROLLCALL_STATE_UNWATCHED = 0x20,
+  /// The candidate has resigned, or it or its handle is closed.
+  ROLLCALL_STATE_CLOSED = 0x40,
+  /// It has left the group for good.
+  ROLLCALL_STATE_LEFT = 0x80,
+  /// With leads_once: its leadership is over, perhaps before you have asked for the token.
+  ROLLCALL_STATE_SPENT = 0x100
+};
+/// Returns the state once it has a bit of `awaited`, or after the timeout or a signal handler.
+uint32_t rollcall_candidate_state(rollcall_candidate* candidate, uint32_t awaited,
+                                  int64_t timeout_ms);
+/// The whole has "incarnation", "leader" and "why_unwatched", as in candidate.hpp.
+rollcall_error* rollcall_candidate_status(const rollcall_candidate* candidate,
+                                          rollcall_result** out);
+
+/// Begins to leave the group, and does not wait. Stop the work first.
+void rollcall_candidate_resign(rollcall_candidate* candidate);
+/// Leaves the group, so stop the work first. Call it before closing a member. Waits for
+/// guarded programs to stop, and then up to a quarter of the lease, at most 5 s.
 void rollcall_candidate_close(rollcall_candidate* candidate);
 /// Also closes it.
 void rollcall_candidate_free(rollcall_candidate* candidate);
+
+// --- Child processes ---------------------------------------------------------------------------
+
+/// Runs a program under a guard, as Candidate::run() in candidate.hpp does. `command` has NULL
+/// after the last word. ROLLCALL_NOT_ALLOWED means that the leadership did not last.
+rollcall_error* rollcall_candidate_run(rollcall_candidate* candidate, const char* const* command,
+                                       int* exit_code);
+/// Call this before you start a child that closes its inherited descriptors, unless you start it
+/// with fork(). The leases of this process then do not end early while the child may still work.
+void rollcall_note_child_process(void);
+
+/// The steps of rollcall_candidate_run(), for callers that set up the child themselves. Call fork()
+/// next, on the same thread.
+rollcall_error* rollcall_guard_create(rollcall_candidate* candidate, rollcall_guard** out);
+/// A descriptor that the program should inherit.
+int rollcall_guard_fd(const rollcall_guard* guard);
+/// Call this in the child, before it closes descriptors. The child becomes the guard, and the call
+/// returns in a new process, which should execute the program. It is async-signal-safe.
+void rollcall_guard_enter(const rollcall_guard* guard);
+/// Does not wait. The guard exits when the program and all its descendants have ended.
+void rollcall_guard_stop(rollcall_guard* guard);
+/// After you have reaped the guard: the program's status, as from waitpid().
+rollcall_error* rollcall_guard_finish(rollcall_guard* guard, int* wait_status);
+/// Also stops it.
+void rollcall_guard_free(rollcall_guard* guard);
+
+// --- Pollers: one descriptor for any number of watches and candidates --------------------------
+
+rollcall_error* rollcall_poller_create(rollcall_poller** out);
+/// Reports the watch once, as soon as rollcall_watch_take() would not wait.
+rollcall_error* rollcall_poller_add_watch(rollcall_poller* poller, rollcall_watch* watch);
+/// Reports the candidate once, as soon as its state has a bit of `awaited`.
+rollcall_error* rollcall_poller_add_candidate(rollcall_poller* poller,
+                                              rollcall_candidate* candidate, uint32_t awaited);
+/// Reports a pointer of your own, for example to wake the loop from another thread.
+rollcall_error* rollcall_poller_post(rollcall_poller* poller, const void* object);
+/// For poll(): readable while there is a report. Do not read or close it.
+int rollcall_poller_fd(const rollcall_poller* poller);
+/// The address of a reported object, or NULL. Use it only as a key: the object may be freed by now.
+const void* rollcall_poller_take(rollcall_poller* poller);
+void rollcall_poller_free(rollcall_poller* poller);
 
 #ifdef __cplusplus
 }

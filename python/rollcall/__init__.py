@@ -6,6 +6,8 @@ Client uses the agent on this host; Agent is a member inside this process. Both 
 Cluster. rollcall.aio has the same for asyncio.
 """
 
+import typing as _typing
+
 from ._library import lib as _lib
 from .cluster import Agent, Client, Cluster
 from .errors import (
@@ -13,7 +15,9 @@ from .errors import (
     LeadershipLost, NameInUse, NoQuorum, NotAllowed, NotReady, Overloaded, StorageError, Timeout,
     UnknownMember, Unreachable, VersionMismatch)
 from .lease import Lease
-from .records import Event, Group, GroupChange, GroupMember, Instance, Instances, Member, UserEvent
+from .records import (
+    Check, Event, Group, GroupChange, GroupMember, Instance, Instances, Member, NamedCheck,
+    UserEvent)
 from .watch import Watch
 
 __version__: str = _lib.rollcall_version().decode()
@@ -22,12 +26,14 @@ __all__ = [
     "Instance", "Instances", "Member", "UserEvent", "AddressInUse", "CannotBind", "Closed",
     "Denied", "Error", "Frozen", "Gone", "InvalidOption", "JoinFailed", "LeadershipLost",
     "NameInUse", "NoQuorum", "NotAllowed", "NotReady", "Overloaded", "StorageError", "Timeout",
-    "UnknownMember", "Unreachable", "VersionMismatch"]
+    "UnknownMember", "Unreachable", "VersionMismatch", "Check", "NamedCheck"]
 
-
-def __getattr__(name: str) -> object:
-    """Imports asyncio only for programs that use it."""
-    if name != "aio":
-        raise AttributeError(f"module 'rollcall' has no attribute '{name}'")
-    import importlib
-    return importlib.import_module(".aio", __name__)
+if _typing.TYPE_CHECKING:  # with __getattr__, a checker would accept any misspelt name
+    from . import aio as aio  # noqa: F401
+else:
+    def __getattr__(name):
+        """Imports asyncio only for programs that use it."""
+        if name != "aio":
+            raise AttributeError(f"module 'rollcall' has no attribute '{name}'")
+        import importlib
+        return importlib.import_module(".aio", __name__)

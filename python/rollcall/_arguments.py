@@ -9,11 +9,15 @@ import os
 from collections.abc import Iterable, Mapping
 from typing import NoReturn
 
+from ._library import quick
 from .errors import InvalidOption
 
 # Seconds, or text with a unit, such as "500ms".
 Duration = float | str | datetime.timedelta
+Path = str | os.PathLike[str]
 SECONDS_MAX = 1e9
+_DURATION_FIELDS = {"ttl", "remove_after", "remove-after", "interval", "timeout"}
+_encode = json.JSONEncoder(allow_nan=False, ensure_ascii=False).encode
 
 
 def wrong_type(name: str, value: object, allowed: str) -> NoReturn:
@@ -37,10 +41,18 @@ def texts(name: str, values: Iterable[object]) -> object:
 
 
 def seconds(name: str, value: object) -> float:
+    if isinstance(value, str):
+        nanoseconds = quick.rollcall_parse_duration(text(name, value))
+        if nanoseconds < 0:
+            error = InvalidOption(f"{name}: found {value[:40]!r}; allowed: a number of seconds, "
+                                  "or text with a unit, such as '500ms'")
+            error.field = name
+            raise error
+        value = nanoseconds / 1e9
     if isinstance(value, datetime.timedelta):
         value = value.total_seconds()
     if isinstance(value, bool) or not isinstance(value, (int, float)):
-        wrong_type(name, value, "a number of seconds")
+        wrong_type(name, value, "a number of seconds, text with a unit, or a timedelta")
     if not value >= 0:
         raise InvalidOption(f"{name}: found {value}; allowed: 0 or more seconds")
     return min(value, SECONDS_MAX)
@@ -74,8 +86,16 @@ def settings(given: Mapping[str, object]) -> object:
     return texts("settings", words)
 
 
+def _field(name: str, value: object) -> object:
+    """With its durations as text, also those within checks."""
+    if name in ("check", "checks") and isinstance(value, Mapping):
+        return {key: _field(key, item) for key, item in value.items()}
+    if name == "checks" and isinstance(value, (list, tuple)):
+        return [_field("check", item) for item in value]
+    return duration(name, value) if name in _DURATION_FIELDS and value is not None else value
+
+
 def details(**fields: object) -> bytes:
     """A JSON object of those that are not None."""
-    given = {name: duration(name, value) if name in ("ttl", "remove_after") else value
-             for name, value in fields.items() if value is not None}
-    return json.dumps(given, allow_nan=False, ensure_ascii=False).encode()
+    return _encode({name: _field(name, value)
+                    for name, value in fields.items() if value is not None}).encode()

@@ -7,7 +7,7 @@ import json
 import os
 import pathlib
 import weakref
-from ctypes import c_char_p, c_int, c_int64, c_size_t, c_uint64, c_void_p
+from ctypes import c_char_p, c_int, c_int64, c_size_t, c_uint32, c_uint64, c_void_p
 from typing import Any
 
 from .errors import BY_CODE, Error
@@ -16,6 +16,7 @@ _P, _S = c_void_p, c_char_p
 # The result, then the parameters, as in rollcall.h.
 PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "version": (_S,),
+    "parse_duration": (c_int64, _S),
     "error_code": (c_int, _P),
     "error_message": (_S, _P),
     "error_field": (_S, _P),
@@ -33,7 +34,7 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "wait_until_ready": (_P, _P, c_int64),
     "members": (_P, _P, _P),
     "send_event": (_P, _P, _S, _S),
-    "lookup": (_P, _P, _S, _P),
+    "lookup_tagged": (_P, _P, _S, _P, _P),
     "register_service": (_P, _P, _S, _S),
     "deregister_service": (_P, _P, _S),
     "report_service": (_P, _P, _S, _S),
@@ -44,23 +45,44 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "watch_service": (_P, _P, _S, _P),
     "watch_group": (_P, _P, _S, _P),
     "watch_take": (_P, _P, c_int64, _P),
+    "watch_wait": (c_int, _P, c_int64),
     "watch_fd": (c_int, _P),
     "watch_close": (None, _P),
     "watch_free": (None, _P),
     "lead": (_P, _P, _S, _S, _S, _P),
     "candidate_token": (c_uint64, _P, _P),
     "candidate_wait": (_P, _P, c_int64, _P),
-    "candidate_fd": (c_int, _P),
+    "candidate_id": (_S, _P),
+    "candidate_state": (c_uint32, _P, c_uint32, c_int64),
+    "candidate_status": (_P, _P, _P),
+    "candidate_resign": (None, _P),
     "candidate_close": (None, _P),
     "candidate_free": (None, _P),
+    "note_child_process": (None,),
+    "guard_create": (_P, _P, _P),
+    "guard_fd": (c_int, _P),
+    "guard_enter": (None, _P),
+    "guard_stop": (None, _P),
+    "guard_finish": (_P, _P, _P),
+    "guard_free": (None, _P),
+    "poller_create": (_P, _P),
+    "poller_add_watch": (_P, _P, _P),
+    "poller_add_candidate": (_P, _P, _P, c_uint32),
+    "poller_post": (_P, _P, _P),
+    "poller_fd": (c_int, _P),
+    "poller_take": (_P, _P),
+    "poller_free": (None, _P),
 }
+# The bits of a candidate's state.
+LEADING, NOT_LEADING, TRIED, FAILING, WATCHED, UNWATCHED, CLOSED, LEFT, SPENT = (
+    1 << n for n in range(9))
 
 
-def _load() -> ctypes.CDLL:
+def _load(kind: type[ctypes.CDLL]) -> ctypes.CDLL:
     beside = pathlib.Path(__file__).with_name("librollcall.so.1")
     path = os.environ.get("ROLLCALL_LIBRARY") or str(beside if beside.exists() else beside.name)
     try:
-        library = ctypes.CDLL(path)
+        library = kind(path)
         for name, (result, *parameters) in PROTOTYPES.items():
             function = getattr(library, f"rollcall_{name}")
             function.restype, function.argtypes = result, parameters
@@ -70,7 +92,9 @@ def _load() -> ctypes.CDLL:
     return library
 
 
-lib = _load()
+lib = _load(ctypes.CDLL)
+# For calls that do not wait. They keep the GIL, which is slow to get back from busy threads.
+quick = _load(ctypes.PyDLL)
 
 
 def call(function: Any, *arguments: object) -> None:
@@ -92,11 +116,15 @@ class Owned:
 
     def __init__(self, free: Any, create: Any, *arguments: object) -> None:
         self._as_parameter_ = c_void_p()
-        self._free = weakref.finalize(self, free, self._as_parameter_)
-        self._free.atexit = False
+        self.free = weakref.finalize(self, free, self._as_parameter_)
+        self.free.atexit = False
         call(create, *arguments, ctypes.byref(self._as_parameter_))
         if not self:
-            self._free()
+            self.free()
+
+    @property
+    def address(self) -> int:
+        return self._as_parameter_.value or 0
 
     def __bool__(self) -> bool:
         return bool(self._as_parameter_)
@@ -112,7 +140,7 @@ class Result(Owned):
     def consume(self) -> Any:
         """Frees it here, because the collector would swallow a KeyboardInterrupt."""
         fields = self.json()
-        self._free()
+        self.free()
         return fields
 
     def __reduce__(self) -> tuple[Any, ...]:

@@ -1,9 +1,9 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Waits happen in Python, where Ctrl-C can end them; it cannot end one inside the library."""
+"""Waits that Ctrl-C can end, and that let other greenlets run."""
 
 import logging
-import select
+import math
 import sys
 import threading
 import time
@@ -11,11 +11,15 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from typing import TypeVar
 
-from ._arguments import SECONDS_MAX, seconds
+from ._arguments import SECONDS_MAX, Duration, seconds
+from ._green import green_poller
+from ._library import Owned, lib
 from .errors import Closed, Denied, Error, InvalidOption, NotAllowed
 
 T = TypeVar("T")
 log = logging.getLogger("rollcall")
+# A signal ends a wait at once, unless another thread receives it or it comes just before the wait.
+SLICE_SECONDS = 0.5
 
 
 def in_thread(work: Callable[[], T]) -> Future[T]:
@@ -37,34 +41,39 @@ def in_thread(work: Callable[[], T]) -> Future[T]:
 
 
 def interruptible(work: Callable[..., T], *arguments: object) -> T:
-    if threading.current_thread() is not threading.main_thread() or sys.is_finalizing():
+    """For a call that blocks inside the library."""
+    if sys.is_finalizing():
+        return work(*arguments)
+    if poller := green_poller():
+        return poller.in_real_thread(lambda: work(*arguments))
+    if threading.current_thread() is not threading.main_thread():
         return work(*arguments)
     return in_thread(lambda: work(*arguments)).result()
 
 
-def may_pass(error: Error) -> bool:
+def wait_for(source: Owned, awaited: int | None, limit: float) -> None:
+    """Until a candidate's state has an awaited bit, or a watch has news. It may return sooner."""
+    milliseconds = math.ceil(min(limit, SLICE_SECONDS) * 1000)
+    if not sys.is_finalizing() and (poller := green_poller()):
+        poller.wait(source, awaited, limit)
+    elif awaited is None:
+        lib.rollcall_watch_wait(source, milliseconds)
+    else:
+        lib.rollcall_candidate_state(source, awaited, milliseconds)
+
+
+def is_transient(error: Error) -> bool:
     """Whether waiting longer can help."""
     return not isinstance(error, (Closed, Denied, InvalidOption, NotAllowed))
 
 
 class Deadline:
-    """The end of a timeout in seconds; None has no end."""
+    """The end of a timeout; None has no end."""
 
-    # A candidate's descriptor tells of its token, not of its errors.
-    SLICE = 0.5
-
-    def __init__(self, timeout: float | None) -> None:
+    def __init__(self, timeout: Duration | None) -> None:
         self._end = time.monotonic()
         self._end += SECONDS_MAX if timeout is None else seconds("timeout", timeout)
 
-    def next_wait(self) -> float:
-        """0 once the time is over."""
-        return max(0.0, min(self.SLICE, self._end - time.monotonic()))
-
-    def wait(self, descriptor: int) -> bool:
-        """Waits a while for it to be readable. False if the time was over."""
-        wait = self.next_wait()
-        poll = select.poll()
-        poll.register(descriptor, select.POLLIN)
-        poll.poll(wait * 1000)
-        return wait > 0
+    def left(self) -> float:
+        """In seconds; 0 once the time is over. At most an hour, which any event loop accepts."""
+        return max(0.0, min(3600.0, self._end - time.monotonic()))

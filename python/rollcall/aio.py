@@ -6,31 +6,68 @@ import asyncio
 import collections
 import concurrent.futures
 import contextlib
+import contextvars
 import functools
-from collections.abc import Callable, Coroutine
+import weakref
+from collections.abc import Callable, Coroutine, Sequence
+from subprocess import CompletedProcess
 from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, overload
 
 from . import cluster, lease, watch
-from ._waiting import Deadline, in_thread
+from ._arguments import Duration, Path
+from ._children import Command, Job, with_run_keywords
+from ._library import NOT_LEADING, Owned, lib
+from ._poller import Poller
+from ._threads import running_calls
+from ._waiting import Deadline, in_thread, log
 from .errors import Closed
 from .records import Event, Group, GroupMember, Instance, Instances
 
 T = TypeVar("T")
 P = ParamSpec("P")
+Futures = set[concurrent.futures.Future[Any]]
+
+_pollers: weakref.WeakKeyDictionary[object, Poller] = weakref.WeakKeyDictionary()
+# The leases that a task is within. Its own tasks and its calls of to_thread() inherit them.
+_scope: contextvars.ContextVar["_Scope | None"] = contextvars.ContextVar("rollcall", default=None)
 
 
-async def _wait(descriptor: int, deadline: Deadline) -> bool:
-    """As Deadline.wait()."""
-    wait = deadline.next_wait()
-    loop, woken = asyncio.get_running_loop(), asyncio.Event()
-    loop.add_reader(descriptor, woken.set)
-    timer = loop.call_later(wait, woken.set)
+class _Scope:
+    """The body of one `async with lease`."""
+
+    def __init__(self) -> None:
+        self.is_open: bool = True
+        self._outer: _Scope | None = _scope.get()
+        while self._outer and not self._outer.is_open:
+            self._outer = self._outer._outer
+        _scope.set(self)
+
+    def contains(self, context: contextvars.Context) -> bool:
+        scope = context.get(_scope)
+        while scope and scope is not self:
+            scope = scope._outer
+        return scope is self
+
+
+def _poller() -> Poller:
+    loop = asyncio.get_running_loop()
+    poller = _pollers.get(loop)
+    if poller is None or poller.fileno() < 0:
+        poller = _pollers[loop] = Poller()
+        loop.add_reader(poller.fileno(), poller.dispatch)
+    return poller
+
+
+async def _wait_for(source: Owned, awaited: int | None, limit: float) -> None:
+    """As _waiting.wait_for()."""
+    poller, woken = _poller(), asyncio.Event()
+    poller.add(source, awaited)
+    timer = asyncio.get_running_loop().call_later(limit, woken.set)
     try:
-        await woken.wait()
+        with poller.calling(source.address, woken.set):
+            await woken.wait()
     finally:
         timer.cancel()
-        loop.remove_reader(descriptor)
-    return wait > 0
 
 
 class Watch(Generic[T]):
@@ -40,12 +77,15 @@ class Watch(Generic[T]):
         self._opening = opening
         self._rest: collections.deque[T] = collections.deque()
 
-    async def take(self, timeout: float | None = None) -> list[T]:
+    async def take(self, timeout: Duration | None = None) -> list[T]:
         deadline = Deadline(timeout)
         inner = await asyncio.wrap_future(self._opening)
         items, self._rest = list(self._rest), collections.deque()
-        while not (items := items or inner.take(0)) and await _wait(inner.fileno(), deadline):
-            pass
+        while not (items := items or inner.take(0)):
+            left = deadline.left()
+            await _wait_for(inner._watch, None, left)  # lets other tasks run even if none is left
+            if not left:
+                break
         return items
 
     async def close(self) -> None:
@@ -59,7 +99,7 @@ class Watch(Generic[T]):
             try:
                 self._rest = collections.deque(await self.take())
             except Closed:
-                if self._opening.result().fileno() < 0:  # after fork
+                if self._opening.result()._is_inherited():
                     raise
                 raise StopAsyncIteration from None
         return self._rest.popleft()
@@ -75,35 +115,91 @@ class Watch(Generic[T]):
 class Lease(lease.BaseLease):
     """If the lease is lost, `async with` cancels its body and raises LeadershipLost."""
 
-    _has_cancelled = False
+    def __init__(self, plan: lease.Plan, late_releases: Futures) -> None:
+        super().__init__(plan)
+        self._late_releases = late_releases
+        self._jobs: dict[Job, concurrent.futures.Future[Any]] = {}
+        self._listening = contextlib.ExitStack()
+        self._has_cancelled = False
 
     async def __aenter__(self) -> Self:
         task = asyncio.current_task()
         if task is None:
             raise RuntimeError("a lease is entered in a task")
+        poller = _poller()
         deadline = self._begin()
         try:
-            while not self._is_won(deadline):
-                await _wait(self._fileno(), deadline)
+            for wait in self._waits_to_lead(deadline):
+                await _wait_for(self._candidate, *wait)
+            poller.add(self._candidate, NOT_LEADING)
         except BaseException:
-            await asyncio.wrap_future(in_thread(self._leave))
+            await self._leave()
             raise
-        self._task, self._cancels_before = task, task.cancelling()
-        task.get_loop().add_reader(self._fileno(), self._cancel_if_lost)
+        self._task, self._cancels_before, self._body = task, task.cancelling(), _Scope()
+        self._listening.enter_context(poller.calling(self._candidate.address, self._cancel_if_lost))
         return self
 
     def _cancel_if_lost(self) -> None:
-        if self._is_lost():
-            self._task.get_loop().remove_reader(self._fileno())
+        if not self._is_lost():
+            _poller().add(self._candidate, NOT_LEADING)
+        elif not self._has_cancelled:
             self._has_cancelled = self._task.cancel()
 
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        with contextlib.suppress(ValueError):  # after fork
-            self._task.get_loop().remove_reader(self._fileno())
+        self._listening.close()
+        self._body.is_open = False
+        is_lost = self._end()
         is_only_cause = self._has_cancelled and self._task.uncancel() <= self._cancels_before
-        await asyncio.wrap_future(in_thread(self._leave))
+        for job in self._jobs:
+            job.stop()
+        work = set(self._jobs.values())
+        if kind and not is_lost:
+            work.update(call for context, call in running_calls() if self._body.contains(context))
+        if work:
+            self._leave_after(work)
+        else:
+            await self._leave()
         if is_only_cause and kind is asyncio.CancelledError:
             raise self._loss() from None
+        if is_lost and kind is None and not self._is_loss_seen:  # as during a blocking call
+            raise self._loss()
+
+    async def _leave(self) -> None:
+        try:
+            for wait in self._waits_to_leave():
+                await _wait_for(self._candidate, *wait)
+        except asyncio.CancelledError:
+            # Freeing the candidate any sooner could block the loop.
+            asyncio.get_running_loop().call_later(lease.RELEASE_SECONDS_MAX, bool, self._candidate)
+            raise
+
+    def _leave_after(self, work: Futures) -> None:
+        def leave() -> None:
+            if concurrent.futures.wait(work, timeout=1).not_done:
+                log.warning("keeping the lease on %s until the threads and programs that it "
+                            "started have ended", self.group)
+            concurrent.futures.wait(work)
+            lib.rollcall_candidate_close(self._candidate)
+
+        release = in_thread(leave)
+        self._late_releases.add(release)
+        release.add_done_callback(self._late_releases.discard)
+
+    @with_run_keywords
+    async def run(self, args: Command, **options: Any) -> "CompletedProcess[Any]":
+        """As rollcall.Lease.run(). If it is cancelled, it stops the program and waits for that."""
+        job = self._start(args, options)
+        result = self._jobs[job] = in_thread(lambda: self._result_of(job))
+        try:
+            return await asyncio.wrap_future(result)
+        except asyncio.CancelledError:
+            job.stop()
+            with contextlib.suppress(Exception):
+                await asyncio.wrap_future(result)
+            raise
+        finally:
+            if result.done():
+                del self._jobs[job]
 
 
 def _awaited(method: Callable[Concatenate[Any, P], T]
@@ -124,8 +220,7 @@ def _leased(method: Callable[Concatenate[Any, P], lease.Lease]
             ) -> Callable[Concatenate[Any, P], Lease]:
     @functools.wraps(method)
     def leased(self: Any, /, *arguments: P.args, **keywords: P.kwargs) -> Lease:
-        plan = method(self._inner, *arguments, **keywords)
-        return Lease(plan.group, plan._stand, plan._timeout)
+        return Lease(method(self._inner, *arguments, **keywords)._plan, self._late_releases)
     return leased
 
 
@@ -134,7 +229,8 @@ class Cluster:
 
     def __init__(self, inner: cluster.Cluster) -> None:
         self._inner = inner
-        self._openings: set[concurrent.futures.Future[Any]] = set()
+        self._openings: Futures = set()
+        self._late_releases: Futures = set()
 
     wait_until_ready = _awaited(cluster.Cluster.wait_until_ready)
     members = _awaited(cluster.Cluster.members)
@@ -173,6 +269,9 @@ class Cluster:
         return self._watch(lambda: self._inner.watch_group(name))
 
     async def close(self) -> None:
+        """First waits for leases that are kept for a thread, because closing ends renewals."""
+        for release in list(self._late_releases):
+            await asyncio.wrap_future(release)
         await asyncio.wrap_future(in_thread(self._inner.close))
 
     async def __aenter__(self) -> Self:
@@ -201,5 +300,8 @@ class Agent(Cluster):
 class Client(Cluster):
     """As rollcall.Client."""
 
-    def __init__(self, http: str | None = None, **settings: Any) -> None:
-        super().__init__(cluster.Client(http, **settings))
+    def __init__(self, http: str | Sequence[str] | None = None, *, token: str | None = None,
+                 timeout: Duration = 5, ca_file: Path | None = None, cert_file: Path | None = None,
+                 cert_key_file: Path | None = None) -> None:
+        super().__init__(cluster.Client(http, token=token, timeout=timeout, ca_file=ca_file,
+                                        cert_file=cert_file, cert_key_file=cert_key_file))

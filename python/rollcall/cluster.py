@@ -4,22 +4,22 @@
 
 import atexit
 import contextlib
-import os
 import weakref
-from collections.abc import Callable, Iterable
-from typing import Any, Self, TypeVar, overload
+from collections.abc import Callable, Iterable, Sequence
+from typing import Any, Never, Self, TypeVar, overload
 
-from ._arguments import Duration, details, duration, seconds, settings, text, texts, wrong_type
-from ._library import Owned, Result, call, lib
+from ._arguments import (
+    Duration, Path, details, duration, seconds, settings, text, texts, wrong_type)
+from ._library import Owned, Result, call, lib, quick
 from ._waiting import interruptible
 from .errors import Error, InvalidOption
-from .lease import Lease
+from .lease import Lease, Plan
 from .records import (
-    Event, Group, GroupChange, GroupMember, Instance, Instances, Member, events_in)
+    Check, Event, Group, GroupChange, GroupMember, Health, Instance, Instances, Member, NamedCheck,
+    events_in)
 from .watch import Watch
 
 T = TypeVar("T")
-Path = str | os.PathLike[str]
 _handles: weakref.WeakSet[Owned] = weakref.WeakSet()
 
 
@@ -62,14 +62,15 @@ class Cluster:
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def wait_until_ready(self, timeout: float | None = 30) -> None:
+    def wait_until_ready(self, timeout: Duration | None = 30) -> None:
         """Until the member is in its cluster, knows its services and can write."""
         self._call(lib.rollcall_wait_until_ready,
                    -1 if timeout is None else round(seconds("timeout", timeout) * 1000))
 
     def members(self) -> list[Member]:
         """All known members, by name; also those that have failed or left."""
-        return [Member(one) for one in self._ask(lib.rollcall_members).consume()["members"]]
+        members = self._ask(lib.rollcall_members).consume()["members"]
+        return [Member._from_json(one) for one in members]
 
     def events(self, since: int | None = None) -> Watch[Event]:
         """The events after an index: 0 for all that are kept, None for new ones."""
@@ -82,23 +83,38 @@ class Cluster:
     def send_event(self, name: str, payload: str = "") -> None:
         self._call(lib.rollcall_send_event, text("name", name), text("payload", payload))
 
-    def lookup(self, service: str) -> Instances:
-        """The instances that are not critical. Raises NotReady if they are not known yet."""
-        return Instances(self._ask(lib.rollcall_lookup, text("service", service)))
+    def lookup(self, service: str, *, tag: str | Iterable[str] | None = None) -> Instances:
+        """The instances that are not critical, and have each tag that is given.
+
+        Raises NotReady if they are not known yet.
+        """
+        tags = None if tag is None else texts("tag", [tag] if isinstance(tag, str) else tag)
+        return Instances(self._ask(lib.rollcall_lookup_tagged, text("service", service), tags))
 
     def watch(self, service: str) -> Watch[Instances]:
         """What lookup() gives now, and again after changes."""
         return self._watch(lib.rollcall_watch_service, text("service", service),
                            lambda result: [Instances(result)])
 
-    def register_service(self, /, name: str, port: int | None = None, **fields: object) -> None:
-        """The fields are those of the HTTP API: id, address, tags, meta, check, ttl, weight, ..."""
-        self._call(lib.rollcall_register_service, text("name", name), details(port=port, **fields))
+    # With `**others: Never`, a type checker refuses other keywords, and the library judges them.
+    def register_service(
+            self, /, name: str, port: int | None = None, *, id: str | None = None,
+            address: str | None = None, tags: Sequence[str] | None = None,
+            meta: dict[str, str] | None = None, health: Health | None = None,
+            note: str | None = None, check: str | Check | None = None,
+            checks: Sequence[str | NamedCheck] | None = None, ttl: Duration | None = None,
+            remove_after: Duration | None = None, weight: int | None = None,
+            warning_weight: int | None = None, **others: Never) -> None:
+        """The keywords are the fields of the HTTP API."""
+        self._call(lib.rollcall_register_service, text("name", name), details(
+            port=port, id=id, address=address, tags=tags, meta=meta, health=health, note=note,
+            check=check, checks=checks, ttl=ttl, remove_after=remove_after, weight=weight,
+            warning_weight=warning_weight, **others))
 
     def deregister_service(self, id: str) -> None:
         self._call(lib.rollcall_deregister_service, text("id", id))
 
-    def report_service(self, id: str, health: str = "passing", note: str = "") -> None:
+    def report_service(self, id: str, health: Health = "passing", note: str = "") -> None:
         self._call(lib.rollcall_report_service, text("id", id), details(health=health, note=note))
 
     def group(self, name: str, *, linearizable: bool = False) -> Group:
@@ -110,10 +126,15 @@ class Cluster:
         return self._watch(lib.rollcall_watch_group, text("name", name),
                            lambda result: [Group._of(result)])
 
-    def join_group(self, /, group: str, id: str, **fields: object) -> GroupChange:
-        """Joins, or renews a lease. The fields are address, ttl, meta, check, ends_with_member."""
-        names = text("group", group), text("id", id)
-        return GroupChange(self._ask(lib.rollcall_join_group, *names, details(**fields)).json())
+    def join_group(self, /, group: str, id: str, *, address: str | None = None,
+                   ttl: Duration | None = None, meta: dict[str, str] | None = None,
+                   check: str | Check | None = None, ends_with_member: bool | None = None,
+                   **others: Never) -> GroupChange:
+        """Joins, or renews a lease."""
+        result = self._ask(lib.rollcall_join_group, text("group", group), text("id", id), details(
+            address=address, ttl=ttl, meta=meta, check=check, ends_with_member=ends_with_member,
+            **others))
+        return GroupChange._from_json(result.consume())
 
     def leave_group(self, group: str, id: str) -> None:
         self._call(lib.rollcall_leave_group, text("group", group), text("id", id))
@@ -133,19 +154,23 @@ class Cluster:
             return self.group(group).owner_of(key)
         raise TypeError("give either service or group")
 
-    def lead(self, group: str, id: str, *, ttl: Duration = 10, timeout: float | None = None,
-             address: str = "", meta: dict[str, str] | None = None,
+    def lead(self, group: str, id: str | None = None, *, ttl: Duration = 10,
+             timeout: Duration | None = None, address: str = "", meta: dict[str, str] | None = None,
              ends_with_process: bool = True, ends_with_member: bool = False) -> Lease:
         """For `with`, which waits until this process leads the group, or raises Timeout.
 
-        Turn ends_with_process off if child processes work under the lease. Turn ends_with_member
-        on only if storage checks the token: the lease can then end while this process works.
+        Without an id, a unique one is made. Any timeout, even 0, allows one whole attempt.
+
+        Turn ends_with_process off if work goes on elsewhere, such as in another service. Turn
+        ends_with_member on only if storage checks the token: the lease can then end while this
+        process works.
         """
-        arguments = text("group", group), text("id", id), details(
+        arguments = text("group", group), None if id is None else text("id", id), details(
             ttl=ttl, address=address, meta=meta, ends_with_process=ends_with_process,
-            ends_with_member=ends_with_member, leads_once=True)
-        return Lease(group, lambda: Owned(lib.rollcall_candidate_free, lib.rollcall_lead,
-                                          self._handle, *arguments), timeout)
+            ends_with_member=ends_with_member, leads_once=True, is_quiet=True)
+        return Lease(Plan(
+            group, id or "", 10 if ttl is None else seconds("ttl", ttl), timeout, lambda: Owned(
+                lib.rollcall_candidate_free, quick.rollcall_lead, self._handle, *arguments)))
 
 
 class Agent(Cluster):
@@ -176,14 +201,18 @@ class Agent(Cluster):
 
 
 class Client(Cluster):
-    """Uses the agent on this host. The token may be "@FILE".
+    """Uses an agent at "[https://]HOST:PORT" or "unix:PATH", or one of several.
 
-    The defaults are those of the command line: ROLLCALL_HTTP, ROLLCALL_TOKEN and so on.
+    The defaults come from ROLLCALL_HTTP, ROLLCALL_TOKEN and so on. The token may be "@FILE".
     """
 
-    def __init__(self, http: str | None = None, *, token: str | None = None, timeout: Duration = 5,
-                 ca_file: Path | None = None, cert_file: Path | None = None,
+    def __init__(self, http: str | Sequence[str] | None = None, *, token: str | None = None,
+                 timeout: Duration = 5, ca_file: Path | None = None, cert_file: Path | None = None,
                  cert_key_file: Path | None = None) -> None:
+        if isinstance(http, Sequence) and not isinstance(http, (str, bytes)):
+            http = b",".join(text("http", one) for one in http).decode()
+            if not http:
+                raise InvalidOption("http: found no address; allowed: one or more, or None")
         for field, value in (("http", http), ("token", token)):
             if value is not None:
                 text(field, value)

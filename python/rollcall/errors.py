@@ -40,6 +40,9 @@ class JoinFailed(Error):
 class Timeout(Error, TimeoutError):
     """Not done in time. A write may still take effect."""
 
+    #: From lead(): the id of the group's leader, if it is known.
+    holder = ""
+
 
 class UnknownMember(Error, LookupError):
     """There is no such group or member."""

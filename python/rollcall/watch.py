@@ -3,12 +3,14 @@
 """Events, or the states of a service or group, as the program asks for them."""
 
 import collections
+import os
 from collections.abc import Callable
 from typing import Generic, Self, TypeVar
 
+from ._arguments import Duration
 from ._library import Owned, Result, lib
-from ._waiting import Deadline, log, may_pass
-from .errors import Closed, Error
+from ._waiting import Deadline, is_transient, log, wait_for
+from .errors import Closed, Error, Overloaded
 
 T = TypeVar("T")
 
@@ -22,20 +24,21 @@ class Watch(Generic[T]):
     def __init__(self, handle: Owned, watch: Owned, read: Callable[[Result], list[T]]) -> None:
         self._handle, self._watch, self._read = handle, watch, read
         self._rest: collections.deque[T] = collections.deque()
+        self._pid = os.getpid()
 
-    def take(self, timeout: float | None = None) -> list[T]:
+    def take(self, timeout: Duration | None = None) -> list[T]:
         """Up to 1,024 events, or the latest state; empty if nothing came in time."""
         deadline = Deadline(timeout)
         items, self._rest = list(self._rest), collections.deque()
-        while not (items := items or self._poll()) and deadline.wait(self.fileno()):
-            pass
+        while not (items := items or self._poll()) and (left := deadline.left()):
+            wait_for(self._watch, None, left)
         return items
 
     def _poll(self) -> list[T]:
         try:
             result = Result(lib.rollcall_watch_take, self._watch, 0)
         except Error as error:
-            if not may_pass(error):
+            if not is_transient(error):
                 raise
             log.warning("a watch is out of date: %s", error)
             return []
@@ -43,7 +46,13 @@ class Watch(Generic[T]):
 
     def fileno(self) -> int:
         """For select(): readable when there is a new batch. Use take(), not iteration."""
-        return int(lib.rollcall_watch_fd(self._watch))
+        descriptor = int(lib.rollcall_watch_fd(self._watch))
+        if descriptor < 0 and not self._is_inherited():
+            raise Overloaded("this process has no file descriptor left; see 'ulimit -n'")
+        return descriptor
+
+    def _is_inherited(self) -> bool:
+        return self._pid != os.getpid()
 
     def close(self) -> None:
         lib.rollcall_watch_close(self._watch)
@@ -56,7 +65,7 @@ class Watch(Generic[T]):
             try:
                 self._rest = collections.deque(self.take())
             except Closed:
-                if self.fileno() < 0:  # after fork
+                if self._is_inherited():
                     raise
                 raise StopIteration from None
         return self._rest.popleft()

@@ -4,9 +4,22 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/text.hpp"
 #include "base/version.hpp"
 
 namespace rollcall::capi {
+
+Closing::~Closing() {
+  if (is_own(current_.load())) delete current_.load();
+}
+
+std::stop_source& Closing::source() {
+  OfProcess* known = current_;
+  if (!known->fork.is_inherited()) return known->source;
+  auto made = std::make_unique<OfProcess>();
+  if (known->source.stop_requested()) made->source.request_stop();
+  return (current_.compare_exchange_strong(known, made.get()) ? made.release() : known)->source;
+}
 
 void refuse_if_failed(const rollcall_handle::Shared& shared) {
   const Agent* const agent = std::get_if<Agent>(&shared.access);
@@ -17,7 +30,7 @@ void refuse_if_failed(const rollcall_handle::Shared& shared) {
 rollcall_handle::Shared& opened(rollcall_handle* handle) {
   rollcall_handle::Shared& shared = *own(handle, "handle").shared;
   refuse_if_failed(shared);
-  if (!shared.closing.stop_requested()) return shared;
+  if (!shared.closing.source().stop_requested()) return shared;
   const bool is_member = std::holds_alternative<Agent>(shared.access);
   throw Refusal(is_member ? closed_error() : Error{ErrorCode::closed, "the client is closed"});
 }
@@ -36,6 +49,12 @@ void read_details(const char* details, const api::Reader::Visit& read) {
   if (problem) throw Refusal(invalid_option(problem->field, problem->message));
 }
 
+std::vector<std::string> texts_of(const char* const* list) {
+  std::vector<std::string> texts;
+  for (; list != nullptr && *list != nullptr; ++list) texts.emplace_back(*list);
+  return texts;
+}
+
 Duration timeout_of(std::int64_t milliseconds) {
   constexpr std::chrono::milliseconds for_ever = std::chrono::years(100);
   return milliseconds < 0 ? for_ever : std::min(for_ever, std::chrono::milliseconds(milliseconds));
@@ -46,6 +65,11 @@ Duration timeout_of(std::int64_t milliseconds) {
 const char* rollcall_version() {
   static const std::string text(rollcall::version());
   return text.c_str();
+}
+
+int64_t rollcall_parse_duration(const char* text) {
+  const auto duration = rollcall::parse_duration(text == nullptr ? "" : text);
+  return duration ? duration->count() : -1;
 }
 
 int rollcall_error_code(const rollcall_error* error) {

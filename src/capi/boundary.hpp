@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <exception>
 #include <expected>
 #include <memory>
 #include <stop_token>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "api/json.hpp"
 #include "io/system/exceptions.hpp"
@@ -17,13 +19,36 @@
 #include "rollcall/rollcall.h"
 #include "schema/errors.hpp"
 
+namespace rollcall::capi {
+
+/// Tells a handle's watches and candidates that it is closed. A forked child gets a list of its
+/// own, because it must not touch those of its parent.
+class Closing {
+ public:
+  Closing() = default;
+  Closing(const Closing&) = delete;
+  Closing& operator=(const Closing&) = delete;
+  ~Closing();
+
+  std::stop_source& source();
+
+ private:
+  struct OfProcess {
+    std::stop_source source;
+    runtime::ForkMark fork;
+  };
+  std::atomic<OfProcess*> current_ = new OfProcess;
+};
+
+}  // namespace rollcall::capi
+
 // NOLINTBEGIN(readability-identifier-naming): the names of rollcall.h
 struct rollcall_error : rollcall::Error {};
 
 struct rollcall_handle {
   struct Shared {
     std::variant<rollcall::Agent, rollcall::Client> access;
-    std::stop_source closing = {};
+    rollcall::capi::Closing closing = {};
   };
   /// Also held by its candidates.
   std::shared_ptr<Shared> shared;
@@ -73,7 +98,12 @@ T value_of(std::expected<T, Error> result) {
   return *std::move(result);
 }
 
-/// For a handle, a watch or a candidate.
+/// A client also works in a forked child.
+inline bool is_own(const rollcall_handle* handle) {
+  return handle != nullptr &&
+         (!handle->fork.is_inherited() || std::holds_alternative<Client>(handle->shared->access));
+}
+
 template <class T>
 bool is_own(const T* object) {
   return object != nullptr && !object->fork.is_inherited();
@@ -103,6 +133,9 @@ T details_of(const char* details, T value = {}) {
   read_details(details, [&](const api::Reader& in) { api::Codec<T>::read(in, value, {}); });
   return value;
 }
+
+/// Of a list with null after the last.
+std::vector<std::string> texts_of(const char* const* list);
 
 Duration timeout_of(std::int64_t milliseconds);
 

@@ -99,6 +99,37 @@ TEST_F(CInterfaceTest, ClosingWakesALeaderAndTakesItsToken) {
   EXPECT_EQ(rollcall_candidate_token(candidate_, nullptr), 0U);
 }
 
+TEST_F(CInterfaceTest, APollerReportsEachAwaitedStateOnce) {
+  rollcall_poller* poller = nullptr;
+  ASSERT_EQ(code_of(rollcall_poller_create(&poller)), 0);
+  ASSERT_EQ(code_of(rollcall_lead(handle_, "jobs", nullptr, nullptr, &candidate_)), 0);
+  rollcall_candidate_state(candidate_, ROLLCALL_STATE_LEADING, -1);
+  ASSERT_EQ(code_of(rollcall_poller_add_candidate(poller, candidate_, ROLLCALL_STATE_NOT_LEADING)),
+            0);
+  EXPECT_FALSE(is_readable(rollcall_poller_fd(poller)));
+
+  rollcall_candidate_resign(candidate_);
+
+  EXPECT_TRUE(is_readable(rollcall_poller_fd(poller)));
+  EXPECT_EQ(rollcall_poller_take(poller), candidate_);
+  rollcall_candidate_state(candidate_, ROLLCALL_STATE_LEFT, -1);
+  EXPECT_FALSE(is_readable(rollcall_poller_fd(poller)));
+  rollcall_poller_free(poller);
+}
+
+TEST_F(CInterfaceTest, ALeaderRunsAProgramWithItsToken) {
+  const std::array<const char*, 4> job = {"sh", "-c", "sleep 600 & exit 4$ROLLCALL_VIEW"};
+  const std::array<const char*, 2> missing = {"/nowhere/backup"};
+  int exit_code = 0;
+  ASSERT_EQ(code_of(rollcall_lead(handle_, "jobs", nullptr, nullptr, &candidate_)), 0);
+  rollcall_candidate_state(candidate_, ROLLCALL_STATE_LEADING, -1);
+
+  EXPECT_EQ(code_of(rollcall_candidate_run(candidate_, job.data(), &exit_code)), 0);
+  EXPECT_EQ(exit_code, 41);
+  EXPECT_EQ(code_of(rollcall_candidate_run(candidate_, missing.data(), &exit_code)),
+            ROLLCALL_INVALID_OPTION);
+}
+
 TEST_F(CInterfaceTest, RefusesDetailsThatAreWrong) {
   for (const std::string& details : {std::string(100'000, '['), {}, {"[]"}, {"{\"prot\":1}"}}) {
     EXPECT_EQ(code_of(rollcall_register_service(handle_, "web", details.c_str())),

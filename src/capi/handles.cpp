@@ -9,10 +9,11 @@
 namespace rollcall::capi {
 namespace {
 
-std::vector<std::string> texts_of(const char* const* list) {
-  std::vector<std::string> texts;
-  for (; list != nullptr && *list != nullptr; ++list) texts.emplace_back(*list);
-  return texts;
+/// A bare number is in seconds.
+std::string with_unit(const std::string& duration) {
+  const bool is_number =
+      !duration.empty() && duration.find_first_not_of("0123456789.") == std::string::npos;
+  return is_number ? duration + "s" : duration;
 }
 
 /// Messages do not quote it: it may be a token.
@@ -42,7 +43,9 @@ Options member_options(const char* const* texts) {
   std::map<const schema::Key*, schema::RawValue> values;
   for (const std::string& text : texts_of(texts)) {
     const auto [name, value] = split_setting(text);
-    values[&member_key(name)].items.push_back(value);
+    const schema::Key& key = member_key(name);
+    const bool is_duration = std::holds_alternative<schema::DurationField>(key.field);
+    values[&key].items.push_back(is_duration ? with_unit(value) : value);
   }
   schema::Settings settings;
   for (const auto& [key, value] : values) {
@@ -74,7 +77,7 @@ ClientOptions client_options(const char* const* texts) {
     }
     *fields.at(name) = value;
   }
-  const auto time = parse_duration(timeout);
+  const auto time = parse_duration(with_unit(timeout));
   if (!time) {
     throw Refusal(
         invalid_option("timeout", "found '" + shown(timeout) + "'; allowed: 100ms to 1m"));
@@ -115,7 +118,7 @@ rollcall_error* rollcall_leave(rollcall_handle* handle) {
 }
 
 void rollcall_close(rollcall_handle* handle) {
-  if (!is_own(handle) || !handle->shared->closing.request_stop()) return;
+  if (!is_own(handle) || !handle->shared->closing.source().request_stop()) return;
   std::visit([](auto& access) { access.close(); }, handle->shared->access);
 }
 

@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
 #include "api/types/groups.hpp"
 #include "api/types/services.hpp"
 #include "capi/boundary.hpp"
@@ -38,9 +40,17 @@ rollcall_error* rollcall_send_event(rollcall_handle* handle, const char* name,
 
 rollcall_error* rollcall_lookup(rollcall_handle* handle, const char* service,
                                 rollcall_result** out) {
+  return rollcall_lookup_tagged(handle, service, nullptr, out);
+}
+
+rollcall_error* rollcall_lookup_tagged(rollcall_handle* handle, const char* service,
+                                       const char* const* tags, rollcall_result** out) {
   return produce(out, [&] {
-    return result_of(
-        through(handle, [&](auto& it) { return it.lookup(given(service, "service")); }));
+    auto found = through(handle, [&](auto& it) { return it.lookup(given(service, "service")); });
+    for (const std::string& tag : texts_of(tags)) {
+      std::erase_if(found, [&](const auto& one) { return std::ranges::count(one.tags, tag) == 0; });
+    }
+    return result_of(found);
   });
 }
 

@@ -2,68 +2,64 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <condition_variable>
 #include <functional>
+#include <map>
 #include <mutex>
 #include <stop_token>
-#include <system_error>
-
-#include <sys/eventfd.h>
 
 #include "capi/boundary.hpp"
+#include "capi/poller.hpp"
 
 namespace rollcall::capi {
 
-/// What watches and candidates have in common: a program waits for their news in a call, or on a
-/// descriptor, until they or their handle are closed.
+/// What watches and candidates have in common: a program waits for their news in a call, on their
+/// own descriptor or through a poller, until they or their handle are closed.
 class Waitable {
  public:
-  explicit Waitable(rollcall_handle* handle)
-      : with_handle_(opened(handle).closing.get_token(), [this] { wake_for_good(); }) {
-    if (!fd_.is_open()) throw std::system_error(errno, std::generic_category(), "eventfd");
-  }
+  Waitable() = default;
+  Waitable(const Waitable&) = delete;
+  Waitable& operator=(const Waitable&) = delete;
+  virtual ~Waitable() = default;
 
-  [[nodiscard]] int fd() const { return fd_.get(); }
+  [[nodiscard]] int fd() const;
+  /// Returns state() once it has one of these bits, the time is over, or a signal was handled.
+  unsigned await_state(unsigned awaited, std::int64_t timeout_ms);
+  /// Posts this object once, when state() has one of these bits.
+  void add_to(const rollcall_poller& poller, unsigned awaited);
 
   runtime::ForkMark fork;
 
  protected:
   using Lock = std::unique_lock<std::mutex>;
+  /// The last member of a derived class, because it uses the others.
+  using HandleLink = std::stop_callback<std::function<void()>>;
 
   [[nodiscard]] Lock locked() const { return Lock(mutex_); }
-
-  void wake_for_good() {
-    const Lock lock = locked();
-    is_closed_ = true;
-    set_news(true);
-  }
+  void wake_for_good();
 
   // The rest needs the lock.
 
+  [[nodiscard]] virtual unsigned state() const = 0;
   [[nodiscard]] bool is_closed() const { return is_closed_; }
-
-  void set_news(bool has_news) {
-    changed_.notify_all();
-    if (std::exchange(is_readable_, has_news) == has_news) return;
-    eventfd_t count = 0;
-    has_news ? ::eventfd_write(fd(), 1) : ::eventfd_read(fd(), &count);
-  }
-
+  /// Call this whenever state() may have changed.
+  void publish_state();
+  /// For fd() and wait(). Also publishes the state.
+  void set_news(bool has_news);
   /// False if it is closed.
-  bool wait(Lock& lock, std::int64_t timeout_ms, const std::function<bool()>& condition) {
-    if (timeout_ms != 0) {
-      changed_.wait_for(lock, timeout_of(timeout_ms), [&] { return is_closed_ || condition(); });
-    }
-    return !is_closed_;
-  }
+  bool wait(Lock& lock, std::int64_t timeout_ms, const std::function<bool()>& condition);
 
  private:
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  runtime::UniqueFd fd_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-  bool is_readable_ = false;
+  mutable PollableFlag has_news_;
   bool is_closed_ = false;
-  std::stop_callback<std::function<void()>> with_handle_;  // last: it uses the others
+  /// The bits that threads in await_state() wait for. They sleep on a futex, because a signal does
+  /// not end the wait for a condition variable.
+  unsigned awaited_ = 0;
+  std::atomic<std::uint32_t> futex_ = 0;
+  std::map<std::weak_ptr<ReadySet>, unsigned, std::owner_less<>> awaited_by_poller_;
 };
 
 }  // namespace rollcall::capi

@@ -6,11 +6,17 @@
 
 /// Keeps the latest state, or one batch of events, until the program takes it.
 // NOLINTNEXTLINE(readability-identifier-naming): a name of rollcall.h
-struct rollcall_watch : rollcall::capi::Waitable {
+struct rollcall_watch final : rollcall::capi::Waitable {
  public:
   using Result = rollcall::capi::Result;
 
-  explicit rollcall_watch(rollcall_handle* handle) : Waitable(handle), owner_(handle->shared) {}
+  /// The only bit of its state: take() would not wait.
+  static constexpr unsigned ready = 1;
+
+  explicit rollcall_watch(rollcall_handle* handle)
+      : owner_(rollcall::capi::own(handle, "handle").shared),
+        link_(rollcall::capi::opened(handle).closing.source().get_token(),
+              [this] { wake_for_good(); }) {}
 
   void keep(rollcall::Subscription source) { source_ = std::move(source); }
 
@@ -47,7 +53,7 @@ struct rollcall_watch : rollcall::capi::Waitable {
     using rollcall::capi::Refusal;
     if (const auto owner = owner_.lock()) rollcall::capi::refuse_if_failed(*owner);
     Lock lock = locked();
-    if (!wait(lock, timeout_ms, [this] { return state_ || count_ > 0 || error_; })) {
+    if (!wait(lock, timeout_ms, [this] { return state() == ready; })) {
       throw Refusal({rollcall::ErrorCode::closed, "the watch is closed"});
     }
     if (std::exchange(count_, 0) > 0) {
@@ -60,18 +66,23 @@ struct rollcall_watch : rollcall::capi::Waitable {
 
   void close() {
     wake_for_good();
-    rollcall::Subscription ending;  // waits for its thread, after the lock is released
+    rollcall::Subscription ending;  // waits for its callback, after the lock is released
     const Lock lock = locked();
     std::swap(ending, source_);
   }
 
  private:
+  [[nodiscard]] unsigned state() const override {
+    return is_closed() || state_ || count_ > 0 || error_ ? ready : 0;
+  }
+
   std::weak_ptr<rollcall_handle::Shared> owner_;
   Result state_;
   std::string events_;
   std::size_t count_ = 0;
   std::optional<rollcall::Error> error_;
   rollcall::Subscription source_;
+  HandleLink link_;
 };
 
 namespace rollcall::capi {
@@ -124,6 +135,14 @@ rollcall_error* rollcall_watch_group(rollcall_handle* handle, const char* group,
 rollcall_error* rollcall_watch_take(rollcall_watch* watch, int64_t timeout_ms,
                                     rollcall_result** out) {
   return produce(out, [&] { return own(watch, "watch").take(timeout_ms); });
+}
+
+int rollcall_watch_wait(rollcall_watch* watch, int64_t timeout_ms) {
+  return !is_own(watch) || watch->await_state(rollcall_watch::ready, timeout_ms) != 0 ? 1 : 0;
+}
+
+rollcall_error* rollcall_poller_add_watch(rollcall_poller* poller, rollcall_watch* watch) {
+  return guarded([&] { own(watch, "watch").add_to(own(poller, "poller"), rollcall_watch::ready); });
 }
 
 int rollcall_watch_fd(const rollcall_watch* watch) {

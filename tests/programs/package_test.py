@@ -4,6 +4,7 @@
 import asyncio
 import collections
 import ctypes
+import datetime
 import math
 import pickle
 import re
@@ -125,6 +126,53 @@ class Vocabulary:
                     self.assertGreater(later.token, lease.token)
         self.assertFalse(later.held)
 
+    def test_no_time_is_one_attempt(self):
+        with self.it.lead(self.name, ttl=3600, timeout=0) as lease:
+            with self.assertRaisesRegex(rollcall.Timeout, lease.id) as caught:
+                self.it.lead(self.name, ttl=3600, timeout="0s").__enter__()
+            self.assertEqual(caught.exception.holder, lease.id)
+        self.assertEqual(machine.ids(self.name), [])
+
+    def remove_unseen(self, lease):
+        self.remove(lease.id)
+        eventually(lambda: lease._state() & rollcall._library.NOT_LEADING)
+
+    def test_an_unseen_loss_is_logged(self):
+        with self.assertLogs("rollcall") as logs, self.it.lead(self.name) as lease:
+            self.remove_unseen(lease)
+        self.assertIn(f"{lease.id} has lost the leadership of {self.name}", str(logs.output))
+
+    def test_a_blocked_loop_misses_nothing(self):
+        async def run():
+            lease = rollcall.aio.Cluster(self.it).lead(self.name, timeout=PATIENCE)
+            with self.it.lead(self.name):
+                entering = asyncio.create_task(lease.__aenter__())
+                await asyncio.sleep(0)
+            eventually(lambda: lease._state() & rollcall._library.LEADING)
+            self.remove_unseen(lease)
+            self.assertTrue((await entering).held)  # it got in line again
+            self.remove_unseen(lease)
+            await lease.__aexit__(None)
+        self.assertRaises(rollcall.LeadershipLost, asyncio.run, run())
+
+    def test_tags_and_records(self):
+        self.it.register_service(self.name, 1, id=self.name + "1", tags=["eu"])
+        self.it.register_service(self.name, 2, id=self.name + "2", tags=["eu", "v2"])
+        found = self.it.lookup(self.name, tag=["eu", "v2"])
+        self.assertEqual({found.owner_of(str(key)).port for key in range(20)}, {2})
+        self.assertEqual(set(self.it.lookup(self.name, tag="v2")),
+                         {rollcall.Instance(**vars(found[0]))})
+        self.assertEqual(set(vars(found[0])), set(vars(rollcall.Instance(address="db1"))))
+        self.assertRaises(TypeError, rollcall.Instance, adress="db1")
+
+    def test_durations(self):
+        for time in (30, 30.5, "1m30s", datetime.timedelta(seconds=30)):
+            check = {"type": "tcp", "target": machine.http, "interval": time, "timeout": time}
+            self.it.wait_until_ready(time)
+            self.it.register_service(self.name, 1, check=check, meta={"ttl": "long"},
+                                     checks=[check, {"check": check}, {"ttl": time}])
+        self.it.deregister_service(self.name)
+
     def test_asyncio(self):
         async def run():
             async with getattr(rollcall.aio, self.kind)(**self.settings()) as it:
@@ -145,7 +193,7 @@ class Vocabulary:
     def test_bad_arguments(self):
         it = self.it
         for call in (lambda: it.lookup(7), lambda: it.events("0"), lambda: it.lead(None, FIRST),
-                     lambda: it.wait_until_ready("1"), lambda: it.owner_of(1, service="web"),
+                     lambda: it.wait_until_ready([]), lambda: it.owner_of(1, service="web"),
                      lambda: it.lead("jobs", FIRST, ttl=[]), lambda: it.owner_of("key")):
             self.assertRaises(TypeError, call)
         for field, call in [
@@ -155,6 +203,7 @@ class Vocabulary:
                 ("details", lambda: it.register_service("web", note="x" * 10**6)),
                 ("health", lambda: it.report_service("web", "fine")),
                 ("timeout", lambda: it.wait_until_ready(math.nan)),
+                ("timeout", lambda: it.wait_until_ready("1")),
                 ("ttl", it.lead("jobs", FIRST, ttl=0.1).__enter__)]:
             self.assertRaisesRegex(rollcall.InvalidOption, f"^{field}: .{{9,400}}$", call)
 
@@ -201,7 +250,8 @@ with it, it.events() as events, it.lead({self.name!r}, {FIRST!r}) as lease:
         rollcall.Client().wait_until_ready()
 """)
         self.assertEqual(program.wait(PATIENCE), 0, program.said())
-        self.assertIn(f"Closed\nClosed\nLeadershipLost\nparent 0 {FIRST}\n", program.said())
+        self.assertIn(f"Closed\nLeadershipLost\nparent 0 {FIRST}\n", program.said())
+        self.assertEqual(program.said().count("Closed"), 2 if self.kind == "Agent" else 1)
 
 
 class OfClient(Vocabulary, unittest.TestCase):
@@ -214,6 +264,11 @@ class OfClient(Vocabulary, unittest.TestCase):
         with self.it.lead(self.name, FIRST, ttl=3600):
             self.it.close()
         eventually(lambda: not machine.ids(self.name))
+
+    def test_takes_several_agents(self):
+        with rollcall.Client([f"{new_host()}:19480", machine.http], token=machine.token) as it:
+            with it.lead(self.name, timeout=0) as lease:
+                self.assertEqual(it.group(self.name).leader, lease.id)
 
     def test_the_agent_knows_the_variable_of_the_package(self):
         self.assertNotIn("ROLLCALL_LIBRARY", machine.agent.said())
@@ -250,7 +305,7 @@ class OfAgent(Vocabulary, unittest.TestCase):
             (one.name, one.state, one.tags) for one in self.it.members()])
 
     def test_does_not_answer_outside_its_cluster(self):
-        with rollcall.Agent(**self.settings() | {"key_file": None}) as other:
+        with rollcall.Agent(**self.settings() | {"key_file": None, "begin_after": 3}) as other:
             self.assertRaises(rollcall.NotReady, other.lookup, "web")
             self.assertRaises(rollcall.NotReady, other.wait_until_ready, 0)
             self.assertEqual(other.watch("web").take(0.1) + other.watch_group("a").take(0.1), [])
@@ -273,21 +328,24 @@ class Interface(unittest.TestCase):
     def test_the_library_exports_the_header_and_nothing_else(self):
         symbols = subprocess.check_output(
             ["nm", "-Dj", "--defined-only", BUILD / "librollcall.so.1"], text=True).split()
-        self.assertEqual(set(symbols) - {"ROLLCALL_1"},
-                         {f"rollcall_{name}@@ROLLCALL_1" for name in self.functions})
+        self.assertEqual({one.split("@@")[0] for one in symbols} - {"ROLLCALL_1", "ROLLCALL_2"},
+                         {f"rollcall_{name}" for name in self.functions})
+        self.assertEqual(sum(one.endswith("@@ROLLCALL_1") for one in symbols), 41)  # as released
 
     def test_python_has_the_types_of_the_header(self):
         def ctype(text):
             if "*" in text:
                 return ctypes.c_char_p if re.fullmatch(r"\s*const char\* ?\w*", text) \
                     else ctypes.c_void_p
-            word = re.sub("64_t", "64", text.split()[0])
+            word = re.sub(r"(?<=\d)_t", "", text.split()[0])
             return None if word == "void" else getattr(ctypes, f"c_{word}")
 
         for name, types in rollcall._library.PROTOTYPES.items():
             result, *parameters = map(ctype, self.functions[name])
             self.assertEqual(types, (result, *filter(None, parameters)), name)
-        codes = re.findall(r"ROLLCALL_(\w+) = (\d+)", self.header)
+        for name, bit in re.findall(r"ROLLCALL_STATE_(\w+) = (\w+)", self.header):
+            self.assertEqual(getattr(rollcall._library, name), int(bit, 16))
+        codes = re.findall(r"ROLLCALL_(\w+) = (\d+)\b", self.header)
         self.assertEqual({int(number): name.title().replace("_", "") for name, number in codes},
                          {number: kind.__name__.removesuffix("Error")
                           for number, kind in rollcall.errors.BY_CODE.items()})
