@@ -48,6 +48,7 @@ nav:
       - The dashboard: dashboard.md
   - Use:
       - Programs in Python, C++ and C: programs.md
+      - Python and C: python.md
       - Services: services.md
       - Consul's API: consul.md
       - Searching logs: logs.md
