@@ -1,6 +1,11 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Writes benchmarks.md and its plot: report.py RESULTS.jsonl DIRECTORY
+"""Writes benchmarks.md and its plot: report.py RESULTS.jsonl DIRECTORY [HEADING...]
+
+With headings, it writes only those sections, and keeps the others and the plot:
+
+    bench/failover/run containers locks >build/results.jsonl
+    /usr/bin/python3 bench/report.py build/results.jsonl docs Containers Locks
 
 In page.txt, {FIGURE:SUBJECT@MEMBERS} stands for a result; the subject rollcall and the members may
 be left out. {A/B} is the ratio of two, and {!A} the worst sample.
@@ -77,15 +82,28 @@ def plot(lines: list[Line], path: pathlib.Path) -> None:
     picture.savefig(path, metadata={"Date": None, "Creator": None})
 
 
-def main(results: pathlib.Path, directory: pathlib.Path) -> None:
+def sections(page: str) -> dict[str, str]:
+    """The text by heading. What precedes the first heading goes by its first line."""
+    return {text.partition("\n")[0].removeprefix("## "): text
+            for text in re.split(r"(?m)^(?=## )", page)}
+
+
+def main(results: pathlib.Path, directory: pathlib.Path, headings: list[str]) -> None:
     lines = [json.loads(text) for text in results.read_text().splitlines()]
-    page = pathlib.Path(__file__).with_name("page.txt").read_text()
-    (directory / "benchmarks.md").write_text(
-        re.sub(r"\{(.*?)\}", lambda field: fill(lines, field[1]), page))
-    plot(lines, directory / "images/growth.svg")
+    template = pathlib.Path(__file__).with_name("page.txt").read_text()
+    page = sections(re.sub(r"\{(.*?)\}", lambda field: fill(lines, field[1]), template))
+    path = directory / "benchmarks.md"
+    if unknown := set(headings) - set(page):
+        sys.exit(f"page.txt has no section {', '.join(sorted(unknown))}")
+    if headings:
+        old = sections(path.read_text())
+        page.update({heading: old.get(heading, "") for heading in page if heading not in headings})
+    else:
+        plot(lines, directory / "images/growth.svg")
+    path.write_text("".join(page.values()))
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3:
         sys.exit(__doc__)
-    main(*map(pathlib.Path, sys.argv[1:]))
+    main(pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.argv[3:])

@@ -1,17 +1,17 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """From the end of a holder until its successor prints its first line."""
-import json
 import math
 import random
 import signal
-import statistics
 import sys
 import time
 from collections.abc import Callable
 
 import etcd
+import zookeeper
 from cable import unplugged
+from results import emit
 from rig import BUILD, PATIENCE, PROGRAM, ROOT, Program, Rig, eventually
 
 JOB = ["sh", "-c", "echo token 1; exec sleep 600"]
@@ -34,11 +34,8 @@ def succession(holder: Program, successor: Program) -> float:
 
 
 def report(name: str, samples: list[float]) -> float:
-    median, p99 = statistics.median(samples), sorted(samples)[math.ceil(len(samples) * 0.99) - 1]
-    print(json.dumps({"figure": "handover", "subject": name, "unit": "s", "value": median,
-                      "p99": p99, "samples": [round(one, 4) for one in samples],
-                      "command": " ".join(["bench/failover/run", *sys.argv[1:]])}), flush=True)
-    return median
+    return emit("handover", name, "s", samples,
+                p99=sorted(samples)[math.ceil(len(samples) * 0.99) - 1])
 
 
 def chain(name: str, start: Callable[[int], Program], rounds: int, settle: float) -> float:
@@ -76,18 +73,9 @@ def of_etcd() -> float:
 
 def of_zookeeper() -> float:
     with Rig() as rig:
-        for number in range(3):
-            home = rig.directory / f"zookeeper{number}"
-            home.mkdir()
-            (home / "myid").write_text(str(number))
-            (home / "zoo.cfg").write_text(
-                f"tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={home}\n"
-                f"clientPort=218{number}\nadmin.enableServer=false\n"
-                + "".join(f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in range(3)))
-            rig.run("java", "-cp", "/usr/share/java/zookeeper.jar",
-                    "org.apache.zookeeper.server.quorum.QuorumPeerMain", home / "zoo.cfg")
+        zookeeper.start(rig)
         return chain("ZooKeeper", lambda number: rig.run(
-            sys.executable, "-c", KAZOO, f"127.0.0.1:218{number % 3}"), 3, 1)
+            sys.executable, "-c", KAZOO, zookeeper.ADDRESSES[number % 3]), 3, 1)
 
 
 def after_kill() -> None:

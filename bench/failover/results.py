@@ -1,0 +1,16 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The JSON lines that bench/report.py reads."""
+import json
+import statistics
+import sys
+from collections.abc import Sequence
+
+
+def emit(figure: str, subject: str, unit: str, samples: Sequence[float], **more: float) -> float:
+    """The value of a figure is the median of its samples."""
+    median = statistics.median(samples)
+    print(json.dumps({"figure": figure, "subject": subject, "unit": unit, "value": median, **more,
+                      "samples": [round(one, 4) for one in samples],
+                      "command": " ".join(["bench/failover/run", *sys.argv[1:]])}), flush=True)
+    return median
