@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "rollcall/groups.hpp"
+#include "rollcall/member.hpp"
 #include "rollcall/service.hpp"
 
 namespace rollcall {
@@ -32,8 +33,19 @@ struct ServiceInstance {
   std::string member = {};
   /// The one that counts for its present health.
   std::uint16_t weight = 1;
+  /// What its check or its latest report said.
+  std::string note = {};
+  /// Of its member: alive or suspect.
+  MemberState state = MemberState::alive;
+  /// The round-trip time to its member, if that is another one and the time is known.
+  std::optional<double> rtt_ms = {};
 
-  bool operator==(const ServiceInstance&) const = default;
+  /// Ignores the last three fields, which change often. A watch does not report their changes.
+  bool operator==(const ServiceInstance& other) const {
+    return id == other.id && service == other.service && address == other.address &&
+           port == other.port && tags == other.tags && meta == other.meta &&
+           health == other.health && member == other.member && weight == other.weight;
+  }
 };
 
 /// Sorted by member and id.

@@ -68,7 +68,7 @@ class Record:
     def _compared(self) -> dict[str, Any]:
         """Without the round-trip time, which differs from one answer to the next."""
         return {one.name: getattr(self, one.name, None)
-                for one in dataclasses.fields(self) if one.name != "rtt_ms"}
+                for one in dataclasses.fields(self) if one.compare and one.name != "rtt_ms"}
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, type(self)) and self._compared() == other._compared()
@@ -145,6 +145,10 @@ class Instance(Record):
     health: Health = "passing"
     member: str = ""
     weight: int = 1
+    #: These three change often, so comparisons ignore them and watches do not report them.
+    note: str = field(default="", compare=False)
+    state: MemberState = field(default="alive", compare=False)
+    rtt_ms: float | None = field(default=None, compare=False)
 
 
 class Instances(list[Instance]):

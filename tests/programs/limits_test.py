@@ -9,7 +9,7 @@ import tempfile
 import textwrap
 import unittest
 
-from rig import PATIENCE, PROGRAM, Rig, eventually
+from rig import PATIENCE, PROGRAM, Rig
 
 FIRST = "scheduler-7c9d8f6b5d-x2k4p"
 PRELUDE = """

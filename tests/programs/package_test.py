@@ -163,6 +163,7 @@ class Vocabulary:
         self.assertEqual(set(self.it.lookup(self.name, tag="v2")),
                          {rollcall.Instance(**vars(found[0]))})
         self.assertEqual(set(vars(found[0])), set(vars(rollcall.Instance(address="db1"))))
+        self.assertEqual((found[0].note, found[0].state, found[0].rtt_ms), ("", "alive", None))
         self.assertRaises(TypeError, rollcall.Instance, adress="db1")
 
     def test_durations(self):

@@ -17,7 +17,8 @@ namespace rollcall {
 
 BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
 BOOST_DESCRIBE_STRUCT(ServiceInstance, (),
-                      (id, service, address, port, tags, meta, health, member, weight));
+                      (id, service, address, port, tags, meta, health, member, weight, note, state,
+                       rtt_ms));
 BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health));
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, id, address, port, tags, meta, health, note, check, ttl, remove_after,

@@ -6,6 +6,17 @@
 #include "base/letters.hpp"
 
 namespace rollcall::runtime {
+namespace {
+
+std::optional<double> round_trip_ms(const Member& self, const Member& other) {
+  using Milliseconds = std::chrono::duration<double, std::milli>;
+  if (self.name == other.name) return std::nullopt;
+  if (other.rtt) return Milliseconds(*other.rtt).count();
+  if (!self.coordinates || !other.coordinates) return std::nullopt;
+  return Milliseconds(estimated_rtt(*self.coordinates, *other.coordinates)).count();
+}
+
+}  // namespace
 
 std::string host_of(const Member& member) {
   const auto host_port = parse_host_port(member.address);
@@ -26,7 +37,10 @@ ServiceInstances usable_instances(const MemberList& members, std::string_view na
                        .meta = one.meta,
                        .health = one.health,
                        .member = member.name,
-                       .weight = weight_of(one)});
+                       .weight = weight_of(one),
+                       .note = one.note,
+                       .state = serving_state(member),
+                       .rtt_ms = round_trip_ms(members.self(), member)});
     }
   }
   return found;
