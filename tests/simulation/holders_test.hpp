@@ -28,7 +28,8 @@ class Holders {
   [[nodiscard]] std::size_t agent(std::size_t place) const { return (first_ + place) % 3; }
 
   LeaseClient& start(std::size_t place, const std::string& id, const registry::Meta& meta = {}) {
-    return clients_.emplace_back(world(), agent(place), id, meta);
+    return clients_.emplace_back(world(),
+                                 LeaseClient::Options{{agent(place)}, id, clients_.size(), meta});
   }
   LeaseClient& join(std::size_t place, const std::string& id, const registry::Meta& meta = {}) {
     LeaseClient& client = start(place, id, meta);

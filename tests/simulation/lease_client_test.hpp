@@ -2,116 +2,211 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <map>
+#include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
-#include "base/lease_keeper.hpp"
+#include "election/agent_choice.hpp"
+#include "election/election.hpp"
+#include "lease_agent_test.hpp"
 #include "log_script_test.hpp"
 
 namespace rollcall::sim::agreement {
 
 inline constexpr Duration lease_time = 10s;
-inline constexpr std::string_view leased_group = "nightly-backup";
 
-/// A client that joins through one member as soon as its id is free, and wants to lead.
+/// What goes wrong between one client and its agents.
+struct ClientFaults {
+  enum class Stream : std::uint8_t {
+    sound,
+    refused,  // the client knows that it has missed views
+    silent,   // the views come when this ends
+    lossy     // every other view is missing, without notice
+  };
+  Stream stream = Stream::sound;
+  /// The chance that a request or its answer is lost or late.
+  double mishap_chance = 0;
+  /// These agents refuse every request, as with 401 or 503.
+  std::map<std::size_t, ErrorCode> refusals;
+};
+
+/// Drives the Election and the AgentChoice that ship, against simulated members. It only carries
+/// requests, answers and views. Between two calls of step() it hears and sends nothing.
 class LeaseClient {
  public:
-  LeaseClient(WholeCluster& world, std::size_t agent, std::string id, registry::Meta meta = {})
-      : world_(world),
-        agent_(agent),
-        id_(std::move(id)),
-        meta_(std::move(meta)) {}
+  struct Options {
+    std::vector<std::size_t> agents;
+    std::string id;
+    /// Differs from client to client. It gives the address and the claim.
+    std::size_t number = 0;
+    registry::Meta meta = {};
+    Duration ttl = lease_time;
+    bool is_id_unique = false;
+    std::uint64_t seed = 0;
+  };
 
-  /// Looks at its member's view, and sends a request if one is due.
+  LeaseClient(WholeCluster& world, Options options)
+      : world_(world),
+        options_(std::move(options)),
+        prng_(options_.seed),
+        choice_(options_.agents.size()),
+        election_({std::string(leased_group), id(), options_.ttl, options_.is_id_unique},
+                  world.now()) {}
+
   void step() {
-    if (!world_.is_running(agent_)) return;
-    if (std::exchange(run_, world_.run(agent_)) != world_.run(agent_)) {  // no answer will come
-      is_asking_ = false;
-      claim_at_ = world_.now();
+    take_answer();
+    probe_first_agent();
+    follow_views();
+    if (world_.now() < election_.next_request_at()) return;
+    // A request that cannot be sent goes to the next agent at once.
+    for (std::size_t tried = 1; tried < agents().size() && !world_.is_running(agent()); ++tried) {
+      choice_.on_failure(choice_.current(), ErrorCode::unreachable);
     }
-    if (keeper_.state() == LeaseState::none) return claim();
-    if (!keeper_.is_held()) return;
-    if (!world_.is_paused(agent_)) see_view();
-    if (is_asking_ || world_.now() < keeper_.next_heartbeat()) return;
-    is_asking_ = true;
-    world_.log(agent_)->heartbeat(name(), LeaseTerms{lease_time}.request_timeout(),
-                                  [this, sent = world_.now()](const auto& answer) {
-                                    is_asking_ = false;
-                                    keeper_.on_heartbeat(result_of(answer), sent, world_.now());
-                                  });
+    open_ = send(election_.send(world_.now()), choice_.current());
   }
-  [[nodiscard]] std::uint64_t token() const { return keeper_.token(world_.now()); }
+
+  [[nodiscard]] ClientFaults& faults() { return faults_; }
+  [[nodiscard]] const ClientFaults& faults() const { return faults_; }
+  [[nodiscard]] election::Election& election() { return election_; }
+  [[nodiscard]] const election::Election& election() const { return election_; }
+  [[nodiscard]] std::uint64_t token() const { return election_.token(world_.now()); }
+  [[nodiscard]] bool is_held() const { return election_.incarnation() != 0; }
   [[nodiscard]] registry::MemberName name() const {
-    return {std::string(leased_group), id_, keeper_.incarnation()};
+    return {std::string(leased_group), id(), election_.incarnation()};
   }
-  [[nodiscard]] bool is_held() const { return keeper_.is_held(); }
-  [[nodiscard]] std::size_t agent() const { return agent_; }
-  [[nodiscard]] const std::string& id() const { return id_; }
+  [[nodiscard]] const std::string& id() const { return options_.id; }
+  [[nodiscard]] std::string address() const {
+    return "10.20.0.7:" + std::to_string(8000 + options_.number);
+  }
+  [[nodiscard]] const std::vector<std::size_t>& agents() const { return options_.agents; }
+  [[nodiscard]] std::size_t agent() const { return agents()[choice_.current()]; }
+
+  /// Reads and joins that failed before the client had an entry.
   [[nodiscard]] int failed_claims() const { return failed_claims_; }
+  /// The open request has met one of the mishaps that ClientFaults asks for.
+  [[nodiscard]] bool has_mishap() const { return open_ && open_->has_mishap; }
+  /// When the client last gave up waiting for the answer to a join.
+  [[nodiscard]] Instant join_timed_out_at() const { return join_timed_out_at_; }
 
  private:
-  static HeartbeatResult result_of(
-      const std::expected<registry::Heartbeat, consensus::RequestFailure>& answer) {
-    if (!answer || answer == registry::Heartbeat::not_leading) return HeartbeatResult::failed;
-    return answer == registry::Heartbeat::renewed ? HeartbeatResult::renewed
-                                                  : HeartbeatResult::unknown_member;
-  }
-  void claim() {
-    if (world_.now() < claim_at_) return;
-    claim_at_ = never;
-    world_.log(agent_)->read(5s, [this](const auto& registry) {
-      if (!registry) return on_claim_failed();
-      const registry::Group* const group = (*registry)->find(leased_group);
-      if (group == nullptr || group->find(id_) == nullptr) {
-        world_.after({}, [this] { join(); });
-      } else {
-        claim_later();
-      }
-    });
-  }
-  void claim_later() { claim_at_ = world_.now() + LeaseTerms::claim_pause; }
-  void on_claim_failed() {
-    ++failed_claims_;
-    claim_later();
+  enum class Mishap : std::uint8_t { request_lost, request_late, answer_lost, answer_late, none };
+  struct Reply {
+    Instant at;
+    election::Answer answer = std::unexpected(Error{ErrorCode::timeout});
+  };
+  struct Exchange {
+    election::Action action{};
+    std::size_t place = 0;  // among the client's agents
+    std::shared_ptr<Reply> reply;
+    std::shared_ptr<LeaseCall> call = {};
+    bool has_mishap = false;
+  };
+
+  [[nodiscard]] std::optional<ErrorCode> refusal_by(std::size_t member) const {
+    if (world_.log(member) == nullptr) return ErrorCode::unreachable;
+    if (faults_.refusals.contains(member)) return faults_.refusals.at(member);
+    return std::nullopt;
   }
 
-  void join() {
-    if (!world_.is_running(agent_)) return;
-    registry::MemberSpec spec{
-        .id = id_, .address = "10.20.0.7:8443", .ttl = lease_time, .meta = meta_};
-    const auto on_joined = [this, sent = world_.now()](const auto& result) {
-      if (!result) return on_claim_failed();
-      const registry::Registry& registry = world_.log(agent_)->registry();
-      const registry::Member* const self = registry.find_member(name());
-      if (self == nullptr) return on_claim_failed();
-      const JoinResult joined{.view = result->number,
-                              .changed = result->status == registry::Status::done,
-                              .leads = registry.find(leased_group)->leader() == self,
-                              .incarnation = result->number};
-      if (!keeper_.claim(joined, self->since)) return on_claim_failed();
-      keeper_.on_granted(sent, world_.now());
+  Exchange send(const election::Request& request, std::size_t place) {
+    const Duration timeout = LeaseTerms{options_.ttl}.request_timeout() + 20ms;
+    const auto reply = std::make_shared<Reply>(Reply{world_.now() + timeout});
+    if (const auto refusal = refusal_by(agents()[place])) {
+      *reply = {world_.now(), std::unexpected(Error{*refusal})};
+      return {request.action, place, reply};
+    }
+    const Mishap mishap =
+        prng_.chance(faults_.mishap_chance) ? static_cast<Mishap>(prng_.below(4)) : Mishap::none;
+    const Duration delay = prng_.between({}, 3 * timeout);
+    const auto done = [&world = world_, reply, mishap, delay](election::Answer answer) {
+      const Instant at = world.now() + (mishap == Mishap::answer_late ? delay / 2 : Duration());
+      if (mishap != Mishap::answer_lost && at < reply->at) *reply = {at, std::move(answer)};
     };
-    world_.log(agent_)->join({.group = std::string(leased_group), .member = spec}, 5s, on_joined);
+    const auto call = std::make_shared<LeaseCall>(world_, agents()[place], content(request), done);
+    if (mishap != Mishap::request_lost) {
+      world_.after(mishap == Mishap::request_late ? delay : Duration(), [call] { call->serve(); });
+    }
+    return {request.action, place, reply, call, mishap != Mishap::none};
   }
-  void see_view() {
-    if (world_.log(agent_)->registry().find(leased_group) == nullptr) return;
-    const registry::Group& group = *world_.log(agent_)->registry().find(leased_group);
-    const registry::Member* const self = group.find(id_);
-    keeper_.on_view({.view = group.number(),
-                     .leads = self != nullptr && group.leader() == self,
-                     .has_left = self == nullptr,
-                     .joined = self == nullptr ? std::nullopt : std::optional(self->since)});
+
+  [[nodiscard]] LeaseCall::Content content(const election::Request& request) const {
+    return {
+        .request = request,
+        .member = {.id = id(), .address = address(), .ttl = options_.ttl, .meta = options_.meta},
+        .claim = options_.is_id_unique ? "" : "claim-" + std::to_string(options_.number)};
+  }
+
+  std::optional<Exchange> take_if_over(std::optional<Exchange>& exchange) const {
+    const bool is_over =
+        exchange && (exchange->reply->at <= world_.now() || !exchange->call->is_connected());
+    return is_over ? std::exchange(exchange, std::nullopt) : std::nullopt;
+  }
+
+  void take_answer() {
+    const auto over = take_if_over(open_);
+    if (!over) return;
+    const election::Answer& answer = over->reply->answer;
+    if (!answer) {
+      const ErrorCode code = answer.error().code;
+      choice_.on_failure(over->place, code);
+      if (!is_held() && over->action != election::Action::renew) ++failed_claims_;
+      if (over->action == election::Action::join && code == ErrorCode::timeout) {
+        join_timed_out_at_ = world_.now();
+      }
+    }
+    election_.on_answer(over->action, answer, world_.now());
+  }
+
+  void probe_first_agent() {
+    const auto over = take_if_over(probe_);
+    if (over && over->reply->answer) choice_.on_probe_passed();
+    if (probe_ || choice_.current() == 0) {
+      probe_at_ = world_.now() + election::AgentChoice::probe_interval;
+    } else if (probe_at_ <= world_.now()) {
+      probe_ = send({election::Action::read}, 0);
+    }
+  }
+
+  /// A stream starts with the first entry, at the view that the agent has then.
+  void follow_views() {
+    using enum ClientFaults::Stream;
+    wants_stream_ = wants_stream_ || is_held();
+    if (!wants_stream_ || faults_.stream == refused || refusal_by(agent())) return stream_.reset();
+    if (faults_.stream == silent || world_.is_paused(agent())) return;
+    const registry::Registry& copy = world_.log(agent())->registry();
+    const registry::Group* const group = copy.find(leased_group);
+    const std::uint64_t seen = std::exchange(view_, group == nullptr ? 0 : group->number());
+    if (std::exchange(stream_, world_.run(agent())) != world_.run(agent())) {
+      return election_.renew_soon(world_.now());
+    }
+    if (seen == view_) return;
+    const auto deltas = copy.deltas_since(leased_group, seen);
+    if (!deltas) return stream_.reset();
+    for (const registry::ViewDelta* const delta : *deltas) {
+      if (faults_.stream == lossy && prng_.chance(0.5)) continue;
+      const bool has_left = std::ranges::count(delta->left, id(), &registry::Departure::id) > 0;
+      election_.on_change({delta->number, delta->leader == id(), has_left}, world_.now());
+    }
   }
 
   WholeCluster& world_;
-  std::size_t agent_;
-  std::string id_;
-  registry::Meta meta_;
-  Run run_;
-  LeaseKeeper<Instant> keeper_{lease_time};
-  Instant claim_at_{};
+  Options options_;
+  Prng prng_;
+  ClientFaults faults_;
+  election::AgentChoice choice_;
+  election::Election election_;
+
+  std::optional<Exchange> open_;
+  std::optional<Exchange> probe_;
+  Instant probe_at_{};
+  bool wants_stream_ = false;
+  std::optional<Run> stream_;  // the process that serves it
+  std::uint64_t view_ = 0;
+
   int failed_claims_ = 0;
-  bool is_asking_ = false;
+  Instant join_timed_out_at_{};
 };
 
 }  // namespace rollcall::sim::agreement

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// Leases from end to end: the clients' LeaseKeeper, as `group lead` and Candidate use it, with
+// Leases from end to end: the clients' Election, as `group lead` and Candidate use it, with
 // whole members whose clocks drift.
 #include <memory>
 #include <optional>
@@ -25,13 +25,15 @@ class Leases : public testing::TestWithParam<std::uint64_t> {
     for (int member = 0; member < 3; ++member) script_.start({.begins_alone = member == 0});
     ASSERT_TRUE(script_.gets_voters({0, 1, 2}) && script_.converges());
     const std::size_t first = (world_.leader().value() + 1 + GetParam() % 2 * 2) % 3;
-    holder_.emplace(world_, first, "a"_id);
+    LeaseClient::Options options{.agents = {first}, .id = "a"_id};
+    if (has_second_agent_) options.agents.push_back((first + 2) % 3);
+    holder_.emplace(world_, options);
     ASSERT_TRUE(script_.soon([&] {
       holder_->step();
       return holder_->token() != 0;
     }));
     token_ = holder_->token();
-    successor_.emplace(world_, (first + 1) % 3, successor_id_);
+    successor_.emplace(world_, LeaseClient::Options{{(first + 1) % 3}, successor_id_, 1});
     const bool can_join = successor_id_ != holder_->id();
     ASSERT_EQ(run_until([&] { return successor_->is_held(); }, 1s), can_join);
     // So that each seed meets another moment between two heartbeats.
@@ -80,6 +82,7 @@ class Leases : public testing::TestWithParam<std::uint64_t> {
   std::optional<LeaseClient> holder_;
   std::optional<LeaseClient> successor_;
   std::string successor_id_ = "b"_id;
+  bool has_second_agent_ = false;
   bool holder_runs_ = true;
   std::uint64_t token_ = 0;
 };
@@ -155,6 +158,26 @@ TEST_P(Leases, DoNotRunOutWhileAllVotersArePaused) {
   EXPECT_EQ(group().number(), view);
 }
 
+/// The holder knows a second agent.
+class LeasesAtTwoAgents : public Leases {
+ protected:
+  LeasesAtTwoAgents() { has_second_agent_ = true; }
+};
+
+TEST_P(LeasesAtTwoAgents, OutliveTheFirstAgentAndReturnToIt) {
+  const std::size_t first = holder_->agent();
+  const auto has_lost_token = [&] { return holder_->token() != token_; };
+  if (GetParam() % 3 == 0) world_.crash(first);
+  if (GetParam() % 3 == 1) world_.pause(first);
+  if (GetParam() % 3 == 2) world_.partition({first});
+
+  EXPECT_FALSE(run_until(has_lost_token, 2 * lease_time));
+  world_.heal();
+  EXPECT_FALSE(run_until(has_lost_token, 2 * lease_time));
+
+  EXPECT_EQ(holder_->agent(), first);
+}
+
 /// The successor is a second run of the holder's program.
 class LeasesOfOneId : public Leases {
  protected:
@@ -200,7 +223,7 @@ class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {
   }
 
   LogScript script_{{.seed = GetParam()}};
-  LeaseClient client_{script_.world, 0, "a"_id};
+  LeaseClient client_{script_.world, {{0}, "a"_id}};
 };
 
 TEST_P(LeasesOfOneVoter, DoNotRunOutWhileItIsPaused) {
@@ -221,6 +244,7 @@ TEST_P(LeasesOfOneVoter, RunOutAlthoughItIsPausedAgainAndAgain) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Leases, testing::ValuesIn(seeds(10)), seed_name);
+INSTANTIATE_TEST_SUITE_P(Seeds, LeasesAtTwoAgents, testing::ValuesIn(seeds(6)), seed_name);
 INSTANTIATE_TEST_SUITE_P(Seeds, LeasesOfOneId, testing::ValuesIn(seeds(10)), seed_name);
 INSTANTIATE_TEST_SUITE_P(Seeds, LeasesOfOneVoter, testing::ValuesIn(seeds(10)), seed_name);
 
