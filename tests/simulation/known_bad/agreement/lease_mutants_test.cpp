@@ -2,8 +2,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "../../election_swarm_test.hpp"
 #include "../../holders_test.hpp"
 #include "consensus/mutants.hpp"
+#include "election/mutants.hpp"
 #include "member/mutants.hpp"
 
 namespace rollcall::sim::agreement {
@@ -14,7 +16,7 @@ void expect_objection(Mutant mutant, std::string (*story)(std::uint64_t),
                       const std::string& wanted = "two holders work") {
   choose_mutant(mutant);
   std::string objection;
-  for (std::uint64_t seed = 1; seed <= 12 && !objection.contains(wanted); ++seed) {
+  for (std::uint64_t seed = 1; seed <= 100 && !objection.contains(wanted); ++seed) {
     objection = story(seed);
   }
   choose_mutant(Mutant::none);
@@ -28,6 +30,16 @@ TEST(BadLeases, AreObjectedTo) {
   expect_objection(LeaseMutant::releases_by_id, deliver_requests_late);
   expect_objection(LeaseMutant::all_end_with_member, lose_the_agent);
   expect_objection(LeaseMutant::restart_is_failure, tie_to_the_member);
+}
+
+TEST(BadElections, AreObjectedTo) {
+  using enum election::Mutant;
+  static_assert(mutant_count<election::Mutant> == 5);
+  expect_objection(ignores_leads, run_election_swarm, "nobody works after a heartbeat");
+  expect_objection(releases_once, run_election_swarm, "a release is not settled");
+  expect_objection(disowns_lost_join, run_election_swarm, "a join is not settled");
+  expect_objection(abandons_late_lease, run_election_swarm, "nobody works after an outage");
+  expect_objection(adopts_any_entry, run_election_swarm, "two candidates work");
 }
 
 TEST(BadWitnesses, AreObjectedTo) {

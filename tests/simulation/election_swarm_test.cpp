@@ -1,0 +1,21 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "election_swarm_test.hpp"
+
+#include <gtest/gtest.h>
+
+#include "simulation_test.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+class Elections : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(Elections, KeepExactlyOneCandidateAtWork) {
+  EXPECT_EQ(run_election_swarm(GetParam()), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, Elections, testing::ValuesIn(seeds(60)), seed_name);
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
