@@ -416,8 +416,9 @@ TEST_F(ElectionTest, RepeatsAReleaseBeyondTheTtl) {
   enter(leading());
   election_.resign(now_);
 
-  for (const ErrorCode code : {unreachable, denied, no_quorum, timeout})
+  for (const ErrorCode code : {unreachable, denied, no_quorum, timeout}) {
     serve(release, failure(code), 10s);
+  }
   serve(release, failure(unknown_member));
 
   EXPECT_TRUE(election_.has_ended());
