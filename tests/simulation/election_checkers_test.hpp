@@ -88,6 +88,9 @@ class ElectionCheckers {
     Instant leads_at{};
     bool owns_entry = false;
     std::size_t usable_agents = 0;  // a bit each
+    Instant usable_at{};
+
+    /// The latest moments at which its time did not count, and at which it had no sound stream.
     Instant hindered_at{};
     Instant without_stream_at{};
     Duration failover_time{};
@@ -127,6 +130,7 @@ class ElectionCheckers {
       if (!writable.contains(agent)) record.failover_time += terms_.request_timeout();
     }
     const bool has_changed = std::exchange(record.usable_agents, usable) != usable;
+    if (has_changed) record.usable_at = now();
     if (has_changed || usable == 0 || now() < one.stalled_until || one.client.has_mishap()) {
       record.hindered_at = now();
     }
@@ -165,8 +169,10 @@ class ElectionCheckers {
     } else if (record.without_stream_at < record.leads_at) {
       expect(!is_over(record.leads_at, settling_time), "nobody works despite a stream", one);
     } else {
-      expect(!is_over(record.leads_at, terms_.heartbeat_interval() + slack),
-             "nobody works after a heartbeat", one);
+      // An agent that is catching up answers a renewal with an old view.
+      const Instant from = std::max(record.leads_at, record.usable_at);
+      expect(!is_over(from, terms_.heartbeat_interval() + slack), "nobody works after a heartbeat",
+             one);
     }
   }
 
