@@ -93,6 +93,12 @@ void Candidate::resign() {
 std::expected<std::shared_ptr<lease::Guard>, Error> lease::Guard::create(
     const Candidate& candidate) {
   const Seat& seat = *candidate.impl_->seat;
+  if (candidate.impl_->fork.is_inherited()) return std::unexpected(forked_error());
+  candidate.impl_->seat->begin_job();
+  const Tether::Hold job(
+      nullptr, [own = candidate.impl_->seat, scheduler = candidate.impl_->scheduler](void*) {
+        if (own->end_job()) scheduler->resign(own);
+      });
   const auto leadership = candidate.leadership();
   if (!leadership) {
     return std::unexpected(
@@ -101,6 +107,7 @@ std::expected<std::shared_ptr<lease::Guard>, Error> lease::Guard::create(
   const bool is_first = !Tether::of_this_process().has_guards();
   auto guard =
       std::make_shared<Guard>(seat.group(), seat.id(), *leadership, seat.request_timeout());
+  guard->job_ = job;
   if (is_first) candidate.impl_->scheduler->renew_all();  // dismisses a witness without the tether
   return guard;
 }

@@ -73,6 +73,7 @@ void Guard::release_tether() {
   if (stage == GuardPage::Stage::unstarted) Tether::set_starting_guard(false);
   if (stage == GuardPage::Stage::running) Tether::note_child();  // some of the job may live on
   hold_.reset();
+  job_.reset();
 }
 
 void Guard::update(const std::optional<Candidate::Leadership>& leadership) {

@@ -56,6 +56,7 @@ class Guard {
   runtime::UniqueFd wakeup_;
   GuardPlan plan_;
   Tether::Hold hold_;
+  Tether::Hold job_;  // delays the release of the lease
 };
 
 }  // namespace rollcall::lease

@@ -142,7 +142,7 @@ void Scheduler::dispatch() {
 void Scheduler::send_batch(Lane lane) {
   LaneState& state = state_of(lane);
   const Instant now = lease_now();
-  Batch batch{.timeout = Duration::max()};
+  Batch batch;
   std::size_t bytes = 0;
   state.open.reserve(backend_.calls_max());
   while (!state.due.empty() && state.due.begin()->first <= now && bytes < batch_bytes_max &&
@@ -151,14 +151,17 @@ void Scheduler::send_batch(Lane lane) {
     if (auto call = seat->take_call(lane)) {
       state.open.emplace_back(seat, call->request.action);
       bytes += encoded_bytes(*call);
-      batch.timeout = std::min(batch.timeout, seat->request_timeout());
+      batch.timeout = std::max(batch.timeout, seat->request_timeout());
       batch.calls.push_back(*std::move(call));
     }
     update(seat);
   }
   if (batch.calls.empty()) return;
-  if (lane == Lane::renewals && !request_timeouts_.empty()) {
-    batch.timeout = *request_timeouts_.begin();  // the shortest lease may be next in this lane
+  // The shortest lease may be next in this lane. But if no agent is quick enough for it, the longer
+  // leases must not be lost with it.
+  if (lane == Lane::renewals && state.failures < backend_.attempts_max() &&
+      !request_timeouts_.empty()) {
+    batch.timeout = *request_timeouts_.begin();
   }
   if (lane != Lane::releases) {
     Tether& tether = Tether::of_this_process();
@@ -184,6 +187,8 @@ void Scheduler::on_answers(Lane lane, const Answers& answers) {
     if (answer && !answer->is_watched) seat->set_why_unwatched(backend_.why_unwatched());
     update(seat, [&](Election& election, Instant now) { election.on_answer(action, answer, now); });
   }
+  const bool has_success = std::ranges::any_of(answers, &election::Answer::has_value);
+  state.failures = has_success ? 0 : state.failures + 1;
   state.open.clear();
   state.overdue_at = never;
   ++state.batch_number;

@@ -45,6 +45,7 @@ class Scheduler {
     /// The calls of the open batch.
     std::vector<std::pair<SeatPtr, election::Action>> open;
     std::uint64_t batch_number = 0;
+    std::size_t failures = 0;  // of whole batches, in a row
     /// The backend should have answered by then. An exception may have kept it from that.
     Instant overdue_at = never;
   };

@@ -6,6 +6,7 @@
 #include <future>
 
 #include "io/system/eventually_test.hpp"
+#include "lease/guard.hpp"
 
 namespace rollcall::lease {
 namespace {
@@ -54,6 +55,22 @@ TEST_F(SchedulerTest, KeepsALeaseAfterAnExceptionOnItsThread) {
 
   EXPECT_TRUE(eventually([&] { return renewals_ > 0 && !candidate.error(); }));
   EXPECT_EQ(candidate.leadership()->token, 1U);
+}
+
+TEST_F(SchedulerTest, ReleasesOnlyAfterAGuardedJobHasEnded) {
+  Candidate candidate = stand();
+  ASSERT_TRUE(eventually([&] { return candidate.leadership().has_value(); }));
+  auto guard = Guard::create(candidate).value();
+
+  candidate.resign();
+  const int before = renewals_;
+  scheduler_->renew_all();
+
+  EXPECT_FALSE(candidate.leadership());
+  EXPECT_TRUE(eventually([&] { return renewals_ > before; }));
+  EXPECT_FALSE(candidate.status().has_left);
+  guard.reset();
+  EXPECT_TRUE(eventually([&] { return candidate.status().has_left; }));
 }
 
 TEST_F(SchedulerTest, RenewsWhileACallbackBlocks) {

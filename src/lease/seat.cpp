@@ -52,6 +52,16 @@ std::optional<Error> Seat::check(const CandidateOptions& options) {
     return invalid_option("ttl", "found " + duration_text(options.ttl) + "; allowed: " +
                                      duration_text(LeaseTerms::ttl_min) + " to 24h");
   }
+  if (options.check.type == CheckType::command) {
+    return invalid_option("check.type",
+                          "other members would run that command; allowed: tcp, http or grpc");
+  }
+  if (options.check.target.size() > registry::check_target_bytes_max ||
+      !options.check.body.empty() || !options.check.headers.empty() ||
+      !options.check.method.empty()) {
+    return invalid_option("check",
+                          "allowed: a target of at most 512 bytes, and no method, headers or body");
+  }
   const CandidateOptions whole = completed(options);
   if (auto error = name_error("group", whole.group)) return error;
   if (auto error = name_error("id", whole.id)) return error;
@@ -78,7 +88,7 @@ std::optional<Candidate::Leadership> Seat::leadership() {
   const std::lock_guard lock(mutex_);
   const Instant now = lease_now();
   const std::uint64_t token = election_.token(now);
-  if (token == 0) return std::nullopt;
+  if (token == 0 || is_resigning_) return std::nullopt;
   if (options_.leads_once) election_.make_leadership_final(now);
   return {{token, LeaseClock::time_point(election_.deadline().time_since_epoch())}};
 }
@@ -115,9 +125,21 @@ bool Seat::resign() {
   const std::lock_guard lock(mutex_);
   if (election_.has_resigned()) return false;
   resigned_at_ = lease_now();
+  is_resigning_ = true;
+  if (jobs_ > 0) return false;
   election_.resign(resigned_at_);
   leading_.reset();
   return true;
+}
+
+void Seat::begin_job() {
+  const std::lock_guard lock(mutex_);
+  ++jobs_;
+}
+
+bool Seat::end_job() {
+  const std::lock_guard lock(mutex_);
+  return --jobs_ == 0 && is_resigning_;
 }
 
 void Seat::await_leaving(Duration limit) {

@@ -52,8 +52,11 @@ class Seat : public std::enable_shared_from_this<Seat> {
   [[nodiscard]] std::optional<Candidate::Leadership> leadership();
   [[nodiscard]] Candidate::Status status() const;
   [[nodiscard]] std::optional<Error> error() const;
-  /// False if it had resigned before.
+  /// False if it had resigned before, or has to wait for jobs. The leadership ends in any case.
   bool resign();
+  /// Around a job under a guard. end_job() returns whether resign() has waited for it.
+  void begin_job();
+  bool end_job();
   /// After resign(): waits until the candidate has left, but not beyond `limit` after resign().
   void await_leaving(Duration limit);
   /// No callback runs after this returns.
@@ -91,6 +94,8 @@ class Seat : public std::enable_shared_from_this<Seat> {
   Tether::Hold leading_;
   std::string why_unwatched_;
   Instant resigned_at_{};
+  std::size_t jobs_ = 0;
+  bool is_resigning_ = false;
 
   // What the program has been told, or is about to be.
   std::uint64_t published_token_ = 0;
