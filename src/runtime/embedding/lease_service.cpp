@@ -37,6 +37,7 @@ class ServedCall {
       case election::Action::join:
         return groups_.join(call_.group, claimed_spec(), timeout_, then_locate(done));
       case election::Action::renew:
+        if (caller_.is_self && !call_.wants_witness && member_) withdraw_own_note();
         return groups_.renew(holder_, timeout_, then_locate(done));
       case election::Action::release:
         return release(done);
@@ -54,6 +55,13 @@ class ServedCall {
       return member_->read_position({holder_.group, holder_.id}, call_.claim, timeout_, done);
     groups_.get(call_.group, Consistency::linearizable, timeout_,
                 [done, id = holder_.id](const auto& group) { done(lease::after_read(group, id)); });
+  }
+
+  /// Does not wait for the renewal, which needs a majority.
+  void withdraw_own_note() const {
+    loop()->post([here = loop(), own = name()](AgreementLoop::Standing) {
+      here->witness().set_own(own, /*ends_with_restart=*/false);
+    });
   }
 
   /// Without the claim if the meta has no room for it.
