@@ -29,6 +29,7 @@ class AsioHttpConnection final : public HttpConnection,
       : tls_(std::move(tls)),
         resolver_(io),
         timer_(io),
+        fallback_timer_(io),
         socket_(io) {}
 
   void open(const HostPort& server, Duration timeout, OnOpen on_open) override {
@@ -39,6 +40,12 @@ class AsioHttpConnection final : public HttpConnection,
     SocketError is_name;
     const auto address = asio::ip::make_address(server.host, is_name);
     if (!is_name) return connect(Endpoints::create({address, server.port}, server.host, port));
+    if (!fallback_.empty()) {  // the name server may hang
+      fallback_timer_.expires_after(timeout / 4);
+      fallback_timer_.async_wait([self = shared_from_this()](SocketError cancelled) {
+        if (!cancelled) self->on_resolved(asio::error::timed_out, {});
+      });
+    }
     try {
       resolver_.async_resolve(
           server.host, port,
@@ -103,6 +110,7 @@ class AsioHttpConnection final : public HttpConnection,
     on_progress_ = nullptr;
     on_response_ = nullptr;
     clear_timeout();
+    fallback_timer_.cancel();
     resolver_.cancel();
     SocketError ignored;
     socket_.close(ignored);
@@ -127,6 +135,7 @@ class AsioHttpConnection final : public HttpConnection,
   static constexpr std::size_t read_bytes_max = std::size_t{64} << 10U;
 
   void on_resolved(SocketError error, const Endpoints& found) {
+    if (phase_ != Phase::resolving) return;
     if (error && on_open_ && !fallback_.empty()) {
       return connect(Endpoints::create({asio::ip::make_address(fallback_), server_.port}, "", ""));
     }
@@ -219,6 +228,7 @@ class AsioHttpConnection final : public HttpConnection,
   std::shared_ptr<TlsContext> tls_;
   asio::ip::tcp::resolver resolver_;
   asio::steady_timer timer_;
+  asio::steady_timer fallback_timer_;
   asio::ip::tcp::socket socket_;
   std::unique_ptr<ByteStream> stream_;
   HostPort server_;

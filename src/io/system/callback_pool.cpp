@@ -2,12 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "io/system/callback_pool.hpp"
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include <system_error>
 #include <utility>
 
-#include "io/system/clock.hpp"
 #include "io/system/shielded.hpp"
 
 namespace rollcall::runtime {
@@ -48,7 +48,7 @@ struct CallbackPool::State : std::enable_shared_from_this<State> {
     std::function<void()> job = std::move(queue.jobs_.front());
     queue.jobs_.pop_front();
     queue.runner_ = std::this_thread::get_id();
-    last_start = current_instant();
+    ++starts;
     ++busy;
     lock.unlock();
     call_shielded(std::exchange(job, nullptr));
@@ -69,7 +69,7 @@ struct CallbackPool::State : std::enable_shared_from_this<State> {
   std::function<void()> on_crowded;
   std::size_t threads = 0;
   std::size_t busy = 0;
-  Instant last_start{};
+  std::size_t starts = 0;  // of callbacks, since the check was set
   bool is_check_due = false;
   bool is_ending = false;
 };
@@ -82,7 +82,10 @@ void CallbackPool::Queue::post(std::function<void()> job) {
     if (jobs_.empty() && runner_ == std::thread::id()) self.push_back(shared_from_this());
     jobs_.push_back(std::move(job));
     pool_->ready.splice(pool_->ready.end(), self);
-    if (pool_->is_crowded() && !std::exchange(pool_->is_check_due, true)) pool_->on_crowded();
+    if (pool_->is_crowded() && !std::exchange(pool_->is_check_due, true)) {
+      pool_->starts = 0;
+      pool_->on_crowded();
+    }
   }
   pool_->wake.notify_one();
 }
@@ -123,10 +126,14 @@ void CallbackPool::check_for_stall() {
   const std::lock_guard lock(state_->mutex);
   state_->is_check_due = state_->is_crowded();
   if (!state_->is_check_due) return;
-  stall_check_.ring_within(stall_max / 2);
-  if (state_->busy < state_->threads || current_instant() - state_->last_start < stall_max) return;
+  stall_check_.ring_within(stall_max);
+  // More threads do not help with a burst of quick callbacks.
+  constexpr std::size_t quick_starts_min = 20;
+  const bool is_quick = std::exchange(state_->starts, 0) >= quick_starts_min * state_->threads;
+  if (is_quick || state_->busy < state_->threads) return;
   try {
-    state_->start_thread();
+    const std::size_t wanted = state_->threads + std::min(state_->threads, state_->ready.size());
+    while (state_->threads < wanted) state_->start_thread();
   } catch (const std::system_error&) {
     return;  // at the limit of threads, the callbacks take turns
   }

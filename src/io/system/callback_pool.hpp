@@ -11,8 +11,8 @@
 
 namespace rollcall::runtime {
 
-/// Runs users' callbacks. One thread serves all queues. If a callback blocks it, another thread
-/// starts for the other queues, and ends when it is no longer needed.
+/// Runs users' callbacks. One thread serves all queues. While slow callbacks hold up other
+/// queues, the threads double at each check. They end when they are no longer needed.
 ///
 /// Threads: any. Stop the loop before the pool is destroyed.
 class CallbackPool {
