@@ -43,6 +43,12 @@ Error error_of_failure(const http::ClientError& error, const std::string& addres
   return {ErrorCode::unreachable, "no agent answers at " + address + " (" + why + ")"};
 }
 
+/// Not if this process lacks something, or if it has only asked for too much.
+bool may_be_fault_of_agent(const http::ClientError& error) {
+  return error.code != http::ClientErrorCode::exhausted && error.status != 403 &&
+         !error.body.contains("too-many-watches");
+}
+
 Refusal refusal_of(const http::ClientError& error, const http::ServerAddress& server,
                    bool is_read) {
   return {error_of_failure(error, http::server_text(server), is_read), error.status,
@@ -61,10 +67,10 @@ Error error_of(unsigned status, const api::ErrorDetail& told) {
 
 // --- Agents --------------------------------------------------------------------------------------
 
-Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_moved)
+Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_working)
     : loop_(loop),
       config_(std::move(config)),
-      on_moved_(std::move(on_moved)),
+      on_working_(std::move(on_working)),
       choice_(count()),
       trim_alarm_(loop,
                   [this] {
@@ -77,11 +83,16 @@ Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on
 Agents::~Agents() = default;
 
 void Agents::on_failure(std::size_t agent, ErrorCode code) {
-  const std::size_t before = current();
   choice_.on_failure(agent, code);
-  if (current() == before) return;
-  probe_alarm_.ring_within(election::AgentChoice::probe_interval);
-  loop_.post(on_moved_);
+  if (current() != 0) probe_alarm_.ring_within(election::AgentChoice::probe_interval);
+}
+
+/// Later, because the calls within the answer may still turn out to have failed.
+void Agents::on_answer(std::size_t agent) {
+  if (count() == 1) return;
+  loop_.post([this, agent] {
+    if (agent == current()) on_working_();
+  });
 }
 
 /// Any group will do: only an agent with a majority can say that there is none of this name.
@@ -93,7 +104,7 @@ void Agents::probe_first() {
   fetch(0, encode(api::get_group, request), request.timeout, [this](const Reply& reply) {
     if (!reply && election::AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
     choice_.on_probe_passed();
-    on_moved_();
+    on_working_();
   });
 }
 
@@ -127,6 +138,7 @@ bool Channel::authorise(std::size_t agent, http::ClientRequest& request, const O
   on_token_error_.reset();
   if (!connection_.is_open_to(agents_.server(agent))) {
     connection_.close();
+    connection_.lend_descriptor();  // for the token's file
     token_.reset();
   }
   Token token = agents_.token_for(agent, token_);
@@ -134,6 +146,7 @@ bool Channel::authorise(std::size_t agent, http::ClientRequest& request, const O
     token_ = request.token = *std::move(token);
     return true;
   }
+  connection_.close();
   token.error().is_unsent = true;
   on_token_error_ = std::make_shared<OnError>(on_error);
   agents_.loop().post([weak = std::weak_ptr(on_token_error_), error = token.error()] {
@@ -147,14 +160,15 @@ void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration tim
   const auto on_error = [this, agent, done,
                          is_read = request.method == "GET"](const http::ClientError& error) {
     Refusal refusal = refusal_of(error, agents_.server(agent), is_read);
-    if (error.code != http::ClientErrorCode::exhausted)
-      agents_.on_failure(agent, refusal.error.code);
+    if (error.status == 401) connection_.close();  // so that the default token is read again
+    if (may_be_fault_of_agent(error)) agents_.on_failure(agent, refusal.error.code);
     done(std::unexpected(std::move(refusal)));
   };
   if (!authorise(agent, request, on_error)) return;
   connection_.fetch(agents_.server(agent), request, timeout,
-                    [on_error, done = std::move(done)](auto response) {
+                    [this, agent, on_error, done = std::move(done)](auto response) {
                       auto body = body_of(std::move(response));
+                      if (body) agents_.on_answer(agent);
                       body ? done(*std::move(body)) : on_error(body.error());
                     });
 }

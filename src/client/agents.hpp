@@ -44,8 +44,9 @@ class Agents {
     TokenSource fallback_token;
   };
 
-  /// `on_moved`: current() has changed.
-  Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_moved);
+  /// `on_working`: current() has served a request. Watches move only then, so that they stay where
+  /// they are while no agent has a majority.
+  Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_working);
   ~Agents();
   Agents(const Agents&) = delete;
   Agents& operator=(const Agents&) = delete;
@@ -59,6 +60,7 @@ class Agents {
   }
   /// Moves on to the next agent, if another might do better.
   void on_failure(std::size_t agent, ErrorCode code);
+  void on_answer(std::size_t agent);
 
   /// `in_use` is the token of the open connection, if there is one.
   Token token_for(std::size_t agent, const std::optional<std::string>& in_use);
@@ -70,7 +72,7 @@ class Agents {
 
   runtime::EventLoop& loop_;
   Config config_;
-  std::function<void()> on_moved_;
+  std::function<void()> on_working_;
   election::AgentChoice choice_;
   std::string latest_token_;
   std::list<Channel> idle_;

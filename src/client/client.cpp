@@ -47,8 +47,13 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     const Token token = token_(server);
     request.token = token.value_or("");
     result = token ? send(server) : std::unexpected(token.error());
-    const bool is_sent = token && (result || !result.error().is_unsent);
-    if (is_sent || is_for_first_agent(request)) break;
+    if (result || is_for_first_agent(request)) break;
+    const http::ClientError& error = result.error();
+    // Requests about groups can be repeated. A stream cannot, because its events would be too.
+    const bool can_repeat =
+        std::same_as<T, std::string> && request.target.starts_with("/v1/groups/");
+    const bool is_fault_of_agent = error.status == 0 || error.status >= 500;
+    if (token && !error.is_unsent && !(can_repeat && is_fault_of_agent)) break;
   }
   return result;
 }

@@ -106,7 +106,8 @@ class Client {
   explicit Client(http::ServerAddress server, std::string token = {})
       : servers_{std::move(server)},
         token_([token = std::move(token)](const auto&) { return Token(token); }) {}
-  /// Each request goes to the first of the servers that takes a connection.
+  /// Each request goes to the first of the servers that takes a connection. One about a group
+  /// also moves on if that server hangs or has no majority.
   Client(std::vector<http::ServerAddress> servers, TokenSource token)
       : servers_(std::move(servers)),
         token_(std::move(token)) {}

@@ -98,6 +98,13 @@ void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers d
   attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done)}));
 }
 
+/// If this agent hangs, even a short lease must have time left for the next one.
+Duration RemoteLeases::wait_for(const Exchange& exchange) const {
+  const Duration timeout = exchange.batch.timeout;
+  return timeout +
+         (agents_.count() == 1 ? answer_margin : std::min<Duration>(answer_margin, timeout / 8));
+}
+
 void RemoteLeases::attempt(const ExchangePtr& exchange) {
   exchange->agent = agents_.current();
   exchange->answers.clear();
@@ -112,8 +119,8 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
     older_until_.at(exchange->agent) = runtime::current_instant() + version_recheck;
     send_next_singly(exchange);
   };
-  channel_of(*exchange).fetch(exchange->agent, encode(api::call_leases, request), request.timeout,
-                              on_reply);
+  channel_of(*exchange).fetch(exchange->agent, encode(api::call_leases, request),
+                              wait_for(*exchange), on_reply);
 }
 
 void RemoteLeases::on_refusal(const ExchangePtr& exchange, const Refusal& refusal) {
@@ -183,8 +190,8 @@ void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
     send_next_singly(exchange);
   };
   const Duration timeout = exchange->batch.timeout;
-  channel_of(*exchange).fetch(exchange->agent, single_request(call, timeout),
-                              timeout + answer_margin, on_reply);
+  channel_of(*exchange).fetch(exchange->agent, single_request(call, timeout), wait_for(*exchange),
+                              on_reply);
 }
 
 Subscription RemoteLeases::follow(const std::string& group, OnView on_view) {

@@ -42,6 +42,7 @@ class RemoteLeases final : public lease::Backend {
   void on_offer_taken(const ExchangePtr& exchange);
   void on_refusal(const ExchangePtr& exchange, const Refusal& refusal);
   void send_next_singly(const ExchangePtr& exchange);
+  [[nodiscard]] Duration wait_for(const Exchange& exchange) const;
   [[nodiscard]] bool is_older(std::size_t agent) const;
   Channel& channel_of(const Exchange& exchange) {
     return channels_.at(static_cast<std::size_t>(exchange.lane));

@@ -59,7 +59,7 @@ void Watches::close() {
 
 void Watches::start(const ReaderPtr& reader, api::Watch watch) {
   if (!readers_.contains(reader)) return;
-  on_agent_moved();
+  move_to_current_agent();
   watch.key = readers_[reader] = ++last_key_;
   runs_[last_key_] = {reader, std::move(watch)};
   to_add_.insert(last_key_);
@@ -86,7 +86,7 @@ void Watches::wake_paused() {
   for (const ReaderPtr& reader : std::exchange(paused_, {})) reader->on_due();
 }
 
-void Watches::on_agent_moved() {
+void Watches::move_to_current_agent() {
   if (std::exchange(agent_, agents_.current()) != agents_.current()) end_all_runs(std::nullopt);
 }
 

@@ -38,7 +38,7 @@ class Watches {
   void start(const ReaderPtr& reader, api::Watch watch);
   /// Stops the watch, and calls on_due after a pause.
   void restart_later(const ReaderPtr& reader);
-  void on_agent_moved();
+  void move_to_current_agent();
   /// Removes all watches, and ignores later ones.
   void close();
 

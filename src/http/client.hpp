@@ -14,6 +14,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/time.hpp"
 #include "http/client_events.hpp"
 #include "io/tls/tls_context.hpp"
 
@@ -59,6 +60,7 @@ using TlsFiles = runtime::TlsFiles;
 struct ServerCache {
   std::string address;
   std::shared_ptr<runtime::TlsContext> tls;
+  Instant tls_read_at{};
 };
 
 /// Where a server is, and how it is spoken to.

@@ -105,11 +105,18 @@ ClientError unusable(const runtime::TlsFiles& files, const runtime::TlsProblem& 
 std::expected<std::shared_ptr<runtime::TlsContext>, ClientError> tls_context_for(
     const ServerAddress& server) {
   if (!server.tls) return nullptr;
-  if (server.cache && server.cache->tls && runtime::descriptor_shortage()) return server.cache->tls;
+  // Reading the system's authorities takes many milliseconds, so a burst of connections does it
+  // once.
+  constexpr Duration reuse_max = std::chrono::seconds(2);
+  const Instant now = runtime::current_instant();
+  ServerCache none;
+  ServerCache& cache = server.cache ? *server.cache : none;
+  if (cache.tls && (now - cache.tls_read_at < reuse_max || runtime::descriptor_shortage()))
+    return cache.tls;
   auto context = runtime::make_client_context(*server.tls);
   if (!context) return std::unexpected(unusable(*server.tls, context.error()));
-  if (server.cache) server.cache->tls = *context;
-  return *std::move(context);
+  cache.tls_read_at = now;
+  return cache.tls = *std::move(context);
 }
 
 runtime::HttpRequest to_http(const ClientRequest& request, ClientConnection::Use use,

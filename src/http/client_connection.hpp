@@ -41,6 +41,8 @@ class ClientConnection {
   void follow(const ServerAddress& server, const ClientRequest& request,
               const FollowTimeouts& timeouts, StreamCallbacks callbacks, OnEnd on_end);
   void close();
+  /// Lends the reserved descriptor to the caller, until the next request or close().
+  void lend_descriptor() { spare_.reset(); }
 
   /// Whether the next request to that server would use the open connection.
   [[nodiscard]] bool is_open_to(const ServerAddress& server) const;

@@ -135,6 +135,13 @@ class ClientTest(unittest.TestCase):
             return subprocess.run([PROGRAM, *words, *flags], capture_output=True).returncode
         self.assertEqual((run("members"), run("leave")), (0, 3))
 
+    def test_group_lead_moves_on_with_all_its_requests(self):
+        self.proxy.refused = {b" /v1/": 503}
+        command = self.here.run(PROGRAM, "group", "lead", self.group, FIRST, "--once-for", "1h",
+                                "--http", f"{self.proxy.http},{self.other.http}", "--", "true")
+        self.assertEqual(command.wait(PATIENCE), 0, command.said())
+        self.assertNotIn("may run it again", command.said())
+
     def test_the_socket_asks_for_the_same_tokens(self):
         self.assertEqual(len(self.connect(f"unix:{self.here.socket}").members()), 3)
         with self.assertRaises(rollcall.Denied):

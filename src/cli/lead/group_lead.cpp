@@ -171,13 +171,14 @@ class Leading {
     for (;;) {
       if (!candidate_ || (token_ != 0 && leadership().token == 0)) {
         candidate_.reset();
+        token_ = 0;
         auto next = link_->lead(candidate_options(plan_.place), {});
         if (!next) return refused(plan_.place.what, next.error().message);
         candidate_ = *std::move(next);
       }
       const Candidate::Status status = candidate_->status();
       if (auto ended = report_progress(status)) return ended;
-      token_ = leadership().token;
+      if (token_ == 0) token_ = leadership().token;
       if (token_ != 0 && token_now() == token_) return std::nullopt;
       const auto until = LeaseClock::now() + 1s;
       if (status.has_tried) {
