@@ -42,6 +42,7 @@ Client::Result<std::string> body_of(Client::Result<http::ClientResponse> respons
 
 template <class T, class Send>
 Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send) const {
+  const bool is_about_group = request.target.starts_with("/v1/groups/");
   Result<T> result;
   for (const http::ServerAddress& server : servers_) {
     const Token token = token_(server);
@@ -49,11 +50,11 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     result = token ? send(server) : std::unexpected(token.error());
     if (result || is_for_first_agent(request)) break;
     const http::ClientError& error = result.error();
-    // Requests about groups can be repeated. A stream cannot, because its events would be too.
-    const bool can_repeat =
-        std::same_as<T, std::string> && request.target.starts_with("/v1/groups/");
-    const bool is_fault_of_agent = error.status == 0 || error.status >= 500;
-    if (token && !error.is_unsent && !(can_repeat && is_fault_of_agent)) break;
+    // A stream is not repeated, because its events would be too.
+    const bool may_succeed_elsewhere = error.status == 0 ? request.method == "GET" || is_about_group
+                                                         : error.status >= 500 && is_about_group;
+    if (token && !error.is_unsent && !(std::same_as<T, std::string> && may_succeed_elsewhere))
+      break;
   }
   return result;
 }

@@ -106,8 +106,7 @@ class Client {
   explicit Client(http::ServerAddress server, std::string token = {})
       : servers_{std::move(server)},
         token_([token = std::move(token)](const auto&) { return Token(token); }) {}
-  /// Each request goes to the first of the servers that takes a connection. One about a group
-  /// also moves on if that server hangs or has no majority.
+  /// Tries the servers in order, as far as the request can be repeated safely.
   Client(std::vector<http::ServerAddress> servers, TokenSource token)
       : servers_(std::move(servers)),
         token_(std::move(token)) {}

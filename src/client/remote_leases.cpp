@@ -207,7 +207,10 @@ Subscription RemoteLeases::follow(const std::string& group, OnView on_view) {
     const ViewChange change = api::from_api(api::answer_or_default<api::ViewChange>(event.data));
     on_view(&change);
   };
-  reader->on_error = [](const Error&) {};  // the renewals tell who leads
+  // The renewals tell who leads. One at once also shows whether the agent and its witness are gone.
+  reader->on_error = [on_view, is_first](const Error&) {
+    if (!std::exchange(*is_first, true)) on_view(nullptr);
+  };
   watches_.add(reader);
   return Subscription(
       std::shared_ptr<void>(nullptr, [this, reader](void*) { watches_.remove(reader); }));

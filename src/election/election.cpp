@@ -74,7 +74,8 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
   const bool names_entry = action == Action::renew || action == Action::release;
   if (is_gone && names_entry) return on_refused(action, now);
   report(error);
-  has_tried_ = true;
+  if (++failures_ >= config_.agents) has_tried_ = true;
+  if (error.code == ErrorCode::unreachable) is_watched_ = false;
   if (action == Action::join && error.code == ErrorCode::timeout) {
     join_pending_until_ = now + terms_.request_timeout();
   }

@@ -33,6 +33,8 @@ class Election {
     Duration ttl{};
     /// No other candidate can have this id, so a join needs no read before it.
     bool is_id_unique = false;
+    /// An attempt to lead has not failed before this many agents have.
+    std::size_t agents = 1;
   };
 
   /// For how long a candidate that has resigned tries to remove its entry. This is not the TTL,
@@ -128,6 +130,7 @@ class Election {
   std::uint64_t final_token_ = 0;
   Instant give_up_at_ = never;
   bool is_halted_ = false;
+  std::size_t failures_ = 0;
   bool has_tried_ = false;
   bool has_ended_ = false;
   std::optional<Error> error_;

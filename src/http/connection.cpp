@@ -258,6 +258,7 @@ void Connection::dispatch() {
     request.headers.emplace_back(view(field.name_string()), view(field.value()));
   }
   request.body = std::move(message.body());
+  request.is_abandoned = request.method == "POST" && has_hung_up(socket_.native_handle());
   request.listener = listener_;
   if (!descriptors_.empty()) {
     request.descriptors = std::make_shared<decltype(descriptors_)>(std::exchange(descriptors_, {}));

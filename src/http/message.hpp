@@ -34,6 +34,8 @@ struct Request {
   Pairs headers;
   std::string body;
   Listener listener = Listener::tcp;
+  /// Of a POST: the client had closed its side of the connection before this was read.
+  bool is_abandoned = false;
   /// Those that came with it over a Unix socket; null if none did.
   std::shared_ptr<std::vector<runtime::UniqueFd>> descriptors = {};
 

@@ -45,7 +45,8 @@ std::expected<Candidate, Error> lease::Scheduler::stand(std::shared_ptr<Schedule
                                                         Candidate::OnChange on_change) {
   if (auto error = Seat::check(options)) return std::unexpected(*std::move(error));
   return runtime::or_error([&]() -> std::expected<Candidate, Error> {
-    const auto seat = std::make_shared<Seat>(options, std::move(on_change), scheduler->pool_);
+    const auto seat = std::make_shared<Seat>(options, std::move(on_change), scheduler->pool_,
+                                             scheduler->backend_.attempts_max());
     Candidate candidate(runtime::owned_by_this_process(new Candidate::Impl(scheduler, seat)));
     scheduler->loop_.post([&self = *scheduler, seat] { self.add(seat); });
     return candidate;

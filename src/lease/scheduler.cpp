@@ -3,6 +3,7 @@
 #include "lease/scheduler.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 
 #include "io/system/exceptions.hpp"
@@ -68,7 +69,13 @@ void Scheduler::await_releases(Duration limit) {
   std::unique_lock lock(leaving_mutex_);
   const std::set<SeatPtr> leaving = leaving_;
   lock.unlock();
-  for (const SeatPtr& seat : leaving) seat->await_leaving(limit);
+  for (const SeatPtr& seat : leaving) seat->await_leaving(seat->request_timeout() + limit);
+  const auto stuck =
+      std::ranges::find_if(leaving, [](const SeatPtr& one) { return !one->status().has_left; });
+  if (stuck == leaving.end()) return;
+  const Error why = (*stuck)->error().value_or(Error{.message = "no answer in time"});
+  std::fprintf(stderr, "rollcall: the lease on %s may last until its TTL: %s\n",
+               (*stuck)->group().c_str(), why.message.c_str());
 }
 
 // --- Seats ---------------------------------------------------------------------------------------

@@ -32,7 +32,8 @@ class Scheduler {
   void renew_all();
   /// Ends all joins and renewals. Releases go on.
   void halt(const Error& why);
-  /// Waits for the candidates that have resigned, each until `limit` after it did.
+  /// Gives the candidates that have resigned `limit` more than their destructors did. If a release
+  /// is still open then, says so on standard error.
   void await_releases(Duration limit);
 
  private:

@@ -73,11 +73,12 @@ std::optional<Error> Seat::check(const CandidateOptions& options) {
   return invalid_option(problem->field, "allowed: " + std::string(problem->allowed));
 }
 
-Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool)
+Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool,
+           std::size_t agents)
     : claim_(options.id.empty() ? "" : random_word()),
       options_(completed(std::move(options))),
       queue_(pool.make_queue()),
-      election_({options_.group, options_.id, options_.ttl, claim_.empty()}, lease_now()),
+      election_({options_.group, options_.id, options_.ttl, claim_.empty(), agents}, lease_now()),
       callbacks_(new Callbacks{std::move(on_change), std::exchange(options_.on_status, nullptr)}) {
   ::pthread_sigmask(SIG_SETMASK, nullptr, &creator_signals_);
 }

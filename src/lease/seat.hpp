@@ -37,7 +37,8 @@ class Seat : public std::enable_shared_from_this<Seat> {
   };
 
   /// The options must be valid. An empty id is replaced by a unique one.
-  Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool);
+  Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool,
+       std::size_t agents);
 
   /// Errors: invalid_option, with the field.
   static std::optional<Error> check(const CandidateOptions& options);

@@ -128,6 +128,17 @@ class ClientTest(unittest.TestCase):
             eventually(lambda: any(b'"renew"' in one for one in self.proxy.requests))
             lease.check()
 
+    def test_a_paused_agent_neither_fails_an_attempt_nor_joins_when_it_resumes(self):
+        raft_leader = self.here.ask("GET", "/v1/status")[1]["agreement"]["leader"]
+        paused = self.third if self.here.name == raft_leader else self.here
+        paused.agent.send_signal(signal.SIGSTOP)
+        try:
+            with self.connect([paused.http, self.other.http]).lead(self.group, ttl=6, timeout=0):
+                pass
+        finally:
+            paused.agent.send_signal(signal.SIGCONT)
+        self.assertEqual(paused.client().join_group(self.group, NEXT).view, 3)
+
     def test_commands_take_several_agents_but_change_only_the_first(self):
         def run(*words):
             agents = f"{new_host()}:19480,unix:{self.here.socket}"

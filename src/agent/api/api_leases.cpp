@@ -53,7 +53,12 @@ lease::Call checked_call(Call& call, api::LeaseCall given, std::size_t place) {
   }
   if (given.incarnation == 0 &&
       (given.action == Action::renew || given.action == Action::release)) {
-    call.refuse_value(field("incarnation"), "0", "the incarnation in the answer to the join");
+    call.refuse(
+        invalid_value("give the incarnation from the answer to the join", field("incarnation")));
+  }
+  // After a pause of this agent, the client may have taken its turn elsewhere long ago.
+  if (given.action == Action::join && call.request.is_abandoned) {
+    call.refuse(not_allowed("a join needs a connection that stays open until the answer"));
   }
   lease::Call checked{.request = {given.action, given.incarnation},
                       .group = std::move(given.group),

@@ -121,10 +121,11 @@ class Leading {
 
   /// An agent that has answered comes back, but one that never did may have another address.
   Ended meet_agent() {
-    const auto answer = ask(plan_.agent, plan_.place.what, api::get_leader);
-    const bool has_others = plan_.agent.http.contains(',');
-    if (!answer && !may_be_granted_later(answer.error()) && !has_others) {
-      return std::unexpected(answer.error());
+    if (const auto valid = client_of(plan_.agent, plan_.place.what); !valid)
+      return std::unexpected(valid.error());
+    if (!plan_.agent.http.contains(',')) {
+      const auto answer = ask(plan_.agent, plan_.place.what, api::get_leader);
+      if (!answer && !may_be_granted_later(answer.error())) return std::unexpected(answer.error());
     }
     while (plan_.once_for) {
       const auto last = memory_.last();
