@@ -4,6 +4,7 @@
 
 #include <condition_variable>
 #include <cstdlib>
+#include <filesystem>
 
 #include "client/feed_reader.hpp"
 #include "client/lease_requests.hpp"
@@ -20,6 +21,13 @@ namespace {
 void default_to_variable(std::string& value, const char* name) {
   const char* const found = std::getenv(name);
   if (value.empty() && found != nullptr) value = found;
+}
+
+/// Files are read again later, when the program may have changed its directory.
+std::string absolute_path(const std::string& path) {
+  std::error_code error;
+  const std::filesystem::path whole = std::filesystem::absolute(path, error);
+  return error ? path : whole.string();
 }
 
 std::expected<std::vector<http::ServerAddress>, Error> servers_of(const ClientOptions& options) {
@@ -62,6 +70,10 @@ ClientOptions AgentLink::with_defaults(ClientOptions options) {
   default_to_variable(options.cert_file, "ROLLCALL_CERT_FILE");
   default_to_variable(options.cert_key_file, "ROLLCALL_CERT_KEY_FILE");
   if (options.http.empty()) options.http = "127.0.0.1:" + std::to_string(http::client_port_default);
+  for (std::string* file : {&options.ca_file, &options.cert_file, &options.cert_key_file}) {
+    *file = absolute_path(*file);
+  }
+  if (options.token.starts_with('@')) options.token = '@' + absolute_path(options.token.substr(1));
   return options;
 }
 

@@ -77,6 +77,7 @@ std::expected<std::vector<ServerAddress>, ClientError> parse_servers(std::string
     const std::string_view one = text.substr(begin, end - begin);
     auto server = parse_server(one);  // first, because "unix:7480" is a host
     if (!server && one.starts_with(unix_scheme)) server = parse_socket(one);
+    if (!server && one.starts_with('/')) server.error().message += "; write a socket as unix:PATH";
     if (!server) return std::unexpected(std::move(server).error());
     servers.push_back(*std::move(server));
     begin = end + (text.substr(end).starts_with(", ") ? 2 : 1);

@@ -153,6 +153,12 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(command.wait(PATIENCE), 0, command.said())
         self.assertNotIn("may run it again", command.said())
 
+    def test_a_token_file_is_found_after_a_change_of_directory(self):
+        (self.rig.directory / "token").write_text(self.here.token)
+        with contextlib.chdir(self.rig.directory):
+            client = self.enterContext(rollcall.Client(self.here.http, token="@token"))
+        self.assertEqual(len(client.members()), 3)
+
     def test_the_socket_asks_for_the_same_tokens(self):
         self.assertEqual(len(self.connect(f"unix:{self.here.socket}").members()), 3)
         with self.assertRaises(rollcall.Denied):
