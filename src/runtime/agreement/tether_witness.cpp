@@ -38,9 +38,12 @@ std::expected<void, Error> TetherWitness::add(const std::string& id,
       "descriptors", "send a pipe and one or two pidfds with this request, by SCM_RIGHTS"));
   if (descriptors.size() <= process_place || descriptors.size() > init_place + 1) return invalid;
   if (!is_pipe(descriptors[tether_place])) return invalid;
-  std::size_t held = descriptors.size();
-  for (const auto& [other, process] : processes_) held += process->descriptors.size();
-  if (rlimit limit{}; ::getrlimit(RLIMIT_NOFILE, &limit) != 0 || held > limit.rlim_cur / 8) {
+  if (!has_room_for(descriptors.size())) {
+    std::erase_if(processes_, [](const auto& one) {
+      return one.second->has_held && one.second->holders.empty();
+    });
+  }
+  if (!has_room_for(descriptors.size())) {
     return std::unexpected(Error{ErrorCode::overloaded,
                                  "the agent has too few file descriptors to watch more processes"});
   }
@@ -56,6 +59,12 @@ std::expected<void, Error> TetherWitness::add(const std::string& id,
   return {};
 }
 
+bool TetherWitness::has_room_for(std::size_t descriptors) const {
+  for (const auto& [id, process] : processes_) descriptors += process->descriptors.size();
+  rlimit limit{};
+  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 && descriptors <= limit.rlim_cur / 8;
+}
+
 bool TetherWitness::watch(const registry::MemberName& holder, const std::string& id) {
   const auto found = processes_.find(id);
   if (found == processes_.end()) return false;
@@ -65,6 +74,7 @@ bool TetherWitness::watch(const registry::MemberName& holder, const std::string&
     on_ended_(holder);  // it died while its request was under way
   } else {
     process.holders.insert(holder);
+    process.has_held = true;
   }
   return true;
 }

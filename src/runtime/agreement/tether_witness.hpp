@@ -49,9 +49,11 @@ class TetherWitness {
     std::vector<Descriptor> descriptors;  // as in add(); empty once all work has ended
     std::set<registry::MemberName> holders;
     Instant used_at;
+    bool has_held = false;
   };
   using ProcessPtr = std::shared_ptr<Process>;
 
+  [[nodiscard]] bool has_room_for(std::size_t descriptors) const;
   void await(const ProcessPtr& process, std::size_t place,
              void (TetherWitness::*then)(const ProcessPtr&));
   void on_exit(const ProcessPtr& process);
