@@ -198,7 +198,7 @@ Subscription RemoteLeases::follow(const std::string& group, OnView on_view) {
   const auto reader = std::make_shared<Watches::Reader>();
   const auto is_first = std::make_shared<bool>();
   reader->on_due = [this, group, weak = std::weak_ptr(reader)] {
-    watches_.start(weak.lock(), {.type = api::WatchType::group, .name = group});
+    watches_.start(weak.lock(), {.type = api::WatchType::group, .name = group, .brief = true});
   };
   reader->on_open = [is_first] { *is_first = true; };
   reader->on_event = [on_view, is_first](const http::StreamEvent& event) {

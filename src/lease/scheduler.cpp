@@ -221,11 +221,11 @@ void Scheduler::on_view(const std::string& name, const ViewChange* change) {
   const std::set<SeatPtr>& seats = group->second.seats;
   for (auto next = seats.begin(); next != seats.end();) {
     const SeatPtr seat = *next++;
-    update(seat, [&](Election& election, Instant now) {
-      if (change == nullptr) return election.renew_soon(now);
-      const auto left = std::ranges::count(change->left, seat->id(), &ViewChange::Departure::id);
-      election.on_change({change->view.number, change->view.leader == seat->id(), left > 0}, now);
-    });
+    if (change == nullptr) {
+      update(seat, &Election::renew_soon);
+    } else if (seat->see(*change)) {
+      update(seat);
+    }
   }
   dispatch();
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "lease/seat.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <utility>
@@ -168,6 +169,19 @@ Seat::Agenda Seat::apply(const std::function<void(election::Election&, Instant)>
           .leads_until = published_token_ == 0 ? never : election_.deadline(),
           .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
           .has_ended = election_.has_ended()};
+}
+
+bool Seat::see(const ViewChange& change) {
+  const bool has_left = std::ranges::count(change.left, id(), &ViewChange::Departure::id) > 0;
+  const bool leads = change.view.leader == id();
+  const std::lock_guard lock(mutex_);
+  const Instant now = lease_now();
+  const Instant due = election_.next_request_at();
+  election_.on_change({change.view.number, leads, has_left}, now);
+  if (!has_left && election_.token(now) == published_token_ && election_.next_request_at() == due)
+    return false;
+  publish(now);
+  return true;
 }
 
 std::optional<Call> Seat::take_call(Lane lane) {

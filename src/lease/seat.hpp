@@ -66,6 +66,8 @@ class Seat : public std::enable_shared_from_this<Seat> {
   // For the event loop.
   /// Calls `input(election, now)`, and publishes what has changed.
   Agenda apply(const std::function<void(election::Election&, Instant)>& input);
+  /// Takes a view of the group. False if that has changed nothing, as for most who wait.
+  bool see(const ViewChange& change);
   /// The request that is due in this lane, if there still is one.
   std::optional<Call> take_call(Lane lane);
   void set_why_unwatched(std::string why);

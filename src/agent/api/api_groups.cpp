@@ -219,7 +219,9 @@ void list_groups(Groups& groups, Call& call) {
   groups.list(freshness.consistency, timeout, show_later(call, groups_answer, freshness));
 }
 
-void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
+void watch_group(const std::shared_ptr<WatchHub>& whole, const std::shared_ptr<WatchHub>& brief,
+                 Call& call) {
+  const auto& hub = call.flag("brief") ? brief : whole;
   const std::string& name = name_in(call, 0, "group");
   const auto since = call.since();
   const auto unknown = call.flag("wait") ? WatchHub::Unknown::awaited : WatchHub::Unknown::refused;
@@ -317,7 +319,10 @@ void add_group_routes(Routes& routes) {
   routes.add(api::list_groups, with_groups(list_groups),
              {.parameters = {"consistency", "timeout"}});
   routes.add(api::get_group, with_groups(get_group), {.parameters = {"consistency", "timeout"}});
-  routes.add(api::watch_group, std::bind_front(watch_group, hub), {.heeded = {"since", "wait"}});
+  const auto brief =
+      std::make_shared<WatchHub>(*agreed, routes.context().wake_streams, ViewDetail::brief);
+  routes.add(api::watch_group, std::bind_front(watch_group, hub, brief),
+             {.heeded = {"since", "wait", "brief"}});
   routes.add(api::join_group, with_groups(put_member), {.right = write, .parameters = {"timeout"}});
   routes.add(api::post_to_group, with_groups(put_member),
              {.right = write, .parameters = {"timeout"}});

@@ -80,6 +80,7 @@ class SharedStream final : public http::StreamSource {
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
     http::Request request{.method = "GET"};
     if (watch.type == api::WatchType::group) request.query.emplace_back("wait", "true");
+    if (watch.brief) request.query.emplace_back("brief", "true");
     if (watch.since) request.query.emplace_back("since", std::to_string(*watch.since));
     all_->routes.at(watch.type)->handler(request, {watch.name}, http::Responder(ticket));
   }

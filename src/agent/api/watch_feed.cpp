@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
+#include "api/types/leases.hpp"
 #include "http/event_stream.hpp"
 
 namespace rollcall::agent {
@@ -19,8 +20,12 @@ std::string frame_of(std::string_view event, std::uint64_t number, const std::st
 
 }  // namespace
 
-std::string view_frame(const ViewChange& change) {
-  return frame_of("view", change.view.number, api::to_json(to_api(change)));
+std::string view_frame(const ViewChange& change, ViewDetail detail) {
+  const View& view = change.view;
+  if (detail == ViewDetail::whole)
+    return frame_of("view", view.number, api::to_json(to_api(change)));
+  return frame_of("view", view.number,
+                  api::to_json(api::BriefView{view.number, view.leader, change.left}));
 }
 
 std::string first_frame(const Group& group) {
@@ -82,7 +87,7 @@ void WatchFeed::take(const Item& item) {
     for (const Change& change : std::get<CaughtUp>(item).changes) {
       if (change->view.number == last_ + 1) {
         last_ = change->view.number;
-        append({last_, /*is_reset=*/false, view_frame(*change)});
+        append({last_, /*is_reset=*/false, view_frame(*change, detail_)});
       }
     }
   }
@@ -102,7 +107,7 @@ void WatchFeed::take_change(const Change& change) {
     return;
   }
   last_ = number;
-  append({number, /*is_reset=*/false, view_frame(*change)});
+  append({number, /*is_reset=*/false, view_frame(*change, detail_)});
 }
 
 /// Asks for what followed the newest view that there is here.

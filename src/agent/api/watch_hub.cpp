@@ -36,7 +36,7 @@ class WatchSource final : public http::StreamSource {
     if (std::exchange(is_first_, false)) begin(out);
     for (; told_ < beginning_.changes.size(); ++told_) {
       if (out.size() >= bytes) return StreamState::more;
-      out += view_frame(*beginning_.changes[told_]);
+      out += view_frame(*beginning_.changes[told_], feed_->detail());
     }
     feed_->update();
     return follow(out, bytes);
@@ -158,9 +158,10 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   Unknown unknown_;
 };
 
-WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake)
+WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake, ViewDetail detail)
     : groups_(groups),
-      wake_(wake) {}
+      wake_(wake),
+      detail_(detail) {}
 
 /// Feeds may outlive the hub, and must not wake a server that is gone.
 WatchHub::~WatchHub() {
@@ -180,7 +181,7 @@ std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
   std::weak_ptr<WatchFeed>& kept = feeds_[group];
   auto feed = kept.lock();
   if (!feed) {
-    feed = std::make_shared<WatchFeed>(groups_, group, wake_);
+    feed = std::make_shared<WatchFeed>(groups_, group, wake_, detail_);
     kept = feed;
   }
   return feed;

@@ -21,7 +21,8 @@ namespace rollcall::agent {
 /// Threads: watch() the server's; the news come on the agreement's own.
 class WatchHub {
  public:
-  WatchHub(Groups& groups, const std::function<void()>& wake);
+  WatchHub(Groups& groups, const std::function<void()>& wake,
+           ViewDetail detail = ViewDetail::whole);
   ~WatchHub();
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
@@ -41,6 +42,7 @@ class WatchHub {
 
   Groups& groups_;
   std::function<void()> wake_;
+  ViewDetail detail_;
   std::map<std::string, std::weak_ptr<WatchFeed>, std::less<>> feeds_;
 };
 

@@ -90,12 +90,21 @@ struct Watch {
   WatchType type = {};
   std::string name = {};
   std::optional<std::uint64_t> since = {};
+  bool brief = false;
 };
-BOOST_DESCRIBE_STRUCT(Watch, (), (key, type, name, since));
+BOOST_DESCRIBE_STRUCT(Watch, (), (key, type, name, since, brief));
 template <>
 inline constexpr bool is_sparse<Watch> = true;
 ROLLCALL_API_FIELD(Watch::key, .help = "Chosen by the client.", .is_required = true);
 ROLLCALL_API_FIELD(Watch::type, .is_required = true);
+
+/// A view of a brief watch.
+struct BriefView {
+  std::uint64_t view = 0;
+  std::string leader = {};
+  std::vector<rollcall::ViewChange::Departure> left = {};
+};
+BOOST_DESCRIBE_STRUCT(BriefView, (), (view, leader, left));
 
 struct WatchChanges {
   std::vector<Watch> add = {};
