@@ -72,7 +72,8 @@ INNER_ROOMS = {
         "embedding", "quic", "node", "etcd", "agreement", "network", "storage"},
 }
 PURE = {
-    "election", "base", "schema", "wire", "core", "registry", "consensus", "member", "sim", "rollcall"}
+    "election", "base", "schema", "wire", "core", "registry", "consensus", "member", "sim",
+    "rollcall"}
 
 # third party: the rooms that may see it, or the folder of a room.
 PARTIES = {

@@ -68,8 +68,9 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
 
   std::shared_ptr<Guard> add_guard() {
     const Lock lock = locked();
-    if (is_closed())
+    if (is_closed()) {
       throw rollcall::capi::Refusal({rollcall::ErrorCode::closed, "the candidate is closed"});
+    }
     auto guard = rollcall::capi::value_of(Guard::create(*candidate_));
     std::erase_if(guards_, [](const auto& one) { return one.expired(); });
     guards_.push_back(guard);
@@ -119,8 +120,9 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     if (!status.why_unwatched.empty()) bits |= ROLLCALL_STATE_UNWATCHED;
     if (is_closed()) bits |= ROLLCALL_STATE_CLOSED;
     if (status.has_left) bits |= ROLLCALL_STATE_LEFT;
-    if (leads_once_ && has_led_ && (bits & ROLLCALL_STATE_LEADING) == 0)
+    if (leads_once_ && has_led_ && (bits & ROLLCALL_STATE_LEADING) == 0) {
       bits |= ROLLCALL_STATE_SPENT;
+    }
     return bits;
   }
 

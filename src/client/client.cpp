@@ -53,8 +53,9 @@ Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const
     // A stream is not repeated, because its events would be too.
     const bool may_succeed_elsewhere = error.status == 0 ? request.method == "GET" || is_about_group
                                                          : error.status >= 500 && is_about_group;
-    if (token && !error.is_unsent && !(std::same_as<T, std::string> && may_succeed_elsewhere))
+    if (token && !error.is_unsent && !(std::same_as<T, std::string> && may_succeed_elsewhere)) {
       break;
+    }
   }
   return result;
 }

@@ -63,8 +63,9 @@ auto read_reply(const Reply& reply) -> std::expected<decltype(api::from_api(T())
 
 election::Answer single_answer(const lease::Call& call, const Reply& reply) {
   const Action action = call.request.action;
-  if (action == Action::read)
+  if (action == Action::read) {
     return lease::after_read(read_reply<api::Group>(reply), call.member.id);
+  }
   return lease::after_write(action == Action::renew ? read_reply<api::Renewed>(reply)
                                                     : read_reply<api::GroupChange>(reply),
                             action);
@@ -77,8 +78,9 @@ RemoteLeases::RemoteLeases(Agents& agents, Watches& watches, std::function<void(
       watches_(watches),
       on_witness_(std::move(on_witness)),
       older_until_(agents.count()) {
-  for (std::size_t agent = 0; agent < agents.count(); ++agent)
+  for (std::size_t agent = 0; agent < agents.count(); ++agent) {
     witnesses_.emplace_back(agents, agent);
+  }
 }
 
 bool RemoteLeases::is_older(std::size_t agent) const {
@@ -111,8 +113,9 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
   if (is_older(exchange->agent)) return send_next_singly(exchange);
   auto request = agreed_request<api::LeaseCalls>({}, exchange->batch.timeout);
   request.body.witness = exchange->witness = witnesses_.at(exchange->agent).id();
-  for (const lease::Call& call : exchange->batch.calls)
+  for (const lease::Call& call : exchange->batch.calls) {
     request.body.calls.push_back(shown_call(call));
+  }
   const auto on_reply = [this, exchange](const Reply& reply) {
     if (reply) return on_answers(exchange, api::answer_or_default<api::LeaseAnswers>(*reply));
     if (reply.error().status != 404) return on_refusal(exchange, reply.error());

@@ -111,8 +111,9 @@ std::expected<std::shared_ptr<runtime::TlsContext>, ClientError> tls_context_for
   const Instant now = runtime::current_instant();
   ServerCache none;
   ServerCache& cache = server.cache ? *server.cache : none;
-  if (cache.tls && (now - cache.tls_read_at < reuse_max || runtime::descriptor_shortage()))
+  if (cache.tls && (now - cache.tls_read_at < reuse_max || runtime::descriptor_shortage())) {
     return cache.tls;
+  }
   auto context = runtime::make_client_context(*server.tls);
   if (!context) return std::unexpected(unusable(*server.tls, context.error()));
   cache.tls_read_at = now;

@@ -27,8 +27,9 @@ inline election::Answer after_write(const std::expected<GroupOutcome, Error>& ou
                                     election::Action action) {
   using election::Position;
   if (!outcome) return std::unexpected(outcome.error());
-  if (action != election::Action::join)
+  if (action != election::Action::join) {
     return Position{.view = outcome->view, .leads = outcome->leads};
+  }
   // A join's `leads` can be of a later view than its `view`, which then is too low as a token.
   return Position{.incarnation = outcome->incarnation,
                   .created_view = outcome->changed ? outcome->view : 0};

@@ -178,8 +178,9 @@ bool Seat::see(const ViewChange& change) {
   const Instant now = lease_now();
   const Instant due = election_.next_request_at();
   election_.on_change({change.view.number, leads, has_left}, now);
-  if (!has_left && election_.token(now) == published_token_ && election_.next_request_at() == due)
+  if (!has_left && election_.token(now) == published_token_ && election_.next_request_at() == due) {
     return false;
+  }
   publish(now);
   return true;
 }

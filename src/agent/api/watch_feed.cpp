@@ -22,8 +22,9 @@ std::string frame_of(std::string_view event, std::uint64_t number, const std::st
 
 std::string view_frame(const ViewChange& change, ViewDetail detail) {
   const View& view = change.view;
-  if (detail == ViewDetail::whole)
+  if (detail == ViewDetail::whole) {
     return frame_of("view", view.number, api::to_json(to_api(change)));
+  }
   return frame_of("view", view.number,
                   api::to_json(api::BriefView{view.number, view.leader, change.left}));
 }

@@ -205,8 +205,9 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
     if (!bound) return std::unexpected(http_failure(config, bound.error()));
     server = std::move(*bound);
     config.settings.http = server->address();
-    if (auto failure = listen_on_socket_file(*server, config.settings))
+    if (auto failure = listen_on_socket_file(*server, config.settings)) {
       return std::unexpected(*failure);
+    }
   }
   auto ports = DiscoveryPorts::bind(config.settings, limits);
   if (!ports) return std::unexpected(port_failure(config, ports.error()));

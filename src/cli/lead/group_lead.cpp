@@ -121,8 +121,9 @@ class Leading {
 
   /// An agent that has answered comes back, but one that never did may have another address.
   Ended meet_agent() {
-    if (const auto valid = client_of(plan_.agent, plan_.place.what); !valid)
+    if (const auto valid = client_of(plan_.agent, plan_.place.what); !valid) {
       return std::unexpected(valid.error());
+    }
     if (!plan_.agent.http.contains(',')) {
       const auto answer = ask(plan_.agent, plan_.place.what, api::get_leader);
       if (!answer && !may_be_granted_later(answer.error())) return std::unexpected(answer.error());
@@ -314,8 +315,9 @@ class Leading {
     const std::string& group = plan_.place.group;
     if (token_now() == token_) return {};
     if (candidate_->status().incarnation == 0) return plan_.place.id + " was removed from " + group;
-    if (LeaseClock::now() + plan_.grace < deadline_)
+    if (LeaseClock::now() + plan_.grace < deadline_) {
       return plan_.place.id + " no longer leads " + group;
+    }
     return lapse_text();
   }
   [[nodiscard]] std::string lapse_text() const {

@@ -83,12 +83,13 @@ void Guardian::end() {
   tell_guard(line_.get(), {.kind = GuardOrder::Kind::end});
 }
 
-void Guardian::kill() {
+void Guardian::kill() const {
   // The pid may be reused after reaping, so make sure that it is still a child's.
   siginfo_t child{};
   const auto id = static_cast<id_t>(pid_);
-  if (pid_ > 0 && waitid(P_PID, id, &child, WEXITED | WNOHANG | WNOWAIT) == 0)
+  if (pid_ > 0 && waitid(P_PID, id, &child, WEXITED | WNOHANG | WNOWAIT) == 0) {
     ::kill(pid_, SIGKILL);
+  }
 }
 
 std::optional<GuardianReport> Guardian::report() {

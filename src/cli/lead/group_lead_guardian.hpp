@@ -77,7 +77,7 @@ class Guardian {
   void end();
   /// Kills the guardian itself, which the kernel makes the command follow. For one that does not do
   /// its work because it was stopped.
-  void kill();
+  void kill() const;
 
   /// Readable when there is a report.
   [[nodiscard]] int reports() const { return line_.get(); }

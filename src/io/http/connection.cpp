@@ -67,8 +67,9 @@ class AsioHttpConnection final : public HttpConnection,
     phase_ = Phase::connecting;
     auto fd = connect_unix(name);
     SocketError error(fd ? 0 : fd.error(), boost::system::system_category());
-    if (fd && !socket_.assign(asio::ip::tcp::v4(), fd->get(), error))
+    if (fd && !socket_.assign(asio::ip::tcp::v4(), fd->get(), error)) {
       static_cast<void>(fd->release());
+    }
     asio::post(timer_.get_executor(), [self = shared_from_this(), error] {
       if (self->may_continue(error)) self->handshake();
     });

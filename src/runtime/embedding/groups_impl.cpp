@@ -345,8 +345,9 @@ void GroupsImpl::read_position(const registry::MemberName& name, const std::stri
   run_read(loop_, Consistency::linearizable, timeout, std::move(done),
            [name, claim](AgreementLoop& loop, const auto& answer) {
              election::Position position = election::position_in(loop.registry(), name);
-             if (!claim.empty())
+             if (!claim.empty()) {
                position.creator = election::creator_in(loop.registry(), name, claim);
+             }
              answer(position);
            });
 }

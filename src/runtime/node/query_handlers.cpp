@@ -5,9 +5,7 @@
 #include <atomic>
 #include <utility>
 
-namespace rollcall {
-
-namespace runtime {
+namespace rollcall::runtime {
 namespace {
 
 std::string too_long(std::size_t bytes) {
@@ -98,5 +96,4 @@ std::unique_ptr<AnswerSource> QueryHandlers::open(const ReceivedQuery& query) {
   return source ? std::make_unique<CheckedSource>(std::move(source)) : nullptr;
 }
 
-}  // namespace runtime
-}  // namespace rollcall
+}  // namespace rollcall::runtime
