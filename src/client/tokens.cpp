@@ -8,6 +8,7 @@
 
 #include <sys/stat.h>
 
+#include "base/written_text.hpp"
 #include "client/listeners.hpp"
 #include "io/system/durable_file.hpp"
 #include "io/system/process_limits.hpp"
@@ -45,8 +46,7 @@ Token token_of(const std::string& given) {
       if (!limit) return refuse(bytes.error().message);
       return std::unexpected(http::ClientError{http::ClientErrorCode::exhausted, *limit});
     }
-    token = as_text(*bytes);
-    if (token.starts_with("\xEF\xBB\xBF")) token.erase(0, 3);
+    token = written_text(std::string(as_text(*bytes)));
   }
   token = token.substr(0, token.find_first_of(" \t\r\n"));
   const bool is_word = std::ranges::all_of(token, [](char c) { return c > ' ' && c <= '~'; });

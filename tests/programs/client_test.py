@@ -153,8 +153,8 @@ class ClientTest(unittest.TestCase):
         self.assertEqual(command.wait(PATIENCE), 0, command.said())
         self.assertNotIn("may run it again", command.said())
 
-    def test_a_token_file_is_found_after_a_change_of_directory(self):
-        (self.rig.directory / "token").write_text(self.here.token)
+    def test_a_token_file_from_windows_is_read_after_a_change_of_directory(self):
+        (self.rig.directory / "token").write_text(self.here.token, "utf-16")
         with contextlib.chdir(self.rig.directory):
             client = self.enterContext(rollcall.Client(self.here.http, token="@token"))
         self.assertEqual(len(client.members()), 3)
