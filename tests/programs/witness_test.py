@@ -57,7 +57,8 @@ class Witnesses(unittest.TestCase):
 
     def expect_kept(self):
         """A lease that was ended before this write would be gone after it."""
-        self.here.client().join_group(self.group, NEXT)
+        # NEXT may be a candidate, which gives up if this join takes its lease away.
+        self.here.client().join_group(self.group, NEXT, ttl=3600)
         self.assertEqual(self.other.ids(self.group), [FIRST, NEXT])
 
     def expect_gone(self, cause="expired"):
