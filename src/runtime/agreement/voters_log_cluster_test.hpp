@@ -92,6 +92,29 @@ class VotersLogTest : public testing::Test {
     });
   }
 
+  /// Waits until all members have applied the same index, then compares their registries once.
+  /// A join that `until_joined` has repeated may still be on its way to some of them.
+  testing::AssertionResult registries_agree() {
+    const LogParty& first = *parties_.begin()->second;
+    const auto has_same_index = [&](const auto& party) {
+      return party.second->registry().index() == first.registry().index();
+    };
+    if (!until([&] { return std::ranges::all_of(parties_, has_same_index); })) {
+      auto failure = testing::AssertionFailure() << "the members stay at different indexes:";
+      for (const auto& [name, party] : parties_) {
+        failure << " " << name << "=" << party->registry().index();
+      }
+      return failure;
+    }
+    const ByteVector expected = first.registry().snapshot();
+    for (const auto& [name, party] : parties_) {
+      if (party->registry().snapshot() == expected) continue;
+      return testing::AssertionFailure() << name << " differs from " << first.name() << " at index "
+                                         << first.registry().index();
+    }
+    return testing::AssertionSuccess();
+  }
+
   /// Ids that are numbers, that many; until everybody has the last one.
   testing::AssertionResult until_many_joined(LogParty& through, std::uint64_t from,
                                              std::uint64_t count) {

@@ -53,7 +53,7 @@ TEST_F(VotersLogReadingTest, GoesOnFromTheSnapshotThatTookThePlaceOfTheOneItRead
 
   ASSERT_TRUE(until_joined(*leading, "last"));
   EXPECT_GE(behind.restored, 1U);
-  EXPECT_EQ(behind.registry().snapshot(), leading->registry().snapshot());
+  EXPECT_TRUE(registries_agree());
 }
 
 TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCannotRead) {

@@ -25,7 +25,7 @@ TEST_F(VotersLogTest, ElectsCommitsAndFollows) {
 
   EXPECT_TRUE(at("d"_host).engine().standing().votes_from_memory);
   EXPECT_NE(at("d"_host).engine().status().role, "voter") << "three others have disks";
-  EXPECT_EQ(at("d"_host).registry().snapshot(), at("a"_host).registry().snapshot());
+  EXPECT_TRUE(registries_agree());
   EXPECT_EQ(at("d"_host).engine().status().log, at("a"_host).engine().status().log);
   EXPECT_TRUE(at("d"_host).engine().standing().knows_a_log)
       << "a member with an empty disk must not begin another one";
@@ -101,8 +101,7 @@ TEST_F(VotersLogTest, TakesSnapshotsAndBringsThemToWhoIsBehind) {
   ASSERT_TRUE(until_joined(*leading, "last"));
   EXPECT_GT(behind.restored, 0U);
   EXPECT_GT(follower.restored, 0U);
-  EXPECT_EQ(behind.registry().snapshot(), leading->registry().snapshot());
-  EXPECT_EQ(follower.registry().snapshot(), leading->registry().snapshot());
+  EXPECT_TRUE(registries_agree());
 
   kill("c"_host);
   LogParty& again = restart("c"_host);
