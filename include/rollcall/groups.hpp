@@ -72,6 +72,9 @@ struct View {
 struct Group {
   View view = {};
   std::vector<GroupMember> members = {};  // as in view.members
+  /// How long the agent had been out of touch with the Raft leader when it answered; zero if it was
+  /// in touch. Empty if that is not known, as for the later views of a Client's watch.
+  std::optional<std::chrono::nanoseconds> stale_for = {};
 };
 
 /// A new view of a group, and how it differs from the previous one.
@@ -136,8 +139,13 @@ struct ClusterLeader {
 };
 
 enum class Consistency : std::uint8_t {
-  local,        // what this agent has applied; never waits, and works without a quorum
-  linearizable  // includes everything that was committed before the call
+  /// What this agent has applied. It needs no quorum once the agent has caught up since its start.
+  /// Before that, it waits up to 2 s and fails with no_quorum.
+  local,
+  /// Includes everything that was committed before the call.
+  linearizable,
+  /// Whatever this agent holds, even if it was replaced long ago. This is for inspection only.
+  stored
 };
 
 struct AgreementStatus {
@@ -247,8 +255,8 @@ class Groups {
 
   // --- news ------------------------------------------------------------------------------------
   /// Calls back for every new view of every group, in order within a group. Null means that views
-  /// were skipped because this agent was far behind: read again with changes() or get(). Runs on
-  /// the agreement's thread: return immediately.
+  /// were skipped because this agent was starting or far behind: read again with changes() or
+  /// get(). Runs on the agreement's thread: return immediately.
   using OnChange = std::function<void(const std::shared_ptr<const ViewChange>&)>;
   [[nodiscard]] virtual Subscription on_change(OnChange callback) = 0;
   /// Calls back when the cluster's leader changes, with an empty value if there is none. Otherwise

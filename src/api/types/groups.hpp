@@ -14,7 +14,7 @@
 
 namespace rollcall {
 
-BOOST_DESCRIBE_ENUM(Consistency, local, linearizable);
+BOOST_DESCRIBE_ENUM(Consistency, local, linearizable, stored);
 BOOST_DESCRIBE_STRUCT(View, (), (group, number, leader, members, cause, term, index));
 BOOST_DESCRIBE_STRUCT(ViewChange::Departure, (), (id, cause));
 BOOST_DESCRIBE_STRUCT(ClusterLeader, (), (name, address, view, term));
@@ -120,8 +120,11 @@ struct ViewChange {
   LazyList<GroupMember> joined = {};
   std::vector<rollcall::ViewChange::Departure> left = {};
   LazyList<GroupMember> updated = {};
+  /// Only in the first view of a watch.
+  std::optional<Freshness> freshness = {};
 };
-BOOST_DESCRIBE_STRUCT(ViewChange, (), (view, joined, left, updated));
+BOOST_DESCRIBE_STRUCT(ViewChange, (), (view, joined, left, updated, freshness));
+ROLLCALL_API_FIELD(ViewChange::freshness, .is_flat = true);
 ROLLCALL_API_FIELD(ViewChange::view, .is_flat = true);
 
 struct GroupChange {
