@@ -324,6 +324,11 @@ class Agent {
 
   // --- the same in Client ----------------------------------------------------------------------
 
+  /// Founds a new cluster: creates the Raft log, which the waiting members then join. Call it once
+  /// in a cluster's life, never at each start. The timeout is 100 ms to 1 min.
+  /// Errors: not_allowed, if a Raft log is known or this member cannot vote; not_ready, if it could
+  /// not rule out in time that there is one; timeout, if the new log is not stored yet.
+  std::expected<void, Error> bootstrap(std::chrono::nanoseconds timeout = std::chrono::seconds(30));
   /// Waits until this member is in its cluster, knows its services and, with agreement, can write.
   /// Errors: not_ready, with the reason.
   std::expected<void, Error> wait_until_ready(

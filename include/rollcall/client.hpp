@@ -58,6 +58,8 @@ class Client {
   Client& operator=(Client&&) noexcept;
   ~Client();
 
+  /// Needs a token with the role `operate`.
+  std::expected<void, Error> bootstrap(std::chrono::nanoseconds timeout = std::chrono::seconds(30));
   /// Also waits for the agent to start.
   std::expected<void, Error> wait_until_ready(
       std::chrono::nanoseconds timeout = std::chrono::seconds(30));

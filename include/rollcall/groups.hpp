@@ -276,8 +276,11 @@ class Groups {
                        Callback<GroupOutcome> done);
   /// Like on_change(), for one group. Changes of other groups then cost nothing.
   [[nodiscard]] virtual Subscription on_change_of(const std::string& group, OnChange callback);
+  /// See Agent::bootstrap().
+  virtual void bootstrap(Timeout timeout, Callback<void> done);
 
   // --- for callers that may wait ---------------------------------------------------------------
+  std::expected<void, Error> bootstrap(Timeout timeout);
   std::expected<GroupOutcome, Error> join(const std::string& group, const GroupMemberSpec& member,
                                           Timeout timeout = default_timeout);
   std::expected<GroupOutcome, Error> leave(const std::string& group, const std::string& id,

@@ -35,12 +35,12 @@ enum class VotePolicy : std::uint8_t {
 struct AgreementOptions {
   /// Enables Agent::groups(), which runs on its own thread.
   bool enabled = false;
-  /// Begins the cluster's log if there is none yet. It is safe to set this on all members: one of
-  /// them begins, and the others follow it.
+  /// Begins the cluster's log whenever it finds none, which suits tests. With an empty disk it may
+  /// begin a second one, so a lasting cluster is founded with Agent::bootstrap() instead.
   bool is_introducer = false;
   /// Begins the log together with this many members that have the same value; 0 disables this.
   std::uint16_t bootstrap_expect = 0;
-  /// How long an introducer first looks for a member that has a log, or is about to begin one. This
+  /// How long a founder first looks for a member that has a log, or is about to begin one. This
   /// is longer than a running cluster takes to look for a failed member.
   std::chrono::nanoseconds begin_after = std::chrono::seconds(3);
   /// The number of voters, 1, 3 or 5, for a log that this member begins. Groups::set_voters()

@@ -100,6 +100,9 @@ void rollcall_close(rollcall_handle* handle);
 /// Also closes it.
 void rollcall_free(rollcall_handle* handle);
 
+/// Founds a new cluster. Call it once in a cluster's life, with a timeout of 100 ms to 1 min.
+/// Returns ROLLCALL_NOT_ALLOWED where a Raft log is known.
+rollcall_error* rollcall_bootstrap(rollcall_handle* handle, int64_t timeout_ms);
 rollcall_error* rollcall_wait_until_ready(rollcall_handle* handle, int64_t timeout_ms);
 /// The field "self" of the whole is the name of the member that answers.
 rollcall_error* rollcall_members(rollcall_handle* handle, rollcall_result** out);

@@ -31,6 +31,7 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "leave": (_P, _P),
     "close": (None, _P),
     "free": (None, _P),
+    "bootstrap": (_P, _P, c_int64),
     "wait_until_ready": (_P, _P, c_int64),
     "members": (_P, _P, _P),
     "send_event": (_P, _P, _S, _S),

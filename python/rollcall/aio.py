@@ -232,6 +232,7 @@ class Cluster:
         self._openings: Futures = set()
         self._late_releases: Futures = set()
 
+    bootstrap = _awaited(cluster.Cluster.bootstrap)
     wait_until_ready = _awaited(cluster.Cluster.wait_until_ready)
     members = _awaited(cluster.Cluster.members)
     send_event = _awaited(cluster.Cluster.send_event)

@@ -62,6 +62,13 @@ class Cluster:
     def __exit__(self, *_: object) -> None:
         self.close()
 
+    def bootstrap(self, timeout: Duration = 30) -> None:
+        """Founds a new cluster. Call it once in a cluster's life, never at each start.
+
+        Raises NotAllowed where a Raft log is known.
+        """
+        self._call(lib.rollcall_bootstrap, round(seconds("timeout", timeout) * 1000))
+
     def wait_until_ready(self, timeout: Duration | None = 30) -> None:
         """Until the member is in its cluster, knows its services and can write."""
         self._call(lib.rollcall_wait_until_ready,

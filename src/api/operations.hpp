@@ -88,6 +88,8 @@ inline constexpr Operation<Cancelled> cancel_join{"cancelJoin", "DELETE", "/v1/j
                                                   "Stop all attempts to join"};
 inline constexpr Operation<Left> leave_cluster{"leaveCluster", "POST", "/v1/leave",
                                                "Leave the cluster, but keep the agent running"};
+inline constexpr Operation<Founded> bootstrap_cluster{
+    "bootstrapCluster", "POST", "/v1/bootstrap", "Found a new cluster by creating its Raft log"};
 inline constexpr Operation<Voters, Voters> set_voters{"setVoters", "PUT", "/v1/voters",
                                                       "Set the number of voters"};
 inline constexpr Operation<NewLeader, NewLeader> set_leader{"setLeader", "PUT", "/v1/leader",
@@ -164,18 +166,18 @@ inline constexpr Operation<OpenApi> get_openapi{"getOpenapi", "GET", "/openapi.j
                                                 "This description"};
 
 inline constexpr std::tuple all_operations{
-    list_members,     get_member,     get_round_trip,     force_leave,     get_self,
-    change_tags,      list_suspects,  get_status,         get_protocol,    change_protocol,
-    get_config,       change_config,  follow_events,      get_metrics,     get_health,
-    get_readiness,    join_cluster,   cancel_join,        leave_cluster,   set_voters,
-    get_backup,       get_leader,     set_leader,         list_views,      get_current_view,
-    list_groups,      get_group,      watch_group,        join_group,      post_to_group,
-    leave_group,      renew_lease,    list_services,      look_up_service, watch_service,
-    register_service, report_service, deregister_service, drain_service,   resume_service,
-    drain_member,     resume_member,  send_event,         send_query,      search_logs,
-    generate_logs,    list_keys,      change_keys,        remove_key,      get_faults,
-    set_faults,       clear_faults,   call_leases,        add_witness,     open_watches,
-    change_watches,   get_openapi};
+    list_members,     get_member,       get_round_trip, force_leave,        get_self,
+    change_tags,      list_suspects,    get_status,     get_protocol,       change_protocol,
+    get_config,       change_config,    follow_events,  get_metrics,        get_health,
+    get_readiness,    join_cluster,     cancel_join,    leave_cluster,      bootstrap_cluster,
+    set_voters,       get_backup,       get_leader,     set_leader,         list_views,
+    get_current_view, list_groups,      get_group,      watch_group,        join_group,
+    post_to_group,    leave_group,      renew_lease,    list_services,      look_up_service,
+    watch_service,    register_service, report_service, deregister_service, drain_service,
+    resume_service,   drain_member,     resume_member,  send_event,         send_query,
+    search_logs,      generate_logs,    list_keys,      change_keys,        remove_key,
+    get_faults,       set_faults,       clear_faults,   call_leases,        add_witness,
+    open_watches,     change_watches,   get_openapi};
 
 /// One form of an answer or a body.
 struct Content {

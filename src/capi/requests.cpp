@@ -11,6 +11,11 @@ namespace rollcall::capi {
 
 extern "C" {
 
+rollcall_error* rollcall_bootstrap(rollcall_handle* handle, int64_t timeout_ms) {
+  return guarded(
+      [&] { through(handle, [&](auto& it) { return it.bootstrap(timeout_of(timeout_ms)); }); });
+}
+
 rollcall_error* rollcall_wait_until_ready(rollcall_handle* handle, int64_t timeout_ms) {
   return guarded([&] {
     through(handle, [&](auto& it) { return it.wait_until_ready(timeout_of(timeout_ms)); });

@@ -11,18 +11,19 @@ void add_member_commands(CLI::App& program, Invocation& invocation);  // members
 void add_status_commands(CLI::App& program, Invocation& invocation);  // status protocol
 void add_health_command(CLI::App& program, Invocation& invocation);   // health
 void add_query_command(CLI::App& program, Invocation& invocation);
-void add_log_commands(CLI::App& program, Invocation& invocation);     // logs
-void add_event_commands(CLI::App& program, Invocation& invocation);   // events
-void add_monitor_command(CLI::App& program, Invocation& invocation);  // monitor
-void add_view_commands(CLI::App& program, Invocation& invocation);    // views leader
-void add_voters_command(CLI::App& program, Invocation& invocation);   // voters
-void add_rescue_commands(CLI::App& program, Invocation& invocation);  // backup restore recover
-void add_group_commands(CLI::App& program, Invocation& invocation);   // groups group
-void add_join_commands(CLI::App& program, Invocation& invocation);    // join leave force-leave
-void add_config_commands(CLI::App& program, Invocation& invocation);  // config
-void add_switch_command(CLI::App& program, Invocation& invocation);   // switch
-void add_key_commands(CLI::App& program, Invocation& invocation);     // keygen token
-void add_keys_command(CLI::App& program, Invocation& invocation);     // keys
+void add_log_commands(CLI::App& program, Invocation& invocation);       // logs
+void add_event_commands(CLI::App& program, Invocation& invocation);     // events
+void add_monitor_command(CLI::App& program, Invocation& invocation);    // monitor
+void add_view_commands(CLI::App& program, Invocation& invocation);      // views leader
+void add_bootstrap_command(CLI::App& program, Invocation& invocation);  // bootstrap
+void add_voters_command(CLI::App& program, Invocation& invocation);     // voters
+void add_rescue_commands(CLI::App& program, Invocation& invocation);    // backup restore recover
+void add_group_commands(CLI::App& program, Invocation& invocation);     // groups group
+void add_join_commands(CLI::App& program, Invocation& invocation);      // join leave force-leave
+void add_config_commands(CLI::App& program, Invocation& invocation);    // config
+void add_switch_command(CLI::App& program, Invocation& invocation);     // switch
+void add_key_commands(CLI::App& program, Invocation& invocation);       // keygen token
+void add_keys_command(CLI::App& program, Invocation& invocation);       // keys
 void add_drain_commands(CLI::App& family, Invocation& invocation);
 void add_tags_command(CLI::App& program, Invocation& invocation);
 void add_service_commands(CLI::App& program, Invocation& invocation);  // services service

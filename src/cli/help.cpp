@@ -53,6 +53,7 @@ Agreed by all members
                  command while this client leads a group
 
 Act on an agent
+  bootstrap      found a new cluster, once, after its agents have started
   join           join a cluster through any of its members
   leave          leave the cluster, but keep the agent running
   force-leave    mark a failed member as left

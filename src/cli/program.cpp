@@ -31,6 +31,7 @@ void add_all_commands(CLI::App& program, Invocation& invocation) {
   add_view_commands(program, invocation);
   add_group_commands(program, invocation);
   add_join_commands(program, invocation);
+  add_bootstrap_command(program, invocation);
   add_voters_command(program, invocation);
   add_rescue_commands(program, invocation);
   add_switch_command(program, invocation);

@@ -136,6 +136,17 @@ void Client::close() {
   impl_->close();
 }
 
+std::expected<void, Error> Client::bootstrap(std::chrono::nanoseconds timeout) {
+  if (timeout < std::chrono::milliseconds(100) || timeout > std::chrono::minutes(1)) {
+    return std::unexpected(invalid_option("timeout", "allowed: 100ms to 1m"));
+  }
+  // Only the first call is repeated while the agent starts: a second founding would be refused.
+  if (const auto health = impl_->call(api::get_health); !health) return without_value(health);
+  return without_value(impl_->with_link([&](client::AgentLink& link) {
+    return link.call_once(api::bootstrap_cluster, client::agreed_request({}, timeout));
+  }));
+}
+
 std::expected<void, Error> Client::wait_until_ready(std::chrono::nanoseconds timeout) {
   using std::chrono::milliseconds;
   const auto own = impl_->link();

@@ -67,6 +67,17 @@ bool keeps_vote(AgentPort& agent) {
   return std::ranges::find(voters, agent.members().self().name) != voters.end();
 }
 
+void post_bootstrap(Call& call) {
+  Groups* const groups = call.groups();
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  groups->bootstrap(timeout, [responder = call.responder, groups](const auto& founded) {
+    if (!founded) return responder.respond(failure_response(founded.error()));
+    const AgreementStatus status = groups->status();
+    responder.respond(json_answer(api::Founded{.log = status.log, .voters = status.voters}));
+  });
+}
+
 /// {"voters":3}: how many members shall vote.
 void put_voters(Call& call) {
   Groups* const groups = call.groups();
@@ -140,6 +151,7 @@ void leave_and_answer(Call& call) {
 void add_action_routes(Routes& routes) {
   routes.add(api::join_cluster, post_join, {.parameters = {"address"}});
   routes.add(api::cancel_join, delete_join);
+  routes.add(api::bootstrap_cluster, post_bootstrap, {.parameters = {"timeout"}});
   routes.add(api::set_voters, put_voters, {.parameters = {"timeout"}});
   routes.add(api::set_leader, put_leader, {.parameters = {"timeout"}});
   routes.add(api::get_backup, get_backup,

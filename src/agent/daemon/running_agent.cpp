@@ -414,7 +414,7 @@ void RunningAgent::log_start() const {
   if (!looks_for_others && !begins && !has_log) {
     log_.write(LogLevel::warn,
                "no --join is given, so this member waits for others to find it. If the cluster "
-               "exists, add --join; to create a new one, add --is-introducer");
+               "exists, add --join; to create a new one, run 'rollcall bootstrap'");
   }
   log_unreachable_address(settings);
 }

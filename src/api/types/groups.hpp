@@ -159,6 +159,14 @@ struct Renewed {
 BOOST_DESCRIBE_STRUCT(Renewed, (), (group, id, renewed, standing));
 ROLLCALL_API_FIELD(Renewed::standing, .is_flat = true);
 
+struct Founded {
+  std::string log = {};
+  std::vector<std::string> voters = {};
+};
+BOOST_DESCRIBE_STRUCT(Founded, (), (log, voters));
+ROLLCALL_API_FIELD(Founded::log, .help = "The id of the new Raft log.");
+ROLLCALL_API_FIELD(Founded::voters, .help = "The members that vote so far.");
+
 struct Voters {
   std::uint64_t voters = 0;
 };

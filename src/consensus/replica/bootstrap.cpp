@@ -23,7 +23,38 @@ bool Bootstrap::was_interrupted() const {
 bool Bootstrap::awaits_seeds() const {
   const ReplicaConfig& config = context_.config;
   const Peer* const own = context_.peer(config.self);
-  return config.begins_alone && config.waits_for_seeds && own != nullptr && own->is_cut_off;
+  return (config.begins_alone || is_requested()) && config.waits_for_seeds && own != nullptr &&
+         own->is_cut_off;
+}
+
+bool Bootstrap::is_about_to_begin() const {
+  const ReplicaConfig& config = context_.config;
+  if (log_.raft() == nullptr) return false;
+  const std::uint16_t expected = config.bootstrap_expect;
+  return config.begins_alone || is_requested() ||
+         (expected > 0 && candidates(expected).size() + 1 >= expected);
+}
+
+Founding Bootstrap::request(Instant until) {
+  const Founding step = has_begun_ ? Founding::log_known : progress();
+  if (!is_over(step)) requested_until_ = std::max(requested_until_, until);
+  return step;
+}
+
+Founding Bootstrap::progress() const {
+  if (has_begun_) {
+    if (log_.is_ending()) return Founding::log_known;
+    if (log_.delivered() == raft::Index::none) return Founding::storing;
+    return log_.has_all_clear() ? Founding::founded : Founding::adding_voters;
+  }
+  const ReplicaConfig& config = context_.config;
+  const bool has_log = !log_.id().is_nobody() && !was_interrupted();
+  if (has_log || context_.others_have_a_log()) return Founding::log_known;
+  if (log_.raft() == nullptr || config.never_votes) return Founding::cannot_vote;
+  const Peer* const own = context_.peer(config.self);
+  if (own == nullptr) return Founding::joining;
+  if (own->is_cut_off && config.waits_for_seeds) return Founding::seeds_silent;
+  return has_listened() ? Founding::asking : Founding::listening;
 }
 
 void Bootstrap::tick() {
@@ -39,13 +70,14 @@ void Bootstrap::tick() {
     return end_round();
   }
   const bool is_taken = context_.others_have_a_log();
-  const bool may_begin =
-      (listened_for_ >= config.begin_silence && !is_taken) || is_mutant(LifeMutant::begins_unheard);
+  const bool may_begin = (has_listened() && !is_taken) || is_mutant(LifeMutant::begins_unheard);
   if (was_interrupted() && may_begin) return begin_log();
   if (was_interrupted() && is_taken) log_.abandon_id();
-  if (!is_blank() || (is_taken && !may_begin)) return round_.reset();
+  if (!is_blank() || !may_begin) return round_.reset();
+  if (is_requested()) return negotiate(witnesses());
   if (config.bootstrap_expect > 0) return wait_for_expected();
-  if (config.begins_alone && may_begin) negotiate(candidates(1));
+  if (config.begins_alone) return negotiate(candidates(1));
+  if (round_) withdraw();  // the request has run out
 }
 
 void Bootstrap::begin_log() {
@@ -53,6 +85,7 @@ void Bootstrap::begin_log() {
   if (is_blank()) log_.adopt(new_log_id(self(), context_.unix_now(), context_.prng.next()));
   round_.reset();
   promise_.reset();
+  has_begun_ = true;
   log_.input(&raft::Raft::bootstrap,
              raft::Membership{.voters = {self()},
                               .learners = {},
@@ -62,12 +95,27 @@ void Bootstrap::begin_log() {
                               .most = 1});
 }
 
+bool Bootstrap::is_waiting(const Peer& peer) const {
+  return peer.state == Peer::State::alive && peer.voter != 0 && peer.log.is_nobody() &&
+         peer.name != context_.config.self;
+}
+
 std::vector<const Peer*> Bootstrap::candidates(std::uint16_t expects) const {
   std::vector<const Peer*> others;
   for (const Peer& peer : context_.peers) {
-    const bool waits = peer.state == Peer::State::alive && peer.voter != 0 &&
-                       peer.log.is_nobody() && peer.expects == expects;
-    if (waits && peer.name != context_.config.self) others.push_back(&peer);
+    if (is_waiting(peer) && peer.expects == expects) others.push_back(&peer);
+  }
+  return others;
+}
+
+/// Those whose promise a request needs. Any member may get such a request, so all ask the first few
+/// by name, and also those that could begin a log by their settings.
+std::vector<const Peer*> Bootstrap::witnesses() const {
+  constexpr std::size_t first_by_name = 8;
+  std::vector<const Peer*> others;
+  for (const Peer& peer : context_.peers) {
+    const bool is_needed = others.size() < first_by_name || peer.expects > 0;
+    if (is_waiting(peer) && is_needed) others.push_back(&peer);
   }
   return others;
 }
@@ -152,7 +200,7 @@ Instant Bootstrap::next_deadline() const {
   if (round_) add(round_->expires);
   if (promise_) add(promise_->expires);
   add(retry_at_);
-  if (first_peers_at_ && (context_.config.begins_alone || was_interrupted())) {
+  if (first_peers_at_) {
     add(context_.now + std::min(listen_step, context_.config.begin_silence - listened_for_));
   }
   return at;

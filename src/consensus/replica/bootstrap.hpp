@@ -20,6 +20,11 @@ class Bootstrap {
         log_(log),
         round_token_(context.first_token()) {}
 
+  /// Lets this member begin the log until then, unless the result says that the request is over.
+  [[nodiscard]] Founding request(Instant until);
+  /// What has become of an accepted request.
+  [[nodiscard]] Founding progress() const;
+
   void on_ask(const std::string& from, const BeginAsk& ask);
   void on_reply(const std::string& from, const BeginReply& reply);
   void tick();
@@ -29,6 +34,8 @@ class Bootstrap {
   [[nodiscard]] std::vector<const Peer*> candidates(std::uint16_t expects) const;
   /// It would begin a log, but the silent seeds may have one.
   [[nodiscard]] bool awaits_seeds() const;
+  /// It has the permission and the company to begin a log, unless it finds one first.
+  [[nodiscard]] bool is_about_to_begin() const;
   /// When the first member list arrived.
   [[nodiscard]] std::optional<Instant> listens_since() const { return first_peers_at_; }
 
@@ -52,6 +59,10 @@ class Bootstrap {
   [[nodiscard]] bool is_free_for(raft::VoterId asker) const {
     return !promise_ || context_.now >= promise_->expires || promise_->to == asker;
   }
+  [[nodiscard]] bool is_requested() const { return context_.now < requested_until_; }
+  [[nodiscard]] bool has_listened() const { return listened_for_ >= context_.config.begin_silence; }
+  [[nodiscard]] bool is_waiting(const Peer& peer) const;
+  [[nodiscard]] std::vector<const Peer*> witnesses() const;
   void wait_for_expected();
   void negotiate(const std::vector<const Peer*>& others);
   void ask(const std::vector<const Peer*>& others);
@@ -67,6 +78,8 @@ class Bootstrap {
   std::optional<Promise> promise_;  // the only member, maybe this one, that may bootstrap
   std::optional<Round> round_;      // this member's request for promises
   std::uint64_t round_token_;       // of the latest round; replies to others do not count
+  Instant requested_until_{};       // an operator's request ends then
+  bool has_begun_ = false;          // this process has begun the log
   Instant retry_at_{};              // no round begins before it
 };
 

@@ -246,6 +246,15 @@ void Replica::want_voters(std::uint8_t wanted, Instant now, ReplicaEffects& effe
   state_->input(now, effects, [&] { state_->autopilot.want_voters(wanted); });
 }
 
+Founding Replica::found(Instant until, Instant now, ReplicaEffects& effects) {
+  Founding step{};
+  state_->input(now, effects, [&] { step = state_->bootstrap.request(until); });
+  return step;
+}
+Founding Replica::founding() const {
+  return state_->bootstrap.progress();
+}
+
 void Replica::on_deadline(Instant now, ReplicaEffects& effects) {
   state_->input(now, effects, [&] {
     const bool is_due = raft() != nullptr && now >= raft()->next_deadline();

@@ -14,6 +14,7 @@
 
 #include "base/bytes.hpp"
 #include "base/time.hpp"
+#include "consensus/founding.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
 #include "consensus/raft/raft.hpp"
@@ -179,6 +180,10 @@ class Replica {
   void prepare_to_leave(Instant now, ReplicaEffects& effects,
                         Departure departure = Departure::stop);
   [[nodiscard]] bool has_handed_over() const;
+  /// Lets this member create the log until then. Unless the result says that the request is over,
+  /// founding() tells what becomes of it.
+  Founding found(Instant until, Instant now, ReplicaEffects& effects);
+  [[nodiscard]] Founding founding() const;
   /// Sets the wanted number of voters: 1, 3 or 5. The request goes to the leader and may be lost;
   /// status() shows the value in the log.
   void want_voters(std::uint8_t wanted, Instant now, ReplicaEffects& effects);

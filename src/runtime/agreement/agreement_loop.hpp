@@ -142,6 +142,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Calls back when the log contains this number of voters; with false, if it did not within the
   /// time.
   void want_voters(std::uint8_t wanted, Instant until, std::function<void(bool)> done);
+  /// Creates the Raft log. Calls back with the step at which the request is over, or has run out.
+  void found(Instant until, std::function<void(consensus::Founding)> done);
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// Waits up to an hour for a majority. If this fails, the lease runs out.
@@ -189,6 +191,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_round();
   void run_jobs();
   void take_peers();
+  void await_founding(Instant until, std::function<void(consensus::Founding)> done);
   void take_frame(const std::string& from, consensus::Frame frame);
   void request_stop();
   void on_exception() noexcept;

@@ -9,6 +9,7 @@
 
 #include "base/bytes.hpp"
 #include "base/time.hpp"
+#include "consensus/founding.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
 #include "member/log/system_tags.hpp"
@@ -73,6 +74,11 @@ class LogEngine {
   /// Sets the wanted number of voters: 1, 3 or 5. The request may be lost; status() shows the
   /// actual value.
   virtual void want_voters(std::uint8_t wanted) = 0;
+  /// As in consensus::Replica. Other engines need no founding.
+  virtual consensus::Founding found(Instant /*until*/) { return founding(); }
+  [[nodiscard]] virtual consensus::Founding founding() const {
+    return consensus::Founding::not_needed;
+  }
   [[nodiscard]] virtual consensus::LogStatus status() const = 0;
   using Standing = member::Advertisement;
   [[nodiscard]] virtual Standing standing() const = 0;

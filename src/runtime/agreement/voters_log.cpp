@@ -137,6 +137,12 @@ void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::functi
   drive([&](Instant now) { replica_.prepare_to_leave(now, effects_, departure); });
 }
 
+consensus::Founding VotersLogImpl::found(Instant until) {
+  auto step = consensus::Founding::log_known;  // a stopped engine is between two logs
+  drive([&](Instant now) { step = replica_.found(until, now, effects_); });
+  return step;
+}
+
 void VotersLogImpl::want_voters(std::uint8_t wanted) {
   drive([&](Instant now) { replica_.want_voters(wanted, now, effects_); });
 }

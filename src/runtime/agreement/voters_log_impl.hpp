@@ -48,6 +48,8 @@ class VotersLogImpl final : public VotersLog {
   void read(consensus::ReadToken token) override;
   void prepare_to_leave(consensus::Departure departure, std::function<void()> done) override;
   void want_voters(std::uint8_t wanted) override;
+  consensus::Founding found(Instant until) override;
+  [[nodiscard]] consensus::Founding founding() const override { return replica_.founding(); }
   [[nodiscard]] consensus::LogStatus status() const override;
   [[nodiscard]] Standing standing() const override;
   [[nodiscard]] SnapshotFigures snapshots() const override {

@@ -90,6 +90,11 @@ void report_group(Groups& groups, const std::string& name, const OnGroup& callba
 
 }  // namespace
 
+std::expected<void, Error> Agent::bootstrap(std::chrono::nanoseconds timeout) {
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  return impl_->groups()->bootstrap(timeout);
+}
+
 std::expected<void, Error> Agent::wait_until_ready(std::chrono::nanoseconds timeout) {
   std::string why;
   runtime::poll_until(impl_->closing(), timeout, [&] {

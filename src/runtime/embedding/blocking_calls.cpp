@@ -153,6 +153,10 @@ std::expected<GroupOutcome, Error> Groups::leave(const std::string& group, const
       *this, [&](auto done) { leave(group, id, timeout, std::move(done)); });
 }
 
+std::expected<void, Error> Groups::bootstrap(Timeout timeout) {
+  return wait_for_groups<void>(*this, [&](auto done) { bootstrap(timeout, std::move(done)); });
+}
+
 std::expected<void, Error> Groups::heartbeat(const std::string& group, const std::string& id,
                                              Timeout timeout) {
   return wait_for_groups<void>(*this,

@@ -12,6 +12,7 @@
 #include "io/system/clock.hpp"
 #include "registry/registry.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
+#include "runtime/embedding/founding_result.hpp"
 #include "runtime/embedding/groups_copies.hpp"
 #include "schema/errors.hpp"
 
@@ -20,6 +21,11 @@ namespace rollcall {
 void Groups::set_voters(std::size_t, Timeout, Callback<void> done) {
   const auto answer = std::move(done);
   answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody votes here", "voters"}));
+}
+
+void Groups::bootstrap(Timeout, Callback<void> done) {
+  const auto answer = std::move(done);
+  answer(std::unexpected(Error{ErrorCode::not_allowed, "nobody votes here", ""}));
 }
 
 void Groups::set_leader(const std::string&, Timeout, Callback<void> done) {
@@ -277,6 +283,17 @@ void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<v
                                   }));
   };
   run_read(loop_, Consistency::linearizable, timeout, std::move(done), submit);
+}
+
+void GroupsImpl::bootstrap(Timeout timeout, Callback<void> done) {
+  if (timeout < std::chrono::milliseconds(100) || timeout > std::chrono::minutes(1)) {
+    return done(std::unexpected(invalid_option("timeout", "allowed: 100ms to 1m")));
+  }
+  run(loop_, std::move(done), [timeout](AgreementLoop& loop, auto answer) {
+    loop.found(current_instant() + timeout, [&loop, answer = std::move(answer)](auto step) {
+      answer(loop.is_stopped() ? std::unexpected(closed_error()) : founding_result(step));
+    });
+  });
 }
 
 void GroupsImpl::set_voters(std::size_t voters, Timeout timeout, Callback<void> done) {

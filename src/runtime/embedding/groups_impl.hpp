@@ -45,6 +45,7 @@ class GroupsImpl final : public Groups {
   void release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
                Callback<GroupOutcome> done) override;
   void set_leader(const std::string& name, Timeout timeout, Callback<void> done) override;
+  void bootstrap(Timeout timeout, Callback<void> done) override;
   void set_voters(std::size_t voters, Timeout timeout, Callback<void> done) override;
   void backup(Timeout timeout, Callback<std::string> done) override;
   void backup_local(Callback<std::string> done) override;

@@ -171,6 +171,12 @@ void LogProcess::prepare_to_leave(consensus::Departure departure) {
   });
 }
 
+void LogProcess::found(Duration timeout) {
+  give([this, timeout] {
+    to_replica([&](auto now, auto& effects) { replica_.found(now + timeout, now, effects); });
+  });
+}
+
 void LogProcess::want_voters(std::uint8_t wanted) {
   give([this, wanted] {
     to_replica([&](auto now, auto& effects) { replica_.want_voters(wanted, now, effects); });

@@ -65,6 +65,8 @@ class LogProcess {
   void on_unreachable(const std::string& peer);
   void prepare_to_leave(consensus::Departure departure);
   void want_voters(std::uint8_t wanted);
+  /// As `rollcall bootstrap`. The replica's founding() tells what becomes of it.
+  void found(Duration timeout);
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
   void pause();
   void resume();
