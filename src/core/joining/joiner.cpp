@@ -30,6 +30,7 @@ void Joiner::remember(const std::vector<HostPort>& seeds) {
 void Joiner::set_goes_home() {
   goes_home_ = true;
   outlook_.start();
+  seed_watch_.watch(homes_, hosts_);
 }
 
 void Joiner::go_home() {
@@ -130,7 +131,7 @@ void Joiner::merge(const Address& address, const LifeId& life) {
 // --- What comes back -------------------------------------------------------------------------
 
 void Joiner::on_resolved(ResolveId id, std::span<const Address> addresses, ResolveError error) {
-  if (outlook_.on_resolved(id, addresses)) return;
+  if (outlook_.on_resolved(id, addresses) || seed_watch_.on_resolved(id, addresses)) return;
   for (JoinTry& attempt : tries_) {
     for (JoinSeed& seed : attempt.seeds) {
       if (seed.resolve != id) continue;
@@ -156,6 +157,8 @@ void Joiner::on_hosts(std::span<const HostPort> hosts) {
     chosen.resize(seeds_max);
   }
   outlook_.on_hosts(chosen);
+  hosts_ = chosen;
+  if (goes_home_) seed_watch_.watch(homes_, hosts_);
   JoinTry* const home = find_try(JoinPurpose::home);
   if (home == nullptr || !std::exchange(home->awaits_hosts, false)) return;
   const std::size_t first = home->seeds.size();
@@ -173,6 +176,7 @@ void Joiner::on_seek(const Address& from, const LifeId& seeker) {
 
 void Joiner::on_here(const Address& from, const LifeId& life) {
   if (!lan_.wants(life)) return;
+  seed_watch_.on_here(from);
   JoinTry* const home = find_try(JoinPurpose::home);
   if (home == nullptr) return merge(from, life);
   const auto is_same = [&](const JoinSeed& seed) { return seed.life == life; };
@@ -301,6 +305,7 @@ void Joiner::cancel() {
   goes_home_ = false;
   next_try_ = never;
   outlook_.stop();
+  seed_watch_.stop();
   lan_.stop();
   std::vector<JoinTry> ended = std::exchange(tries_, {});
   for (JoinTry& attempt : ended) {
@@ -348,6 +353,7 @@ void Joiner::go_home_later() {
 void Joiner::on_deadline() {
   lan_.on_deadline();
   outlook_.on_deadline(homes_, saved_peers_);
+  seed_watch_.on_deadline();
   for (JoinTry& attempt : tries_) {
     for (JoinSeed& seed : attempt.seeds) {
       if (seed.next_at <= context_.now) ask_next(seed);
@@ -367,7 +373,8 @@ void Joiner::on_deadline() {
 }
 
 Instant Joiner::next_deadline() const {
-  Instant next = std::min({next_try_, lan_.next_deadline(), outlook_.next_deadline()});
+  Instant next = std::min(
+      {next_try_, lan_.next_deadline(), outlook_.next_deadline(), seed_watch_.next_deadline()});
   for (const JoinTry& attempt : tries_) {
     next = std::min(next, attempt.stage_ends);
     for (const JoinSeed& seed : attempt.seeds) next = std::min(next, seed.next_at);

@@ -14,6 +14,7 @@
 #include "core/joining/join_attempt.hpp"
 #include "core/joining/lan_search.hpp"
 #include "core/joining/outlook.hpp"
+#include "core/joining/seed_watch.hpp"
 #include "core/membership/membership.hpp"
 #include "core/membership/name_claim.hpp"
 
@@ -159,7 +160,9 @@ class Joiner {
   JoinListener& listener_;
   LanSearch lan_;
   Outlook outlook_;
+  SeedWatch seed_watch_{context_, lan_};
   std::vector<HostPort> homes_;
+  std::vector<HostPort> hosts_;  // of the hosts file, as last read
   std::vector<Address> saved_peers_;
   std::vector<JoinTry> tries_;
   bool goes_home_ = false;
