@@ -67,10 +67,19 @@ bool Lineage::is_related(const wire::Update& record) const {
          (is_live(record.state) && knows(record.name));
 }
 
+bool Lineage::tells_of_merge(const wire::Update& record) const {
+  if (!is_established() || ids_.absorbed != 0) return false;
+  const Ids other = lineage_in(record.tags);
+  return other.own == ids_.own && other.absorbed != 0;
+}
+
 void Lineage::merge(const wire::Update& record) {
   const Ids other = lineage_in(record.tags);
-  ids_ =
-      is_established() ? Ids{std::min(ids_.own, other.own), std::max(ids_.own, other.own)} : other;
+  if (!is_established() || other.own == ids_.own) {
+    ids_ = other;
+  } else {
+    ids_ = {std::min(ids_.own, other.own), std::max(ids_.own, other.own)};
+  }
 }
 
 /// A new machine may ask seeds of two clusters at once, so its name counts only once it has chosen.

@@ -43,7 +43,9 @@ class Lineage {
   [[nodiscard]] bool differs(const wire::Update& record) const;
   /// For a record that differs: whether its cluster is this one all the same.
   [[nodiscard]] bool is_related(const wire::Update& record) const;
-  /// For a record that differs: its cluster is this one from now on.
+  /// Whether the record has this id, and is the first news that it has absorbed another.
+  [[nodiscard]] bool tells_of_merge(const wire::Update& record) const;
+  /// For a record that differs or tells of a merge: its cluster is this one from now on.
   void merge(const wire::Update& record);
   /// Notes a listed member, if it has shown that it belongs here; true if the name is new.
   bool remember(std::string_view name, Bytes tags);

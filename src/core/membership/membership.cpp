@@ -180,7 +180,11 @@ void Membership::learn_about_self(const wire::Update& update) {
 
 bool Membership::admit(const wire::Update& record, bool insists) {
   Lineage* const lineage = context_.config.lineage;
-  if (lineage == nullptr || !lineage->differs(record)) return true;
+  if (lineage == nullptr) return true;
+  if (!lineage->differs(record)) {
+    if (lineage->tells_of_merge(record) && objection_to(record).empty()) lineage->merge(record);
+    return true;
+  }
   if (!insists && !lineage->is_related(record)) return false;
   if (objection_to(record).empty()) lineage->merge(record);
   foreign_since_.reset();
@@ -211,7 +215,10 @@ void Membership::keep_out(const wire::Update& foreign) {
 }
 
 void Membership::learn(const wire::Update& update, Provenance provenance) {
-  if (!admit(update)) return keep_out(update);
+  // The end of an earlier life keeps the lineage of its time, and blocks the name until this member
+  // supersedes it.
+  const bool is_own_end = update.name == context_.config.name && is_final(update.state);
+  if (!admit(update) && !is_own_end) return keep_out(update);
   if (update.name == context_.config.name) return learn_about_self(update);
   const auto known = context_.table.find(update.name);
   if (known) {
