@@ -192,6 +192,8 @@ class Group(Record, _GroupSource):
     cause: str = ""
     count: int = 0
     members: list[GroupMember] = field(default_factory=list)
+    #: How long the agent had been out of touch with the Raft leader; None if that is not known.
+    stale_ms: float | None = field(default=None, compare=False)
 
     @classmethod
     def _of(cls, result: Result) -> Self:

@@ -71,6 +71,16 @@ LazyList<GroupMember> shown_members(const std::vector<rollcall::GroupMember>& me
   return list;
 }
 
+std::optional<Freshness> shown_freshness(const rollcall::Group& group) {
+  if (!group.stale_for) return std::nullopt;
+  return Freshness{.stale_ms = Staleness{.age = *group.stale_for}};
+}
+
+std::optional<Duration> staleness_in(const std::optional<Freshness>& freshness) {
+  if (!freshness || !freshness->stale_ms) return std::nullopt;
+  return freshness->stale_ms->age;
+}
+
 Group shown_group(const rollcall::Group& group, const ShowTarget& show) {
   return {.group = group.view.group,
           .view = group.view.number,
@@ -79,7 +89,8 @@ Group shown_group(const rollcall::Group& group, const ShowTarget& show) {
           .index = group.view.index,
           .cause = group.view.cause,
           .count = group.members.size(),
-          .members = shown_members(group.members, show)};
+          .members = shown_members(group.members, show),
+          .freshness = shown_freshness(group)};
 }
 
 std::optional<rollcall::Event> from_api(Event event) {
@@ -110,7 +121,7 @@ std::optional<rollcall::Event> from_api(Event event) {
 rollcall::Group from_api(const Group& group) {
   View view{group.group, group.view, group.leader, {}, group.cause, group.term, group.index};
   for (const GroupMember& member : group.members) view.members.push_back(member.id);
-  return {std::move(view), library_members(group.members)};
+  return {std::move(view), library_members(group.members), staleness_in(group.freshness)};
 }
 
 rollcall::ViewChange from_api(const ViewChange& change) {

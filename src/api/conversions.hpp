@@ -17,6 +17,8 @@ using ShowTarget = std::function<std::string(const std::string&)>;
 // From the types of the library. The results borrow from the arguments.
 Event to_api(const rollcall::Event& event);
 Group shown_group(const rollcall::Group& group, const ShowTarget& show);
+std::optional<Freshness> shown_freshness(const rollcall::Group& group);
+std::optional<Duration> staleness_in(const std::optional<Freshness>& freshness);
 LazyList<GroupMember> shown_members(const std::vector<rollcall::GroupMember>& members,
                                     const ShowTarget& show);
 

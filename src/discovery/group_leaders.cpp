@@ -39,11 +39,12 @@ GroupLeaders::GroupLeaders(Groups& groups)
 std::expected<std::string, ErrorCode> GroupLeaders::address(const std::string& group) {
   auto exact = address_of(group);
   if (exact || exact.error() != ErrorCode::unknown_member) return exact;
-  const std::string name = real_name(group);
-  return name.empty() || name == group ? exact : address_of(name);
+  const auto name = real_name(group);
+  if (!name) return std::unexpected(name.error());
+  return name->empty() || *name == group ? exact : address_of(*name);
 }
 
-std::string GroupLeaders::real_name(const std::string& group) {
+std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string& group) {
   const std::string lower = lower_case(group);
   const auto known = [&] {
     const auto found = names_.find(lower);
@@ -55,9 +56,9 @@ std::string GroupLeaders::real_name(const std::string& group) {
     if (has_names_) return known();
     changes = changes_;
   }
-  const auto groups = groups_.list(Consistency::local, answer_time_max);
+  const auto groups = groups_.list(Consistency::local, Groups::Timeout::zero());
   const std::lock_guard lock(mutex_);
-  if (!groups) return {};
+  if (!groups) return std::unexpected(groups.error().code);
   names_.clear();
   for (const View& view : *groups) names_.emplace(lower_case(view.group), view.group);
   names_max_ = names_.size() + leaders_max;
@@ -73,7 +74,7 @@ std::expected<std::string, ErrorCode> GroupLeaders::address_of(const std::string
     if (const auto known = addresses_.find(group); known != addresses_.end()) return known->second;
     changes = changes_;
   }
-  const auto found = groups_.get(group, Consistency::local, answer_time_max);
+  const auto found = groups_.get(group, Consistency::local, Groups::Timeout::zero());
   if (!found) return std::unexpected(found.error().code);
   std::string address = leader_address(*found);
   const std::lock_guard lock(mutex_);

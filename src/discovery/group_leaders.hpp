@@ -16,13 +16,11 @@ namespace rollcall::discovery {
 /// Where the leaders of groups are, as this agent knows it; asked for once, and again after the
 /// group has changed.
 ///
-/// Limits:  leaders_max groups are remembered. Waits at most answer_time_max for the agreement's
-///          thread.
+/// Limits:  leaders_max groups are remembered. It does not wait for the agent to catch up.
 /// Threads: any.
 class GroupLeaders {
  public:
   static constexpr std::size_t leaders_max = 4096;
-  static constexpr Groups::Timeout answer_time_max = std::chrono::milliseconds(200);
 
   explicit GroupLeaders(Groups& groups);
 
@@ -35,7 +33,7 @@ class GroupLeaders {
  private:
   std::expected<std::string, ErrorCode> address_of(const std::string& group);
   /// What it is really called; empty if there is none.
-  std::string real_name(const std::string& group);
+  std::expected<std::string, ErrorCode> real_name(const std::string& group);
 
   Groups& groups_;
   std::mutex mutex_;

@@ -21,7 +21,8 @@ api::ViewChange to_api(const ViewChange& change) {
 
 api::ViewChange first_view(const Group& group) {
   return {.view = api::borrow(group.view),
-          .joined = api::shown_members(group.members, redacted_target)};
+          .joined = api::shown_members(group.members, redacted_target),
+          .freshness = api::shown_freshness(group)};
 }
 
 api::Freshness freshness_of(Consistency consistency, std::optional<Duration> stale_for) {

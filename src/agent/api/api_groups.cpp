@@ -159,21 +159,22 @@ void post_heartbeat(Groups& groups, Call& call) {
 
 // --- Reading ------------------------------------------------------------------------------------
 
-/// ?consistency=, and the age of this agent's copy. Taken before the read: what is read then can
-/// only be newer.
-api::Freshness freshness_in(const Groups& groups, Call& call) {
-  const bool is_linearizable = call.chooses("consistency", "local", "linearizable");
-  return freshness_of(is_linearizable ? Consistency::linearizable : Consistency::local,
-                      groups.status().stale_for);
+Consistency consistency_in(Call& call) {
+  const std::string_view word = call.request.parameter("consistency").value_or("local");
+  if (word == "linearizable") return Consistency::linearizable;
+  if (word == "stored") return Consistency::stored;
+  if (word != "local") call.refuse_value("consistency", word, "local, linearizable or stored");
+  return Consistency::local;
 }
 
 /// A callback that has `show` make the answer on a thread that may take its time.
-auto show_later(const Call& call,
+auto show_later(const Groups& groups, const Call& call,
                 http::Response (*show)(const std::vector<View>&, const api::Freshness&),
-                const api::Freshness& freshness) {
-  return [responder = call.responder, run_later = call.context.run_later, show,
-          freshness](std::expected<std::vector<View>, Error> found) {
+                Consistency consistency) {
+  return [&groups, responder = call.responder, run_later = call.context.run_later, show,
+          consistency](std::expected<std::vector<View>, Error> found) {
     if (!found) return responder.respond(failure_response(found.error()));
+    const api::Freshness freshness = freshness_of(consistency, groups.status().stale_for);
     run_later([responder, show, freshness, views = std::move(*found)] {
       responder.respond(show(views, freshness));
     });
@@ -188,13 +189,14 @@ http::Response group_answer(const Group& group, const api::Freshness& freshness)
 
 void get_group(Groups& groups, Call& call) {
   const std::string name = name_in(call, 0, "group");
-  const api::Freshness freshness = freshness_in(groups, call);
+  const Consistency consistency = consistency_in(call);
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  groups.get(name, freshness.consistency, timeout,
-             [responder = call.responder, name, freshness,
+  groups.get(name, consistency, timeout,
+             [responder = call.responder, name, consistency,
               run_later = call.context.run_later](std::expected<Group, Error> group) {
                if (!group) return responder.respond(group_failure(group.error(), name));
+               const api::Freshness freshness = freshness_of(consistency, group->stale_for);
                if (group->members.size() <= small_group_members_max) {
                  return responder.respond(group_answer(*group, freshness));
                }
@@ -213,10 +215,10 @@ http::Response groups_answer(const std::vector<View>& views, const api::Freshnes
 }
 
 void list_groups(Groups& groups, Call& call) {
-  const api::Freshness freshness = freshness_in(groups, call);
+  const Consistency consistency = consistency_in(call);
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  groups.list(freshness.consistency, timeout, show_later(call, groups_answer, freshness));
+  groups.list(consistency, timeout, show_later(groups, call, groups_answer, consistency));
 }
 
 void watch_group(const std::shared_ptr<WatchHub>& whole, const std::shared_ptr<WatchHub>& brief,
@@ -242,15 +244,13 @@ void get_views(const std::shared_ptr<WatchHub>& hub, Groups& groups, Call& call)
                        call.request.header("Accept").value_or("").contains("text/event-stream");
   if (call.is_refused) return;
   if (follows) return hub->watch(cluster_group, since, call.responder);
-  const api::Freshness freshness = freshness_of(Consistency::local, groups.status().stale_for);
-  groups.views(since.value_or(0), show_later(call, views_answer, freshness));
+  groups.views(since.value_or(0), show_later(groups, call, views_answer, Consistency::local));
 }
 
 void get_current_view(Groups& groups, Call& call) {
-  const auto stale_for = groups.status().stale_for;
   groups.get(
       cluster_group, Consistency::local, Groups::default_timeout,
-      [responder = call.responder, stale_for](const std::expected<Group, Error>& group) {
+      [responder = call.responder](const std::expected<Group, Error>& group) {
         if (!group) {
           const bool is_none = group.error().code == ErrorCode::unknown_member;
           return responder.respond(failure_response(
@@ -259,9 +259,9 @@ void get_current_view(Groups& groups, Call& call) {
         }
         http::Response response = json_answer(group->view);
         // The same view is the same body everywhere; how fresh it is, is each agent's own.
-        if (stale_for) {
+        if (group->stale_for) {
           std::string stale;
-          api::append_milliseconds(stale, *stale_for);
+          api::append_milliseconds(stale, *group->stale_for);
           response.headers.emplace_back("X-Rollcall-Stale-Ms", std::move(stale));
         }
         responder.respond(std::move(response));

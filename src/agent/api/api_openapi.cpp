@@ -113,7 +113,7 @@ Json query_schema(const http::Route& route, std::string_view name) {
     return {{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
   }
   if (name == "cause") return one_of({"left", "removed", "expired"});
-  if (name == "consistency") return one_of({"local", "linearizable"});
+  if (name == "consistency") return one_of({"local", "linearizable", "stored"});
   if (name == "scope") return one_of({"cluster", "local"});
   if (name == "timeout") return {{"type", "string"}, {"example", "5s"}};
   return {{"type", "string"}};

@@ -150,7 +150,6 @@ http::Response metrics_answer(const MetricsSample& sample) {
 
 /// What Prometheus reads.
 void get_metrics(Call& call) {
-  constexpr std::chrono::seconds groups_time_max{1};
   const ApiContext& context = call.context;
   Groups* const groups = context.agent.groups();
   const auto sample = std::make_shared<MetricsSample>(
@@ -162,7 +161,8 @@ void get_metrics(Call& call) {
                     .may_restart = reason_not_ready(context, "restart").empty()});
   if (groups == nullptr) return call.respond(metrics_answer(*sample));
   sample->agreement = groups->status();
-  groups->list(Consistency::local, groups_time_max,
+  // A scrape does not wait for this member to catch up.
+  groups->list(Consistency::local, Groups::Timeout::zero(),
                [sample, responder = call.responder](std::expected<std::vector<View>, Error> views) {
                  if (views) sample->groups = std::move(*views);
                  responder.respond(metrics_answer(*sample));

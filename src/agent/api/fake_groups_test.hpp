@@ -64,6 +64,7 @@ class FakeGroups final : public Groups {
     if (found == groups.end()) {
       return done(std::unexpected(Error{ErrorCode::unknown_member, "no such group", "group"}));
     }
+    found->second.stale_for = state.stale_for;
     answer(std::move(done), found->second);
   }
   void views(std::uint64_t since, Callback<std::vector<View>> done) override {

@@ -55,10 +55,12 @@ struct Codec<Staleness> : Codec<Duration> {
 };
 
 struct Freshness {
-  Consistency consistency = {};
+  std::optional<Consistency> consistency = {};
   std::optional<Staleness> stale_ms = {};
 };
 BOOST_DESCRIBE_STRUCT(Freshness, (), (consistency, stale_ms));
+ROLLCALL_API_FIELD(Freshness::consistency, .help = "Left out in watches.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Freshness::stale_ms, .help = "Null if the agent was never up to date.");
 
 struct Views {

@@ -55,17 +55,23 @@ struct ReadOptions {
   AgentOptions agent;
   std::string group;
   bool linearizable = false;
+  bool stored = false;
   ShownPairs shown_meta;
 
   [[nodiscard]] client::Parameters query() const {
+    if (stored) return {{"consistency", "stored"}};
     if (!linearizable) return {};
     return {{"consistency", "linearizable"}};
   }
 };
 
-void add_linearizable(CLI::App& command, ReadOptions& options) {
+void add_read_flags(CLI::App& command, ReadOptions& options) {
   command.add_flag("--linearizable", options.linearizable,
                    "Read the latest committed state instead of this agent's copy; needs a quorum");
+  command
+      .add_flag("--stored", options.stored,
+                "Show this agent's copy even if it has not caught up; it may be far out of date")
+      ->excludes("--linearizable");
   add_agent_flags(command, options.agent);
 }
 
@@ -87,7 +93,7 @@ void add_members(CLI::App& family, Invocation& invocation) {
   auto& options = on_run<ReadOptions>(members, invocation, run_group_members);
   add_group_word(members, options.group);
   options.shown_meta.add_flags(members, "meta");
-  add_linearizable(members, options);
+  add_read_flags(members, options);
 }
 
 struct WatchOptions {
@@ -155,7 +161,7 @@ void add_member_command(CLI::App& family, Invocation& invocation, const char* na
 void add_group_commands(CLI::App& program, Invocation& invocation) {
   auto& groups = add_command(program, "groups", "List the named groups");
   auto& options = on_run<ReadOptions>(groups, invocation, run_groups);
-  add_linearizable(groups, options);
+  add_read_flags(groups, options);
 
   auto& family = add_command(program, "group", "Join, leave, follow and lead named groups");
   family.require_subcommand(1);
