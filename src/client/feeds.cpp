@@ -7,6 +7,7 @@
 #include <set>
 
 #include "api/conversions.hpp"
+#include "base/watch_order.hpp"
 #include "io/system/shielded.hpp"
 
 namespace rollcall::client {
@@ -75,11 +76,6 @@ void apply_change(const ViewChange& change, Group& group) {
   group.view.members = std::move(order);
 }
 
-template <class T>
-auto read_frame(const http::StreamEvent& frame) {
-  return api::from_api(api::answer_or_default<T>(frame.data));
-}
-
 }  // namespace
 
 AgentLink::Result<AgentLink::Feed> event_feed(
@@ -114,24 +110,24 @@ AgentLink::Feed service_feed(const std::string& service, OnInstances callback) {
 
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback) {
   const auto group = std::make_shared<Group>();
-  const auto resume = [name, group](const std::stop_token&) {
+  const auto cursor = std::make_shared<WatchCursor>();
+  const auto resume = [name, group, cursor](const std::stop_token&) {
     *group = {};  // the agent may follow another log by now
-    return api::Watch{.type = api::WatchType::group, .name = name};
+    return api::Watch{.type = api::WatchType::group, .name = name, .since = cursor->since()};
   };
-  using Stamp = std::pair<std::uint64_t, std::uint64_t>;
-  const auto told = std::make_shared<std::optional<Stamp>>();
-  auto on_event = [group, told, callback = std::move(callback)](const http::StreamEvent& frame) {
+  auto on_event = [group, cursor, callback = std::move(callback)](const http::StreamEvent& frame) {
     if (frame.type == "reset") {
-      *group = read_frame<api::Group>(frame);
+      *group = api::from_api(api::answer_or_default<api::Group>(frame.data));
     } else if (frame.type == "view") {
-      apply_change(read_frame<api::ViewChange>(frame), *group);
+      const auto change = api::answer_or_default<api::ViewChange>(frame.data);
+      apply_change(api::from_api(change), *group);
+      group->stale_for = api::staleness_in(change.freshness);
     } else {
       return;
     }
-    const Stamp stamp(group->view.number, group->view.index);
-    if (std::exchange(*told, stamp) != stamp) callback(*group);
+    if (cursor->advance({group->view.number, group->view.index})) callback(*group);
   };
-  return {resume, std::move(on_event), [told] { told->reset(); }};
+  return {resume, std::move(on_event), [cursor] { cursor->repeat(); }};
 }
 
 }  // namespace rollcall::client

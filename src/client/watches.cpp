@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/client.hpp"
+#include "io/system/clock.hpp"
 #include "io/system/process_limits.hpp"
 
 namespace rollcall::client {
@@ -109,7 +110,17 @@ void Watches::end_run(std::uint64_t key, const std::optional<Error>& error) {
   if (run == runs_.end()) return;
   const ReaderPtr reader = run->second.reader;
   restart_later(reader);
-  if (error) reader->on_error(*error);
+  if (!error) return;
+  if (error->code == ErrorCode::no_quorum) try_next_agent();
+  reader->on_error(*error);
+}
+
+/// Each move restarts all watches, so moves are kept rare while no agent has a majority.
+void Watches::try_next_agent() {
+  const Instant now = runtime::current_instant();
+  if (now < next_move_) return;
+  next_move_ = now + election::AgentChoice::probe_interval;
+  agents_.on_failure(agent_, ErrorCode::no_quorum);
 }
 
 void Watches::end_all_runs(const std::optional<Error>& error) {

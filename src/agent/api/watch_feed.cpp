@@ -82,6 +82,11 @@ void WatchFeed::take(const Item& item) {
   if (!is_catching_up_) return;
   if (const auto* const anew = std::get_if<Anew>(&item)) {
     const std::uint64_t number = anew->group.view.number;
+    if (number < last_) {
+      // Its watchers would otherwise hear nothing until the new numbers have passed the old ones.
+      failure_ = "this agent follows another Raft log now";
+      return;
+    }
     if (number != last_) append({number, /*is_reset=*/true, reset_frame(anew->group)});
     last_ = number;
   } else {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/api/agreement_json.hpp"
+#include "base/watch_order.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -108,8 +109,10 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   void look(std::optional<std::uint64_t> since, Consistency consistency) {
     groups_.get(group_, consistency, Groups::default_timeout,
                 [self = shared_from_this(), since, consistency](auto group) {
+                  // The group may be unknown only because this agent is behind.
+                  const bool may_exist = since > 0U && consistency == Consistency::local;
                   if (!group && group.error().code == ErrorCode::unknown_member &&
-                      self->unknown_ == Unknown::awaited) {
+                      (may_exist || self->unknown_ == Unknown::awaited)) {
                     group = Group{.view = {.group = self->group_}};
                   }
                   if (!group) {
@@ -125,12 +128,18 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
                 Consistency consistency) {
     using Kind = Beginning::Kind;
     const std::uint64_t number = group->view.number;
-    if (!since) return begin({.kind = Kind::present, .group = std::move(group), .number = number});
-    if (*since == number) return begin({.number = number});
-    if (*since < number) return ask_changes(std::move(group), *since);
-    // This agent may only be a little behind the one that told of that view.
-    if (consistency == Consistency::local) return look(since, Consistency::linearizable);
-    begin({.kind = Kind::reset, .group = std::move(group), .number = number});
+    switch (start_of_watch(since, {number, consistency == Consistency::linearizable})) {
+      case WatchStart::present:
+        return begin({.kind = Kind::present, .group = std::move(group), .number = number});
+      case WatchStart::nothing:
+        return begin({.number = number});
+      case WatchStart::changes:
+        return ask_changes(std::move(group), since.value_or(0));
+      case WatchStart::confirm:
+        return look(since, Consistency::linearizable);
+      case WatchStart::reset:
+        return begin({.kind = Kind::reset, .group = std::move(group), .number = number});
+    }
   }
 
   void ask_changes(std::shared_ptr<const Group> group, std::uint64_t since) {
@@ -180,7 +189,8 @@ std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
   std::erase_if(feeds_, [](const auto& one) { return one.second.expired(); });
   std::weak_ptr<WatchFeed>& kept = feeds_[group];
   auto feed = kept.lock();
-  if (!feed) {
+  if (!feed || !feed->failure().empty()) {
+    if (feed) feed->unsubscribe();
     feed = std::make_shared<WatchFeed>(groups_, group, wake_, detail_);
     kept = feed;
   }

@@ -103,6 +103,30 @@ TEST_F(WatchTest, AReaderFromAnAgentThatIsAheadWaitsForThisOne) {
   EXPECT_EQ(watch({{"since", "9"}})->status, 503U);
 }
 
+TEST_F(WatchTest, OnlyAMajorityTellsAReaderThatItsGroupIsUnknown) {
+  EXPECT_EQ(watch({{"since", "9"}})->status, 404U);
+
+  groups().read_error = Error{ErrorCode::no_quorum, "nobody decides", {}};
+  EXPECT_EQ(watch({{"since", "9"}})->status, 503U);
+}
+
+TEST_F(WatchTest, EndsWhenAnotherLogHasLowerNumbersAndResumesWithAReset) {
+  add(3);
+  const auto watcher = watch();
+  read(watcher);
+
+  groups().groups.clear();
+  groups().kept_after = 9;
+  add(1, Tell::nobody);
+  groups().tell_of_a_hole();
+
+  EXPECT_THAT(read(watcher), ElementsAre("closed"));
+  const auto resumed = watch({{"since", "3"}});
+  EXPECT_THAT(read(resumed), ElementsAre("reset 1"));
+  add(1);
+  EXPECT_THAT(read(resumed), ElementsAre("view 2"));
+}
+
 TEST_F(WatchTest, NothingThatHappensWhileTheStreamBeginsIsLostOrTwice) {
   add(3);
   groups().hold();

@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include "base/watch_order.hpp"
 #include "io/system/background.hpp"
 #include "io/system/shielded.hpp"
 #include "member/readiness.hpp"
@@ -72,17 +73,16 @@ void report_group(Groups& groups, const std::string& name, const OnGroup& callba
     is_due = true;
     news.notify();
   });
-  std::optional<std::uint64_t> told;
+  WatchCursor cursor;
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
-    // A stored view may have been replaced long ago.
-    if (!groups.status().stale_for || !is_due.exchange(false)) continue;
-    auto group = groups.get(name);
+    if (!is_due.exchange(false)) continue;
+    auto group = groups.get(name, Consistency::local, Groups::Timeout::zero());
     if (!group && group.error().code == ErrorCode::unknown_member) {
       group = Group{.view = {.group = name}};
     }
     if (!group) {
       is_due = true;
-    } else if (std::exchange(told, group->view.number) != group->view.number) {
+    } else if (cursor.advance({group->view.number, group->view.index})) {
       runtime::call_shielded(callback, *group);
     }
   }
