@@ -3,13 +3,14 @@
 //
 // A program of which several run, and one works: it works only while it leads a group.
 //
-//   rollcall_example_lead NAME DIRECTORY BIND [SEED...]
-//   rollcall_example_lead a /var/tmp/a 127.0.0.1:7420
-//   rollcall_example_lead b /var/tmp/b 127.0.0.1:7421 127.0.0.1:7420
-//   rollcall_example_lead c /var/tmp/c 127.0.0.1:7422 127.0.0.1:7420
+//   rollcall_example_lead NAME DIRECTORY BIND SEED...
+//   all="127.0.0.1:7420 127.0.0.1:7421 127.0.0.1:7422"
+//   rollcall_example_lead a /var/tmp/a 127.0.0.1:7420 $all
+//   rollcall_example_lead b /var/tmp/b 127.0.0.1:7421 $all
+//   rollcall_example_lead c /var/tmp/c 127.0.0.1:7422 $all
 //
-// The first one begins the agreed log; of three, any one may crash. End the input to leave: the
-// next one takes over.
+// After the very first start, type "bootstrap" into one of them to found the cluster. Of three, any
+// one may crash. End the input to leave: the next one takes over.
 #include <atomic>
 #include <chrono>
 #include <cstdint>
@@ -33,7 +34,6 @@ int main(int argc, char** argv) {
   options.bind = argv[3];
   options.seeds = {argv + 4, argv + argc};
   options.agreement.enabled = true;
-  options.agreement.is_introducer = true;  // whoever it is: one of them begins what is agreed
 
   auto agent = rollcall::Agent::create(options);
   if (!agent) {
@@ -57,6 +57,9 @@ int main(int argc, char** argv) {
       }
     });
     for (std::string line; std::getline(std::cin, line);) {
+      if (line != "bootstrap") continue;
+      const auto founded = agent->bootstrap();
+      if (!founded) std::cerr << "cannot found the cluster: " << founded.error().message << "\n";
     }
     is_ending = true;
     work.join();

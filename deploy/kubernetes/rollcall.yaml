@@ -4,6 +4,8 @@
 # Three members that vote, each with its own volume, for Kubernetes 1.27 or later. docs/containers.md explains
 # how to make the Secret and the image:
 #   kubectl apply -f deploy/kubernetes/rollcall.yaml
+#   kubectl rollout status statefulset/rollcall
+#   kubectl exec rollcall-0 -- rollcall bootstrap    # only the first time
 ---
 # The members find each other by this name. A member that starts is not ready yet, but must be found.
 apiVersion: v1
@@ -84,8 +86,6 @@ spec:
           args:
             - agent
             - --join=rollcall
-            # The log begins when three members have met.
-            - --bootstrap-expect=3
             # IPv6 and IPv4. On a kernel without IPv6, write 0.0.0.0:7480.
             - --http=[::]:7480
             - --token-file=/etc/rollcall/tokens

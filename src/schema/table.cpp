@@ -199,14 +199,12 @@ constexpr auto keys = std::to_array<Key>({
     {"bootstrap-expect",
      of<&O::agreement, &A::bootstrap_expect>(
          CountField{.low = 1, .high = 1000, .zero_word = "off"}),
-     "Wait for this many members with the same value, then create the Raft log. Use it "
-     "instead of is-introducer.",
+     "Wait for this many members with the same value, then create the Raft log. Remove it once the "
+     "cluster runs, or use 'rollcall bootstrap' instead.",
      Scope::cluster},
     {"begin-after", of<&O::agreement, &A::begin_after>(DurationField{.high = 10min}),
-     "How long a member with is-introducer looks for others that have a Raft log, or could create "
-     "one, "
-     "before it creates its own. If this is not given, it also waits while most members to join "
-     "are "
+     "How long a member listens for others that have a Raft log before it creates one. If this is "
+     "not given, an introducer and 'rollcall bootstrap' also wait while most members to join are "
      "silent.",
      Scope::cluster},
     {"vote", of<&O::agreement, &A::vote>(ChoiceField{.words = vote_policies}),

@@ -51,6 +51,7 @@ def check() -> None:
         # Two, as while the key is changed.
         cluster.write_keys(new_key(), new_key())
         cluster.start()
+        cluster.rollcall("db1", "bootstrap")
         cluster.rollcall("db1", "group", "join", "web", "w1", "--address", "10.0.0.7:80")
         keys = cluster.json("db1", "keys", "list")["keys"]
         expect(len(keys) == 2, f"there are other keys: {keys}")

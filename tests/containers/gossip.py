@@ -15,6 +15,7 @@ def check() -> None:
         return len(states) == len(NAMES) and all(states[name] == state for name in names)
 
     eventually("all seven are there", lambda: all_are("alive", *NAMES))
+    project.rollcall("node1", "bootstrap")
     expect(project.json("node1", "protocol")["detector"] == "gossip", "it is another detector")
     services = project.json("node7", "services")["services"]
     expect({one["service"]: one["count"] for one in services} == {"web": 3, "api": 3, "cache": 2},

@@ -60,7 +60,8 @@ def with_init(hosts: Hosts) -> None:
 
 def same_line(hosts: Hosts) -> None:
     for machine in hosts.values():
-        start_agent(machine, block_with("--bootstrap-expect"))
+        start_agent(machine, block_with("rollcall agent --data-dir"))
+    output_of(next(iter(hosts.values())), block_with("rollcall bootstrap"))
 
 
 WAYS: dict[str, Callable[[Hosts], None]] = {

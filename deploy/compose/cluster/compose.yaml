@@ -2,7 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Three members that vote, with volumes, a key and tokens. docs/containers.md explains how to make the files
-# .env and tokens. Then, in this directory: docker compose up --detach
+# .env and tokens. Then, in this directory:
+#   docker compose up --detach
+#   docker compose exec db1 rollcall bootstrap    # only the first time
 x-member: &member
   image: rollcall
   build:
@@ -13,8 +15,6 @@ x-member: &member
 
 x-environment: &environment
   ROLLCALL_JOIN: db1,db2,db3
-  # The log begins when three members have met.
-  ROLLCALL_BOOTSTRAP_EXPECT: 3
   # From .env. The token is for commands in the containers: docker compose exec db1 rollcall members
   ROLLCALL_KEY: "${ROLLCALL_KEY:?is missing; docs/containers.md says how to make .env}"
   ROLLCALL_TOKEN: ${ROLLCALL_TOKEN}

@@ -4,6 +4,7 @@
 # Seven members that find failures by gossip. Each tries to join all others, so they can start in any order.
 # In this directory:
 #   docker compose up --detach
+#   docker compose exec node1 rollcall bootstrap    # only the first time
 #   docker compose exec node1 rollcall monitor
 # node1's dashboard is at http://127.0.0.1:7480/
 
@@ -17,8 +18,6 @@ x-member: &member
 x-environment: &environment
   SEED_NODES: node1:7420,node2:7420,node3:7420,node4:7420,node5:7420,node6:7420,node7:7420
   ROLLCALL_DETECTOR: gossip
-  # The log begins when three have met, so nobody needs to be the first.
-  ROLLCALL_BOOTSTRAP_EXPECT: 3
 
 services:
   node1:

@@ -34,6 +34,7 @@ services:
     <<: *member
     environment:
       ROLLCALL_NAME: one
+      # This cluster is thrown away after each run. Found a lasting one with `rollcall bootstrap`.
       ROLLCALL_IS_INTRODUCER: "true"
       # It looks for no others first, so view 1 has it alone.
       ROLLCALL_BEGIN_AFTER: 0s

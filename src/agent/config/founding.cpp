@@ -13,7 +13,8 @@ bool is_founder(const schema::Settings& settings) {
 bool risks_second_log(const Config& config) {
   const schema::Settings& settings = config.settings;
   const AgreementOptions& agreement = settings.agreement;
-  if (!agreement.enabled || !agreement.is_introducer || !agreement.registry.empty()) return false;
+  if (!agreement.enabled || !agreement.registry.empty()) return false;
+  if (!agreement.is_introducer) return agreement.bootstrap_expect > 0;
   return config.origins.contains("begin-after") ||
          (settings.seeds.empty() && settings.hosts_file.empty());
 }

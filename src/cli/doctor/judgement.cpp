@@ -131,10 +131,9 @@ Finding founding_risk() {
   return {
       .check = "founding",
       .verdict = Verdict::warning,
-      .text =
-          "with an empty disk and a late network, this introducer would create a second Raft log",
-      .advice = {{"its writes would be lost; remove is-introducer once the cluster runs, or "
-                  "name the others in 'join' and leave begin-after unset"}}};
+      .text = "with an empty disk and a late network, this member could create a second Raft log",
+      .advice = {{"its writes would be lost; remove is-introducer and bootstrap-expect once the "
+                  "cluster runs"}}};
 }
 
 Finding judge_members(const AgentFacts& agent) {
