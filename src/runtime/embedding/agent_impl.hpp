@@ -15,6 +15,7 @@
 #include "rollcall/agent.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/embedding/groups_impl.hpp"
+#include "runtime/embedding/memory_voter_warning.hpp"
 #include "runtime/node/dispatcher.hpp"
 #include "runtime/node/node_loop.hpp"
 #include "runtime/node/notice_board.hpp"
@@ -44,6 +45,9 @@ class Agent::Impl {
     return agreement_;
   }
   [[nodiscard]] Groups* groups() const { return groups_.get(); }
+  [[nodiscard]] runtime::MemoryVoterWarning& memory_voter_warning() {
+    return memory_voter_warning_;
+  }
   [[nodiscard]] bool is_closed() const { return is_closed_ || fork_.is_inherited() || failure(); }
   /// Null where there are none.
   [[nodiscard]] runtime::SharedKeys keys() const { return keys_ ? keys_->all() : nullptr; }
@@ -65,6 +69,7 @@ class Agent::Impl {
   std::shared_ptr<runtime::NodeLoop> node_loop_;
   std::shared_ptr<runtime::AgreementLoop> agreement_;  // null where there is none
   std::unique_ptr<runtime::GroupsImpl> groups_;        // as agreement_
+  runtime::MemoryVoterWarning memory_voter_warning_;
   runtime::Dispatcher dispatcher_;
   std::atomic<bool> is_closed_ = false;
   runtime::ForkMark fork_;

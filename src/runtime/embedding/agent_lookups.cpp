@@ -175,6 +175,7 @@ std::expected<Candidate, Error> Agent::lead(const CandidateOptions& options,
                                             Candidate::OnChange on_change) {
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (groups() == nullptr) return std::unexpected(without_agreement());
+  impl_->memory_voter_warning().watch(*impl_->groups(), options.group);
   return Candidate::create(*groups(), options, std::move(on_change));
 }
 
