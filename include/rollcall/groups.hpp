@@ -192,6 +192,11 @@ struct AgreementStatus {
   bool is_still_needed = false;
   /// The voters that this member knows to have lost their copy of the log. They cannot vote.
   std::vector<std::string> voters_without_data = {};
+  /// A sentence with the evidence that the log has two histories; empty if there is none. This
+  /// member then refuses reads and writes until an operator steps in.
+  std::string fork = {};
+  /// On the leader of the log: the members that should get a vote but do not catch up, and why.
+  std::vector<std::string> stuck_learners = {};
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.

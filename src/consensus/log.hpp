@@ -11,6 +11,8 @@
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
 #include "base/time.hpp"
+#include "consensus/reason.hpp"
+#include "consensus/timing.hpp"
 
 /// The interface between the registry and the log: commands go in, and committed commands come out,
 /// in the same order on all members. It has two engines: voters among the members themselves
@@ -98,14 +100,9 @@ struct Ended {
 using LogEvent = std::variant<Committed, Restored, ReadReady, ReadFailed, ProposalRefused,
                               Leadership, MetLog, Ended>;
 
-/// A member that has not been known to be up to date for this long is not ready, and names no
-/// leader of the cluster. An election takes less.
-inline constexpr Duration stale_max = std::chrono::seconds(3);
 inline bool may_name_leader(Duration stale_for) {
-  return stale_for < stale_max;
+  return stale_for < Timing::stale_max;
 }
-/// A disk that has stored nothing for this long, although it was asked to, counts as failing.
-inline constexpr Duration store_time_max = std::chrono::seconds(2);
 
 /// How the log is doing, for people.
 struct LogStatus {
@@ -127,13 +124,17 @@ struct LogStatus {
   /// For how long it has not been known to be up to date; zero while it is. `never` less start:
   /// it never was.
   Duration stale_for{};
-  /// Why writes are refused now, as a sentence; empty: they are not.
-  std::string trouble;
-  /// Why an update of the cluster should not go on to the next member yet, as a sentence: nothing
-  /// can be decided, or the voters are not whole again since this member started. Empty: it may.
-  std::string unready;
-  /// What the voters lack, as a sentence; all of it on the leader only. Empty: nothing.
-  std::string voters_lack = {};
+  /// Why writes are refused now.
+  Reason trouble = {};
+  /// Why an update of the cluster should not go on to the next member yet: nothing can be decided,
+  /// or the voters are not whole again since this member started.
+  Reason unready = {};
+  /// What the voters lack. Only the leader knows all of it.
+  Reason voters_lack = {};
+  /// The evidence that the log has two histories. No answer may then come from this member's copy.
+  Reason fork = {};
+  /// On the leader: the spares that did not catch up when they were last tried.
+  std::vector<Absentee> stuck_learners = {};
   /// Those of which the last state was kept, and where.
   std::vector<std::pair<EndedLog, std::string>> given_up = {};
   /// On the leader: members of groups with a lease.
@@ -180,6 +181,8 @@ struct Peer {
   bool applies_version_3 = false;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;
+  /// Its disk refuses writes, so it is the last choice for a vote.
+  bool cannot_store = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
   /// Only of this member itself: many are joining, and its list may lack some for a while.

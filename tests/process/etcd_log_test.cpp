@@ -153,7 +153,8 @@ TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {
   const std::vector<std::string> before = texts_of(await_leader());
 
   etcd.kill_all();
-  ASSERT_TRUE(until([&] { return !members.at("a"_host)->engine->status().trouble.empty(); }));
+  ASSERT_TRUE(
+      until([&] { return !to_text(members.at("a"_host)->engine->status().trouble).empty(); }));
   etcd.start_all();
 
   ASSERT_TRUE(commit(some_follower(), "after"));
@@ -161,7 +162,7 @@ TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {
   ASSERT_TRUE(until([&] { return late.committed.size() > before.size(); }));
   ASSERT_TRUE(std::ranges::equal(texts_of(late) | std::ranges::views::take(before.size()), before));
   ASSERT_TRUE(until([&] { return texts_of(late) == texts_of(*members.at("a"_host)); }));
-  EXPECT_TRUE(until([&] { return late.engine->status().trouble.empty(); }));
+  EXPECT_TRUE(until([&] { return to_text(late.engine->status().trouble).empty(); }));
 }
 
 TEST_F(EtcdLogLibraryTest, RefusesAndSaysWhyWithoutAMajorityOfServers) {
@@ -178,17 +179,17 @@ TEST_F(EtcdLogLibraryTest, RefusesAndSaysWhyWithoutAMajorityOfServers) {
   // The lease of the leader runs out: nobody may think that it leads.
   ASSERT_TRUE(until([&] { return leader() == nullptr; }));
   ASSERT_TRUE(until([&] {
-    return member.engine->status().trouble.find(etcd.address(0)) != std::string::npos;
-  })) << member.engine->status().trouble;
-  EXPECT_NE(std::string::npos, member.engine->status().trouble.find("does not answer"));
+    return to_text(member.engine->status().trouble).find(etcd.address(0)) != std::string::npos;
+  })) << to_text(member.engine->status().trouble);
+  EXPECT_NE(std::string::npos, to_text(member.engine->status().trouble).find("does not answer"));
   EXPECT_GT(member.engine->status().stale_for, Duration{});
   ASSERT_TRUE(until([&] { return !member.warnings.empty(); }));
 
   etcd.start(0);
   etcd.start(1);
   EXPECT_TRUE(commit(member, "after"));
-  EXPECT_TRUE(until([&] { return member.engine->status().trouble.empty(); }))
-      << member.engine->status().trouble;
+  EXPECT_TRUE(until([&] { return to_text(member.engine->status().trouble).empty(); }))
+      << to_text(member.engine->status().trouble);
   EXPECT_TRUE(until([&] { return member.engine->status().stale_for == Duration{}; }));
   expect_same_everywhere();
 }
@@ -257,8 +258,9 @@ TEST_F(EtcdLogLibraryTest, SaysThatTheGatewayIsOffUnlessAConfigurationFileTurnsI
   EtcdMember& member = add("a"_host);
 
   EXPECT_TRUE(until([&] {
-    return member.engine->status().trouble.find("enable-grpc-gateway: true") != std::string::npos;
-  })) << member.engine->status().trouble;
+    return to_text(member.engine->status().trouble).find("enable-grpc-gateway: true") !=
+           std::string::npos;
+  })) << to_text(member.engine->status().trouble);
 }
 
 TEST_F(EtcdLogLibraryTest, StopsFollowingALogThatWasRemovedAndSaysSo) {
@@ -273,8 +275,8 @@ TEST_F(EtcdLogLibraryTest, StopsFollowingALogThatWasRemovedAndSaysSo) {
   EtcdMember& old = *members.at("a"_host);
   ASSERT_TRUE(until([&] {
     old.engine->read({});
-    return old.engine->status().trouble.find("restart") != std::string::npos;
-  })) << old.engine->status().trouble;
+    return to_text(old.engine->status().trouble).find("restart") != std::string::npos;
+  })) << to_text(old.engine->status().trouble);
 }
 
 }  // namespace

@@ -55,9 +55,9 @@ TEST_F(EtcdUsersLibraryTest, SaysThatThePasswordIsWrong) {
   EtcdMember& member = add("a"_host, config_with("rollcall", "other"));
 
   ASSERT_TRUE(until([&] {
-    return member.engine->status().trouble.find("refuses the user \"rollcall\"") !=
+    return to_text(member.engine->status().trouble).find("refuses the user \"rollcall\"") !=
            std::string::npos;
-  })) << member.engine->status().trouble;
+  })) << to_text(member.engine->status().trouble);
   member.propose(bytes_of("one"));
   EXPECT_TRUE(until([&] { return !member.refusals.empty(); }));
 }
@@ -66,8 +66,8 @@ TEST_F(EtcdUsersLibraryTest, SaysThatAUserIsNeeded) {
   EtcdMember& member = add("a"_host);
 
   EXPECT_TRUE(until([&] {
-    return member.engine->status().trouble.find("user name is empty") != std::string::npos;
-  })) << member.engine->status().trouble;
+    return to_text(member.engine->status().trouble).find("user name is empty") != std::string::npos;
+  })) << to_text(member.engine->status().trouble);
 }
 
 /// One server that speaks TLS alone, and only with those who show a certificate of its authority.
@@ -83,7 +83,8 @@ class EtcdTlsLibraryTest : public EtcdMembers {
     return options;
   }
   [[nodiscard]] bool has_trouble_with(EtcdMember& member, const std::string& words) {
-    return until([&] { return member.engine->status().trouble.find(words) != std::string::npos; });
+    return until(
+        [&] { return to_text(member.engine->status().trouble).find(words) != std::string::npos; });
   }
   /// Lets only "root" in, with the password "all".
   void turn_users_on() {
@@ -128,8 +129,9 @@ TEST_F(EtcdTlsLibraryTest, TrustsNoServerThatAnotherAuthorityHasSigned) {
   EtcdMember& member = add("a"_host, config_of(wrong));
 
   EXPECT_TRUE(until([&] {
-    return member.engine->status().trouble.find("certificate verify failed") != std::string::npos;
-  })) << member.engine->status().trouble;
+    return to_text(member.engine->status().trouble).find("certificate verify failed") !=
+           std::string::npos;
+  })) << to_text(member.engine->status().trouble);
 }
 
 TEST_F(EtcdTlsLibraryTest, SaysThatUsersDoNotGoWithACertificateThatHasACommonName) {
@@ -145,7 +147,7 @@ TEST_F(EtcdTlsLibraryTest, SaysThatUsersDoNotGoWithACertificateThatHasACommonNam
   EtcdMember& member = add("b"_host, config_of(with_user));
 
   EXPECT_TRUE(has_trouble_with(refused, "certificates that have a CommonName"))
-      << refused.engine->status().trouble;
+      << to_text(refused.engine->status().trouble);
   EXPECT_TRUE(commit(member, "one"));
 }
 
@@ -157,7 +159,7 @@ TEST_F(EtcdTlsLibraryTest, SaysThatTheServersCertificateMustBeForClientsToo) {
   EtcdMember& member = add("a"_host, config_of(options()));
 
   EXPECT_TRUE(has_trouble_with(member, "must be valid for clients too"))
-      << member.engine->status().trouble;
+      << to_text(member.engine->status().trouble);
 }
 
 TEST_F(EtcdTlsLibraryTest, RefusesFilesThatAreNoCertificates) {

@@ -27,7 +27,7 @@ class AllClear : public testing::TestWithParam<std::size_t>, public Crowd {
 
   [[nodiscard]] bool allows_restart(std::size_t member) const {
     const consensus::LogStatus log = status(member);
-    return member::why_not_to_restart(log.unready, log.voters_lack).empty();
+    return member::why_not_to_restart(to_text(log.unready), to_text(log.voters_lack)).empty();
   }
   bool all_allow_within(Duration limit) {
     return soon_all([this](std::size_t member) { return allows_restart(member); }, limit);

@@ -58,13 +58,15 @@ TEST_P(HalfFailure, AVoterWhoseDiskHangsIsUnreadyAndHoldsNobodyUp) {
   EXPECT_LT(time_to_write_without(faulty), 2s);
   world.run_for(began + 3s - world.now());
   EXPECT_THAT(world.why_not_ready(faulty), HasSubstr("disk hangs"));
-  EXPECT_THAT(status(faulty).trouble, HasSubstr("disk hangs"));
+  EXPECT_THAT(to_text(status(faulty).trouble), HasSubstr("disk hangs"));
   EXPECT_THAT(world.log(faulty)->warnings(), testing::ElementsAre(HasSubstr("disk hangs")));
   world.run_for(1s);
-  EXPECT_THAT(status(leader()).voters_lack, HasSubstr(world.name(faulty) + " (runs, but stores"));
+  EXPECT_THAT(to_text(status(leader()).voters_lack),
+              HasSubstr(world.name(faulty) + " (runs, but stores"));
 
   world.disk(faulty)->set_hanging(false);
-  EXPECT_TRUE(soon([&] { return is_ready(faulty) && status(leader()).voters_lack.empty(); }, 3s));
+  EXPECT_TRUE(
+      soon([&] { return is_ready(faulty) && to_text(status(leader()).voters_lack).empty(); }, 3s));
   EXPECT_EQ(voters(), (Members{0, 1, 2}));
 }
 
@@ -113,7 +115,7 @@ TEST_P(HalfFailure, VotersThatRunButCannotElectAreNotCalledMissing) {
 
   ASSERT_FALSE(write(size - 1, 1, 15s));
 
-  EXPECT_THAT(status(size - 1).trouble,
+  EXPECT_THAT(to_text(status(size - 1).trouble),
               HasSubstr("none is known to lead, although all are listed"));
 }
 
@@ -284,7 +286,7 @@ TEST(TwoLeaveWithoutASpare, BothAreStillNeededAndTheThirdKnowsIt) {
   }
   script.world.run_for(5s);
   EXPECT_TRUE(script.status(0).is_still_needed && script.status(1).is_still_needed);
-  EXPECT_NE(script.status(2).unready + script.status(2).voters_lack, "");
+  EXPECT_NE(to_text(script.status(2).unready) + to_text(script.status(2).voters_lack), "");
 }
 
 TEST(LastSurvivor, NamesTheMissingVotersAndStopsOfferingTheirServices) {
@@ -302,8 +304,8 @@ TEST(LastSurvivor, NamesTheMissingVotersAndStopsOfferingTheirServices) {
   script.world.run_for(15s);
 
   EXPECT_EQ(long_suspects.size(), 2U);
-  EXPECT_THAT(script.status(0).trouble, HasSubstr(script.world.name(2) + " (suspect)"));
-  EXPECT_THAT(script.status(0).trouble, HasSubstr("rollcall recover"));
+  EXPECT_THAT(to_text(script.status(0).trouble), HasSubstr(script.world.name(2) + " (suspect)"));
+  EXPECT_THAT(to_text(script.status(0).trouble), HasSubstr("rollcall recover"));
   script.world.heal();
   EXPECT_TRUE(script.soon([&] { return long_suspects.empty(); }, 5s));
 }

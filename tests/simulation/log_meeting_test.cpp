@@ -72,8 +72,8 @@ TEST_F(LogMeeting, ALogThatCannotDecideWaitsForItsVoters) {
   join(3, 0);
   world.run_for(60s);
   EXPECT_EQ(status(3).log, young_) << "two of three may have answered more than it knows";
-  EXPECT_THAT(status(3).trouble, testing::HasSubstr("'rollcall recover'"));
-  EXPECT_EQ(status(0).trouble, "");
+  EXPECT_THAT(to_text(status(3).trouble), testing::HasSubstr("'rollcall recover'"));
+  EXPECT_EQ(to_text(status(0).trouble), "");
   EXPECT_TRUE(world.log(0)->met_logs().contains(young_));
 
   world.start(4);

@@ -53,7 +53,7 @@ TEST_F(LogTest, AnIntroducerBeginsAloneAtOnce) {
 
   EXPECT_TRUE(gets_leader(100ms));
   EXPECT_TRUE(write(0, 3));
-  EXPECT_EQ(status(0).trouble, "");
+  EXPECT_EQ(to_text(status(0).trouble), "");
 }
 
 TEST_F(LogTest, NobodyBeginsWhoWasNotTold) {
@@ -61,8 +61,8 @@ TEST_F(LogTest, NobodyBeginsWhoWasNotTold) {
   start(voteless);
 
   EXPECT_FALSE(gets_leader(20s));
-  EXPECT_THAT(status(0).trouble, HasSubstr("--is-introducer"));
-  EXPECT_THAT(status(1).trouble, HasSubstr("--bootstrap-expect"));
+  EXPECT_THAT(to_text(status(0).trouble), HasSubstr("--is-introducer"));
+  EXPECT_THAT(to_text(status(1).trouble), HasSubstr("--bootstrap-expect"));
   EXPECT_EQ(status(0).role, "none");
 }
 
@@ -156,8 +156,8 @@ TEST_F(LogTest, AFollowerThatLostTheVotersSaysForHowLong) {
 
   EXPECT_THAT(status(3).stale_for, testing::AllOf(testing::Ge(19s), testing::Le(21s)));
   EXPECT_EQ(status(3).leader, "");
-  EXPECT_THAT(status(3).trouble, HasSubstr(names({0, 1, 2}) + ", these are missing"));
-  EXPECT_THAT(status(3).trouble, HasSubstr("may be cut off"));
+  EXPECT_THAT(to_text(status(3).trouble), HasSubstr(names({0, 1, 2}) + ", these are missing"));
+  EXPECT_THAT(to_text(status(3).trouble), HasSubstr("may be cut off"));
 }
 
 // --- Who votes ---------------------------------------------------------------------------------
@@ -322,7 +322,7 @@ TEST_F(LogTest, WithoutAMajorityItSaysWhoIsMissing) {
   world.run_for(1500ms);
 
   EXPECT_EQ(status(1).leader, "") << "what it was told as a follower counts no more";
-  EXPECT_THAT(status(1).trouble, HasSubstr("these are missing: " + names({0, 2})));
+  EXPECT_THAT(to_text(status(1).trouble), HasSubstr("these are missing: " + names({0, 2})));
   EXPECT_GT(status(1).stale_for, 1s);
 }
 
@@ -332,7 +332,7 @@ TEST_F(LogTest, AFullDiskIsSaid) {
 
   world.disk(0)->set_full(true);
   EXPECT_FALSE(write(0, 1, 1s));
-  EXPECT_THAT(status(0).trouble, HasSubstr("cannot be written"));
+  EXPECT_THAT(to_text(status(0).trouble), HasSubstr("cannot be written"));
 
   world.disk(0)->mend();
   EXPECT_TRUE(write(0));
@@ -347,12 +347,12 @@ TEST_F(LogTest, AVoterWithAFullDiskSaysHowStaleItIs) {
   ASSERT_TRUE(write(0, 3));
   world.run_for(5s);
   EXPECT_GE(status(2).stale_for, 5s);
-  EXPECT_THAT(status(2).unready, HasSubstr("cannot be written"));
-  EXPECT_EQ(status(0).unready, "") << "one is missing, and it says so itself";
+  EXPECT_THAT(to_text(status(2).unready), HasSubstr("cannot be written"));
+  EXPECT_EQ(to_text(status(0).unready), "") << "one is missing, and it says so itself";
 
   world.disk(2)->mend();
   EXPECT_TRUE(soon([&] { return status(2).stale_for == 0s && has_converged(); }));
-  EXPECT_EQ(status(2).unready, "");
+  EXPECT_EQ(to_text(status(2).unready), "");
 }
 
 // --- The order of starts and restarts ----------------------------------------------------------

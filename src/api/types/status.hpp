@@ -23,7 +23,7 @@ BOOST_DESCRIBE_STRUCT(AgreementStatus::GivenUp, (), (log, successor, file));
 BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
                       (role, term, leader, log, commit, applied, voters, learners, stale_for,
                        trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up,
-                       voters_without_data));
+                       voters_without_data, fork, stuck_learners));
 
 }  // namespace rollcall
 
@@ -32,6 +32,8 @@ namespace rollcall::api {
 
 ROLLCALL_API_FIELD(AgreementStatus::stale_for, .name = "stale_ms");
 ROLLCALL_API_FIELD(AgreementStatus::voters_without_data, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(AgreementStatus::fork, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(AgreementStatus::stuck_learners, .if_default = Default::omitted);
 
 struct Counters {
   ROLLCALL_COUNTERS(ROLLCALL_COUNTER_FIELD)

@@ -55,13 +55,13 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
       reads_(config),
       heartbeats_(config),
       evictions_(config),
-      picture_(config.self, config.absent_after),
+      picture_(config.self, Timing::absent_after),
       reports_(config),
       keeper_(config),
       checks_(config.self),
       numbers_(config) {
-  ROLLCALL_CHECK(config.observers >= 1 && config.report_interval > Duration::zero());
-  ROLLCALL_CHECK(config.report_interval < config.cut.report_lifetime);
+  ROLLCALL_CHECK(config.observers >= 1);
+  ROLLCALL_CHECK(Timing::report_interval < config.cut.report_lifetime);
   ROLLCALL_CHECK(config.propose_again > Duration::zero());
 }
 

@@ -31,15 +31,7 @@ struct AgreementConfig {
   registry::CutConfig cut;
   /// How many observers report one failed member, chosen by rendezvous among the live ones.
   std::size_t observers = 16;
-  /// A report that names anybody is repeated so often: the leader forgets, and may be another.
-  Duration report_interval = std::chrono::seconds(1);
-  /// New members that come together within this are one view.
-  Duration join_settle = std::chrono::milliseconds(20);
-  /// After this time, a member of the view that this member's failure detector does not know counts
-  /// as failed.
-  Duration absent_after = std::chrono::seconds(5);
-  /// A proposal without outcome is proposed again after this, and at once when the leader changes.
-  Duration propose_again = std::chrono::seconds(1);
+  Duration propose_again = Timing::propose_again;
   /// Under way at once (at most registry::session_results_max), and waiting behind them.
   std::size_t requests_open_max = 1000;
   std::size_t requests_waiting_max = 65'536;

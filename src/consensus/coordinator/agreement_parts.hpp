@@ -51,13 +51,9 @@ constexpr ReadOwner owner_of(ReadToken token) {
   return static_cast<ReadOwner>(static_cast<std::uint64_t>(token) & ((1U << owner_bits) - 1));
 }
 
-/// Who was refused asks again after a time that doubles from one to the other.
-inline constexpr Duration retry_min = std::chrono::milliseconds(20);
-inline constexpr Duration retry_max = std::chrono::milliseconds(200);
-
 constexpr Duration next_retry(Duration last) {
-  if (last < retry_min) return retry_min;
-  return last * 2 < retry_max ? last * 2 : retry_max;
+  if (last < Timing::retry_min) return Timing::retry_min;
+  return last * 2 < Timing::retry_max ? last * 2 : Timing::retry_max;
 }
 
 }  // namespace rollcall::consensus

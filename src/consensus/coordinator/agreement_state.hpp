@@ -64,7 +64,7 @@ class Agreement::State {
   void check_invariants() const;
 
  private:
-  [[nodiscard]] bool leads() const { return leadership_.is_leading && trouble_.empty(); }
+  [[nodiscard]] bool leads() const { return leadership_.is_leading && !has_stopped_; }
   Moment at(AgreementEffects& effects) const {
     const Peer* const leader = picture_.peer(leadership_.leader);
     return {.now = now_,
@@ -94,7 +94,8 @@ class Agreement::State {
   std::uint64_t applied_ = 0;
   Leadership leadership_;
   bool has_first_view_ = false;
-  std::string trouble_;  // why nothing is applied any more
+  bool has_stopped_ = false;  // nothing is applied any more
+  std::string trouble_;       // why it has stopped
   std::optional<Life> told_;
 
   Requests requests_;

@@ -36,8 +36,7 @@ const registry::MemberSpec* first_refused(const std::vector<registry::MemberSpec
 
 /// A view costs each member a pass over all members, so a burst of joins should make few.
 Duration join_spacing(std::size_t members) {
-  constexpr Duration per_member = std::chrono::milliseconds(4);
-  return std::min<Duration>(per_member * members, std::chrono::seconds(2));
+  return std::min<Duration>(Timing::join_spacing_per_member * members, Timing::join_spacing_max);
 }
 
 /// Counts what goes into one change.
@@ -59,9 +58,9 @@ class Room {
 }  // namespace
 
 ClusterKeeper::ClusterKeeper(const AgreementConfig& config)
-    : join_settle_(config.join_settle),
+    : join_settle_(Timing::join_settle),
       silence_(config.propose_again),
-      report_interval_(config.report_interval),
+      report_interval_(Timing::report_interval),
       cut_(config.cut) {}
 
 void ClusterKeeper::on_leading(const ClusterPicture& picture, const Moment& moment) {
@@ -159,7 +158,7 @@ void ClusterKeeper::act(const ClusterPicture& picture, const Moment& moment) {
     return;
   }
   // Only when a cut is near, it matters who has a voice.
-  if (cut_.next_deadline() != never && moment.now - heard_ >= voices_age_max) {
+  if (cut_.next_deadline() != never && moment.now - heard_ >= Timing::voices_age_max) {
     hear(picture, moment.now);
   }
   registry::ChangeCluster change = next_change(picture, moment);

@@ -31,8 +31,6 @@ class ClusterKeeper {
  public:
   static constexpr std::size_t change_bytes_max = std::size_t{512} << 10U;
   static constexpr std::size_t change_entries_max = 8192;
-  /// How old the leader's own knowledge of who is alive may be when the cut detector asks.
-  static constexpr Duration voices_age_max = std::chrono::milliseconds(200);
 
   /// Reports that arrive before this member knows that it leads are kept for this many observers:
   /// followers learn of a new leader before it may act as one.

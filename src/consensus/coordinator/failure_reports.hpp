@@ -24,7 +24,7 @@ class FailureReports {
   explicit FailureReports(const AgreementConfig& config)
       : self_(config.self),
         observers_(config.observers),
-        interval_(config.report_interval) {}
+        interval_(Timing::report_interval) {}
 
   /// Each is true when the report is to be sent now.
   [[nodiscard]] bool on_picture(const ClusterPicture& picture, Instant now);

@@ -10,6 +10,7 @@
 
 #include "base/time.hpp"
 #include "consensus/raft/types.hpp"
+#include "consensus/timing.hpp"
 
 namespace rollcall::consensus::raft {
 
@@ -22,11 +23,15 @@ struct Config {
 
   /// A follower waits between one and two of these for a leader's word; a leader that has not heard
   /// from a majority for one of these steps down.
-  Duration election_timeout = std::chrono::milliseconds(300);
+  Duration election_timeout = Timing().election_timeout;
+  /// Each failed election doubles the timeout, up to this.
+  Duration election_backoff_max = Timing().election_backoff_max();
+  /// A leader that has not heard a majority for this long no longer vouches for its commit index.
+  Duration contact_window = Timing().contact_window();
   /// At most a third of election_timeout.
-  Duration heartbeat_interval = std::chrono::milliseconds(100);
+  Duration heartbeat_interval = Timing().heartbeat_interval();
   /// After the disk refused, how soon to try again.
-  Duration store_retry = std::chrono::milliseconds(500);
+  Duration store_retry = Timing::store_retry;
 
   /// Largest command.
   std::size_t command_bytes_max = payload_bytes_max;

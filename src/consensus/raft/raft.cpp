@@ -177,6 +177,9 @@ Index Raft::commit() const {
 bool Raft::has_commit_in_term() const {
   return state_->log.term_at(state_->commit) == term();
 }
+Instant Raft::vouched_at() const {
+  return state_->vouched_at();
+}
 Index Raft::applied() const {
   return state_->applied;
 }

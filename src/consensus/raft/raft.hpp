@@ -175,6 +175,8 @@ class Raft {
   [[nodiscard]] Index known_commit() const;
   /// Until an entry of the present term is committed, even the leader may know too low an index.
   [[nodiscard]] bool has_commit_in_term() const;
+  /// When known_commit() was last vouched for: on the leader by a majority, elsewhere by a leader.
+  [[nodiscard]] Instant vouched_at() const;
   [[nodiscard]] Index applied() const;
   [[nodiscard]] Position last() const;
   /// Up to where the disk has what the log has.

@@ -56,6 +56,7 @@ void Raft::State::on(VoterId from, Append& append) {
     return;
   }
   if (!follow(from, append.term)) return;
+  if (append.commit >= commit && append.commit != Index::none) leader_vouched_ = now_;
   leader_commit = std::max(leader_commit, append.commit);
   // The log is about to be replaced whole; the leader will ask again.
   if (installing()) return;

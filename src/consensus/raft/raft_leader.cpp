@@ -40,13 +40,30 @@ std::expected<Position, ProposeError> Raft::State::propose(ByteVector command) {
   return log.last();
 }
 
-bool Raft::State::has_quorum_contact() const {
+bool Raft::State::has_quorum_contact(Duration within) const {
   const auto heard =
-      static_cast<std::size_t>(std::ranges::count_if(membership().voters, [this](VoterId voter) {
+      static_cast<std::size_t>(std::ranges::count_if(membership().voters, [&](VoterId voter) {
         if (voter == config.self) return true;
-        return now_ - peers_.at(voter).heard < config.election_timeout;
+        return now_ - peers_.at(voter).heard < within;
       }));
   return heard >= membership().quorum();
+}
+
+Instant Raft::State::vouched_at() const {
+  if (role != Role::leader) return leader_vouched_;
+  const auto heard = [this](VoterId id) { return id == config.self ? now_ : peers_.at(id).heard; };
+  Instant latest{};
+  for (const VoterId voter : membership().voters) {
+    const Instant at = heard(voter);
+    if (at > latest && has_quorum_contact(now_ - at + Duration(1))) latest = at;
+  }
+  return latest;
+}
+
+/// A leader in a minority stays in office for an election timeout, which may be long. Meanwhile its
+/// followers must not believe that they are up to date.
+Index Raft::State::vouched_commit() const {
+  return has_quorum_contact(config.contact_window) ? commit : Index::none;
 }
 
 void Raft::State::hasten_heartbeat() {
@@ -58,7 +75,7 @@ void Raft::State::heartbeat() {
   // A disk that hangs is as bad as one that refuses: somebody else may have a better one.
   const bool hangs = store_ && now_ - store_->since > 2 * config.election_timeout &&
                      membership().voters.size() > 1;
-  if (hangs || !has_quorum_contact()) return step_down();
+  if (hangs || !has_quorum_contact(config.election_timeout)) return step_down();
   if (transfer_) transfer_->asked = false;
   for (auto& [id, peer] : peers_) {
     if (peer.match < stored && !peer.stuck_since) peer.stuck_since = now_;
@@ -80,8 +97,11 @@ void Raft::State::heartbeat() {
 /// Without entries. Says the position before the next entry, so that a follower that lost some
 /// objects; or none to one that receives a snapshot.
 void Raft::State::send_heartbeat(VoterId to, Progress& peer) {
-  Append append{
-      .term = hard.term, .previous = {}, .commit = commit, .round = round_, .entries = {}};
+  Append append{.term = hard.term,
+                .previous = {},
+                .commit = vouched_commit(),
+                .round = round_,
+                .entries = {}};
   const Index before = previous(peer.next);
   const auto term = log.term_at(before);
   if (peer.mode != Progress::Mode::snapshot && term) {
@@ -95,7 +115,7 @@ void Raft::State::send_append(VoterId to, Progress& peer) {
   const Index before = previous(peer.next);
   Append append{.term = hard.term,
                 .previous = {.term = log.term_at(before).value(), .index = before},
-                .commit = commit,
+                .commit = vouched_commit(),
                 .round = round_,
                 .entries = log.copy(peer.next, log.last().index, config.append_entries_max,
                                     config.append_bytes_max)};

@@ -64,6 +64,7 @@ class Raft::State {
 
   [[nodiscard]] const Membership& membership() const { return memberships_.back().membership; }
   [[nodiscard]] bool is_new() const;
+  [[nodiscard]] Instant vouched_at() const;
   [[nodiscard]] std::optional<Instant> storing_since() const {
     return store_ ? std::optional(store_->since) : std::nullopt;
   }
@@ -150,7 +151,8 @@ class Raft::State {
   void send_heartbeat(VoterId to, Progress& peer);
   void pump(VoterId to, Progress& peer);
   void advance_commit();
-  [[nodiscard]] bool has_quorum_contact() const;
+  [[nodiscard]] bool has_quorum_contact(Duration within) const;
+  [[nodiscard]] Index vouched_commit() const;
   [[nodiscard]] bool committed_own_term() const;
   void settle_leader();
   void settle_apply();
@@ -207,6 +209,7 @@ class Raft::State {
 
   Instant election_at_ = never;
   Instant leader_heard_{};
+  Instant leader_vouched_{};
   CampaignCause cause_{};
   bool asked_for_votes_ = false;
   std::map<VoterId, Vote> votes_;

@@ -3,28 +3,19 @@
 #include "consensus/replica/autopilot.hpp"
 
 namespace rollcall::consensus {
-namespace {
-
-/// How often the leader plans when nothing calls for it: voters may fall silent, too.
-constexpr Duration plan_interval = std::chrono::seconds(1);
-/// Voters that are stopped together have heard of each other after this time.
-constexpr Duration notice_time = std::chrono::milliseconds(250);
-constexpr std::string_view still_listening = "a new leader listens for the voters";
-
-}  // namespace
 
 Autopilot::Autopilot(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader)
     : context_(context),
       log_(log),
       leader_(leader),
       keeper_({.voters_wanted = context.config.voters_wanted,
-               .replace_after = context.config.voter_replace_after,
-               .age_min = context.config.voter_age_min,
-               .heard_within = context.config.raft.election_timeout}) {}
+               .replace_after = context.config.timing.voter_replace_after,
+               .age_min = context.config.timing.voter_age_min,
+               .heard_within = context.config.timing.contact_window()}) {}
 
 void Autopilot::before_input(Instant now) {
   // A leader has inputs more often than that, unless its process was stopped.
-  const bool was_paused = now - context_.now >= context_.config.raft.election_timeout;
+  const bool was_paused = now - context_.now >= context_.config.timing.contact_window();
   if (was_paused && log_.leads()) listens_since_ = now;
 }
 
@@ -54,7 +45,7 @@ void Autopilot::on_peers() {
 
 void Autopilot::on_elected() {
   plan_at_ = listens_since_ = context_.now;
-  shortfall_ = still_listening;
+  shortfall_ = {Reason::Kind::leader_listens};
   voters_asked_ = 0;
 }
 
@@ -94,17 +85,18 @@ void Autopilot::tick() {
   if (!was_member_ && (log_.is_member() || log_.leads())) inform_keeper();
   if (!was_away_) is_still_needed_ = leaves_no_majority();
   if (!log_.leads() || context_.now < plan_at_) return;
-  const raft::Config& config = context_.config.raft;
+  const Timing& timing = context_.config.timing;
   const auto progress = log_.raft()->peers();
   const VotersNow voters = voters_now(progress);
-  const bool has_listened = context_.now - listens_since_ >= config.election_timeout;
-  shortfall_ = has_listened ? keeper_.what_is_missing(voters) : std::string(still_listening);
-  log_.set_all_clear(shortfall_.empty());
+  const bool has_listened = context_.now - listens_since_ >= timing.contact_window();
+  shortfall_ =
+      has_listened ? keeper_.what_is_missing(voters) : Reason{Reason::Kind::leader_listens};
+  log_.set_all_clear(!shortfall_);
   const auto steps = keeper_.next(voters);
   const auto note = due_note();
   // Before any step is taken: it may be committed at once, and wake the autopilot for the next.
   const bool is_busy = !steps.empty() || note || !has_listened;
-  plan_at_ = context_.now + (is_busy ? config.heartbeat_interval : plan_interval);
+  plan_at_ = context_.now + (is_busy ? timing.heartbeat_interval() : Timing::plan_interval);
   if (note && take(*note)) return;
   for (const VoterStep& step : steps) {
     if (take(step)) return;
@@ -153,7 +145,7 @@ void Autopilot::want_voters(std::uint8_t wanted) {
 
 void Autopilot::prepare_to_leave(Departure departure) {
   departure_ = departure;
-  noticed_at_ = context_.now + notice_time;
+  noticed_at_ = context_.now + Timing::notice_time;
   has_passed_lead_ = false;
   if (log_.leads()) wake();
 }

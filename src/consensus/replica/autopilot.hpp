@@ -37,8 +37,8 @@ class Autopilot {
   [[nodiscard]] bool gossips_all_clear() const {
     return has_old_peers_ && log_.leads() && log_.has_all_clear();
   }
-  /// On the leader: what the voters lack, as a sentence.
-  [[nodiscard]] const std::string& shortfall() const { return shortfall_; }
+  /// On the leader: what the voters lack.
+  [[nodiscard]] const Reason& shortfall() const { return shortfall_; }
 
  private:
   void inform_keeper();
@@ -57,7 +57,7 @@ class Autopilot {
   bool has_old_peers_ = false;          // they read the all-clear only from the leader's record
   Instant plan_at_ = never;             // never unless this member leads
   Instant listens_since_{};             // it has led without a pause since then
-  std::string shortfall_;               // as of the latest plan
+  Reason shortfall_;                    // as of the latest plan
   std::uint8_t voters_asked_ = 0;       // by an operator in this term; 0: by none
   std::optional<Departure> departure_;  // set from prepare_to_leave() until this member is back
   Instant noticed_at_{};                // by then the other voters know of the departure

@@ -5,15 +5,6 @@
 #include "consensus/mutants.hpp"
 
 namespace rollcall::consensus {
-namespace {
-
-constexpr Duration ask_again_min = std::chrono::milliseconds(100);
-constexpr Duration ask_again_max = std::chrono::milliseconds(500);
-/// A listening member wakes up this often. After a longer gap it was stopped, and heard nobody.
-constexpr Duration listen_step = std::chrono::milliseconds(250);
-constexpr Duration listen_gap_max = std::chrono::seconds(1);
-
-}  // namespace
 
 /// Stopped between persisting the log's id and storing its first entry.
 bool Bootstrap::was_interrupted() const {
@@ -62,7 +53,7 @@ void Bootstrap::tick() {
   if (context_.peers.empty()) return;
   if (!first_peers_at_) first_peers_at_ = listened_at_ = context_.now;
   const Duration gap = context_.now - std::exchange(listened_at_, context_.now);
-  if (gap <= listen_gap_max) listened_for_ += gap;
+  if (gap <= Timing::listen_gap_max) listened_for_ += gap;
   if (!is_blank() && !was_interrupted()) return round_.reset();
 
   if (awaits_seeds()) {
@@ -146,8 +137,8 @@ void Bootstrap::ask(const std::vector<const Peer*>& others) {
   // A round ends long before the promises that it collects.
   constexpr int rounds_a_promise = 8;
   ++round_token_;
-  round_ = Round{.expires = context_.now + context_.config.begin_promise / rounds_a_promise};
-  promise_ = Promise{.to = self(), .expires = context_.now + context_.config.begin_promise};
+  round_ = Round{.expires = context_.now + Timing::begin_promise / rounds_a_promise};
+  promise_ = Promise{.to = self(), .expires = context_.now + Timing::begin_promise};
   for (const Peer* peer : others) {
     round_->asked.insert(peer->name);
     context_.send(peer->name, BeginAsk{.from = self(), .token = round_token_});
@@ -160,7 +151,7 @@ void Bootstrap::withdraw() {
     context_.send(name, BeginAsk{.from = self(), .token = round_token_, .is_withdrawn = true});
   }
   end_round();
-  retry_at_ = context_.now + context_.prng.between(ask_again_min, ask_again_max);
+  retry_at_ = context_.now + context_.prng.between(Timing::ask_again_min, Timing::ask_again_max);
 }
 
 void Bootstrap::end_round() {
@@ -175,7 +166,7 @@ void Bootstrap::on_ask(const std::string& from, const BeginAsk& ask) {
   }
   const bool granted = is_blank() && is_free_for(ask.from) && !context_.others_have_a_log();
   if (granted) {
-    promise_ = Promise{.to = ask.from, .expires = context_.now + context_.config.begin_promise};
+    promise_ = Promise{.to = ask.from, .expires = context_.now + Timing::begin_promise};
     round_.reset();
   }
   context_.send(from, BeginReply{.granted = granted, .log = log_.id(), .token = ask.token});
@@ -201,7 +192,8 @@ Instant Bootstrap::next_deadline() const {
   if (promise_) add(promise_->expires);
   add(retry_at_);
   if (first_peers_at_) {
-    add(context_.now + std::min(listen_step, context_.config.begin_silence - listened_for_));
+    add(context_.now +
+        std::min(Timing::listen_step, context_.config.begin_silence - listened_for_));
   }
   return at;
 }

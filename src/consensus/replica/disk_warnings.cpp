@@ -8,12 +8,13 @@ namespace rollcall::consensus {
 
 void DiskWarnings::tick() {
   if (log_.raft() == nullptr || context_.now < next_look_) return;
-  next_look_ = context_.now + context_.config.raft.heartbeat_interval;
+  next_look_ = context_.now + context_.config.timing.heartbeat_interval();
   look_at_followers();
   const auto since = log_.raft()->storing_since();
-  if (!since || context_.now < std::max(*since + store_time_max, next_hang_warning_)) return;
-  next_hang_warning_ = context_.now + std::chrono::minutes(1);
-  context_.add(Warn{std::string(hanging_disk_text)});
+  if (!since || context_.now < std::max(*since + Timing::store_time_max, next_hang_warning_))
+    return;
+  next_hang_warning_ = context_.now + Timing::warning_interval;
+  context_.add(Warn{to_text(Reason{Reason::Kind::disk_hangs})});
 }
 
 void DiskWarnings::look_at_followers() {

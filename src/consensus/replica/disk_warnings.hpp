@@ -8,9 +8,6 @@
 
 namespace rollcall::consensus {
 
-inline constexpr std::string_view hanging_disk_text =
-    "a write to the data directory has been pending for seconds: check whether its disk hangs";
-
 /// Tells the operator of disks that fail without an error: they hang, or have gone back to a copy.
 class DiskWarnings {
  public:

@@ -11,8 +11,6 @@ namespace {
 /// Idle followers are answered in groups of about this size, at up to as many phases of the
 /// patience.
 constexpr std::int64_t fetch_group = 32;
-/// A follower that has just been answered asks again within this time.
-constexpr Duration refetch_time = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -29,13 +27,14 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
     return answer(from, reply_to(fetch));
   }
   const Duration asked = std::chrono::milliseconds(fetch.patience_ms);
-  const Duration longest = std::min(asked, context_.config.fetch_patience);
+  const Duration longest = std::min(asked, Timing::fetch_patience);
   const std::int64_t phase = std::ssize(held_) / fetch_group % fetch_group;
   Instant due = context_.now + longest - longest * phase / fetch_group;
   if (context_.now < stragglers_due_ && context_.reads_all_clear(from)) {
     due = std::min(due, stragglers_due_);
   }
-  const Duration stands = asked >= standing_fetch_time ? standing_fetch_time : Duration();
+  const Duration stands =
+      asked >= Timing::standing_fetch_time ? Timing::standing_fetch_time : Duration();
   hold(from, {.fetch = fetch, .due = due, .stands_until = context_.now + stands});
 }
 
@@ -52,7 +51,7 @@ void FetchServer::release(const std::string& follower) {
   Held held = held_.at(follower);
   drop(follower);
   FetchReply reply = reply_to(held.fetch);
-  held.due = context_.now + context_.config.fetch_patience;
+  held.due = context_.now + Timing::fetch_patience;
   if (context_.now < held.stands_until && has_no_news(reply, held.fetch.after)) {
     hold(follower, held);
   }
@@ -133,7 +132,7 @@ void FetchServer::pass_on_all_clear() {
   const bool is_clear = log_.has_all_clear();
   if (std::exchange(was_all_clear_, is_clear) == is_clear) return;
   if (is_clear && std::ssize(held_) > fetch_group) return;
-  stragglers_due_ = context_.now + refetch_time;
+  stragglers_due_ = context_.now + Timing::refetch_time;
   if (has_leader_changed_) return;  // all are answered anyway
   for (const auto& [due, follower] : std::set(due_)) {
     if (context_.reads_all_clear(follower)) release(follower);
@@ -141,6 +140,7 @@ void FetchServer::pass_on_all_clear() {
 }
 
 void FetchServer::tick() {
+  if (std::exchange(had_doubts_, leader_.has_doubts()) && !had_doubts_) on_leadership_changed();
   pass_on_all_clear();
   const bool has_leader_changed = std::exchange(has_leader_changed_, false);
   if (held_.empty()) return;
@@ -158,7 +158,7 @@ void FetchServer::tick() {
   // Those that are due soon are answered with the first, and stay together: a voter to which a
   // hundred members come wakes up a few times a second, and not for each of them.
   const std::int64_t share = std::ssize(held_) <= 2 * fetch_group ? 2 : 2 * fetch_group;
-  const Instant soon = context_.now + context_.config.fetch_patience / share;
+  const Instant soon = context_.now + Timing::fetch_patience / share;
   while (next_deadline() <= soon) release(std::string(due_.begin()->second));
 }
 

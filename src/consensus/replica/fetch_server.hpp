@@ -50,6 +50,7 @@ class FetchServer {
   std::set<std::pair<Instant, std::string>> due_;  // one for each of held_
   raft::Index served_{};                           // no held fetch lacks an entry up to here
   bool has_leader_changed_ = false;                // since the last tick
+  bool had_doubts_ = false;                        // at the last tick
   bool was_all_clear_ = false;                     // at the last tick
   Instant stragglers_due_{};  // fetches that come before then may have missed its change
 };

@@ -12,14 +12,10 @@ namespace rollcall::consensus {
 namespace {
 
 constexpr std::size_t hedges_max = 4;
-/// Early enough for the answer to come before the follower counts as stale.
-constexpr Duration first_hedge_max = std::chrono::milliseconds(750);
 
 /// Voters that are slow from overload get the hedges of all members, so their sum is bounded.
 Duration hedge_gap(const Peers& peers) {
-  constexpr Duration shortest = std::chrono::milliseconds(250);
-  constexpr Duration per_member = std::chrono::milliseconds(2);
-  return std::max(shortest, per_member * std::ssize(peers));
+  return std::max(Timing::hedge_gap_min, Timing::hedge_gap_per_member * std::ssize(peers));
 }
 
 /// Each member has its own order, which spreads the load. A voter that has lost its disk may be
@@ -40,7 +36,7 @@ std::vector<const Peer*> in_order_of(std::string_view member, std::vector<const 
 Instant Fetcher::needed_from() const {
   if (!log_.participates()) return context_.now;
   const auto since = leader_.core_leaderless_since();
-  return since ? *since + 2 * context_.config.raft.election_timeout : never;
+  return since ? *since + context_.config.timing.leaderless_fetch_after() : never;
 }
 
 void Fetcher::tick() {
@@ -54,7 +50,7 @@ void Fetcher::tick() {
   if (source_.empty()) source_ = choose_source();
   if (!source_.empty()) return send_fetch();
   lacks_source_ = true;
-  send_at_ = context_.now + context_.config.fetch_retry_max;
+  send_at_ = context_.now + Timing::fetch_retry_max;
 }
 
 Instant Fetcher::next_deadline() const {
@@ -70,7 +66,7 @@ void Fetcher::on_peers() {
   if (!source_.empty() && (source == nullptr || !can_serve(*source))) fail_source();
   const bool is_first_log =
       !std::exchange(log_exists_, context_.others_have_a_log()) && log_exists_;
-  if (is_first_log) backoff_ = context_.config.fetch_retry_min;
+  if (is_first_log) backoff_ = Timing::fetch_retry_min;
   const bool may_succeed = std::exchange(lacks_source_, false) || is_first_log;
   if (may_succeed && send_at_ != never) send_at_ = context_.now;
 }
@@ -80,19 +76,18 @@ void Fetcher::stop() {
   download_.reset();
   send_at_ = timeout_at_ = never;
   failures_ = 0;
-  backoff_ = context_.config.fetch_retry_min;
+  backoff_ = Timing::fetch_retry_min;
   leader_.expire_hint();  // from now on the core knows better
 }
 
 void Fetcher::fail_source() {
-  const ReplicaConfig& config = context_.config;
   ++context_.counters.fetches_failed;
   ++failures_;
   source_.clear();
   timeout_at_ = never;
   send_at_ = context_.now + context_.prng.between(backoff_ / 2, backoff_);
-  backoff_ =
-      std::min(2 * backoff_, log_exists_ ? config.fetch_retry_max : config.fetch_retry_without_log);
+  backoff_ = std::min(2 * backoff_,
+                      log_exists_ ? Timing::fetch_retry_max : Timing::fetch_retry_without_log);
 }
 
 bool Fetcher::can_serve(const Peer& peer) const {
@@ -140,7 +135,7 @@ bool Fetcher::is_from_stale_source(const FetchReply& reply) const {
   const auto* const fetched = std::get_if<FetchedEntries>(&reply.what);
   if (fetched == nullptr || fetched->upto > log_.delivered() || reply.stale_ms == 0) return false;
   return !reply.leader.empty() ||
-         std::chrono::milliseconds(reply.stale_ms) >= context_.config.fetch_patience;
+         std::chrono::milliseconds(reply.stale_ms) >= Timing::fetch_patience;
 }
 
 std::vector<const Peer*> Fetcher::voter_sources() const {
@@ -162,21 +157,22 @@ void Fetcher::take_next_source() {
 }
 
 void Fetcher::await_reply() {
-  const ReplicaConfig& config = context_.config;
-  timeout_at_ = context_.now + config.fetch_patience + config.fetch_timeout;
+  timeout_at_ = context_.now + Timing::fetch_patience + Timing::fetch_timeout;
+  awaits_since_ = context_.now;
   hedges_ = 0;
-  const Duration held = has_turned_ ? Duration() : config.fetch_patience;
+  const Duration held = has_turned_ ? Duration() : Timing::fetch_patience;
   const Duration wait =
-      std::min(held + hedge_gap(context_.peers), config.fetch_patience + first_hedge_max);
+      std::min(held + hedge_gap(context_.peers), Timing::fetch_patience + Timing::first_hedge_max);
   hedge_at_ = is_level_ ? context_.now + wait : never;
   send_at_ = never;
 }
 
 void Fetcher::send_fetch() {
   const Peer* const source = context_.peer(source_);
-  const bool stands = is_level_ && source != nullptr && source->applies_version_3;
+  const bool stands = is_level_ && !was_overdue_ && source != nullptr && source->applies_version_3;
   stands_after_ = stands ? std::optional(log_.delivered()) : std::nullopt;
-  const Duration patience = stands ? standing_fetch_time : context_.config.fetch_patience;
+  Duration patience = stands ? Timing::standing_fetch_time : Timing::fetch_patience;
+  if (std::exchange(was_overdue_, false)) patience = {};
   const auto wait_ms = std::clamp<std::int64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(patience).count(), 0, UINT32_MAX);
   sent_at_ = context_.now;
@@ -211,8 +207,11 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
     ++context_.counters.frames_late;
     return;
   }
-  const bool stands = from == source_ && stands_after_ && has_no_news(reply, *stands_after_) &&
-                      context_.now + context_.config.fetch_timeout < sent_at_ + standing_fetch_time;
+  // An overdue reply may have waited in a queue, while this process was paused or cut off.
+  was_overdue_ = context_.now - awaits_since_ > Timing::fetch_overdue;
+  const bool stands = !was_overdue_ && from == source_ && stands_after_ &&
+                      has_no_news(reply, *stands_after_) &&
+                      context_.now + Timing::fetch_timeout < sent_at_ + Timing::standing_fetch_time;
   timeout_at_ = never;
   source_ = from;
   is_level_ = false;
@@ -222,7 +221,7 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
     if (!log_.accepts(reply.log)) return fail_source();
   }
   has_turned_ = is_from_stale_source(reply);
-  leader_.on_fetch_reply(reply);
+  leader_.on_fetch_reply(reply, was_overdue_ ? awaits_since_ : context_.now);
   std::visit([this](auto& what) { on_fetched(what); }, reply.what);
   if (has_turned_) take_next_source();
   if (stands) await_reply();
@@ -240,7 +239,7 @@ void Fetcher::on_fetched(FetchedEntries& fetched) {
   is_level_ = fetched.upto >= fetched.applied;
   download_.reset();
   failures_ = 0;
-  backoff_ = context_.config.fetch_retry_min;
+  backoff_ = Timing::fetch_retry_min;
   // A voter that does not hold the fetch, or knows less, must not be polled in a tight loop.
   send_at_ = has_progress ? context_.now : std::max(context_.now, sent_at_ + backoff_);
 }
@@ -260,7 +259,7 @@ void Fetcher::on_fetched(FetchedPiece& fetched) {
   }
   data.insert(data.end(), fetched.data.begin(), fetched.data.end());
   send_at_ = context_.now;
-  backoff_ = context_.config.fetch_retry_min;
+  backoff_ = Timing::fetch_retry_min;
   if (data.size() < download_->size) return;
   ++context_.counters.snapshots_fetched;
   log_.mark_delivered(fetched.snapshot.index);

@@ -58,15 +58,17 @@ class Fetcher {
   bool has_turned_ = false;   // that reply was stale, and the new source has not been heard yet
   std::string source_;        // the member asked; empty: to be chosen, and no fetch is under way
   std::uint64_t token_;       // of the latest fetch; replies to others are late
+  bool was_overdue_ = false;  // the latest reply was, so the next one must not be held
+  Instant awaits_since_{};    // the latest fetch, or the latest reply to one that stands
   Instant sent_at_{};         // of the latest fetch
   std::optional<raft::Index> stands_after_;  // what the latest fetch asked, if it stands
   Instant timeout_at_ = never;               // never unless a fetch is under way
   Instant send_at_ = never;                  // never while a fetch is under way, or none is needed
   std::size_t failures_ = 0;                 // in a row; selects the next source
-  Duration backoff_ = context_.config.fetch_retry_min;  // doubles with each failure
-  bool lacks_source_ = false;                           // so the next member list ends the wait
-  bool log_exists_ = false;                             // by the latest member list
-  std::optional<FetchedPiece> download_;  // a snapshot, with its data from offset 0 so far
+  Duration backoff_ = Timing::fetch_retry_min;  // doubles with each failure
+  bool lacks_source_ = false;                   // so the next member list ends the wait
+  bool log_exists_ = false;                     // by the latest member list
+  std::optional<FetchedPiece> download_;        // a snapshot, with its data from offset 0 so far
 };
 
 }  // namespace rollcall::consensus

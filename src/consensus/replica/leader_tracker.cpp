@@ -17,14 +17,34 @@ void LeaderTracker::tick() {
 void LeaderTracker::track_freshness() {
   const raft::Raft& raft = *log_.raft();
   if (!has_caught_up() && !raft.has_commit_in_term()) return;
+  const Instant vouched = raft.vouched_at();
+  const Duration silence = vouched - std::exchange(vouched_at_, std::max(vouched, vouched_at_));
+  if (has_caught_up() && silence > Timing::silence_max &&
+      vouched - *fresh_at_ > Timing::silence_max) {
+    doubts_since_ = context_.now;
+  }
+  if (doubts_since_) return;
   if (checkpoint_ && raft.applied() < checkpoint_->commit) return;
-  if (checkpoint_) fresh_at_ = checkpoint_->known_at;
-  checkpoint_ = {.commit = raft.known_commit(), .known_at = context_.now};
-  if (raft.applied() >= checkpoint_->commit) fresh_at_ = context_.now;
+  if (checkpoint_) note_fresh(checkpoint_->known_at);
+  checkpoint_ = {.commit = raft.known_commit(), .known_at = vouched};
+  if (raft.applied() >= checkpoint_->commit) note_fresh(vouched);
 }
 
-void LeaderTracker::on_fetch_reply(FetchReply& reply) {
-  constexpr int timeouts_a_hint = 3;
+/// A leader of an earlier version, or with another setting, may send its heartbeats rarely.
+Instant LeaderTracker::proof_due() const {
+  if (!fresh_at_ || !log_.participates() || !log_.hears_leader()) return never;
+  if (doubts_since_) return *doubts_since_;
+  const Timing& timing = context_.config.timing;
+  if (log_.leads() || timing.election_timeout == timing.contact_window()) return never;
+  return vouched_at_ + Timing::proof_interval;
+}
+
+void LeaderTracker::on_proof(Instant asked_at) {
+  note_fresh(asked_at);
+  if (context_.now - asked_at <= Timing::silence_max) doubts_since_.reset();
+}
+
+void LeaderTracker::on_fetch_reply(FetchReply& reply, Instant sent_at) {
   if (has_hint() && reply.term < hint_.term) return;
   if (!reply.voters.empty()) hint_.voters = std::move(reply.voters);
   if (reply.voters_wanted != 0) hint_.voters_wanted = reply.voters_wanted;
@@ -34,14 +54,13 @@ void LeaderTracker::on_fetch_reply(FetchReply& reply) {
   if (is_hearsay && reply.term == hint_.term) return;
   hint_.term = reply.term;
   hint_.leader = std::move(reply.leader);
-  hint_.expires = context_.now + timeouts_a_hint * context_.config.fetch_timeout;
+  hint_.expires = context_.now + Timing::hint_lifetime;
   const auto* entries = std::get_if<FetchedEntries>(&reply.what);
   hint_.is_first_hand = entries != nullptr && reply.stale_ms == 0;
   hint_.is_all_clear = reply.is_all_clear;
   const bool is_all = entries != nullptr && entries->upto >= entries->applied;
   if (!is_all || reply.stale_ms == UINT32_MAX || hint_.leader.empty()) return;
-  const Instant fresh = context_.now - std::chrono::milliseconds(reply.stale_ms);
-  fresh_at_ = std::max(fresh, fresh_at_.value_or(fresh));
+  note_fresh(sent_at - std::chrono::milliseconds(reply.stale_ms));
 }
 
 std::string_view LeaderTracker::name() const {
@@ -91,8 +110,8 @@ Duration LeaderTracker::stale_for(Instant now) const {
   const Duration since = std::max(now - *fresh_at_, Duration::zero());
   // Applying takes a moment, and a voter holds a fetch while there is nothing new.
   const bool is_usual = log_.participates()
-                            ? log_.hears_leader() && since <= config.raft.election_timeout
-                            : since <= 2 * config.fetch_patience;
+                            ? log_.hears_leader() && since <= config.timing.contact_window()
+                            : since <= Timing::fetch_overdue;
   return is_usual ? Duration::zero() : since;
 }
 

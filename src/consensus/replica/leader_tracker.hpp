@@ -27,7 +27,12 @@ class LeaderTracker {
         start_(context.now) {}
 
   void tick();
-  void on_fetch_reply(FetchReply& reply);
+  /// `sent_at` is when the reply is taken to have been sent.
+  void on_fetch_reply(FetchReply& reply, Instant sent_at);
+  /// When the leader's frames are not enough, and a read must prove that this member is up to date.
+  [[nodiscard]] Instant proof_due() const;
+  void on_proof(Instant asked_at);
+  [[nodiscard]] bool has_doubts() const { return doubts_since_.has_value(); }
   void expire_hint() { hint_.expires = {}; }
   /// Nothing if published() is still true.
   [[nodiscard]] std::optional<Leadership> change() const;
@@ -54,10 +59,13 @@ class LeaderTracker {
   };
 
   void track_freshness();
+  void note_fresh(Instant at) { fresh_at_ = std::max(at, fresh_at_.value_or(at)); }
 
   ReplicaContext& context_;
   const LocalLog& log_;
   Instant start_;
+  Instant vouched_at_{};                 // the latest Raft::vouched_at()
+  std::optional<Instant> doubts_since_;  // set from the end of a long silence until a proof
   Hint hint_;
   Leadership published_;                      // the latest Leadership event
   std::optional<Instant> published_lost_at_;  // set while that event names no leader

@@ -76,7 +76,7 @@ void LocalLog::on_raft_frame(const std::string& from, RaftFrame& frame) {
 void LocalLog::set_all_clear(bool is_clear) {
   const bool is_news = is_clear != has_all_clear();
   all_clear_in_ = is_clear ? raft_->term() : raft::Term::none;
-  all_clear_until_ = context_.now + context_.config.raft.election_timeout;
+  all_clear_until_ = context_.now + context_.config.timing.contact_window();
   if (is_news && leads()) input(&raft::Raft::hasten_heartbeat);
 }
 

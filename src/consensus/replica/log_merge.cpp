@@ -9,17 +9,11 @@
 namespace rollcall::consensus {
 namespace {
 
-constexpr Duration meet_interval = std::chrono::seconds(1);
-constexpr Duration meet_again = std::chrono::milliseconds(100);
 /// So many members of other logs get the rank at once; the others are next.
 constexpr std::size_t meet_peers_max = 8;
 /// Each leader hears so often of logs that have ended, from each member that had a part in them.
 constexpr int ended_reports_max = 3;
 constexpr std::size_t ended_reported_max = 8;
-/// A member that knows of the end stays for so long, so that the others hear of it.
-constexpr Duration end_linger = std::chrono::milliseconds(500);
-/// A follower without a vote that finds nobody of its log for so long follows the other log.
-constexpr Duration isolation_timeout = std::chrono::seconds(30);
 
 /// Null if the frame is not about one log.
 const LogId* log_of(const Frame& frame) {
@@ -50,7 +44,7 @@ void LogMerge::tick() {
 Instant LogMerge::next_deadline() const {
   Instant at = std::min(end_at_, report_at_);
   if (log_.has_taken_over() && !log_.is_ending()) at = std::min(at, advertise_at_);
-  if (isolated_since_) at = std::min(at, *isolated_since_ + isolation_timeout);
+  if (isolated_since_) at = std::min(at, *isolated_since_ + Timing::isolation_timeout);
   return at;
 }
 
@@ -74,7 +68,7 @@ void LogMerge::on_log_over(const LogOver& frame) {
 
 void LogMerge::on_membership_committed(const raft::Membership& membership) {
   if (membership.successor.is_nobody() || end_at_ != never || has_ended_) return;
-  schedule_end(membership.successor, context_.now + end_linger);
+  schedule_end(membership.successor, context_.now + Timing::end_linger);
 }
 
 std::optional<EndedLog> LogMerge::committed_end() const {
@@ -83,7 +77,7 @@ std::optional<EndedLog> LogMerge::committed_end() const {
 }
 
 void LogMerge::on_peers() {
-  advertise_at_ = std::min(advertise_at_, context_.now + meet_again);
+  advertise_at_ = std::min(advertise_at_, context_.now + Timing::meet_again);
   const Peers& peers = context_.peers;
   const auto shares_log = [this](const Peer& peer) {
     return peer.is_live() && peer.name != context_.config.self && peer.log == log_.id();
@@ -99,7 +93,7 @@ void LogMerge::on_peers() {
 /// A member without a vote has nothing that another log could lack. But it cannot know that its own
 /// has ended, so it tells nobody so, and may come back.
 void LogMerge::leave_if_isolated() {
-  if (!isolated_since_ || context_.now - *isolated_since_ < isolation_timeout) return;
+  if (!isolated_since_ || context_.now - *isolated_since_ < Timing::isolation_timeout) return;
   isolated_since_.reset();
   if (has_ended_ || end_at_ != never || log_.is_member()) return;
   schedule_end(foreign_log_, context_.now);
@@ -119,7 +113,7 @@ void LogMerge::report_ended_logs() {
     report_at_ = leader.empty() ? never : context_.now;
   }
   if (context_.now < report_at_) return;
-  report_at_ = ++reports_ < ended_reports_max ? context_.now + meet_interval : never;
+  report_at_ = ++reports_ < ended_reports_max ? context_.now + Timing::meet_interval : never;
   const std::uint64_t seconds = context_.unix_now();
   for (const EndedLog& one : std::span(ended).last(std::min(ended.size(), ended_reported_max))) {
     if (log_.leads()) {
@@ -139,7 +133,7 @@ void LogMerge::lead() {
   }
   if (context_.now < advertise_at_ || log_.is_ending()) return;
   // An uncommitted membership may be lost, and a rank that was advertised must never fall.
-  advertise_at_ = context_.now + meet_again;
+  advertise_at_ = context_.now + Timing::meet_again;
   if (!log_.is_membership_committed()) return;
   Meet meet = own_meet();
   meet.is_led = true;
@@ -158,7 +152,7 @@ bool LogMerge::advertise(const Meet& meet) {
   for (const Peer& peer : context_.peers) {
     if (log_.is_foreign(peer)) foreign.push_back(&peer);
   }
-  advertise_at_ = foreign.empty() ? never : context_.now + meet_interval;
+  advertise_at_ = foreign.empty() ? never : context_.now + Timing::meet_interval;
   for (std::size_t i = 0; i < std::min(foreign.size(), meet_peers_max); ++i) {
     context_.send(foreign[advertised_++ % foreign.size()]->name, meet);
   }

@@ -8,7 +8,7 @@
 namespace rollcall::consensus {
 
 void ReadIndex::read(ReadToken token) {
-  if (is_mutant(Mutant::reads_what_is_here)) return context_.emit(ReadReady{token});
+  if (is_mutant(Mutant::reads_what_is_here)) return succeed(token);
   if (log_.leads()) {
     if (const auto refusal = confirm({.member = {}, .token = token})) fail(token, *refusal);
     return;
@@ -18,14 +18,26 @@ void ReadIndex::read(ReadToken token) {
   if (forwarded_.size() >= context_.config.raft.reads_max || forwarded_.contains(token)) {
     return fail(token, LogRefusal::overloaded);
   }
-  const Instant timeout_at = context_.now + context_.config.forward_timeout;
+  const Instant timeout_at = context_.now + Timing::forward_timeout;
   forwarded_[token] = {.leader = std::string(leader), .timeout_at = timeout_at, .index = {}};
   due_.emplace(timeout_at, token);
   context_.send(leader, ReadFrame{.log = log_.id(), .token = token});
 }
 
+void ReadIndex::ask_for_proof() {
+  const ReadToken token{hash_combine(context_.first_token(), ++last_id_)};
+  proofs_.emplace(token, context_.now);
+  next_proof_ = context_.now + Timing::proof_interval;
+  read(token);
+}
+
+void ReadIndex::succeed(ReadToken token) {
+  if (const auto proof = proofs_.extract(token)) return leader_.on_proof(proof.mapped());
+  context_.emit(ReadReady{token});
+}
+
 void ReadIndex::fail(ReadToken token, LogRefusal why) {
-  context_.emit(ReadFailed{.token = token, .why = why});
+  if (proofs_.erase(token) == 0) context_.emit(ReadFailed{.token = token, .why = why});
 }
 
 // --- on the leader -----------------------------------------------------------------------------
@@ -48,7 +60,7 @@ void ReadIndex::on_result(raft::ReadId id, std::optional<raft::Index> index) {
   const auto node = readers_.extract(id);
   ROLLCALL_CHECK(!node.empty());
   const auto& [member, token] = node.mapped();
-  if (member.empty()) return index ? context_.emit(ReadReady{token}) : fail(token);
+  if (member.empty()) return index ? succeed(token) : fail(token);
   context_.send(member, ReadReply{token, index.has_value(), index.value_or(raft::Index::none)});
 }
 
@@ -82,9 +94,14 @@ void ReadIndex::on_leader_lost(std::string_view leader) {
 
 void ReadIndex::tick() {
   while (!confirmed_.empty() && confirmed_.begin()->first <= log_.delivered()) {
-    context_.emit(ReadReady{close(confirmed_.begin()->second)});
+    succeed(close(confirmed_.begin()->second));
   }
-  while (next_deadline() <= context_.now) fail(close(due_.begin()->second));
+  while (!due_.empty() && due_.begin()->first <= context_.now) fail(close(due_.begin()->second));
+  if (proof_due() <= context_.now) ask_for_proof();
+}
+
+Instant ReadIndex::next_deadline() const {
+  return std::min(proof_due(), due_.empty() ? never : due_.begin()->first);
 }
 
 void ReadIndex::check_invariants() const {

@@ -15,7 +15,7 @@ namespace rollcall::consensus {
 /// Source: Ongaro, "Consensus: Bridging Theory and Practice", 2014, section 6.4.
 class ReadIndex {
  public:
-  ReadIndex(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader)
+  ReadIndex(ReplicaContext& context, LocalLog& log, LeaderTracker& leader)
       : context_(context),
         log_(log),
         leader_(leader) {}
@@ -28,7 +28,7 @@ class ReadIndex {
   void on_leader_lost(std::string_view leader);
   void tick();
   void check_invariants() const;
-  [[nodiscard]] Instant next_deadline() const { return due_.empty() ? never : due_.begin()->first; }
+  [[nodiscard]] Instant next_deadline() const;
 
  private:
   struct Forwarded {
@@ -42,17 +42,22 @@ class ReadIndex {
   };
 
   [[nodiscard]] std::optional<LogRefusal> confirm(Reader reader);
+  [[nodiscard]] Instant proof_due() const { return std::max(leader_.proof_due(), next_proof_); }
+  void ask_for_proof();
+  void succeed(ReadToken token);
   void fail(ReadToken token, LogRefusal why = LogRefusal::no_leader);
   ReadToken close(ReadToken token);
 
   ReplicaContext& context_;
   LocalLog& log_;
-  const LeaderTracker& leader_;
+  LeaderTracker& leader_;
   std::map<ReadToken, Forwarded> forwarded_;               // at most raft::Config::reads_max
   std::set<std::pair<Instant, ReadToken>> due_;            // one for each of forwarded_
   std::set<std::pair<raft::Index, ReadToken>> confirmed_;  // those of forwarded_ with an index
   std::map<raft::ReadId, Reader> readers_;  // waiting for the core; empty unless this member leads
   std::uint64_t last_id_ = 0;
+  std::map<ReadToken, Instant> proofs_;  // the reads for LeaderTracker, and when each began
+  Instant next_proof_{};
 };
 
 }  // namespace rollcall::consensus

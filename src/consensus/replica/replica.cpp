@@ -155,12 +155,18 @@ class Replica::State final : public LocalLog::Listener {
 
 std::expected<Replica, raft::RestoreError> Replica::create(const ReplicaConfig& config,
                                                            ReplicaStored stored, Instant now) {
+  if (!config.timing.is_ordered()) return std::unexpected(raft::RestoreError::config);
   std::optional<raft::Raft> raft;
   if (config.raft.self != raft::VoterId::nobody) {
     // A directory that has a log without its id lost a part of what it had.
     const bool empty = stored.raft.entries.empty() && !stored.raft.snapshot;
     if (stored.log.is_nobody() && !empty) return std::unexpected(raft::RestoreError::gap);
-    auto made = raft::Raft::create(config.raft, std::move(stored.raft),
+    raft::Config timed = config.raft;
+    timed.election_timeout = config.timing.election_timeout;
+    timed.election_backoff_max = config.timing.election_backoff_max();
+    timed.heartbeat_interval = config.timing.heartbeat_interval();
+    timed.contact_window = config.timing.contact_window();
+    auto made = raft::Raft::create(timed, std::move(stored.raft),
                                    hash_combine(config.seed, hash_bytes("raft")), now);
     if (!made) return std::unexpected(made.error());
     raft.emplace(std::move(*made));

@@ -26,6 +26,8 @@ struct ReplicaConfig {
   /// raft.self is the store's voter id; nobody: the store cannot be used, and this member follows
   /// without a vote for ever.
   raft::Config raft;
+  /// It overrides the timeouts in `raft`.
+  Timing timing;
   /// Begins a log if it has none (--is-introducer), alone or together with other members that would
   /// do so.
   bool begins_alone = false;
@@ -50,23 +52,11 @@ struct ReplicaConfig {
   std::uint64_t seed = 0;
 
   // --- what the leader does ---
-  std::size_t voters_wanted = 3;                            // 1, 3 or 5; where the log does not say
-  Duration voter_replace_after = std::chrono::seconds(30);  // a failed voter is replaced then
-  Duration voter_age_min = std::chrono::minutes(5);         // before it displaces a voter
+  std::size_t voters_wanted = 3;  // 1, 3 or 5; where the log does not say
 
   // --- following without a vote ---
-  Duration fetch_patience = std::chrono::seconds(1);
-  Duration fetch_timeout = std::chrono::seconds(2);
-  Duration fetch_retry_min = std::chrono::milliseconds(20);
-  Duration fetch_retry_max = std::chrono::seconds(1);
-  /// The same while no member is known to have a log; a member that gets one announces it.
-  Duration fetch_retry_without_log = std::chrono::seconds(5);
   std::size_t fetch_bytes_max = 256U << 10U;
   std::size_t fetches_held_max = 4096;
-
-  Duration begin_promise = std::chrono::seconds(10);
-  /// A read or write sent on to a leader is given up after this without a word.
-  Duration forward_timeout = std::chrono::seconds(2);
 };
 
 /// What the data directory gave back; empty for a new one or where there is none.

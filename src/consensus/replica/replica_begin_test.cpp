@@ -55,7 +55,7 @@ TEST(ReplicaBeginTest, WhoPromisedDoesNotBegin) {
   replica.on_peers(blank_peers, now, effects);
   EXPECT_TRUE(replica.log().is_nobody());
 
-  const Instant promised_until = now + config.begin_promise;
+  const Instant promised_until = now + Timing::begin_promise;
   while (now < promised_until) {
     EXPECT_TRUE(replica.log().is_nobody());
     ASSERT_GT(replica.next_deadline(), now);
@@ -74,8 +74,8 @@ TEST(ReplicaBeginTest, WhoLostItsLogBeginsNoOther) {
   ReplicaEffects effects;
   run(replica, blank_peers, now, effects);
   EXPECT_TRUE(replica.log().is_nobody());
-  EXPECT_NE(replica.status(now).trouble.find(to_text(config.lost_log)), std::string::npos)
-      << replica.status(now).trouble;
+  EXPECT_NE(to_text(replica.status(now).trouble).find(to_text(config.lost_log)), std::string::npos)
+      << to_text(replica.status(now).trouble);
 
   // Nor may others: whoever has the log is only not here yet.
   effects.clear();

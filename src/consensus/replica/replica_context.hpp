@@ -11,9 +11,6 @@
 
 namespace rollcall::consensus {
 
-/// A fetch with at least this patience stands: a reply without news does not end it.
-inline constexpr Duration standing_fetch_time = std::chrono::seconds(30);
-
 /// Whether the reply says only that the follower is still up to date.
 inline bool has_no_news(const FetchReply& reply, raft::Index after) {
   const auto* const fetched = std::get_if<FetchedEntries>(&reply.what);

@@ -269,7 +269,7 @@ TEST(ReplicaFollowTest, RefusesWhatIsTooLargeOrTheLeaderRefusesOrNobodyAnswers) 
   follower.read();
   EXPECT_EQ(follower.refused, (std::vector{LogRefusal::too_large, LogRefusal::overloaded}));
 
-  follower.wait(ReplicaConfig().forward_timeout);
+  follower.wait(Timing::forward_timeout);
   EXPECT_EQ(follower.refused.size(), 3U);
 }
 

@@ -3,20 +3,9 @@
 #include "consensus/replica/status_reporter.hpp"
 
 #include "base/ids.hpp"
-#include "base/phrases.hpp"
 #include "consensus/mutants.hpp"
-#include "consensus/replica/disk_warnings.hpp"
 
 namespace rollcall::consensus {
-namespace {
-
-constexpr Duration election_grace = std::chrono::seconds(3);
-
-constexpr std::string_view behind_text =
-    "this member has fallen behind the Raft log, and cannot confirm writes: run "
-    "'rollcall doctor' to check its network";
-
-}  // namespace
 
 void StatusReporter::tick() {
   if (was_whole_ || !leader_.has_caught_up() || leader().empty()) return;
@@ -91,31 +80,21 @@ LogStatus StatusReporter::status(Instant now) const {
 }
 
 /// Only the leader knows what; the others know that there is something.
-std::string StatusReporter::voters_lack(Instant now) const {
+Reason StatusReporter::voters_lack(Instant now) const {
   if (log_.leads()) return autopilot_.shortfall();
   const Peer* const peer = context_.peer(leader());
-  if (peer == nullptr) {
-    return was_whole_ ? "no leader of the Raft log confirms that all voters work" : "";
-  }
+  if (peer == nullptr) return {was_whole_ ? Kind::no_all_clear : Kind::none};
   // A leader that has left goes on while nobody can take over, and its record stays as it was.
-  if (peer->state == Peer::State::left) {
-    return peer->name +
-           " has left, but still leads the Raft log: add a member that can take its vote";
-  }
+  if (peer->state == Peer::State::left) return {Kind::leader_left, peer->name};
   // The member list can be ahead of the leader's word.
   const Voters voters = known_voters();
-  if (const auto& missing = voters.missing; !missing.empty()) {
-    return missing.size() == 1 ? "voter " + missing.front() + " is missing"
-                               : "voters " + joined(missing) + " are missing";
-  }
+  if (!voters.missing.empty()) return {.kind = Kind::voters_missing, .absentees = voters.missing};
   for (const std::string& name : voters.all) {
     const Peer* const voter = context_.peer(name);
-    if (voter != nullptr && voter->is_stopping) return "voter " + name + " is stopping";
+    if (voter != nullptr && voter->is_stopping) return {Kind::voter_stopping, name};
   }
   if (has_all_clear(now)) return {};
-  return peer->name +
-         ", the Raft log's leader, does not confirm that all voters work; run 'rollcall voters' "
-         "there for details";
+  return {Kind::no_all_clear, peer->name};
 }
 
 std::string StatusReporter::role_text() const {
@@ -131,109 +110,66 @@ std::string StatusReporter::voter_text(raft::VoterId id) const {
 }
 
 /// Elections come and go; a cluster that cannot decide stays so.
-std::string StatusReporter::unready(Instant now) const {
-  constexpr Duration arrival = std::chrono::seconds(1);
+Reason StatusReporter::unready(Instant now) const {
   if (log_.is_ending()) return trouble(now);
   // Its voice is missing as if it were stopped: to stop another one could be one too many.
-  if (std::string disk = disk_trouble(now); !disk.empty()) return disk;
+  if (Reason disk = disk_trouble(now)) return disk;
   if (log_.id().is_nobody() && !context_.others_have_a_log()) {
     // It finds a log soon, or begins one.
-    if (context_.config.begins_alone && log_.raft() != nullptr) return no_log_text();
+    if (context_.config.begins_alone && log_.raft() != nullptr) return why_no_log();
     // Nothing is agreed yet, or this member has not heard of it.
     const auto since = bootstrap_.listens_since();
-    return since && now - *since >= arrival ? std::string() : "this member has just started";
+    return since && now - *since >= Timing::arrival_time ? Reason() : Reason{Kind::just_started};
   }
   const Voters voters = known_voters();
   const bool is_soon_led = was_whole_ && voters.have_quorum();
   const auto leaderless = leader_.leaderless_since();
-  if (leaderless && (!is_soon_led || now - *leaderless >= election_grace)) return trouble(now);
+  if (leaderless && (!is_soon_led || now - *leaderless >= Timing::stale_max)) return trouble(now);
   if (has_fallen_behind(now)) return trouble(now);
   if (was_whole_) return {};
-  if (!leader_.has_caught_up()) return "this member has not caught up with the Raft log yet";
+  if (!leader_.has_caught_up()) return {Kind::not_caught_up};
   if (log_.leads()) return autopilot_.shortfall();
-  return "not all voters have been reached since this member started: " +
-         (voters.missing.empty()
-              ? "'rollcall voters' at " + leader() + ", the leader, shows what is missing"
-              : joined(voters.missing) +
-                    (voters.missing.size() == 1 ? " is missing" : " are missing"));
+  return {.kind = Kind::voters_not_reached, .subject = leader(), .absentees = voters.missing};
 }
 
-std::string StatusReporter::disk_trouble(Instant now) const {
+Reason StatusReporter::disk_trouble(Instant now) const {
   if (log_.raft() == nullptr) return {};
-  if (log_.raft()->store_failing()) {
-    return "the data directory cannot be written to: check whether its disk is full or read-only";
-  }
+  if (log_.raft()->store_failing()) return {Kind::disk_refuses};
   const auto since = log_.raft()->storing_since();
-  if (!since || now - *since < store_time_max) return {};
-  return std::string(hanging_disk_text);
+  if (!since || now - *since < Timing::store_time_max) return {};
+  return {Kind::disk_hangs};
 }
 
-std::string StatusReporter::trouble(Instant now) const {
-  std::string other = other_log_text();
-  if (std::string disk = disk_trouble(now); !disk.empty()) return disk;
-  if (!other.empty()) return other;
-  if (!leader().empty()) return has_fallen_behind(now) ? std::string(behind_text) : std::string();
-  return log_.id().is_nobody() ? no_log_text() : no_leader_text();
-}
-
-/// What becomes of this member's log where there are others.
-std::string StatusReporter::other_log_text() const {
-  if (log_.id().is_nobody()) return {};
+Reason StatusReporter::trouble(Instant now) const {
+  if (Reason disk = disk_trouble(now)) return disk;
   if (log_.is_ending()) {
-    return "two Raft logs met, and this member's, " + to_text(log_.id()) + ", gives way to " +
-           to_text(log_.successor()) +
-           ": its contents are saved aside, and this member follows the other log";
+    return {.kind = Kind::log_gives_way, .log = log_.id(), .other_log = log_.successor()};
   }
-  if (!leader().empty()) return {};
-  const Peer* const foreign = log_.first_foreign();
-  if (foreign == nullptr) return {};
-  const std::string others =
-      ". Meanwhile " + foreign->name + " follows another Raft log, " + to_text(foreign->log);
-  if (!log_.is_member()) {
-    return no_leader_text() + others + ", and this member will soon do the same";
-  }
-  return no_leader_text() + others +
-         ". Start the missing voters. If they are lost, 'rollcall recover' " +
-         "lets this member's log, " + to_text(log_.id()) +
-         ", continue; or stop this agent and move " +
-         "raft.db out of its data directory to give it up";
+  if (!leader().empty()) return {has_fallen_behind(now) ? Kind::fallen_behind : Kind::none};
+  return log_.id().is_nobody() ? why_no_log() : why_no_leader();
 }
 
-std::string StatusReporter::no_log_text() const {
+Reason StatusReporter::why_no_log() const {
   const ReplicaConfig& config = context_.config;
   if (!config.lost_log.is_nobody()) {
     // A directory that could not be opened may well have the log.
-    if (log_.raft() == nullptr) return "no other voter has answered yet";
-    return "the Raft log " + to_text(config.lost_log) +
-           " that this member took part in is missing from its data directory, and none of its "
-           "voters has answered yet: start the others; if none of them has it either, remove the "
-           "data directory";
+    if (log_.raft() == nullptr) return {Kind::no_other_voter_answered};
+    return {.kind = Kind::log_lost, .log = config.lost_log};
   }
-  if (context_.others_have_a_log()) return "no voter has answered yet";
-  const std::string member = std::to_string(config.bootstrap_expect);
+  if (context_.others_have_a_log()) return {Kind::no_voter_answered};
   if (config.bootstrap_expect > 0 && log_.raft() != nullptr) {
-    return "no Raft log was created: " + member + " members with --bootstrap-expect " + member +
-           " are needed, and " +
-           std::to_string(bootstrap_.candidates(config.bootstrap_expect).size() + 1) + " are here";
+    return {.kind = Kind::too_few_founders,
+            .present = bootstrap_.candidates(config.bootstrap_expect).size() + 1,
+            .needed = config.bootstrap_expect};
   }
-  if (bootstrap_.awaits_seeds()) {
-    return "no Raft log was created: most of the members to join are silent, and may have one. "
-           "Check the "
-           "network, or start one of them; to create a new cluster without them, set begin-after";
-  }
-  if (config.begins_alone && log_.raft() != nullptr) {
-    return "the cluster is still starting: this member looks for others before it creates the Raft "
-           "log";
-  }
-  return "no Raft log was created: if the cluster exists already, start its other members, or name "
-         "them "
-         "in --join; for a new cluster, start members with --is-introducer, or all with "
-         "--bootstrap-expect N";
+  if (bootstrap_.awaits_seeds()) return {Kind::seeds_silent};
+  if (config.begins_alone && log_.raft() != nullptr) return {Kind::listens_before_founding};
+  return {Kind::no_founder};
 }
 
 bool StatusReporter::is_election_overdue() const {
   const auto since = leader_.leaderless_since();
-  return since && context_.now - *since >= election_grace;
+  return since && context_.now - *since >= Timing::stale_max;
 }
 
 StatusReporter::Voters StatusReporter::known_voters() const {
@@ -243,14 +179,13 @@ StatusReporter::Voters StatusReporter::known_voters() const {
     const bool here = of == context_.config.self || (known != nullptr && known->is_live());
     const bool is_another = here && known != nullptr && id != 0 && known->voter != 0 &&
                             known->voter != id && of != context_.config.self;
-    if (!here) voters.missing.push_back(name);
+    if (!here) voters.missing.push_back({name});
     // The last survivor cannot declare anybody failed.
     if (here && !is_another && known != nullptr && known->state == Peer::State::suspect &&
         is_election_overdue()) {
-      voters.missing.push_back(name + " (suspect)");
-      voters.are_suspect = true;
+      voters.missing.push_back({name, Absentee::Why::suspect});
     }
-    if (is_another) voters.missing.push_back(name + " (runs without its data)");
+    if (is_another) voters.missing.push_back({name, Absentee::Why::without_data});
     if (is_another) voters.without_data.push_back(name);
     voters.all.push_back(std::move(name));
   };
@@ -266,34 +201,21 @@ StatusReporter::Voters StatusReporter::known_voters() const {
   return voters;
 }
 
-std::string StatusReporter::no_leader_text() const {
+Reason StatusReporter::why_no_leader() const {
   const Voters voters = known_voters();
-  if (voters.all.empty()) return "no leader: this member does not know any voter yet";
-  const std::string of = "of the voters " + joined(voters.all);
-  if (voters.missing.empty()) {
-    // A member that is cut off blames its own network, and goes on listing the others.
-    if (!is_election_overdue()) {
-      return "no leader: waiting for an election among the voters " + joined(voters.all);
-    }
-    return "no leader: " + of +
-           " none is known to lead, although all are listed; this member or they may be cut off: "
-           "run 'rollcall doctor'";
+  Reason reason{.kind = voters.have_quorum() ? Kind::electing : Kind::no_quorum,
+                .voters = voters.all,
+                .absentees = voters.missing,
+                .log = log_.id(),
+                .has_log = log_.is_member()};
+  // A member that is cut off blames its own network, and goes on listing the others.
+  if (voters.missing.empty() && is_election_overdue()) reason.kind = Kind::election_overdue;
+  if (voters.all.empty()) reason.kind = Kind::no_voter_known;
+  if (const Peer* const foreign = log_.first_foreign()) {
+    reason.subject = foreign->name;
+    reason.other_log = foreign->log;
   }
-  std::string text = "no leader: " + of + ", these are missing: " + joined(voters.missing);
-  if (voters.have_quorum()) return text + "; the others are about to elect one";
-  text += "; more than half of them are needed";
-  if (voters.are_suspect) {
-    text += "; this member or they may be cut off, so run 'rollcall doctor' first";
-  }
-  if (!log_.is_member()) {
-    return text +
-           "; start them, or if all are lost, keep this agent running and save its copy with "
-           "'rollcall backup --local FILE'";
-  }
-  return text +
-         (!voters.without_data.empty() ? "; if that data is gone for good"
-                                       : "; start them, or if they are lost") +
-         ", 'rollcall recover' continues with what is left";
+  return reason;
 }
 
 }  // namespace rollcall::consensus

@@ -23,12 +23,13 @@ class StatusReporter {
   [[nodiscard]] LogStatus status(Instant now) const;
 
  private:
+  using Kind = Reason::Kind;
+
   /// By name and sorted, as far as this member knows.
   struct Voters {
     std::vector<std::string> all;
-    std::vector<std::string> missing;       // not live, or live without their data
+    std::vector<Absentee> missing;          // not live, or live without their data
     std::vector<std::string> without_data;  // some of the missing
-    bool are_suspect = false;               // likewise
     [[nodiscard]] bool have_quorum() const {
       return 2 * (all.size() - missing.size()) > all.size();
     }
@@ -42,16 +43,15 @@ class StatusReporter {
   [[nodiscard]] Voters known_voters() const;
   [[nodiscard]] std::string role_text() const;
   [[nodiscard]] std::string voter_text(raft::VoterId id) const;
-  [[nodiscard]] std::string voters_lack(Instant now) const;
-  [[nodiscard]] std::string unready(Instant now) const;
-  [[nodiscard]] std::string trouble(Instant now) const;
-  [[nodiscard]] std::string disk_trouble(Instant now) const;
+  [[nodiscard]] Reason voters_lack(Instant now) const;
+  [[nodiscard]] Reason unready(Instant now) const;
+  [[nodiscard]] Reason trouble(Instant now) const;
+  [[nodiscard]] Reason disk_trouble(Instant now) const;
   [[nodiscard]] bool has_fallen_behind(Instant now) const {
-    return leader_.has_caught_up() && leader_.stale_for(now) >= stale_max;
+    return leader_.has_caught_up() && leader_.stale_for(now) >= Timing::stale_max;
   }
-  [[nodiscard]] std::string other_log_text() const;
-  [[nodiscard]] std::string no_log_text() const;
-  [[nodiscard]] std::string no_leader_text() const;
+  [[nodiscard]] Reason why_no_log() const;
+  [[nodiscard]] Reason why_no_leader() const;
 
   const ReplicaContext& context_;
   const LocalLog& log_;

@@ -25,7 +25,7 @@ bool has(const std::vector<VoterId>& ids, VoterId id) {
 
 bool is_stuck(const raft::PeerStatus& peer, const VotersNow& voters) {
   return peer.stuck_since &&
-         voters.now - std::max(*peer.stuck_since, voters.listens_since) >= store_time_max;
+         voters.now - std::max(*peer.stuck_since, voters.listens_since) >= Timing::store_time_max;
 }
 
 /// Takes the best out of those that are left, by the zones of those that were taken before.
@@ -288,24 +288,25 @@ class VoterKeeper::Plan {
     return live_others() >= membership().quorum() || has_candidate;
   }
 
-  [[nodiscard]] std::string what_is_missing() const {
-    std::string missing;
+  [[nodiscard]] Reason what_is_missing() const {
+    std::vector<Absentee> missing;
     for (const VoterId id : membership().voters) {
       if ((is(id, Standing::live) || keeps_unwanted_vote(id)) && keeper_.is_heard(id, voters_)) {
         continue;
       }
-      missing += (missing.empty() ? "" : ", ") + name_of(id);
+      missing.push_back({name_of(id)});
       if (is(id, Standing::leaving) && keeper_.is_heard(id, voters_)) {
-        missing += " (runs, but waits for another member to take its vote)";
+        missing.back().why = Absentee::Why::awaits_successor;
       }
-      if (answers_but_is_stuck(id)) missing += " (runs, but stores nothing: check its disk)";
+      if (answers_but_is_stuck(id)) missing.back().why = Absentee::Why::stores_nothing;
     }
-    const std::string seats = std::to_string(goal_);
-    if (!missing.empty()) return "of " + seats + " voters, these do not answer: " + missing;
+    if (!missing.empty()) {
+      return {
+          .kind = Reason::Kind::voters_silent, .absentees = std::move(missing), .needed = goal_};
+    }
     const std::size_t size = membership().voters.size();
     if (size >= goal_) return {};
-    return std::to_string(size) + " of " + seats +
-           " voters are present; the next members that catch up become voters";
+    return {.kind = Reason::Kind::too_few_voters, .present = size, .needed = goal_};
   }
 
  private:
@@ -392,7 +393,7 @@ class VoterKeeper::Plan {
       return peer != nullptr && peer->is_preferred && !peer->votes_from_memory &&
              is(id, Standing::live);
     };
-    if (is_preferred(voters_.self) || !is_preferred(heir()) || !what_is_missing().empty()) return;
+    if (is_preferred(voters_.self) || !is_preferred(heir()) || what_is_missing()) return;
     const bool does_one_wait = std::ranges::any_of(keeper_.peers_, [&](const auto& one) {
       return !membership().is_voter(one.first) && is_preferred(one.first);
     });
@@ -475,7 +476,7 @@ bool VoterKeeper::has_heir(const VotersNow& voters) const {
   return Plan(*this, voters).has_heir();
 }
 
-std::string VoterKeeper::what_is_missing(const VotersNow& voters) {
+Reason VoterKeeper::what_is_missing(const VotersNow& voters) {
   note_missing(voters);
   return Plan(*this, voters).what_is_missing();
 }

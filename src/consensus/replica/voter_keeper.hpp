@@ -21,11 +21,11 @@ namespace rollcall::consensus {
 
 struct VoterKeeperConfig {
   std::size_t voters_wanted = 3;  // where the log does not say
-  Duration replace_after = std::chrono::seconds(30);
+  Duration replace_after = Timing().voter_replace_after;
   /// A member that has been live for less takes only a vacant seat.
   Duration age_min{};
-  /// Who has not answered within this is not counted on (raft::Config::election_timeout).
-  Duration heard_within = std::chrono::milliseconds(300);
+  /// A voter that has not answered within this is not counted on.
+  Duration heard_within = Timing().contact_window();
 };
 
 /// The log as its leader has it now.
@@ -93,8 +93,8 @@ class VoterKeeper {
   [[nodiscard]] std::vector<VoterStep> next(const VotersNow& voters);
   /// Whether somebody else could keep the log when this member goes.
   [[nodiscard]] bool has_heir(const VotersNow& voters) const;
-  /// Why the voters are not as they should be, as a sentence; empty: they are, and all answer.
-  [[nodiscard]] std::string what_is_missing(const VotersNow& voters);
+  /// Why the voters are not as they should be; none if they are, and all answer.
+  [[nodiscard]] Reason what_is_missing(const VotersNow& voters);
 
   /// Whether spares take the place of the voters that are stopping.
   enum class Succession : std::uint8_t {

@@ -90,7 +90,7 @@ class Cluster {
     return text;
   }
   bool has_heir() { return keeper_.has_heir(voters()); }
-  std::string missing() { return keeper_.what_is_missing(voters()); }
+  std::string missing() { return to_text(keeper_.what_is_missing(voters())); }
 
   [[nodiscard]] std::size_t live_voters(const raft::Membership& of) const {
     return static_cast<std::size_t>(std::ranges::count_if(of.voters, [this](VoterId id) {

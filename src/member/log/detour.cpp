@@ -38,7 +38,7 @@ void Detour::on_peers(const consensus::Peers& peers) {
 void Detour::on_unreachable(const std::string& peer, Instant now) {
   if (is_mutant(Mutant::takes_no_detour)) return;
   if (const auto path = paths_.find(peer); path != paths_.end()) {
-    path->second.cut_until = now + lifetime;
+    path->second.cut_until = now + consensus::Timing::detour_lifetime;
   }
 }
 
@@ -67,7 +67,8 @@ Detour::Verdict Detour::on_relay(const std::string& from, consensus::Relay relay
         consensus::Relay{.member = from, .is_passed_on = true, .frame = std::move(relay.frame)}};
   }
   if (!is_request && from != source_) return {};
-  if (is_request) path->second = {.cut_until = now + lifetime, .asks_through = from};
+  if (is_request)
+    path->second = {.cut_until = now + consensus::Timing::detour_lifetime, .asks_through = from};
   return Arrived{path->first, std::move(*frame)};
 }
 

@@ -22,9 +22,6 @@ namespace rollcall::member {
 /// Threads: none; the caller serialises calls.
 class Detour {
  public:
-  /// A detour ends with a direct frame, or this long after the last sign that it is needed.
-  static constexpr Duration lifetime = std::chrono::seconds(30);
-
   struct Arrived {
     std::string from;
     consensus::Frame frame;

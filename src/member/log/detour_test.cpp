@@ -36,7 +36,8 @@ class DetourTest : public testing::Test {
 
 TEST_F(DetourTest, GoesThroughTheSourceUntilTheLeaderIsHeardDirectly) {
   EXPECT_EQ(detour_.copy_of(leader_, consensus::Renew(), now_).value().to, source_);
-  EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_ + Detour::lifetime));
+  EXPECT_FALSE(
+      detour_.copy_of(leader_, consensus::Renew(), now_ + consensus::Timing::detour_lifetime));
   (void)detour_.on_frame(leader_, consensus::RenewReply(), now_);
   EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_));
 }

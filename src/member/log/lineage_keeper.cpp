@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "consensus/timing.hpp"
 #include "wire/tags.hpp"
 
 namespace rollcall::member {
@@ -32,7 +33,7 @@ void LineageKeeper::after_input(std::span<const core::Slot> changed) {
     const bool is_news = has_left_for_good(record) ? lineage_.forget(record.name)
                                                    : lineage_.remember(record.name, record.tags);
     if (is_news && lineage_.is_established()) {
-      store_at_ = std::min(store_at_, context_.now + store_delay);
+      store_at_ = std::min(store_at_, context_.now + consensus::Timing::lineage_store_delay);
     }
   }
   if (std::exchange(advertised_, lineage_.ids()) != lineage_.ids()) {

@@ -10,9 +10,6 @@ namespace rollcall::member {
 /// Establishes the node's core::Lineage, feeds it the members' names, advertises it and stores it.
 class LineageKeeper final : public Extension {
  public:
-  /// New names wait this long, so that many joins cost one write.
-  static constexpr Duration store_delay = std::chrono::seconds(10);
-
   LineageKeeper(Context& context, core::Lineage& lineage)
       : Extension(context),
         lineage_(lineage),

@@ -10,10 +10,9 @@
 namespace rollcall::member {
 
 Duration copy_interval(Duration time_per_member, const core::Node& node) {
-  constexpr Duration usual_lag = std::chrono::milliseconds(5);
-  constexpr Duration longest = std::chrono::milliseconds(250);
   const auto members = static_cast<std::int64_t>(node.members().size());
-  return std::min(time_per_member * members * (1 + node.lag() / usual_lag), longest);
+  return std::min(time_per_member * members * (1 + node.lag() / consensus::Timing::usual_lag),
+                  consensus::Timing::copy_interval_max);
 }
 
 LogBridge::LogBridge(Context& context, bool has_log) : Extension(context), has_log_(has_log) {}
@@ -61,9 +60,9 @@ void LogBridge::set_tags(CommandId id, Tags tags) {
 
 /// Batches end everywhere at once, and the log is in no hurry to hear of that.
 void LogBridge::follow_batches(bool has_batches) {
-  constexpr Duration spread_per_member = std::chrono::milliseconds(30);
   if (std::exchange(has_batches_, has_batches) != has_batches) {
-    const Duration spread = spread_per_member * (has_batches ? 0 : context_.members().live_count());
+    const Duration spread = consensus::Timing::batch_end_spread_per_member *
+                            (has_batches ? 0 : context_.members().live_count());
     refresh_at_ = context_.now + scaled(spread, Prng(context_.node().life().id.high).unit());
   }
   if (context_.now < refresh_at_) return;
@@ -99,13 +98,14 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   has_looked_ = has_looked_ || (phase != Phase::starting && phase != Phase::joining &&
                                 phase != Phase::conflict && !node.is_shut_out());
   if (!has_looked_) return;
-  due_ = published_ + copy_interval(time_per_member, node);
+  due_ = published_ + copy_interval(consensus::Timing::copy_time_per_member, node);
   // A voter must hear at once that its leader has failed, and a founder that a log exists. Others
   // first collect what belongs together.
   const bool can_wait = first_change_ != never && !may_create_log_;
   if (can_wait && persisted_log_.is_nobody()) {
-    const Duration gathering = gathering_per_member * (node.members().size() - 1);
-    due_ = std::max(due_, first_change_ + std::min(gathering, gathering_max));
+    const Duration gathering =
+        consensus::Timing::gathering_per_member * (node.members().size() - 1);
+    due_ = std::max(due_, first_change_ + std::min(gathering, consensus::Timing::gathering_max));
   }
   if (can_wait && has_batches && !has_any_ended_) {
     // The log gets a burst of joins as a whole, and not each batch of it.

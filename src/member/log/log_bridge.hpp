@@ -15,10 +15,6 @@ Duration copy_interval(Duration time_per_member, const core::Node& node);
 /// goes the other. It also keeps rollcall's own tags when a user sets the rest.
 class LogBridge final : public Extension {
  public:
-  static constexpr Duration time_per_member = std::chrono::microseconds(40);
-  static constexpr Duration gathering_per_member = std::chrono::microseconds(300);
-  static constexpr Duration gathering_max = std::chrono::milliseconds(100);
-
   /// Without a log, no PublishPeers is ever asked for.
   LogBridge(Context& context, bool has_log);
 

@@ -47,18 +47,12 @@ bool is_for_agreement(const consensus::Frame& frame);
 /// that only a later version of rollcall can read would stop all members of this one.
 std::optional<consensus::ProposeRefused> refusal_of(const consensus::Frame& frame);
 
-/// Why this member knows that the leader of its view is gone; empty if it does not. A member can
+/// Why this member knows that the leader of its view is gone; none if it does not. A member can
 /// catch up with such a view: the others may not have noticed its restart yet, or their first
 /// frames were queued before they did.
-std::string why_leader_is_outdated(const registry::Group& cluster, const std::string& self,
-                                   const LifeId& own_life);
+consensus::Reason why_leader_is_outdated(const registry::Group& cluster, const std::string& self,
+                                         const LifeId& own_life);
 
-/// How long a member that leaves waits at most for others to lead and to vote in its place.
-inline constexpr Duration hand_over_time = std::chrono::seconds(3);
-
-/// How often a voter pings missed_voters(). One that lost its disk knows nobody, and must be found
-/// before it bootstraps a log of its own.
-inline constexpr Duration voter_search_interval = std::chrono::milliseconds(500);
 /// Empty on a member without a vote.
 std::vector<std::string> missed_voters(const consensus::LogStatus& status,
                                        const consensus::Peers& peers);

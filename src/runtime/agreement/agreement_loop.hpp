@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
@@ -153,7 +154,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Whether what is here was up to date since the start; before, much may be missing.
   [[nodiscard]] bool has_caught_up() const;
   /// Why nothing can be decided now; empty: it can.
-  [[nodiscard]] std::string trouble() const { return status().trouble; }
+  [[nodiscard]] std::string trouble() const { return to_text(status().trouble); }
   /// For work in slices: comes back when others have had their turn.
   void run_later(std::function<void()> slice);
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
@@ -218,7 +219,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void note_changes();
   void note_change(const registry::ViewDelta& delta);
   void note_view(const std::shared_ptr<const View>& view);
-  [[nodiscard]] std::string why_leader_is_outdated() const;
+  [[nodiscard]] consensus::Reason why_leader_is_outdated() const;
   void note_leader(const std::shared_ptr<const View>& view);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
@@ -292,7 +293,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Instant published_{};
   Instant publish_due_{};
   Duration refresh_ = refresh_interval;
-  std::string complaint_;
+  std::array<consensus::Reason, 3> complaint_;
   std::uint64_t told_view_ = 0;
   bool is_idle_ = false;             // the agreement has had no input since the last publish()
   bool has_told_caught_up_ = false;  // what was published last says so

@@ -59,14 +59,14 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta) {
 
 void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {
   // Stored views may have been replaced long ago; publish() tells the present one.
-  if (!has_told_caught_up_ || (!leader_ && !why_leader_is_outdated().empty())) return;
+  if (!has_told_caught_up_ || (!leader_ && why_leader_is_outdated())) return;
   if (std::exchange(told_view_, view->number) != view->number) {
     news_.push_back({EventType::view, view_text(*view), view});
   }
   note_leader(view);
 }
 
-std::string AgreementLoop::why_leader_is_outdated() const {
+consensus::Reason AgreementLoop::why_leader_is_outdated() const {
   return member::why_leader_is_outdated(registry().cluster(), self_, own_life_);
 }
 
@@ -91,9 +91,12 @@ void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {
 consensus::LogStatus AgreementLoop::status() const {
   consensus::LogStatus status = engine_->status();
   status.leases = agreement_.leases();
-  if (status.unready.empty()) status.unready = why_leader_is_outdated();
+  if (!status.unready) status.unready = why_leader_is_outdated();
   const std::string trouble = agreement_.trouble();
-  if (!trouble.empty()) status.trouble += (status.trouble.empty() ? "" : "; ") + trouble;
+  if (!trouble.empty()) {
+    status.trouble = {consensus::Reason::Kind::engine_error,
+                      status.trouble ? to_text(status.trouble) + "; " + trouble : trouble};
+  }
   return status;
 }
 
@@ -104,12 +107,13 @@ bool AgreementLoop::has_caught_up() const {
 /// What is wrong can be right again in a moment; the longer it lasts, the less often it is looked
 /// at.
 Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
-  std::string complaint = current.trouble + current.unready + current.voters_lack;
+  std::array complaint{current.trouble, current.unready, current.voters_lack};
   const bool is_new = complaint != complaint_;
   complaint_ = std::move(complaint);
-  if (has_told_caught_up_ && complaint_.empty()) return rest_interval + idle_slack;
+  if (has_told_caught_up_ && complaint_ == decltype(complaint_)())
+    return rest_interval + idle_slack;
   const Duration longest =
-      current.voters_lack.empty() ? rest_interval : member::voter_search_interval;
+      !current.voters_lack ? rest_interval : consensus::Timing::voter_search_interval;
   refresh_ = is_new ? refresh_interval : std::min(2 * refresh_, longest);
   return refresh_;
 }
@@ -140,7 +144,7 @@ void AgreementLoop::publish(Instant now) {
 }
 
 void AgreementLoop::look_for_voters(const consensus::LogStatus& current, Instant now) {
-  if (now - looked_ < member::voter_search_interval) return;
+  if (now - looked_ < consensus::Timing::voter_search_interval) return;
   looked_ = now;
   std::vector<std::string> missed = member::missed_voters(current, peers_);
   if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});

@@ -25,12 +25,14 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
   std::shared_ptr<const Published> published;
   {
     const std::lock_guard lock(mutex_);
-    if (is_stopped_) return std::unexpected(Error{ErrorCode::closed, status_->status.trouble});
+    if (is_stopped_) {
+      return std::unexpected(Error{ErrorCode::closed, to_text(status_->status.trouble)});
+    }
     leader = leader_;
     published = status_;
   }
   const auto stale_for = staleness(published->status.stale_for, current_instant() - published->at);
-  const std::string& trouble = published->status.trouble;
+  const std::string trouble = to_text(published->status.trouble);
   if (leader && consensus::may_name_leader(stale_for.value_or(Duration::zero()))) return *leader;
   if (leader) {
     return std::unexpected(Error{ErrorCode::no_quorum,
@@ -39,7 +41,8 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
                                      ", of view " + std::to_string(leader->view),
                                  {}});
   }
-  if (const std::string& unready = published->status.unready; trouble.empty() && !unready.empty()) {
+  if (const std::string unready = to_text(published->status.unready);
+      trouble.empty() && !unready.empty()) {
     return std::unexpected(Error{ErrorCode::no_quorum, "no leader is known yet: " + unready, {}});
   }
   return std::unexpected(Error{
@@ -63,6 +66,9 @@ AgreementStatus GroupsBoard::status() const {
     given_up.push_back(
         {.log = to_text(ended.log), .successor = to_text(ended.successor), .file = file});
   }
+  std::vector<std::string> stuck;
+  stuck.reserve(status.stuck_learners.size());
+  for (const consensus::Absentee& one : status.stuck_learners) stuck.push_back(to_text(one));
   return {.engine = status.engine,
           .log = status.log.is_nobody() ? std::string() : to_text(status.log),
           .role = status.role,
@@ -73,18 +79,20 @@ AgreementStatus GroupsBoard::status() const {
           .voters = status.voters,
           .learners = status.learners,
           .stale_for = staleness(status.stale_for, current_instant() - published->at),
-          .trouble = status.trouble,
+          .trouble = to_text(status.trouble),
           .voters_in_memory = status.voters_in_memory,
           .voters_wanted = status.voters_wanted,
-          .unready = status.unready,
+          .unready = to_text(status.unready),
           .given_up = std::move(given_up),
-          .voters_lack = status.voters_lack,
+          .voters_lack = to_text(status.voters_lack),
           .write_times = write_times,
           .leases = status.leases,
           .snapshots_taken = status.snapshots_taken,
           .snapshots_received = status.snapshots_received,
           .is_still_needed = status.is_still_needed,
-          .voters_without_data = status.voters_without_data};
+          .voters_without_data = status.voters_without_data,
+          .fork = to_text(status.fork),
+          .stuck_learners = std::move(stuck)};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {
@@ -102,7 +110,7 @@ void GroupsBoard::set_status(consensus::LogStatus status, Instant now) {
 void GroupsBoard::set_stopped(const std::string& why) {
   const auto last = std::make_shared<Published>();
   last->status.stale_for = stale_forever;
-  last->status.trouble = last->status.unready = why;
+  last->status.trouble = last->status.unready = {consensus::Reason::Kind::stopped, why};
   const std::lock_guard lock(mutex_);
   is_stopped_ = true;
   leader_ = nullptr;

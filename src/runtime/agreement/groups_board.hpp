@@ -49,7 +49,7 @@ class GroupsBoard {
   mutable std::mutex mutex_;
   std::shared_ptr<const ClusterLeader> leader_;  // null: there is none
   std::shared_ptr<const Published> status_ = std::make_shared<const Published>(
-      Published{.status = {.unready = "this member has just started"}});
+      Published{.status = {.unready = {consensus::Reason::Kind::just_started}}});
   DurationHistogram write_times_;
   bool is_stopped_ = false;
 };

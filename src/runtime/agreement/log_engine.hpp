@@ -69,7 +69,7 @@ class LogEngine {
                                  std::uint64_t term) = 0;
   virtual void read(consensus::ReadToken token) = 0;
   /// This member leaves the cluster: hands over what it leads, and its vote if it leaves for good
-  /// or the majority needs that. Calls back within member::hand_over_time.
+  /// or the majority needs that. Calls back within consensus::Timing::hand_over_time.
   virtual void prepare_to_leave(consensus::Departure departure, std::function<void()> done) = 0;
   /// Sets the wanted number of voters: 1, 3 or 5. The request may be lost; status() shows the
   /// actual value.

@@ -133,7 +133,7 @@ void VotersLogImpl::read(consensus::ReadToken token) {
 
 void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::function<void()> done) {
   when_left_ = std::move(done);
-  leaves_at_ = current_instant() + member::hand_over_time;
+  leaves_at_ = current_instant() + consensus::Timing::hand_over_time;
   drive([&](Instant now) { replica_.prepare_to_leave(now, effects_, departure); });
 }
 
@@ -319,13 +319,15 @@ consensus::LogStatus VotersLogImpl::status() const {
   if (!has_told_present_ && (is_reading_ || !pending_.empty())) status.stale_for = stale_forever;
   // A disk that refuses is why the rest goes wrong; a directory without a vote need not be.
   const std::string& of_disk = disk_ ? disk_->trouble() : trouble_;
-  if (disk_ && !of_disk.empty()) {
-    status.trouble = of_disk;
-  } else if (!of_disk.empty()) {
-    status.trouble = of_disk + (status.trouble.empty() ? "" : "; " + status.trouble);
+  constexpr auto disk_error = consensus::Reason::Kind::disk_error;
+  if (!of_disk.empty()) {
+    const bool says_both = !disk_ && status.trouble;
+    status.trouble = {disk_error, says_both ? of_disk + "; " + to_text(status.trouble) : of_disk};
   }
-  if (!read_trouble_.empty()) status.trouble = read_trouble_;
-  if (disk_ && status.unready.empty()) status.unready = disk_->removed();
+  if (!read_trouble_.empty()) status.trouble = {disk_error, read_trouble_};
+  if (disk_ && !status.unready && !disk_->removed().empty()) {
+    status.unready = {disk_error, disk_->removed()};
+  }
   status.given_up = given_up_;
   return status;
 }

@@ -73,7 +73,7 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCann
   ASSERT_TRUE(until([&] { return back.engine().status().role == "leader"; }));
   ASSERT_TRUE(until([&] { return !back.warnings.empty(); }));
   const std::uint64_t first = token_ + 1;
-  EXPECT_NE(back.engine().status().trouble.find("the disk says no"), std::string::npos);
+  EXPECT_NE(to_text(back.engine().status().trouble).find("the disk says no"), std::string::npos);
   const auto propose = [&] {
     ++token_;
     back.engine().propose(ProposalToken{token_}, join_command("h", std::to_string(token_)));
@@ -90,7 +90,7 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCann
   }));
 
   EXPECT_TRUE(std::holds_alternative<consensus::ProposalRefused>(back.refusals.front()));
-  EXPECT_NE(back.engine().status().trouble.find("stopped following"), std::string::npos);
+  EXPECT_NE(to_text(back.engine().status().trouble).find("stopped following"), std::string::npos);
   EXPECT_NE(back.warnings.back().find("the disk says no"), std::string::npos);
   EXPECT_FALSE(back.is_leading()) << "by a registry that it has not";
   EXPECT_EQ(back.committed + back.restored, 0U);
@@ -121,10 +121,11 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreAfterItHasTriedToReadItsSnapshotTooOft
   LogParty& back = restart("a"_host);
 
   EXPECT_TRUE(until([&] {
-    return back.engine().status().trouble.find("all retries failed") != std::string::npos;
+    return to_text(back.engine().status().trouble).find("all retries failed") != std::string::npos;
   }));
   EXPECT_TRUE(until([&] {
-    return std::ranges::find(back.warnings, back.engine().status().trouble) != back.warnings.end();
+    return std::ranges::find(back.warnings, to_text(back.engine().status().trouble)) !=
+           back.warnings.end();
   }));
 }
 

@@ -31,7 +31,7 @@ TEST_F(VotersLogTest, ElectsCommitsAndFollows) {
       << "a member with an empty disk must not begin another one";
   EXPECT_FALSE(at("a"_host).engine().standing().knows_a_log) << "it has it";
   for (const auto& [name, party] : parties_) {
-    EXPECT_EQ(party->engine().status().trouble, "") << name;
+    EXPECT_EQ(to_text(party->engine().status().trouble), "") << name;
     EXPECT_TRUE(party->warnings.empty()) << party->warnings.front();
   }
 }
@@ -140,7 +140,7 @@ TEST_F(VotersLogTest, FollowsWithoutAVoteWhereTheFileIsDamaged) {
   ASSERT_EQ(back.warnings.size(), 1U);
   EXPECT_NE(back.warnings[0].find("follows without a vote"), std::string::npos);
   EXPECT_NE(back.warnings[0].find(file.string() + " is damaged"), std::string::npos);
-  EXPECT_EQ(back.engine().status().trouble, back.warnings[0]);
+  EXPECT_EQ(to_text(back.engine().status().trouble), back.warnings[0]);
   std::ifstream kept(file, std::ios::binary);
   EXPECT_EQ(std::string(std::istreambuf_iterator<char>(kept), {}), damaged) << "left as it was";
 }
@@ -170,15 +170,15 @@ TEST_F(VotersLogTest, SaysThatTheDiskRefusesAndGoesOnWhenItDoesNot) {
 
   at("a"_host).engine().propose(ProposalToken{++token_}, join_command("g", "2"));
   EXPECT_TRUE(until([&] { return !at("a"_host).warnings.empty(); }));
-  EXPECT_NE(at("a"_host).engine().status().trouble.find("cannot use"), std::string::npos)
-      << at("a"_host).engine().status().trouble;
+  EXPECT_NE(to_text(at("a"_host).engine().status().trouble).find("cannot use"), std::string::npos)
+      << to_text(at("a"_host).engine().status().trouble);
   EXPECT_FALSE(at("a"_host).has("g", "2"));
 
   limit.rlim_cur = before;
   ASSERT_EQ(::setrlimit(RLIMIT_FSIZE, &limit), 0);
   std::signal(SIGXFSZ, before_signal);
   ASSERT_TRUE(until_joined(at("a"_host), "2"));
-  ASSERT_TRUE(until([&] { return at("a"_host).engine().status().trouble.empty(); }));
+  ASSERT_TRUE(until([&] { return to_text(at("a"_host).engine().status().trouble).empty(); }));
   EXPECT_EQ(at("a"_host).warnings.size(), 2U) << "that it refuses, and that it does no more";
 }
 

@@ -25,8 +25,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   const AgreementOptions& agreement = options.agreement;
   VotersLogSetup setup;
   setup.config.self = options.name;
-  setup.config.raft.election_timeout = agreement.election_timeout;
-  setup.config.raft.heartbeat_interval = agreement.election_timeout / 3;
+  setup.config.timing.election_timeout = agreement.election_timeout;
   setup.config.begins_alone = agreement.is_introducer || (agreement.bootstrap_expect == 0 &&
                                                           agreement.vote != VotePolicy::never &&
                                                           Store::may_found(options.data_dir));
@@ -39,7 +38,7 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.seed = random_seed();
   setup.config.unix_seconds = unix_seconds();
   setup.config.voters_wanted = agreement.voters;
-  setup.config.voter_replace_after = agreement.voter_replace_after;
+  setup.config.timing.voter_replace_after = agreement.voter_replace_after;
   setup.cluster = options.cluster;
   setup.cluster_id = agreed_cluster_id(options.cluster);
   setup.directory = options.data_dir;

@@ -307,6 +307,10 @@ std::string EtcdLog::unready() const {
 
 consensus::LogStatus EtcdLog::status() const {
   const std::string role = follower_.log().is_nobody() ? "none" : "follower";
+  const auto reason = [](const std::string& error) {
+    using Kind = consensus::Reason::Kind;
+    return consensus::Reason{error.empty() ? Kind::none : Kind::engine_error, error};
+  };
   return {.engine = "etcd",
           .log = follower_.log(),
           .role = term_ != 0 ? "leader" : role,
@@ -317,8 +321,8 @@ consensus::LogStatus EtcdLog::status() const {
           .voters = {},
           .learners = {},
           .stale_for = reads_.stale_for(),
-          .trouble = trouble(),
-          .unready = unready()};
+          .trouble = reason(trouble()),
+          .unready = reason(unready())};
 }
 
 LogEngine::Standing EtcdLog::standing() const {

@@ -122,7 +122,7 @@ class HardLife {
     if (!world_.leader()) return "nobody leads";
     for (std::size_t member = 0; member < world_.size(); ++member) {
       std::string why = world_.why_not_ready(member);
-      if (why.empty()) why = world_.log(member)->status().voters_lack;
+      if (why.empty()) why = to_text(world_.log(member)->status().voters_lack);
       if (!why.empty()) return world_.name(member) + ": " + why;
     }
     return {};

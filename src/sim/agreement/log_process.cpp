@@ -119,7 +119,7 @@ void LogProcess::on_timer() {
 }
 
 void LogProcess::search_voters() {
-  around_.world.after(member::voter_search_interval, later([this] { search_voters(); }));
+  around_.world.after(consensus::Timing::voter_search_interval, later([this] { search_voters(); }));
   if (is_paused_ || std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
   std::vector<std::string> missed = member::missed_voters(status(), peers_);
   if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});

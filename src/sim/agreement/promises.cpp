@@ -76,7 +76,7 @@ void Promises::probe(std::size_t member) {
     checkers_.object("ready", world_.name(member) + " has said that it is ready for " +
                                   duration_text(write_time_max) + ", and cannot write; it is a " +
                                   status.role + " in term " + std::to_string(status.term) + ". " +
-                                  status.trouble);
+                                  to_text(status.trouble));
   };
   world_.log(member)->join({.group = "ready", .member = spec}, write_time_max, on_answer);
 }

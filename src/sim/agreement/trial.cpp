@@ -84,7 +84,7 @@ std::string Trial::text() const {
     for (const std::string& voter : status.voters) text += " " + voter;
     text += ", learners";
     for (const std::string& learner : status.learners) text += " " + learner;
-    text += ", log " + to_text(status.log) + ". " + status.trouble;
+    text += ", log " + to_text(status.log) + ". " + to_text(status.trouble);
   }
   return text;
 }

@@ -224,8 +224,8 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
       static_cast<std::uint64_t>(world_.wall_clock(host(member)).time_since_epoch() / 1s);
   config.seed = prng_.next();
   config.voters_wanted = options_.voters_wanted;
-  config.voter_replace_after = options_.voter_replace_after;
-  config.voter_age_min = options_.voter_age_min;
+  config.timing.voter_replace_after = options_.voter_replace_after;
+  config.timing.voter_age_min = options_.voter_age_min;
 
   setup.directory = {.voter = own.directory.raft_db.voter(),
                      .stored_log = own.directory.raft_db.log(),
@@ -361,10 +361,10 @@ std::string WholeCluster::why_not_ready(std::size_t member) const {
   const MachineOptions& options = machine(member).options;
   const bool may_bootstrap = options.begins_alone || options.bootstrap_expect > 0;
   std::string why = member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
-  if (why.empty()) why = log(member)->status().unready;
+  if (why.empty()) why = to_text(log(member)->status().unready);
   if (!why.empty()) return why;
-  return member::why_leader_is_outdated(log(member)->registry().cluster(), name(member),
-                                        node.life().id);
+  return to_text(member::why_leader_is_outdated(log(member)->registry().cluster(), name(member),
+                                                node.life().id));
 }
 
 bool WholeCluster::answers_lookups(std::size_t member) const {

@@ -65,7 +65,7 @@ void WholeCluster::restart(std::size_t member, const DataDirectory& copy) {
 void WholeCluster::leave(std::size_t member, consensus::Departure departure) {
   if (log(member) == nullptr || std::exchange(machines_[member].process->is_leaving, true)) return;
   log(member)->prepare_to_leave(departure);
-  finish_leaving(member, now() + member::hand_over_time);
+  finish_leaving(member, now() + consensus::Timing::hand_over_time);
 }
 
 void WholeCluster::finish_leaving(std::size_t member, Instant until) {

@@ -1,0 +1,172 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+
+#include "base/time.hpp"
+
+namespace rollcall::consensus {
+
+/// All durations of the replicated log: three settings, what follows from them, and the constants.
+///
+/// The election timeout decides only how long a silent leader stays in office. Readiness, staleness
+/// and hand-overs use contact_window(), which is bounded, so their promises hold for any setting.
+struct Timing {
+  using Micros = std::chrono::microseconds;
+  using Millis = std::chrono::milliseconds;
+  using Seconds = std::chrono::seconds;
+
+  // --- settings ---
+  Duration election_timeout = Millis(300);
+  Duration voter_replace_after = Seconds(30);
+  /// A member that has been live for less than this takes only a vacant seat.
+  Duration voter_age_min = Seconds(300);
+
+  static constexpr Duration election_timeout_min = Millis(50);
+  static constexpr Duration election_timeout_max = Seconds(60);
+
+  // --- derived from the settings ---
+  /// A voter or leader that has been silent for longer is not counted on.
+  [[nodiscard]] constexpr Duration contact_window() const {
+    return std::min(election_timeout, contact_window_max);
+  }
+  [[nodiscard]] constexpr Duration heartbeat_interval() const { return contact_window() / 3; }
+  /// Failed elections double the timeout up to this.
+  [[nodiscard]] constexpr Duration election_backoff_max() const {
+    return std::max<Duration>(election_timeout, Seconds(2));
+  }
+  /// A voter without a leader fetches after this time: the others may have gone on without it.
+  [[nodiscard]] constexpr Duration leaderless_fetch_after() const { return 2 * contact_window(); }
+  /// Whether the durations have the order that the protocol relies on.
+  [[nodiscard]] constexpr bool is_ordered() const;
+
+  // --- staleness and readiness ---
+  static constexpr Duration contact_window_max = Millis(500);
+  /// A member that is stale for this long is not ready, and names no leader of the cluster.
+  static constexpr Duration stale_max = Seconds(3);
+  /// The same, counted from a partition: the leader and a voter may each vouch for one more window.
+  static constexpr Duration cut_off_max = stale_max + 2 * contact_window_max;
+  /// Frames that end a longer silence may have waited in a queue, so they prove nothing.
+  static constexpr Duration silence_max = Seconds(1);
+  /// How often a voter that needs proof of being up to date asks the leader for it.
+  static constexpr Duration proof_interval = 2 * contact_window_max / 3;
+  /// A member that has started hears of an existing log within this time.
+  static constexpr Duration arrival_time = Seconds(1);
+  /// A disk counts as failing when a write takes this long.
+  static constexpr Duration store_time_max = Seconds(2);
+  static constexpr Duration store_retry = Millis(500);
+  static constexpr Duration warning_interval = Seconds(60);
+
+  // --- changes of the voters ---
+  /// How often the leader plans when nothing calls for it: voters may fall silent, too.
+  static constexpr Duration plan_interval = Seconds(1);
+  /// Voters that are stopped together have heard of each other after this time.
+  static constexpr Duration notice_time = Millis(250);
+  /// How long a member that leaves waits at most for others to lead and to vote in its place.
+  static constexpr Duration hand_over_time = Seconds(3);
+  /// When a learner has stored nothing for this long, the next spare is tried beside it.
+  static constexpr Duration spare_trial = Seconds(3);
+  /// While no voter is missing, a spare's failure is forgotten after this time.
+  static constexpr Duration spare_memory = Seconds(60);
+  /// How often a voter pings the missing voters. One that lost its disk knows nobody, and must be
+  /// found before it bootstraps a log of its own.
+  static constexpr Duration voter_search_interval = Millis(500);
+
+  // --- founding and merging ---
+  /// How long a member that agreed to a bootstrap agrees to no other.
+  static constexpr Duration begin_promise = Seconds(10);
+  /// A founder that was refused asks again after a time between these.
+  static constexpr Duration ask_again_min = Millis(100);
+  static constexpr Duration ask_again_max = Millis(500);
+  /// A listening member wakes up this often. After a longer gap it was paused, and heard nobody.
+  static constexpr Duration listen_step = Millis(250);
+  static constexpr Duration listen_gap_max = Seconds(1);
+  /// How often a leader asks another log for its rank, and how soon it may ask again.
+  static constexpr Duration meet_interval = Seconds(1);
+  static constexpr Duration meet_again = Millis(100);
+  /// A member that knows of its log's end stays this long, so that the others hear of it.
+  static constexpr Duration end_linger = Millis(500);
+  /// A follower that finds no member of its log for this long follows the other log.
+  static constexpr Duration isolation_timeout = Seconds(30);
+
+  // --- following without a vote ---
+  /// How long a voter holds a fetch while there is nothing new.
+  static constexpr Duration fetch_patience = Seconds(1);
+  /// A follower is stale when it has had no reply for this long.
+  static constexpr Duration fetch_overdue = 2 * fetch_patience;
+  /// How long after fetch_patience the follower gives its source up.
+  static constexpr Duration fetch_timeout = Seconds(2);
+  static constexpr Duration fetch_retry_min = Millis(20);
+  static constexpr Duration fetch_retry_max = Seconds(1);
+  /// The same while no member is known to have a log; a member that gets one announces it.
+  static constexpr Duration fetch_retry_without_log = Seconds(5);
+  /// A fetch with at least this patience stands: a reply without news does not end it.
+  static constexpr Duration standing_fetch_time = Seconds(30);
+  /// A follower that has just been answered asks again within this time.
+  static constexpr Duration refetch_time = Millis(100);
+  /// When a reply is late, other voters are asked too, at these intervals.
+  static constexpr Duration first_hedge_max = Millis(750);
+  static constexpr Duration hedge_gap_min = Millis(250);
+  static constexpr Duration hedge_gap_per_member = Millis(2);
+  /// How long a follower believes in the leader that a reply named.
+  static constexpr Duration hint_lifetime = 3 * fetch_timeout;
+
+  // --- requests ---
+  /// A read that was sent on to the leader fails after this time.
+  static constexpr Duration forward_timeout = Seconds(2);
+  /// A proposal without an outcome is repeated after this, and at once when the leader changes.
+  static constexpr Duration propose_again = Seconds(1);
+  /// A refused request is repeated after a time that doubles from one to the other.
+  static constexpr Duration retry_min = Millis(20);
+  static constexpr Duration retry_max = Millis(200);
+  /// A detour ends with a direct frame, or this long after the last sign that it is needed.
+  static constexpr Duration detour_lifetime = Seconds(30);
+
+  // --- views of the cluster ---
+  /// How often a report of failures is repeated: the leader forgets it, and may change.
+  static constexpr Duration report_interval = Seconds(1);
+  /// How old the leader's own knowledge of who is alive may be when the cut detector asks.
+  static constexpr Duration voices_age_max = Millis(200);
+  /// A member of the view that the failure detector does not know counts as failed after this.
+  static constexpr Duration absent_after = Seconds(5);
+  /// Members that join within this time share one view.
+  static constexpr Duration join_settle = Millis(20);
+  static constexpr Duration join_spacing_per_member = Millis(4);
+  static constexpr Duration join_spacing_max = Seconds(2);
+
+  // --- passing the member list to the log ---
+  /// The interval between copies grows with the list, and with the loop's lag beyond the usual.
+  static constexpr Duration copy_time_per_member = Micros(40);
+  static constexpr Duration usual_lag = Millis(5);
+  static constexpr Duration copy_interval_max = Millis(250);
+  /// A member without a vote first collects changes that belong together.
+  static constexpr Duration gathering_per_member = Micros(300);
+  static constexpr Duration gathering_max = Millis(100);
+  static constexpr Duration batch_end_spread_per_member = Millis(30);
+  /// New names of a lineage wait this long, so that many joins cost one write.
+  static constexpr Duration lineage_store_delay = Seconds(10);
+};
+
+constexpr bool Timing::is_ordered() const {
+  const bool bears_lost_heartbeats = heartbeat_interval() > Duration::zero() &&
+                                     3 * heartbeat_interval() <= contact_window() &&
+                                     contact_window() <= election_timeout;
+  const bool rests_without_proofs = heartbeat_interval() < proof_interval &&
+                                    contact_window() < silence_max && silence_max < stale_max;
+  // Each of five voters that stop together may lead in turn, and listens before it removes one.
+  const bool hands_over_in_time = notice_time + 5 * contact_window() < hand_over_time;
+  const bool hedges_before_stale =
+      fetch_patience + first_hedge_max < fetch_overdue && fetch_overdue < stale_max &&
+      fetch_patience + fetch_timeout < std::min(hint_lifetime, standing_fetch_time);
+  const bool replaces_only_silent =
+      contact_window() < voter_replace_after && store_time_max <= spare_trial;
+  const bool retries_in_time = retry_max < propose_again && propose_again < forward_timeout;
+  const bool founds_in_time = listen_step < listen_gap_max && ask_again_max < begin_promise;
+  return founds_in_time && bears_lost_heartbeats && rests_without_proofs && hands_over_in_time &&
+         hedges_before_stale && replaces_only_silent && retries_in_time;
+}
+static_assert(Timing().is_ordered());
+
+}  // namespace rollcall::consensus
