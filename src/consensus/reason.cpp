@@ -103,9 +103,9 @@ std::string no_log_text(const Reason& reason) {
       return "the cluster is still starting: this member looks for others before it creates the "
              "Raft log";
     case Reason::Kind::no_founder:
-      return "no Raft log was created: if the cluster exists already, start its other members, or "
-             "name them in --join; for a new cluster, start members with --is-introducer, or all "
-             "with --bootstrap-expect N";
+      return "no Raft log was created: this member waits for its cluster to be founded. If the "
+             "cluster exists already, start its other members, or name them in --join. For a new "
+             "cluster, run 'rollcall bootstrap' once, or call bootstrap() in a program";
     default:
       return {};
   }
@@ -156,6 +156,9 @@ std::string shortfall_text(const Reason& reason) {
                   : missing_text(reason));
     case Reason::Kind::voter_stopping:
       return "voter " + reason.subject + " is stopping";
+    case Reason::Kind::only_voter_in_memory:
+      return "this member is the only voter and has no data directory, so all groups are lost if "
+             "it crashes; run three members with data directories";
     case Reason::Kind::leader_left:
       return reason.subject +
              " has left, but still leads the Raft log: add a member that can take its vote";

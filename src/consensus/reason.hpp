@@ -64,8 +64,9 @@ struct Reason {
     voters_missing,      // absentees
     voters_not_reached,  // absentees, subject: the leader
     voter_stopping,      // subject
-    leader_left,         // subject
-    no_all_clear,        // subject: the leader, if there is one
+    only_voter_in_memory,
+    leader_left,   // subject
+    no_all_clear,  // subject: the leader, if there is one
     // The log has forked. The subject is the member whose history differs.
     second_leader,
     history_contradicted

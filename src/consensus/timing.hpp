@@ -77,6 +77,8 @@ struct Timing {
   // --- founding and merging ---
   /// How long a member that agreed to a bootstrap agrees to no other.
   static constexpr Duration begin_promise = Seconds(10);
+  /// A member warns when its cluster has had no log, or only a voter without a disk, for this long.
+  static constexpr Duration founding_patience = Seconds(10);
   /// A founder that was refused asks again after a time between these.
   static constexpr Duration ask_again_min = Millis(100);
   static constexpr Duration ask_again_max = Millis(500);

@@ -8,6 +8,7 @@
 #include "consensus/replica/disk_warnings.hpp"
 #include "consensus/replica/fetch_server.hpp"
 #include "consensus/replica/fetcher.hpp"
+#include "consensus/replica/founding_warnings.hpp"
 #include "consensus/replica/read_index.hpp"
 #include "consensus/replica/status_reporter.hpp"
 
@@ -36,6 +37,7 @@ class Replica::State final : public LocalLog::Listener {
   Autopilot autopilot{context, log, leader};
   StatusReporter reporter{context, log, leader, bootstrap, autopilot};
   DiskWarnings warnings{context, log};
+  FoundingWarnings founding_warnings{context, log, bootstrap};
 
   template <class Handler>
   void input(Instant now, ReplicaEffects& effects, Handler handler) {
@@ -53,7 +55,7 @@ class Replica::State final : public LocalLog::Listener {
     if (!has_started_) return context.now;
     return std::min({log.next_deadline(), bootstrap.next_deadline(), merge.next_deadline(),
                      fetcher.next_deadline(), server.next_deadline(), reads.next_deadline(),
-                     autopilot.next_deadline()});
+                     autopilot.next_deadline(), founding_warnings.next_deadline()});
   }
 
   void check_invariants() const {
@@ -104,6 +106,7 @@ class Replica::State final : public LocalLog::Listener {
     }
     reporter.tick();
     warnings.tick();
+    founding_warnings.tick();
     reads.tick();
     server.tick();
     check_invariants();

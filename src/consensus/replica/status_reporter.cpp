@@ -116,7 +116,7 @@ Reason StatusReporter::unready(Instant now) const {
   if (Reason disk = disk_trouble(now)) return disk;
   if (log_.id().is_nobody() && !context_.others_have_a_log()) {
     // It finds a log soon, or begins one.
-    if (context_.config.begins_alone && log_.raft() != nullptr) return why_no_log();
+    if (bootstrap_.is_about_to_begin()) return why_no_log();
     // Nothing is agreed yet, or this member has not heard of it.
     const auto since = bootstrap_.listens_since();
     return since && now - *since >= Timing::arrival_time ? Reason() : Reason{Kind::just_started};
@@ -157,13 +157,13 @@ Reason StatusReporter::why_no_log() const {
     return {.kind = Kind::log_lost, .log = config.lost_log};
   }
   if (context_.others_have_a_log()) return {Kind::no_voter_answered};
+  if (bootstrap_.awaits_seeds()) return {Kind::seeds_silent};
+  if (bootstrap_.is_about_to_begin()) return {Kind::listens_before_founding};
   if (config.bootstrap_expect > 0 && log_.raft() != nullptr) {
     return {.kind = Kind::too_few_founders,
             .present = bootstrap_.candidates(config.bootstrap_expect).size() + 1,
             .needed = config.bootstrap_expect};
   }
-  if (bootstrap_.awaits_seeds()) return {Kind::seeds_silent};
-  if (config.begins_alone && log_.raft() != nullptr) return {Kind::listens_before_founding};
   return {Kind::no_founder};
 }
 
