@@ -34,7 +34,6 @@ sim::ClusterOptions cluster_options(const Scenario& scenario, const RunOptions& 
                     .transcript = options.transcript},
           .config = scenario.cluster.config,
           .start_gap = scenario.cluster.start_gap,
-          .grace = grace(scenario.cluster.config),
           .checks_order = has_all_checkers(scenario),
           .hosts = scenario.cluster.hosts};
 }
@@ -217,6 +216,7 @@ class Run {
     for (const std::vector<HostId>& side : sides()) measured.members_at_end += side.size();
     if (!measured.gap_at_end.empty()) measured.gap_at_end = gap_in_words();
     if (scenario_.checks == Checks::on) result_.violations = cluster_.violations();
+    result_.tallies = cluster_.tallies();
     result_.seed = options_.seed;
     result_.hash = hash_.value();
     result_.simulated = world().now() - Instant{};

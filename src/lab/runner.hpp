@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "lab/scenario.hpp"
+#include "sim/tally.hpp"
 
 namespace rollcall::lab {
 
@@ -57,6 +58,7 @@ struct RunResult {
   std::string violations;
   /// Each bound of the scenario that was not kept, with what was found.
   std::vector<std::string> broken;
+  sim::Tallies tallies;
   Measurements measured;
   /// Of every datagram and every event with its moment: equal for two runs exactly when they
   /// went the same way.

@@ -5,14 +5,10 @@
 #include <algorithm>
 #include <cmath>
 
-#include "schema/probe_pace.hpp"
-#include "sim/checkers_base.hpp"
-
 namespace rollcall::lab {
 namespace {
 
 constexpr Duration aftermath = 30s;
-constexpr Duration grace_min = 6s;
 
 }  // namespace
 
@@ -80,11 +76,6 @@ Duration length(const Scenario& scenario) {
     needed = std::max(needed, bound.value_or(0s) + 10s);
   }
   return last_change(scenario) + needed;
-}
-
-Duration grace(const core::Config& config) {
-  return std::max(grace_min, 2 * (sim::pause_budget(config) +
-                                  schema::probe_pace::longest(config.probe_interval)));
 }
 
 }  // namespace rollcall::lab

@@ -227,7 +227,5 @@ struct Scenario {
 [[nodiscard]] Duration last_change(const Scenario& scenario);
 /// How long the scenario's clock runs.
 [[nodiscard]] Duration length(const Scenario& scenario);
-/// How long after its trouble a member may still be blamed for it.
-[[nodiscard]] Duration grace(const core::Config& config);
 
 }  // namespace rollcall::lab

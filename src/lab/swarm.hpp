@@ -16,8 +16,8 @@ namespace rollcall::lab {
 /// faults, then peace, after which all must agree. One seed, one scenario.
 Scenario draw_scenario(std::uint64_t seed);
 
-/// A random cluster of 3 to 7 whole members, with a log, disks, keys, services and clients, under
-/// random faults. Of the result, only the seed, the time and the violations are filled in.
+/// A random cluster of whole members, with a log, disks, keys, services and clients, under random
+/// settings and faults. The result has no measurements and no hash.
 RunResult run_whole_members(std::uint64_t seed);
 
 struct ShrinkOptions {

@@ -21,6 +21,9 @@ namespace {
 
 /// Making a failure small takes hundreds of runs; after so many failures the rest is only told.
 constexpr std::size_t shrunk_max = 3;
+/// From this many seeds on, every checker must have judged. Fewer may lack a case for one by
+/// chance.
+constexpr std::size_t covering_seeds_min = 50;
 
 struct SwarmFailure {
   lab::RunResult run;
@@ -35,6 +38,13 @@ struct SwarmResult {
   std::size_t count = 0;
   Duration simulated{};
   std::vector<SwarmFailure> failures;
+  /// The names begin with the kind of cluster, as in "whole/ready".
+  sim::Tallies tallies = {};
+
+  [[nodiscard]] std::vector<std::string> idle_checkers() const {
+    return count < covering_seeds_min ? std::vector<std::string>() : sim::never_judged(tallies);
+  }
+  [[nodiscard]] bool holds() const { return failures.empty() && idle_checkers().empty(); }
 };
 
 std::string replay_command(std::uint64_t seed) {
@@ -75,14 +85,26 @@ void print_failure(const SwarmFailure& failure) {
             << "   (" << failure.members << " members, " << failure.faults << " faults)\n";
 }
 
+std::string swarm_verdict(const SwarmResult& result) {
+  if (!result.failures.empty()) return std::to_string(result.failures.size()) + " do not hold";
+  if (result.holds()) return "all hold";
+  return "not proven, because " + joined(result.idle_checkers()) + " never judged";
+}
+
+void print_tallies(const sim::Tallies& tallies) {
+  Table table({{"checker"}, {"judged", Align::right}, {"excused", Align::right}});
+  for (const auto& [checker, tally] : tallies) {
+    table.add({checker, std::to_string(tally.judged), std::to_string(tally.excused)});
+  }
+  std::cout << table.text(stdout_colours()) << '\n';
+}
+
 void print_swarm(const SwarmResult& result, const std::string& only) {
+  print_tallies(result.tallies);
   if (only.empty()) std::cout << result.count << " whole and ";
   std::cout << counted(result.count, (only.empty() ? "light" : only) + " cluster") << ", "
             << to_text_short(result.simulated) << " of virtual time, seeds " << result.first
-            << " to " << result.first + result.count - 1 << ": "
-            << (result.failures.empty() ? "all hold"
-                                        : std::to_string(result.failures.size()) + " do not hold")
-            << '\n';
+            << " to " << result.first + result.count - 1 << ": " << swarm_verdict(result) << '\n';
 }
 
 Json swarm_json(const SwarmResult& result) {
@@ -95,10 +117,15 @@ Json swarm_json(const SwarmResult& result) {
     if (!failure.file.empty()) json["small"] = failure.file;
     failures.push_back(std::move(json));
   }
+  Json checkers = Json::object();
+  for (const auto& [checker, tally] : result.tallies) {
+    checkers[checker] = {{"judged", tally.judged}, {"excused", tally.excused}};
+  }
   return {{"first_seed", result.first},
           {"clusters", result.count},
           {"simulated_s", to_seconds(result.simulated)},
-          {"holds", result.failures.empty()},
+          {"holds", result.holds()},
+          {"checkers", std::move(checkers)},
           {"failures", std::move(failures)}};
 }
 
@@ -108,7 +135,10 @@ std::uint64_t fresh_seed() {
 }
 
 /// Adds the run to the result. Returns its failure; null if it holds.
-SwarmFailure* add_run(SwarmResult& result, lab::RunResult run) {
+SwarmFailure* add_run(SwarmResult& result, const std::string& prefix, lab::RunResult run) {
+  for (const auto& [checker, tally] : run.tallies) {
+    sim::add_tallies(result.tallies, {{prefix + checker, tally}});
+  }
   result.simulated += run.simulated;
   return run.holds() ? nullptr : &result.failures.emplace_back(SwarmFailure{.run = std::move(run)});
 }
@@ -116,9 +146,10 @@ SwarmFailure* add_run(SwarmResult& result, lab::RunResult run) {
 void run_seed(std::uint64_t seed, const SimulateOptions& options, SwarmResult& result,
               ProgressLine& progress) {
   SwarmFailure* failure = nullptr;
-  if (options.only != "light") failure = add_run(result, lab::run_whole_members(seed));
+  if (options.only != "light") failure = add_run(result, "whole/", lab::run_whole_members(seed));
   if (failure == nullptr && options.only != "whole") {
-    failure = add_run(result, lab::run_scenario(lab::draw_scenario(seed), {.seed = seed}));
+    failure =
+        add_run(result, "light/", lab::run_scenario(lab::draw_scenario(seed), {.seed = seed}));
     const bool shrinks = failure != nullptr && result.failures.size() <= shrunk_max;
     const auto made = shrinks ? make_small(*failure, options, progress) : Outcome<void>();
     if (!made) {
@@ -147,7 +178,7 @@ Outcome<ExitCode> simulate_swarm(const SimulateOptions& options) {
   }
   progress.hide();
   options.json ? print_json(swarm_json(result)) : print_swarm(result, options.only);
-  return result.failures.empty() ? ExitCode::done : ExitCode::refused;
+  return result.holds() ? ExitCode::done : ExitCode::refused;
 }
 
 }  // namespace rollcall::cli

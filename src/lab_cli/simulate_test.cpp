@@ -154,14 +154,15 @@ TEST(SimulateSwarmTest, TellsHowManyHold) {
   const Result result = simulate({"--swarm", "3", "--seed", "1"});
 
   EXPECT_EQ(result.status, 0) << result.out;
-  EXPECT_THAT(result.out, StartsWith("3 whole and 3 light clusters, "));
+  EXPECT_THAT(result.out, HasSubstr("\n3 whole and 3 light clusters, "));
+  EXPECT_THAT(result.out, testing::ContainsRegex("\nwhole/lookups +[1-9][0-9]* +[0-9]+\n"));
   EXPECT_THAT(result.out, HasSubstr(" of virtual time, seeds 1 to 3: all hold\n"));
 }
 
 TEST(SimulateSwarmTest, CountsOneClusterInTheSingular) {
   const Result result = simulate({"--swarm", "1", "--seed", "1", "--only", "whole"});
 
-  EXPECT_THAT(result.out, StartsWith("1 whole cluster, "));
+  EXPECT_THAT(result.out, HasSubstr("\n1 whole cluster, "));
 }
 
 TEST(SimulateSwarmTest, BeginsWithAFreshSeedEachTime) {

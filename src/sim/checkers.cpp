@@ -22,6 +22,7 @@ bool is_about_a_life(EventKind kind) {
 
 void EventOrderChecker::on_event(const Observation& observation) {
   Observer& observer = observer_of(observation.observer);
+  ++tally_.judged;
   check_sequence(observer, observation);
   const EventKind kind = observation.event.kind;
   const bool is_own = observation.event.name == world_.name(observation.observer.host);

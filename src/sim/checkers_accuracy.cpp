@@ -12,15 +12,17 @@ void AccuracyChecker::on_event(const Observation& observation) {
   if (observation.event.kind != core::EventKind::member_failed) return;
   first_said_.try_emplace({observation.event.life.id, observation.event.by}, observation.time);
   const auto target = world_.host_of(observation.event.life.id);
-  if (!target || has_gone_out(world_.node(*target))) return;  // that life is over indeed
-  failed_living_.insert(observation.event.life.id);
-  if (is_over_by_own_word(*target, observation)) return;
-  if (is_excused_by_trouble(*target, observation)) return;
-  if (!is_reachable(*target, observation.observer.host)) return;
-  if (!is_trusted(observation.event.by, *target)) return;
-  if (is_excused_by_a_cut(*target, observation)) return;
+  const bool is_over = !target || has_gone_out(world_.node(*target));
+  if (!is_over) failed_living_.insert(observation.event.life.id);
+  if (!tally_.judges_unless(!is_over && is_excused(*target, observation)) || is_over) return;
   falsely_failed_.insert(observation.event.life.id);
   violations_.add(observer_text(observation) + ": it runs, can be reached and was not paused");
+}
+
+bool AccuracyChecker::is_excused(HostId target, const Observation& observation) const {
+  return is_over_by_own_word(target, observation) || is_excused_by_trouble(target, observation) ||
+         !is_reachable(target, observation.observer.host) ||
+         !is_trusted(observation.event.by, target) || is_excused_by_a_cut(target, observation);
 }
 
 /// To stand aside is a verdict of its own, but not where others have passed one: that life is over

@@ -52,6 +52,7 @@ class AccuracyChecker : public Checker {
   [[nodiscard]] std::size_t false_failures() const { return falsely_failed_.size(); }
 
  private:
+  [[nodiscard]] bool is_excused(HostId target, const Observation& observation) const;
   [[nodiscard]] bool is_over_by_own_word(HostId target, const Observation& observation) const;
   [[nodiscard]] bool is_excused_by_trouble(HostId target, const Observation& observation) const;
   [[nodiscard]] bool is_excused_by_a_cut(HostId target, const Observation& observation) const;

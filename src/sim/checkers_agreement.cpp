@@ -10,15 +10,36 @@
 
 namespace rollcall::sim {
 
-void GapChecker::judge(const std::string& gap) {
-  const Instant since = std::max(since_, troubles_.still_since());
+bool GapChecker::are_together(HostId one, HostId other) const {
+  return world_.sound_since(one) && world_.sound_since(other) && world_.share_group(one, other) &&
+         !knows_end_of(world_.node(one), world_.node(other).life().id) &&
+         !knows_end_of(world_.node(other), world_.node(one).life().id);
+}
+
+void GapChecker::judge_each(const Difference& difference) {
+  std::vector<HostId> members = world_.running_hosts();
+  std::erase_if(members, [this](HostId host) { return has_gone_out(world_.node(host)); });
+  if (members.empty()) return;
+  const HostId calmest = std::ranges::min(members, {}, [this](HostId host) {
+    return world_.sound_since(host) ? troubles_.still_since(host) : never;
+  });
+  differs_since_.resize(world_.host_count());
+  for (const HostId host : members) {
+    const bool is_judged = host != calmest && tally_.judges_unless(!are_together(calmest, host));
+    judge(is_judged ? difference(calmest, host) : std::string(), differs_since_[index_of(host)],
+          troubles_.still_since(host));
+  }
+}
+
+void GapChecker::judge(const std::string& gap, Instant& since, Instant last_fault) {
+  since = std::max({since, since_, last_fault});
   const bool is_overdue = world_.now() - since > *bound_;
   if (!gap.empty() && is_overdue) {
     violations_.add(moment_text(world_.now()) + " no agreement since " + moment_text(since) + ": " +
                     gap);
   }
   // What was objected to is objected to again only after as long again.
-  if (gap.empty() || is_overdue) wait_anew();
+  if (gap.empty() || is_overdue) since = world_.now();
 }
 
 std::vector<HostId> AgreementChecker::members() const {
@@ -33,7 +54,10 @@ std::vector<HostId> AgreementChecker::members() const {
 }
 
 void AgreementChecker::look() {
-  if (bound_) judge(convergence_gap(world_, members()));
+  if (!bound_) return;
+  const std::vector<HostId> all = members();
+  tally_.judges_unless(all.empty());
+  judge(convergence_gap(world_, all), since_, troubles_.still_since());
 }
 
 }  // namespace rollcall::sim

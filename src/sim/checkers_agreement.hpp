@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -15,7 +16,7 @@
 namespace rollcall::sim {
 
 /// Expects that a difference between members lasts no longer than the bound after the last change
-/// of what they differ in, or the last trouble.
+/// of what they differ in, or the last fault that touched them.
 class GapChecker : public Checker {
  protected:
   GapChecker(std::string_view name, const World& world, const TroubleLog& troubles,
@@ -24,16 +25,26 @@ class GapChecker : public Checker {
         bound_(bound),
         troubles_(troubles) {}
 
-  /// At each look: how members differ; empty if they do not.
-  void judge(const std::string& gap);
+  /// Says how two members differ; empty if they do not.
+  using Difference = std::function<std::string(HostId, HostId)>;
+
+  /// Compares each member with the one that faults have spared longest. It excuses a member that is
+  /// in trouble, or apart from that one.
+  void judge_each(const Difference& difference);
+  /// Objects if the gap has lasted longer than the bound. `since` is when it opened, and is
+  /// updated.
+  void judge(const std::string& gap, Instant& since, Instant last_fault);
   /// Something has changed, or nothing can be asked: the bound counts from now.
   void wait_anew() { since_ = world_.now(); }
 
   std::optional<Duration> bound_;
-
- private:
   const TroubleLog& troubles_;
   Instant since_{};
+
+ private:
+  [[nodiscard]] bool are_together(HostId one, HostId other) const;
+
+  std::vector<Instant> differs_since_;  // by host
 };
 
 /// Members that nothing keeps from it agree with the truth and with one another, again and again:
@@ -47,6 +58,7 @@ class AgreementChecker : public GapChecker {
       : GapChecker("agreement", world, troubles, bound) {}
 
   void look();
+  [[nodiscard]] bool watches() const { return bound_.has_value(); }
 
  private:
   /// Empty while somebody is in trouble or apart.

@@ -15,11 +15,6 @@ std::optional<HostId> Checker::running(const std::string& name) const {
   return std::nullopt;
 }
 
-Duration pause_budget(const core::Config& config) {
-  return config.suspicion_time == Duration::zero() ? core::suspicion_time_auto
-                                                   : config.suspicion_time;
-}
-
 std::string observer_text(const Observation& observation) {
   return moment_text(observation.time) + " host " +
          std::to_string(index_of(observation.observer.host)) + " run " +

@@ -9,8 +9,10 @@
 #include "base/time.hpp"
 #include "core/membership/record.hpp"
 #include "core/node.hpp"
+#include "sim/bounds.hpp"
 #include "sim/checkers_violations.hpp"
 #include "sim/host_id.hpp"
+#include "sim/tally.hpp"
 #include "sim/world.hpp"
 
 /// What checkers have in common.
@@ -20,6 +22,7 @@ namespace rollcall::sim {
 class Checker {
  public:
   [[nodiscard]] const Violations& violations() const { return violations_; }
+  [[nodiscard]] const Tally& tally() const { return tally_; }
 
  protected:
   Checker(std::string_view name, const World& world) : world_(world), violations_(name) {}
@@ -29,10 +32,8 @@ class Checker {
 
   const World& world_;
   Violations violations_;
+  Tally tally_;
 };
-
-/// The pause that members tolerate.
-[[nodiscard]] Duration pause_budget(const core::Config& config);
 
 /// "12.000345 host 3 run 1: failed n4 …"
 std::string observer_text(const Observation& observation);

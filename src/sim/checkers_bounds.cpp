@@ -54,6 +54,7 @@ void BoundsChecker::look() {
   drained_at_.resize(world_.host_count());
   for (const HostId host : world_.hosts()) {
     if (!world_.is_running(host)) continue;
+    ++tally_.judged;
     check_queues(host);
     check_drains(host);
   }

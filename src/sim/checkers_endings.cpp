@@ -7,7 +7,6 @@
 
 #include "core/detector/fail_time.hpp"
 #include "core/detector/path_health.hpp"
-#include "schema/probe_pace.hpp"
 #include "sim/checkers.hpp"
 #include "sim/message_text.hpp"
 
@@ -54,8 +53,7 @@ double share_not_cut(const World& world, HostId observer) {
 
 Duration silence_bound(const core::Config& config, std::size_t members) {
   if (config.profile == core::Profile::swim) return swim_bound(config, members);
-  return 4 * schema::probe_pace::longest(config.probe_interval) + 4 * config.probe_timeout +
-         3 * pause_budget(config) + heartbeat_bound(config, members) + slack;
+  return bounds_of(config).silence + heartbeat_bound(config, members);
 }
 
 // --- CompletenessChecker ---------------------------------------------------------------------
@@ -107,8 +105,9 @@ bool CompletenessChecker::judge(Ending& ending) {
     const Duration allowed = bound(ending, observer);
     longest = std::max(longest, allowed);
     const Instant hears_since = tracks_[index_of(observer)].hears_since;
-    if (hears_since == never) continue;
-    const Instant since = std::max({ending.at, listed, hears_since, troubles_.calm_since()});
+    if (!tally_.judges_unless(hears_since == never)) continue;
+    const Instant since =
+        std::max({ending.at, listed, hears_since, troubles_.calm_since(observer)});
     if (world_.now() - since <= allowed || !ending.objected.insert(observer).second) continue;
     violations_.add(look_text(world_, observer) + "still lists a life of " +
                     world_.name(ending.host) + " that ended at " + moment_text(ending.at));
@@ -174,7 +173,7 @@ void DepartureChecker::on_verdict(const Observation& observation) {
   const auto by = running(observation.event.by);
   const bool could_know = could_hear(observation.observer.host, departure->second) &&
                           (!by || could_hear(*by, departure->second));
-  if (!could_know) {
+  if (!tally_.judges_unless(!could_know)) {
     failed_without_blame_.insert(life);
     return;
   }
@@ -187,7 +186,8 @@ void DepartureChecker::note_departure(const Observation& observation) {
   if (observation.event.name != world_.name(host)) return;
   const auto sound_since = world_.sound_since(host);
   const bool is_sound = sound_since && observation.time - *sound_since >= grace_;
-  if (is_sound) departures_.emplace(observation.event.life.id, Departure{observation.time, host});
+  if (!tally_.judges_unless(!is_sound)) return;
+  departures_.emplace(observation.event.life.id, Departure{observation.time, host});
 }
 
 bool DepartureChecker::could_hear(HostId member, const Departure& departure) const {

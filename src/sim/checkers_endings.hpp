@@ -33,7 +33,7 @@ struct EndingBounds {
 [[nodiscard]] Duration silence_bound(const core::Config& config, std::size_t members);
 
 /// Every end of a life is known, within its bound, to every member that could know: that has been
-/// sound and not alone for so long. Trouble of any kind (not the ends of other processes) starts
+/// sound and not alone for so long. A fault of that member, or of one of its paths, starts
 /// the time anew. Who hears of the life when it is over already, from one that could not know, has
 /// as long from then: it must not take that one's word for the end (PROTOCOL.md, "Nobody fails a
 /// member on hearsay").

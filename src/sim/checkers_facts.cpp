@@ -2,7 +2,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_facts.hpp"
 
-#include "sim/checkers_settings.hpp"
 #include "sim/message_text.hpp"
 
 namespace rollcall::sim {
@@ -31,15 +30,14 @@ std::string FactsChecker::other_word_than(HostId owner, HostId observer) const {
   return {};
 }
 
-std::string FactsChecker::first_gap(const std::vector<HostId>& members) const {
-  for (const HostId host : members) {
-    const core::FactTable& own = world_.node(host).members().facts();
-    const core::FactTable& first = world_.node(members.front()).members().facts();
-    if (own.digest() != first.digest()) {
-      return world_.name(members.front()) + " and " + world_.name(host) + " know different facts";
-    }
+std::string FactsChecker::gap(HostId one, HostId other) const {
+  const core::Node& first = world_.node(one);
+  const core::Node& second = world_.node(other);
+  if (std::min(first.config().protocol, second.config().protocol) < wire::protocol_with_facts) {
+    return {};
   }
-  return {};
+  if (first.members().facts().digest() == second.members().facts().digest()) return {};
+  return world_.name(one) + " and " + world_.name(other) + " know different facts";
 }
 
 void FactsChecker::look() {
@@ -50,16 +48,15 @@ void FactsChecker::look() {
   }
   if (changes != changes_) wait_anew();
   changes_ = changes;
-  std::vector<HostId> members = members_together(world_);
-  std::erase_if(members, [this](HostId host) {
-    return world_.node(host).config().protocol < wire::protocol_with_facts;
-  });
-  if (changes == 0 || members.empty()) return wait_anew();
-  for (const HostId host : members) {
-    const std::string wrong = other_word_than(host, members.front());
+  if (changes == 0) return wait_anew();
+  // Contents are dear to compare, and a wrong copy stays wrong.
+  const bool reads_contents = world_.now() >= next_reading_;
+  if (reads_contents) next_reading_ = world_.now() + std::chrono::seconds(1);
+  judge_each([&](HostId observer, HostId owner) {
+    const std::string wrong = reads_contents ? other_word_than(owner, observer) : std::string();
     if (!wrong.empty()) violations_.add(moment_text(world_.now()) + " " + wrong);
-  }
-  judge(first_gap(members));
+    return gap(observer, owner);
+  });
 }
 
 }  // namespace rollcall::sim

@@ -24,10 +24,11 @@ class FactsChecker : public GapChecker {
   void look();
 
  private:
-  [[nodiscard]] std::string first_gap(const std::vector<HostId>& members) const;
+  [[nodiscard]] std::string gap(HostId one, HostId other) const;
   [[nodiscard]] std::string other_word_than(HostId owner, HostId observer) const;
 
   std::uint64_t changes_ = 0;
+  Instant next_reading_{};
 };
 
 }  // namespace rollcall::sim

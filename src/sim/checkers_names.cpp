@@ -27,6 +27,7 @@ void NameChecker::on_event(const Observation& observation) {
   if (observation.event.kind != core::EventKind::member_join) return;
   const auto newcomer = world_.host_of(observation.event.life.id);
   if (!newcomer || *newcomer == observation.observer.host) return;
+  ++tally_.judged;
   know_hosts();
   for (const HostId holder : by_name_[observation.event.name]) {
     if (holder == *newcomer) continue;

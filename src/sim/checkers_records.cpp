@@ -97,6 +97,7 @@ const char* RecordChecker::objection(const core::Standing& before, const core::S
 }
 
 void RecordChecker::compare(HostId host, const core::Standing& before, const core::Record& now) {
+  ++tally_.judged;
   const char* why = objection(before, now.standing());
   if (why == nullptr) return;
   violations_.add(look_text(world_, host) + "lists " + record_text(now) + ": " + why);

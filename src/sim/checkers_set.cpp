@@ -82,14 +82,30 @@ void CheckerSet::compare_all() {
   }
 }
 
+std::vector<const Checker*> CheckerSet::watching() const {
+  if (!checks_all_) return {&accuracy_};
+  std::vector<const Checker*> all = {&order_, &accuracy_, &records_,  &completeness_, &departures_,
+                                     &names_, &bounds_,   &settings_, &facts_};
+  if (agreement_.watches()) all.push_back(&agreement_);
+  return all;
+}
+
 std::string CheckerSet::violations() {
-  if (!checks_all_) return accuracy_.violations().text();
-  compare_all();
-  look();
-  return order_.violations().text() + accuracy_.violations().text() + records_.violations().text() +
-         completeness_.violations().text() + departures_.violations().text() +
-         names_.violations().text() + bounds_.violations().text() + agreement_.violations().text() +
-         settings_.violations().text() + facts_.violations().text();
+  if (checks_all_) {
+    compare_all();
+    look();
+  }
+  std::string text;
+  for (const Checker* const checker : watching()) text += checker->violations().text();
+  return text;
+}
+
+Tallies CheckerSet::tallies() const {
+  Tallies all;
+  for (const Checker* const checker : watching()) {
+    all[checker->violations().checker()] = checker->tally();
+  }
+  return all;
 }
 
 }  // namespace rollcall::sim

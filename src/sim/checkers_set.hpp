@@ -35,9 +35,14 @@ class CheckerSet {
   /// All that the checkers object to, a line each that begins with the checker's name; empty when
   /// nothing. Looks a last time.
   [[nodiscard]] std::string violations();
+  [[nodiscard]] Tallies tallies() const;
+  /// Call it before and after a fault that may be over by the next look.
+  void note_faults() { troubles_.look(); }
+  [[nodiscard]] const TroubleLog& troubles() const { return troubles_; }
   [[nodiscard]] const AccuracyChecker& accuracy() const { return accuracy_; }
 
  private:
+  [[nodiscard]] std::vector<const Checker*> watching() const;
   void on_event(const Observation& observation);
   void before_datagram(HostId to);
   void look_at(HostId host);

@@ -16,24 +16,6 @@ std::string version_text(const World& world, HostId host) {
 
 }  // namespace
 
-std::vector<HostId> members_together(const World& world) {
-  std::vector<HostId> result;
-  for (const HostId host : world.hosts()) {
-    if (!world.is_running(host) || has_gone_out(world.node(host))) continue;
-    if (!world.sound_since(host)) return {};
-    if (!result.empty()) {
-      const core::Node& own = world.node(host);
-      const core::Node& first = world.node(result.front());
-      const bool are_together = world.share_group(host, result.front()) &&
-                                !knows_end_of(own, first.life().id) &&
-                                !knows_end_of(first, own.life().id);
-      if (!are_together) return {};
-    }
-    result.push_back(host);
-  }
-  return result;
-}
-
 void SettingsChecker::on_event(const Observation& observation) {
   if (observation.event.kind != core::EventKind::protocol_changed) return;
   const core::SettingsVersion& version = observation.event.settings.front().to.version;
@@ -51,17 +33,8 @@ std::string SettingsChecker::gap(HostId one, HostId other) const {
          (mine.version == theirs.version ? ", with other values" : "");
 }
 
-std::string SettingsChecker::first_gap() const {
-  const std::vector<HostId> all = members_together(world_);
-  for (const HostId host : all) {
-    std::string found = gap(all.front(), host);
-    if (!found.empty()) return found;
-  }
-  return {};
-}
-
 void SettingsChecker::look() {
-  judge(first_gap());
+  judge_each([this](HostId one, HostId other) { return gap(one, other); });
 }
 
 }  // namespace rollcall::sim

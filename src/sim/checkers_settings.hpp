@@ -12,9 +12,6 @@
 
 namespace rollcall::sim {
 
-/// Those who are in, if all are sound, together and list one another; else nobody.
-std::vector<HostId> members_together(const World& world);
-
 /// Members that nothing keeps from it have one version of the cluster's settings, no longer than
 /// the bound after the last change of them, the last trouble, or the moment when the last of them
 /// met; and one version means the same settings. Settings of one member alone (scope local) are
@@ -30,7 +27,6 @@ class SettingsChecker : public GapChecker {
  private:
   /// How two of them differ; empty if not.
   [[nodiscard]] std::string gap(HostId one, HostId other) const;
-  [[nodiscard]] std::string first_gap() const;
 
   core::SettingsVersion newest_;
 };

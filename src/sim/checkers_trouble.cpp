@@ -18,8 +18,8 @@ void TroubleLog::look() {
   last_look_ = world_.now();
 }
 
-void TroubleLog::calm_ends() {
-  calm_since_ = still_since_ = world_.now();
+void TroubleLog::calm_ends(Track& track) {
+  track.calm_since = track.still_since = calm_since_ = still_since_ = world_.now();
 }
 
 void TroubleLog::follow(HostId host) {
@@ -27,14 +27,14 @@ void TroubleLog::follow(HostId host) {
   const bool runs = world_.is_running(host);
   if (runs != track.ran || world_.run(host) != track.run) {
     track = {.run = world_.run(host), .ran = runs};
-    still_since_ = world_.now();
+    track.still_since = still_since_ = world_.now();
   }
   if (!runs) return;
   const core::Node& node = world_.node(host);
   if (node.life().id != track.life || node.phase() != track.phase) {
     track.life = node.life().id;
     track.phase = node.phase();
-    still_since_ = world_.now();
+    track.still_since = still_since_ = world_.now();
   }
   follow_soundness(track, world_.sound_since(host).has_value(), host);
 }
@@ -42,7 +42,7 @@ void TroubleLog::follow(HostId host) {
 void TroubleLog::follow_soundness(Track& track, bool is_sound, HostId host) {
   if (is_sound == track.was_sound) return;
   track.was_sound = is_sound;
-  calm_ends();
+  calm_ends(track);
   if (is_sound) {
     if (track.spell) track.spell->ended = world_.sound_since(host);
     return;
@@ -70,7 +70,10 @@ void TroubleLog::follow_paths() {
       Path& path = paths_[pair_index(HostId{low}, HostId{high})];
       const bool is_open = world_.are_connected(HostId{low}, HostId{high});
       const bool has_changed = is_open != path.is_open;
-      if (has_changed) calm_ends();
+      if (has_changed) {
+        calm_ends(tracks_[low]);
+        calm_ends(tracks_[high]);
+      }
       path.is_open = is_open;
       if (!is_open || has_changed) path.last_apart = world_.now();
     }
@@ -79,6 +82,25 @@ void TroubleLog::follow_paths() {
 
 std::optional<TroubleLog::Spell> TroubleLog::last_trouble(HostId host) const {
   return index_of(host) < tracks_.size() ? tracks_[index_of(host)].spell : std::nullopt;
+}
+
+Instant TroubleLog::calm_since(HostId host) const {
+  const bool is_followed = index_of(host) < tracks_.size() && tracks_.size() <= hosts_followed_max;
+  return is_followed ? tracks_[index_of(host)].calm_since : calm_since_;
+}
+
+Instant TroubleLog::still_since(HostId host) const {
+  if (index_of(host) >= tracks_.size()) return still_since_;
+  return std::max(calm_since(host), tracks_[index_of(host)].still_since);
+}
+
+Instant TroubleLog::last_touched(HostId one, HostId other) const {
+  Instant last = last_apart(one, other);
+  for (const HostId host : {one, other}) {
+    const auto spell = last_trouble(host);
+    if (spell) last = std::max(last, spell->ended.value_or(world_.now()));
+  }
+  return last;
 }
 
 Instant TroubleLog::last_apart(HostId one, HostId other) const {

@@ -49,6 +49,12 @@ class TroubleLog {
   [[nodiscard]] Instant calm_since() const { return calm_since_; }
   /// When anything last changed, beginnings and ends of processes and lives included.
   [[nodiscard]] Instant still_since() const { return still_since_; }
+  /// The same two for one host and its paths.
+  [[nodiscard]] Instant calm_since(HostId host) const;
+  [[nodiscard]] Instant still_since(HostId host) const;
+  /// When a fault last touched one of two running members, or the path between them. The beginning
+  /// of time if none did.
+  [[nodiscard]] Instant last_touched(HostId one, HostId other) const;
 
  private:
   struct Track {
@@ -58,13 +64,15 @@ class TroubleLog {
     core::Phase phase{};
     bool was_sound = true;
     std::optional<Spell> spell;
+    Instant calm_since{};
+    Instant still_since{};
   };
 
   void follow(HostId host);
   void follow_soundness(Track& track, bool is_sound, HostId host);
   void follow_paths();
   [[nodiscard]] static std::size_t pair_index(HostId one, HostId other);
-  void calm_ends();
+  void calm_ends(Track& track);
 
   const World& world_;
   std::vector<Track> tracks_;

@@ -21,6 +21,7 @@ class Violations {
   explicit Violations(std::string_view checker) : checker_(checker) {}
 
   void add(std::string text);
+  [[nodiscard]] const std::string& checker() const { return checker_; }
   [[nodiscard]] bool empty() const { return count_ == 0; }
   /// A line for each; empty when nothing was wrong.
   [[nodiscard]] std::string text() const;

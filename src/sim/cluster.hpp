@@ -30,7 +30,7 @@ struct ClusterOptions {
   /// Between two starts; zero starts all at once.
   Duration start_gap = 10ms;
   /// How long after its trouble a member may still be blamed for it.
-  Duration grace = 6s;
+  Duration grace = bounds_of(config).blame;
   /// Off for clusters so large that to follow every event and every change is too much: accuracy
   /// alone is checked then, at events alone, with the excuses of one who has not watched.
   bool checks_order = true;
@@ -38,9 +38,9 @@ struct ClusterOptions {
   EndingBounds endings{};
   std::optional<Duration> agreement{};
   /// How soon all must have the newest settings.
-  Duration settings = 20s;
+  Duration settings = bounds_of(config).spread;
   /// How soon all must know what others say of themselves.
-  Duration facts = 20s;
+  Duration facts = bounds_of(config).spread;
   Hosts hosts = Hosts::real;
 };
 
@@ -73,6 +73,7 @@ class Cluster {
   [[nodiscard]] const AccuracyChecker& accuracy() const { return checkers_.accuracy(); }
   /// All that the checkers object to; empty when nothing.
   [[nodiscard]] std::string violations() { return checkers_.violations(); }
+  [[nodiscard]] Tallies tallies() const { return checkers_.tallies(); }
 
  private:
   ClusterOptions options_;

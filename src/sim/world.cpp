@@ -418,7 +418,9 @@ const core::MemberTable* World::roster(HostId host) const {
 
 std::vector<core::Slot> World::take_changed_members(HostId host) {
   ROLLCALL_CHECK(is_running(host));
-  return process_at(host)->light.value().take_changed_members();
+  Process& process = *process_at(host);
+  return process.light ? process.light->take_changed_members()
+                       : process.whole->take_changed_members();
 }
 
 HostPort World::seed_of(HostId host) const {

@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "objections_test.hpp"
 #include "sim/agreement/trial.hpp"
 #include "simulation_test.hpp"
 
@@ -45,7 +46,7 @@ class AgreementCut : public testing::TestWithParam<std::uint64_t> {
 };
 
 TEST_P(AgreementCut, RemovesTenThatAreLostTogetherInOneView) {
-  Trial trial(steady(24), nobody);
+  CheckedTrial trial(steady(24), nobody);
   WholeCluster& world = trial.world();
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
@@ -64,7 +65,7 @@ TEST_P(AgreementCut, RemovesTenThatAreLostTogetherInOneView) {
 }
 
 TEST_P(AgreementCut, RemovesNobodyWhomLessThanAMajorityAccuses) {
-  Trial trial(steady(7), nobody);
+  CheckedTrial trial(steady(7), nobody);
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
   const std::uint64_t before = view(trial);
@@ -80,7 +81,7 @@ TEST_P(AgreementCut, RemovesNobodyWhomLessThanAMajorityAccuses) {
 }
 
 TEST_P(AgreementCut, LetsARemovedLiveMemberComeBackAsANewLife) {
-  Trial trial(steady(5), nobody);
+  CheckedTrial trial(steady(5), nobody);
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
   WholeCluster& world = trial.world();
@@ -99,7 +100,7 @@ TEST_P(AgreementCut, LetsARemovedLiveMemberComeBackAsANewLife) {
 }
 
 TEST_P(AgreementCut, LetsNobodyDecideWithoutAMajority) {
-  Trial trial(steady(6), nobody);
+  CheckedTrial trial(steady(6), nobody);
   trial.begin();
   ASSERT_TRUE(is_formed(trial)) << trial.missing();
   WholeCluster& world = trial.world();

@@ -14,11 +14,8 @@ class AgreementTrial : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(AgreementTrial, HoldsWhatMustHoldAndRecovers) {
   const TrialResult result = run_drawn_trial(GetParam());
-  EXPECT_EQ(result.violations, "");
-  // The search for an order of what clients were told is given up after so many steps. That is no
-  // objection, and all other checkers have looked; but it is no proof either, so it is not counted
-  // as one. That it stays rare is asserted below.
-  if (!result.undecided.empty()) GTEST_SKIP() << "no order was found in time: " << result.undecided;
+  EXPECT_EQ(result.violations, "") << result.setup;
+  EXPECT_EQ(result.undecided, "");
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, AgreementTrial, testing::ValuesIn(seeds(200)), seed_name);
@@ -38,11 +35,11 @@ TEST(AgreementTrialReplay, GoesTheSameWayAgain) {
 /// That drawn trials reach what they are for.
 TEST(AgreementTrialReach, FaultsLeadToElectionsSnapshotsExpiriesAndCuts) {
   TrialCounts sum;
-  std::size_t decided = 0;
+  Tallies tallies;
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     const TrialResult result = run_drawn_trial(seed);
     const TrialCounts& counts = result.counts;
-    decided += result.undecided.empty() && !result.needs_recovery ? 1U : 0U;
+    add_tallies(tallies, result.tallies);
     sum.committed += counts.committed;
     sum.terms += counts.terms;
     sum.restored += counts.restored;
@@ -54,7 +51,7 @@ TEST(AgreementTrialReach, FaultsLeadToElectionsSnapshotsExpiriesAndCuts) {
     sum.changes += counts.changes;
   }
 
-  EXPECT_EQ(decided, 20U);
+  EXPECT_EQ(never_judged(tallies), std::vector<std::string>());
   EXPECT_GT(sum.committed, 2000U);
   EXPECT_GT(sum.terms, 50U);
   EXPECT_GT(sum.restored, 30U);

@@ -19,7 +19,6 @@ class ClusterLeaderChoice : public testing::Test, protected LogScript {
     }
     ASSERT_TRUE(gets_voters({0, 3, 4}));
   }
-  void TearDown() override { EXPECT_EQ(checkers.text(), ""); }
 
   [[nodiscard]] Members leaders_so_far() const {
     Members leaders;

@@ -42,8 +42,7 @@ class ElectionSwarm {
     heal_clients();
     run_for(2s + ttl_ / 2);
     const bool works = run_until([this] { return somebody_works(); }, 10s + 2 * ttl_);
-    return checkers_.objections() + cluster_objections() +
-           (works ? "" : "nobody works in the end\n");
+    return checkers_.objections() + (works ? "" : "nobody works in the end\n");
   }
 
  private:
@@ -61,17 +60,6 @@ class ElectionSwarm {
   template <class Value>
   Value one_of(std::initializer_list<Value> values) {
     return values.begin()[prng_.below(values.size())];
-  }
-
-  /// Without the checker of cuts: it expects a removal to be committed within seconds, and here one
-  /// can wait in the log for a whole outage.
-  [[nodiscard]] std::string cluster_objections() const {
-    std::string objections;
-    std::istringstream lines(script_.checkers.text());
-    for (std::string line; std::getline(lines, line);) {
-      if (!line.starts_with("cuts:")) objections += line + "\n";
-    }
-    return objections;
   }
 
   // --- Programs ----------------------------------------------------------------------------------

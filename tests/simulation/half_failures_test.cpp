@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "log_script_test.hpp"
+#include "objections_test.hpp"
 #include "sim/agreement/trial.hpp"
 
 namespace rollcall::sim::agreement {
@@ -28,7 +29,6 @@ class HalfFailure : public testing::TestWithParam<std::uint64_t>, public LogScri
     ASSERT_TRUE(converges());
     ASSERT_EQ(voters(), (Members{0, 1, 2}));
   }
-  void TearDown() override { EXPECT_EQ(checkers.text(), ""); }
 
   [[nodiscard]] std::size_t leader() const { return world.leader().value(); }
   [[nodiscard]] std::size_t other_voter(std::size_t which = 1) const {
@@ -311,8 +311,7 @@ TEST(LastSurvivor, NamesTheMissingVotersAndStopsOfferingTheirServices) {
 }
 
 TEST(HalfFailureTrial, ALeaderOfTheClusterThatIsCutOffStopsNamingItself) {
-  Trial trial({.members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1},
-              {.excuses_known_faults = false});
+  CheckedTrial trial({.members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1});
   WholeCluster& world = trial.world();
   trial.begin();
   ASSERT_TRUE(world.run_until([&] { return trial.missing().empty(); }, 20s));

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "core/facts/tags.hpp"
-#include "core/membership/fake_notary_test.hpp"
+#include "core/membership/fake_notary.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim {

@@ -30,9 +30,7 @@ class KnownFault : public testing::Test {
     return trial_.violations();
   }
 
-  Trial trial_{{.members = 5, .voter_replace_after = 30s},
-               {.clients = 0, .groups = 1},
-               {.excuses_known_faults = false}};
+  Trial trial_{{.members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1}};
   WholeCluster& world_ = trial_.world();
 };
 

@@ -210,7 +210,6 @@ class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {
     }));
     ASSERT_EQ(client_.failed_claims(), 0);
   }
-  void TearDown() override { EXPECT_EQ(script_.checkers.text(), ""); }
 
   void pause_for(Duration time) {
     script_.world.pause(0);

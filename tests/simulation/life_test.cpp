@@ -10,6 +10,7 @@
 
 #include <gtest/gtest.h>
 
+#include "objections_test.hpp"
 #include "sim/agreement/hard_life.hpp"
 #include "simulation_test.hpp"
 
@@ -41,8 +42,8 @@ TEST_P(LifeTrial, GivesNoNumberOfAViewAgainWhenTwoLogsMeet) {
 
 /// A member on a new disk and one without a vote used to renew each other's word of the leader.
 TEST_P(LifeTrial, IsSoonUnreadyWhenAllVotersAreAway) {
-  Trial trial({.seed = GetParam(), .members = 4, .beginning = Beginning::each},
-              {.clients = 0, .groups = 1});
+  CheckedTrial trial({.seed = GetParam(), .members = 4, .beginning = Beginning::each},
+                     {.clients = 0, .groups = 1});
   WholeCluster& world = trial.world();
   trial.begin();
   world.run_for(15s);
@@ -69,7 +70,7 @@ TEST(LifeReach, OneMemberIsLostAndManyAreRestarted) {
     gaps.insert(gaps.end(), result.gaps.begin(), result.gaps.end());
     restarts += result.restarts;
     rotations += result.trial.counts.keys_removed;
-    promises += result.trial.counts.promises_checked;
+    promises += result.trial.tallies.at("lookups").judged;
   }
   ASSERT_GT(gaps.size(), 20U);
   EXPECT_GT(restarts, 100U);

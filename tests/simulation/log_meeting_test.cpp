@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// Clusters that began their logs apart, and meet. The checkers know of one log only, so they are
-// not asked; run_meeting() looks at the numbers of views.
+// Clusters that began their logs apart, and meet. run_meeting() looks at the numbers of views.
 #include <gmock/gmock.h>
 
 #include "log_script_test.hpp"
@@ -14,6 +13,7 @@ namespace {
 class LogMeeting : public testing::Test, protected LogScript {
  protected:
   void SetUp() override {
+    checkers.allow_several_logs();
     old_ = begin(100);
     young_ = begin(5);
     world.add({.can_vote = false, .has_seeds = false});

@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include "objections_test.hpp"
 #include "sim/agreement/checkers.hpp"
 #include "sim/agreement/whole_cluster.hpp"
 
@@ -16,7 +17,7 @@ namespace rollcall::sim::agreement {
 /// Members by their numbers.
 using Members = std::set<std::size_t>;
 
-/// Whole members that a test adds and disturbs one by one, with the checkers watching.
+/// Whole members that a test adds and disturbs one by one. Any objection fails the test.
 class LogScript {
  public:
   explicit LogScript(WholeOptions options = {.seed = 7, .voter_replace_after = 5s})
@@ -26,6 +27,7 @@ class LogScript {
       if (seen.event.kind == EventType::protocol_warning) warnings += seen.event.message + "\n";
     });
   }
+  ~LogScript() { fail_on_objections(checkers); }
 
   std::size_t start(const MachineOptions& options = {}) {
     const std::size_t member = world.add(options);

@@ -17,8 +17,6 @@ const MachineOptions voteless{.can_vote = false};
 
 class LogTest : public testing::Test, protected LogScript {
  protected:
-  void TearDown() override { EXPECT_EQ(checkers.text(), ""); }
-
   /// 0 began; 1 and 2 joined, and then so many members that cannot vote.
   void three_voters(int followers = 0) {
     start({.begins_alone = true});

@@ -4,6 +4,7 @@
 
 #include "core/facts/tags.hpp"
 #include "member/log/system_tags.hpp"
+#include "objections_test.hpp"
 #include "sim/agreement/trial.hpp"
 #include "simulation_test.hpp"
 
@@ -15,14 +16,13 @@ class Lookups : public testing::Test {
  protected:
   explicit Lookups(const Tags& tags = WholeOptions().tags, std::uint64_t seed = 1)
       : trial_({.seed = seed, .members = 5, .voter_replace_after = 30s, .tags = tags},
-               {.clients = 0, .groups = 1}, {.excuses_known_faults = false}) {}
+               {.clients = 0, .groups = 1}) {}
 
   void SetUp() override {
     trial_.begin();
     ASSERT_TRUE(world_.run_until([this] { return trial_.missing().empty(); }, 20s));
     world_.run_for(15s);
   }
-  void TearDown() override { EXPECT_EQ(trial_.violations(), ""); }
 
   /// How many others offer the services of that member.
   [[nodiscard]] std::size_t offering(std::size_t owner) const {
@@ -43,7 +43,7 @@ class Lookups : public testing::Test {
     world_.leave(member);
   }
 
-  Trial trial_;
+  CheckedTrial trial_;
   WholeCluster& world_ = trial_.world();
 };
 

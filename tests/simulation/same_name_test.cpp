@@ -1,8 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 //
-// Two clusters that are both called "default". The checkers know of one log only, and are not
-// asked.
+// Two clusters that are both called "default".
 #include <gmock/gmock.h>
 
 #include "log_script_test.hpp"
@@ -16,6 +15,7 @@ class SameName : public testing::TestWithParam<std::uint64_t>, protected LogScri
   SameName() : LogScript({.seed = GetParam()}) {}
 
   void SetUp() override {
+    checkers.allow_several_logs();
     for (const std::size_t first : {0U, 3U}) {
       start({.begins_alone = true, .has_seeds = false});
       start({.has_seeds = false, .seeds = {first}});

@@ -21,7 +21,6 @@ class Scaling : public testing::TestWithParam<std::uint64_t>, public LogScript {
     ASSERT_TRUE(gets_voters({0, 1, 2}));
     ASSERT_TRUE(write(0, 60));
   }
-  void TearDown() override { EXPECT_EQ(checkers.text(), ""); }
 
   void add(int count, const MachineOptions& options = {}) {
     for (; count > 0; --count) start(options);

@@ -29,7 +29,6 @@ class Views : public testing::TestWithParam<std::uint64_t> {
     world().run_for(5s);
     ASSERT_EQ(world().leader(), 0U);
   }
-  void TearDown() override { EXPECT_EQ(script_->checkers.text(), ""); }
 
   WholeCluster& world() { return script_->world; }
   registry::View view_at(std::size_t member) {

@@ -9,7 +9,7 @@
 
 #include <gmock/gmock.h>
 
-#include "core/membership/fake_notary_test.hpp"
+#include "core/membership/fake_notary.hpp"
 #include "core/node.hpp"
 #include "wire/datagram.hpp"
 #include "wire/stream.hpp"

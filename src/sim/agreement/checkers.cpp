@@ -3,13 +3,51 @@
 #include "sim/agreement/checkers.hpp"
 
 #include <algorithm>
+#include <array>
+
+#include "base/check.hpp"
+#include "sim/cluster.hpp"
 
 namespace rollcall::sim::agreement {
+
+namespace {
+
+constexpr auto checkers_of_one_log =
+    std::to_array<std::string_view>({"log", "leaders", "views", "leases", "checks", "cuts",
+                                     "watches", "linearizability", "ready", "one-leader"});
+constexpr auto other_checkers = std::to_array<std::string_view>(
+    {"writes", "lookups", "fork", "liveness", "durability", "user-events", "queries"});
+
+}  // namespace
 
 void Checkers::watch(WholeCluster& world, const WholeOptions& options) {
   world_ = &world;
   options_ = options;
   reference_.emplace(world.cluster());
+  bounds_ = bounds_of(options.config, options.election_timeout);
+  membership_ =
+      std::make_unique<CheckerSet>(world.world(), ClusterOptions{.config = options.config});
+  for (const std::string_view checker : checkers_of_one_log) tallies_.emplace(checker, Tally());
+  for (const std::string_view checker : other_checkers) tallies_.emplace(checker, Tally());
+}
+
+Duration Checkers::allowed(Duration bound) const {
+  constexpr double million = 1e6;
+  constexpr int round_trips = 4;
+  const double slowest = 1 - static_cast<double>(options_.drift_ppm_max) / million;
+  return scaled(bound, 1 / slowest) + round_trips * 2 * (options_.distance + options_.delay_max);
+}
+
+Tally& Checkers::tally(std::string_view checker) {
+  const auto found = tallies_.find(checker);
+  ROLLCALL_CHECK(found != tallies_.end());
+  return found->second;
+}
+
+Tallies Checkers::tallies() const {
+  Tallies all = tallies_;
+  add_tallies(all, membership_->tallies());
+  return all;
 }
 
 std::string Checkers::name(Run run) const {
@@ -21,13 +59,14 @@ std::string Checkers::time() const {
 }
 
 void Checkers::object(std::string_view checker, const std::string& text) {
+  if (has_several_logs_ && std::ranges::count(checkers_of_one_log, checker) > 0) return;
   violations_.try_emplace(std::string(checker), checker).first->second.add(time() + text);
 }
 
 std::string Checkers::text() const {
   std::string text;
   for (const auto& [checker, violations] : violations_) text += violations.text();
-  return text;
+  return text + membership_->violations();
 }
 
 void Checkers::on_broken(Run run, const std::string& what) {
@@ -42,6 +81,7 @@ const registry::ViewDelta* Checkers::view(const std::string& group, std::uint64_
 // --- what each process shows -------------------------------------------------------------------
 void Checkers::on_changed(Run run, const std::vector<registry::ViewDelta>& changes) {
   Given& given = given_[run];
+  tally("views").judged += changes.size();
   for (const registry::ViewDelta& delta : changes) {
     const std::string what = delta.group + " view " + std::to_string(delta.number);
     const registry::ViewDelta* const known = view(delta.group, delta.number);

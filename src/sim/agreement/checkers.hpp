@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -18,7 +19,10 @@
 #include "sim/agreement/history.hpp"
 #include "sim/agreement/observer.hpp"
 #include "sim/agreement/whole_cluster.hpp"
+#include "sim/bounds.hpp"
+#include "sim/checkers_set.hpp"
 #include "sim/checkers_violations.hpp"
+#include "sim/tally.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -36,7 +40,6 @@ struct TrialCounts {
   /// Of the operator.
   std::size_t changes = 0;
   std::size_t keys_removed = 0;
-  std::size_t promises_checked = 0;  // without an excuse
   Duration simulated{};
 };
 /// What must hold after every input, whatever happens to members:
@@ -56,10 +59,19 @@ struct TrialCounts {
 /// cuts:    a life is removed as failed only if so many observers held it for failed as make a
 ///          majority of those who surely had a voice (or CutConfig::high, where that is less).
 /// broken:  what no code may do, whatever happens to it (Observer::on_broken()).
+///
+/// The checkers of membership (CheckerSet) watch too.
 class Checkers final : public Observer {
  public:
   /// Before anything starts.
   void watch(WholeCluster& world, const WholeOptions& options);
+  /// For a world that has more than one Raft log on purpose. The rules that assume one history no
+  /// longer object.
+  void allow_several_logs() { has_several_logs_ = true; }
+  [[nodiscard]] const Bounds& bounds() const { return bounds_; }
+  /// A bound plus what the manual adds to it: the clocks' drift and the distance.
+  [[nodiscard]] Duration allowed(Duration bound) const;
+  [[nodiscard]] CheckerSet& membership() { return *membership_; }
   /// The next moment of the world's history.
   Moment next_moment() { return ++moment_; }
   [[nodiscard]] History& history() { return history_; }
@@ -77,9 +89,16 @@ class Checkers final : public Observer {
   [[nodiscard]] const registry::Registry& reference() const { return *reference_; }
   [[nodiscard]] const registry::ViewDelta* view(const std::string& group,
                                                 std::uint64_t number) const;
+  /// When the first command after that index was committed; never if there is none.
+  [[nodiscard]] Instant next_commit(std::uint64_t index) const {
+    const auto next = ledger_.upper_bound(index);
+    return next == ledger_.end() ? never : next->second.seen;
+  }
   void check_no_gaps();
   /// A line for each objection.
   [[nodiscard]] std::string text() const;
+  [[nodiscard]] Tally& tally(std::string_view checker);
+  [[nodiscard]] Tallies tallies() const;
   void object(std::string_view checker, const std::string& text);
 
   /// Clients, the operator and the promises add theirs.
@@ -119,16 +138,20 @@ class Checkers final : public Observer {
   void check_lease(const registry::LeaseName& lease, const registry::Member& member,
                    registry::Cause cause);
   void check_expiry(const registry::LeaseName& lease, const registry::Member& member);
-  void on_change(const registry::ChangeCluster& change, std::uint64_t term);
-  void check_removal(const registry::ClusterRemoval& removal, std::size_t leader);
-  [[nodiscard]] std::size_t sure_voices(std::size_t leader) const;
-  [[nodiscard]] std::size_t accusers(std::size_t subject, const Life& life) const;
+  void on_change(const registry::ChangeCluster& change, const consensus::Committed& committed);
+  void check_removal(const registry::ClusterRemoval& removal, std::size_t leader, Instant decided);
+  [[nodiscard]] std::size_t sure_voices(std::size_t leader, Instant decided) const;
+  [[nodiscard]] std::size_t accusers(std::size_t subject, const Life& life, Instant decided) const;
 
   [[nodiscard]] std::string name(Run run) const;
   [[nodiscard]] std::string time() const;
 
   WholeCluster* world_ = nullptr;
   WholeOptions options_;
+  Bounds bounds_;
+  std::unique_ptr<CheckerSet> membership_;
+  Tallies tallies_;
+  bool has_several_logs_ = false;
   Moment moment_ = 0;
   History history_;
   std::map<std::string, Violations, std::less<>> violations_;
@@ -140,6 +163,8 @@ class Checkers final : public Observer {
   std::map<std::uint64_t, Run> leaders_;       // who said so to readers, by term
   std::map<std::uint64_t, Run> raft_leaders_;  // who acted so
   std::map<GroupMember, Instant> renewed_;     // the call of the latest heartbeat
+  /// When the log of a leader first ended at a term and an index.
+  std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> appended_;
   std::set<registry::LeaseName> failed_checks_;
   std::set<GroupMember> removals_;
   TrialCounts counts_;

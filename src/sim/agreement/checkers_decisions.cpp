@@ -26,6 +26,7 @@ void Checkers::on_evict(const registry::Evict& evict) {
 void Checkers::check_lease(const registry::LeaseName& lease, const registry::Member& member,
                            registry::Cause cause) {
   const std::string who = lease.id + " in " + lease.group;
+  ++tally(cause == registry::Cause::expired ? "leases" : "checks").judged;
   switch (cause) {
     case registry::Cause::expired:
       ++counts_.expired;
@@ -58,24 +59,30 @@ void Checkers::check_expiry(const registry::LeaseName& lease, const registry::Me
                        (begun == joined ? "granted" : "renewed"));
 }
 
-void Checkers::on_change(const registry::ChangeCluster& change, std::uint64_t term) {
-  const auto leader = leaders_.find(term);
+void Checkers::on_change(const registry::ChangeCluster& change,
+                         const consensus::Committed& committed) {
+  const auto leader = leaders_.find(committed.term);
+  // An entry can wait in the log for a whole outage before it is committed.
+  const auto appended = appended_.lower_bound({committed.term, committed.index});
+  const Instant decided = appended == appended_.end() ? world_->now() : appended->second;
   for (const registry::ClusterRemoval& removal : change.removed) {
     const registry::Member* const member = reference_->cluster().find(removal.id);
     if (member == nullptr || member->spec.life != removal.life) continue;
     ++counts_.cuts;
     if (removal.cause != registry::Cause::failed || leader == leaders_.end()) continue;
-    check_removal(removal, leader->second.member);
+    check_removal(removal, leader->second.member, decided);
   }
 }
 
-void Checkers::check_removal(const registry::ClusterRemoval& removal, std::size_t leader) {
+void Checkers::check_removal(const registry::ClusterRemoval& removal, std::size_t leader,
+                             Instant decided) {
+  ++tally("cuts").judged;
   const auto subject = world_->find(removal.id);
   if (!subject) return object("cuts", removal.id + " was removed, who is no member");
   const std::size_t others = std::max<std::size_t>(1, reference_->cluster().size() - 1);
   const std::size_t needed =
-      std::min({registry::CutConfig().high, sure_voices(leader) / 2 + 1, others});
-  const std::size_t found = accusers(*subject, removal.life);
+      std::min({registry::CutConfig().high, sure_voices(leader, decided) / 2 + 1, others});
+  const std::size_t found = accusers(*subject, removal.life, decided);
   if (found >= needed) return;
   object("cuts", removal.id + " life " + std::to_string(removal.life.boot) + " (now " +
                      std::to_string(world_->life(*subject).boot) +
@@ -84,8 +91,8 @@ void Checkers::check_removal(const registry::ClusterRemoval& removal, std::size_
 }
 
 /// Members of the view whom the leader has held for live all the time, and itself.
-std::size_t Checkers::sure_voices(std::size_t leader) const {
-  // Longer ago than any decision that is committed only now could have been made.
+std::size_t Checkers::sure_voices(std::size_t leader, Instant decided) const {
+  // A member that has just come or returned may have no voice yet.
   constexpr Duration margin = std::chrono::seconds(6);
   std::size_t voices = 0;
   for (std::size_t member = 0; member < world_->size(); ++member) {
@@ -93,20 +100,19 @@ std::size_t Checkers::sure_voices(std::size_t leader) const {
     if (known == nullptr || known->spec.life != world_->life(member)) continue;
     const Verdicts& verdicts = world_->verdicts();
     const Instant since = verdicts.live_since(leader, member);
-    const bool is_heard = since != never && world_->now() - since >= margin;
+    const bool is_heard = since != never && decided - since >= margin;
     const Instant accused = verdicts.accused(leader, member, known->spec.life, world_->now());
-    const bool is_doubted = accused != never && world_->now() - accused <= margin;
+    const bool is_doubted = accused != never && decided - accused <= margin;
     if (member == leader || (is_heard && !is_doubted)) ++voices;
   }
   return voices;
 }
 
-std::size_t Checkers::accusers(std::size_t subject, const Life& life) const {
-  const Duration memory = registry::CutConfig().report_lifetime + std::chrono::seconds(6);
+std::size_t Checkers::accusers(std::size_t subject, const Life& life, Instant decided) const {
   std::size_t count = 0;
   for (std::size_t observer = 0; observer < world_->size(); ++observer) {
     const Instant when = world_->verdicts().accused(observer, subject, life, world_->now());
-    if (when != never && world_->now() - when <= memory) ++count;
+    if (when != never && decided - when <= bounds_.report) ++count;
   }
   return count;
 }

@@ -11,6 +11,7 @@ namespace rollcall::sim::agreement {
 
 void Checkers::on_committed(Run run, const consensus::Committed& committed) {
   Given& given = given_[run];
+  ++tally("log").judged;
   if (committed.index <= given.last) {
     object("log", name(run) + " was given index " + std::to_string(committed.index) + " after " +
                       std::to_string(given.last));
@@ -44,7 +45,7 @@ void Checkers::on_new_entry(const consensus::Committed& committed) {
   if (const auto command = registry::decode_command(committed.command)) {
     if (const auto* const evict = std::get_if<registry::Evict>(&command->action)) on_evict(*evict);
     if (const auto* const change = std::get_if<registry::ChangeCluster>(&command->action)) {
-      on_change(*change, committed.term);
+      on_change(*change, committed);
     }
   }
   const auto applied = reference_->apply(
@@ -90,6 +91,7 @@ void Checkers::on_leadership(Run run, const consensus::Leadership& leadership) {
 
 void Checkers::note_leader(Run run, std::uint64_t term, std::map<std::uint64_t, Run>& leaders) {
   const auto [known, is_new] = leaders.try_emplace(term, run);
+  if (is_new) ++tally("leaders").judged;
   if (is_new || known->second == run) return;
   object("leaders",
          name(run) + " and " + name(known->second) + " lead in term " + std::to_string(term));
@@ -101,6 +103,8 @@ void Checkers::on_settled(Run run) {
   const raft::Raft* const raft = world_->log(run.member)->replica().raft();
   if (raft != nullptr && raft->role() == raft::Role::leader) {
     note_leader(run, raft::number(raft->term()), raft_leaders_);
+    appended_.try_emplace({raft::number(raft->term()), raft::number(raft->last().index)},
+                          world_->now());
   }
   compare(run, given_[run]);
 }

@@ -54,7 +54,7 @@ void Clients::begin() {
 
 void Clients::think(std::size_t number, std::uint64_t operation, Duration time) {
   world_.after(time, [this, number, operation] {
-    if (clients_[number].operation == operation) act(number);
+    if (!are_stopped_ && clients_[number].operation == operation) act(number);
   });
 }
 

@@ -40,6 +40,7 @@ class Clients {
   void begin();
   /// From now on nobody does anything but what it takes to be where it wants to be.
   void calm_down() { are_calm_ = true; }
+  void stop() { are_stopped_ = true; }
   /// Empty, or who is where it should not be, or is not where it should be.
   [[nodiscard]] std::string missing() const;
 
@@ -85,6 +86,7 @@ class Clients {
   ClientOptions options_;
   std::vector<Client> clients_;
   bool are_calm_ = false;
+  bool are_stopped_ = false;
 };
 
 }  // namespace rollcall::sim::agreement

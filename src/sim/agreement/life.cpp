@@ -52,7 +52,7 @@ class OrdinaryLife {
       goes_on = is_soon_ready(event);
       world_.run_for(prng_.between(0s, 30s));
     }
-    trial_.end(2min);
+    trial_.end();
     result_.trial = trial_.result();
     return std::move(result_);
   }

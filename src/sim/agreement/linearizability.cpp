@@ -43,8 +43,9 @@ class OperationSet {
 /// The search for an order of one group's operations: by depth, with a way back.
 class Search {
  public:
-  explicit Search(std::span<const Operation> operations)
+  Search(std::span<const Operation> operations, const MayMakeView& may_make)
       : operations_(operations),
+        may_make_(may_make),
         calls_(operations.size()),
         returns_(operations.size()),
         done_(operations.size()) {
@@ -105,6 +106,7 @@ class Search {
   [[nodiscard]] std::string why() const;
 
   std::span<const Operation> operations_;
+  const MayMakeView& may_make_;
   std::vector<Event> calls_;
   std::vector<Event> returns_;
   /// The one before of those that asked for the same and were told nothing.
@@ -179,6 +181,8 @@ bool Search::choose(Event& call) {
   if (!next) return false;
   // Without an answer and without an effect it explains nothing.
   if (!operation.outcome && *next == model_) return false;
+  const bool is_guess = !operation.outcome && next->number != model_.number;
+  if (is_guess && may_make_ && !may_make_(operation, next->number)) return false;
   const auto number = number_told(operation);
   if (number) numbers_left_.erase(numbers_left_.find(*number));
   done_.flip(call.operation);
@@ -253,13 +257,13 @@ std::string Search::why() const {
 }  // namespace
 
 Linearizability check_linearizability(const std::vector<Operation>& operations,
-                                      std::size_t steps_max) {
+                                      std::size_t steps_max, const MayMakeView& may_make) {
   Linearizability all;
   const std::span<const Operation> rest(operations);
   for (std::size_t begin = 0; begin < rest.size();) {
     std::size_t end = begin;
     while (end < rest.size() && rest[end].group == rest[begin].group) ++end;
-    const Linearizability one = Search(rest.subspan(begin, end - begin)).run(steps_max);
+    const Linearizability one = Search(rest.subspan(begin, end - begin), may_make).run(steps_max);
     if (one.verdict == Linearizability::Verdict::broken) return one;
     if (one.verdict == Linearizability::Verdict::undecided) all = one;
     begin = end;

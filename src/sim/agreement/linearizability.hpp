@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,12 @@ struct Linearizability {
   std::string why;
 };
 
+inline constexpr std::size_t search_steps_max = 2'000'000;
+
+/// Whether an operation without an answer may be what made the view with that number. It only
+/// narrows the search: an order that is found is valid whatever this says.
+using MayMakeView = std::function<bool(const Operation&, std::uint64_t number)>;
+
 /// Whether each operation can have happened at one moment between its call and its answer, so that
 /// everybody was told what GroupModel says. Operations without an answer may happen at any moment
 /// after their call, or never.
@@ -33,6 +40,7 @@ struct Linearizability {
 ///          verifying concurrent objects", 1993; Lowe, "Testing for linearizability", 2017, for
 ///          what was tried before being remembered.
 [[nodiscard]] Linearizability check_linearizability(const std::vector<Operation>& operations,
-                                                    std::size_t steps_max = 2'000'000);
+                                                    std::size_t steps_max = search_steps_max,
+                                                    const MayMakeView& may_make = {});
 
 }  // namespace rollcall::sim::agreement

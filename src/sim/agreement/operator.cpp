@@ -29,6 +29,12 @@ void Operator::begin(Duration interval) {
   }
 }
 
+void Operator::found(std::size_t member) {
+  if (checkers_.reference().index() > 0) return;
+  if (world_.log(member) != nullptr) world_.log(member)->found(10s);
+  world_.after(1s, [this, member] { found(member); });
+}
+
 void Operator::change_service(std::size_t member) {
   const std::string id = "checkout-api-" + std::to_string(prng_.below(3));
   const bool adds = !world_.local(member).services().contains(id);
@@ -118,7 +124,9 @@ void Operator::on_member_start(std::size_t member) {
   given_.erase(member);
   Acknowledged& acknowledged = acknowledged_[member];
   const std::uint64_t directory = world_.machine(member).directories;
-  if (acknowledged.directory != directory) acknowledged = {directory};
+  const bool has_new_disk = acknowledged.directory != directory;
+  if (acknowledged.directory != 0) checkers_.tally("durability").judges_unless(has_new_disk);
+  if (has_new_disk) acknowledged = {directory};
   const member::LocalMember& local = world_.local(member);
   const auto object = [&](const std::string& what) {
     checkers_.object("durability",
@@ -139,9 +147,11 @@ void Operator::on_member_effect(std::size_t member, const member::Effect& effect
     const std::uint64_t number = std::stoull(event->event.payload);
     const std::uint64_t last =
         std::exchange(given_[member].last_events[event->sender.life.id], number);
+    ++checkers_.tally("user-events").judged;
     if (number > last) return;
-    checkers_.object("events", world_.name(member) + " is given event " + std::to_string(number) +
-                                   " of " + event->sender.name + " after " + std::to_string(last));
+    checkers_.object("user-events", world_.name(member) + " is given event " +
+                                        std::to_string(number) + " of " + event->sender.name +
+                                        " after " + std::to_string(last));
   } else if (const auto* const reply = std::get_if<member::QueryAnswered>(&effect)) {
     if (reply->answer.state == AnswerState::heard) return;
     given_[member].answers[reply->query].insert(reply->answer.member);
@@ -159,6 +169,7 @@ void Operator::on_query_end(std::size_t member, const member::Done& done) {
   if (asked == nullptr) return;
   const std::multiset<std::string> answers = std::move(given_[member].answers[done.id]);
   given_[member].answers.erase(done.id);
+  ++checkers_.tally("queries").judged;
   if (answers.size() == *asked && std::ranges::adjacent_find(answers) == answers.end()) return;
   checkers_.object("queries", world_.name(member) + " has asked " + std::to_string(*asked) +
                                   " members, and has " + std::to_string(answers.size()) +

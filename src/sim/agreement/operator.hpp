@@ -18,7 +18,7 @@ namespace rollcall::sim::agreement {
 /// member or another. It objects:
 ///
 /// durability: a member that restarts on its data directory has lost a change that it acknowledged.
-/// events:     a process is given an event of a sender twice, or after a later one.
+/// user-events: a process is given an event of a sender twice, or after a later one.
 /// queries:    a query ends without exactly one last answer for each member that was asked.
 class Operator final : public Observer {
  public:
@@ -32,6 +32,8 @@ class Operator final : public Observer {
   void begin(Duration interval);
   void stop() { is_stopped_ = true; }
 
+  /// Runs `rollcall bootstrap` at the member, again and again until something is committed.
+  void found(std::size_t member);
   void change_service(std::size_t member);
   /// The next step of a rotation: add, use or remove.
   void rotate_key(std::size_t member);

@@ -5,11 +5,30 @@
 #include <algorithm>
 #include <set>
 
+#include "base/text.hpp"
 #include "sim/agreement/linearizability.hpp"
 
 namespace rollcall::sim::agreement {
 
 using namespace std::chrono_literals;
+
+namespace {
+
+bool could_have_made(const Operation& operation, const registry::ViewDelta& delta) {
+  if (const auto* const leave = std::get_if<LeaveOperation>(&operation.what)) {
+    return std::ranges::any_of(delta.left, [&](const auto& one) { return one.id == leave->id; });
+  }
+  const auto* const join = std::get_if<JoinOperation>(&operation.what);
+  if (join == nullptr) return true;
+  const auto is_joiner = [&](const registry::Member& one) {
+    return one.spec.id == join->id && one.spec.life == join->life &&
+           one.spec.address == join->address;
+  };
+  return std::ranges::any_of(delta.joined, is_joiner) ||
+         std::ranges::any_of(delta.updated, is_joiner);
+}
+
+}  // namespace
 
 Trial::Trial(const WholeOptions& options, const ClientOptions& clients,
              const PromiseOptions& promises)
@@ -38,8 +57,11 @@ void Trial::begin() {
   promises_.begin();
 }
 
-void Trial::end(Duration limit) {
-  promises_.note_faults();
+void Trial::end() {
+  const Duration limit = checkers_.bounds().recovery;
+  const Instant healed = world_.now();
+  awaited_index_ = checkers_.reference().index();
+  checkers_.membership().note_faults();
   world_.heal();
   operator_.stop();
   clients_.calm_down();
@@ -53,19 +75,24 @@ void Trial::end(Duration limit) {
     world_.run_for(lasting);
     is_over = missing().empty();
   }
-  needs_recovery_ = !is_over && world_.has_lost_majority();
-  if (!is_over && !needs_recovery_) {
-    checkers_.object("liveness", missing() + ", " + std::to_string(to_seconds(limit)) +
-                                     " s after everything was healed" + text());
+  ++checkers_.tally("liveness").judged;
+  if (is_over) {
+    use_all();
+  } else {
+    const std::string what = world_.has_lost_majority() ? "most votes are lost" : missing();
+    checkers_.object("liveness",
+                     what + ", " + duration_text(limit) + " after everything was healed" + text());
   }
-  if (!needs_recovery_) use_all();
+  // The excuses of the last faults must run out, or their members would never be judged.
+  clients_.stop();
+  world_.world().run_until(std::max(world_.now(), healed + bounds_of().lookup + 1s));
   checkers_.check_no_gaps();
   check_history();
 }
 
 TrialResult Trial::result() {
   checkers_.counts().simulated = world_.now().time_since_epoch();
-  return {violations(), undecided_, checkers_.counts(), needs_recovery_};
+  return {violations(), undecided_, checkers_.counts(), checkers_.tallies()};
 }
 
 std::string Trial::text() const {
@@ -98,6 +125,7 @@ std::string Trial::missing() {
   if (text.empty()) text = watchers_.missing();
   if (text.empty()) text = missing_checks();
   if (text.empty()) text = operator_.missing();
+  if (text.empty() && !may_have_converged(world_.world())) text = convergence_gap(world_.world());
   return text;
 }
 
@@ -107,7 +135,8 @@ std::string Trial::missing_of(std::size_t member) {
   const registry::Member* const known = checkers_.reference().cluster().find(name);
   if (known == nullptr) return name + " is not in the view";
   if (known->spec.life != world_.life(member)) return name + " is in the view with another life";
-  if (world_.log(member)->registry().index() != checkers_.reference().index()) {
+  if (world_.log(member)->registry().index() <
+      std::min(awaited_index_, checkers_.reference().index())) {
     return name + " has applied index " + std::to_string(world_.log(member)->registry().index()) +
            " of " + std::to_string(checkers_.reference().index());
   }
@@ -151,15 +180,20 @@ void Trial::use_all() {
     world_.log(member)->join({.group = "last", .member = spec}, soon, count);
     world_.log(member)->read(soon, count);
   }
-  world_.run_for(soon + 1s);
-  if (answered == asked) return;
+  if (world_.run_until([&] { return answered == asked; }, soon + 1s)) return;
   checkers_.object("liveness", "of " + std::to_string(asked) +
                                    " writes and reads after everything was healed, " +
                                    std::to_string(asked - answered) + " failed");
 }
 
 void Trial::check_history() {
-  const Linearizability result = check_linearizability(checkers_.history().operations());
+  const auto may_make = [this](const Operation& operation, std::uint64_t number) {
+    const registry::ViewDelta* const delta = checkers_.view(operation.group, number);
+    return delta != nullptr && could_have_made(operation, *delta);
+  };
+  const std::vector<Operation> operations = checkers_.history().operations();
+  checkers_.tally("linearizability").judged += operations.size();
+  const Linearizability result = check_linearizability(operations, search_steps_max, may_make);
   if (result.verdict == Linearizability::Verdict::broken) {
     checkers_.object("linearizability", result.why);
   }

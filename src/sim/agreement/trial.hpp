@@ -23,7 +23,9 @@ struct TrialResult {
   /// that is no objection, and no proof either.
   std::string undecided;
   TrialCounts counts;
-  bool needs_recovery = false;
+  Tallies tallies;
+  /// What a drawn trial drew, in words.
+  std::string setup = {};
 };
 
 /// Whole members with their clients, watchers, operator and checkers.
@@ -36,16 +38,14 @@ class Trial {
   [[nodiscard]] Checkers& checkers() { return checkers_; }
 
   [[nodiscard]] Operator& operations() { return operator_; }
-  [[nodiscard]] Promises& promises() { return promises_; }
 
   /// Starts all members, a little apart, and then clients, watchers and promises.
   void begin();
-  /// Heals everything, and objects (`liveness`) to what is not as it must be within the limit:
+  /// Heals everything, and objects (`liveness`) to what is not as it must be in time:
   /// everybody is in the agreed view and has all of the log, clients are where they want to be,
   /// checks are done by whom they should be, watchers have seen everything, and a write and a read
-  /// through each member succeed. Then asks for linearizability. Nothing is expected of a log
-  /// that has lost its majority for good.
-  void end(Duration limit = std::chrono::seconds(40));
+  /// through each member succeed. Then asks for linearizability.
+  void end();
   /// What the checkers object to, a line each that begins with the checker's name; empty: nothing.
   [[nodiscard]] std::string violations() const { return checkers_.text(); }
 
@@ -68,7 +68,8 @@ class Trial {
   Operator operator_;
   Promises promises_;
   std::string undecided_;
-  bool needs_recovery_ = false;
+  /// Members need not have applied more than this. Far ones always lag while clients write.
+  std::uint64_t awaited_index_ = UINT64_MAX;
 };
 
 /// A drawn world, drawn faults for a while, then peace. One seed, one course of events.

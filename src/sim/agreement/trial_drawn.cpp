@@ -3,6 +3,7 @@
 #include <array>
 #include <set>
 
+#include "sim/agreement/drawn_world.hpp"
 #include "sim/agreement/trial.hpp"
 
 /// Worlds and faults that the seed alone knows.
@@ -12,42 +13,30 @@ using namespace std::chrono_literals;
 
 namespace {
 
-WholeOptions draw_world(std::uint64_t seed, Prng& prng) {
-  constexpr std::array<std::size_t, 5> voters = {1, 3, 3, 3, 5};
-  constexpr std::array<std::int64_t, 3> drifts = {0, 200, 20'000};
-  WholeOptions options;
-  options.seed = seed;
-  options.members = 3 + prng.below(5);
-  options.without_directory = prng.below(options.members - 2);
-  options.beginning = prng.chance(0.5) ? Beginning::alone : Beginning::together;
-  options.voters_wanted = voters[prng.below(voters.size())];
-  options.zones = prng.below(4);
-  options.snapshot_entries = 15 + prng.below(60);
-  options.trailing_entries = prng.below(20);
-  options.drift_ppm_max = drifts[prng.below(drifts.size())];
-  options.delay_max = prng.between(200us, 10ms);
-  options.disk_delay_max = prng.between(100us, 5ms);
-  return options;
-}
-
-ClientOptions draw_clients(Prng& prng) {
+ClientOptions draw_clients(const WholeOptions& world, Prng& prng) {
   ClientOptions options;
   options.seed = prng.next();
   options.clients = 4 + prng.below(6);
   options.groups = 1 + prng.below(2);
+  // A lease must outlast a few renewals.
+  options.lease_min += 20 * world.distance;
+  options.lease_max += 20 * world.distance;
   return options;
 }
 
 /// What befalls members, one after the other.
 class Faults {
  public:
-  Faults(WholeCluster& world, Prng& prng) : world_(world), prng_(prng) {}
+  Faults(WholeCluster& world, Prng& prng, Duration delay_max)
+      : world_(world),
+        prng_(prng),
+        delay_max_(delay_max) {}
 
   void befall() {
     const std::size_t member = prng_.below(world_.size());
     switch (prng_.below(9)) {
       case 0:
-        return world_.crash(member, prng_.chance(0.3) ? Death::host : Death::process);
+        return crash(member, prng_.chance(0.3) ? Death::host : Death::process);
       case 8:
         return fail_power();
       case 1:
@@ -67,8 +56,14 @@ class Faults {
   }
 
  private:
+  /// No fault destroys most votes, because only an operator could recover from that.
+  void crash(std::size_t member, Death death = Death::process) {
+    if (world_.may_end(member)) world_.crash(member, death);
+  }
+
   void befall_process(std::size_t member) {
     if (!world_.is_running(member)) return world_.restart(member, draw_directory(member));
+    if (!world_.may_end(member)) return pause_for_a_while(member);
     switch (prng_.below(4)) {
       case 0:
         return world_.leave(member);
@@ -82,6 +77,7 @@ class Faults {
   }
   /// A founder that remembers no log would begin another one.
   Directory draw_directory(std::size_t member) {
+    if (world_.disk(member) == nullptr) return Directory::kept;
     if (!prng_.chance(0.3) || !world_.may_lose_log(member)) return Directory::kept;
     const Machine& machine = world_.machine(member);
     if (prng_.chance(0.5) && !machine.directory.log.is_nobody()) return Directory::log_lost;
@@ -103,7 +99,7 @@ class Faults {
       case 2:
         return world_.mend_network();
       default:
-        const Duration delay_max = prng_.between(200us, 60ms);
+        const Duration delay_max = prng_.between(200us, delay_max_);
         return world_.degrade_network(delay_max, prng_.chance(0.5) ? 0.0 : 0.02 * prng_.unit());
     }
   }
@@ -140,10 +136,10 @@ class Faults {
   void fail_power() {
     if (prng_.chance(0.5)) return;
     for (std::size_t member = 0; member < world_.size(); ++member) {
-      world_.crash(member, Death::host);
+      crash(member, Death::host);
     }
     for (std::size_t member = 0; member < world_.size(); ++member) {
-      if (prng_.chance(0.7)) world_.start(member);
+      if (!world_.is_running(member) && prng_.chance(0.7)) world_.start(member);
     }
   }
   void strike_leader() {
@@ -151,7 +147,7 @@ class Faults {
     if (!leader) return;
     switch (prng_.below(4)) {
       case 0:
-        return world_.crash(*leader);
+        return crash(*leader);
       case 1:
         return pause_for_a_while(*leader);
       case 2:
@@ -172,6 +168,7 @@ class Faults {
 
   WholeCluster& world_;
   Prng& prng_;
+  Duration delay_max_;
 };
 
 }  // namespace
@@ -179,20 +176,27 @@ class Faults {
 TrialResult run_drawn_trial(std::uint64_t seed) {
   constexpr Duration faults_last = 15s;
   Prng prng(hash_combine(seed, 7));
-  const WholeOptions options = draw_world(prng.next(), prng);
-  Trial trial(options, draw_clients(prng));
+  const WholeOptions options = draw_world(prng);
+  Trial trial(options, draw_clients(options, prng));
   trial.begin();
+  if (options.beginning == Beginning::requested) trial.operations().found(0);
+  trial.world().run_for(trial.world().machine(0).options.begin_silence);
   trial.operations().begin(150ms);
   trial.world().run_for(prng.between(200ms, 3s));
-  Faults faults(trial.world(), prng);
+  Faults faults(trial.world(), prng, std::min<Duration>(60ms, delay_tolerated(options.config)));
+  // Quick faults find races. Only slow ones last long enough to test a bound.
+  const Duration gap_max = prng.chance(0.7) ? 500ms : 5s;
   const Instant until = trial.world().now() + faults_last;
   while (trial.world().now() < until) {
-    trial.promises().note_faults();
+    trial.checkers().membership().note_faults();
     faults.befall();
-    trial.world().run_for(prng.between(20ms, 500ms));
+    trial.checkers().membership().note_faults();
+    trial.world().run_for(prng.between(20ms, gap_max));
   }
   trial.end();
-  return trial.result();
+  TrialResult result = trial.result();
+  result.setup = world_text(options);
+  return result;
 }
 
 }  // namespace rollcall::sim::agreement

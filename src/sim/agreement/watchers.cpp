@@ -36,6 +36,7 @@ void Watchers::resume(Watcher& watcher) {
 
 void Watchers::show(Watcher& watcher, const registry::ViewDelta& delta) {
   if (delta.number <= watcher.last) return;
+  ++checkers_.tally("watches").judged;
   const std::string what = delta.group + " view " + std::to_string(delta.number);
   if (delta.number != watcher.last + 1) {
     checkers_.object("watches",

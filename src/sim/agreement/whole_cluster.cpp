@@ -52,8 +52,11 @@ MachineOptions WholeCluster::options_of(std::size_t member) {
   if (options_.zones > 0) {
     options.zone = "eu-west-" + std::to_string(1 + prng_.below(options_.zones));
   }
-  if (options_.beginning == Beginning::each) options.begin_silence = 3s;
+  if (options_.beginning != Beginning::alone) options.begin_silence = 3s;
+  options.has_seeds = !options_.has_one_seed;
+  if (options_.has_one_seed && member > 0) options.seeds = {0};
   options.waits_for_seeds = options_.waits_for_seeds;
+  if (options_.beginning == Beginning::requested) return options;
   if (options_.beginning != Beginning::together) {
     options.begins_alone = member == 0 || options_.beginning == Beginning::each;
   } else if (options.has_directory) {
@@ -64,12 +67,13 @@ MachineOptions WholeCluster::options_of(std::size_t member) {
 
 std::size_t WholeCluster::add(const MachineOptions& options) {
   const std::size_t member = size();
-  core::Config config;
+  core::Config config = options_.config;
   config.name = options.name.empty() ? sample::host_name(member) : options.name;
   config.tags = options_.tags;
   if (!options.zone.empty()) config.tags.emplace("zone", options.zone);
   member::add_version_tag(config.tags);
   world_.add_host(std::move(config));
+  if (options_.distance > Duration::zero()) place_at_site(member);
   const std::int64_t range = options_.drift_ppm_max;
   const std::size_t drawn = prng_.below(static_cast<std::size_t>(2 * range + 1));
   world_.set_drift(host(member), static_cast<std::int64_t>(drawn) - range);
@@ -78,6 +82,15 @@ std::size_t WholeCluster::add(const MachineOptions& options) {
        .directory = DataDirectory(options.can_vote ? new_voter() : raft::VoterId::nobody),
        .key_file = first_keys_});
   return member;
+}
+
+void WholeCluster::place_at_site(std::size_t member) {
+  constexpr std::size_t sites = 3;
+  const auto site = [](std::size_t one) { return ZoneId{static_cast<std::uint32_t>(one % sites)}; };
+  world_.set_zone(host(member), site(member));
+  world_.set_zone_link(
+      site(member), site(member + 1),
+      {.delay_min = options_.distance, .delay_max = options_.distance + options_.delay_max});
 }
 
 void WholeCluster::in_process(std::size_t member, Duration delay,
@@ -224,6 +237,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
       static_cast<std::uint64_t>(world_.wall_clock(host(member)).time_since_epoch() / 1s);
   config.seed = prng_.next();
   config.voters_wanted = options_.voters_wanted;
+  config.timing.election_timeout = options_.election_timeout;
   config.timing.voter_replace_after = options_.voter_replace_after;
   config.timing.voter_age_min = options_.voter_age_min;
 

@@ -21,9 +21,10 @@
 namespace rollcall::sim::agreement {
 
 enum class Beginning : std::uint8_t {
-  alone,     // the first member begins the log by itself
-  together,  // all with a data directory expect each other
-  each       // all have the same line: who finds no log for a while begins one
+  alone,      // the first member begins the log by itself
+  together,   // all with a data directory expect each other
+  requested,  // all wait for `rollcall bootstrap`
+  each        // all have the same line: who finds no log for a while begins one
 };
 
 enum class Directory : std::uint8_t {
@@ -53,6 +54,13 @@ struct WholeOptions {
   bool waits_for_seeds = false;
   /// Of every member.
   wire::Tags tags = {{"app.kubernetes.io/name", "rollcall"}};
+  Duration election_timeout = consensus::Timing().election_timeout;
+  /// The settings of every member. Name, address and tags are filled in.
+  core::Config config = {};
+  /// Unless it is zero, members take turns among three sites that are this far apart, one way.
+  Duration distance{};
+  /// All join through the first member, as batches require.
+  bool has_one_seed = false;
 };
 
 /// Every member offers this service from its start.
@@ -159,13 +167,10 @@ class WholeCluster final : private Machines {
   /// Everything is as it should be: all run, on disks that work and a network that carries.
   void heal();
 
-  /// Whether every path carries, every disk writes, and nobody is paused or falsely accused.
-  /// Processes may be down.
-  [[nodiscard]] bool is_sound() const;
-  /// The same, but that firewalls may reject.
-  [[nodiscard]] bool are_all_reachable() const;
   /// Whether the log certainly outlives the loss of this member's part of it.
   [[nodiscard]] bool may_lose_log(std::size_t member) const;
+  /// Whether the log certainly outlives this member's process, which may vote from memory.
+  [[nodiscard]] bool may_end(std::size_t member) const;
   /// Whether a member waits for a majority that is gone for good, as when voters without a
   /// directory have ended. Only `rollcall recover` helps then.
   [[nodiscard]] bool has_lost_majority() const;
@@ -177,6 +182,7 @@ class WholeCluster final : private Machines {
   [[nodiscard]] bool share_key(HostId one, HostId other) const override;
 
   [[nodiscard]] MachineOptions options_of(std::size_t member);
+  void place_at_site(std::size_t member);
   [[nodiscard]] raft::VoterId new_voter() { return raft::VoterId{prng_.next() | 1U}; }
   /// If the same process still runs then.
   void in_process(std::size_t member, Duration delay, std::function<void(WholeProcess&)> call);
@@ -211,7 +217,6 @@ class WholeCluster final : private Machines {
   Duration disk_delay_max_;
   std::set<std::size_t> blocked_;
   std::set<std::size_t> rejecting_;
-  bool is_degraded_ = false;
   std::set<raft::VoterId> lost_voters_;
 };
 

@@ -133,13 +133,11 @@ void WholeCluster::mend_network() {
 void WholeCluster::degrade_network(Duration delay_max, double breaks) {
   world_.set_link({.delay_max = delay_max});
   links_.set_breaks(breaks);
-  is_degraded_ = true;
 }
 
 void WholeCluster::heal() {
   mend_network();
   degrade_network(WholeOptions().delay_max, 0);
-  is_degraded_ = false;
   disk_delay_max_ = WholeOptions().disk_delay_max;
   for (std::size_t member = 0; member < size(); ++member) {
     machines_[member].directory.raft_db.mend();
@@ -152,19 +150,6 @@ void WholeCluster::heal() {
 
 // --- What the world knows ----------------------------------------------------------------------
 
-bool WholeCluster::are_all_reachable() const {
-  for (std::size_t member = 0; member < size(); ++member) {
-    if (is_paused(member)) return false;
-    if (is_running(member) && !machine(member).process->accused.empty()) return false;
-  }
-  return world_.cuts().empty() && blocked_.empty() && !is_degraded_;
-}
-
-bool WholeCluster::is_sound() const {
-  const auto writes = [](const Machine& one) { return one.directory.raft_db.is_sound(); };
-  return are_all_reachable() && rejecting_.empty() && std::ranges::all_of(machines_, writes);
-}
-
 std::size_t WholeCluster::lost_voters_in(const raft::Membership& membership) const {
   return static_cast<std::size_t>(std::ranges::count_if(
       lost_voters_, [&](raft::VoterId voter) { return membership.is_voter(voter); }));
@@ -172,7 +157,10 @@ std::size_t WholeCluster::lost_voters_in(const raft::Membership& membership) con
 
 bool WholeCluster::may_lose_log(std::size_t member) const {
   const auto leading = leader();
-  if (!machine(member).options.has_directory || !leading) return false;
+  const auto is_about_to_forget = [](const Machine& one) {
+    return !one.options.has_directory && one.process && one.process->is_leaving;
+  };
+  if (!leading || std::ranges::any_of(machines_, is_about_to_forget)) return false;
   const raft::Raft& raft = *log(*leading)->replica().raft();
   const raft::Membership& membership = raft.membership();
   if (raft.applied() != raft.last().index) return false;
@@ -184,8 +172,14 @@ bool WholeCluster::may_lose_log(std::size_t member) const {
       return false;
     }
   }
-  const std::size_t own = membership.is_voter(machine(member).directory.raft_db.voter()) ? 1 : 0;
+  // A learner may be promoted before its loss is known.
+  const std::size_t own = membership.is_member(machine(member).directory.raft_db.voter()) ? 1 : 0;
   return membership.voters.size() >= membership.quorum() + lost_voters_in(membership) + own;
+}
+
+bool WholeCluster::may_end(std::size_t member) const {
+  if (machine(member).options.has_directory || log(member) == nullptr) return true;
+  return raft::number(log(member)->replica().raft()->last().index) == 0 || may_lose_log(member);
 }
 
 bool WholeCluster::has_lost_majority() const {

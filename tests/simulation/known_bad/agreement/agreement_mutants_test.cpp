@@ -49,8 +49,8 @@ void PrintTo(const KnownBad& known, std::ostream* out) {
 namespace {
 
 std::string cut_a_follower_from_the_leader(std::uint64_t seed) {
-  Trial trial({.seed = seed, .members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1},
-              {.excuses_known_faults = false});
+  Trial trial({.seed = seed, .members = 5, .voter_replace_after = 30s},
+              {.clients = 0, .groups = 1});
   WholeCluster& world = trial.world();
   trial.begin();
   world.run_for(20s);
@@ -85,7 +85,9 @@ constexpr KnownBad known_bad[] = {
      .script = lose_the_founder_while_all_voters_are_away},
     {.whole = Whole::key_changes_forgotten, .checker = "liveness"},
     {.whole = Whole::answers_before_writing, .checker = "durability"},
-    {.whole = Whole::takes_no_detour, .checker = "ready", .script = cut_a_follower_from_the_leader},
+    {.whole = Whole::takes_no_detour,
+     .checker = "writes",
+     .script = cut_a_follower_from_the_leader},
 };
 constexpr std::size_t own_mutants = mutant_count<State> + mutant_count<Above> + mutant_count<Whole>;
 constexpr std::size_t raft_mutants = 2;
@@ -121,6 +123,7 @@ bool has_objection_of(std::string_view checker, const std::string& violations) {
 class AgreementMutants : public testing::TestWithParam<KnownBad> {};
 
 TEST_P(AgreementMutants, AreObjectedTo) {
+  const ObjectionsExpected expected;
   const MutantGuard guard(GetParam());
   std::string last;
   for (std::uint64_t seed = 1; seed <= seeds_max; ++seed) {

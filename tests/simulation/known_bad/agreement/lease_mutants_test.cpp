@@ -14,6 +14,7 @@ namespace {
 template <class Mutant>
 void expect_objection(Mutant mutant, std::string (*story)(std::uint64_t),
                       const std::string& wanted = "two holders work") {
+  const ObjectionsExpected expected;
   choose_mutant(mutant);
   std::string objection;
   for (std::uint64_t seed = 1; seed <= 100 && !objection.contains(wanted); ++seed) {

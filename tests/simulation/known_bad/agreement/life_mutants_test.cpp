@@ -34,6 +34,7 @@ constexpr BadLife bad_lives[] = {
 static_assert(std::size(bad_lives) == mutant_count<LifeMutant>);
 
 TEST(BadLives, AreObjectedTo) {
+  const ObjectionsExpected expected;
   for (const BadLife& bad : bad_lives) {
     choose_mutant(bad.mutant);
     std::string objection;
