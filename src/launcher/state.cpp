@@ -16,6 +16,7 @@
 
 #include "base/whole_text.hpp"
 #include "launcher/system.hpp"
+#include "os/durable.hpp"
 
 namespace rollcall::launcher {
 namespace {
@@ -192,12 +193,7 @@ std::expected<std::optional<ClusterState>, Problem> ClusterDirectory::load() con
 }
 
 Done ClusterDirectory::save(const ClusterState& state) const {
-  const std::filesystem::path next = path_ / "cluster.json.new";
-  if (!write_file(next, to_json(state), O_TRUNC, 0644)) {
-    return directory_problem("cannot write", next, error_text(errno));
-  }
-  std::error_code error;
-  std::filesystem::rename(next, state_file(), error);
+  const std::error_code error = os::write_durably(state_file(), to_json(state), 0644);
   if (error) return directory_problem("cannot write", state_file(), error.message());
   return {};
 }
@@ -221,10 +217,10 @@ bool ClusterDirectory::purge_node(const std::string& node) const {
 
 Done ClusterDirectory::write_key(std::string_view key) const {
   const std::string file = key_file().string();
-  ::unlink(file.c_str());  // one that is there may be readable by others
-  if (write_file(file, std::string(key) + "\n", O_EXCL, 0600)) return {};
+  const std::error_code error = os::write_durably(file, std::string(key) + "\n", 0600);
+  if (!error) return {};
   return std::unexpected(Problem{.what = "cluster",
-                                 .why = "cannot write " + file + ": " + error_text(errno),
+                                 .why = "cannot write " + file + ": " + error.message(),
                                  .todo = "choose a writable directory with --dir"});
 }
 

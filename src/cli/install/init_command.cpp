@@ -26,6 +26,7 @@
 #include "cli/install/machine_user.hpp"
 #include "cli/output/config_failure.hpp"
 #include "launcher/process.hpp"
+#include "os/durable.hpp"
 #include "seal/key_ring.hpp"
 #include "seal/token.hpp"
 #include "terminal/command_setup.hpp"
@@ -191,10 +192,7 @@ void tell_next(const InitOptions& options, const MachinePaths& paths, const std:
 // --- The command ---------------------------------------------------------------------------------
 
 Outcome<void> make_data_directory(const std::string& path) {
-  std::error_code error;
-  if (std::filesystem::create_directories(path, error)) {
-    std::filesystem::permissions(path, std::filesystem::perms::owner_all, error);
-  }
+  const std::error_code error = os::create_directories_durably(path, 0700);
   if (!error && ::access(path.c_str(), W_OK) == 0) return {};
   return refused("init", "cannot write to " + path,
                  "run this as root, or choose a directory that you own with --data-dir");
@@ -236,6 +234,7 @@ void let_read(const MachinePaths& paths) {
   std::error_code ignored;
   const auto add = [&](const std::filesystem::path& path, perms more) {
     std::filesystem::permissions(path, more, std::filesystem::perm_options::add, ignored);
+    ignored = os::sync_path(path);
   };
   add(paths.config.parent_path(), enter);
   add(paths.config, read);
@@ -274,6 +273,7 @@ Outcome<ExitCode> run_init(const InitOptions& options) {
   if (has_key) {
     // The agent refuses one that others may read, and a copy over ssh is such.
     std::filesystem::permissions(paths.key, std::filesystem::perms(0600), unknown);
+    unknown = os::sync_path(paths.key);
   }
   if (*user) {
     let_read(paths);

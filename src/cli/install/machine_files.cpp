@@ -3,15 +3,13 @@
 #include "cli/install/machine_files.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <string_view>
 #include <system_error>
 
-#include <fcntl.h>
 #include <nlohmann/json.hpp>
 
 #include "base/phrases.hpp"
-#include "launcher/system.hpp"
+#include "os/durable.hpp"
 #include "terminal/json.hpp"
 
 namespace rollcall::cli {
@@ -89,14 +87,12 @@ Outcome<void> check_free(const std::vector<NewFile>& files) {
 
 Outcome<void> write_new_files(const std::vector<NewFile>& files) {
   for (std::size_t i = 0; i < files.size(); ++i) {
-    std::error_code error;
-    std::filesystem::create_directories(files[i].path.parent_path(), error);
+    std::error_code error = os::create_directories_durably(files[i].path.parent_path());
     const mode_t mode = files[i].is_secret ? 0600 : 0644;
-    if (!error && launcher::write_file(files[i].path, files[i].text, O_EXCL, mode)) continue;
-    const std::string why = error ? error.message() : launcher::error_text(errno);
-    // Of a file that was there first, nothing is taken away: another init may have written it.
-    const std::size_t made = !error && errno != EEXIST ? i + 1 : i;
-    for (std::size_t one = 0; one < made; ++one) std::filesystem::remove(files[one].path, error);
+    if (!error) error = os::write_durably(files[i].path, files[i].text, mode, os::IfPresent::fail);
+    if (!error) continue;
+    const std::string why = error.message();
+    for (std::size_t one = 0; one < i; ++one) std::filesystem::remove(files[one].path, error);
     return std::unexpected(cannot_write(files[i].path, why));
   }
   return {};

@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "launcher/system.hpp"
+#include "os/durable.hpp"
 
 namespace rollcall::cli {
 namespace {
@@ -27,22 +27,25 @@ Failure not_handed_over(const std::filesystem::path& path, const std::string& wh
 }
 
 Outcome<void> give(const std::filesystem::path& path, const MachineUser& user) {
-  if (::lchown(path.c_str(), user.id, user.group) == 0) return {};
-  return std::unexpected(not_handed_over(path, launcher::error_text(errno)));
+  const std::error_code error = ::lchown(path.c_str(), user.id, user.group) == 0
+                                    ? os::sync_path(path)
+                                    : std::error_code(errno, std::generic_category());
+  if (!error) return {};
+  return std::unexpected(not_handed_over(path, error.message()));
 }
 
 /// The key in a directory of the user's, with a link in its place.
 Outcome<void> move_key(const std::filesystem::path& key, const MachineUser& user) {
   const std::filesystem::path own = own_key_path(key);
-  std::error_code error;
-  std::filesystem::create_directories(own.parent_path(), error);
+  std::error_code error = os::create_directories_durably(own.parent_path());
   if (!error) {
     std::filesystem::permissions(own.parent_path(), std::filesystem::perms::owner_all, error);
   }
   const bool is_moved = std::filesystem::is_symlink(key);
-  if (!error && !is_moved) std::filesystem::rename(key, own, error);
+  if (!error && !is_moved) error = os::rename_durably(key, own);
   const auto way = own.lexically_relative(key.parent_path());
   if (!error && !is_moved) std::filesystem::create_symlink(way, key, error);
+  if (!error) error = os::sync_path(key.parent_path());
   if (error) return std::unexpected(not_handed_over(key, error.message()));
   if (auto given = give(own, user); !given) return given;
   return give(own.parent_path(), user);
@@ -100,6 +103,7 @@ void give_to_owner(const std::filesystem::path& data_directory) {
     if (!name.starts_with("rollcall.") && !name.starts_with("raft.")) continue;
     // If it fails, the agent says at its start that it may not read the file.
     (void)::lchown(entry.path().c_str(), owner.st_uid, owner.st_gid);
+    if (!entry.is_symlink(ignored)) ignored = os::sync_path(entry.path());
   }
 }
 

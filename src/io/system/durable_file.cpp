@@ -13,6 +13,7 @@
 
 #include "io/system/os_error.hpp"
 #include "io/system/unique_fd.hpp"
+#include "os/durable.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {
@@ -21,16 +22,6 @@ namespace {
 std::unexpected<Error> file_error(const std::string& what, const std::filesystem::path& path) {
   return std::unexpected(Error{
       ErrorCode::storage, "cannot " + what + " " + path.string() + ": " + os_text(errno), {}});
-}
-
-bool write_all(int fd, Bytes bytes) {
-  while (!bytes.empty()) {
-    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
-    if (written < 0 && errno == EINTR) continue;
-    if (written <= 0) return false;
-    bytes = bytes.subspan(static_cast<std::size_t>(written));
-  }
-  return true;
 }
 
 }  // namespace
@@ -47,22 +38,10 @@ std::expected<void, Error> write_durably(const std::filesystem::path& wanted, By
   }
   const auto real = std::filesystem::canonical(wanted, error);
   const std::filesystem::path path = error ? wanted : real;
-  // Several processes may write the same file, as agents side by side that share one.
-  const std::filesystem::path draft = path.string() + "." + std::to_string(::getpid()) + ".part";
-  const UniqueFd file(
-      ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, static_cast<int>(readers)));
-  if (!file.is_open()) return file_error("write", path);
-  const bool is_written = write_all(file.get(), bytes) && ::fsync(file.get()) == 0;
-  if (!is_written || ::rename(draft.c_str(), path.c_str()) != 0) {
-    const int cause = errno;
-    ::unlink(draft.c_str());
-    errno = cause;
-    return file_error("write", path);
-  }
-  const std::filesystem::path folder = path.has_parent_path() ? path.parent_path() : ".";
-  const UniqueFd directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!directory.is_open() || ::fsync(directory.get()) != 0) return file_error("write", path);
-  return {};
+  error = os::write_durably(path, as_text(bytes), static_cast<mode_t>(readers));
+  if (!error) return {};
+  errno = error.value();
+  return file_error("write", path);
 }
 
 std::expected<ByteVector, Error> read_file(const std::filesystem::path& path,

@@ -7,6 +7,7 @@
 
 #include <gtest/gtest.h>
 
+#include "os/durable.hpp"
 #include "runtime/test_support.hpp"
 
 namespace rollcall::runtime {
@@ -30,6 +31,30 @@ TEST(DurableFile, TakesThePlaceOfTheFileThatALinkNames) {
 
   EXPECT_TRUE(std::filesystem::is_symlink(link));
   EXPECT_EQ(text_of(file), "second");
+}
+
+TEST(DurableFile, LeavesAPresentFileAndNoDraftIfToldNotToReplace) {
+  const ScratchDirectory scratch;
+  const auto file = scratch.path() / "file";
+  ASSERT_FALSE(os::write_durably(file, "first", 0600, os::IfPresent::fail));
+
+  EXPECT_EQ(os::write_durably(file, "second", 0600, os::IfPresent::fail), std::errc::file_exists);
+
+  EXPECT_EQ(text_of(file), "first");
+  EXPECT_EQ(std::ranges::distance(std::filesystem::directory_iterator(scratch.path())), 1);
+}
+
+TEST(DurableFile, IsCopiedWithItsModeIntoNewDirectories) {
+  const ScratchDirectory scratch;
+  const auto directory = scratch.path() / "a/b/";
+  ASSERT_FALSE(os::write_durably(scratch.path() / "file", "text", 0600));
+
+  ASSERT_FALSE(os::create_directories_durably(directory, 0700));
+  ASSERT_FALSE(os::copy_durably(scratch.path() / "file", directory / "copy"));
+
+  EXPECT_EQ(text_of(directory / "copy"), "text");
+  EXPECT_EQ(status(directory).permissions(), std::filesystem::perms(0700));
+  EXPECT_EQ(status(directory / "copy").permissions(), std::filesystem::perms(0600));
 }
 
 /// For root, a new file would take the place of the device.

@@ -59,11 +59,15 @@ if [ -n "$path" ] && [ ! -e "$path" ]; then install -D -o rollcall -m 640 /dev/n
 
 /// Takes a lock, because a script of an interrupted run may still be at work. printf is a part of
 /// the shell, so that no list of processes shows what it prints; cat says why a write failed.
+/// `put` takes the steps of os::write_durably().
 std::string begin_writing() {
   return "directory=" + shell_word(remote_path::directory) + R"sh(
 set -e
 umask 077
-put() { printf '%s' "$3" | cat >"$1.part" && chmod "$2" "$1.part" && mv "$1.part" "$1"; }
+put() {
+  printf '%s' "$3" | cat >"$1.part" && chmod "$2" "$1.part" && sync "$1.part" &&
+    mv "$1.part" "$1" && sync "${1%/*}"
+}
 mkdir -p "$directory"
 chmod 755 "$directory"
 exec 9>>"$directory/.lock"
@@ -244,7 +248,9 @@ std::string install_script(const NewHostFiles& files) {
          "DPKG_MAINTSCRIPT_PACKAGE=rollcall deb-systemd-helper unmask rollcall.service >/dev/null "
          "2>&1 || true\n"
          "systemctl daemon-reload\nsystemctl enable " +
-         shell_word(remote_path::unit) + "\nfi\n";
+         shell_word(remote_path::unit) + "\nfi\n" +
+         // Owners, links, empty files and the enabled unit must survive a power cut too.
+         "sync -f \"$directory\" " + shell_word(remote_path::data) + "\n";
 }
 
 }  // namespace rollcall::cli

@@ -33,7 +33,8 @@ std::string machine_of(Elf64_Half code) {
 std::string try_script(const std::string& file) {
   return agent_environment() + "new=" + shell_word(file) + R"sh(
 if "$new" --version >/dev/null 2>&1; then
-  mkdir -p "$directory" && touch "$restart" && mv "$new" "$program"
+  mkdir -p "$directory" && touch "$restart" && sync "${restart%/*}" &&
+    mv "$new" "$program" && sync "${program%/*}"
   exit
 fi
 lacking=$(ldd "$new" 2>/dev/null | sed -n 's/^[[:space:]]*\(.*\) => not found.*/\1/p' | tr '\n' ' ')

@@ -97,7 +97,8 @@ std::expected<std::string, std::string> Ssh::copy(const std::filesystem::path& f
                              "; prefix=" + shell_word(prefix) + R"sh(
 mkdir -p "${to%/*}"
 find "${to%/*}/" -maxdepth 1 -name "$prefix*" -mmin +60 -delete
-cat >"$to" && [ "$(wc -c <"$to")" -eq "$size" ] && chmod 755 "$to" || { rm -f "$to"; exit 1; })sh";
+cat >"$to" && [ "$(wc -c <"$to")" -eq "$size" ] && chmod 755 "$to" && sync "$to" ||
+  { rm -f "$to"; exit 1; })sh";
   const auto result = start({"sh", "-c", script}, input.get());
   if (!result) return std::unexpected(result.error());
   if (result->status == 0) return to;
