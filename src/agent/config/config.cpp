@@ -278,6 +278,21 @@ std::expected<Config, ConfigProblems> with_service_files(
   return std::unexpected(ConfigProblems{config->placed({"service-files", all.error().message})});
 }
 
+/// A power cut or a full disk can empty a file, and with it every protection that it named. A
+/// device or a pipe is empty on purpose.
+bool is_emptied(const std::string& file) {
+  std::error_code not_regular;
+  return std::filesystem::file_size(file, not_regular) == 0;
+}
+
+std::unexpected<ConfigProblems> refuse_emptied(const std::string& file) {
+  return std::unexpected(ConfigProblems{
+      {{.source = Origin::Source::file, .name = file},
+       "",
+       "is empty, as after a failed write, so the agent would run without a key; restore it, or "
+       "write {} into it if you want no settings"}});
+}
+
 }  // namespace
 
 Origin Config::origin_of(std::string_view key) const {
@@ -315,12 +330,18 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
     }
     config->settings.keys = std::move(*key);
   }
+  if (is_emptied(config->file)) {
+    const bool has_key = !config->settings.key_file.empty() || !config->settings.keys.empty();
+    if (!has_key) return refuse_emptied(config->file);
+    config->warnings.push_back(config->file + " is empty, so any protection that it named is off");
+  }
   std::ranges::move(empty_protections(*config, own_variables),
                     std::back_inserter(config->warnings));
   return config;
 }
 
 std::expected<Config, ConfigProblems> load_config_file(const std::string& file) {
+  if (is_emptied(file)) return refuse_emptied(file);
   auto config = with_service_files(resolve({read_config_file(file)}));
   if (config) {
     std::ranges::move(empty_protections(*config, {}), std::back_inserter(config->warnings));

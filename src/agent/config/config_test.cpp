@@ -559,6 +559,28 @@ TEST_F(FilesTest, RefusesABadHostsFile) {
               HasSubstr("/: hosts: is not a regular file; "));
 }
 
+std::expected<Config, ConfigProblems> loaded_with(const std::vector<std::string>& arguments) {
+  return load_config(parse_flags(arguments), from({}), {});
+}
+
+TEST_F(FilesTest, RefusesAnEmptiedFileUnlessTheKeyComesFromElsewhere) {
+  write("");
+  EXPECT_THAT(problems_of(load_config_file(path_)), HasSubstr(": is empty"));
+  EXPECT_THAT(problems_of(loaded_with({"--config", path_})), HasSubstr(": is empty"));
+  EXPECT_TRUE(loaded_with({"--config", path_, "--key-file", "/etc/key"}));
+
+  write(std::string(512, '\0'));
+  EXPECT_FALSE(load_config_file(path_));
+}
+
+TEST_F(FilesTest, TakesFilesThatHaveNoSettingsOnPurpose) {
+  EXPECT_TRUE(loaded_with({"--config", "/dev/null"}));
+  for (const char* const text : {"\n", "{}", "# nothing yet\n"}) {
+    write(text);
+    EXPECT_TRUE(loaded_with({"--config", path_})) << text;
+  }
+}
+
 TEST_F(FilesTest, RefusesFilesThatCannotBeRead) {
   EXPECT_THAT(problems_of(load_config_file("/nowhere.yaml")),
               HasSubstr("/nowhere.yaml: cannot be read: No such file or directory"));
