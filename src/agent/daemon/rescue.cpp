@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
-#include "io/system/durable_file.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/agreement/stopped_log.hpp"
 #include "runtime/storage/backup.hpp"
@@ -38,7 +37,7 @@ std::expected<AgreedFacts, Error> save_backup(const std::filesystem::path& file,
     return std::unexpected(
         Error{ErrorCode::storage, "what the agent answered " + backup.error(), {}});
   }
-  if (auto written = runtime::write_durably(file, as_bytes(bytes)); !written) {
+  if (auto written = runtime::write_backup(file, as_bytes(bytes)); !written) {
     return std::unexpected(written.error());
   }
   return facts_of(backup->head, backup->registry);

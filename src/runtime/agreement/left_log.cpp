@@ -6,7 +6,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "io/system/durable_file.hpp"
+#include "os/durable.hpp"
 #include "runtime/storage/backup.hpp"
 #include "runtime/storage/whole_log.hpp"
 #include "schema/errors.hpp"
@@ -38,9 +38,10 @@ std::expected<void, Error> move_aside(const std::filesystem::path& directory,
                                       const consensus::LogId& log) {
   const std::string from = (directory / RaftStore::file_name).string();
   const std::string to = from + ".given-up-" + to_text(log);
-  for (const std::string_view part : {"-wal", "-shm", ""}) {
-    std::error_code error;
-    std::filesystem::rename(from + std::string(part), to + std::string(part), error);
+  // The database goes first: left behind without its write-ahead log, it would have lost commits.
+  for (const std::string_view part : {"", "-wal", "-shm"}) {
+    const std::error_code error =
+        os::rename_durably(from + std::string(part), to + std::string(part));
     if (!error || error == std::errc::no_such_file_or_directory) continue;
     return std::unexpected(storage_error("cannot rename " + from + ": " + error.message()));
   }
@@ -58,7 +59,7 @@ std::expected<std::vector<consensus::EndedLog>, Error> put_log_aside(
   const auto saved = read_backup(file);
   const std::uint64_t farthest = std::max(disk.index, left.index);
   if (!saved || saved->registry.index() < farthest) {
-    const auto written = write_durably(file, disk.index > left.index ? disk.backup : left.backup);
+    const auto written = write_backup(file, disk.index > left.index ? disk.backup : left.backup);
     if (!written) return std::unexpected(written.error());
   }
   if (auto moved = move_aside(directory, left.log); !moved) return std::unexpected(moved.error());

@@ -68,6 +68,11 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
   const consensus::LogId log = in.life_id();
   const auto taken = static_cast<std::int64_t>(in.word<std::uint64_t>());
   const Bytes snapshot = in.bytes(in.word<std::uint32_t>());
+  if (in.left() == sizeof(std::uint64_t)) {
+    const std::uint64_t checksum = hash_bytes(as_text(bytes.first(bytes.size() - in.left())));
+    in.require(in.word<std::uint64_t>() == checksum);
+  }
+  in.require(version >= backup_version);
   if (!in.is_whole()) return std::unexpected("is truncated or damaged");
   auto registry = registry::Registry::restore(snapshot, agreed_cluster_id(cluster));
   if (!registry) return std::unexpected("is " + std::string(to_text(registry.error())));
@@ -76,6 +81,15 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
                          .taken = std::chrono::seconds(taken),
                          .is_possibly_old = version == local_backup_version},
                 .registry = std::move(*registry)};
+}
+
+std::expected<void, Error> write_backup(const std::filesystem::path& file, Bytes encoded) {
+  ByteVector bytes;
+  bytes.reserve(encoded.size() + sizeof(std::uint64_t));
+  ByteWriter<std::endian::big> out(bytes);
+  out.bytes(encoded);
+  out.word(hash_bytes(as_text(encoded)));
+  return write_durably(file, bytes);
 }
 
 std::expected<Backup, Error> read_backup(const std::filesystem::path& file) {

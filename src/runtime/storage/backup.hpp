@@ -41,6 +41,9 @@ ByteVector backup_now(const std::string& cluster, const consensus::LogId& log,
                       const registry::Registry& registry);
 /// Errors: a sentence about the bytes, to follow the name of the file.
 std::expected<Backup, std::string> decode_backup(Bytes bytes);
+/// Appends a checksum (8 bytes) of everything, the head included. Agents send backups without it,
+/// because the commands of older releases would refuse them.
+std::expected<void, Error> write_backup(const std::filesystem::path& file, Bytes encoded);
 std::expected<Backup, Error> read_backup(const std::filesystem::path& file);
 
 /// In a data directory: what was agreed in a log that gave way to another.
