@@ -9,6 +9,7 @@
 #include "consensus/replica/log_rank.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/random_seed.hpp"
+#include "os/durable.hpp"
 #include "registry/commands.hpp"
 #include "registry/limits.hpp"
 #include "runtime/agreement/vote_probe.hpp"
@@ -52,6 +53,14 @@ Error no_log_error(const std::filesystem::path& directory) {
       "--registry etcd://…, etcd keeps the Raft log: use 'etcdctl snapshot restore'");
 }
 
+/// What is left of a damaged log may name former voters, so it cannot show that the majority is
+/// lost.
+Error with_recovery_advice(const Error& error) {
+  if (damage_in(error).empty()) return error;
+  return storage_error(std::string(damage_in(error)) +
+                       "; recover another voter, or restore a backup");
+}
+
 }  // namespace
 
 StoppedLog::StoppedLog(std::filesystem::path directory, Store store, RaftStore raft_store,
@@ -71,9 +80,9 @@ std::expected<StoppedLog, Error> StoppedLog::open(const std::filesystem::path& d
   auto raft_store = RaftStore::open(directory, {.cluster = store->owner().cluster,
                                                 .name = store->owner().name,
                                                 .voter_if_new = raft::VoterId{random_seed() | 1U}});
-  if (!raft_store) return std::unexpected(raft_store.error());
+  if (!raft_store) return std::unexpected(with_recovery_advice(raft_store.error()));
   auto whole = read_whole_log(*raft_store, store->owner().cluster, directory);
-  if (!whole) return std::unexpected(whole.error());
+  if (!whole) return std::unexpected(with_recovery_advice(whole.error()));
   if (whole->last == raft::Position{}) return std::unexpected(no_log_error(directory));
   return StoppedLog(directory, std::move(*store), std::move(*raft_store), std::move(*whole));
 }
@@ -111,11 +120,8 @@ std::expected<std::filesystem::path, Error> StoppedLog::go_on_alone(
   const consensus::LogId old = log();
   const std::filesystem::path file = directory_ / RaftStore::file_name;
   std::filesystem::path before = file.string() + ".before-" + to_text(old);
-  std::error_code error;
   // Opening has written all of it into this one file.
-  std::filesystem::copy_file(file, before, std::filesystem::copy_options::overwrite_existing,
-                             error);
-  if (error) {
+  if (const std::error_code error = os::copy_durably(file, before)) {
     return std::unexpected(storage_error("cannot keep a copy of " + file.string() + ": " +
                                          error.message() + "; nothing was changed"));
   }

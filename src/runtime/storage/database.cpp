@@ -2,9 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/storage/database.hpp"
 
+#include <array>
+#include <cerrno>
 #include <utility>
 
+#include "io/system/durable_file.hpp"
 #include "io/system/os_error.hpp"
+#include "os/durable.hpp"
+#include "runtime/storage/wal_check.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {
@@ -16,10 +21,10 @@ constexpr const char* setup =
     "PRAGMA locking_mode = EXCLUSIVE;"
     "PRAGMA journal_mode = WAL;"
     "PRAGMA synchronous = FULL;"
-    "PRAGMA cache_size = -64;"
-    "PRAGMA wal_autocheckpoint = 64;";
+    "PRAGMA cache_size = -64;";
 static_assert(Database::cache_kilobytes == 64, "as in the setup above");
 
+constexpr std::string_view damaged_text = " is damaged (";
 constexpr std::string_view disk_full_text = "no space left on the disk for ";
 
 Error database_error(const std::filesystem::path& path, int code, const std::string& message,
@@ -28,7 +33,7 @@ Error database_error(const std::filesystem::path& path, int code, const std::str
   switch (code & 0xFF) {  // the primary code; the rest is detail
     case SQLITE_NOTADB:
     case SQLITE_CORRUPT:
-      return storage_error(file + " is damaged (" + message + "); " +
+      return storage_error(file + std::string(damaged_text) + message + "); " +
                            std::string(advice.if_damaged));
     case SQLITE_BUSY:
     case SQLITE_LOCKED:
@@ -62,6 +67,47 @@ void bind_value(sqlite3_stmt* statement, int place, Bytes bytes) {
   }
 }
 
+/// Runs before SQLite sees the log, which it would cut at the damage. Both files stay as they are,
+/// so every later start finds the damage again.
+Database::Done check_wal(const std::filesystem::path& path, const FileAdvice& advice) {
+  std::error_code error;
+  // SQLite keeps the log beside the target of a link, and discards it if the database is gone.
+  const std::filesystem::path file = std::filesystem::canonical(path, error).concat("-wal");
+  if (error || !std::filesystem::is_regular_file(file, error)) return {};
+  const auto log = read_file(file, SIZE_MAX);
+  if (!log) {
+    const int cause = errno;
+    return std::unexpected(
+        database_error(path, cause == EACCES ? SQLITE_PERM : SQLITE_IOERR, os_text(cause), advice));
+  }
+  if (const wal::Damage damage = wal::find_damage(*log); damage != wal::Damage::none) {
+    return std::unexpected(damage_error(path, wal::to_text(damage), advice));
+  }
+  // A killed process may have left a commit unsynced, and the next frame will vouch for it.
+  error = os::sync_path(file);
+  if (!error) return {};
+  return std::unexpected(database_error(path, SQLITE_IOERR, os_text(error.value()), advice));
+}
+
+/// Best effort: without the mark, damage to the latest commit looks like a torn write.
+void write_sync_mark(sqlite3* database, int frame_count) {
+  sqlite3_file* log = nullptr;
+  sqlite3_file_control(database, "main", SQLITE_FCNTL_JOURNAL_POINTER, static_cast<void*>(&log));
+  if (log == nullptr || log->pMethods == nullptr) return;
+  std::array<std::byte, wal::header_bytes> header{};
+  if (log->pMethods->xRead(log, header.data(), int{wal::header_bytes}, 0) != SQLITE_OK) return;
+  const wal::SyncMark mark = wal::sync_mark(header, static_cast<std::size_t>(frame_count));
+  log->pMethods->xWrite(log, mark.bytes.data(), static_cast<int>(mark.bytes.size()),
+                        static_cast<sqlite3_int64>(mark.offset));
+}
+
+/// SQLite has one hook for commits, so this replaces its automatic checkpoints.
+int after_commit(void* frames_max, sqlite3* database, const char* name, int frame_count) noexcept {
+  if (frame_count >= *static_cast<const int*>(frames_max)) sqlite3_wal_checkpoint(database, name);
+  write_sync_mark(database, frame_count);
+  return SQLITE_OK;
+}
+
 }  // namespace
 
 std::expected<void, Error> make_data_directory(const std::filesystem::path& directory) {
@@ -78,9 +124,7 @@ std::expected<void, Error> make_data_directory(const std::filesystem::path& dire
                                          std::to_string(path_bytes_max) +
                                          "; choose a shorter --data-dir"));
   }
-  if (std::filesystem::create_directories(directory, error)) {
-    std::filesystem::permissions(directory, std::filesystem::perms::owner_all, error);
-  }
+  error = os::create_directories_durably(directory, 0700);
   if (!error) return {};
   return std::unexpected(storage_error("cannot create the data directory " + directory.string() +
                                        ": " + os_text(error.value()) +
@@ -89,6 +133,11 @@ std::expected<void, Error> make_data_directory(const std::filesystem::path& dire
 
 bool is_disk_full(const Error& error) {
   return error.message.starts_with(disk_full_text);
+}
+
+std::string_view damage_in(const Error& error) {
+  const std::string_view message = error.message;
+  return message.contains(damaged_text) ? message.substr(0, message.rfind("); ") + 1) : "";
 }
 
 Error damage_error(const std::filesystem::path& path, std::string_view what,
@@ -114,6 +163,7 @@ Bytes DatabaseRow::bytes(int column) const {
 
 std::expected<Database, Error> Database::open(const std::filesystem::path& path,
                                               const FileAdvice& advice) {
+  if (auto whole = check_wal(path, advice); !whole) return std::unexpected(whole.error());
   Database database(path, advice);
   sqlite3* raw = nullptr;
   const int code =
@@ -121,6 +171,7 @@ std::expected<Database, Error> Database::open(const std::filesystem::path& path,
                       SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_EXRESCODE, nullptr);
   database.database_.reset(raw);
   if (code != SQLITE_OK) return database.last_error();
+  sqlite3_wal_hook(raw, after_commit, database.wal_frames_max_.get());
   if (auto done = database.run(setup); !done) return std::unexpected(done.error());
   return database;
 }
@@ -131,6 +182,14 @@ Database::Done Database::run(const char* sql) {
   }
   sqlite3_db_release_memory(database_.get());  // such statements are rare
   return {};
+}
+
+Database::Done Database::in_transaction(const std::function<Done()>& change) {
+  Done done = run("BEGIN IMMEDIATE");
+  if (done) done = change();
+  if (done) done = run("COMMIT");
+  if (!done) static_cast<void>(run("ROLLBACK"));
+  return done;
 }
 
 void Database::prefer_little_memory() {

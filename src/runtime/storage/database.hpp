@@ -39,6 +39,7 @@ class DatabaseRow {
  public:
   explicit DatabaseRow(sqlite3_stmt* statement) : statement_(statement) {}
 
+  [[nodiscard]] int column_count() const { return sqlite3_column_count(statement_); }
   [[nodiscard]] std::string text(int column) const;
   /// SQLite's integers are signed; ours are bits.
   [[nodiscard]] std::uint64_t number(int column) const;
@@ -75,6 +76,11 @@ class Database {
   static std::expected<Database, Error> open(const std::filesystem::path& path,
                                              const FileAdvice& advice = {});
 
+  /// A commit that leaves this many frames in the write-ahead log moves them into the database.
+  void checkpoint_at(int frame_count) { *wal_frames_max_ = frame_count; }
+
+  /// Commits all of the change, or nothing of it.
+  Done in_transaction(const std::function<Done()>& change);
   /// Any number of statements without parameters.
   Done run(const char* sql);
   /// One statement.
@@ -102,10 +108,13 @@ class Database {
 
   std::filesystem::path path_;
   FileAdvice advice_;
+  std::unique_ptr<int> wal_frames_max_ = std::make_unique<int>(64);  // SQLite has its address
   std::unique_ptr<sqlite3, Close> database_;
 };
 
 /// For an error of a Database.
 bool is_disk_full(const Error& error);
+/// The message of a damage_error() without its advice; empty for other errors.
+std::string_view damage_in(const Error& error);
 
 }  // namespace rollcall::runtime

@@ -130,7 +130,7 @@ RaftStore::Done RaftStore::perform(const SaveSnapshotPiece& piece) {
 
 RaftStore::Done RaftStore::perform(const consensus::KeepLog& keep) {
   now_.log = keep.log;
-  return database_.set_fact("log", to_text(keep.log));
+  return set_checked_fact("log", to_text(keep.log));
 }
 
 RaftStore::Done RaftStore::add_piece(Pieces& pieces, raft::Position last, std::uint64_t offset,

@@ -129,6 +129,10 @@ class RaftStore {
   Done prepare(const Owner& owner);
   Done settle();
   Done take_format();
+  std::expected<std::string, Error> facts_checksum();
+  Done check_facts();
+  Done set_checked_fact(std::string_view key, std::string_view value);
+  Done write_facts_checksum();
   Done check_owner(const Owner& owner);
   std::expected<std::string, Error> fact(std::string_view key, const std::string& if_new);
 

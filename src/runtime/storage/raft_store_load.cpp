@@ -25,9 +25,9 @@ constexpr std::string_view raft_format = "2";
 constexpr std::string_view raft_format_without_notes = "1";
 
 /// Small checkpoints: each holds up one commit for as long as it takes.
+constexpr int raft_wal_frames_max = 256;
 constexpr const char* tuning =
     "PRAGMA cache_size = -1024;"
-    "PRAGMA wal_autocheckpoint = 256;"
     "PRAGMA journal_size_limit = 4194304;";
 
 /// A transaction that settle() ends.
@@ -108,6 +108,7 @@ std::expected<RaftStore, Error> RaftStore::open_file(const std::filesystem::path
 }
 
 RaftStore::Done RaftStore::prepare(const Owner& owner) {
+  database_.checkpoint_at(raft_wal_frames_max);
   if (auto done = database_.run(tuning); !done) return done;
   if (auto done = database_.run(raft_schema); !done) return done;
   if (auto done = check_owner(owner); !done) return done;  // closing the file undoes the rest
@@ -142,11 +143,47 @@ RaftStore::Done RaftStore::prepare(const Owner& owner) {
 /// write at all.
 RaftStore::Done RaftStore::settle() {
   if (Done done = database_.run("INSERT INTO fact VALUES ('opened', '1') ON CONFLICT (key)"
-                                " DO UPDATE SET value = CAST(value AS INTEGER) + 1; COMMIT");
+                                " DO UPDATE SET value = CAST(value AS INTEGER) + 1");
       !done) {
     return done;
   }
-  return database_.run("PRAGMA wal_checkpoint(TRUNCATE)");
+  if (Done done = write_facts_checksum(); !done) return done;
+  return database_.run("COMMIT; PRAGMA wal_checkpoint(TRUNCATE)");
+}
+
+/// "OPENED:HASH". Older releases change facts but not this checksum. They do count each opening,
+/// which shows that it no longer applies.
+std::expected<std::string, Error> RaftStore::facts_checksum() {
+  std::uint64_t hash = 0;
+  for (const std::string_view key : {"cluster", "name", "voter", "log", "ended"}) {
+    const auto value = database_.fact(key);
+    if (!value) return std::unexpected(value.error());
+    hash = hash_bytes(value->value_or(""), hash);
+  }
+  const auto opened = database_.fact("opened");
+  if (!opened) return std::unexpected(opened.error());
+  return opened->value_or("") + ":" + hex_text(hash);
+}
+
+RaftStore::Done RaftStore::check_facts() {
+  const auto stored = fact("checksum", "");
+  const auto actual = facts_checksum();
+  if (!stored || !actual) return std::unexpected(stored ? actual.error() : stored.error());
+  const bool applies = stored->starts_with(actual->substr(0, actual->find(':') + 1));
+  if (applies && *stored != *actual) return damaged("the stored ids fail their checksum");
+  return {};
+}
+
+RaftStore::Done RaftStore::write_facts_checksum() {
+  const auto checksum = facts_checksum();
+  if (!checksum) return std::unexpected(checksum.error());
+  return database_.set_fact("checksum", *checksum);
+}
+
+/// Needs a transaction.
+RaftStore::Done RaftStore::set_checked_fact(std::string_view key, std::string_view value) {
+  if (Done done = database_.set_fact(key, value); !done) return done;
+  return write_facts_checksum();
 }
 
 /// The value kept, which is the given one if there was none.
@@ -174,6 +211,7 @@ RaftStore::Done RaftStore::take_format() {
 /// The first to open the file owns it from then on.
 RaftStore::Done RaftStore::check_owner(const Owner& owner) {
   if (auto done = take_format(); !done) return done;
+  if (auto done = check_facts(); !done) return done;
   const std::array<std::pair<std::string_view, std::string>, 2> expected = {
       {{"cluster", owner.cluster}, {"name", owner.name}}};
   for (const auto& [key, value] : expected) {
@@ -215,7 +253,7 @@ std::expected<void, Error> RaftStore::keep_ended(const std::vector<consensus::En
   for (std::size_t i = first; i < ended.size(); ++i) {
     text += to_text(ended[i].log) + to_text(ended[i].successor);
   }
-  return database_.set_fact("ended", text);
+  return database_.in_transaction([&] { return set_checked_fact("ended", text); });
 }
 
 std::expected<raft::Stored, Error> RaftStore::load() {

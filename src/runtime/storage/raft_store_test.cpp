@@ -3,6 +3,7 @@
 #include "runtime/storage/raft_store.hpp"
 
 #include "runtime/storage/raft_store_test_support.hpp"
+#include "runtime/storage/wal_check.hpp"
 #include "runtime/test_support.hpp"
 
 namespace rollcall::runtime {
@@ -172,12 +173,12 @@ TEST_F(RaftStoreTest, LosesOnlyTheTornCommit) {
     ASSERT_TRUE(store);
     for (std::uint64_t i = 1; i <= 4; ++i) {
       ASSERT_TRUE(write_one(*store, store_of(hard(i, 7), {entry(i, i, std::string(3000, 'x'))})));
-      ends.push_back(std::filesystem::file_size(log));
+      ends.push_back(std::filesystem::file_size(log) - wal::frame_header_bytes);
     }
     database = content_of(file());
     torn = content_of(log);
   }
-  ASSERT_EQ(torn.size(), ends.back());
+  ASSERT_EQ(torn.size(), ends.back() + wal::frame_header_bytes) << "the sync mark follows";
 
   for (std::size_t cut = ends[1]; cut <= torn.size(); cut += 1021) {
     write_file(file(), database);
@@ -223,6 +224,16 @@ TEST_F(RaftStoreTest, SaysThatAVoteDecayed) {
   EXPECT_NE(refusal().find("damaged (the stored term and vote fail their checksum)"),
             std::string::npos)
       << refusal();
+}
+
+TEST_F(RaftStoreTest, SaysThatAnIdDecayedUnlessAnOlderReleaseHadTheFile) {
+  ASSERT_EQ(refusal(), "opened");
+
+  ASSERT_TRUE(Database::open(file())->set_fact("voter", "6"));
+  EXPECT_TRUE(refusal().contains("the stored ids fail their checksum")) << refusal();
+
+  ASSERT_TRUE(Database::open(file())->set_fact("opened", "2"));
+  EXPECT_EQ(refusal(), "opened");
 }
 
 TEST_F(RaftStoreTest, NoticesAMissingEntry) {

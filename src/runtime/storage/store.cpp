@@ -17,6 +17,8 @@
 #include "base/founding.hpp"
 #include "io/system/forks.hpp"
 #include "io/system/os_error.hpp"
+#include "os/durable.hpp"
+#include "runtime/storage/checked_table.hpp"
 #include "runtime/storage/kept_settings.hpp"
 #include "schema/errors.hpp"
 
@@ -33,6 +35,11 @@ constexpr const char* store_schema =
     " WITHOUT ROWID;"
     "CREATE TABLE IF NOT EXISTS service (id TEXT PRIMARY KEY, value BLOB NOT NULL)"
     " WITHOUT ROWID;";
+
+/// These rows spread to other members. A peer's address does not: it is only tried.
+constexpr CheckedTable fact_table{.name = "fact", .key_column = "key", .value_type = "TEXT"};
+constexpr CheckedTable setting_table{.name = "setting", .key_column = "name", .value_type = "TEXT"};
+constexpr CheckedTable service_table{.name = "service", .key_column = "id", .value_type = "BLOB"};
 
 constexpr FileAdvice store_advice = {
     .if_damaged = "move it away to start with an empty one",
@@ -80,6 +87,15 @@ std::expected<UniqueFd, Error> lock_directory(const std::filesystem::path& direc
   static_cast<void>(::ftruncate(fd.get(), 0) == 0 &&
                     ::pwrite(fd.get(), pid.data(), pid.size(), 0) > 0);
   return fd;
+}
+
+std::expected<CheckedTable::Content, Error> read_undamaged(Database& database,
+                                                           const CheckedTable& table) {
+  auto content = table.read(database);
+  if (!content || !content->is_damaged) return content;
+  return std::unexpected(damage_error(database.path(),
+                                      std::string("a stored ") + table.name + " fails its checksum",
+                                      store_advice));
 }
 
 std::uint64_t parse_boot(std::string_view text) {
@@ -153,9 +169,10 @@ Store::Store(std::filesystem::path directory, UniqueFd lock, Database database)
 
 std::expected<void, Error> Store::prepare(const Owner& owner) {
   if (auto done = database_.run(store_schema); !done) return done;
+  if (auto done = load(); !done) return done;
   if (auto done = check_owner(owner); !done) return done;
   owner_ = owner;
-  return load();
+  return {};
 }
 
 /// The first to open the directory owns it from then on.
@@ -167,7 +184,7 @@ std::expected<void, Error> Store::check_owner(const Owner& owner) {
     if (!stored) return std::unexpected(stored.error());
     const std::string found = stored->value_or("");
     if (found.empty()) {
-      if (auto done = database_.set_fact(key, value); !done) return done;
+      if (auto done = set_fact(key, value); !done) return done;
     } else if (found != value) {
       return std::unexpected(other_owner(directory_, key, found, value));
     }
@@ -176,75 +193,77 @@ std::expected<void, Error> Store::check_owner(const Owner& owner) {
 }
 
 Store::Done Store::load() {
-  Done done = database_.query("SELECT key, value FROM fact", {}, [this](const DatabaseRow& row) {
-    const std::string key = row.text(0);
-    if (key == "boot") boot_ = parse_boot(row.text(1));
-    if (key == "log") log_ = parse_life_id(row.text(1)).value_or(consensus::LogId{});
-    if (key == "lineage") lineage_ = row.text(1);
-    if (key == "clone") is_clone_ = row.text(1) == "1";
-    if (key == "key-changes") key_changes_ = row.text(1);
-    return Done();
-  });
-  if (!done) return done;
-  done = database_.query("SELECT address FROM peer ORDER BY address", {},
-                         [this](const DatabaseRow& row) {
-                           if (const auto address = parse_address(row.text(0))) {
-                             peers_.push_back(*address);
-                           }
-                           return Done();
-                         });
+  auto facts = read_undamaged(database_, fact_table);
+  if (!facts) return std::unexpected(facts.error());
+  boot_ = parse_boot(facts->rows["boot"]);
+  log_ = parse_life_id(facts->rows["log"]).value_or(consensus::LogId{});
+  lineage_ = facts->rows["lineage"];
+  is_clone_ = facts->rows["clone"] == "1";
+  key_changes_ = facts->rows["key-changes"];
+  Done done = database_.query("SELECT address FROM peer ORDER BY address", {},
+                              [this](const DatabaseRow& row) {
+                                if (const auto address = parse_address(row.text(0))) {
+                                  peers_.push_back(*address);
+                                }
+                                return Done();
+                              });
   if (done) done = load_settings();
   if (!done) return done;
-  return database_.query("SELECT id, value FROM service", {}, [this](const DatabaseRow& row) {
-    services_.emplace(row.text(0), as_text(row.bytes(1)));
-    return Done();
-  });
+  auto services = read_undamaged(database_, service_table);
+  if (!services) return std::unexpected(services.error());
+  services_ = std::move(services->rows);
+  return {};
 }
 
 /// Settings that cannot be understood stand in nobody's way: whoever has newer ones tells them.
 Store::Done Store::load_settings() {
-  SettingRows rows;
-  Done done =
-      database_.query("SELECT name, value FROM setting", {}, [&rows](const DatabaseRow& row) {
-        rows.emplace(row.text(0), row.text(1));
-        return Done();
-      });
-  if (!done || rows.empty()) return done;
-  if (auto settings = from_rows(rows)) {
-    settings_ = std::move(*settings);
-  } else {
+  const auto content = setting_table.read(database_);
+  if (!content) return std::unexpected(content.error());
+  if (content->rows.empty()) return {};
+  auto settings = from_rows({content->rows.begin(), content->rows.end()});
+  if (!settings) {
     settings_trouble_ = settings.error();
+  } else if (content->is_damaged) {
+    settings_trouble_ = "they fail their checksum";
+  } else {
+    settings_ = std::move(*settings);
   }
   return {};
 }
 
+Store::Done Store::set_fact(std::string_view key, std::string_view value) {
+  return in_transaction([&] { return fact_table.put(database_, key, value); });
+}
+
 std::expected<void, Error> Store::save_boot(std::uint64_t boot) {
-  Done done = database_.set_fact("boot", std::to_string(boot));
+  Done done = set_fact("boot", std::to_string(boot));
   if (done) boot_ = boot;
   return done;
 }
 
 std::expected<void, Error> Store::save_key_changes(const std::string& changes) {
-  Done done = database_.set_fact("key-changes", changes);
+  Done done = set_fact("key-changes", changes);
   if (done) key_changes_ = changes;
   return done;
 }
 
 std::expected<void, Error> Store::save_lineage(const std::string& lineage) {
-  return database_.set_fact("lineage", lineage);
+  return set_fact("lineage", lineage);
 }
 
 std::expected<void, Error> Store::save_clone(bool is_clone) {
-  return database_.set_fact("clone", is_clone ? "1" : "0");
+  return set_fact("clone", is_clone ? "1" : "0");
 }
 
 std::expected<void, Error> Store::save_log(const consensus::LogId& log) {
   if (log == log_) return {};
-  Done done = database_.set_fact("log", to_text(log));
+  Done done = set_fact("log", to_text(log));
   if (!done) return done;
   log_ = log;
   std::error_code ignored;  // a directory that names a log begins no other anyway
-  std::filesystem::remove(directory_ / founding_file, ignored);
+  if (std::filesystem::remove(directory_ / founding_file, ignored)) {
+    ignored = os::sync_path(directory_);
+  }
   return done;
 }
 
@@ -255,20 +274,24 @@ Store::Done Store::replace_rows(const std::string& table, const std::function<Do
   });
 }
 
+/// The first write adds the checksums, so that an older release's file also opens on a full disk.
 Store::Done Store::in_transaction(const std::function<Done()>& fill) {
-  Done done = database_.run("BEGIN IMMEDIATE");
-  if (done) done = fill();
-  if (done) done = database_.run("COMMIT");
-  if (!done) static_cast<void>(database_.run("ROLLBACK"));
-  return done;
+  Done committed = database_.in_transaction([&] {
+    if (has_checksums_) return fill();
+    for (const CheckedTable& table : {fact_table, setting_table, service_table}) {
+      if (Done done = table.add_checksums(database_); !done) return done;
+    }
+    return fill();
+  });
+  if (committed) has_checksums_ = true;
+  return committed;
 }
 
 std::expected<void, Error> Store::save_services(const ServiceRows& services) {
   return in_transaction([&] {
     for (const auto& [id, value] : services) {
       Done done = value.empty() ? database_.query("DELETE FROM service WHERE id = ?", {id})
-                                : database_.query("REPLACE INTO service (id, value) VALUES (?, ?)",
-                                                  {id, as_bytes(value)});
+                                : service_table.put(database_, id, value);
       if (!done) return done;
     }
     return Done();
@@ -291,9 +314,7 @@ std::expected<void, Error> Store::save_settings(const core::VersionedSettings& s
   return replace_rows("setting", [&] {
     Done done;
     for (const auto& [name, value] : to_rows(settings)) {
-      if (done) {
-        done = database_.query("INSERT INTO setting (name, value) VALUES (?, ?)", {name, value});
-      }
+      if (done) done = setting_table.put(database_, name, value);
     }
     return done;
   });

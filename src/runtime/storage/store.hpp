@@ -99,6 +99,7 @@ class Store {
   Done check_owner(const Owner& owner);
   Done load();
   Done load_settings();
+  Done set_fact(std::string_view key, std::string_view value);
   /// Empties a table and fills it again: all of that, or nothing of it.
   Done replace_rows(const std::string& table, const std::function<Done()>& fill);
   Done in_transaction(const std::function<Done()>& fill);
@@ -106,6 +107,7 @@ class Store {
   std::filesystem::path directory_;
   UniqueFd lock_;
   Database database_;
+  bool has_checksums_ = false;
   std::uint64_t boot_ = 0;
   std::vector<Address> peers_;
   std::optional<core::VersionedSettings> settings_;

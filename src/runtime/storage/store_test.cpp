@@ -24,6 +24,10 @@ class StoreTest : public testing::Test {
     EXPECT_EQ(store.error().field, "data-dir");
     return store.error().message;
   }
+  void edit(const char* sql) const {
+    auto database = Database::open(path() / "rollcall.db");
+    ASSERT_TRUE(database && database->run(sql));
+  }
 
   ScratchDirectory scratch_;
 };
@@ -117,17 +121,45 @@ TEST_F(StoreTest, SaysWhyKeptSettingsCannotBeUsed) {
     ASSERT_TRUE(store);
     ASSERT_TRUE(store->save_settings({}));
   }
-  {
-    auto database = Database::open(path() / "rollcall.db");
-    ASSERT_TRUE(database);
-    ASSERT_TRUE(database->run("UPDATE setting SET value = 'x' WHERE name = 'detector'"));
-  }
+  edit("UPDATE setting SET value = 'x' WHERE name = 'detector'");
 
   const auto store = open();
 
   ASSERT_TRUE(store) << "they stand in nobody's way";
   EXPECT_FALSE(store->settings());
   EXPECT_EQ(store->settings_trouble(), "detector is 'x'");
+}
+
+TEST_F(StoreTest, IgnoresSettingsThatDecayedIntoOtherValidOnes) {
+  ASSERT_TRUE(open()->save_settings({}));
+  edit("UPDATE setting SET value = '0.5' WHERE name = 'drop-rate'");
+
+  EXPECT_FALSE(open()->settings());
+  EXPECT_EQ(open()->settings_trouble(), "they fail their checksum");
+}
+
+TEST_F(StoreTest, RefusesAServiceOrFactThatDecayed) {
+  for (const char* const decay :
+       {"UPDATE service SET value = '10.0.0.37'", "UPDATE service SET id = 'wec'",
+        "UPDATE fact SET value = 'c' WHERE key = 'name'"}) {
+    std::filesystem::remove_all(path());
+    ASSERT_TRUE(open()->save_services({{"web", "10.0.0.33"}}));
+    edit(decay);
+
+    EXPECT_TRUE(refusal().contains("fails its checksum")) << decay;
+  }
+}
+
+TEST_F(StoreTest, TakesTheRowsOfAnOlderReleaseAndGivesThemChecksums) {
+  ASSERT_TRUE(open()->save_services({{"web", "before the roll-back"}}));
+  edit("REPLACE INTO service (id, value) VALUES ('web', 'after it')");
+
+  ASSERT_EQ(refusal(), "opened");
+  EXPECT_EQ(open()->services().at("web"), "after it");
+
+  ASSERT_TRUE(open()->save_boot(2));
+  edit("UPDATE service SET value = 'decayed'");
+  EXPECT_TRUE(refusal().contains("a stored service fails its checksum"));
 }
 
 TEST_F(StoreTest, KeepsNoMorePeersThanItsLimit) {
