@@ -13,6 +13,7 @@
 #include "base/free_memory.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/socket_address.hpp"
+#include "os/tcp_progress.hpp"
 #include "wire/stream.hpp"
 
 namespace rollcall::runtime {
@@ -41,7 +42,9 @@ PeerLinks::Link::Link(PeerLinks& owner, std::string peer, const Address& address
       peer_(std::move(peer)),
       address_(address),
       socket_(owner.io_),
-      heard_(current_instant()),
+      stall_timer_(owner.io_),
+      created_(current_instant()),
+      heard_(created_),
       written_(heard_) {
   ++owner.links_;
 }
@@ -59,7 +62,9 @@ void PeerLinks::Link::connect() {
   has_connected_ = true;
   opening_->connect(owner_->setup_.from, address_, [this](std::optional<StreamFailure> failure) {
     if (failure) return fail();
-    say_hello();
+    const auto self = shared_from_this();
+    owner_->on_connected(*this);
+    if (!is_closed()) say_hello();
   });
 }
 
@@ -91,6 +96,7 @@ void PeerLinks::Link::on_answer(const std::expected<Bytes, StreamFailure>& frame
     return fail();
   }
   is_welcome_ = true;
+  life_ = head->envelope.sender;
   if (welcome->version >= wire::agreement_version_with_repeats) repeats_.emplace();
   resume();
 }
@@ -103,8 +109,10 @@ void PeerLinks::Link::establish() {
   if (!is_closed()) read();
 }
 
-void PeerLinks::Link::begin(Connection connection, bool is_v4, std::uint8_t version) {
-  if (!take_over(std::move(connection), is_v4)) return fail();
+void PeerLinks::Link::begin(AgreementStream stream) {
+  if (!take_over(std::move(stream.connection), stream.is_v4)) return fail();
+  const std::uint8_t version = stream.version;
+  life_ = stream.life;
   is_established_ = true;
   ByteVector welcome;
   const std::string proof =
@@ -114,6 +122,7 @@ void PeerLinks::Link::begin(Connection connection, bool is_v4, std::uint8_t vers
       wire::AgreementWelcome{.name = owner_->setup_.self, .version = version, .proof = proof},
       welcome);
   write(std::move(welcome));
+  stall_ = {};  // the welcome must not be repeated on another stream
   if (version >= wire::agreement_version_with_repeats) repeats_.emplace();
   read();
 }
@@ -206,8 +215,11 @@ bool PeerLinks::Link::can_write() const {
 
 void PeerLinks::Link::write(ByteVector bytes) {
   ROLLCALL_CHECK(!is_writing());
-  writing_ = std::move(bytes);
+  writing_ = bytes;
   if (repeats_) repeats_->shorten(writing_);
+  const bool is_watched = stall_.next_deadline() != never;
+  stall_.on_write(std::move(bytes), writing_.size(), current_instant());
+  if (!is_watched) watch_progress();
   socket_.write(writing_, [self = shared_from_this()](const Error& error, std::size_t) {
     if (!self->is_closed()) self->on_written(error);
   });
@@ -221,6 +233,26 @@ void PeerLinks::Link::on_written(const Error& error) {
   writing_.clear();
   if (writing_.capacity() > kept_bytes_max) free_memory(writing_);
   owner_->pump(owner_->peer_of(peer_));
+}
+
+const member::StallDetector& PeerLinks::Link::check_progress() {
+  const os::TcpProgress tcp = os::tcp_progress(socket_.raw().native_handle());
+  stall_.on_sample({.unacknowledged_bytes = tcp.unacknowledged_bytes + writing_.size(),
+                    .is_retrying = tcp.is_retrying,
+                    .rtt = tcp.rtt},
+                   current_instant());
+  return stall_;
+}
+
+void PeerLinks::Link::watch_progress() {
+  if (stall_.next_deadline() == never) return;
+  stall_timer_.expires_at(to_steady(stall_.next_deadline()));
+  stall_timer_.async_wait([weak = weak_from_this()](const Error& error) {
+    const auto self = weak.lock();
+    if (error || !self || self->is_closed()) return;
+    if (self->check_progress().is_stalled()) self->owner_->on_stalled(*self);
+    self->watch_progress();
+  });
 }
 
 // --- Ending ----------------------------------------------------------------------------------

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/time.hpp"
+#include "member/log/stall_detector.hpp"
 #include "runtime/network/frame_repeats.hpp"
 #include "runtime/network/peer_links.hpp"
 
@@ -30,19 +31,24 @@ class PeerLinks::Link : public std::enable_shared_from_this<Link> {
 
   void open();
   /// An accepted connection: says the welcome first.
-  void begin(Connection connection, bool is_v4, std::uint8_t version);
+  void begin(AgreementStream stream);
   /// Sends these bytes, which are whole frames, if nothing is on its way and no fault forbids it.
   [[nodiscard]] bool can_write() const;
   void write(ByteVector bytes);
   /// Faults have changed.
   void resume();
   void close();
+  /// Asks the kernel what the peer has acknowledged.
+  const member::StallDetector& check_progress();
 
   [[nodiscard]] const std::string& peer() const { return peer_; }
   [[nodiscard]] const Address& address() const { return address_; }
   [[nodiscard]] bool is_established() const { return is_established_; }
   [[nodiscard]] bool is_closed() const { return owner_ == nullptr; }
   [[nodiscard]] bool is_writing() const { return !writing_.empty(); }
+  /// The life of the peer, once the link is established.
+  [[nodiscard]] const LifeId& life() const { return life_; }
+  [[nodiscard]] Instant created() const { return created_; }
   [[nodiscard]] Instant heard() const { return heard_; }
   /// When it last carried anything.
   [[nodiscard]] Instant used() const { return std::max(heard_, written_); }
@@ -60,11 +66,13 @@ class PeerLinks::Link : public std::enable_shared_from_this<Link> {
   [[nodiscard]] bool take_frames();
   void make_room();
   void on_written(const Error& error);
+  void watch_progress();
   void fail() { owner_->end(*this); }
 
   PeerLinks* owner_;
   std::string peer_;
   Address address_;
+  LifeId life_;
   bool has_connected_ = false;
   bool is_welcome_ = false;
   bool is_established_ = false;
@@ -77,6 +85,9 @@ class PeerLinks::Link : public std::enable_shared_from_this<Link> {
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
   std::optional<std::pair<Error, std::size_t>> held_read_;
+  member::StallDetector stall_;
+  boost::asio::steady_timer stall_timer_;
+  Instant created_{};
   Instant heard_{};
   Instant written_{};
 };
@@ -90,6 +101,9 @@ struct PeerLinks::Peer {
   std::string name;
   std::shared_ptr<Link> mine;
   std::shared_ptr<Link> theirs;
+  /// Connects while one of the two is stalled, and takes their place if that lasts.
+  std::shared_ptr<Link> replacement;
+  Instant next_replacement{};  // none is opened earlier
   /// Where it was found to be reached when it opened a stream; on_peers() knows better.
   std::optional<Address> seen_at;
 

@@ -21,6 +21,9 @@ constexpr std::size_t opening_bytes_max = std::size_t{1} << 20U;
 /// A link that was used more lately than this does not give way to a new one.
 constexpr Duration evicted_after_min = std::chrono::seconds(5);
 constexpr int sweeps_per_idle_time = 4;
+/// Gives TCP something to acknowledge. It answers no request, so every release ignores it.
+constexpr consensus::RenewReply link_probe{.token = 0, .outcome = registry::Heartbeat::not_leading};
+constexpr Duration link_probe_interval_min = std::chrono::seconds(2);
 
 /// Pieces of snapshots: large, and nothing waits for one of them.
 bool is_piece(const consensus::Frame& frame) {
@@ -224,11 +227,18 @@ void PeerLinks::adopt(AgreementStream stream) {
   if (stream.name == setup_.self || !make_room()) return;
   Peer& peer = peer_of(stream.name);
   peer.seen_at = stream.address;
-  // A member opens another only when it has lost the first.
-  if (peer.theirs) end(*peer.theirs);
+  if (peer.replacement) end(*peer.replacement);
+  // A member opens a stream only when it has lost the others, unless both open at the same time.
+  if (peer.theirs && peer.theirs->life() != stream.life) end(*peer.theirs);
+  const bool is_mine_lost = peer.mine && peer.mine->is_established() &&
+                            peer.mine->life() == stream.life &&
+                            peer.mine->created() + 2 * setup_.times.connect_max < current_instant();
+  if (peer.theirs || is_mine_lost) probe_others(peer);
+  if (is_mine_lost) retire(peer, peer.mine);
+  retire(peer, peer.theirs);
   peer.theirs = std::make_shared<Link>(*this, peer.name, stream.address);
   arm_sweep();
-  peer.theirs->begin(std::move(stream.connection), stream.is_v4, stream.version);
+  peer.theirs->begin(std::move(stream));
 }
 
 void PeerLinks::on_established(Link& link) {
@@ -241,6 +251,10 @@ void PeerLinks::end(Link& link) {
   const std::shared_ptr<Link> kept = link.shared_from_this();
   link.close();
   Peer& peer = peer_of(link.peer());
+  if (peer.replacement == kept) {
+    peer.replacement = nullptr;
+    return;
+  }
   const bool was_mine = peer.mine.get() == &link;
   (was_mine ? peer.mine : peer.theirs) = nullptr;
   const bool has_other = link_for_writing(peer) != nullptr;
@@ -254,6 +268,50 @@ void PeerLinks::end(Link& link) {
   // Whoever lets us in and ends at once is not asked without end.
   if (was_mine && ++peer.failures > 1) open_later(peer);
   if (has_other) pump(peer);
+}
+
+// --- Replacing dead streams ------------------------------------------------------------------
+
+void PeerLinks::on_stalled(const Link& link) {
+  Peer& peer = peer_of(link.peer());
+  const Instant now = current_instant();
+  if (peer.replacement || now < peer.next_replacement || links_ >= links_max) return;
+  peer.next_replacement = now + member::StallDetector::stall_min;
+  peer.replacement =
+      std::make_shared<Link>(*this, peer.name, address_of(peer).value_or(link.address()));
+  peer.replacement->open();
+}
+
+/// On a path that is only slow, the acknowledgement arrives before the new connection is made.
+void PeerLinks::on_connected(Link& link) {
+  Peer& peer = peer_of(link.peer());
+  if (peer.replacement.get() != &link) return;
+  const auto is_stalled = [](const std::shared_ptr<Link>& old) {
+    return old && old->check_progress().is_stalled();
+  };
+  if (!is_stalled(peer.mine) && !is_stalled(peer.theirs)) return end(link);
+  retire(peer, peer.mine);
+  retire(peer, peer.theirs);
+  peer.mine = std::exchange(peer.replacement, nullptr);
+  probe_others(peer);
+}
+
+/// Closes a link, and queues its unacknowledged frames ahead of those that wait.
+void PeerLinks::retire(Peer& peer, std::shared_ptr<Link>& link) {
+  if (!link) return;
+  const ByteVector frames = link->check_progress().unacknowledged();
+  peer.waiting.insert(peer.waiting.begin(), frames.begin(), frames.end());
+  std::exchange(link, nullptr)->close();
+}
+
+/// Connections often die together, and a write that found them one by one would wait for each.
+void PeerLinks::probe_others(const Peer& except) {
+  const Instant now = current_instant();
+  if (now < next_probe_) return;
+  next_probe_ = now + link_probe_interval_min;
+  for (const auto& [name, peer] : peers_) {
+    if (&peer != &except && link_for_writing(peer) != nullptr) send(name, link_probe);
+  }
 }
 
 // --- Limits ----------------------------------------------------------------------------------
@@ -297,7 +355,8 @@ void PeerLinks::sweep() {
   }
   std::erase_if(peers_, [](const auto& named) {
     const Peer& peer = named.second;
-    return !peer.mine && !peer.theirs && !peer.is_resting && !peer.has_waiting();
+    return !peer.mine && !peer.theirs && !peer.replacement && !peer.is_resting &&
+           !peer.has_waiting();
   });
 }
 
@@ -343,6 +402,7 @@ void PeerLinks::close_all() {
     peer.again.cancel();
     if (peer.mine) peer.mine->close();
     if (peer.theirs) peer.theirs->close();
+    if (peer.replacement) peer.replacement->close();
   }
   peers_.clear();
   kept_open_.clear();

@@ -50,8 +50,11 @@ class PeerLinksHost {
 /// idle. Chunks of snapshots wait while there is anything else to send, and are sent one at a time,
 /// so a heartbeat waits for at most one chunk on the same connection.
 ///
+/// A stream that stalls while a new connection succeeds is dead, as behind a firewall that has
+/// forgotten it. The new one replaces it and repeats the frames that were not acknowledged.
+///
 /// Order:   frames to one peer keep their order, except that all others overtake chunks of
-///          snapshots, and except across two streams.
+///          snapshots, and except across two streams, where they may also arrive twice.
 /// Errors:  frames that cannot be sent are lost and counted. A stream with invalid frames is closed
 ///          and counted.
 /// Limits:  the named constants. Beyond the byte limit, a peer's newest frames are dropped, because
@@ -145,8 +148,12 @@ class PeerLinks {
   void sweep();
   [[nodiscard]] StreamFaults::Line faults_of(const Link& link) const;
   void end(Link& link);
+  static void retire(Peer& peer, std::shared_ptr<Link>& link);
+  void probe_others(const Peer& except);
 
   // What links tell.
+  void on_stalled(const Link& link);
+  void on_connected(Link& link);
   void on_established(Link& link);
   void on_frame_bytes(const Link& link, Bytes bytes);
 
@@ -162,6 +169,7 @@ class PeerLinks {
   std::deque<KeptOpen> kept_open_;
   boost::asio::steady_timer sweep_timer_;
   bool is_sweeping_ = false;
+  Instant next_probe_{};
   Counters counters_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);

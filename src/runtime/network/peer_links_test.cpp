@@ -3,8 +3,11 @@
 #include "runtime/network/peer_links.hpp"
 
 #include <deque>
+#include <filesystem>
 #include <functional>
 #include <stdexcept>
+
+#include <linux/filter.h>
 
 #include "base/sample_names_test.hpp"
 #include "runtime/network/inbound_streams.hpp"
@@ -86,6 +89,19 @@ FetchReply piece(std::uint64_t offset) {
   return reply;
 }
 
+/// Makes both ends of this process's open connections to the address drop all that arrives.
+void silence_connections_to(const Address& address) {
+  sock_filter drop{.code = BPF_RET, .jt = 0, .jf = 0, .k = 0};
+  const sock_fprog program{.len = 1, .filter = &drop};
+  for (const auto& entry : std::filesystem::directory_iterator("/proc/self/fd")) {
+    const int fd = std::stoi(entry.path().filename());
+    RawAddress peer;
+    if (::getpeername(fd, peer.data(), &peer.size) != 0) continue;
+    if (from_raw(peer) != address && local_address(fd) != address) continue;
+    ASSERT_EQ(::setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program, sizeof(program)), 0);
+  }
+}
+
 class PeerLinksTest : public testing::Test {
  protected:
   /// a and b, which know each other.
@@ -131,6 +147,20 @@ class PeerLinksTest : public testing::Test {
   std::optional<Party> a_;
   std::optional<Party> b_;
 };
+
+TEST_F(PeerLinksTest, ReplacesADeadConnectionAndLosesNoFrame) {
+  begin({});
+  connect();
+  silence_connections_to(b_->address);
+
+  a_->links.send("b"_host, renew(1));
+  b_->links.send("a"_host, renew(2));
+
+  EXPECT_TRUE(run_until(io_, [&] {
+    return !b_->heard.empty() && b_->heard.back().second == Frame(renew(1)) && !a_->heard.empty() &&
+           a_->heard.back().second == Frame(renew(2));
+  }));
+}
 
 TEST_F(PeerLinksTest, CarriesFramesBothWaysOnOneConnection) {
   begin();
