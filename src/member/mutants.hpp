@@ -15,6 +15,7 @@ enum class Mutant : std::uint8_t {
   key_changes_forgotten,   // a restart forgets the latest change of the keys
   answers_before_writing,  // a command is acknowledged when its write is queued
   takes_no_detour,         // requests do not go round a cut path to the leader
+  answers_from_replay,     // local reads are answered before the member has caught up
 };
 
 /// Witnesses that end a lease on weak evidence (tests/simulation/holders_test.hpp).

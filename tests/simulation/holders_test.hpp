@@ -42,7 +42,9 @@ class Holders {
   void kill(const LeaseClient& client) { dead_.insert(&client); }
   void release(const LeaseClient& client, registry::Cause cause = registry::Cause::expired) {
     if (client.name().incarnation == 0 || !world().is_running(client.agent())) return;
-    world().log(client.agent())->remove({client.name(), cause}, 1h, [](const auto&) {});
+    LogProcess& log = *world().log(client.agent());
+    if (cause == registry::Cause::expired) return log.end_lease(client.name());
+    log.remove({client.name(), cause}, 1h, [](const auto&) {});
   }
 
   bool run_until(const std::function<bool()>& condition, Duration limit) {

@@ -47,7 +47,8 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
       case election::Action::renew:
         return log().heartbeat(holder(), timeout(), then(&LeaseCall::on_renewed));
       case election::Action::release:
-        return log().read(timeout(), then(&LeaseCall::remove));
+        return log().remove({holder(), registry::Cause::left}, timeout(),
+                            then(&LeaseCall::on_removed));
     }
   }
 
@@ -72,15 +73,10 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
   }
   void on_renewed(const registry::Heartbeat& outcome) {
     if (outcome != registry::Heartbeat::renewed) return fail(ErrorCode::unknown_member);
+    if (!log().front().is_open()) return done_(election::Position());
     done_(election::position_in(log().registry(), holder()));
   }
-  void remove(const registry::Registry* const& /*current*/) {
-    world_.after({}, [this, done = then(&LeaseCall::on_removed)] {
-      if (is_connected()) log().remove({holder(), registry::Cause::left}, timeout(), done);
-    });
-  }
   void on_removed(const registry::Result& result) {
-    if (result.status == registry::Status::lease_renewed) return remove(&log().registry());
     if (result.status != registry::Status::done) return fail(ErrorCode::unknown_member);
     done_(election::Position());
   }

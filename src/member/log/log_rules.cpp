@@ -78,13 +78,6 @@ std::optional<consensus::ProposeRefused> refusal_of(const consensus::Frame& fram
       .why = is_too_new ? consensus::LogRefusal::no_leader : consensus::LogRefusal::too_large};
 }
 
-consensus::Reason why_leader_is_outdated(const registry::Group& cluster, const std::string& self,
-                                         const LifeId& own_life) {
-  const registry::Member* const leader = cluster.leader();
-  if (leader == nullptr || leader->spec.id != self || leader->spec.life.id == own_life) return {};
-  return {consensus::Reason::Kind::led_before_restart};
-}
-
 std::vector<std::string> missed_voters(const consensus::LogStatus& status,
                                        const consensus::Peers& peers) {
   std::vector<std::string> missed;

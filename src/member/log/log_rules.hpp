@@ -47,12 +47,6 @@ bool is_for_agreement(const consensus::Frame& frame);
 /// that only a later version of rollcall can read would stop all members of this one.
 std::optional<consensus::ProposeRefused> refusal_of(const consensus::Frame& frame);
 
-/// Why this member knows that the leader of its view is gone; none if it does not. A member can
-/// catch up with such a view: the others may not have noticed its restart yet, or their first
-/// frames were queued before they did.
-consensus::Reason why_leader_is_outdated(const registry::Group& cluster, const std::string& self,
-                                         const LifeId& own_life);
-
 /// Empty on a member without a vote.
 std::vector<std::string> missed_voters(const consensus::LogStatus& status,
                                        const consensus::Peers& peers);

@@ -14,11 +14,8 @@
 namespace rollcall::runtime {
 namespace {
 
-/// A request cannot wait for longer, whatever its asker says: time must stay countable.
-constexpr Duration timeout_max = std::chrono::hours(1);
-
 Instant until(Duration timeout, Instant now) {
-  return now + std::clamp(timeout, Duration::zero(), timeout_max);
+  return now + std::clamp(timeout, Duration::zero(), member::AgreementFront::timeout_max);
 }
 
 }  // namespace
@@ -190,7 +187,7 @@ void AgreementLoop::take_peers() {
   }
   if (is_stopped_) return;
   const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
-  own_life_ = self == peers_.end() ? LifeId{} : self->life.id;
+  front_.on_peers(peers_);
   if (self != peers_.end()) links_.set_life(self->life.id);
   links_.on_peers(peers_);
   detour_.on_peers(peers_);
@@ -352,7 +349,7 @@ AgreementLoop::OnResult AgreementLoop::timed(OnResult done) {
 }
 
 void AgreementLoop::submit(registry::Join join, Duration timeout, OnResult done) {
-  const consensus::RequestToken token = next_token();
+  const consensus::RequestToken token = front_.next_token();
   results_.emplace(token, timed(std::move(done)));
   drive([&](Instant now) {
     agreement_.submit(token, std::move(join), until(timeout, now), now, effects_);
@@ -360,7 +357,7 @@ void AgreementLoop::submit(registry::Join join, Duration timeout, OnResult done)
 }
 
 void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult done) {
-  const consensus::RequestToken token = next_token();
+  const consensus::RequestToken token = front_.next_token();
   results_.emplace(token, timed(std::move(done)));
   drive([&](Instant now) {
     agreement_.submit(token, std::move(leave), until(timeout, now), now, effects_);
@@ -368,42 +365,20 @@ void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult don
 }
 
 void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, OnResult done) {
-  const Instant end = until(timeout, current_instant());
-  const bool is_exact =
-      removal.cause != registry::Cause::left || agreement_.releases_by_incarnation();
-  if (is_exact && registry().find_member(removal.member) != nullptr) {
-    return submit_removal(removal, end, std::move(done));
-  }
-  read(timeout, [this, removal, end, done = std::move(done)](const auto& is_current) {
-    if (!is_current) return done(std::unexpected(is_current.error()));
-    submit_removal(removal, end, done);
-  });
+  const consensus::RequestToken token = front_.next_token();
+  results_.emplace(token, timed(std::move(done)));
+  drive([&](Instant now) { front_.remove(token, removal, until(timeout, now), now, effects_); });
 }
 
 void AgreementLoop::end_lease(const registry::MemberName& holder) {
   post([this, holder, logs = ended_.size()](Standing standing) {
     if (standing == Standing::closed || is_between_logs_ || logs != ended_.size()) return;
-    if (!ending_.insert(holder).second) return;
-    remove({holder, registry::Cause::expired}, timeout_max,
-           [this, holder](const auto&) { ending_.erase(holder); });
+    drive([&](Instant now) { front_.end_lease(holder, now, effects_); });
   });
 }
 
-void AgreementLoop::submit_removal(const consensus::Removal& removal, Instant end, OnResult done) {
-  const consensus::RequestToken token = next_token();
-  results_.emplace(token, timed([this, removal, end, done = std::move(done)](const auto& result) {
-                     const bool was_renewed =
-                         result && result->status == registry::Status::lease_renewed;
-                     if (!was_renewed || is_stopped_ || current_instant() >= end) {
-                       return done(result);
-                     }
-                     submit_removal(removal, end, done);
-                   }));
-  drive([&](Instant now) { agreement_.submit_removal(token, removal, end, now, effects_); });
-}
-
 void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnResult done) {
-  const consensus::RequestToken token = next_token();
+  const consensus::RequestToken token = front_.next_token();
   results_.emplace(token, timed(std::move(done)));
   drive([&](Instant now) {
     agreement_.submit_leader(token, name, until(timeout, now), now, effects_);
@@ -411,13 +386,13 @@ void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnR
 }
 
 void AgreementLoop::read(Duration timeout, OnRead done) {
-  const consensus::RequestToken token = next_token();
+  const consensus::RequestToken token = front_.next_token();
   reads_.emplace(token, std::move(done));
   drive([&](Instant now) { agreement_.read(token, until(timeout, now), now, effects_); });
 }
 
 void AgreementLoop::heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done) {
-  const consensus::RequestToken token = next_token();
+  const consensus::RequestToken token = front_.next_token();
   heartbeats_.emplace(token, std::move(done));
   drive([&](Instant now) {
     agreement_.heartbeat(token, std::move(holder), until(timeout, now), now, effects_);

@@ -28,6 +28,7 @@
 #include "io/system/freeze_gate.hpp"
 #include "io/system/thread.hpp"
 #include "member/commands.hpp"
+#include "member/log/agreement_front.hpp"
 #include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
 #include "runtime/agreement/agreement_news.hpp"
@@ -151,8 +152,10 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void end_lease(const registry::MemberName& holder);
   /// As `rollcall restore` takes it.
   [[nodiscard]] std::string backup(Consistency consistency) const;
-  /// Whether what is here was up to date since the start; before, much may be missing.
-  [[nodiscard]] bool has_caught_up() const;
+  /// Only `Consistency::stored` may show registry() while the gate is closed.
+  [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
+  /// Empty if the copy is not known to have been up to date.
+  [[nodiscard]] std::optional<Duration> stale_for() const;
   /// Why nothing can be decided now; empty: it can.
   [[nodiscard]] std::string trouble() const { return to_text(status().trouble); }
   /// For work in slices: comes back when others have had their turn.
@@ -161,7 +164,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
  private:
   OnResult timed(OnResult done);
-  void submit_removal(const consensus::Removal& removal, Instant end, OnResult done);
   /// Shared with the thread.
   struct Room {
     boost::asio::io_context io{1};
@@ -201,9 +203,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void tell_leavers();
   void arm_timer();
   void on_timer();
-  [[nodiscard]] consensus::RequestToken next_token() {
-    return consensus::RequestToken{++last_token_};
-  }
   template <class Answer, class Result>
   void answer(Waiting<Answer>& waiting, consensus::RequestToken token, Result result);
 
@@ -216,11 +215,9 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   template <class Call>
   void call_later(Duration after, Call call);
 
-  void note_changes();
+  void note_changes(Instant now);
   void note_change(const registry::ViewDelta& delta);
-  void note_view(const std::shared_ptr<const View>& view);
-  [[nodiscard]] consensus::Reason why_leader_is_outdated() const;
-  void note_leader(const std::shared_ptr<const View>& view);
+  void announce(const member::AgreementFront::News& news);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
   [[nodiscard]] Duration refresh_after(const consensus::LogStatus& current);
@@ -258,6 +255,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   // The agreement's thread only.
   consensus::Agreement agreement_;
+  member::AgreementFront front_{agreement_, self_};
   consensus::AgreementEffects effects_;
   std::size_t noted_ = 0;  // effects already looked through for changes
   PeerLinks links_;
@@ -265,7 +263,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Resolver resolver_;
   ClientChecks checks_;
   LeaseWitness witness_;
-  std::set<registry::MemberName> ending_;  // by end_lease()
   std::unique_ptr<LogEngine> engine_;
   AgreementSetup setup_;
   OpenEngine open_engine_;
@@ -276,7 +273,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   bool wants_turn_ = false;  // something is left to do
   bool has_turn_ = false;    // it will be done in a turn that is posted, or under way
 
-  std::uint64_t last_token_ = 0;
   Waiting<OnResult> results_;
   Waiting<OnRead> reads_;
   Waiting<OnHeartbeat> heartbeats_;
@@ -286,15 +282,11 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   std::vector<std::function<void()>> leavers_;
   consensus::Departure departure_ = consensus::Departure::stop;
 
-  std::optional<ClusterLeader> leader_;
   std::optional<LogEngine::Standing> standing_;  // as the others were told
-  LifeId own_life_;
-  LifeId ended_life_;  // the last one that was found removed
   Instant published_{};
   Instant publish_due_{};
   Duration refresh_ = refresh_interval;
   std::array<consensus::Reason, 3> complaint_;
-  std::uint64_t told_view_ = 0;
   bool is_idle_ = false;             // the agreement has had no input since the last publish()
   bool has_told_caught_up_ = false;  // what was published last says so
   Instant looked_{};
@@ -310,8 +302,9 @@ template <class Input>
 void AgreementLoop::drive(Input input) {
   if (is_stopped_) return;
   is_idle_ = false;
-  input(current_instant());
-  note_changes();
+  const Instant now = current_instant();
+  input(now);
+  note_changes(now);
   want_turn();
 }
 

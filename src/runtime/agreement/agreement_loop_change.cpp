@@ -53,7 +53,7 @@ std::string AgreementLoop::backup(Consistency consistency) const {
       .cluster = setup_.cluster, .log = current.log, .taken = std::chrono::seconds(unix_seconds())};
   if (consistency == Consistency::local) {
     head.is_possibly_old = true;
-    head.taken -= std::chrono::ceil<std::chrono::seconds>(current.stale_for);
+    head.taken -= std::chrono::ceil<std::chrono::seconds>(stale_for().value_or(Duration::zero()));
   }
   return std::string(as_text(encode_backup(head, registry())));
 }
@@ -104,8 +104,8 @@ void AgreementLoop::forget_log() {
   witness_.forget_all();
   setup_.config.session = {.high = random_seed(), .low = random_seed()};
   agreement_ = consensus::Agreement(setup_.config, current_instant());
-  leader_.reset();
-  told_view_ = 0;
+  front_ = member::AgreementFront(agreement_, self_);
+  front_.on_peers(peers_);
   board_.set_leader(std::nullopt);
   calls_.emplace_back([this] {
     board_.leaders.call(std::nullopt);

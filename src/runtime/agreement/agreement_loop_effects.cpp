@@ -12,17 +12,6 @@
 namespace rollcall::runtime {
 namespace {
 
-/// The address of the cluster's leader, as it was agreed upon.
-std::string address_of_leader(const registry::Registry& registry) {
-  const registry::Member* const leader = registry.cluster().leader();
-  return leader == nullptr ? std::string() : leader->spec.address;
-}
-
-bool is_same(const std::optional<ClusterLeader>& a, const std::optional<ClusterLeader>& b) {
-  if (a.has_value() != b.has_value()) return false;
-  return !a || (a->name == b->name && a->address == b->address);
-}
-
 std::string view_text(const View& view) {
   return "view " + std::to_string(view.number) + " (" + view.cause +
          "): " + std::to_string(view.members.size()) + " members, led by " +
@@ -34,74 +23,48 @@ std::string view_text(const View& view) {
 // --- What readers see ------------------------------------------------------------------------
 
 /// Looks at changes while the registry is as it was right after each of them.
-void AgreementLoop::note_changes() {
+void AgreementLoop::note_changes(Instant now) {
+  const member::AgreementFront::News news = front_.review(now, effects_, noted_);
+  const auto read_again = [this] { board_.changes.call(nullptr); };
+  if (news.must_read_again) calls_.emplace_back(read_again);
+  if (news.has_new_view || news.has_new_leader) announce(news);
+  if (!front_.is_open()) noted_ = effects_.size();
   for (; noted_ < effects_.size(); ++noted_) {
     if (const auto* const changed = std::get_if<consensus::Changed>(&effects_[noted_])) {
       for (const registry::ViewDelta& delta : changed->changes) note_change(delta);
     } else if (std::holds_alternative<consensus::Reset>(effects_[noted_])) {
-      calls_.emplace_back([this] { board_.changes.call(nullptr); });
-      const registry::Group& cluster = registry().cluster();
-      if (cluster.number() > 0) {
-        note_view(std::make_shared<const View>(to_public(cluster.view())));
-      }
+      calls_.emplace_back(read_again);
     }
   }
 }
 
 void AgreementLoop::note_change(const registry::ViewDelta& delta) {
-  const bool is_cluster = delta.group == registry::cluster_group;
-  const bool is_wanted = board_.changes.wants(delta.group);
-  if (!is_cluster && !is_wanted) return;
+  if (!board_.changes.wants(delta.group)) return;
   const std::shared_ptr<const ViewChange> change = to_public(delta, registry());
-  if (is_cluster) note_view(std::shared_ptr<const View>(change, &change->view));
-  if (is_wanted) calls_.emplace_back([this, change] { board_.changes.call(change); });
+  calls_.emplace_back([this, change] { board_.changes.call(change); });
 }
 
-void AgreementLoop::note_view(const std::shared_ptr<const View>& view) {
-  // Stored views may have been replaced long ago; publish() tells the present one.
-  if (!has_told_caught_up_ || (!leader_ && why_leader_is_outdated())) return;
-  if (std::exchange(told_view_, view->number) != view->number) {
-    news_.push_back({EventType::view, view_text(*view), view});
-  }
-  note_leader(view);
-}
-
-consensus::Reason AgreementLoop::why_leader_is_outdated() const {
-  return member::why_leader_is_outdated(registry().cluster(), self_, own_life_);
-}
-
-void AgreementLoop::note_leader(const std::shared_ptr<const View>& view) {
-  std::optional<ClusterLeader> leader;
-  if (!view->leader.empty()) {
-    leader = {.name = view->leader,
-              .address = address_of_leader(registry()),
-              .view = view->number,
-              .term = view->term};
-  }
+void AgreementLoop::announce(const member::AgreementFront::News& news) {
+  const auto view = std::make_shared<const View>(to_public(registry().cluster().view()));
+  const std::optional<ClusterLeader>& leader = front_.leader();
   board_.set_leader(leader);
-  const bool is_other = !is_same(leader_, leader);
-  leader_ = leader;
-  if (!is_other) return;
+  if (news.has_new_view) news_.push_back({EventType::view, view_text(*view), view});
+  if (!news.has_new_leader) return;
+  const char* const without_leader =
+      news.has_new_view ? "the cluster has no leader" : "the cluster's leader is no longer known";
   news_.push_back({EventType::leader_changed,
-                   leader ? leader->name + " leads the cluster" : "the cluster has no leader",
+                   leader ? leader->name + " leads the cluster" : without_leader,
                    leader ? view : nullptr});
   calls_.emplace_back([this, leader] { board_.leaders.call(leader); });
 }
 
 consensus::LogStatus AgreementLoop::status() const {
-  consensus::LogStatus status = engine_->status();
-  status.leases = agreement_.leases();
-  if (!status.unready) status.unready = why_leader_is_outdated();
-  const std::string trouble = agreement_.trouble();
-  if (!trouble.empty()) {
-    status.trouble = {consensus::Reason::Kind::engine_error,
-                      status.trouble ? to_text(status.trouble) + "; " + trouble : trouble};
-  }
-  return status;
+  return front_.status(engine_->status(), current_instant());
 }
 
-bool AgreementLoop::has_caught_up() const {
-  return !is_between_logs_ && engine_->status().stale_for < stale_forever;
+std::optional<Duration> AgreementLoop::stale_for() const {
+  const Duration age = status().stale_for;
+  return age < stale_forever ? std::optional(age) : std::nullopt;
 }
 
 /// What is wrong can be right again in a moment; the longer it lasts, the less often it is looked
@@ -121,23 +84,25 @@ Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
 /// That this member has caught up is told at once: readers already have what it caught up with, and
 /// would be told that it may be missing.
 void AgreementLoop::publish(Instant now) {
-  const bool catches_up = !has_told_caught_up_ && has_caught_up();
+  const bool catches_up = !has_told_caught_up_ && front_.is_open();
   if (!catches_up && published_ != Instant{} && now - published_ < publish_interval) {
     publish_due_ = published_ + publish_interval + (is_idle_ ? idle_slack : Duration());
     return;
   }
   published_ = now;
   is_idle_ = true;
-  has_told_caught_up_ = has_caught_up();
-  consensus::LogStatus current = status();
+  consensus::LogStatus of_log = engine_->status();
+  if (!is_between_logs_ && !is_stopped_) {
+    front_.on_status(of_log);
+    note_changes(now);
+    if (!effects_.empty()) want_turn();
+  }
+  has_told_caught_up_ = front_.is_open();
+  consensus::LogStatus current = front_.status(std::move(of_log), now);
   publish_due_ = now + refresh_after(current);
   look_for_voters(current, now);
-  const registry::Group& cluster = registry().cluster();
   witness_.forget_ended(registry());
   if (has_told_caught_up_) witness_.on_log(current.log);
-  if (has_told_caught_up_ && (catches_up || !leader_) && cluster.number() > 0) {
-    note_view(std::make_shared<const View>(to_public(cluster.view())));
-  }
   const consensus::LogId log = current.log;
   board_.set_status(std::move(current), now);
   publish_standing(log);
@@ -213,15 +178,12 @@ void AgreementLoop::perform(consensus::EndCheck& effect) {
 }
 
 void AgreementLoop::perform(consensus::BeginNewLife& effect) {
-  const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
-  if (self == peers_.end() || self->life.id == ended_life_) return;
-  ended_life_ = self->life.id;
   AgreementNews& news = news_.emplace_back();
   news.type = EventType::protocol_warning;
   news.message =
       "the agreed view has removed this member, or contains a later start of a member with its "
       "name; it rejoins as if it had restarted";
-  hooks_.command(core::BeginLifeCommand{ended_life_, effect.boot_above});
+  hooks_.command(core::BeginLifeCommand{front_.ended_life(), effect.boot_above});
 }
 
 }  // namespace rollcall::runtime

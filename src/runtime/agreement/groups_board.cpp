@@ -11,10 +11,11 @@
 namespace rollcall::runtime {
 namespace {
 
-/// What was up to date when it was published is so; what was not has grown older since.
+/// A copy that was up to date stays so until the next status is overdue, as after a pause.
 std::optional<Duration> staleness(Duration published, Duration since) {
   if (published >= stale_forever) return std::nullopt;
-  if (published <= Duration::zero()) return Duration::zero();
+  if (published <= Duration::zero() && since < consensus::Timing::stale_max)
+    return Duration::zero();
   return published + since;
 }
 

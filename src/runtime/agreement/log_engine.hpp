@@ -12,13 +12,12 @@
 #include "consensus/founding.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
+#include "member/log/read_gate.hpp"
 #include "member/log/system_tags.hpp"
 
 namespace rollcall::runtime {
 
-/// A LogStatus::stale_for of this or more is longer than any process has run: the member was never
-/// up to date.
-inline constexpr Duration stale_forever = std::chrono::hours(24 * 365 * 10);
+using member::stale_forever;
 
 /// Receives the events of a log engine: the agreement loop.
 ///

@@ -110,30 +110,55 @@ void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
   });
 }
 
+Error closed_gate_error(const AgreementLoop& loop) {
+  if (loop.is_stopped()) return closed_error();
+  const std::string trouble = loop.trouble();
+  if (loop.read_gate().has_caught_up() && !trouble.empty()) return {ErrorCode::no_quorum, trouble};
+  return {ErrorCode::no_quorum, "this member has not caught up with the replicated log yet" +
+                                    (trouble.empty() ? "" : ": " + trouble)};
+}
+
+/// On the agreement's thread: runs work(loop, done) when the copy may be shown.
+template <class Done, class Work>
+void through_gate(AgreementLoop& loop, Duration timeout, Done done, Work work) {
+  auto answer = [&loop, done = std::move(done), work = std::move(work)](const auto&...) {
+    if (loop.is_stopped() || !loop.read_gate().is_open()) {
+      return done(std::unexpected(closed_gate_error(loop)));
+    }
+    work(loop, done);
+  };
+  if (!loop.read_gate().should_wait(timeout)) return answer();
+  loop.read(std::min(timeout, member::ReadGate::wait_max), std::move(answer));
+}
+
 /// Runs work(loop, done) when what is here is as new as was asked for.
 template <class Done, class Work>
 void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistency, Duration timeout,
               Done done, Work work) {
-  if (consistency == Consistency::local) return run(loop, std::move(done), std::move(work));
   run(loop, std::move(done),
-      [timeout, work = std::move(work)](AgreementLoop& here, Done answer) mutable {
-        after_read(here, timeout, std::move(answer), std::move(work));
+      [consistency, timeout, work = std::move(work)](AgreementLoop& here, Done answer) mutable {
+        switch (consistency) {
+          case Consistency::local:
+            return through_gate(here, timeout, std::move(answer), std::move(work));
+          case Consistency::linearizable:
+            return after_read(here, timeout, std::move(answer), std::move(work));
+          case Consistency::stored:
+            return work(here, std::move(answer));
+        }
       });
 }
 
-/// What is not here may only not have come yet.
-template <class T>
-Groups::Callback<T> unless_behind(AgreementLoop& loop, Groups::Callback<T> done) {
-  if (loop.has_caught_up()) return done;
-  return [&loop, done = std::move(done)](std::expected<T, Error> found) {
-    if (!found && found.error().code == ErrorCode::unknown_member) {
-      const std::string trouble = loop.trouble();
-      found = std::unexpected(Error{ErrorCode::no_quorum,
-                                    "this member has not caught up with the replicated log yet" +
-                                        (trouble.empty() ? "" : ": " + trouble),
-                                    {}});
+/// Adds the age of the copy. A group that a stored copy lacks may only not have come yet.
+Groups::Callback<Group> with_staleness(AgreementLoop& loop, Consistency consistency,
+                                       Groups::Callback<Group> done) {
+  const auto age = consistency == Consistency::linearizable ? Duration::zero() : loop.stale_for();
+  return [&loop, age, done = std::move(done)](std::expected<Group, Error> group) {
+    if (group) {
+      group->stale_for = age;
+    } else if (!loop.read_gate().is_open()) {
+      group = std::unexpected(closed_gate_error(loop));
     }
-    done(std::move(found));
+    done(std::move(group));
   };
 }
 
@@ -169,6 +194,7 @@ std::expected<GroupOutcome, Error> after_heartbeat(
   if (!holder.process.empty() && !loop.is_stopped()) {
     outcome.is_watched = loop.witness().watch(name, *member::parse_process(holder.process));
   }
+  if (!loop.read_gate().is_open()) return outcome;
   // A member leads until it goes, so an old view that has it first is still right.
   if (const registry::Member* const member = loop.registry().find_member(name)) {
     const registry::Group& group = *loop.registry().find(holder.group);
@@ -334,7 +360,7 @@ void GroupsImpl::backup(Timeout timeout, Callback<std::string> done) {
 void GroupsImpl::backup_local(Callback<std::string> done) {
   if (loop_->board().status().engine == "etcd") return backup(default_timeout, std::move(done));
   run(loop_, std::move(done), [](AgreementLoop& loop, const auto& answer) {
-    if (loop.has_caught_up()) return answer(loop.backup(Consistency::local));
+    if (loop.read_gate().has_caught_up()) return answer(loop.backup(Consistency::local));
     answer(std::unexpected(Error{
         ErrorCode::no_quorum,
         "this member has not caught up with the replicated log since it started, so it has no copy "
@@ -352,9 +378,10 @@ void GroupsImpl::list(Consistency consistency, Timeout timeout, Callback<std::ve
 
 void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout timeout,
                      Callback<Group> done) {
-  run_read(loop_, consistency, timeout, std::move(done), [group](AgreementLoop& loop, auto answer) {
-    copy_group(loop, group, unless_behind(loop, std::move(answer)));
-  });
+  run_read(loop_, consistency, timeout, std::move(done),
+           [group, consistency](AgreementLoop& loop, auto answer) {
+             copy_group(loop, group, with_staleness(loop, consistency, std::move(answer)));
+           });
 }
 
 void GroupsImpl::read_position(const registry::MemberName& name, const std::string& claim,
@@ -370,7 +397,7 @@ void GroupsImpl::read_position(const registry::MemberName& name, const std::stri
 }
 
 void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
-  run(loop_, std::move(done), [since](AgreementLoop& loop, const auto& answer) {
+  const auto copy = [since](AgreementLoop& loop, const auto& answer) {
     const registry::Registry& registry = loop.registry();
     const std::size_t size = std::max<std::size_t>(registry.cluster().size(), 1);
     const std::size_t count_max = std::max<std::size_t>(view_members_max / size, 1);
@@ -379,14 +406,16 @@ void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
       views.push_back(to_public(std::move(view)));
     }
     answer(std::move(views));
-  });
+  };
+  run_read(loop_, Consistency::local, default_timeout, std::move(done), copy);
 }
 
 void GroupsImpl::changes(const std::string& group, std::uint64_t after,
                          Callback<std::vector<std::shared_ptr<const ViewChange>>> done) {
-  run(loop_, std::move(done), [group, after](AgreementLoop& loop, auto answer) {
-    copy_changes(loop, group, after, unless_behind(loop, std::move(answer)));
-  });
+  run_read(loop_, Consistency::local, default_timeout, std::move(done),
+           [group, after](AgreementLoop& loop, auto answer) {
+             copy_changes(loop, group, after, std::move(answer));
+           });
 }
 
 std::expected<ClusterLeader, Error> GroupsImpl::leader() const {

@@ -81,7 +81,8 @@ class ServedCall {
       if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
       if (action == election::Action::join) name.incarnation = outcome->incarnation;
       if (name.incarnation == 0) return done({});
-      election::Position position = election::position_in(here->registry(), name);
+      election::Position position;
+      if (here->read_gate().is_open()) position = election::position_in(here->registry(), name);
       if (here->is_stopped()) return done(position);
       if (caller.is_self) {
         here->witness().set_own(name, wants_witness);

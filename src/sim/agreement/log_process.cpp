@@ -30,7 +30,7 @@ LogProcess::LogProcess(Surroundings around, const Setup& setup, consensus::Repli
 
 void LogProcess::start() {
   settle();
-  search_voters();
+  check_status();
 }
 
 // --- One input, and all that follows from it ---------------------------------------------------
@@ -54,6 +54,7 @@ template <class Call>
 void LogProcess::to_agreement(Call call) {
   consensus::AgreementEffects effects;
   call(local(), effects);
+  front_.review(local(), effects);
   perform_all(effects);
 }
 
@@ -118,9 +119,13 @@ void LogProcess::on_timer() {
   });
 }
 
-void LogProcess::search_voters() {
-  around_.world.after(consensus::Timing::voter_search_interval, later([this] { search_voters(); }));
-  if (is_paused_ || std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
+void LogProcess::check_status() {
+  around_.world.after(consensus::Timing::voter_search_interval, later([this] { check_status(); }));
+  if (is_paused_) return;
+  give([this] {
+    to_agreement([this](auto now, auto&) { front_.on_status(replica_.status(now)); });
+  });
+  if (std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
   std::vector<std::string> missed = member::missed_voters(status(), peers_);
   if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
 }
@@ -131,6 +136,7 @@ void LogProcess::on_peers(const consensus::Peers& peers) {
   give([this, peers] {
     peers_ = peers;
     detour_.on_peers(peers_);
+    front_.on_peers(peers_);
     to_replica([this](auto now, auto& effects) { replica_.on_peers(peers_, now, effects); });
     to_agreement([this](auto now, auto& effects) { agreement_.on_peers(peers_, now, effects); });
   });
@@ -202,7 +208,7 @@ void LogProcess::resume() {
 
 template <class Value, class Ask>
 void LogProcess::ask(Waiting<Value>& waiting, Duration timeout, Answer<Value> answer, Ask asked) {
-  const RequestToken token{++requests_};
+  const RequestToken token = front_.next_token();
   waiting.emplace(token, std::move(answer));
   give(
       [this, token, timeout, asked = std::move(asked)] {
@@ -229,8 +235,16 @@ void LogProcess::remove(consensus::Removal removal, Duration timeout,
                         Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
       [this, removal = std::move(removal)](auto token, auto&&... rest) {
-        agreement_.submit_removal(token, removal, rest...);
+        front_.remove(token, removal, rest...);
       });
+}
+
+void LogProcess::end_lease(const registry::MemberName& holder) {
+  give(
+      [this, holder] {
+        to_agreement([&](auto now, auto& effects) { front_.end_lease(holder, now, effects); });
+      },
+      From::client);
 }
 
 void LogProcess::read(Duration timeout, Answer<const registry::Registry*> answer) {

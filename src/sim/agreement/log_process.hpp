@@ -14,6 +14,7 @@
 
 #include "consensus/coordinator/agreement.hpp"
 #include "member/commands.hpp"
+#include "member/log/agreement_front.hpp"
 #include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
 #include "sim/agreement/disk.hpp"
@@ -26,7 +27,7 @@ namespace rollcall::sim::agreement {
 /// start to its end, or to the end of its log.
 ///
 /// It performs effects as replica.hpp and agreement.hpp ask: each once, in order, before the next
-/// input. What is decided between them is member/log/log_rules.hpp.
+/// input. What is decided between them is in member/log.
 class LogProcess {
  public:
   template <class Value>
@@ -74,6 +75,7 @@ class LogProcess {
   void join(registry::Join join, Duration timeout, Answer<registry::Result> answer);
   void leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer);
   void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
+  void end_lease(const registry::MemberName& holder);
   void read(Duration timeout, Answer<const registry::Registry*> answer);
   void heartbeat(registry::MemberName member, Duration timeout, Answer<registry::Heartbeat> answer);
   void fail_check(const registry::LeaseName& lease);
@@ -81,7 +83,10 @@ class LogProcess {
   [[nodiscard]] const consensus::Replica& replica() const { return replica_; }
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
   [[nodiscard]] const consensus::Leadership& leadership() const { return agreement_.leadership(); }
-  [[nodiscard]] consensus::LogStatus status() const { return replica_.status(local()); }
+  [[nodiscard]] consensus::LogStatus status() const {
+    return front_.status(replica_.status(local()), local());
+  }
+  [[nodiscard]] const member::AgreementFront& front() const { return front_; }
   [[nodiscard]] const std::set<registry::LeaseName>& checks() const { return checks_; }
 
   /// The other logs whose members it was told of as the leader.
@@ -110,7 +115,7 @@ class LogProcess {
   void give_events();
   void arm_timer();
   void on_timer();
-  void search_voters();
+  void check_status();
   void broken(const std::string& what) const {
     around_.observers.tell(&Observer::on_broken, around_.run, what);
   }
@@ -141,7 +146,7 @@ class LogProcess {
   static void perform(consensus::LeaderNews&) {}
   void perform(consensus::BeginCheck& begin);
   void perform(consensus::EndCheck& end);
-  void perform(consensus::BeginNewLife& begin);
+  void perform(consensus::BeginNewLife& begin) const;
   void send(const std::string& to, const consensus::Frame& frame) const;
   void put(DiskWrite write);
   void serve_disk();
@@ -152,6 +157,7 @@ class LogProcess {
   HostClock clock_;
   consensus::Replica replica_;
   consensus::Agreement agreement_;
+  member::AgreementFront front_{agreement_, setup_.agreement.self};
   /// The registry that snapshots are taken of.
   registry::Registry copy_;
   /// What the log has delivered and the agreement was not given yet.
@@ -163,7 +169,6 @@ class LogProcess {
   std::set<consensus::LogId> met_logs_;
   std::vector<std::string> warnings_;
 
-  std::uint64_t requests_ = 0;
   Waiting<registry::Result> writes_;
   Waiting<const registry::Registry*> reads_;
   Waiting<registry::Heartbeat> heartbeats_;

@@ -174,11 +174,8 @@ void LogProcess::perform(consensus::EndCheck& end) {
   broken("ends a check of " + end.lease.id + " that it has not begun");
 }
 
-void LogProcess::perform(consensus::BeginNewLife& begin) {
-  const auto self = std::ranges::find(peers_, setup_.agreement.self, &consensus::Peer::name);
-  if (self != peers_.end()) {
-    around_.command(core::BeginLifeCommand{self->life.id, begin.boot_above});
-  }
+void LogProcess::perform(consensus::BeginNewLife& begin) const {
+  around_.command(core::BeginLifeCommand{front_.ended_life(), begin.boot_above});
 }
 
 }  // namespace rollcall::sim::agreement

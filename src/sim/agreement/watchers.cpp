@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/agreement/watchers.hpp"
 
+#include <algorithm>
 #include <chrono>
 
 namespace rollcall::sim::agreement {
@@ -15,12 +16,44 @@ void Watchers::come_and_go() {
   constexpr double goes = 0.1;
   for (Watcher& watcher : watchers_) {
     if (watcher.at && !are_staying_ && prng_.chance(goes)) watcher.at.reset();
-    if (watcher.at) continue;
+    if (watcher.at || watcher.opening_at) continue;
     const std::size_t member = prng_.below(world_.size());
     if (world_.log(member) == nullptr || world_.is_paused(member)) continue;
-    watcher.at = world_.run(member);
-    resume(watcher);
+    if (world_.log(member)->front().is_open())
+      open(watcher, world_.run(member), Consistency::local);
   }
+}
+
+void Watchers::open(Watcher& watcher, Run run, Consistency consistency) {
+  const registry::Group* const group = world_.log(run.member)->registry().find(watcher.group);
+  const WatchedCopy copy{group == nullptr ? 0 : group->number(),
+                         consistency == Consistency::linearizable};
+  const WatchStart start =
+      start_of_watch(watcher.is_library ? watcher.cursor.since() : watcher.last, copy);
+  if (start == WatchStart::confirm) return confirm(watcher, run);
+  watcher.at = run;
+  if (start == WatchStart::changes) return resume(watcher);
+  if (start != WatchStart::nothing) show_whole(watcher, group);
+}
+
+void Watchers::confirm(Watcher& watcher, Run run) {
+  watcher.opening_at = run;
+  world_.log(run.member)->read(std::chrono::seconds(1), [this, &watcher, run](const auto& result) {
+    watcher.opening_at.reset();
+    if (result) open(watcher, run, Consistency::linearizable);
+  });
+}
+
+void Watchers::show_whole(Watcher& watcher, const registry::Group* group) {
+  WatchCursor::Stamp stamp;
+  if (group != nullptr) stamp = {group->number(), group->index()};
+  if (!watcher.cursor.advance(stamp)) return;
+  if (stamp.view < watcher.last) {
+    checkers_.object("watches", "a watcher of " + watcher.group + " went back from view " +
+                                    std::to_string(watcher.last) + " to " +
+                                    std::to_string(stamp.view));
+  }
+  watcher.last = stamp.view;
 }
 
 void Watchers::resume(Watcher& watcher) {
@@ -29,9 +62,8 @@ void Watchers::resume(Watcher& watcher) {
   if (deltas) {
     for (const registry::ViewDelta* delta : *deltas) show(watcher, *delta);
   } else if (deltas.error() == registry::WatchError::too_old) {
-    watcher.last = registry.find(watcher.group)->number();
+    show_whole(watcher, registry.find(watcher.group));
   }
-  // Else this member has not got so far, and will show the next view when it has.
 }
 
 void Watchers::show(Watcher& watcher, const registry::ViewDelta& delta) {
@@ -46,6 +78,7 @@ void Watchers::show(Watcher& watcher, const registry::ViewDelta& delta) {
   if (agreed == nullptr || *agreed != delta) {
     checkers_.object("watches", "a watcher was shown another " + what + " than was agreed");
   }
+  watcher.cursor.advance({delta.number, delta.index});
   watcher.last = delta.number;
 }
 
@@ -64,9 +97,23 @@ void Watchers::on_reset(Run run) {
   }
 }
 
+void Watchers::on_settled(Run run) {
+  const LogProcess* const log = world_.log(run.member);
+  if (log == nullptr) return;
+  const std::uint64_t required = applied_before_start_.try_emplace(run, applied_max_).first->second;
+  const std::uint64_t applied = log->registry().index();
+  applied_max_ = std::max(applied_max_, applied);
+  if (!log->front().is_open() || applied >= required) return;
+  checkers_.object("watches", world_.name(run.member) + " answers reads at index " +
+                                  std::to_string(applied) + ", but " + std::to_string(required) +
+                                  " was applied before it started");
+}
+
 void Watchers::on_end(Run run) {
+  applied_before_start_.erase(run);
   for (Watcher& watcher : watchers_) {
     if (watcher.at == run) watcher.at.reset();
+    if (watcher.opening_at == run) watcher.opening_at.reset();
   }
 }
 

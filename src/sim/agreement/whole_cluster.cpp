@@ -376,9 +376,7 @@ std::string WholeCluster::why_not_ready(std::size_t member) const {
   const bool may_bootstrap = options.begins_alone || options.bootstrap_expect > 0;
   std::string why = member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
   if (why.empty()) why = to_text(log(member)->status().unready);
-  if (!why.empty()) return why;
-  return to_text(member::why_leader_is_outdated(log(member)->registry().cluster(), name(member),
-                                                node.life().id));
+  return why;
 }
 
 bool WholeCluster::answers_lookups(std::size_t member) const {

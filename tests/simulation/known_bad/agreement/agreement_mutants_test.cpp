@@ -85,6 +85,7 @@ constexpr KnownBad known_bad[] = {
      .script = lose_the_founder_while_all_voters_are_away},
     {.whole = Whole::key_changes_forgotten, .checker = "liveness"},
     {.whole = Whole::answers_before_writing, .checker = "durability"},
+    {.whole = Whole::answers_from_replay, .checker = "watches"},
     {.whole = Whole::takes_no_detour,
      .checker = "writes",
      .script = cut_a_follower_from_the_leader},

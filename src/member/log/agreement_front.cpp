@@ -1,0 +1,138 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/log/agreement_front.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace rollcall::member {
+namespace {
+
+/// Whether the effect shows that the registry has all that was committed before this start.
+bool proves_catching_up(const consensus::AgreementEffect& effect) {
+  if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
+    return read->result.has_value();
+  }
+  if (const auto* const news = std::get_if<consensus::LeaderNews>(&effect)) {
+    return news->leadership.is_leading;
+  }
+  const auto* const write = std::get_if<consensus::Answered>(&effect);
+  if (write == nullptr || !write->result) return false;
+  // A refusal may have come from the copy, without a commit.
+  const registry::Status status = write->result->status;
+  return status == registry::Status::done || status == registry::Status::unchanged;
+}
+
+std::optional<ClusterLeader> cluster_leader_in(const registry::Group& cluster) {
+  const registry::Member* const leader = cluster.leader();
+  if (leader == nullptr) return std::nullopt;
+  return ClusterLeader{leader->spec.id, leader->spec.address, cluster.number(), cluster.term()};
+}
+
+bool is_same_leader(const std::optional<ClusterLeader>& a, const std::optional<ClusterLeader>& b) {
+  if (!a || !b) return !a && !b;
+  return a->name == b->name && a->address == b->address;
+}
+
+}  // namespace
+
+void AgreementFront::on_peers(const consensus::Peers& peers) {
+  const auto self = std::ranges::find(peers, self_, &consensus::Peer::name);
+  own_life_ = self == peers.end() ? LifeId{} : self->life.id;
+}
+
+void AgreementFront::on_status(const consensus::LogStatus& of_log) {
+  gate_.on_status(of_log);
+  is_log_current_ = of_log.stale_for < stale_forever;
+}
+
+void AgreementFront::remove(consensus::RequestToken token, const consensus::Removal& removal,
+                            Instant until, Instant now, consensus::AgreementEffects& effects) {
+  removals_.start(token, {removal, until}, {*agreement_, now, effects});
+}
+
+void AgreementFront::end_lease(const registry::MemberName& holder, Instant now,
+                               consensus::AgreementEffects& effects) {
+  const Removals::Request request{.removal = {holder, registry::Cause::expired},
+                                  .until = now + timeout_max,
+                                  .has_caller = false};
+  removals_.start(next_token(), request, {*agreement_, now, effects});
+}
+
+AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEffects& effects,
+                                            std::size_t first) {
+  const Removals::Step step{*agreement_, now, effects};
+  const auto at = [&effects](std::size_t index) {
+    return effects.begin() + static_cast<std::ptrdiff_t>(index);
+  };
+  if (std::any_of(at(first), effects.end(), proves_catching_up)) gate_.on_proof(now);
+  ask_for_proof(step);
+  std::size_t kept = first;
+  for (std::size_t next = first; next < effects.size(); ++next) {
+    consensus::AgreementEffect effect = std::move(effects[next]);  // consume() may add effects
+    if (!consume(effect, step)) effects[kept++] = std::move(effect);
+  }
+  effects.erase(at(kept), effects.end());
+  return take_news();
+}
+
+/// It waits until a read can succeed, so that a member without a log can sleep. A read from etcd
+/// needs no leader.
+void AgreementFront::ask_for_proof(const Removals::Step& step) {
+  if (gate_.has_caught_up() || proof_) return;
+  if (agreement_->leadership().leader.empty() && !is_log_current_) return;
+  agreement_->read(proof_.emplace(next_token()), step.now + timeout_max, step.now, step.effects);
+}
+
+bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Removals::Step& step) {
+  if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
+    if (read->token != proof_) return removals_.consume(*read, step);
+    proof_.reset();
+    return true;
+  }
+  if (const auto* const answer = std::get_if<consensus::Answered>(&effect)) {
+    return removals_.consume(*answer, step);
+  }
+  if (std::holds_alternative<consensus::BeginNewLife>(effect)) {
+    return own_life_.is_nobody() || std::exchange(ended_life_, own_life_) == own_life_;
+  }
+  if (std::holds_alternative<consensus::Changed>(effect) ||
+      std::holds_alternative<consensus::Reset>(effect)) {
+    gate_.on_change();
+  }
+  return false;
+}
+
+AgreementFront::News AgreementFront::take_news() {
+  News news{.must_read_again = gate_.take_invalidation()};
+  const registry::Group& cluster = agreement_->registry().cluster();
+  const bool may_announce = is_open() && (leader_ || !is_leader_outdated());
+  const std::uint64_t view = may_announce ? cluster.number() : 0;
+  if (std::exchange(announced_view_, view) == view) return news;
+  const auto before =
+      std::exchange(leader_, may_announce ? cluster_leader_in(cluster) : std::nullopt);
+  news.has_new_view = may_announce;
+  news.has_new_leader = !is_same_leader(before, leader_);
+  return news;
+}
+
+/// A member can catch up with a view that its own earlier life leads, because the others may not
+/// have noticed its restart yet.
+bool AgreementFront::is_leader_outdated() const {
+  const registry::Member* const leader = agreement_->registry().cluster().leader();
+  return leader != nullptr && leader->spec.id == self_ && leader->spec.life.id != own_life_;
+}
+
+consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant now) const {
+  using Kind = consensus::Reason::Kind;
+  gate_.amend(of_log, now);
+  of_log.leases = agreement_->leases();
+  if (!of_log.unready && is_leader_outdated()) of_log.unready = {Kind::led_before_restart};
+  if (const std::string trouble = agreement_->trouble(); !trouble.empty()) {
+    of_log.trouble = {Kind::engine_error,
+                      of_log.trouble ? to_text(of_log.trouble) + "; " + trouble : trouble};
+  }
+  return of_log;
+}
+
+}  // namespace rollcall::member

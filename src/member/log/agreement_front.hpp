@@ -1,0 +1,84 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "consensus/coordinator/agreement.hpp"
+#include "member/log/read_gate.hpp"
+#include "member/log/removals.hpp"
+#include "rollcall/groups.hpp"
+
+namespace rollcall::member {
+
+/// The decisions between an Agreement and its users: when they may read, which leader and status
+/// they see, and how a removal is repeated. The agreement thread and the simulator both drive it.
+///
+/// Order:   review() follows every input of the agreement or of this class, before any of that
+///          input's effects is performed. A new Agreement needs a new front.
+/// Threads: none; the caller serialises calls.
+class AgreementFront {
+ public:
+  /// No request waits for longer, so that deadlines cannot overflow.
+  static constexpr Duration timeout_max = std::chrono::hours(1);
+
+  /// What to publish after an input.
+  struct News {
+    bool must_read_again = false;  // views were withheld, or can no longer be trusted
+    bool has_new_view = false;     // of the cluster
+    bool has_new_leader = false;
+  };
+
+  AgreementFront(consensus::Agreement& agreement, std::string self)
+      : agreement_(&agreement),
+        self_(std::move(self)) {}
+
+  /// Every request to the agreement takes its token from here.
+  consensus::RequestToken next_token() { return consensus::RequestToken{++last_token_}; }
+
+  void on_peers(const consensus::Peers& peers);
+  /// Takes the status of the log engine, at least about once a second.
+  void on_status(const consensus::LogStatus& of_log);
+  /// Its answer is one consensus::Answered.
+  void remove(consensus::RequestToken token, const consensus::Removal& removal, Instant until,
+              Instant now, consensus::AgreementEffects& effects);
+  /// Waits up to timeout_max for a majority. If this fails, the lease runs out.
+  void end_lease(const registry::MemberName& holder, Instant now,
+                 consensus::AgreementEffects& effects);
+
+  /// Goes through the effects from `first` on. It removes those that it handles, and may add
+  /// others.
+  News review(Instant now, consensus::AgreementEffects& effects, std::size_t first = 0);
+
+  [[nodiscard]] const ReadGate& gate() const { return gate_; }
+  /// Whether reads are answered, and Changed and Reset are published.
+  [[nodiscard]] bool is_open() const { return gate_.is_open(); }
+  /// The last leader that was announced. See also consensus::may_name_leader().
+  [[nodiscard]] const std::optional<ClusterLeader>& leader() const { return leader_; }
+  /// The life that the last BeginNewLife ends.
+  [[nodiscard]] const LifeId& ended_life() const { return ended_life_; }
+  /// Completes the status of the log engine.
+  [[nodiscard]] consensus::LogStatus status(consensus::LogStatus of_log, Instant now) const;
+
+ private:
+  void ask_for_proof(const Removals::Step& step);
+  /// Returns true if the driver must not see the effect.
+  bool consume(const consensus::AgreementEffect& effect, const Removals::Step& step);
+  News take_news();
+  [[nodiscard]] bool is_leader_outdated() const;
+
+  consensus::Agreement* agreement_;
+  std::string self_;
+  std::uint64_t last_token_ = 0;
+  ReadGate gate_;
+  Removals removals_;
+  std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate
+  bool is_log_current_ = false;                   // by the engine's own account
+  std::optional<ClusterLeader> leader_;
+  std::uint64_t announced_view_ = 0;
+  LifeId own_life_;
+  LifeId ended_life_;
+};
+
+}  // namespace rollcall::member
