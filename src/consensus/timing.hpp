@@ -66,6 +66,8 @@ struct Timing {
   static constexpr Duration notice_time = Millis(250);
   /// How long a member that leaves waits at most for others to lead and to vote in its place.
   static constexpr Duration hand_over_time = Seconds(3);
+  /// A leader refuses writes while it hands over, so it waits no longer than this for its heir.
+  static constexpr Duration transfer_time_max = Seconds(1);
   /// When a learner has stored nothing for this long, the next spare is tried beside it.
   static constexpr Duration spare_trial = Seconds(3);
   /// While no voter is missing, a spare's failure is forgotten after this time.
@@ -125,6 +127,8 @@ struct Timing {
   static constexpr Duration retry_max = Millis(200);
   /// A detour ends with a direct frame, or this long after the last sign that it is needed.
   static constexpr Duration detour_lifetime = Seconds(30);
+  /// A new leader first notes the leases that nobody has renewed after this time in office.
+  static constexpr Duration lease_note_interval = Seconds(1);
 
   // --- views of the cluster ---
   /// How often a report of failures is repeated: the leader forgets it, and may change.

@@ -21,6 +21,16 @@ bool Raft::State::is_eligible() const {
          (size > 1 && memberships_[size - 2].membership.is_voter(config.self));
 }
 
+/// Terms that commit nothing show that the timeout is too short for the network or the disks.
+/// Unanswered pre-votes show no such thing, so a partition does not delay the election after it.
+Duration Raft::State::election_timeout() const {
+  if (role == Role::pre_candidate || open_terms_ <= 1) return config.election_timeout;
+  constexpr std::uint64_t doublings_max = 8;
+  const Duration doubled =
+      config.election_timeout * (1 << std::min(open_terms_ - 1, doublings_max));
+  return std::max(config.election_timeout, std::min(doubled, config.election_backoff_max));
+}
+
 void Raft::State::arm_election() {
   if (!is_eligible()) {
     // No candidate; the deadline only serves to forget a silent leader.
@@ -31,7 +41,7 @@ void Raft::State::arm_election() {
     election_at_ = now_;
     return;
   }
-  election_at_ = now_ + prng_.between(config.election_timeout, 2 * config.election_timeout);
+  election_at_ = now_ + prng_.between(election_timeout(), 2 * election_timeout());
 }
 
 /// The voters campaign one after the other, in the order of their ids, so that votes are not split:
@@ -62,6 +72,7 @@ void Raft::State::become_follower(Term term, VoterId of) {
   if (role == Role::leader) leave_leadership();
   if (term > hard.term) {
     hard = {.term = term, .voted_for = VoterId::nobody};
+    ++open_terms_;
     follower_match_ = Index::none;
     reply_round_ = 0;
     reply_when_stored_ = false;
@@ -94,6 +105,7 @@ void Raft::State::campaign(VoteKind kind, CampaignCause cause) {
   if (kind == VoteKind::pre_vote) {
     become_follower(hard.term, VoterId::nobody);
     role = Role::pre_candidate;
+    if (open_terms_ > 1) arm_election();
     votes_[config.self] = Vote::granted;
     ask_for_votes({.term = next(hard.term), .kind = kind, .cause = cause, .last = log.last()});
     return count_votes();
@@ -105,7 +117,7 @@ void Raft::State::campaign(VoteKind kind, CampaignCause cause) {
   cause_ = cause;
   asked_for_votes_ = false;
   // Also a single voter gives its disk the time to keep the vote.
-  election_at_ = now_ + prng_.between(config.election_timeout, 2 * config.election_timeout);
+  election_at_ = now_ + prng_.between(election_timeout(), 2 * election_timeout());
 }
 
 /// Only when the own vote is on the disk, and with it, because stores keep their order, the whole
@@ -116,7 +128,8 @@ void Raft::State::settle_election() {
   if (!is_stored && !is_mutant(Mutant::campaigns_unstored)) return;
   asked_for_votes_ = true;
   // The others need time for their disks, too.
-  election_at_ = std::max(election_at_, now_ + config.election_timeout);
+  election_at_ = std::max(election_at_, now_ + election_timeout());
+  asked_at_ = now_;
   votes_[config.self] = Vote::granted;
   ask_for_votes({.term = hard.term, .kind = VoteKind::vote, .cause = cause_, .last = log.last()});
   count_votes();
@@ -147,6 +160,7 @@ void Raft::State::become_leader() {
   ROLLCALL_CHECK(role == Role::candidate);
   ROLLCALL_CHECK(stored_hard == hard && hard.voted_for == config.self);
   ++counters.elections_won;
+  vote_time_ = now_ - asked_at_;
   role = Role::leader;
   leader = config.self;
   votes_.clear();

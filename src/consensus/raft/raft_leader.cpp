@@ -73,9 +73,11 @@ void Raft::State::hasten_heartbeat() {
 void Raft::State::heartbeat() {
   heartbeat_at_ = now_ + config.heartbeat_interval;
   // A disk that hangs is as bad as one that refuses: somebody else may have a better one.
-  const bool hangs = store_ && now_ - store_->since > 2 * config.election_timeout &&
-                     membership().voters.size() > 1;
-  if (hangs || !has_quorum_contact(config.election_timeout)) return step_down();
+  const bool hangs =
+      store_ && now_ - store_->since > 2 * election_timeout() && membership().voters.size() > 1;
+  // The first answers take a round trip, as the votes did. Later ones come with every heartbeat.
+  const Duration grace = committed_own_term() ? Duration() : vote_time_;
+  if (hangs || !has_quorum_contact(election_timeout() + grace)) return step_down();
   if (transfer_) transfer_->asked = false;
   for (auto& [id, peer] : peers_) {
     if (peer.match < stored && !peer.stuck_since) peer.stuck_since = now_;

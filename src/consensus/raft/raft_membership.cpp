@@ -111,7 +111,8 @@ std::expected<void, TransferError> Raft::State::transfer(VoterId to) {
   if (to == config.self || !membership().is_voter(to)) {
     return std::unexpected(TransferError::not_voter);
   }
-  transfer_ = {.to = to, .until = now_ + config.election_timeout};
+  transfer_ = {.to = to,
+               .until = now_ + std::min(config.election_timeout, Timing::transfer_time_max)};
   return {};
 }
 

@@ -102,6 +102,7 @@ void Raft::State::settle() {
   settle_election();
   announce();
   settle_leader();
+  if (open_terms_ > 0 && log.term_at(commit) == hard.term) open_terms_ = 0;
   settle_apply();
   settle_membership();
   settle_reads();

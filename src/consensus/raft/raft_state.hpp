@@ -111,6 +111,7 @@ class Raft::State {
   };
 
   // raft_election.cpp
+  [[nodiscard]] Duration election_timeout() const;
   void arm_election();
   void become_follower(Term term, VoterId of);
   void step_down();
@@ -210,6 +211,9 @@ class Raft::State {
   Instant election_at_ = never;
   Instant leader_heard_{};
   Instant leader_vouched_{};
+  std::uint64_t open_terms_ = 0;  // begun since the latest term that committed an entry
+  Instant asked_at_{};            // for votes
+  Duration vote_time_{};          // from then until this replica was elected
   CampaignCause cause_{};
   bool asked_for_votes_ = false;
   std::map<VoterId, Vote> votes_;
