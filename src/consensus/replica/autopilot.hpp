@@ -39,6 +39,9 @@ class Autopilot {
   }
   /// On the leader: what the voters lack.
   [[nodiscard]] const Reason& shortfall() const { return shortfall_; }
+  [[nodiscard]] std::vector<Absentee> stuck_learners() const {
+    return keeper_.stuck_learners(log_.raft()->membership());
+  }
 
  private:
   void inform_keeper();

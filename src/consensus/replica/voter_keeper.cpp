@@ -43,8 +43,8 @@ class Chooser {
   void take_best() {
     take_at(std::ranges::min_element(left_, {}, [this](const Candidate& one) {
       const std::size_t zone = zones_.contains(one.zone) ? zones_.at(one.zone) : 0;
-      return std::tuple(one.is_newcomer && vacancies_ == 0, one.votes_from_memory,
-                        !one.is_preferred, zone, one.rank, one.name);
+      return std::tuple(one.cannot_store, one.failed_at, one.is_newcomer && vacancies_ == 0,
+                        one.votes_from_memory, !one.is_preferred, zone, one.rank, one.name);
     }));
   }
   [[nodiscard]] std::size_t left() const { return left_.size(); }
@@ -123,6 +123,44 @@ void VoterKeeper::note_missing(const VotersNow& voters) {
   for (const VoterId id : voters.membership.voters) note(id);
   for (const VoterId id : voters.membership.learners) note(id);
   missing_since_ = std::move(missing);
+}
+
+void VoterKeeper::note_trials(const VotersNow& voters) {
+  for (const raft::PeerStatus& peer : voters.progress) {
+    if (!voters.membership.is_learner(peer.id)) continue;
+    const Instant worked = std::min(peer.heard, peer.stuck_since.value_or(never));
+    const Duration idle = voters.now - std::max(worked, voters.listens_since);
+    if (idle >= std::min(Timing::spare_trial, config_.replace_after)) {
+      const bool answers = voters.now - peer.heard < config_.heard_within;
+      failed_trials_[peer.id] = {
+          voters.now, answers ? Absentee::Why::stores_nothing : Absentee::Why::unreachable};
+    } else if (peer.has_caught_up) {
+      failed_trials_.erase(peer.id);
+    }
+  }
+  const auto is_live = [&](VoterId id) { return standing(id, voters) == Standing::live; };
+  const bool are_whole = voters.membership.voters.size() >= wanted(voters.membership) &&
+                         std::ranges::all_of(voters.membership.voters, is_live);
+  std::erase_if(failed_trials_, [&](const auto& one) {
+    const Peer* const peer = find(one.first);
+    return peer == nullptr || !peer->is_live() || voters.membership.is_voter(one.first) ||
+           (are_whole && voters.now - one.second.at >= Timing::spare_memory);
+  });
+}
+
+std::vector<Absentee> VoterKeeper::stuck_learners(const raft::Membership& membership) const {
+  std::vector<Absentee> stuck;
+  for (const auto& [id, trial] : failed_trials_) {
+    const Peer* const peer = find(id);
+    if (peer == nullptr || peer->cannot_store) continue;
+    stuck.push_back({peer->name, trial.why});
+  }
+  for (const auto& [id, peer] : peers_) {
+    if (!peer.cannot_store || !peer.is_live() || membership.is_voter(id)) continue;
+    stuck.push_back({peer.name, Absentee::Why::stores_nothing});
+  }
+  std::ranges::sort(stuck);
+  return stuck;
 }
 
 VoterKeeper::Standing VoterKeeper::standing_since(Instant since, Instant now) const {
@@ -233,7 +271,10 @@ std::vector<VoterKeeper::Candidate> VoterKeeper::roster(const VotersNow& voters)
                     .votes_from_memory = peer.votes_from_memory,
                     .is_preferred = peer.is_preferred,
                     .is_newcomer = !votes && !peer.is_preferred && is_newcomer(peer, voters),
-                    .rank = rank});
+                    .rank = rank,
+                    .cannot_store = !votes && peer.cannot_store});
+    const auto trial = failed_trials_.find(id);
+    if (!votes && trial != failed_trials_.end()) list.back().failed_at = trial->second.at;
   };
   static const Peer nobody;
   for (const auto& [id, peer] : peers_) add(id, peer);
@@ -469,6 +510,7 @@ class VoterKeeper::Plan {
 
 std::vector<VoterStep> VoterKeeper::next(const VotersNow& voters) {
   note_missing(voters);
+  note_trials(voters);
   return Plan(*this, voters).steps();
 }
 

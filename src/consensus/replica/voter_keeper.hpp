@@ -56,7 +56,8 @@ using VoterStep = std::variant<raft::MembershipChange, HandOver>;
 /// one voter, at any time. A candidate has a voter's id, is alive, and has no other log. Preference
 /// goes first to those that keep their vote on a disk, then to those with `vote: prefer`, then to
 /// zones with the fewest voters, then to present voters, then to present learners, and last to the
-/// lowest name.
+/// lowest name. Before all that, a spare that failed to catch up goes behind those not tried since,
+/// and one that reports a failing disk goes last.
 ///
 /// How soon a voter is replaced:
 /// - It stopped, failed, is silent or stores nothing: after replace_after, because it may come back
@@ -96,6 +97,9 @@ class VoterKeeper {
   /// Why the voters are not as they should be; none if they are, and all answer.
   [[nodiscard]] Reason what_is_missing(const VotersNow& voters);
 
+  /// The spares that did not catch up when they were last tried, as of the latest next().
+  [[nodiscard]] std::vector<Absentee> stuck_learners(const raft::Membership& membership) const;
+
   /// Whether spares take the place of the voters that are stopping.
   enum class Succession : std::uint8_t {
     impossible,  // there are too few spares, or too few voters are left to appoint them
@@ -122,6 +126,12 @@ class VoterKeeper {
     bool is_preferred = false;
     bool is_newcomer = false;
     std::uint8_t rank = 0;
+    bool cannot_store = false;
+    std::optional<Instant> failed_at = {};
+  };
+  struct FailedTrial {
+    Instant at{};  // when it was last seen stuck
+    Absentee::Why why{};
   };
   using Ids = std::vector<raft::VoterId>;
   class Plan;
@@ -138,6 +148,7 @@ class VoterKeeper {
   /// It answered just now and stores what it is sent. One that gives its vote up still has it.
   [[nodiscard]] bool is_heard(raft::VoterId id, const VotersNow& voters) const;
   [[nodiscard]] Standing standing_since(Instant since, Instant now) const;
+  void note_trials(const VotersNow& voters);
   void note_missing(const VotersNow& voters);
   [[nodiscard]] std::vector<Candidate> roster(const VotersNow& voters) const;
   /// Nothing if that is not its state.
@@ -152,6 +163,7 @@ class VoterKeeper {
   };
 
   VoterKeeperConfig config_;
+  std::map<raft::VoterId, FailedTrial> failed_trials_;     // of live members without a vote
   std::map<raft::VoterId, Peer> peers_;                    // with a voter's id
   std::map<std::string, raft::VoterId, std::less<>> ids_;  // by name, of those who live
   std::vector<Age> ages_;                                  // by id

@@ -28,6 +28,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.knows_a_log = vote->knows_a_log;
   peer.is_stopping = vote->is_stopping;
   peer.is_preferred = vote->is_preferred;
+  peer.cannot_store = vote->cannot_store;
   peer.relays = vote->relays;
   peer.applies_version_3 = vote->applies_version_3;
   peer.avoids_leading = vote->avoids_leading;

@@ -49,7 +49,8 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .knows_a_log = follows && !is_mutant(Mutant::followers_hide_the_log),
           .is_stopping = replica.is_stopping(),
           .is_preferred = replica.config().is_preferred,
-          .relays = true};
+          .relays = true,
+          .cannot_store = own->store_failing()};
 }
 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,

@@ -50,6 +50,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.relays) text += 'r';
   if (vote.applies_version_3) text += '3';
   if (vote.avoids_leading) text += 'n';
+  if (vote.cannot_store) text += 'd';
   return text;
 }
 
@@ -77,7 +78,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .is_preferred = flags.contains('p'),
                        .relays = flags.contains('r'),
                        .applies_version_3 = flags.contains('3'),
-                       .avoids_leading = flags.contains('n')};
+                       .avoids_leading = flags.contains('n'),
+                       .cannot_store = flags.contains('d')};
 }
 
 }  // namespace rollcall::member

@@ -30,6 +30,7 @@ struct Advertisement {
   bool relays = false;
   bool applies_version_3 = false;
   bool avoids_leading = false;
+  bool cannot_store = false;
   /// Not in the tag: the log that it follows, once clients have written to it.
   consensus::LogId written_log = {};
 
