@@ -61,6 +61,14 @@ TEST_F(AgreementTest, WithoutAQuorumReadsGoOnAndWritesAreRefusedWithTheReason) {
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups/g?consistency=linearizable").status, 503U);
   EXPECT_TRUE(eventually([&] { return agreement(*agents[0]).value("stale_ms", 0) > 0; }))
       << agreement(*agents[0]);
+  EXPECT_GT(group(*agents[0], "g").value("stale_ms", 0.0), 0.0);
+
+  // After a restart it cannot know how old its copy is.
+  agents[0]->kill();
+  agents[0]->start();
+  EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups/g?timeout=100ms").status, 503U);
+  EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups?timeout=100ms").status, 503U);
+  EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups?consistency=stored").status, 200U);
 
   agents[1]->start();
 

@@ -100,6 +100,7 @@ class Vocabulary:
             self.it.join_group(self.name, id, meta={"weight": str(weight)})
             self.it.register_service(self.name, id=id, weight=weight + 1)
         group, instances = self.it.group(self.name), self.it.lookup(self.name)
+        self.assertGreaterEqual(group.stale_ms, 0)
         for found in (group, instances):
             copy = pickle.loads(pickle.dumps(found))
             self.assertEqual((copy, copy.owner_of("user:7")), (found, found.owner_of("user:7")))
