@@ -88,7 +88,8 @@ struct Fetch {
   std::uint64_t token = 0;
   raft::Index after{};
   std::uint32_t patience_ms = 0;
-  /// The snapshot it is receiving, and how much of it it has; zero: none.
+  /// The snapshot it is receiving, and how much of it it has. Without one, its latest command,
+  /// which the voter compares with its own log; or zero.
   raft::Position snapshot;
   std::uint64_t offset = 0;
   bool operator==(const Fetch&) const = default;

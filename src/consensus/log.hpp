@@ -74,6 +74,8 @@ struct Leadership {
   bool is_leading = false;
   std::uint64_t term = 0;
   std::string leader;  // a member's name; empty: nobody is known
+  /// On the leader: no term between this one and its own has committed anything. 0: not known.
+  std::uint64_t previous_term = 0;
 };
 
 /// To the leader: members of another log are here, whose views had numbers, too.
@@ -183,6 +185,8 @@ struct Peer {
   bool avoids_leading = false;
   /// Its disk refuses writes, so it is the last choice for a vote.
   bool cannot_store = false;
+  /// It has evidence that its log has two histories.
+  bool has_seen_fork = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
   /// Only of this member itself: many are joining, and its list may lack some for a while.

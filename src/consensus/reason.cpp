@@ -179,6 +179,8 @@ std::string fork_text(const Reason& reason) {
            "forked log\" in docs/troubleshooting.md";
   };
   switch (reason.kind) {
+    case Reason::Kind::fork_reported:
+      return alarm(" has the evidence");
     case Reason::Kind::second_leader:
       return alarm(" leads a term that has another leader");
     case Reason::Kind::history_contradicted:

@@ -69,7 +69,8 @@ struct Reason {
     no_all_clear,  // subject: the leader, if there is one
     // The log has forked. The subject is the member whose history differs.
     second_leader,
-    history_contradicted
+    history_contradicted,
+    fork_reported  // subject: the member that has the evidence
   };
 
   Kind kind = Kind::none;

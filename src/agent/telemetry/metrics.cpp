@@ -126,6 +126,8 @@ void write_agreement(MetricsText& out, const MetricsSample& sample) {
             now.leader.empty() ? 0 : 1);
   out.gauge("agreement_can_write", "Whether writes would be accepted now.",
             now.trouble.empty() ? 1 : 0);
+  out.gauge("agreement_forked", "Whether this member has halted because the Raft log has forked.",
+            now.fork.empty() ? 0 : 1);
   out.gauge("agreement_term", "The term of the Raft log.", number(now.term));
   out.gauge("agreement_commit_index", "The last committed entry that this member knows.",
             number(now.commit));

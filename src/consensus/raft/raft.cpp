@@ -192,6 +192,9 @@ Index Raft::stored() const {
 Index Raft::first() const {
   return state_->log.first();
 }
+std::optional<Term> Raft::term_at(Index index) const {
+  return state_->log.term_at(index);
+}
 const Entry& Raft::entry(Index index) const {
   return state_->log.at(index);
 }

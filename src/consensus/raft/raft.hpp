@@ -74,6 +74,7 @@ struct Counters {
   /// What no correct replica says: two leaders of a term, a change of committed entries. Each was
   /// dropped; one is reason for an alarm.
   std::uint64_t impossible_messages = 0;
+  std::uint64_t second_leaders = 0;  // some of those
   std::uint64_t snapshots_taken = 0;
   std::uint64_t snapshots_installed = 0;
 };
@@ -183,6 +184,8 @@ class Raft {
   [[nodiscard]] Index stored() const;
   /// The oldest entry kept.
   [[nodiscard]] Index first() const;
+  /// Nothing if the log does not reach the index, or is compacted beyond it.
+  [[nodiscard]] std::optional<Term> term_at(Index index) const;
   /// An entry from first() to last(); valid until the next input.
   [[nodiscard]] const Entry& entry(Index index) const;
   [[nodiscard]] const std::optional<SnapshotMeta>& snapshot() const;

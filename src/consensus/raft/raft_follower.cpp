@@ -22,7 +22,8 @@ bool Raft::State::follow(VoterId from, Term of) {
     become_follower(of, from);
   }
   if (role == Role::leader || (leader != VoterId::nobody && leader != from)) {
-    ++counters.impossible_messages;  // a second leader in this term
+    ++counters.impossible_messages;
+    ++counters.second_leaders;
     return false;
   }
   leader = from;

@@ -181,7 +181,7 @@ void Fetcher::send_fetch() {
                                .token = ++token_,
                                .after = log_.delivered(),
                                .patience_ms = static_cast<std::uint32_t>(wait_ms),
-                               .snapshot = download_ ? download_->snapshot : raft::Position{},
+                               .snapshot = download_ ? download_->snapshot : log_.last_fetched(),
                                .offset = download_ ? download_->data.size() : 0});
 }
 
@@ -192,9 +192,10 @@ void Fetcher::send_hedge() {
   std::erase_if(voters, [this](const Peer* peer) { return peer->name == source_; });
   hedge_at_ = ++hedges_ < hedges_max ? context_.now + hedge_gap(context_.peers) : never;
   if (voters.empty()) return;
-  context_.send(
-      voters[hedges_ % voters.size()]->name,
-      Fetch{.log = log_.id(), .token = token_, .after = log_.delivered(), .snapshot = {}});
+  context_.send(voters[hedges_ % voters.size()]->name, Fetch{.log = log_.id(),
+                                                             .token = token_,
+                                                             .after = log_.delivered(),
+                                                             .snapshot = log_.last_fetched()});
 }
 
 bool Fetcher::answers_hedge(const FetchReply& reply) const {
@@ -230,6 +231,7 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
 void Fetcher::on_fetched(FetchedEntries& fetched) {
   for (raft::Entry& entry : fetched.entries) {
     if (entry.index <= log_.delivered()) continue;
+    log_.mark_fetched({.term = entry.term, .index = entry.index});
     context_.emit(Committed{.term = raft::number(entry.term),
                             .index = raft::number(entry.index),
                             .command = std::move(entry.payload)});
@@ -263,6 +265,7 @@ void Fetcher::on_fetched(FetchedPiece& fetched) {
   if (data.size() < download_->size) return;
   ++context_.counters.snapshots_fetched;
   log_.mark_delivered(fetched.snapshot.index);
+  log_.mark_fetched(fetched.snapshot);
   context_.emit(Restored{.term = raft::number(fetched.snapshot.term),
                          .index = raft::number(fetched.snapshot.index),
                          .snapshot = std::move(data)});

@@ -64,7 +64,7 @@ void LeaderTracker::on_fetch_reply(FetchReply& reply, Instant sent_at) {
 }
 
 std::string_view LeaderTracker::name() const {
-  if (log_.is_ending()) return {};
+  if (log_.refuses_requests()) return {};
   if (log_.hears_leader()) return log_.name_of(log_.raft()->leader());
   // A hint that names this member is about a term that is over.
   if (!has_hint() || hint_.leader == context_.config.self) return {};
@@ -81,13 +81,16 @@ raft::Term LeaderTracker::term() const {
 }
 
 std::optional<Leadership> LeaderTracker::change() const {
-  const bool is_leading = log_.has_taken_over() && !log_.is_ending();
+  const bool is_leading = log_.has_taken_over() && !log_.refuses_requests();
   const std::uint64_t number = raft::number(term());
   const std::string_view leader = name();
   const bool is_same = published_.is_leading == is_leading && published_.term == number &&
                        published_.leader == leader;
   if (is_same) return std::nullopt;
-  return Leadership{.is_leading = is_leading, .term = number, .leader = std::string(leader)};
+  return Leadership{.is_leading = is_leading,
+                    .term = number,
+                    .leader = std::string(leader),
+                    .previous_term = is_leading ? raft::number(log_.previous_term()) : 0};
 }
 
 void LeaderTracker::publish(Leadership leadership) {
@@ -105,7 +108,7 @@ bool LeaderTracker::has_all_clear(Instant now) const {
 }
 
 Duration LeaderTracker::stale_for(Instant now) const {
-  if (!fresh_at_) return never - start_;
+  if (!fresh_at_ || context_.fork) return never - start_;
   const ReplicaConfig& config = context_.config;
   const Duration since = std::max(now - *fresh_at_, Duration::zero());
   // Applying takes a moment, and a voter holds a fetch while there is nothing new.

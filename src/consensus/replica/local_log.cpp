@@ -46,7 +46,7 @@ const Peer* LocalLog::first_foreign() const {
 }
 
 std::optional<LogRefusal> LocalLog::append(ByteVector command) {
-  if (is_ending()) return LogRefusal::no_leader;
+  if (refuses_requests()) return LogRefusal::no_leader;
   const auto proposed = request(&raft::Raft::propose, std::move(command));
   if (proposed) return std::nullopt;
   if (proposed.error() == raft::ProposeError::too_large) return LogRefusal::too_large;
@@ -194,6 +194,7 @@ void LocalLog::perform(raft::RoleChanged&) {
   led_term_ = raft_->term();
   term_start_ = raft_->last().index;
   ROLLCALL_CHECK(raft_->entry(term_start_).kind == raft::EntryKind::no_op);
+  previous_term_ = raft_->term_at(raft::previous(term_start_)).value_or(raft::Term::none);
   listener_.on_elected();
 }
 

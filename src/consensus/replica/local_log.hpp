@@ -65,6 +65,7 @@ class LocalLog {
   [[nodiscard]] bool accepts(const LogId& log);
   /// Commands up to the index were fetched from a voter and delivered.
   void mark_delivered(raft::Index index) { delivered_ = std::max(delivered_, index); }
+  void mark_fetched(raft::Position position) { last_fetched_ = position; }
   /// The leader answers nothing more, because the log is to end. Nobody: it answers again.
   void yield_to(const LogId& successor) { yields_to_ = successor; }
   /// Whether the leader finds all wanted voters at work. Its frames pass that on.
@@ -76,6 +77,10 @@ class LocalLog {
   /// Null if this member has no usable store.
   [[nodiscard]] const raft::Raft* raft() const { return raft_ ? &*raft_ : nullptr; }
   [[nodiscard]] raft::Index delivered() const { return delivered_; }
+  /// The latest command or snapshot that came by a fetch.
+  [[nodiscard]] raft::Position last_fetched() const { return last_fetched_; }
+  /// As in Leadership.
+  [[nodiscard]] raft::Term previous_term() const { return previous_term_; }
   /// A voter or a learner.
   [[nodiscard]] bool is_member() const {
     return raft_ && !is_removed_ && raft_->membership().is_member(context_.config.raft.self);
@@ -100,6 +105,7 @@ class LocalLog {
     return yields_to_.is_nobody() && raft_ ? raft_->membership().successor : yields_to_;
   }
   [[nodiscard]] bool is_ending() const { return !successor().is_nobody(); }
+  [[nodiscard]] bool refuses_requests() const { return is_ending() || context_.fork; }
   /// Whether the peer is live and has another log, which is not known to have ended.
   [[nodiscard]] bool is_foreign(const Peer& peer) const;
   /// Null if there is none.
@@ -130,11 +136,13 @@ class LocalLog {
   ReplicaContext& context_;
   Listener& listener_;
   std::optional<raft::Raft> raft_;
-  raft::Effects raft_effects_;        // empty between calls of the core
-  LogId id_;                          // nobody only while the core has stored nothing
-  LogId yields_to_;                   // nobody unless this member leads
-  raft::Index delivered_{};           // only grows; never below what the core has applied
-  bool is_removed_ = false;           // a leader removed this member, and none has been heard since
+  raft::Effects raft_effects_;  // empty between calls of the core
+  LogId id_;                    // nobody only while the core has stored nothing
+  LogId yields_to_;             // nobody unless this member leads
+  raft::Index delivered_{};     // only grows; never below what the core has applied
+  bool is_removed_ = false;     // a leader removed this member, and none has been heard since
+  raft::Position last_fetched_;
+  raft::Term previous_term_{};        // of the entry before term_start_
   raft::Term led_term_{};             // the latest term that this member led
   raft::Term all_clear_in_{};         // none unless that term's leader gave it in its latest frame
   Instant all_clear_until_{};         // when that frame is too old

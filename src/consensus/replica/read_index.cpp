@@ -47,7 +47,7 @@ void ReadIndex::on_request(const std::string& from, const ReadFrame& frame) {
 }
 
 std::optional<LogRefusal> ReadIndex::confirm(Reader reader) {
-  if (log_.is_ending()) return LogRefusal::no_leader;
+  if (log_.refuses_requests()) return LogRefusal::no_leader;
   const raft::ReadId id{++last_id_};
   readers_.emplace(id, std::move(reader));  // first, for a single voter confirms at once
   const auto taken = log_.request(&raft::Raft::read, id);

@@ -8,6 +8,7 @@
 #include "consensus/replica/disk_warnings.hpp"
 #include "consensus/replica/fetch_server.hpp"
 #include "consensus/replica/fetcher.hpp"
+#include "consensus/replica/fork_alarm.hpp"
 #include "consensus/replica/founding_warnings.hpp"
 #include "consensus/replica/read_index.hpp"
 #include "consensus/replica/status_reporter.hpp"
@@ -28,6 +29,7 @@ class Replica::State final : public LocalLog::Listener {
 
   ReplicaContext context;
   LocalLog log;
+  ForkAlarm alarm{context, log};
   LeaderTracker leader{context, log};
   Bootstrap bootstrap{context, log};
   LogMerge merge{context, log, leader};
@@ -81,10 +83,13 @@ class Replica::State final : public LocalLog::Listener {
   }
 
   void on_frame(const std::string& from, Frame& frame) {
+    alarm.before_frame(from, frame);
+    if (context.fork) return;
     if (from == context.config.self) {
       ++context.counters.frames_misdirected;
     } else if (!merge.refuse_if_ended(from, frame)) {
       std::visit([&](auto& one) { handle(from, one); }, frame);
+      alarm.after_frame(from);
     }
   }
 
@@ -195,6 +200,7 @@ void Replica::on_peers(const Peers& peers, Instant now, ReplicaEffects& effects)
       std::ranges::sort(state_->context.peers, {}, &Peer::name);
     }
     state_->log.on_peers(leader_before);
+    state_->alarm.on_peers();
     state_->autopilot.on_peers();
     state_->merge.on_peers();
     state_->fetcher.on_peers();
@@ -286,6 +292,9 @@ bool Replica::has_handed_over() const {
 }
 bool Replica::gives_up_vote() const {
   return state_->autopilot.gives_up_vote();
+}
+bool Replica::has_seen_fork() const {
+  return state_->alarm.is_witness();
 }
 bool Replica::is_stopping() const {
   return state_->autopilot.is_stopping();

@@ -187,6 +187,7 @@ class Replica {
   /// What to tell the others of this member's vote (Peer's).
   [[nodiscard]] bool gives_up_vote() const;
   [[nodiscard]] bool is_stopping() const;
+  [[nodiscard]] bool has_seen_fork() const;
   [[nodiscard]] bool gossips_all_clear() const;
   [[nodiscard]] const ReplicaConfig& config() const;
   [[nodiscard]] const LogId& log() const;

@@ -29,12 +29,13 @@ struct ReplicaContext {
   Instant clock_read_at;
   Peers peers = {};  // sorted by name; empty until the first on_peers()
   ReplicaCounters counters = {};
+  Reason fork = {};                   // set by ForkAlarm; meanwhile no frame comes in or goes out
   ReplicaEffects* effects = nullptr;  // null between inputs
 
   void add(ReplicaEffect effect) const { effects->push_back(std::move(effect)); }
   void emit(LogEvent event) const { effects->emplace_back(std::move(event)); }
   void send(std::string_view to, Frame frame) const {
-    effects->emplace_back(SendFrame{std::string(to), std::move(frame)});
+    if (!fork) effects->emplace_back(SendFrame{std::string(to), std::move(frame)});
   }
 
   [[nodiscard]] std::uint64_t unix_now() const {

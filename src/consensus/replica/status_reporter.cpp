@@ -60,7 +60,8 @@ LogStatus StatusReporter::status(Instant now) const {
                    .stale_for = leader_.stale_for(now),
                    .trouble = trouble(now),
                    .unready = unready(now),
-                   .voters_lack = voters_lack(now)};
+                   .voters_lack = voters_lack(now),
+                   .fork = context_.fork};
   for (const std::string& name : status.voters) {
     const Peer* const peer = context_.peer(name);
     if (peer != nullptr && peer->votes_from_memory) status.voters_in_memory.push_back(name);
@@ -112,6 +113,7 @@ std::string StatusReporter::voter_text(raft::VoterId id) const {
 
 /// Elections come and go; a cluster that cannot decide stays so.
 Reason StatusReporter::unready(Instant now) const {
+  if (context_.fork) return context_.fork;
   if (log_.is_ending()) return trouble(now);
   // Its voice is missing as if it were stopped: to stop another one could be one too many.
   if (Reason disk = disk_trouble(now)) return disk;
@@ -142,6 +144,7 @@ Reason StatusReporter::disk_trouble(Instant now) const {
 }
 
 Reason StatusReporter::trouble(Instant now) const {
+  if (context_.fork) return context_.fork;
   if (Reason disk = disk_trouble(now)) return disk;
   if (log_.is_ending()) {
     return {.kind = Kind::log_gives_way, .log = log_.id(), .other_log = log_.successor()};

@@ -37,7 +37,7 @@ std::uint16_t members_expected(const consensus::ReplicaConfig& config) {
 Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t expects,
                                bool votes_from_memory) {
   const raft::Raft* const own = replica.raft();
-  if (own == nullptr) return {.log = replica.log()};
+  if (own == nullptr) return {.log = replica.log(), .has_seen_fork = replica.has_seen_fork()};
   const bool has_entries = own->stored() > raft::Index::none;
   const bool follows = !has_entries && !replica.announced_log().is_nobody();
   return {.voter = raft::number(own->config().self),
@@ -50,7 +50,8 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
           .is_stopping = replica.is_stopping(),
           .is_preferred = replica.config().is_preferred,
           .relays = true,
-          .cannot_store = own->store_failing()};
+          .cannot_store = own->store_failing(),
+          .has_seen_fork = replica.has_seen_fork()};
 }
 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,

@@ -51,6 +51,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.applies_version_3) text += '3';
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
+  if (vote.has_seen_fork) text += 'f';
   return text;
 }
 
@@ -79,7 +80,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .relays = flags.contains('r'),
                        .applies_version_3 = flags.contains('3'),
                        .avoids_leading = flags.contains('n'),
-                       .cannot_store = flags.contains('d')};
+                       .cannot_store = flags.contains('d'),
+                       .has_seen_fork = flags.contains('f')};
 }
 
 }  // namespace rollcall::member

@@ -31,6 +31,7 @@ struct Advertisement {
   bool applies_version_3 = false;
   bool avoids_leading = false;
   bool cannot_store = false;
+  bool has_seen_fork = false;
   /// Not in the tag: the log that it follows, once clients have written to it.
   consensus::LogId written_log = {};
 
