@@ -10,21 +10,27 @@
 
 namespace rollcall::registry {
 
-void LeaseKeeper::on_leading(const Registry& registry, Instant now) {
+void LeaseKeeper::on_leading(const Registry& registry, Instant now, const LeaseNote& inherited) {
   on_following();
   is_leading_ = true;
   credit_left_ = credit_max;
   credited_at_ = now;
   for (const auto& [name, group] : registry.groups()) {
     for (const auto& [standing, member] : group.members()) {
-      const bool is_whole = !is_mutant(Mutant::whole_lease_not_given);
-      grant(name, member, is_whole ? now : now - member.spec.ttl * 3 / 4);
+      const Duration ttl = member.spec.ttl;
+      const auto noted = inherited.find(member.granted);
+      Duration left = noted == inherited.end() ? ttl : std::min(ttl, noted->second);
+      if (is_mutant(Mutant::whole_lease_not_given)) left = ttl / 4;
+      grant(name, member, now - (ttl - left));
+      if (Lease* const lease = find(name, member.spec.id)) silent_[member.granted] = lease;
     }
   }
 }
 
 void LeaseKeeper::on_following() {
   is_leading_ = false;
+  silent_.clear();
+  withdrawals_.clear();
   due_.clear();
   groups_.clear();
   size_ = 0;
@@ -53,7 +59,26 @@ Heartbeat LeaseKeeper::on_heartbeat(std::string_view group, std::string_view id,
   if (at->second.is_expiring) return Heartbeat::expiring;
   at->second.was_restarted = false;
   schedule(leases->first, at->first, at->second, now);
-  return Heartbeat::renewed;
+  const std::uint64_t granted = at->second.granted;
+  silent_.erase(granted);
+  if (std::exchange(at->second.is_noted, false)) withdrawals_[granted] = {};
+  return withdrawals_.contains(granted) ? Heartbeat::not_leading : Heartbeat::renewed;
+}
+
+LeaseNote LeaseKeeper::note_silent(Instant now) {
+  LeaseNote note;
+  for (const auto& [granted, lease] : silent_) {
+    if (note.size() == noted_max) break;
+    lease->is_noted = true;
+    note[granted] = std::max(lease->deadline + credit_ - now, Duration(1));
+  }
+  return note;
+}
+
+void LeaseKeeper::on_note_committed(const LeaseNote& note) {
+  for (const auto& [granted, left] : note) {
+    if (left == Duration::zero()) withdrawals_.erase(granted);
+  }
 }
 
 void LeaseKeeper::on_paused(Duration pause, Instant now) {
@@ -122,6 +147,7 @@ void LeaseKeeper::grant(std::string_view group, const Member& member, Instant no
   if (!is_new && !at->second.is_expiring) {
     due_.erase({at->second.deadline, leases->first, at->first});
   }
+  silent_.erase(at->second.granted);
   at->second = {.ttl = member.spec.ttl, .granted = member.granted, .is_expiring = true};
   schedule(leases->first, at->first, at->second, now);
 }
@@ -132,6 +158,7 @@ void LeaseKeeper::drop(std::string_view group, std::string_view id) {
   const auto at = leases->second.find(id);
   if (at == leases->second.end()) return;
   if (!at->second.is_expiring) due_.erase({at->second.deadline, leases->first, at->first});
+  silent_.erase(at->second.granted);
   leases->second.erase(at);
   --size_;
   if (leases->second.empty()) groups_.erase(leases);

@@ -26,12 +26,15 @@ enum class Heartbeat : std::uint8_t {
   expiring,       // too late: its eviction is under way. Join again
 };
 
+/// How much is left of leases, by Member::granted. Zero withdraws an earlier note of that lease.
+using LeaseNote = std::map<std::uint64_t, Duration>;
+
 /// Keeps the deadline of each lease on the leader. A heartbeat moves a deadline here and writes
 /// nothing to the log, so a hundred thousand clients cost no commits. When a deadline passes, it
 /// becomes an Evict command, and the lease only ends when that is committed.
 ///
-/// A new leader does not know the deadlines and gives every lease its full time again. So by the
-/// leader's clock, a lease may last longer than its ttl, but never shorter. The same applies after
+/// A new leader gives every lease its full time again, unless its predecessor noted in the log what
+/// was left. So a lease may last longer than its ttl, but never shorter. The same applies after
 /// a pause: a leader that was asleep cannot know which heartbeats are waiting unread. So time that
 /// it slept does not count against any lease, within the bounds of lateness_max and credit_max.
 ///
@@ -46,6 +49,7 @@ enum class Heartbeat : std::uint8_t {
 class LeaseKeeper {
  public:
   static constexpr std::size_t evictions_max = 1024;
+  static constexpr std::size_t noted_max = 16'384;
   /// Later than this after a deadline, the caller was asleep, and what came meanwhile may be
   /// unread.
   static constexpr Duration lateness_min = std::chrono::milliseconds(50);
@@ -62,7 +66,7 @@ class LeaseKeeper {
   LeaseKeeper(const LeaseKeeper&) = delete;
   LeaseKeeper& operator=(const LeaseKeeper&) = delete;
 
-  void on_leading(const Registry& registry, Instant now);
+  void on_leading(const Registry& registry, Instant now, const LeaseNote& inherited = {});
   void on_following();
   void on_applied(const Applied& applied, const Registry& registry, Instant now);
   Heartbeat on_heartbeat(std::string_view group, std::string_view id, Instant now);
@@ -72,6 +76,16 @@ class LeaseKeeper {
   [[nodiscard]] std::optional<Evict> on_deadline(Instant now);
   /// An eviction that on_deadline() gave could not be committed while this replica leads on.
   void on_evict_failed(const Evict& evict, Instant now);
+
+  /// The oldest noted_max leases that have had no heartbeat under this leader. From now on their
+  /// heartbeats are answered not_leading, until their withdrawal is committed.
+  [[nodiscard]] LeaseNote note_silent(Instant now);
+  /// The noted leases that have had a heartbeat since.
+  [[nodiscard]] const LeaseNote& withdrawals() const { return withdrawals_; }
+  /// The log may have a note of this lease that the keeper does not know.
+  void withdraw(std::uint64_t granted) { withdrawals_[granted] = {}; }
+  void on_note_committed(const LeaseNote& note);
+  [[nodiscard]] bool has_silent() const { return !silent_.empty(); }
 
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] bool is_leading() const { return is_leading_; }
@@ -83,6 +97,7 @@ class LeaseKeeper {
     Instant deadline{};  // less credit_, as all of them
     std::uint64_t granted = 0;
     bool is_expiring = false;
+    bool is_noted = false;
     bool was_restarted = false;  // after a pause, and not renewed since
   };
   /// Of one group, by id; the addresses of the keys stay.
@@ -104,7 +119,9 @@ class LeaseKeeper {
 
   bool is_leading_ = false;
   std::map<std::string, Leases, std::less<>> groups_;
-  std::set<Due> due_;  // those that are not expiring
+  std::set<Due> due_;                       // those that are not expiring
+  std::map<std::uint64_t, Lease*> silent_;  // from before this term, and not renewed since
+  LeaseNote withdrawals_;
   Duration credit_{};  // of all leases since it leads
   Duration credit_left_{};
   Instant credited_at_{};

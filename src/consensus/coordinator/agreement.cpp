@@ -67,13 +67,13 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
 
 void Agreement::State::set_now(Instant now) {
   ROLLCALL_CHECK(now >= now_);
-  const Instant before = std::exchange(now_, now);
   // A missed deadline means that the process was paused, and that heartbeats may be unread. The
   // pause may have begun right after the last input.
   constexpr Duration lateness_min = registry::LeaseKeeper::lateness_min;
-  if (now - before > lateness_min && next_deadline() < now - lateness_min) {
-    evictions_.on_paused(now - before, now);
+  if (now - now_ > lateness_min && next_deadline() < now - lateness_min) {
+    evictions_.on_paused(now - now_, now);
   }
+  now_ = now;
 }
 
 void Agreement::State::on_peers(const Peers& peers, AgreementEffects& effects) {
@@ -197,8 +197,8 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
 
 Instant Agreement::State::next_deadline() const {
   return std::min({requests_.next_deadline(), reads_.next_deadline(), heartbeats_.next_deadline(),
-                   evictions_.next_deadline(), picture_.next_deadline(), reports_.next_deadline(),
-                   keeper_.next_deadline(), numbers_.next_deadline()});
+                   evictions_.next_deadline(now_), picture_.next_deadline(),
+                   reports_.next_deadline(), keeper_.next_deadline(), numbers_.next_deadline()});
 }
 
 std::string Agreement::State::trouble() const {
@@ -213,7 +213,7 @@ std::string Agreement::State::trouble() const {
 void Agreement::State::check_invariants() const {
   registry_.check_invariants();
   ROLLCALL_CHECK(registry_.index() <= applied_);
-  ROLLCALL_CHECK(evictions_.next_deadline() == never || leads());
+  ROLLCALL_CHECK(evictions_.next_deadline(now_) == never || leads());
   requests_.check_invariants();
   reads_.check_invariants();
   heartbeats_.check_invariants();

@@ -33,6 +33,7 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   const bool is_view = std::ranges::any_of(
       applied->changes, [](const auto& delta) { return delta.group == registry::cluster_group; });
   evictions_.on_applied(*applied, moment);
+  evictions_.on_entry(committed);
   checks_.on_applied(*applied, moment);
   if (applied->is_renumbered) begin_anew(moment);
   if (is_view) on_cluster_view(moment);
@@ -68,6 +69,7 @@ void Agreement::State::on(Restored& restored, AgreementEffects& effects) {
   registry_ = std::move(*next);
   applied_ = restored.index;
   const Moment moment = at(effects);
+  evictions_.on_restored();
   if (leads()) evictions_.on_leading(moment);
   begin_anew(moment);
   tell_first_view(moment);

@@ -30,7 +30,7 @@ static_assert(Evictions::commands_max * registry::LeaseKeeper::evictions_max >=
 
 void Evictions::on_leading(const Moment& moment) {
   on_following();
-  keeper_.on_leading(moment.registry, moment.now);
+  notes_.on_leading(moment);
 }
 
 void Evictions::on_following() {
@@ -93,6 +93,9 @@ void Evictions::on_deadline(const Moment& moment) {
   proposals_.on_deadline(moment);
   while (has_room() && keeper_.next_deadline() <= moment.now) {
     if (auto evict = keeper_.on_deadline(moment.now)) propose(std::move(*evict), moment);
+  }
+  if (has_room() && notes_.next_deadline(moment.now) <= moment.now) {
+    proposals_.add(notes_.next_entry(moment.now), moment);
   }
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
+#include "consensus/coordinator/lease_notes.hpp"
 #include "consensus/coordinator/proposals.hpp"
 #include "registry/lease_keeper.hpp"
 
@@ -32,13 +33,19 @@ class Evictions {
   void on_applied(const registry::Applied& applied, const Moment& moment);
   /// A command of nobody's session was seen committed.
   void on_committed(Bytes command);
+  /// Any entry, which may be a lease note.
+  void on_entry(const Committed& entry) {
+    if (notes_.on_committed(entry)) on_committed(entry.command);
+  }
+  void on_restored() { notes_.on_restored(); }
   void on_refused(const ProposalRefused& refused, const Moment& moment);
   void on_check_failed(const registry::LeaseName& lease, const Moment& moment);
   void on_paused(Duration pause, Instant now) { keeper_.on_paused(pause, now); }
   void on_deadline(const Moment& moment);
 
-  [[nodiscard]] Instant next_deadline() const {
-    return std::min(proposals_.next_deadline(), has_room() ? keeper_.next_deadline() : never);
+  [[nodiscard]] Instant next_deadline(Instant now) const {
+    const Instant due = std::min(keeper_.next_deadline(), notes_.next_deadline(now));
+    return std::min(proposals_.next_deadline(), has_room() ? due : never);
   }
   [[nodiscard]] registry::LeaseKeeper& keeper() { return keeper_; }
   [[nodiscard]] const registry::LeaseKeeper& keeper() const { return keeper_; }
@@ -51,6 +58,7 @@ class Evictions {
   Proposals::Id propose(registry::Evict evict, const Moment& moment);
 
   registry::LeaseKeeper keeper_;
+  LeaseNotes notes_{keeper_};
   Proposals proposals_;
   std::map<registry::LeaseName, Proposals::Id> by_check_;  // so that each is proposed once
 };
