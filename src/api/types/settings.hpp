@@ -66,8 +66,11 @@ struct Config {
   std::string data_dir = {};
   std::string key_file = {};
   std::string http_client_ca_file = {};
+  std::string election_timeout = {};
 };
-BOOST_DESCRIBE_STRUCT(Config, (), (join, http, data_dir, key_file, http_client_ca_file));
+BOOST_DESCRIBE_STRUCT(Config, (),
+                      (join, http, data_dir, key_file, http_client_ca_file, election_timeout));
+ROLLCALL_API_FIELD(Config::election_timeout, .name = "election-timeout");
 ROLLCALL_API_FIELD(Config::data_dir, .name = "data-dir");
 ROLLCALL_API_FIELD(Config::key_file, .name = "key-file");
 ROLLCALL_API_FIELD(Config::http_client_ca_file, .name = "http-client-ca-file");

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/phrases.hpp"
+#include "base/text.hpp"
 #include "cli/client/key_files.hpp"
 
 namespace rollcall::cli::doctor {
@@ -72,6 +73,19 @@ std::string why_not_to_restart(const AgentOptions& options) {
     if (std::chrono::steady_clock::now() >= until) return may.error().why;
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
+}
+
+VoterDistance farthest_of(const std::vector<std::string>& voters, const AgentOptions& options) {
+  VoterDistance farthest;
+  for (const std::string& from : voters) {
+    for (const std::string& to : voters) {
+      if (from >= to) continue;
+      const auto trip =
+          ask(options, "doctor", api::get_round_trip, {.path = {from}, .query = {{"to", to}}});
+      if (trip && trip->rtt_ms > farthest.round_trip) farthest = {from, to, trip->rtt_ms};
+    }
+  }
+  return farthest;
 }
 
 void ask_for_services(const AgentOptions& options, AgentFacts& agent) {
@@ -150,6 +164,12 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
   AgentReport report{.facts = facts_in(*status, *config, *members),
                      .data_directory = config->data_dir};
   if (report.facts.sealed) report.facts.differing_key_files = differing_key_files(options);
+  if (const auto& log = status->agreement.state) {
+    report.facts.fork = log->fork;
+    report.facts.stuck_learners = log->stuck_learners;
+    report.facts.election_timeout = parse_duration(config->election_timeout).value_or(Duration());
+    report.facts.farthest_voters = farthest_of(log->voters, options);
+  }
   report.facts.not_to_restart = why_not_to_restart(options);
   if (const auto ready = ask(options, "doctor", api::get_readiness); !ready) {
     report.facts.not_ready = ready.error().why;

@@ -43,6 +43,12 @@ struct OutlookFacts {
   std::chrono::milliseconds answer_time{0};
 };
 
+struct VoterDistance {
+  std::string from;
+  std::string to;
+  std::chrono::nanoseconds round_trip{};
+};
+
 /// A running agent, by its own words.
 struct AgentFacts {
   std::string name;
@@ -92,6 +98,12 @@ struct AgentFacts {
   std::string address_trouble = {};
   std::string reload_trouble = {};
   std::string transport = {};
+  /// As in AgreementStatus.
+  std::string fork = {};
+  std::vector<std::string> stuck_learners = {};
+  /// Zero if the agent does not say.
+  std::chrono::nanoseconds election_timeout{};
+  VoterDistance farthest_voters = {};
 };
 
 struct DirectoryFacts {

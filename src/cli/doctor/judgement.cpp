@@ -11,6 +11,7 @@
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
 #include "cli/doctor/paths.hpp"
+#include "cli/doctor/raft_log.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
@@ -102,6 +103,8 @@ Finding judge_cluster(const AgentFacts& agent) {
         {"copy a member's key file to this machine, and restart the agent. To see where a member "
          "keeps it",
          "rollcall config get key-file"});
+  } else if (!agent.fork.empty()) {
+    finding.text = "this member refuses reads and writes of groups";
   } else if (!agent.not_member.empty()) {
     finding.text = agent.not_member;
     finding.advice.push_back(way_in(agent));
@@ -494,6 +497,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     }
     findings.push_back(judge_cluster(agent));
     if (!agent.address_trouble.empty()) findings.back().advice.clear();
+    judge_raft_log(agent, findings);
     findings.push_back(judge_members(agent));
     findings.push_back(judge_paths(agent));
     if (agent.instances > 0 || !agent.service_troubles.empty()) {

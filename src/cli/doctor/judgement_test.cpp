@@ -70,6 +70,29 @@ TEST(DoctorJudgement, ObjectsToAVoterThatRunsButDoesNotWork) {
   EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong cluster: "), HasSubstr("stores nothing")));
 }
 
+TEST(DoctorJudgement, AdvisesToSaveBothHistoriesOfAFork) {
+  DoctorFacts facts = healthy();
+  facts.agent->fork = facts.agent->undecided = "the Raft log has forked";
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong history: "), HasSubstr("backup --local"),
+                                       Not(HasSubstr("rollcall voters"))));
+}
+
+TEST(DoctorJudgement, SaysWhyALearnerIsStuck) {
+  DoctorFacts facts = healthy();
+  facts.agent->stuck_learners = {"db4 (runs, but stores nothing)"};
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("warning learners: "), HasSubstr("db4 (runs")));
+}
+
+TEST(DoctorJudgement, ComparesTheElectionTimeoutWithTheRoundTrips) {
+  DoctorFacts facts = healthy();
+  facts.agent->farthest_voters = {"n1"_host, "n3"_host, 300ms};
+  facts.agent->election_timeout = 300ms;
+  EXPECT_THAT(complaints(facts), HasSubstr("warning elections: "));
+
+  facts.agent->election_timeout = 900ms;
+  EXPECT_EQ(complaints(facts), "");
+}
+
 TEST(DoctorJudgement, SaysThatTheInterfaceIsDown) {
   DoctorFacts facts = healthy();
   facts.interface->is_running = false;

@@ -1,0 +1,54 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/doctor/raft_log.hpp"
+
+#include "base/phrases.hpp"
+#include "base/text.hpp"
+
+namespace rollcall::cli::doctor {
+namespace {
+
+Finding fork_alarm(const AgentFacts& agent) {
+  return {
+      .check = "history",
+      .verdict = Verdict::wrong,
+      .text = agent.fork,
+      .advice = {
+          {"restart nothing yet; first save the copy of each voter, and of each member named here",
+           "rollcall backup --local FILE"}}};
+}
+
+Finding stuck_learners(const AgentFacts& agent) {
+  return {.check = "learners",
+          .verdict = Verdict::warning,
+          .text = "these members cannot take a vote: " + first_few(agent.stuck_learners, "more"),
+          .advice = {{"other spares are tried meanwhile; check each of these machines",
+                      "rollcall doctor"}}};
+}
+
+Finding distant_voters(const AgentFacts& agent) {
+  const VoterDistance& far = agent.farthest_voters;
+  using Tenths = std::chrono::duration<std::int64_t, std::deci>;
+  return {.check = "elections",
+          .verdict = Verdict::warning,
+          .text = "a round trip between the voters " + far.from + " and " + far.to + " takes " +
+                  duration_text(std::chrono::round<std::chrono::milliseconds>(far.round_trip)) +
+                  ", more than half of election-timeout (" + duration_text(agent.election_timeout) +
+                  ")",
+          .advice = {{"elections may need several rounds; set election-timeout to " +
+                      duration_text(std::chrono::ceil<Tenths>(3 * far.round_trip)) +
+                      " on all members"}}};
+}
+
+}  // namespace
+
+void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
+  if (!agent.fork.empty()) findings.push_back(fork_alarm(agent));
+  if (!agent.stuck_learners.empty()) findings.push_back(stuck_learners(agent));
+  const Duration timeout = agent.election_timeout;
+  if (timeout > Duration::zero() && 2 * agent.farthest_voters.round_trip > timeout) {
+    findings.push_back(distant_voters(agent));
+  }
+}
+
+}  // namespace rollcall::cli::doctor

@@ -1,0 +1,12 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "cli/doctor/judgement.hpp"
+
+namespace rollcall::cli::doctor {
+
+/// Adds a finding for a fork, for stuck learners, and for voters that are too far apart.
+void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings);
+
+}  // namespace rollcall::cli::doctor
