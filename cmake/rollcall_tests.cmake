@@ -189,6 +189,13 @@ if(ROLLCALL_TESTS)
                        PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
 endif()
 
+# The checks of the nemesis, on spoiled histories. The nemesis itself is a test in tests/system.
+if(ROLLCALL_TESTS)
+  add_test(NAME nemesis.checks
+           COMMAND /usr/bin/python3 "${PROJECT_SOURCE_DIR}/tests/nemesis/checks_test.py")
+  set_tests_properties(nemesis.checks PROPERTIES LABELS unit TIMEOUT ${ROLLCALL_UNIT_SECONDS_MAX})
+endif()
+
 # tests/embedding/parent has this source as a part of its own build, which compiles the library anew.
 if(ROLLCALL_TESTS)
   add_test(NAME embedding.subproject

@@ -40,7 +40,7 @@ def run(*command: str) -> None:
 def network_of(pid: int) -> Iterator[None]:
     """What this thread connects meanwhile, it connects from there."""
     libc = ctypes.CDLL(None, use_errno=True)
-    with open("/proc/self/ns/net") as home, open(f"/proc/{pid}/ns/net") as there:
+    with open("/proc/thread-self/ns/net") as home, open(f"/proc/{pid}/ns/net") as there:
         if libc.setns(there.fileno(), NEW_NETWORK) != 0:
             raise OSError(ctypes.get_errno(), "setns")
         try:

@@ -1,0 +1,95 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The clients of one agent. They outlive its restarts, and record all that it answers."""
+import contextlib
+import itertools
+import json
+import random
+import time
+from typing import Any, Literal
+
+import rollcall
+from history import REGISTERS, LogId, PythonView, Read, View, Write
+from host import CONNECTION_ERRORS, NOT_SENT, Host
+from loops import Loops
+from rig import PATIENCE
+
+KEYS = "abcd"
+# After these errors, the manual promises that nothing changed.
+REFUSALS = ("no-quorum", "overloaded")
+
+
+def values_of(members: list[dict[str, Any]]) -> dict[str, str]:
+    return {member["id"]: member["meta"].get("value", "") for member in members}
+
+
+class Clients:
+    def __init__(self, host: Host) -> None:
+        self.host, self._history = host, host.history
+        # The last view of each watch.
+        self.http_views = {REGISTERS: 0, "cluster": 0}
+        self.python_view = 0
+        self._values = itertools.count()
+        self.requests, self.watches = Loops(self._history), Loops(self._history)
+        self.requests.start(self.write, mean_pause_seconds=0.3)
+        self.requests.start(lambda: self.read("linearizable"), mean_pause_seconds=0.5)
+        self.requests.start(lambda: self.read("local"), mean_pause_seconds=0.25)
+        self.requests.start(self._record_log_id, mean_pause_seconds=2)
+        self.watches.start(lambda: self._watch_over_http(REGISTERS), mean_pause_seconds=0.1)
+        self.watches.start(lambda: self._watch_over_http("cluster"), mean_pause_seconds=0.3)
+        # This watch is never opened again, because the library itself must resume it.
+        self._library = rollcall.Client(f"unix:{host.socket}", timeout=PATIENCE)
+        self._python_watch = self._library.watch_group(REGISTERS)
+        self.watches.start(self._watch_in_python, mean_pause_seconds=0)
+
+    def write(self) -> int | None:
+        """Returns the view, if the write is acknowledged."""
+        key, value = random.choice(KEYS), f"{self.host}-{next(self._values)}"
+        start = time.monotonic()
+        status, answer = self.host.ask("PUT", f"/v1/groups/{REGISTERS}/members/{key}?timeout=2s",
+                                       {"meta": {"value": value}})
+        write = Write(self.host.name, start, time.monotonic(), key, value, answer.get("view"),
+                      is_refused=status == 503 and answer["error"]["code"] in REFUSALS)
+        if status != NOT_SENT:
+            self._history.add(write)
+        return write.view
+
+    def read(self, consistency: Literal["local", "linearizable"]) -> int | None:
+        """Returns the view, if there is an answer. "No such group" is the answer for view 0."""
+        start = time.monotonic()
+        status, answer = self.host.ask("GET", f"/v1/groups/{REGISTERS}?consistency={consistency}")
+        if status not in (200, 404):
+            return None
+        read = Read(self.host.name, start, time.monotonic(), consistency, answer.get("view", 0),
+                    values_of(answer.get("members", [])))
+        self._history.add(read)
+        return read.view
+
+    def _record_log_id(self) -> None:
+        agreement = self.host.agreement()
+        if log := agreement.get("log"):
+            self._history.add(LogId(self.host.name, time.monotonic(), log, agreement.get("fork")))
+
+    def _watch_over_http(self, group: str) -> None:
+        path = f"/v1/groups/{group}/watch?since={self.http_views[group]}"
+        with contextlib.suppress(*CONNECTION_ERRORS), self.host.request("GET", path) as stream:
+            event: dict[str, str] = {}
+            for line in stream:
+                if line != b"\n":
+                    name, _, text = line.decode().partition(":")
+                    event[name] = text.strip()
+                elif (kind := event.pop("event", None)) in ("view", "reset"):
+                    self._record_view(json.loads(event["data"]), is_reset=kind == "reset")
+
+    def _record_view(self, view: dict[str, Any], is_reset: bool) -> None:
+        written = values_of(view["members"] if is_reset else view["joined"] + view["updated"])
+        members = list(written) if is_reset else view["members"]
+        self._history.add(View(self.host.name, time.monotonic(), view["group"], view["view"],
+                               view["index"], members, written, is_reset))
+        self.http_views[view["group"]] = view["view"]
+
+    def _watch_in_python(self) -> None:
+        for group in self._python_watch.take(timeout=0.5):
+            values = {member.id: member.meta["value"] for member in group.members}
+            self._history.add(PythonView(self.host.name, time.monotonic(), group.view, values))
+            self.python_view = group.view

@@ -1,0 +1,114 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""A machine with its own network and disk, an agent, and a program that takes leases."""
+import contextlib
+import http.client
+import json
+import pathlib
+import signal
+import sys
+import time
+from collections.abc import Iterator
+from typing import Any
+
+from disk import Disk
+from history import Exit, History
+from network import Network
+from rig import PATIENCE, PROGRAM, Program
+
+HTTP = "127.0.0.1:7480"
+REQUEST_SECONDS_MAX = 8
+CONNECTION_ERRORS = (OSError, http.client.HTTPException)
+# These stand in for the status of a request without a response.
+NOT_SENT, NO_ANSWER = -1, 0
+
+
+class Daemon:
+    """A program that can be started again, and whose exits go into the history."""
+
+    def __init__(self, name: str, words: list[str], network: Network, history: History) -> None:
+        self._name, self._words, self._network, self._history = name, words, network, history
+        self._expected: int | None = None
+
+    def start(self, *flags: str) -> None:
+        log = self._history.path.with_name(f"{self._name}.log")
+        self._expected = None
+        with self._network.entered():
+            self._process = Program([*self._words, *flags], log, {})
+
+    def is_running(self) -> bool:
+        return self._process.poll() is None
+
+    def send(self, number: signal.Signals) -> None:
+        if self.is_running():
+            self._expected = {signal.SIGTERM: 0, signal.SIGKILL: -signal.SIGKILL}.get(number)
+            self._process.send_signal(number)
+
+    def wait(self) -> None:
+        self._process.communicate(timeout=PATIENCE)
+        code = self._process.returncode
+        self._history.add(Exit(self._name, time.monotonic(), code, self._expected))
+        if code != self._expected:
+            print(f"{self._name} ended with {code}:", *self._process.said().splitlines()[-10:],
+                  sep="\n    ")
+
+
+def stop(daemons: list[Daemon], how: signal.Signals) -> None:
+    for daemon in daemons:
+        daemon.send(how)
+    for daemon in daemons:
+        daemon.wait()
+
+
+class Host:
+    def __init__(self, place: pathlib.Path, address: str, flags: list[str],
+                 history: History) -> None:
+        self.name, self.history = place.name, history
+        self.network = Network(self.name, address)
+        self.disk = Disk(place)
+        self.socket = place.with_suffix(".sock")
+        # The version of its service that the agent last acknowledged, or 0.
+        self.service_version = 0
+        agent = [PROGRAM, "agent", "--name", self.name, "--bind", f"{address}:7420", "--http", HTTP,
+                 "--http-socket", str(self.socket), "--data-dir", str(place / "data"), *flags]
+        holder = [sys.executable, str(pathlib.Path(__file__).with_name("holder.py")), HTTP,
+                  str(history.path), self.name]
+        self.agent = Daemon(f"{self.name}-agent", agent, self.network, history)
+        self.holder = Daemon(f"{self.name}-holder", holder, self.network, history)
+
+    def __repr__(self) -> str:
+        return self.name
+
+    @contextlib.contextmanager
+    def request(self, method: str, path: str,
+                body: object = None) -> Iterator[http.client.HTTPResponse]:
+        agent = http.client.HTTPConnection(HTTP, timeout=REQUEST_SECONDS_MAX)
+        with contextlib.closing(agent):
+            with self.network.entered():
+                agent.connect()
+            agent.request(method, path, None if body is None else json.dumps(body).encode())
+            with agent.getresponse() as response:
+                yield response
+
+    def ask(self, method: str, path: str, body: object = None) -> tuple[int, Any]:
+        try:
+            with self.request(method, path, body) as response:
+                status, answer = response.status, json.load(response)
+        except ConnectionRefusedError:
+            return NOT_SENT, {}
+        except CONNECTION_ERRORS:
+            return NO_ANSWER, {}
+        assert status in (200, 404, 503, 504), f"{self}: {method} {path}: {status} {answer}"
+        return status, answer
+
+    def get(self, path: str) -> dict[str, Any]:
+        """The answer, which is empty after an error."""
+        status, answer = self.ask("GET", path)
+        return dict(answer) if status == 200 else {}
+
+    def agreement(self) -> dict[str, Any]:
+        return dict(self.get("/v1/status").get("agreement", {}))
+
+
+def daemons_of(hosts: list[Host]) -> list[Daemon]:
+    return [host.agent for host in hosts] + [host.holder for host in hosts]
