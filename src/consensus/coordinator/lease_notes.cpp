@@ -9,8 +9,8 @@
 namespace rollcall::consensus {
 namespace {
 
-/// Version 1 of the registry's commands, and a kind that no command has.
-constexpr std::uint16_t lease_note_head = 0x0180;
+/// Version 1 of the registry's commands, and a kind that no command has: the bytes 01 80.
+constexpr std::uint16_t lease_note_head = 0x8001;
 
 ByteVector encode_note(const registry::LeaseNote& note) {
   ByteVector bytes;
