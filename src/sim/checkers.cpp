@@ -27,6 +27,8 @@ void EventOrderChecker::on_event(const Observation& observation) {
   const EventKind kind = observation.event.kind;
   const bool is_own = observation.event.name == world_.name(observation.observer.host);
   if (is_own && kind == EventKind::member_join) observer.is_out = false;
+  // A member reports changes of its own tags and services even while it is outside the cluster.
+  if (is_own && kind == EventKind::member_update) return;
   if (is_about_a_life(kind)) {
     Track& track = track_of(observer, observation.event.name);
     if (observation.event.life != track.life) begin_life(track, observation);

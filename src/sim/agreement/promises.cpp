@@ -78,10 +78,10 @@ void Promises::probe(std::size_t member) {
 }
 
 void Promises::look_at_leader(std::size_t member, const consensus::LogStatus& status) {
-  const registry::Member* const named = world_.log(member)->registry().cluster().leader();
+  const auto& named = world_.log(member)->front().leader();
   const registry::Member* const agreed = checkers_.reference().cluster().leader();
-  const bool names_one = named != nullptr && consensus::may_name_leader(status.stale_for);
-  const bool is_old = names_one && (agreed == nullptr || agreed->spec.id != named->spec.id);
+  const bool names_one = named && consensus::may_name_leader(status.stale_for);
+  const bool is_old = names_one && (agreed == nullptr || agreed->spec.id != named->name);
   Instant& since = asked_[member].names_old_leader_since;
   since = is_old ? std::min(since, world_.now()) : never;
   if (!names_one) return;
