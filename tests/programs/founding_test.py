@@ -1,0 +1,75 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""Founding a cluster with the command, with a client, and in programs that embed their members."""
+import shutil
+import subprocess
+import sys
+import unittest
+
+import rollcall
+from rig import PATIENCE, PROGRAM, ROOT, Rig, eventually, new_host
+
+WITHOUT_DISKS = """
+import rollcall
+first, second = (rollcall.Agent(name=name, bind="127.0.0.1:0", begin_after=0) for name in "ab")
+second.join([first.address])
+first.bootstrap(60)
+with first.lead("scheduler"), second.lead("scheduler"):
+    pass
+"""
+
+
+class Founding(unittest.TestCase):
+    def setUp(self):
+        self.rig = self.enterContext(Rig())
+
+    def agent(self, *flags):
+        host = new_host()
+        self.rig.run(PROGRAM, "agent", "--name", f"db-{host}", "--bind", f"{host}:19420",
+                     "--http", f"{host}:19480", *flags).says("19480")
+        return f"{host}:19480"
+
+    def test_the_command_founds_once(self):
+        http = self.agent("--begin-after", "0s")
+        for code, text in ((0, "with 1 voter: db-127"), (1, "founded already")):
+            command = self.rig.run(PROGRAM, "bootstrap", "--http", http)
+            self.assertEqual(command.wait(), code, command.said())
+            self.assertIn(text, command.said())
+
+    def test_a_client_is_told_why_nothing_was_founded(self):
+        for flags, error, text in ((["--vote", "never"], rollcall.NotAllowed, "vote: never"),
+                                   (["--begin-after", "10m"], rollcall.NotReady, "no Raft log")):
+            client = self.enterContext(rollcall.Client(self.agent(*flags), timeout=PATIENCE))
+            self.assertRaisesRegex(error, text, client.bootstrap, 1)
+            self.assertRaises(rollcall.InvalidOption, client.bootstrap, 61)
+
+    def test_the_embedded_founder_may_crash_and_lose_its_disk(self):
+        key = self.rig.directory / "cluster.key"
+        key.touch(0o600)
+        key.write_bytes(subprocess.check_output([PROGRAM, "keygen"]))
+        binds = [f"{new_host()}:19420" for _ in range(3)]
+
+        def start(number, **variables):
+            return self.rig.run("env", "-C", self.rig.directory, sys.executable,
+                                ROOT / "examples/python/embedded.py", f"scheduler-{number}",
+                                binds[number], *binds, **variables)
+
+        founder = start(0, NEW_CLUSTER="1")
+        token = founder.token()
+        others = [start(1), start(2)]
+        http = self.agent("--vote", "never", "--key-file", key, "--join", binds[0])
+        client = self.enterContext(rollcall.Client(http, timeout=PATIENCE))
+        client.wait_until_ready(PATIENCE)
+        eventually(lambda: len(client.group("scheduler").members) == 3)
+        eventually(lambda: "3 voters are wanted" not in
+                   subprocess.check_output([PROGRAM, "voters", "--http", http], text=True))
+        founder.kill()
+        founder.wait()
+        shutil.rmtree(self.rig.directory / "data/scheduler-0")
+        start(0, NEW_CLUSTER="1").says("NotAllowed")
+        [successor] = eventually(lambda: [one for one in others if "with token" in one.said()])
+        self.assertGreater(successor.token(), token)
+
+    def test_a_program_is_warned_of_an_only_voter_without_a_disk(self):
+        program = self.rig.run(sys.executable, "-c", WITHOUT_DISKS)
+        program.says("the only voter, a, has no data directory")
