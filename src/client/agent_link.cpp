@@ -136,19 +136,29 @@ AgentLink::Result<Subscription> AgentLink::follow(Feed feed) {
 
 // --- Calls that wait -----------------------------------------------------------------------------
 
+AgentLink::Result<std::string> AgentLink::Attempts::conclude(Result<std::string> last) const {
+  if (last || !may_have_written || !election::AgentChoice::is_fault_of_agent(last.error().code)) {
+    return last;
+  }
+  return std::unexpected(Error{
+      ErrorCode::timeout,
+      "the outcome is unknown: an agent stopped during the request; " + last.error().message});
+}
+
 AgentLink::Result<std::string> AgentLink::fetch_with_retries(const http::ClientRequest& request) {
   Result<std::string> body;
+  Attempts attempts;
   runtime::poll_until(closing(), timeout_, [&] {
-    body = fetch(request, timeout_ + answer_margin);
+    body = fetch(request, timeout_ + answer_margin, attempts);
     return body || body.error().code != ErrorCode::unreachable || !has_answered_;
   });
-  return body;
+  return attempts.conclude(std::move(body));
 }
 
 AgentLink::Result<std::string> AgentLink::fetch(const http::ClientRequest& request,
-                                                Duration timeout) {
+                                                Duration timeout, Attempts& attempts) {
   for (std::size_t left = is_for_first_agent(request) ? 1 : parts_->agents.count();; --left) {
-    auto body = await_reply(request, timeout);
+    auto body = await_reply(request, timeout, attempts);
     if (body || left == 1) return body;
     const ErrorCode code = body.error().code;
     const bool may_be_done =
@@ -158,7 +168,7 @@ AgentLink::Result<std::string> AgentLink::fetch(const http::ClientRequest& reque
 }
 
 AgentLink::Result<std::string> AgentLink::await_reply(const http::ClientRequest& request,
-                                                      Duration timeout) {
+                                                      Duration timeout, Attempts& attempts) {
   if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
   struct Inbox {
     std::mutex mutex;
@@ -185,8 +195,11 @@ AgentLink::Result<std::string> AgentLink::await_reply(const http::ClientRequest&
   }
   Reply& reply = *inbox->reply;
   if (reply || reply.error().status != 0) has_answered_ = true;
-  if (!reply) return std::unexpected(std::move(reply.error().error));
-  return *std::move(reply);
+  if (reply) return *std::move(reply);
+  Refusal& refusal = reply.error();
+  const bool is_stopping = refusal.status == 503 && refusal.error.code == ErrorCode::unreachable;
+  if (is_stopping && request.method != "GET") attempts.may_have_written = true;
+  return std::unexpected(std::move(refusal.error));
 }
 
 }  // namespace rollcall::client

@@ -44,7 +44,9 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   template <class T, class Body>
   [[nodiscard]] Result<AnswerOf<T>> call_once(const api::Operation<T, Body>& operation,
                                               const Request<Body>& request) {
-    return decoded<T>(fetch(encode(operation, request), request.timeout));
+    Attempts attempts;
+    return decoded<T>(
+        attempts.conclude(fetch(encode(operation, request), request.timeout, attempts)));
   }
   /// Also waits for an agent that has answered before: it is probably restarting.
   template <class T, class Body>
@@ -65,6 +67,13 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
 
  private:
   struct Parts;
+  /// What the attempts at one request have shown.
+  struct Attempts {
+    /// A later failure must not claim that nothing has changed.
+    [[nodiscard]] Result<std::string> conclude(Result<std::string> last) const;
+
+    bool may_have_written = false;  // an agent stopped while it had the request
+  };
 
   AgentLink(std::unique_ptr<Parts> parts, Duration timeout);
 
@@ -77,8 +86,10 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
                                  "http"});
   }
   Result<std::string> fetch_with_retries(const http::ClientRequest& request);
-  Result<std::string> fetch(const http::ClientRequest& request, Duration timeout);
-  Result<std::string> await_reply(const http::ClientRequest& request, Duration timeout);
+  Result<std::string> fetch(const http::ClientRequest& request, Duration timeout,
+                            Attempts& attempts);
+  Result<std::string> await_reply(const http::ClientRequest& request, Duration timeout,
+                                  Attempts& attempts);
 
   Duration timeout_;
   std::stop_source closing_;
