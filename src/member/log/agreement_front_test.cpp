@@ -1,0 +1,100 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/log/agreement_front.hpp"
+
+#include <gtest/gtest.h>
+
+namespace rollcall::member {
+namespace {
+
+/// A member that has replayed a view which db2 leads.
+class AgreementFrontTest : public testing::Test {
+ protected:
+  AgreementFrontTest() {
+    registry::MemberSpec leader;
+    leader.id = "db2";
+    leader.life.id = {.high = 2, .low = 2};
+    front_.on_status(of_log_);
+    commit({{}, registry::ChangeCluster{.removed = {}, .joined = {leader}}});
+  }
+
+  AgreementFront::News give(consensus::LogEvent event) {
+    effects_.clear();
+    agreement_.on_log(std::move(event), {}, effects_);
+    return front_.review({}, effects_);
+  }
+  void commit(const registry::Command& command) {
+    give(consensus::Committed{.term = 1, .index = ++index_, .command = encode(command)});
+  }
+  AgreementFront::News hear_leader() {
+    return give(consensus::Leadership{.term = 1, .leader = "db2"});
+  }
+  AgreementFront::News confirm_read() {
+    return give(consensus::ReadReady{std::get<consensus::ReadFromLog>(effects_.back()).token});
+  }
+
+  consensus::Agreement agreement_{{.self = "db1", .cluster = {1, 1}, .session = {1, 2}, .cut = {}},
+                                  {}};
+  AgreementFront front_{agreement_, "db1"};
+  consensus::AgreementEffects effects_;
+  consensus::LogStatus of_log_{.log = {1, 3}};
+  std::uint64_t index_ = 0;
+};
+
+TEST_F(AgreementFrontTest, HearingALeaderDoesNotEndTheReplay) {
+  EXPECT_FALSE(hear_leader().has_new_view);
+
+  EXPECT_FALSE(front_.is_open());
+  EXPECT_FALSE(front_.leader());
+  EXPECT_TRUE(front_.gate().should_wait(ReadGate::wait_max));
+  EXPECT_EQ(front_.status(of_log_, {}).unready.kind, consensus::Reason::Kind::not_caught_up);
+}
+
+TEST_F(AgreementFrontTest, AnnouncesThePresentStateAfterItsOwnRead) {
+  hear_leader();
+
+  const auto news = confirm_read();
+
+  EXPECT_TRUE(news.must_read_again && news.has_new_view && news.has_new_leader);
+  EXPECT_EQ(front_.leader().value_or(ClusterLeader()).name, "db2");
+  EXPECT_FALSE(front_.status(of_log_, {}).unready);
+  EXPECT_TRUE(effects_.empty());
+}
+
+TEST_F(AgreementFrontTest, AForkWithdrawsReadsAndTheLeader) {
+  hear_leader();
+  confirm_read();
+
+  of_log_.fork = {consensus::Reason::Kind::second_leader};
+  front_.on_status(of_log_);
+  const auto news = front_.review({}, effects_);
+
+  EXPECT_TRUE(news.must_read_again && news.has_new_leader);
+  EXPECT_FALSE(front_.is_open());
+  EXPECT_FALSE(front_.gate().should_wait(ReadGate::wait_max));
+  EXPECT_FALSE(front_.leader());
+}
+
+TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {
+  const auto proposal = [this] {
+    return registry::decode_command(std::get<consensus::ProposeToLog>(effects_.back()).command)
+        .value();
+  };
+  registry::Join join{.group = "db", .member = {}};
+  join.member.id = "primary";
+  join.member.ttl = std::chrono::seconds(10);
+  hear_leader();
+  commit({{}, join});
+  front_.end_lease({"db", "primary"}, {}, effects_);
+  const registry::Command overtaken = proposal();
+
+  commit({{}, join});
+  commit(overtaken);
+  ASSERT_NE(agreement_.registry().find_member({"db", "primary"}), nullptr);
+  commit(proposal());
+
+  EXPECT_EQ(agreement_.registry().find_member({"db", "primary"}), nullptr);
+}
+
+}  // namespace
+}  // namespace rollcall::member
