@@ -70,6 +70,18 @@ TEST_P(HalfFailure, AVoterWhoseDiskHangsIsUnreadyAndHoldsNobodyUp) {
   EXPECT_EQ(voters(), (Members{0, 1, 2}));
 }
 
+TEST_P(HalfFailure, WritesGoOnWithinTwoSecondsWhenAllConnectionsDie) {
+  for (std::size_t member = 0; member < size; ++member) {
+    ASSERT_TRUE(write(member));
+    const Instant began = world.now();
+    world.silence_streams();
+
+    EXPECT_TRUE(write(member));
+    EXPECT_LT(world.now() - began, 2s) << world.name(member);
+    world.run_for(2s);
+  }
+}
+
 TEST_P(HalfFailure, ALeaderWhoseDiskHangsIsUnreadyAndTheOthersGoOn) {
   const std::size_t faulty = leader();
   world.disk(faulty)->set_hanging(true);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "member/log/stall_detector.hpp"
 #include "sim/streams.hpp"
 
 namespace rollcall::sim::agreement {
@@ -31,6 +32,10 @@ void Links::carry(Pair pair) {
     const bool has_stalled = fabric_.now() - stream.frames.front().first > stall_max;
     return has_stalled ? break_stream(pair) : carry_later(pair, Streams::retry_first);
   }
+  if (stream.is_dead) {
+    replace_when_stalled(pair);
+    return carry_later(pair, member::StallDetector::check_interval);
+  }
   // One connection serves both directions.
   stream.is_open = stream.is_open || streams_[{to, from}].is_open || ends_.admits(from, to);
   if (!stream.is_open) return break_stream(pair);
@@ -40,6 +45,36 @@ void Links::carry(Pair pair) {
     carry_later(pair, std::max(stream.frames.front().first - fabric_.now(), Duration::zero()));
   }
   ends_.deliver(from, to, frame);
+}
+
+void Links::silence_all() {
+  for (auto& [pair, stream] : streams_) {
+    if (stream.is_open) stream.is_dead = streams_[{pair.second, pair.first}].is_dead = true;
+  }
+}
+
+/// Something was written to a dead stream just now.
+void Links::replace_when_stalled(Pair pair) {
+  constexpr int opening_round_trips = 3;
+  const Duration rtt = 2 * fabric_.network().draw_delay(pair.first, pair.second);
+  member::StallDetector detector;
+  Instant at = fabric_.now();
+  detector.on_write({}, 1, at);
+  while (!detector.is_stalled()) {
+    at = detector.next_deadline();
+    detector.on_sample({.unacknowledged_bytes = 1, .is_retrying = true, .rtt = rtt}, at);
+  }
+  fabric_.after(at - fabric_.now() + opening_round_trips * rtt, [this, pair] { replace(pair); });
+}
+
+/// Both ends then probe their other streams.
+void Links::replace(Pair pair) {
+  if (!std::exchange(streams_[pair].is_dead, false)) return;
+  streams_[{pair.second, pair.first}].is_dead = false;
+  for (const auto& [other, stream] : streams_) {
+    const bool is_probed = other.first == pair.first || other.first == pair.second;
+    if (is_probed && stream.is_dead) replace_when_stalled(other);
+  }
 }
 
 void Links::break_stream(Pair pair) {

@@ -38,6 +38,8 @@ class Links {
   /// The chance that sending a frame breaks its stream.
   void set_breaks(double chance) { breaks_ = chance; }
   void send(HostId from, HostId to, ByteVector frame);
+  /// The open streams carry nothing any more, and nobody is told. New ones work.
+  void silence_all();
   /// The host's process has ended.
   void on_end(HostId host);
 
@@ -46,12 +48,15 @@ class Links {
   struct Stream {
     std::uint64_t breaks = 0;
     bool is_open = false;
+    bool is_dead = false;
     /// In transit, with the time of its arrival.
     std::deque<std::pair<Instant, ByteVector>> frames;
   };
 
   void carry_later(Pair pair, Duration delay);
   void carry(Pair pair);
+  void replace_when_stalled(Pair pair);
+  void replace(Pair pair);
   void break_stream(Pair pair);
 
   Fabric& fabric_;

@@ -156,6 +156,7 @@ class WholeCluster final : private Machines {
   void mend_network();
   /// `breaks`: the chance that a frame breaks its stream.
   void degrade_network(Duration delay_max, double breaks);
+  void silence_streams() { links_.silence_all(); }
   /// The observer's agreement is told until then that the subject has failed.
   void accuse(std::size_t observer, std::size_t subject, Instant until);
 
