@@ -28,22 +28,27 @@ def wait_out(problems: Callable[[], Problems]) -> None:
         time.sleep(POLL_SECONDS)
 
 
-def unready(hosts: list[Host], purpose: str = "restart") -> Problems:
+def unready(hosts: list[Host]) -> Problems:
     for host in hosts:
-        status, answer = host.ask("GET", f"/readyz?for={purpose}")
+        status, answer = host.ask("GET", "/readyz?for=restart")
         if status != 200:
             yield f"{host} is not ready: {answer or 'no answer'}"
 
 
-def incomplete(hosts: list[Host]) -> Problems:
+def missing_members(hosts: list[Host]) -> Problems:
     if not all(daemon.is_running() for daemon in daemons_of(hosts)):
         raise NotHealed("a process has ended by itself")
+    for host in hosts:
+        alive = [one["name"] for one in host.get("/v1/members?state=alive").get("members", [])]
+        if len(alive) != len(hosts):
+            yield f"{host} lists {alive} as alive"
+
+
+def incomplete(hosts: list[Host]) -> Problems:
+    yield from missing_members(hosts)
     yield from unready(hosts)
     names = sorted(host.name for host in hosts)
     for host in hosts:
-        alive = [one["name"] for one in host.get("/v1/members?state=alive").get("members", [])]
-        if sorted(alive) != names:
-            yield f"{host} lists {alive} as alive"
         if sorted(view := host.get("/v1/views/current").get("members", [])) != names:
             yield f"{host} has the view {view}"
         if len(voters := host.agreement().get("voters", [])) != VOTERS:

@@ -30,11 +30,11 @@ class Daemon:
         self._name, self._words, self._network, self._history = name, words, network, history
         self._expected: int | None = None
 
-    def start(self, *flags: str) -> None:
+    def start(self) -> None:
         log = self._history.path.with_name(f"{self._name}.log")
         self._expected = None
         with self._network.entered():
-            self._process = Program([*self._words, *flags], log, {})
+            self._process = Program(self._words, log, {})
 
     def is_running(self) -> bool:
         return self._process.poll() is None

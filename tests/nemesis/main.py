@@ -26,7 +26,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000),
                         help="fixes the settings and faults, but not the timing (default: random)")
     parser.add_argument("--seconds", type=float, default=60,
-                        help="no further round begins after this time (default: 60)")
+                        help="for how long new rounds of faults begin (default: 60)")
     parser.add_argument("--program", type=pathlib.Path, default=ROOT / "build/dev/rollcall",
                         help="with librollcall.so.1 beside it (default: build/dev/rollcall)")
     parser.add_argument("--check", type=pathlib.Path, metavar="HISTORY",

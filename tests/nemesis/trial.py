@@ -17,7 +17,7 @@ import network
 import schedule
 from clients import Clients
 from history import Error, Healing, History, Note
-from host import Host, daemons_of, stop
+from host import HTTP, Host, daemons_of, stop
 from machines import run
 from rig import PATIENCE, PROGRAM
 
@@ -47,11 +47,11 @@ class Trial:
         self._clients: list[Clients] = []
 
     def run(self, seconds: float) -> None:
-        deadline = time.monotonic() + seconds
         try:
             self._bootstrap()
             self._fill_log()
             self._heal()
+            deadline = time.monotonic() + seconds
             for number, plan in enumerate(schedule.rounds(self._draw), 1):
                 self._register_services(version=number)
                 self._strike(plan)
@@ -75,8 +75,11 @@ class Trial:
 
     def _bootstrap(self) -> None:
         for host in self._hosts:
-            host.agent.start(*(["--bootstrap-expect", "3"] if host in self._hosts[:3] else []))
+            host.agent.start()
             host.holder.start()
+        healing.wait_out(lambda: healing.missing_members(self._hosts))
+        with self._hosts[0].network.entered():
+            run(PROGRAM, "bootstrap", "--http", HTTP, "--timeout", "1m")
         healing.wait_out(lambda: healing.incomplete(self._hosts))
         self._clients = [Clients(host) for host in self._hosts]
         self._await_answers()

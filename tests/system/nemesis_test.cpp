@@ -25,7 +25,7 @@ TEST(NemesisTest, AgentsKeepTheirPromisesUnderFaultsAndPowerCuts) {
 
   // The first five rounds of this seed have nine kinds of fault.
   Child nemesis(
-      {.command = {script, "--seed", "70", "--seconds", "35", "--program", program_under_test()},
+      {.command = {script, "--seed", "70", "--seconds", "28", "--program", program_under_test()},
        .out = log,
        .err = log});
 
