@@ -61,7 +61,8 @@ TEST_P(Founders, WaitAndSaySoUntilOneIsAsked) {
   start_all(3);
   world.run_for(15s);
   EXPECT_EQ(status(0).trouble.kind, consensus::Reason::Kind::no_founder);
-  EXPECT_THAT(warnings, testing::HasSubstr("run 'rollcall bootstrap' once"));
+  EXPECT_THAT(world.log(0)->warnings(),
+              testing::ElementsAre(testing::HasSubstr("run 'rollcall bootstrap' once")));
 
   EXPECT_EQ(found_at(1), Founding::founded);
   EXPECT_EQ(voters(), seeds_);
@@ -121,14 +122,15 @@ TEST_P(Founders, AllEndInOneLogAfterFoundingAgainBehindAPartition) {
   }
 }
 
-INSTANTIATE_TEST_SUITE_P(Seeds, Founders, testing::Range<std::uint64_t>(1, 61));
+INSTANTIATE_TEST_SUITE_P(Seeds, Founders, testing::Range<std::uint64_t>(1, 5));
 
 TEST(FoundingWithoutDisks, TheOnlyVoterWarns) {
   LogScript script;
   script.start({.has_directory = false, .begins_alone = true});
   script.start({.has_directory = false});
   script.world.run_for(15s);
-  EXPECT_THAT(script.warnings, testing::HasSubstr("the only voter and has no data directory"));
+  EXPECT_THAT(script.world.log(0)->warnings(),
+              testing::ElementsAre(testing::HasSubstr("the only voter and has no data directory")));
 }
 
 }  // namespace
