@@ -64,6 +64,9 @@ std::string own_state_text(const Reason& reason) {
     case Reason::Kind::fallen_behind:
       return "this member has fallen behind the Raft log, and cannot confirm writes: run 'rollcall "
              "doctor' to check its network";
+    case Reason::Kind::writes_wait:
+      return "writes through this member are not confirmed in time: run 'rollcall doctor' to check "
+             "its network and the voters' disks";
     case Reason::Kind::led_before_restart:
       return "this member led the cluster before it restarted, and waits for the next view";
     case Reason::Kind::disk_refuses:

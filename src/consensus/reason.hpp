@@ -37,6 +37,7 @@ struct Reason {
     just_started,
     not_caught_up,
     fallen_behind,
+    writes_wait,
     led_before_restart,
     disk_refuses,
     disk_hangs,

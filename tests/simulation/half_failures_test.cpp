@@ -322,6 +322,19 @@ TEST(LastSurvivor, NamesTheMissingVotersAndStopsOfferingTheirServices) {
   EXPECT_TRUE(script.soon([&] { return long_suspects.empty(); }, 5s));
 }
 
+TEST_P(HalfFailure, AMemberThatHearsButIsNotHeardIsUnreadyWhileItsWriteWaits) {
+  const std::size_t mute = other_voter();
+  for (std::size_t other = 0; other < size; ++other) world.cut(mute, other);
+  world.log(mute)->join({.group = "jobs", .member = {.id = "late", .address = "10.0.0.1:1"}}, 20s,
+                        [](const auto&) {});
+
+  world.run_for(3s);
+
+  EXPECT_FALSE(is_ready(mute));
+  world.mend_network();
+  EXPECT_TRUE(soon([&] { return is_ready(mute); }));
+}
+
 TEST(HalfFailureTrial, ALeaderOfTheClusterThatIsCutOffStopsNamingItself) {
   CheckedTrial trial({.members = 5, .voter_replace_after = 30s}, {.clients = 0, .groups = 1});
   WholeCluster& world = trial.world();

@@ -296,6 +296,9 @@ void Agreement::on_deadline(Instant now, AgreementEffects& effects) {
 Instant Agreement::next_deadline() const {
   return state_->next_deadline();
 }
+Instant Agreement::writes_wait_since() const {
+  return state_->writes_wait_since();
+}
 std::size_t Agreement::leases() const {
   return state_->leases();
 }

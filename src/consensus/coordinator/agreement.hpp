@@ -177,6 +177,8 @@ class Agreement {
   [[nodiscard]] const Leadership& leadership() const;
   /// How many leases it watches; 0 while another leads.
   [[nodiscard]] std::size_t leases() const;
+  /// When the oldest unanswered write was first proposed; never if there is none.
+  [[nodiscard]] Instant writes_wait_since() const;
   /// Whether a proposal may still be given to the log; what may not is to be dropped without a
   /// word.
   [[nodiscard]] bool is_current(const ProposeToLog& proposal) const;

@@ -57,6 +57,7 @@ class Agreement::State {
   /// With every input; must not decrease. A pause that it shows does not count against any lease.
   void set_now(Instant now);
   [[nodiscard]] const registry::Registry& registry() const { return registry_; }
+  [[nodiscard]] Instant writes_wait_since() const { return requests_.waiting_since(); }
   [[nodiscard]] std::size_t leases() const { return evictions_.keeper().size(); }
   [[nodiscard]] const Leadership& leadership() const { return leadership_; }
   [[nodiscard]] std::string trouble() const;

@@ -18,6 +18,7 @@ Proposals::Id Proposals::add(ByteVector command, const Moment& moment) {
   const Id id{++last_id_};
   Item& item = items_.emplace(id, Item{}).first->second;
   item.command = std::move(command);
+  item.added = moment.now;
   propose(id, item, moment);
   return id;
 }

@@ -44,6 +44,10 @@ class Proposals {
 
   [[nodiscard]] Instant next_deadline() const { return alarms_.next(); }
   [[nodiscard]] std::size_t size() const { return items_.size(); }
+  /// When the oldest command was added; never if there is none.
+  [[nodiscard]] Instant waiting_since() const {
+    return items_.empty() ? never : items_.begin()->second.added;
+  }
   [[nodiscard]] std::optional<Id> find(Bytes command) const;
   /// Whether it may have been appended, or may be yet, by somebody.
   [[nodiscard]] bool may_be_done(Id id) const;
@@ -54,6 +58,7 @@ class Proposals {
   using Attempt = std::uint64_t;
   struct Item {
     ByteVector command;
+    Instant added{};
     Attempt attempt = 0;  // that is without an answer
     std::uint32_t silences = 0;
     Duration retry{};

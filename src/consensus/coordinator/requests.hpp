@@ -45,6 +45,7 @@ class Requests {
   void on_deadline(const Moment& moment);
 
   [[nodiscard]] Instant next_deadline() const;
+  [[nodiscard]] Instant waiting_since() const { return proposals_.waiting_since(); }
   [[nodiscard]] std::size_t open() const { return open_.size(); }
   [[nodiscard]] std::size_t waiting() const { return waiting_.size(); }
   void check_invariants() const;
