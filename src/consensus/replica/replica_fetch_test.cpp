@@ -378,5 +378,48 @@ TEST(FetchServer, KeepsTheAllClearFromMembersThatCannotReadIt) {
   EXPECT_FALSE(voter.only<FetchReply>().is_all_clear);
 }
 
+/// Answers the follower's next fetch with one command.
+void serve(Driven& follower, const std::string& leader, std::uint64_t term, std::uint64_t index) {
+  std::string source;
+  FetchReply reply;
+  reply.token = follower.only<Fetch>(&source).token;
+  reply.log = fetched_log;
+  reply.term = raft::Term{term};
+  reply.leader = leader;
+  raft::Entry entry = command(index);
+  entry.term = reply.term;
+  reply.what = FetchedEntries{{entry}, entry.index, entry.index};
+  follower.hear(source, reply);
+}
+
+TEST(ReplicaFork, AFollowerHaltsWhenATermHasTwoLeaders) {
+  Driven follower(0);
+  serve(follower, "b"_host, 2, 2);  // it learns the log's id
+  serve(follower, "b"_host, 2, 3);
+  serve(follower, "c"_host, 2, 4);
+  EXPECT_EQ(follower.replica().status(follower.now).fork.kind, Reason::Kind::second_leader);
+  EXPECT_EQ(follower.given.size(), 2U);
+}
+
+TEST(ReplicaFork, AFollowerHaltsWhenTermsGoBack) {
+  Driven follower(0);
+  serve(follower, "b"_host, 3, 3);
+  serve(follower, "c"_host, 2, 4);
+  EXPECT_TRUE(follower.replica().has_seen_fork());
+  EXPECT_EQ(follower.given.size(), 1U);
+}
+
+TEST(ReplicaFork, TheOnlyVoterRefusesAllRequestsOnceItMeetsASecondLeader) {
+  Driven voter(1);
+  raft::Append append;
+  append.term = voter.replica().raft()->term();
+  voter.hear("b"_host,
+             RaftFrame{voter.replica().log(), raft::VoterId{2}, raft::VoterId{1}, append});
+  voter.propose();
+  voter.read();
+  EXPECT_EQ(voter.replica().status(voter.now).unready.kind, Reason::Kind::second_leader);
+  EXPECT_EQ(voter.refused.size(), 2U);
+}
+
 }  // namespace
 }  // namespace rollcall::consensus
