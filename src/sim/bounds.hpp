@@ -22,8 +22,10 @@ inline Duration pause_budget(const core::Config& config) {
 /// The times that the manual promises and the checkers enforce; `bound_rows` says what each means.
 /// They do not come from the product's constants, so that changing one of those cannot move them.
 struct Bounds {
+  Duration cut_off{};
   Duration stale{};
   Duration write{};
+  Duration commit{};
   Duration old_leader{};
   Duration lookup{};
   Duration relisting{};
@@ -40,8 +42,10 @@ inline Bounds bounds_of(const core::Config& config = {},
   const Duration pause = pause_budget(config);
   const Duration probe = schema::probe_pace::longest(config.probe_interval);
   const Duration round = std::max<Duration>(probe, 1s);
-  return {.stale = 3s,
-          .write = 4s,
+  return {.cut_off = 3s,
+          .stale = 4s,
+          .write = 3s,
+          .commit = 8s,
           .old_leader = 4s,
           .lookup = 10 * round,
           .relisting = 2 * round,
@@ -61,8 +65,11 @@ struct BoundRow {
 };
 
 inline constexpr std::array bound_rows = {
+    BoundRow{&Bounds::cut_off,
+             "A member that hears no other stays ready, unless it is the only voter", "", "ready"},
     BoundRow{&Bounds::stale, "A member that lacks a committed write stays ready", "", "ready"},
-    BoundRow{&Bounds::write, "A member stays ready while a write through it waits", "", "writes"},
+    BoundRow{&Bounds::write, "A member stays ready while a write through it waits", "", "ready"},
+    BoundRow{&Bounds::commit, "A write waits at a member that is otherwise ready", "", "writes"},
     BoundRow{&Bounds::old_leader, "A member names a former leader of the cluster", "",
              "one-leader"},
     BoundRow{&Bounds::lookup, "Lookups lack the services of a new member", "10 R", "lookups"},

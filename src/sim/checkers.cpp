@@ -6,6 +6,8 @@
 #include <array>
 #include <utility>
 
+#include "core/facts/topics.hpp"
+
 namespace rollcall::sim {
 namespace {
 
@@ -14,6 +16,15 @@ using core::EventKind;
 bool is_about_a_life(EventKind kind) {
   return kind != EventKind::name_conflict && kind != EventKind::protocol_warning &&
          kind != EventKind::protocol_changed;
+}
+
+/// The services of such a member go later than it does, with an update.
+bool has_left_for_restart(const World& world, const Observation& observation) {
+  const auto host = observation.observer.host;
+  if (index_of(host) >= world.host_count() || !world.is_running(host)) return false;
+  const core::MemberTable& table = world.node(host).members();
+  const auto slot = table.find(observation.event.life.id);
+  return slot && wire::find_tag(table.at(*slot).tags, core::restart_tag);
 }
 
 }  // namespace
@@ -100,6 +111,8 @@ void EventOrderChecker::begin_life(Track& track, const Observation& observation)
 }
 
 void EventOrderChecker::check_stage(Track& track, const Observation& observation) {
+  const bool is_update = observation.event.kind == EventKind::member_update;
+  if (is_update && track.stage == Stage::left && has_left_for_restart(world_, observation)) return;
   const auto next = next_stage(track.stage, observation.event.kind);
   if (!next) {
     object(observation, "not possible after what was said of this life before");

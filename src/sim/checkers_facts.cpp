@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "sim/checkers_facts.hpp"
 
+#include "core/facts/topics.hpp"
 #include "sim/message_text.hpp"
 
 namespace rollcall::sim {
@@ -10,6 +11,26 @@ namespace {
 const core::FactTable::Lists& own_facts(const core::Node& node) {
   const core::MemberTable& table = node.members();
   return table.facts().of(*table.find(node.life().id));
+}
+
+bool is_coordinate(const core::FactList& facts) {
+  return core::Topic{facts.topic()} == core::Topic::coordinates;
+}
+
+/// Above this many members, coordinates take minutes to spread (docs/services.md).
+constexpr std::size_t quick_coordinates_max = 128;
+
+bool has_slow_coordinates(const core::Node& node) {
+  return node.members().live_count() > quick_coordinates_max &&
+         std::ranges::any_of(own_facts(node), is_coordinate);
+}
+
+bool knows_all_but_coordinates(const core::Node& observer, const core::Node& owner) {
+  const core::Slot slot = observer.members().find(owner.life().id).value();
+  return std::ranges::all_of(own_facts(owner), [&](const core::FactList& said) {
+    const core::FactList* const known = observer.members().facts().find(slot, said.topic());
+    return is_coordinate(said) || (known != nullptr && known->upto() == said.upto());
+  });
 }
 
 }  // namespace
@@ -37,6 +58,7 @@ std::string FactsChecker::gap(HostId one, HostId other) const {
     return {};
   }
   if (first.members().facts().digest() == second.members().facts().digest()) return {};
+  if (has_slow_coordinates(first) && knows_all_but_coordinates(first, second)) return {};
   return world_.name(one) + " and " + world_.name(other) + " know different facts";
 }
 

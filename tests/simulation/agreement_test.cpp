@@ -2,8 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 //
 // Drawn worlds of members that agree, with clients, under drawn faults.
+#include <cstdlib>
+#include <fstream>
+
 #include <gtest/gtest.h>
 
+#include "sim/agreement/drawn_world.hpp"
 #include "sim/agreement/trial.hpp"
 #include "simulation_test.hpp"
 
@@ -13,7 +17,11 @@ namespace {
 class AgreementTrial : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(AgreementTrial, HoldsWhatMustHoldAndRecovers) {
-  const TrialResult result = run_drawn_trial(GetParam());
+  std::ofstream transcript;
+  if (const char* path = std::getenv("ROLLCALL_SIM_TRANSCRIPT")) transcript.open(path);
+
+  const TrialResult result =
+      run_drawn_trial(GetParam(), transcript.is_open() ? &transcript : nullptr);
   EXPECT_EQ(result.violations, "") << result.setup;
   EXPECT_EQ(result.undecided, "");
 }
@@ -30,6 +38,27 @@ TEST(AgreementTrialReplay, GoesTheSameWayAgain) {
   EXPECT_EQ(first.counts.inputs, second.counts.inputs);
   EXPECT_EQ(first.counts.committed, second.counts.committed);
   EXPECT_EQ(first.counts.acknowledged, second.counts.acknowledged);
+}
+
+TEST(AgreementTrialReach, ALargeClusterJoinsInBatches) {
+  std::uint64_t seed = 1;
+  while (!draw_world(seed).has_one_seed) ++seed;
+
+  EXPECT_TRUE(run_drawn_trial(seed).counts.has_batched) << "seed " << seed;
+}
+
+TEST(AgreementTrialReach, SettingsCoverTheirRange) {
+  std::set<Duration> timeouts;
+  std::set<std::pair<Transport, bool>> links;
+  for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
+    const WholeOptions options = draw_world(seed);
+    timeouts.insert(options.election_timeout);
+    links.emplace(options.config.transport, options.config.notary != nullptr);
+  }
+
+  EXPECT_EQ(*timeouts.begin(), 50ms);
+  EXPECT_EQ(*timeouts.rbegin(), 1min);
+  EXPECT_EQ(links.size(), 8U);
 }
 
 /// That drawn trials reach what they are for.

@@ -37,6 +37,7 @@ struct TrialCounts {
   std::size_t renewed = 0;
   std::size_t reads = 0;
   std::uint64_t inputs = 0;
+  bool has_batched = false;
   /// Of the operator.
   std::size_t changes = 0;
   std::size_t keys_removed = 0;

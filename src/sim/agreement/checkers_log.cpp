@@ -12,6 +12,9 @@ namespace rollcall::sim::agreement {
 void Checkers::on_committed(Run run, const consensus::Committed& committed) {
   Given& given = given_[run];
   ++tally("log").judged;
+  if (world_->local(run.member).node().batch_interval() > Duration::zero()) {
+    counts_.has_batched = true;
+  }
   if (committed.index <= given.last) {
     object("log", name(run) + " was given index " + std::to_string(committed.index) + " after " +
                       std::to_string(given.last));

@@ -50,10 +50,11 @@ core::Config draw_config(Prng& prng) {
 
 }  // namespace
 
-WholeOptions draw_world(Prng& prng) {
+WholeOptions draw_world(std::uint64_t seed) {
   constexpr std::array<std::size_t, 5> voters = {1, 3, 3, 3, 5};
   constexpr std::array<std::int64_t, 3> drifts = {0, 200, 20'000};
   constexpr std::array beginnings = {Beginning::alone, Beginning::together, Beginning::requested};
+  Prng prng(hash_combine(seed, 19));
   WholeOptions options;
   options.seed = prng.next();
   options.members = 3 + prng.below(5);
@@ -73,7 +74,8 @@ WholeOptions draw_world(Prng& prng) {
   options.config = draw_config(prng);
   options.delay_max = std::min(options.delay_max, delay_tolerated(options.config));
   if (prng.chance(0.1)) {
-    options.distance = std::min(prng.between(5ms, 150ms), delay_tolerated(options.config));
+    options.distance = std::chrono::floor<std::chrono::milliseconds>(
+        std::min(prng.between(5ms, 180ms), delay_tolerated(options.config)));
   }
   if (prng.chance(0.01)) {
     options.members = 22 + prng.below(4);

@@ -2,15 +2,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <string>
 
-#include "base/prng.hpp"
 #include "sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
 
 /// Draws the members, their settings and their network. What is dear to simulate is rare.
-[[nodiscard]] WholeOptions draw_world(Prng& prng);
+[[nodiscard]] WholeOptions draw_world(std::uint64_t seed);
 
 /// The longest one-way delay that these settings of the detector are meant for.
 [[nodiscard]] Duration delay_tolerated(const core::Config& config);

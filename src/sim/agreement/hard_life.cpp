@@ -12,9 +12,6 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// It includes the time in which a healthy member says that it is not ready.
-constexpr Duration write_gap_max = 8s;
-
 class HardLife {
  public:
   explicit HardLife(std::uint64_t seed)
@@ -40,7 +37,7 @@ class HardLife {
     trial_.begin();
     while (recovers() && world_.now() < end) {
       befall();
-      trial_.checkers().membership().note_faults();
+      trial_.promises().note_faults();
       world_.run_for(prng_.between(0s, 50s));
       world_.heal();
     }
@@ -109,12 +106,13 @@ class HardLife {
       registry::MemberSpec spec;
       spec.id = "writer";
       spec.address = "10.0.0.1:" + std::to_string(1 + ++writes_ % 60'000);
-      world_.log(member)->join({.group = "writers", .member = spec}, write_gap_max,
+      world_.log(member)->join({.group = "writers", .member = spec},
+                               trial_.checkers().bounds().commit,
                                [open, member](const auto& result) {
                                  if (result) open->erase(member);
                                });
     }
-    if (!world_.run_until([&] { return open->empty(); }, write_gap_max)) {
+    if (!world_.run_until([&] { return open->empty(); }, trial_.checkers().bounds().commit)) {
       object(world_.name(*open->begin()) + " cannot write");
     }
     Duration& longest = result_.longest_gaps[fault];

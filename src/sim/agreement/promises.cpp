@@ -8,6 +8,15 @@
 
 namespace rollcall::sim::agreement {
 
+namespace {
+
+/// Keeps the time since which a condition has held; never while it does not.
+void track(Instant& since, bool holds, Instant now) {
+  since = holds ? std::min(since, now) : never;
+}
+
+}  // namespace
+
 Promises::Promises(WholeCluster& world, Checkers& checkers, const PromiseOptions& options)
     : world_(world),
       checkers_(checkers),
@@ -16,7 +25,7 @@ Promises::Promises(WholeCluster& world, Checkers& checkers, const PromiseOptions
 
 void Promises::look() {
   world_.after(200ms, [this] { look(); });
-  checkers_.membership().note_faults();
+  note_faults();
   for (std::size_t member = 0; member < world_.size(); ++member) {
     const bool answers = world_.log(member) != nullptr && !world_.is_paused(member);
     if (!answers || asked_[member].run != world_.run(member)) asked_[member] = {world_.run(member)};
@@ -28,6 +37,22 @@ void Promises::look() {
     look_at_leader(member, status);
     look_at_lookups(member);
   }
+}
+
+void Promises::note_faults() {
+  checkers_.membership().note_faults();
+  for (std::size_t member = 0; member < world_.size(); ++member) {
+    track(asked_[member].cut_off_since, !hears_another(member), world_.now());
+  }
+}
+
+bool Promises::hears_another(std::size_t member) const {
+  for (std::size_t other = 0; other < world_.size(); ++other) {
+    if (other == member || !world_.is_running(other)) continue;
+    const HostId from = WholeCluster::host(other);
+    if (world_.world().fabric().path_is_up(from, WholeCluster::host(member))) return true;
+  }
+  return false;
 }
 
 void Promises::limit(std::string_view checker, std::size_t member, std::string_view what,
@@ -43,20 +68,26 @@ void Promises::limit(std::string_view checker, std::size_t member, std::string_v
 void Promises::look_at_readiness(std::size_t member, const consensus::LogStatus& status) {
   const Instant now = world_.now();
   Asked& asked = asked_[member];
-  asked.ready_since =
-      world_.why_not_ready(member).empty() ? std::min(asked.ready_since, now) : never;
-  if (asked.ready_since == never) return;
+  const bool is_ready = !status.unready && world_.why_not_in_cluster(member).empty();
+  const bool only_waits = status.unready.kind == consensus::Reason::Kind::writes_wait;
+  track(asked.ready_since, is_ready, now);
+  track(asked.otherwise_ready_since, is_ready || only_waits, now);
+  if (!is_ready) return;
   // Readiness does not wait for the Raft log to be created (docs/http.md).
   if (status.log.is_nobody() && checkers_.reference().index() == 0) {
-    ++checkers_.tally("writes").excused;
+    ++checkers_.tally("ready").excused;
+    asked.ready_since = never;
     return;
   }
   if (now >= asked.next_probe && asked.writing_since == never) probe(member);
   const Instant behind_since = checkers_.next_commit(world_.log(member)->registry().index());
   limit("ready", member, "has been ready without a committed write",
         std::max(asked.ready_since, behind_since), checkers_.bounds().stale);
-  limit("writes", member, "has been ready but unable to write",
+  limit("ready", member, "has been ready but unable to write",
         std::max(asked.ready_since, asked.writing_since), checkers_.bounds().write);
+  if (status.role == "leader" && status.voters.size() == 1) asked.cut_off_since = never;
+  limit("ready", member, "has been ready while it heard nobody",
+        std::max(asked.ready_since, asked.cut_off_since), checkers_.bounds().cut_off);
 }
 
 void Promises::probe(std::size_t member) {
@@ -70,11 +101,13 @@ void Promises::probe(std::size_t member) {
     Asked& asked = asked_[member];
     if (asked.writing_since != began) return;
     asked.writing_since = never;
-    if (result || asked.ready_since > began) return;
-    checkers_.object("writes", world_.name(member) + " has stayed ready, and a write has failed");
+    if (!checkers_.tally("writes").judges_unless(asked.otherwise_ready_since > began) || result) {
+      return;
+    }
+    checkers_.object("writes", world_.name(member) + " is up to date, but cannot write");
   };
-  world_.log(member)->join({.group = "ready", .member = spec}, 2 * checkers_.bounds().write,
-                           on_answer);
+  world_.log(member)->join({.group = "ready", .member = spec},
+                           checkers_.allowed(checkers_.bounds().commit), on_answer);
 }
 
 void Promises::look_at_leader(std::size_t member, const consensus::LogStatus& status) {
@@ -83,7 +116,7 @@ void Promises::look_at_leader(std::size_t member, const consensus::LogStatus& st
   const bool names_one = named && consensus::may_name_leader(status.stale_for);
   const bool is_old = names_one && (agreed == nullptr || agreed->spec.id != named->name);
   Instant& since = asked_[member].names_old_leader_since;
-  since = is_old ? std::min(since, world_.now()) : never;
+  track(since, is_old, world_.now());
   if (!names_one) return;
   limit("one-leader", member, "has named a former leader", since, checkers_.bounds().old_leader);
 }

@@ -19,8 +19,9 @@ struct PromiseOptions {
 
 /// Judges what users are told, by asking every member as they would. The times are in Bounds.
 ///
-/// ready:      a member does not stay ready while it lacks a committed write.
-/// writes:     nor while a write through it waits.
+/// ready:      a member does not stay ready while it hears nobody, lacks a committed write, or has
+///             a write that waits.
+/// writes:     a member that has no other reason to be unready completes its writes.
 /// one-leader: a member does not go on naming a former leader of the cluster.
 /// lookups:    a member that answers lookups lists the services of the others. Only a fault of one
 ///             of the two, or of the path between them, excuses it.
@@ -30,12 +31,16 @@ class Promises {
   Promises(WholeCluster& world, Checkers& checkers, const PromiseOptions& options);
 
   void begin() { look(); }
+  /// Call it before and after a fault that may be over by the next look.
+  void note_faults();
 
  private:
   /// What a process has answered since its start or its last pause.
   struct Asked {
     Run run;
     Instant ready_since = never;
+    Instant otherwise_ready_since = never;  // but for writes that wait
+    Instant cut_off_since = never;
     Instant next_probe{};
     Instant writing_since = never;
     Instant names_old_leader_since = never;
@@ -45,6 +50,7 @@ class Promises {
 
   void look();
   void look_at_readiness(std::size_t member, const consensus::LogStatus& status);
+  [[nodiscard]] bool hears_another(std::size_t member) const;
   void probe(std::size_t member);
   void look_at_leader(std::size_t member, const consensus::LogStatus& status);
   void look_at_lookups(std::size_t member);

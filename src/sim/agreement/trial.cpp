@@ -111,7 +111,10 @@ std::string Trial::text() const {
     for (const std::string& voter : status.voters) text += " " + voter;
     text += ", learners";
     for (const std::string& learner : status.learners) text += " " + learner;
-    text += ", log " + to_text(status.log) + ". " + to_text(status.trouble);
+    text += ", log " + to_text(status.log) + ". " +
+            to_text(status.trouble ? status.trouble : status.unready);
+    if (world_.is_paused(member)) text += " (paused)";
+    if (!world_.machine(member).directory.raft_db.is_sound()) text += " (faulty disk)";
   }
   return text;
 }

@@ -38,6 +38,7 @@ class Trial {
   [[nodiscard]] Checkers& checkers() { return checkers_; }
 
   [[nodiscard]] Operator& operations() { return operator_; }
+  [[nodiscard]] Promises& promises() { return promises_; }
 
   /// Starts all members, a little apart, and then clients, watchers and promises.
   void begin();
@@ -52,11 +53,11 @@ class Trial {
   [[nodiscard]] TrialResult result();
   /// Empty, or the first thing that is not yet as it must be in the end.
   [[nodiscard]] std::string missing();
+  /// Where everybody stands.
+  [[nodiscard]] std::string text() const;
 
  private:
   [[nodiscard]] std::string missing_of(std::size_t member);
-  /// Where everybody stands, for objections.
-  [[nodiscard]] std::string text() const;
   [[nodiscard]] std::string missing_checks();
   void use_all();
   void check_history();
@@ -72,7 +73,8 @@ class Trial {
   std::uint64_t awaited_index_ = UINT64_MAX;
 };
 
-/// A drawn world, drawn faults for a while, then peace. One seed, one course of events.
-[[nodiscard]] TrialResult run_drawn_trial(std::uint64_t seed);
+/// A drawn world, drawn faults for a while, then peace. One seed, one course of events. The
+/// transcript gets each datagram, fault and event, and twice a second the state of each log.
+[[nodiscard]] TrialResult run_drawn_trial(std::uint64_t seed, std::ostream* transcript = nullptr);
 
 }  // namespace rollcall::sim::agreement

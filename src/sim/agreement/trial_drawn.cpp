@@ -1,10 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <array>
+#include <ostream>
 #include <set>
 
 #include "sim/agreement/drawn_world.hpp"
 #include "sim/agreement/trial.hpp"
+#include "sim/message_text.hpp"
 
 /// Worlds and faults that the seed alone knows.
 namespace rollcall::sim::agreement {
@@ -86,7 +88,9 @@ class Faults {
 
   void befall_net(std::size_t member) {
     std::set<std::size_t> side = {member};
-    switch (prng_.below(6)) {
+    switch (prng_.below(7)) {
+      case 6:
+        return world_.silence_streams();
       case 4:
         return world_.block_udp(member);
       case 5:
@@ -171,13 +175,20 @@ class Faults {
   Duration delay_max_;
 };
 
+void transcribe(Trial& trial, std::ostream& transcript) {
+  transcript << moment_text(trial.world().now()) << "  the logs:" << trial.text() << '\n';
+  trial.world().after(500ms, [&trial, &transcript] { transcribe(trial, transcript); });
+}
+
 }  // namespace
 
-TrialResult run_drawn_trial(std::uint64_t seed) {
+TrialResult run_drawn_trial(std::uint64_t seed, std::ostream* transcript) {
   constexpr Duration faults_last = 15s;
   Prng prng(hash_combine(seed, 7));
-  const WholeOptions options = draw_world(prng);
+  WholeOptions options = draw_world(seed);
+  options.transcript = transcript;
   Trial trial(options, draw_clients(options, prng));
+  if (transcript != nullptr) transcribe(trial, *transcript);
   trial.begin();
   if (options.beginning == Beginning::requested) trial.operations().found(0);
   trial.world().run_for(trial.world().machine(0).options.begin_silence);
@@ -188,14 +199,14 @@ TrialResult run_drawn_trial(std::uint64_t seed) {
   const Duration gap_max = prng.chance(0.7) ? 500ms : 5s;
   const Instant until = trial.world().now() + faults_last;
   while (trial.world().now() < until) {
-    trial.checkers().membership().note_faults();
+    trial.promises().note_faults();
     faults.befall();
-    trial.checkers().membership().note_faults();
+    trial.promises().note_faults();
     trial.world().run_for(prng.between(20ms, gap_max));
   }
   trial.end();
   TrialResult result = trial.result();
-  result.setup = world_text(options);
+  result.setup = world_text(options) + (result.counts.has_batched ? ", batches" : "");
   return result;
 }
 

@@ -27,6 +27,7 @@ class Verdicts {
             Instant now) {
     const Verdict verdict{.life = peer == nullptr ? Life{} : peer->life,
                           .is_live = peer != nullptr && peer->is_live(),
+                          .is_suspect = peer != nullptr && peer->state == LifeState::suspect,
                           .started = started};
     std::vector<Period>& periods = periods_[{observer, subject}];
     if (!periods.empty() && periods.back().until == never) {
@@ -53,11 +54,11 @@ class Verdicts {
     }
     return never;
   }
-  /// Since when the observer has held the subject for live; never: it does not now.
+  /// Since when the observer has held the subject for live and not suspect; never: it does not now.
   [[nodiscard]] Instant live_since(std::size_t observer, std::size_t subject) const {
     const std::vector<Period>& periods = of(observer, subject);
-    const bool is_live =
-        !periods.empty() && periods.back().until == never && periods.back().verdict.is_live;
+    const bool is_live = !periods.empty() && periods.back().until == never &&
+                         periods.back().verdict.is_live && !periods.back().verdict.is_suspect;
     return is_live ? periods.back().since : never;
   }
 
@@ -65,6 +66,7 @@ class Verdicts {
   struct Verdict {
     Life life;
     bool is_live = false;
+    bool is_suspect = false;
     Instant started{};
 
     bool operator==(const Verdict&) const = default;

@@ -27,7 +27,10 @@ std::string draw_key(Prng& prng) {
 WholeCluster::WholeCluster(const WholeOptions& options, Observer& observer)
     : options_(options),
       prng_(options.seed),
-      world_({.seed = prng_.next(), .link = {.delay_max = options.delay_max}, .machines = this}),
+      world_({.seed = prng_.next(),
+              .link = {.delay_max = options.delay_max},
+              .transcript = options.transcript,
+              .machines = this}),
       links_(world_.fabric(), prng_.next(),
              {.admits = [this](HostId from, HostId to) { return admits(from, to); },
               .deliver = [this](HostId from, HostId to,
@@ -222,11 +225,14 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.self = name(member);
   config.raft.snapshot_entries = options_.snapshot_entries;
   config.raft.trailing_entries = options_.trailing_entries;
-  config.raft.chunk_bytes = 700;
-  config.raft.append_entries_max = 8;
-  config.raft.append_window = 4;
-  config.raft.promote_gap_max = 20;
-  config.fetch_bytes_max = 2000;
+  // Tiny limits exercise the code that splits things, but far members could never catch up.
+  if (options_.distance == Duration::zero()) {
+    config.raft.chunk_bytes = 700;
+    config.raft.append_entries_max = 8;
+    config.raft.append_window = 4;
+    config.raft.promote_gap_max = 20;
+    config.fetch_bytes_max = 2000;
+  }
   config.begins_alone = own.options.begins_alone;
   config.begin_silence = own.options.begin_silence;
   config.waits_for_seeds = own.options.waits_for_seeds;
@@ -369,14 +375,17 @@ std::optional<std::size_t> WholeCluster::leader() const {
   return found;
 }
 
-std::string WholeCluster::why_not_ready(std::size_t member) const {
+std::string WholeCluster::why_not_in_cluster(std::size_t member) const {
   if (log(member) == nullptr) return "it does not run";
   const core::Node& node = local(member).node();
   const MachineOptions& options = machine(member).options;
   const bool may_bootstrap = options.begins_alone || options.bootstrap_expect > 0;
-  std::string why = member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
-  if (why.empty()) why = to_text(log(member)->status().unready);
-  return why;
+  return member::why_not_in_cluster(node.phase(), node.is_shut_out(), may_bootstrap);
+}
+
+std::string WholeCluster::why_not_ready(std::size_t member) const {
+  const std::string why = why_not_in_cluster(member);
+  return why.empty() ? to_text(log(member)->status().unready) : why;
 }
 
 bool WholeCluster::answers_lookups(std::size_t member) const {

@@ -61,6 +61,8 @@ struct WholeOptions {
   Duration distance{};
   /// All join through the first member, as batches require.
   bool has_one_seed = false;
+  /// As in WorldOptions.
+  std::ostream* transcript = nullptr;
 };
 
 /// Every member offers this service from its start.
@@ -128,6 +130,8 @@ class WholeCluster final : private Machines {
 
   /// What /readyz says is missing; empty: the member is ready.
   [[nodiscard]] std::string why_not_ready(std::size_t member) const;
+  /// The same for /readyz?for=membership.
+  [[nodiscard]] std::string why_not_in_cluster(std::size_t member) const;
   [[nodiscard]] bool answers_lookups(std::size_t member) const;
   /// The answer comes from inside an input, so it must give none. There is none if the process
   /// ends.
