@@ -70,15 +70,37 @@ INSTANTIATE_TEST_SUITE_P(LogTiming, AnyElectionTimeout,
                                          Timing::election_timeout_max));
 
 TEST(LogTiming, VotersElectALeaderAlthoughARoundTripOutlastsTheTimeout) {
-  for (const Duration timeout : {100ms, 300ms}) {
-    LogScript script({.election_timeout = timeout, .distance = 160ms});
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    const Duration timeout = seed <= 2 ? 100ms : 300ms;
+    LogScript script({.seed = seed, .election_timeout = timeout, .distance = 160ms});
     form_timed(script, 3, 3);
     const std::size_t leader = script.world.leader().value();
 
     script.world.crash(leader);
 
-    EXPECT_TRUE(script.write((leader + 1) % 3, 1, 8s));
+    EXPECT_TRUE(script.write((leader + 1) % 3, 1, seed <= 2 ? 8s : 5s)) << seed;
   }
+}
+
+TEST(LogTiming, VotersDoNotAwaitAnHeirThatDiedAsACandidate) {
+  LogScript script({.voters_wanted = 5, .election_timeout = 20s});
+  form_timed(script, 5, 5);
+  const std::uint64_t term = script.status(0).term;
+  std::size_t heir = 0;
+  const auto has_asked = [&] {
+    for (heir = 1; heir < 5; ++heir) {
+      if (script.world.log(heir)->replica().raft()->role() != consensus::raft::Role::candidate)
+        continue;
+      return script.status(heir % 4 + 1).term > term;
+    }
+    return false;
+  };
+  script.world.leave(0);
+  ASSERT_TRUE(script.world.world().run_until(has_asked, 1s, 50us));
+
+  script.world.crash(heir);
+
+  EXPECT_TRUE(script.write(heir % 4 + 1, 1, 15s));
 }
 
 TEST(LogTiming, BrokenSparesDoNotBlockAHealthyOne) {

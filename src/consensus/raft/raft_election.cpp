@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <utility>
 
 #include "base/check.hpp"
 #include "consensus/raft/mutants.hpp"
@@ -48,9 +49,9 @@ void Raft::State::arm_election() {
 /// the first leaves the verdict the time to reach the others, who ignore requests until it has;
 /// each further one leaves those before it the time to win.
 void Raft::State::on_failed(VoterId replica) {
-  if (role != Role::follower || replica == VoterId::nobody || leader != replica) return;
-  leader = VoterId::nobody;
-  arm_election();
+  if (role == Role::leader || role == Role::candidate || replica == VoterId::nobody) return;
+  if (leader != replica && leader != VoterId::nobody) return;
+  if (std::exchange(leader, VoterId::nobody) == replica) arm_election();
   if (!is_eligible()) return;
   const auto before = std::ranges::count_if(
       membership().voters, [&](VoterId voter) { return voter < config.self && voter != replica; });
@@ -191,6 +192,9 @@ void Raft::State::on(VoterId from, VoteRequest& request) {
 void Raft::State::on_pre_vote(VoterId from, const VoteRequest& request) {
   const bool has_all = request.last >= log.last() || is_mutant(Mutant::votes_for_anybody);
   const bool granted = request.term > hard.term && has_all;
+  // Two whose pre-votes cross would both campaign and split the votes, so the worse one waits.
+  const bool is_better = request.last > log.last() || from < config.self;
+  if (granted && role == Role::pre_candidate && is_better) step_down();
   // A term that the disk may yet forget is not spoken of.
   if (!granted && !term_stored()) return;
   send(from, VoteReply{.term = granted ? request.term : hard.term,

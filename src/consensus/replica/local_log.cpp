@@ -87,6 +87,25 @@ Instant LocalLog::next_deadline() const {
 
 void LocalLog::tick() {
   if (hears_leader()) is_removed_ = false;
+  if (raft_) watch_awaited();
+}
+
+/// A member can win votes, or send frames, after the news of its end. With a long election timeout
+/// the others would wait for it in vain, so the core gets that news again while it is silent.
+void LocalLog::watch_awaited() {
+  const Timing& timing = context_.config.timing;
+  if (timing.election_timeout == timing.contact_window()) return;
+  if (hears_leader()) {
+    last_leader_ = raft_->leader();
+    last_leader_term_ = raft_->term();
+  }
+  if (context_.now < std::max(reminded_at_, raft_->vouched_at()) + timing.contact_window()) return;
+  reminded_at_ = context_.now;
+  if (raft_->stored_hard().term != raft_->term()) return;
+  const raft::VoterId awaited =
+      last_leader_term_ == raft_->term() ? last_leader_ : raft_->stored_hard().voted_for;
+  const Peer* const peer = context_.peer(name_of(awaited));
+  if (peer != nullptr && !peer->is_live()) input(&raft::Raft::on_failed, awaited);
 }
 
 void LocalLog::check_invariants() const {

@@ -116,6 +116,7 @@ class LocalLog {
   [[nodiscard]] std::optional<Life> leader_life() const;
 
  private:
+  void watch_awaited();
   void perform_effects();
   template <class ForTheCaller>
   void perform(ForTheCaller& effect) {
@@ -141,6 +142,9 @@ class LocalLog {
   LogId yields_to_;             // nobody unless this member leads
   raft::Index delivered_{};     // only grows; never below what the core has applied
   bool is_removed_ = false;     // a leader removed this member, and none has been heard since
+  raft::VoterId last_leader_{};
+  raft::Term last_leader_term_{};
+  Instant reminded_at_{};  // by watch_awaited()
   raft::Position last_fetched_;
   raft::Term previous_term_{};        // of the entry before term_start_
   raft::Term led_term_{};             // the latest term that this member led
