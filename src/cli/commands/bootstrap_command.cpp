@@ -1,12 +1,12 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
+#include <thread>
 
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "client/lease_requests.hpp"
-#include "io/system/background.hpp"
 #include "terminal/command_setup.hpp"
 #include "terminal/text.hpp"
 
@@ -21,10 +21,12 @@ struct BootstrapOptions {
 /// The command usually follows the agents' start at once.
 void await_agent_start(const AgentOptions& agent) {
   constexpr std::chrono::seconds start_time{5};
-  runtime::poll_until({}, start_time, [&] {
+  const auto deadline = std::chrono::steady_clock::now() + start_time;
+  while (std::chrono::steady_clock::now() < deadline) {
     const auto health = ask(agent, "bootstrap", api::get_health);
-    return health || health.error().code != ExitCode::no_agent;
-  });
+    if (health || health.error().code != ExitCode::no_agent) return;
+    std::this_thread::sleep_for(retry_pause_min);
+  }
 }
 
 Outcome<ExitCode> run_bootstrap(const BootstrapOptions& options) {
