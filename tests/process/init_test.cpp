@@ -240,7 +240,7 @@ TEST_F(InitTest, TheFirstMachineFoundsNoSecondClusterAfterItHasLostItsDisk) {
   machine.start();
 
   ASSERT_EQ(machine.ask({"health", "--wait", "1m"}).status, 0);
-  EXPECT_THAT(machine.ask({"health", "serving"}).err, HasSubstr("if the cluster exists already"));
+  EXPECT_THAT(machine.ask({"health", "serving"}).err, HasSubstr("If the cluster exists already"));
 }
 
 }  // namespace
