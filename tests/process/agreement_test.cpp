@@ -66,6 +66,7 @@ TEST_F(AgreementTest, WithoutAQuorumReadsGoOnAndWritesAreRefusedWithTheReason) {
   // After a restart it cannot know how old its copy is.
   agents[0]->kill();
   agents[0]->start();
+  ASSERT_TRUE(eventually([&] { return !agreement(*agents[0]).empty(); }));
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups/g?timeout=100ms").status, 503U);
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups?timeout=100ms").status, 503U);
   EXPECT_EQ(ask(*agents[0], "GET", "/v1/groups?consistency=stored").status, 200U);
