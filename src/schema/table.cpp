@@ -204,8 +204,8 @@ constexpr auto keys = std::to_array<Key>({
      Scope::cluster},
     {"begin-after", of<&O::agreement, &A::begin_after>(DurationField{.high = 10min}),
      "How long a member listens for others that have a Raft log before it creates one. If this is "
-     "not given, an introducer and 'rollcall bootstrap' also wait while most members to join are "
-     "silent.",
+     "not given, an introducer and 'rollcall bootstrap' also wait while the member is alone and "
+     "most members to join are silent.",
      Scope::cluster},
     {"vote", of<&O::agreement, &A::vote>(ChoiceField{.words = vote_policies}),
      "Whether this member may become a voter: never for short-lived members, prefer for servers."},
