@@ -41,7 +41,7 @@ LocalMember::LocalMember(Setup setup, Instant now, WallTime wall_time)
       log_bridge_(context_, setup.has_log),
       arrival_(context_, {.remembers_peers = !setup.saved_peers.empty(),
                           .may_be_first = setup.may_be_first,
-                          .has_several_seeds = setup.seeds.size() > 1}) {
+                          .seeds = setup.seeds}) {
   set_wall_clock(now, wall_time);
   if (!setup.is_boot_stored) context_.persister.put(core::PersistBoot{setup.boot});
   node_.set_homes(std::move(setup.seeds), std::move(setup.saved_peers));

@@ -130,10 +130,8 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   if (!of_log.unready && is_leader_outdated()) of_log.unready = {Kind::led_before_restart};
   // A member can be up to date while its own proposals are lost, or while nothing is committed.
   const bool is_stuck = agreement_->writes_wait_since() <= now - consensus::Timing::stale_max;
-  if (is_stuck && !of_log.trouble) {
-    of_log.trouble = {Kind::writes_wait};
-    if (!of_log.unready) of_log.unready = of_log.trouble;
-  }
+  if (is_stuck && !of_log.trouble) of_log.trouble = {Kind::writes_wait};
+  if (is_stuck && !of_log.unready && !of_log.log.is_nobody()) of_log.unready = of_log.trouble;
   if (const std::string trouble = agreement_->trouble(); !trouble.empty()) {
     of_log.trouble = {Kind::engine_error,
                       of_log.trouble ? to_text(of_log.trouble) + "; " + trouble : trouble};

@@ -77,12 +77,22 @@ bool Arrival::is_meant_to_be_alone() const {
          std::ranges::all_of(trouble.attempts, is_on_lan);
 }
 
+bool Arrival::may_miss_a_seed() const {
+  if (origin_.seeds.size() < 2) return false;
+  const core::MemberTable& members = context_.members();
+  if (!origin_.remembers_peers || members.live_count() < origin_.seeds.size()) return true;
+  return std::ranges::any_of(origin_.seeds, [&](const HostPort& seed) {
+    const auto address = parse_address(to_text(seed));
+    return address && !members.find_live_at(*address);
+  });
+}
+
 bool Arrival::has_heard_all() {
   const core::Node& node = context_.node();
   const Duration waited = context_.now - joined_at_;
   if (!node.has_synced() || (node.is_trying_to_join() && waited < silent_peer_time)) return false;
-  // The seed that answered first may be a newcomer too.
-  if (origin_.has_several_seeds && !origin_.remembers_peers && waited < listen_time) return false;
+  // Those that answered first may be newcomers too.
+  if (waited < listen_time && may_miss_a_seed()) return false;
   if (context_.members().is_used(awaited_) && !has_heard(awaited_)) return false;
   return std::ranges::all_of(context_.members().slots(),
                              [this](core::Slot slot) { return has_heard(awaited_ = slot); });

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <utility>
+#include <vector>
+
 #include "member/extension.hpp"
 
 namespace rollcall::member {
@@ -20,10 +23,10 @@ class Arrival final : public Extension {
     bool remembers_peers = false;
     /// Whether it has been told that it may be the first of its cluster.
     bool may_be_first = false;
-    bool has_several_seeds = false;
+    std::vector<HostPort> seeds = {};
   };
 
-  Arrival(Context& context, Origin origin) : Extension(context), origin_(origin) {}
+  Arrival(Context& context, Origin origin) : Extension(context), origin_(std::move(origin)) {}
 
   bool on_command(CommandId id, const Command& command) override;
   void after_input(std::span<const core::Slot> changed) override;
@@ -34,6 +37,7 @@ class Arrival final : public Extension {
  private:
   void warn_of_wait();
   [[nodiscard]] bool is_meant_to_be_alone() const;
+  [[nodiscard]] bool may_miss_a_seed() const;
   [[nodiscard]] bool has_heard_all();
   [[nodiscard]] bool has_heard(core::Slot slot) const;
 
