@@ -94,9 +94,10 @@ TEST_F(Costs, OfAMemberWhenOneCrashes) {
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongFifty) {
-  grow_to(50);
-  crowd_.world.run_for(60s);
-  expect_each_of(50 * 60, {4.7, 740, 0});
+  // How long the coordinates take to settle is chance.
+  grow_to(50, 90s);
+  crowd_.world.run_for(30s);
+  expect_each_of(50 * 30, {4.7, 740, 0});
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongTwoHundredWhileCoordinatesSpread) {

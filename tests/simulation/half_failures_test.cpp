@@ -270,6 +270,7 @@ TEST(LateNetwork, AnIntroducerWithAnEmptyDiskBeginsNoSecondLog) {
   ASSERT_TRUE(script.gets_voters({0}, 4s)) << "hosts that refuse the connection have answered";
   script.world.heal();
   ASSERT_TRUE(script.gets_voters({0, 1, 2}));
+  ASSERT_TRUE(script.write(0));  // which commits the change of the voters
   const consensus::LogId log = script.status(0).log;
 
   script.world.partition({0});

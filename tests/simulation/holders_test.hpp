@@ -42,6 +42,7 @@ class Holders {
   void kill(const LeaseClient& client) { dead_.insert(&client); }
   void release(const LeaseClient& client, registry::Cause cause = registry::Cause::expired) {
     if (client.name().incarnation == 0 || !world().is_running(client.agent())) return;
+    script_.checkers.on_release(client.name());
     LogProcess& log = *world().log(client.agent());
     if (cause == registry::Cause::expired) return log.end_lease(client.name());
     log.remove({client.name(), cause}, 1h, [](const auto&) {});

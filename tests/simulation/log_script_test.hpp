@@ -27,7 +27,12 @@ class LogScript {
       if (seen.event.kind == EventType::protocol_warning) warnings += seen.event.message + "\n";
     });
   }
-  ~LogScript() { fail_on_objections(checkers); }
+  ~LogScript() {
+    for (std::size_t member = 0; member < world.size(); ++member) {
+      checkers.check_fork(member, status(member));
+    }
+    fail_on_objections(checkers);
+  }
 
   std::size_t start(const MachineOptions& options = {}) {
     const std::size_t member = world.add(options);

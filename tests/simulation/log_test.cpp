@@ -59,8 +59,8 @@ TEST_F(LogTest, NobodyBeginsWhoWasNotTold) {
   start(voteless);
 
   EXPECT_FALSE(gets_leader(20s));
-  EXPECT_THAT(to_text(status(0).trouble), HasSubstr("--is-introducer"));
-  EXPECT_THAT(to_text(status(1).trouble), HasSubstr("--bootstrap-expect"));
+  EXPECT_THAT(to_text(status(0).trouble), HasSubstr("rollcall bootstrap"));
+  EXPECT_THAT(to_text(status(1).trouble), HasSubstr("rollcall bootstrap"));
   EXPECT_EQ(status(0).role, "none");
 }
 

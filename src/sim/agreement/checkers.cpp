@@ -69,6 +69,12 @@ std::string Checkers::text() const {
   return text + membership_->violations();
 }
 
+void Checkers::check_fork(std::size_t member, const consensus::LogStatus& status) {
+  if (tally("fork").judges_unless(world_->has_set_a_disk_back()) && status.fork) {
+    object("fork", world_->name(member) + ": " + to_text(status.fork));
+  }
+}
+
 void Checkers::on_broken(Run run, const std::string& what) {
   object("broken", name(run) + " " + what);
 }

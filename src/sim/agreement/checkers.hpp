@@ -59,6 +59,7 @@ struct TrialCounts {
 ///          not asked for it.
 /// cuts:    a life is removed as failed only if so many observers held it for failed as make a
 ///          majority of those who surely had a voice (or CutConfig::high, where that is less).
+/// fork:    no member raises the alarm that the history has forked.
 /// broken:  what no code may do, whatever happens to it (Observer::on_broken()).
 ///
 /// The checkers of membership (CheckerSet) watch too.
@@ -81,6 +82,8 @@ class Checkers final : public Observer {
   void on_renewed(const std::string& group, const std::string& id, Instant invoked);
   void on_check_failed(const registry::LeaseName& lease) { failed_checks_.insert(lease); }
   void on_removal(const std::string& group, const std::string& id) { removals_.emplace(group, id); }
+  /// A holder, or the witness of its end, asks to end this lease early.
+  void on_release(const registry::MemberName& holder) { releases_.insert(holder); }
   /// A write was acknowledged: it must be in what was committed.
   void on_joined(const std::string& group, const std::string& id, const registry::Result& result);
   void on_left(const std::string& group, const std::string& id, const registry::Result& result);
@@ -96,6 +99,7 @@ class Checkers final : public Observer {
     return next == ledger_.end() ? never : next->second.seen;
   }
   void check_no_gaps();
+  void check_fork(std::size_t member, const consensus::LogStatus& status);
   /// A line for each objection.
   [[nodiscard]] std::string text() const;
   [[nodiscard]] Tally& tally(std::string_view checker);
@@ -168,6 +172,7 @@ class Checkers final : public Observer {
   std::map<std::pair<std::uint64_t, std::uint64_t>, Instant> appended_;
   std::set<registry::LeaseName> failed_checks_;
   std::set<GroupMember> removals_;
+  std::set<registry::MemberName> releases_;
   TrialCounts counts_;
 };
 

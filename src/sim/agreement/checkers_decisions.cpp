@@ -27,6 +27,7 @@ void Checkers::check_lease(const registry::LeaseName& lease, const registry::Mem
                            registry::Cause cause) {
   const std::string who = lease.id + " in " + lease.group;
   ++tally(cause == registry::Cause::expired ? "leases" : "checks").judged;
+  if (releases_.contains({lease.group, lease.id, member.since})) return;
   switch (cause) {
     case registry::Cause::expired:
       ++counts_.expired;

@@ -31,8 +31,7 @@ void Promises::look() {
     if (!answers || asked_[member].run != world_.run(member)) asked_[member] = {world_.run(member)};
     if (!answers) continue;
     const consensus::LogStatus status = world_.log(member)->status();
-    ++checkers_.tally("fork").judged;
-    if (status.fork) checkers_.object("fork", world_.name(member) + ": " + to_text(status.fork));
+    checkers_.check_fork(member, status);
     look_at_readiness(member, status);
     look_at_leader(member, status);
     look_at_lookups(member);
@@ -135,8 +134,12 @@ void Promises::look_up(std::size_t member, std::size_t owner) {
   const core::MemberTable& members = world_.local(member).node().members();
   const auto slot = members.find(world_.name(owner));
   // Whether that verdict is right is for `accuracy` to say.
-  Instant& gone = asked_[member].listed_as_gone[owner];
-  if (slot && !core::is_live(members.at(*slot).state)) gone = now;
+  auto& [life, gone] = asked_[member].listed[owner];
+  if (slot) {
+    const core::Record& record = members.at(*slot);
+    const LifeId before = std::exchange(life, record.life.id);
+    if (!core::is_live(record.state) || (!before.is_nobody() && before != life)) gone = now;
+  }
   const Instant touched = checkers_.membership().troubles().last_touched(WholeCluster::host(member),
                                                                          WholeCluster::host(owner));
   const bool is_excused = now - touched < checkers_.bounds().lookup ||

@@ -25,7 +25,6 @@ struct PromiseOptions {
 /// one-leader: a member does not go on naming a former leader of the cluster.
 /// lookups:    a member that answers lookups lists the services of the others. Only a fault of one
 ///             of the two, or of the path between them, excuses it.
-/// fork:       no member raises the alarm that the history has forked.
 class Promises {
  public:
   Promises(WholeCluster& world, Checkers& checkers, const PromiseOptions& options);
@@ -35,6 +34,12 @@ class Promises {
   void note_faults();
 
  private:
+  /// How one member lists another.
+  struct Listed {
+    LifeId life;
+    /// When it last showed that one as failed or left, or replaced its life.
+    Instant gone{};
+  };
   /// What a process has answered since its start or its last pause.
   struct Asked {
     Run run;
@@ -44,8 +49,7 @@ class Promises {
     Instant next_probe{};
     Instant writing_since = never;
     Instant names_old_leader_since = never;
-    /// When it last listed each other member as failed or left.
-    std::map<std::size_t, Instant> listed_as_gone = {};
+    std::map<std::size_t, Listed> listed = {};
   };
 
   void look();

@@ -179,6 +179,7 @@ class WholeCluster final : private Machines {
   /// Whether a member waits for a majority that is gone for good, as when voters without a
   /// directory have ended. Only `rollcall recover` helps then.
   [[nodiscard]] bool has_lost_majority() const;
+  [[nodiscard]] bool has_set_a_disk_back() const { return has_set_a_disk_back_; }
 
  private:
   // Machines
@@ -223,6 +224,7 @@ class WholeCluster final : private Machines {
   std::set<std::size_t> blocked_;
   std::set<std::size_t> rejecting_;
   std::set<raft::VoterId> lost_voters_;
+  bool has_set_a_disk_back_ = false;
 };
 
 /// A key that follows from the generator, as the text of a key file.

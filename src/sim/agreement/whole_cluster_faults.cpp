@@ -58,6 +58,7 @@ void WholeCluster::restart(std::size_t member, Directory directory) {
 void WholeCluster::restart(std::size_t member, const DataDirectory& copy) {
   crash(member);
   machines_[member].directory = copy;
+  has_set_a_disk_back_ = true;
   machines_[member].directory.raft_db.crash(prng_);  // writes that were in progress then
   start(member);
 }
