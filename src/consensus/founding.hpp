@@ -10,7 +10,7 @@ namespace rollcall::consensus {
 enum class Founding : std::uint8_t {
   // The request is under way.
   joining,        // this member is still trying its seeds, or they keep it out
-  seeds_silent,   // it is alone, and most of its seeds do not answer
+  seeds_silent,   // half of its seeds or more are absent
   listening,      // it gives a running cluster time to find it
   asking,         // the other waiting members have not all agreed
   storing,        // the first entry is not on the disk yet

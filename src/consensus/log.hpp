@@ -189,6 +189,8 @@ struct Peer {
   bool has_seen_fork = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
+  /// Only of this member itself: it has at least twice as many seeds as there are live members.
+  bool lacks_seeds = false;
   /// Only of this member itself: many are joining, and its list may lack some for a while.
   bool awaits_members = false;
   std::string zone;     // of its tag "zone"

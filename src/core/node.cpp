@@ -185,6 +185,9 @@ const std::string& Node::address_trouble() const {
 bool Node::is_shut_out() const {
   return state_->joiner().is_shut_out();
 }
+std::size_t Node::seed_count() const {
+  return state_->joiner().seed_count();
+}
 const JoinTrouble& Node::join_trouble() const {
   return state_->joiner().trouble();
 }

@@ -270,6 +270,8 @@ class Node {
   [[nodiscard]] JoinStage join_stage() const;
   /// The last try to join in the background that failed.
   [[nodiscard]] const JoinTrouble& join_trouble() const;
+  /// The number of its seeds, or of the hosts in its file if those are more.
+  [[nodiscard]] std::size_t seed_count() const;
   /// Why others cannot reach this member at its address; empty if nothing is known.
   [[nodiscard]] const std::string& address_trouble() const;
   /// Joiner::is_shut_out().

@@ -204,8 +204,7 @@ constexpr auto keys = std::to_array<Key>({
      Scope::cluster},
     {"begin-after", of<&O::agreement, &A::begin_after>(DurationField{.high = 10min}),
      "How long a member listens for others that have a Raft log before it creates one. If this is "
-     "not given, an introducer and 'rollcall bootstrap' also wait while the member is alone and "
-     "most members to join are silent.",
+     "given, an introducer and 'rollcall bootstrap' no longer wait for absent members to join.",
      Scope::cluster},
     {"vote", of<&O::agreement, &A::vote>(ChoiceField{.words = vote_policies}),
      "Whether this member may become a voter: never for short-lived members, prefer for servers."},

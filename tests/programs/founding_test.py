@@ -43,7 +43,7 @@ class Founding(unittest.TestCase):
             self.assertRaisesRegex(error, text, client.bootstrap, 1)
             self.assertRaises(rollcall.InvalidOption, client.bootstrap, 61)
 
-    def test_the_embedded_founder_may_crash_and_lose_its_disk(self):
+    def test_an_embedded_leader_may_crash_and_lose_its_disk(self):
         key = self.rig.directory / "cluster.key"
         key.touch(0o600)
         key.write_bytes(subprocess.check_output([PROGRAM, "keygen"]))
@@ -54,19 +54,20 @@ class Founding(unittest.TestCase):
                                 ROOT / "examples/python/embedded.py", f"scheduler-{number}",
                                 binds[number], *binds, **variables)
 
-        founder = start(0, NEW_CLUSTER="1")
-        token = founder.token()
-        others = [start(1), start(2)]
+        programs = [start(0, NEW_CLUSTER="1"), start(1), start(2)]
+        [leader] = eventually(lambda: [one for one in programs if "with token" in one.said()])
+        token, number = leader.token(), programs.index(leader)
+        others = [one for one in programs if one is not leader]
         http = self.agent("--vote", "never", "--key-file", key, "--join", binds[0])
         client = self.enterContext(rollcall.Client(http, timeout=PATIENCE))
         client.wait_until_ready(PATIENCE)
         eventually(lambda: len(client.group("scheduler").members) == 3)
         eventually(lambda: "3 voters are wanted" not in
                    subprocess.check_output([PROGRAM, "voters", "--http", http], text=True))
-        founder.kill()
-        founder.wait()
-        shutil.rmtree(self.rig.directory / "data/scheduler-0")
-        start(0, NEW_CLUSTER="1").says("NotAllowed")
+        leader.kill()
+        leader.wait()
+        shutil.rmtree(self.rig.directory / f"data/scheduler-{number}")
+        start(number, NEW_CLUSTER="1").says("NotAllowed")
         [successor] = eventually(lambda: [one for one in others if "with token" in one.said()])
         self.assertGreater(successor.token(), token)
 

@@ -90,6 +90,16 @@ TEST_P(Founders, ForgetARequestThatHasRunOut) {
   EXPECT_TRUE(status(0).log.is_nobody());
 }
 
+TEST_P(Founders, WaitForSeedsThatAreOnlyStopped) {
+  start_all(3);
+  ASSERT_EQ(found_at(0), Founding::founded);
+  for (const std::size_t seed : seeds_) world.crash(seed);
+  world.restart(0, Directory::lost);
+  EXPECT_EQ(found_at(0), Founding::seeds_silent);
+  world.start(1);
+  EXPECT_EQ(found_at(0), Founding::log_known);
+}
+
 TEST_P(Founders, RefuseBesideARunningClusterThatTheyHaveForgotten) {
   start_all(6);
   ASSERT_EQ(found_at(0), Founding::founded);

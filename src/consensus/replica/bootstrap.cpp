@@ -14,8 +14,10 @@ bool Bootstrap::was_interrupted() const {
 bool Bootstrap::awaits_seeds() const {
   const ReplicaConfig& config = context_.config;
   const Peer* const own = context_.peer(config.self);
-  return (config.begins_alone || is_requested()) && config.waits_for_seeds && own != nullptr &&
-         own->is_cut_off;
+  if (!config.waits_for_seeds || own == nullptr) return false;
+  if (config.begins_alone) return own->is_cut_off;
+  // Agents that are only stopped may have a log on their disks.
+  return is_requested() && (own->is_cut_off || own->lacks_seeds);
 }
 
 bool Bootstrap::is_about_to_begin() const {
@@ -44,7 +46,8 @@ Founding Bootstrap::progress() const {
   if (log_.raft() == nullptr || config.never_votes) return Founding::cannot_vote;
   const Peer* const own = context_.peer(config.self);
   if (own == nullptr) return Founding::joining;
-  if (own->is_cut_off && config.waits_for_seeds) return Founding::seeds_silent;
+  if ((own->is_cut_off || own->lacks_seeds) && config.waits_for_seeds)
+    return Founding::seeds_silent;
   return has_listened() ? Founding::asking : Founding::listening;
 }
 

@@ -97,6 +97,7 @@ class Joiner {
   /// There are members where this node was sent to, and they and it do not take one another for
   /// members of one cluster: one has another key, or no identity. Until it is in a cluster.
   [[nodiscard]] bool is_shut_out() const { return is_shut_out_ && wants_in(); }
+  [[nodiscard]] std::size_t seed_count() const { return std::max(homes_.size(), hosts_.size()); }
   [[nodiscard]] bool is_trying() const { return !tries_.empty(); }
 
  private:

@@ -122,9 +122,11 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   published_ = context_.now;
   due_ = never;
   are_peers_new_ = false;
+  const bool lacks_seeds = 2 * node.members().live_count() <= node.seed_count();
   consensus::Peers peers = peers_.list();
   for (consensus::Peer& peer : peers) {
     peer.is_cut_off = is_cut_off && peer.name == node.config().name;
+    peer.lacks_seeds = lacks_seeds && peer.name == node.config().name;
     peer.awaits_members = has_batches && peer.name == node.config().name;
   }
   context_.add(PublishPeers{std::move(peers)});

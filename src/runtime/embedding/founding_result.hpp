@@ -24,8 +24,7 @@ inline std::expected<void, Error> founding_result(consensus::Founding step) {
           "this member is still trying its seeds, or they keep it out; its log says which");
     case seeds_silent:
       return unready(
-          "most of the members to join are silent, and may have one; start them, or check the "
-          "network");
+          "half or more of the members to join are absent, and may have one; start them first");
     case listening:
       return unready(
           "this member still listens for a running cluster; allow more time than begin-after");
