@@ -225,7 +225,8 @@ std::string staleness_text(const std::optional<api::Freshness>& freshness) {
   constexpr std::chrono::seconds worth_telling{2};
   if (!freshness) return "";
   if (!freshness->stale_ms) {
-    return "this agent has not read the Raft log yet; 'rollcall status' shows why";
+    return "this agent has not read the Raft log yet, so its disk may hold more than this; "
+           "'rollcall status' shows why";
   }
   const auto age = std::chrono::floor<std::chrono::seconds>(freshness->stale_ms->age);
   if (age < worth_telling) return "";

@@ -18,6 +18,12 @@ struct BootstrapOptions {
   std::string timeout = "30s";
 };
 
+std::string check_founding_time(const std::string& text) {
+  const Duration time = parse_duration(text).value_or(Duration::zero());
+  if (time >= std::chrono::milliseconds(100) && time <= std::chrono::minutes(1)) return "";
+  return "found '" + text + "'; allowed: 100ms to 1m";
+}
+
 /// The command usually follows the agents' start at once.
 void await_agent_start(const AgentOptions& agent) {
   constexpr std::chrono::seconds start_time{5};
@@ -47,6 +53,7 @@ void add_bootstrap_command(CLI::App& program, Invocation& invocation) {
                   "Found a new cluster: create the Raft log for the agents that wait for one");
   auto& options = on_run<BootstrapOptions>(bootstrap, invocation, run_bootstrap);
   add_duration(bootstrap, "--timeout", options.timeout, "How long to try, at most 1m")
+      ->check(check_founding_time)
       ->capture_default_str();
   add_agent_flags(bootstrap, options.agent);
 }

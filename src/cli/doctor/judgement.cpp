@@ -108,10 +108,12 @@ Finding judge_cluster(const AgentFacts& agent) {
   } else if (!agent.not_member.empty()) {
     finding.text = agent.not_member;
     finding.advice.push_back(way_in(agent));
+    if (agent.phase == "alone" && !agent.undecided.empty()) finding.text += "; " + agent.undecided;
   } else if (!agent.undecided.empty() || !agent.not_ready.empty()) {
     finding.text = agent.undecided.empty() ? agent.not_ready : agent.undecided;
     finding.advice.push_back(
-        {"wait a few seconds after a start; then check which voters are missing, and start them",
+        {"wait a few seconds after a start; then do what the message says, or check which voters "
+         "are missing",
          "rollcall voters"});
   } else if (!agent.not_to_restart.empty()) {
     finding.text = "writes are accepted, but stop no member now: " + agent.not_to_restart;

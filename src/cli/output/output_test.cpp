@@ -101,7 +101,8 @@ TEST(CliStaleness, IsToldWhereItMatters) {
   EXPECT_EQ(text(R"({"stale_ms":30127.6})"),
             "this answer may be out of date by 30 s; 'rollcall status' shows why");
   EXPECT_EQ(text(R"({"stale_ms":null})"),
-            "this agent has not read the Raft log yet; 'rollcall status' shows why");
+            "this agent has not read the Raft log yet, so its disk may hold more than this; "
+            "'rollcall status' shows why");
 }
 
 TEST(CliFailures, ShowDetailsBelow) {

@@ -356,7 +356,10 @@ Error to_error(consensus::RequestFailure failure, const std::string& trouble) {
   const std::string why = trouble.empty() ? "" : ": " + trouble;
   switch (failure) {
     case consensus::RequestFailure::no_leader:
-      // From StatusReporter::no_log_text(): there are no voters yet that could be missing.
+      // In these two cases, there are no voters yet that could be missing.
+      if (trouble.starts_with("no Raft log was created")) {
+        return {ErrorCode::no_quorum, "not saved: " + trouble, {}};
+      }
       if (trouble.starts_with("the cluster is still starting")) {
         return {ErrorCode::no_quorum, "not saved: the cluster is still starting; try again", {}};
       }

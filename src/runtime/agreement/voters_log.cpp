@@ -324,6 +324,7 @@ consensus::LogStatus VotersLogImpl::status() const {
     const bool says_both = !disk_ && status.trouble;
     status.trouble = {disk_error, says_both ? of_disk + "; " + to_text(status.trouble) : of_disk};
   }
+  if (!disk_ && !of_disk.empty() && status.unready) status.unready = status.trouble;
   if (!read_trouble_.empty()) status.trouble = {disk_error, read_trouble_};
   if (disk_ && !status.unready && !disk_->removed().empty()) {
     status.unready = {disk_error, disk_->removed()};

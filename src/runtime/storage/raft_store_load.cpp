@@ -48,7 +48,8 @@ constexpr const char* raft_schema =
 
 constexpr FileAdvice raft_advice = {
     .if_damaged =
-        "move it away: the member comes back as a new voter and copies everything from the others. "
+        "stop the agent, and move it away with its -wal file: the member comes back as a new voter "
+        "and copies everything from the others. "
         "Never do this to a majority of the voters",
     .otherwise = "check the disk, or choose another --data-dir"};
 

@@ -205,7 +205,8 @@ TEST_F(RaftStoreTest, SaysWhichEntryDecayed) {
   write_file(file(), content);
 
   EXPECT_EQ(refusal(), file().string() +
-                           " is damaged (log entry 2 fails its checksum); move it away: the member "
+                           " is damaged (log entry 2 fails its checksum); stop the agent, and move "
+                           "it away with its -wal file: the member "
                            "comes back as a new voter and copies everything from the others. Never "
                            "do this to a majority of the voters");
 }

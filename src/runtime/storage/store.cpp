@@ -42,7 +42,9 @@ constexpr CheckedTable setting_table{.name = "setting", .key_column = "name", .v
 constexpr CheckedTable service_table{.name = "service", .key_column = "id", .value_type = "BLOB"};
 
 constexpr FileAdvice store_advice = {
-    .if_damaged = "move it away to start with an empty one",
+    .if_damaged =
+        "move it away with its -wal file to start with an empty one, and register its services "
+        "again",
     .otherwise = "check the disk, and whether this process may write files of that size"};
 
 Error other_owner(const std::filesystem::path& directory, std::string_view key,
