@@ -59,7 +59,7 @@ void ForkAlarm::on_peers() {
   if (is_witness_) return;
   const auto witness = std::ranges::find_if(context_.peers, [this](const Peer& peer) {
     return peer.has_seen_fork && peer.is_live() && peer.name != context_.config.self &&
-           (peer.log == log_.id() || peer.log.is_nobody() || log_.id().is_nobody());
+           peer.log == log_.id();
   });
   Reason report;
   if (witness != context_.peers.end()) report = {Reason::Kind::fork_reported, witness->name};

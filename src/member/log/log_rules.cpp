@@ -41,7 +41,7 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
   const bool has_entries = own->stored() > raft::Index::none;
   const bool follows = !has_entries && !replica.announced_log().is_nobody();
   return {.voter = raft::number(own->config().self),
-          .log = has_entries ? replica.log() : consensus::LogId{},
+          .log = has_entries || replica.has_seen_fork() ? replica.log() : consensus::LogId{},
           .expects = expects,
           .votes_from_memory = votes_from_memory,
           .gives_up_vote = replica.gives_up_vote(),
