@@ -23,12 +23,19 @@ void GapChecker::judge_each(const Difference& difference) {
   const HostId calmest = std::ranges::min(members, {}, [this](HostId host) {
     return world_.sound_since(host) ? troubles_.still_since(host) : never;
   });
-  differs_since_.resize(world_.host_count());
+  judged_since_.resize(world_.host_count());
+  bool all_agree = true;
   for (const HostId host : members) {
-    const bool is_judged = host != calmest && tally_.judges_unless(!are_together(calmest, host));
-    judge(is_judged ? difference(calmest, host) : std::string(), differs_since_[index_of(host)],
-          troubles_.still_since(host));
+    if (host == calmest) continue;
+    Instant& since = judged_since_[index_of(host)];
+    if (!tally_.judges_unless(!are_together(calmest, host))) {
+      since = world_.now();
+    } else if (const std::string gap = difference(calmest, host); !gap.empty()) {
+      all_agree = false;
+      judge(gap, since, troubles_.still_since(host));
+    }
   }
+  if (all_agree) wait_anew();
 }
 
 void GapChecker::judge(const std::string& gap, Instant& since, Instant last_fault) {

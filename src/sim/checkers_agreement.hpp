@@ -44,7 +44,7 @@ class GapChecker : public Checker {
  private:
   [[nodiscard]] bool are_together(HostId one, HostId other) const;
 
-  std::vector<Instant> differs_since_;  // by host
+  std::vector<Instant> judged_since_;  // by host
 };
 
 /// Members that nothing keeps from it agree with the truth and with one another, again and again:

@@ -72,8 +72,8 @@ void Promises::look_at_readiness(std::size_t member, const consensus::LogStatus&
   track(asked.ready_since, is_ready, now);
   track(asked.otherwise_ready_since, is_ready || only_waits, now);
   if (!is_ready) return;
-  // Readiness does not wait for the Raft log to be created (docs/http.md).
-  if (status.log.is_nobody() && checkers_.reference().index() == 0) {
+  // A member that waits for `rollcall bootstrap` is ready, but not serving (docs/http.md).
+  if (status.log.is_nobody()) {
     ++checkers_.tally("ready").excused;
     asked.ready_since = never;
     return;

@@ -161,16 +161,17 @@ std::string long_partition(std::uint64_t seed) {
   return stage.end(60s);
 }
 
-/// One member sleeps through most of a partition, with the other side's obituaries in its socket.
+/// On each side, one member sleeps through most of a partition, with some of the other side's
+/// obituaries in its socket. It tells them to those that it still lists.
 std::string waking_when_it_heals(std::uint64_t seed) {
-  Stage stage(seed, 10);
-  stage.world().partition({Stage::range(0, 5), Stage::range(5, 10)});
-  stage.world().run_for(1s);
-  stage.world().freeze(HostId{9});
-  stage.world().run_for(20s);
+  Stage stage(seed, 20);
+  stage.world().partition({Stage::range(0, 10), Stage::range(10, 20)});
+  stage.world().run_for(500ms);
+  for (const HostId sleeper : {HostId{9}, HostId{19}}) stage.world().freeze(sleeper);
+  stage.world().run_for(12s);
   stage.world().heal();
-  stage.world().thaw(HostId{9});
-  return stage.end();
+  for (const HostId sleeper : {HostId{9}, HostId{19}}) stage.world().thaw(sleeper);
+  return stage.end(20s);
 }
 
 /// Too short for a failure, but long enough to miss a restart.
