@@ -96,16 +96,31 @@ void Agents::on_answer(std::size_t agent) {
 }
 
 /// Any group will do: only an agent with a majority can say that there is none of this name.
+void Agents::probe(std::size_t agent, std::function<void()> on_passed) {
+  const auto request =
+      read_request("rollcall.probe", Consistency::linearizable, std::chrono::seconds(1));
+  fetch(agent, encode(api::get_group, request), request.timeout,
+        [this, on_passed = std::move(on_passed)](const Reply& reply) {
+          if (!reply && election::AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
+          on_passed();
+          on_working_();
+        });
+}
+
 void Agents::probe_first() {
   if (current() == 0) return;
   probe_alarm_.ring_within(election::AgentChoice::probe_interval);
-  const auto request =
-      read_request("rollcall.probe", Consistency::linearizable, std::chrono::seconds(1));
-  fetch(0, encode(api::get_group, request), request.timeout, [this](const Reply& reply) {
-    if (!reply && election::AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
-    choice_.on_probe_passed();
-    on_working_();
-  });
+  probe(0, [this] { choice_.on_probe_passed(); });
+}
+
+void Agents::look_for_majority() {
+  for (std::size_t other = 0; other < count(); ++other) {
+    if (other == current()) continue;
+    probe(other, [this, other, from = current()] {
+      if (current() != from) return;
+      while (current() != other) on_failure(current(), ErrorCode::no_quorum);
+    });
+  }
 }
 
 Token Agents::token_for(std::size_t agent, const std::optional<std::string>& in_use) {

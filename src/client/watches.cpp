@@ -111,16 +111,16 @@ void Watches::end_run(std::uint64_t key, const std::optional<Error>& error) {
   const ReaderPtr reader = run->second.reader;
   restart_later(reader);
   if (!error) return;
-  if (error->code == ErrorCode::no_quorum) try_next_agent();
+  if (error->code == ErrorCode::no_quorum) probe_other_agents();
   reader->on_error(*error);
 }
 
-/// Each move restarts all watches, so moves are kept rare while no agent has a majority.
-void Watches::try_next_agent() {
+/// Many watches can fail at once, and one probe serves them all.
+void Watches::probe_other_agents() {
   const Instant now = runtime::current_instant();
-  if (now < next_move_) return;
-  next_move_ = now + election::AgentChoice::probe_interval;
-  agents_.on_failure(agent_, ErrorCode::no_quorum);
+  if (now < next_probe_) return;
+  next_probe_ = now + election::AgentChoice::probe_interval;
+  agents_.look_for_majority();
 }
 
 void Watches::end_all_runs(const std::optional<Error>& error) {
