@@ -9,12 +9,14 @@ namespace rollcall::member {
 namespace {
 
 /// Whether the effect shows that the registry has all that was committed before this start.
-bool proves_catching_up(const consensus::AgreementEffect& effect) {
+bool proves_catching_up(const consensus::Agreement& agreement,
+                        const consensus::AgreementEffect& effect) {
   if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
     return read->result.has_value();
   }
   if (const auto* const news = std::get_if<consensus::LeaderNews>(&effect)) {
-    return news->leadership.is_leading;
+    // It may have stopped applying halfway. If its trouble is another, the read decides.
+    return news->leadership.is_leading && agreement.trouble().empty();
   }
   const auto* const write = std::get_if<consensus::Answered>(&effect);
   if (write == nullptr || !write->result) return false;
@@ -65,7 +67,8 @@ AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEff
   const auto at = [&effects](std::size_t index) {
     return effects.begin() + static_cast<std::ptrdiff_t>(index);
   };
-  if (std::any_of(at(first), effects.end(), proves_catching_up)) gate_.on_proof(now);
+  const auto is_proof = [this](const auto& one) { return proves_catching_up(*agreement_, one); };
+  if (std::any_of(at(first), effects.end(), is_proof)) gate_.on_proof(now);
   ask_for_proof(step);
   std::size_t kept = first;
   for (std::size_t next = first; next < effects.size(); ++next) {

@@ -61,6 +61,15 @@ TEST_F(AgreementFrontTest, AnnouncesThePresentStateAfterItsOwnRead) {
   EXPECT_TRUE(effects_.empty());
 }
 
+TEST_F(AgreementFrontTest, ALeaderWhoseReplayHasStoppedAnswersNothing) {
+  give(consensus::Restored{.term = 1, .index = 9, .snapshot = {}});
+
+  give(consensus::Leadership{.is_leading = true, .term = 2, .leader = "db1"});
+  confirm_read();
+
+  EXPECT_FALSE(front_.is_open());
+}
+
 TEST_F(AgreementFrontTest, AForkWithdrawsReadsAndTheLeader) {
   hear_leader();
   confirm_read();
