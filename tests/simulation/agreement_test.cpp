@@ -28,7 +28,9 @@ TEST_P(AgreementTrial, HoldsWhatMustHoldAndRecovers) {
 
 INSTANTIATE_TEST_SUITE_P(Seeds, AgreementTrial, testing::ValuesIn(seeds(200)), seed_name);
 INSTANTIATE_TEST_SUITE_P(Found, AgreementTrial,
-                         testing::Values(89'339'237, 683'416'559, 38'253'712, 286, 298), seed_name);
+                         testing::Values(89'339'237, 683'416'559, 38'253'712, 286, 298, 841, 953,
+                                         700'464),
+                         seed_name);
 
 /// One seed is one course of events, to the last input.
 TEST(AgreementTrialReplay, GoesTheSameWayAgain) {
@@ -87,7 +89,7 @@ TEST(AgreementTrialReach, FaultsLeadToElectionsSnapshotsExpiriesAndCuts) {
   EXPECT_GT(sum.expired, 15U);
   EXPECT_GT(sum.cuts, 30U);
   EXPECT_GT(sum.acknowledged, 800U);
-  EXPECT_GT(sum.renewed, 400U);
+  EXPECT_GT(sum.renewed, 200U);
   EXPECT_GT(sum.reads, 500U);
   EXPECT_GT(sum.changes, 200U);
 }

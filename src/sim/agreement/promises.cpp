@@ -45,6 +45,15 @@ void Promises::note_faults() {
   }
 }
 
+bool Promises::do_most_work(const std::vector<std::string>& voters) const {
+  const auto works = [this](const std::string& name) {
+    const auto voter = world_.find(name);
+    return voter && world_.is_running(*voter) && !world_.is_paused(*voter) &&
+           world_.machine(*voter).directory.raft_db.is_sound();
+  };
+  return 2 * std::ranges::count_if(voters, works) > std::ssize(voters);
+}
+
 bool Promises::hears_another(std::size_t member) const {
   for (std::size_t other = 0; other < world_.size(); ++other) {
     if (other == member || !world_.is_running(other)) continue;
@@ -70,7 +79,7 @@ void Promises::look_at_readiness(std::size_t member, const consensus::LogStatus&
   const bool is_ready = !status.unready && world_.why_not_in_cluster(member).empty();
   const bool only_waits = status.unready.kind == consensus::Reason::Kind::writes_wait;
   track(asked.ready_since, is_ready, now);
-  track(asked.otherwise_ready_since, is_ready || only_waits, now);
+  track(asked.otherwise_ready_since, (is_ready || only_waits) && do_most_work(status.voters), now);
   if (!is_ready) return;
   // A member that waits for `rollcall bootstrap` is ready, but not serving (docs/http.md).
   if (status.log.is_nobody()) {

@@ -21,7 +21,7 @@ struct PromiseOptions {
 ///
 /// ready:      a member does not stay ready while it hears nobody, lacks a committed write, or has
 ///             a write that waits.
-/// writes:     a member that has no other reason to be unready completes its writes.
+/// writes:     while most voters work, a member that is otherwise ready completes its writes.
 /// one-leader: a member does not go on naming a former leader of the cluster.
 /// lookups:    a member that answers lookups lists the services of the others. Only a fault of one
 ///             of the two, or of the path between them, excuses it.
@@ -54,6 +54,7 @@ class Promises {
 
   void look();
   void look_at_readiness(std::size_t member, const consensus::LogStatus& status);
+  [[nodiscard]] bool do_most_work(const std::vector<std::string>& voters) const;
   [[nodiscard]] bool hears_another(std::size_t member) const;
   void probe(std::size_t member);
   void look_at_leader(std::size_t member, const consensus::LogStatus& status);
