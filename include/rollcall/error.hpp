@@ -28,7 +28,7 @@ enum class ErrorCode : std::uint8_t {
                      // threads; nothing changed: try again later
   gone,              // the requested history is no longer kept: start from the current state
   frozen,            // the member is frozen on purpose (Agent::set_faults); nothing changed
-  closed,            // the agent is closed; nothing changed
+  closed,            // the agent is closed; a write that was under way may still take effect
   not_ready,         // the member does not know this yet; try again
   unreachable,       // a Client cannot reach its agent; nothing changed: try again
   denied             // the token or a certificate is refused; nothing changed
