@@ -1,7 +1,5 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-#
-# Copies of a program that elect a leader without a daemon. docs/programs.md says how to start them.
 import os
 import sys
 
