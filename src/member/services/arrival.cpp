@@ -42,6 +42,12 @@ void Arrival::after_input(std::span<const core::Slot>) {
   if (!is_inside) joined_at_ = never;
   if (!is_inside || is_let_in) is_over_ = has_warned_ = false;
   if (has_company) joined_at_ = std::min(joined_at_, context_.now);
+  // Its only company has gone before telling it everything, so it looks for others first.
+  if (!has_company && !is_over_ && joined_at_ != never &&
+      context_.now < joined_at_ + silent_peer_time) {
+    next_look_ = joined_at_ + silent_peer_time;
+    return;
+  }
   if (!has_company || is_over_) {
     is_over_ = is_over_ || (is_inside && is_meant_to_be_alone());
     next_look_ = never;
