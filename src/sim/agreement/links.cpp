@@ -39,6 +39,13 @@ void Links::carry(Pair pair) {
   // One connection serves both directions.
   stream.is_open = stream.is_open || streams_[{to, from}].is_open || ends_.admits(from, to);
   if (!stream.is_open) return break_stream(pair);
+  // The frame arrives, but its sender gives the stream up unless the acknowledgement does too.
+  if (!fabric_.path_is_up(to, from)) {
+    fabric_.after(stall_max, [this, pair, breaks = stream.breaks] {
+      const bool is_acknowledged = fabric_.path_is_up(pair.second, pair.first);
+      if (streams_[pair].breaks == breaks && !is_acknowledged) break_stream(pair);
+    });
+  }
   const ByteVector frame = std::move(stream.frames.front().second);
   stream.frames.pop_front();
   if (!stream.frames.empty()) {
