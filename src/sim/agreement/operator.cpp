@@ -66,6 +66,8 @@ void Operator::change_settings(std::size_t member) {
 }
 
 void Operator::rotate_key(std::size_t member) {
+  // Changes are ordered by the millisecond, and missing() must know which one was the last.
+  if (world_.now() < std::exchange(next_key_command_, world_.now() + 1ms)) return;
   const KeyReport report = world_.local(member).key_report().value();
   KeyChange change{.step = KeyStep::add, .key = draw_key(prng_)};
   // The newest key is the last one, until it is used.

@@ -80,6 +80,7 @@ class Operator final : public Observer {
   /// Members that started with no record of a change, and have not changed their keys since.
   std::set<std::size_t> without_record_;
   std::uint64_t last_key_command_ = 0;
+  Instant next_key_command_{};
   std::optional<KeyStepMade> key_step_;
 };
 
