@@ -49,6 +49,9 @@ bool AccuracyChecker::is_excused_by_trouble(HostId target, const Observation& ob
   if (!has_budget || troubles_ == nullptr) return true;
   const auto spell = troubles_->last_trouble(target);
   if (!spell) return false;  // its process is new, and was never in trouble
+  // It cannot hear of the suspicion that a short spell has raised, and so cannot refute it.
+  const bool has_only_udp = world_.node(target).config().transport == Transport::udp;
+  if (has_only_udp && world_.fabric().rejects(target, Rejects::datagrams)) return true;
   const Duration budget = pause_budget(config);
   return spell->ended.value_or(observation.time) - spell->began >= budget - budget_slack;
 }

@@ -187,11 +187,16 @@ void DepartureChecker::note_departure(const Observation& observation) {
   const auto sound_since = world_.sound_since(host);
   const bool is_sound = sound_since && observation.time - *sound_since >= grace_;
   if (!tally_.judges_unless(!is_sound)) return;
-  departures_.emplace(observation.event.life.id, Departure{observation.time, host});
+  Departure departure{observation.time, host};
+  for (const HostId other : world_.hosts()) {
+    if (world_.fabric().rejects(other, Rejects::datagrams)) departure.firewalled.insert(other);
+  }
+  departures_.emplace(observation.event.life.id, std::move(departure));
 }
 
 bool DepartureChecker::could_hear(HostId member, const Departure& departure) const {
   const auto sound_since = world_.sound_since(member);
+  if (departure.firewalled.contains(member)) return false;
   const Instant apart = troubles_.last_apart(member, departure.host);
   return sound_since && *sound_since < departure.at &&
          (apart == Instant{} || apart + grace_ < departure.at);

@@ -100,6 +100,7 @@ class DepartureChecker : public Checker {
   struct Departure {
     Instant at{};
     HostId host{};
+    std::set<HostId> firewalled = {};  // they rejected datagrams then
   };
 
   void note_departure(const Observation& observation);

@@ -185,6 +185,7 @@ class World {
     return *process_at(host)->whole;
   }
   [[nodiscard]] const HostClock& clock(HostId host) const { return process_at(host)->clock; }
+  [[nodiscard]] const Fabric& fabric() const { return fabric_; }
   [[nodiscard]] Fabric& fabric() { return fabric_; }
   /// What the running process of the host knew from the first moment, when start_formed() started
   /// it; else null.

@@ -134,7 +134,7 @@ void Promises::look_at_lookups(std::size_t member) {
   for (std::size_t owner = 0; owner < world_.size(); ++owner) {
     const auto& process = world_.machine(owner).process;
     if (!process || process->is_leaving) continue;
-    if (world_.now() - process->started >= checkers_.bounds().lookup) look_up(member, owner);
+    look_up(member, owner);
   }
 }
 
@@ -149,6 +149,7 @@ void Promises::look_up(std::size_t member, std::size_t owner) {
     const LifeId before = std::exchange(life, record.life.id);
     if (!core::is_live(record.state) || (!before.is_nobody() && before != life)) gone = now;
   }
+  if (now - world_.machine(owner).process->started < checkers_.bounds().lookup) return;
   const Instant touched = checkers_.membership().troubles().last_touched(WholeCluster::host(member),
                                                                          WholeCluster::host(owner));
   const bool is_excused = now - touched < checkers_.bounds().lookup ||
