@@ -29,7 +29,8 @@ TEST_P(AgreementTrial, HoldsWhatMustHoldAndRecovers) {
 INSTANTIATE_TEST_SUITE_P(Seeds, AgreementTrial, testing::ValuesIn(seeds(200)), seed_name);
 INSTANTIATE_TEST_SUITE_P(Found, AgreementTrial,
                          testing::Values(89'339'237, 683'416'559, 38'253'712, 286, 298, 841, 953,
-                                         700'464, 810'736, 2'000'547, 2'002'439, 2'003'040),
+                                         700'464, 810'736, 2'000'547, 2'002'439, 2'003'040,
+                                         3'002'193),
                          seed_name);
 
 /// One seed is one course of events, to the last input.

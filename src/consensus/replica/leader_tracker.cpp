@@ -63,9 +63,14 @@ void LeaderTracker::on_fetch_reply(FetchReply& reply, Instant sent_at) {
   note_fresh(sent_at - std::chrono::milliseconds(reply.stale_ms));
 }
 
+/// The core keeps its leader for a whole election timeout, even if a fetch has shown a later term.
+bool LeaderTracker::is_core_current() const {
+  return log_.hears_leader() && (log_.leads() || !has_hint() || hint_.term <= log_.raft()->term());
+}
+
 std::string_view LeaderTracker::name() const {
   if (log_.refuses_requests()) return {};
-  if (log_.hears_leader()) return log_.name_of(log_.raft()->leader());
+  if (is_core_current()) return log_.name_of(log_.raft()->leader());
   // A hint that names this member is about a term that is over.
   if (!has_hint() || hint_.leader == context_.config.self) return {};
   if (!log_.participates() || hint_.term > log_.raft()->term()) return hint_.leader;
@@ -76,7 +81,7 @@ std::string_view LeaderTracker::name() const {
 
 raft::Term LeaderTracker::term() const {
   const raft::Term own = log_.raft() != nullptr ? log_.raft()->term() : raft::Term::none;
-  if (log_.hears_leader()) return own;
+  if (is_core_current()) return own;
   return name().empty() ? std::max(own, hint_.term) : hint_.term;
 }
 

@@ -58,6 +58,7 @@ class LeaderTracker {
     Instant known_at{};
   };
 
+  [[nodiscard]] bool is_core_current() const;
   void track_freshness();
   void note_fresh(Instant at) { fresh_at_ = std::max(at, fresh_at_.value_or(at)); }
 
