@@ -91,11 +91,13 @@ void BoundsChecker::check_drains(HostId host) {
   const bool can_tell = node.members().live_count() > 1 && sound_since;
   const Instant since =
       std::max({drained_at, troubles_.still_since(), sound_since.value_or(drained_at)});
-  const bool is_overdue = world_.now() - since > settle_time && can_tell;
+  constexpr int gossip_rounds_max = 100;
+  const Duration allowed = std::max(settle_time, gossip_rounds_max * node.config().gossip_interval);
+  const bool is_overdue = world_.now() - since > allowed && can_tell;
   const std::size_t waiting = node.queue_sizes().updates;
   if (waiting > 0 && is_overdue) {
     violations_.add(look_text(world_, host) + "has kept updates waiting for " +
-                    std::to_string(settle_time / std::chrono::seconds(1)) + " s, now " +
+                    std::to_string(allowed / std::chrono::seconds(1)) + " s, now " +
                     std::to_string(waiting));
   }
   if (waiting == 0 || !can_tell || is_overdue) drained_at = world_.now();

@@ -76,6 +76,8 @@ WholeOptions draw_world(std::uint64_t seed) {
   if (prng.chance(0.1)) {
     options.distance = std::chrono::floor<std::chrono::milliseconds>(
         std::min(prng.between(5ms, 180ms), delay_tolerated(options.config)));
+    // As by default, the log outlasts a round trip. Far members would get only snapshots otherwise.
+    options.trailing_entries += 200;
   }
   if (prng.chance(0.01)) {
     options.members = 22 + prng.below(4);
