@@ -10,6 +10,14 @@
 #include "base/peer_address.hpp"
 
 namespace rollcall::core {
+namespace {
+
+bool asks_seeds(const std::vector<JoinTry>& tries) {
+  return std::ranges::any_of(tries,
+                             [](const JoinTry& one) { return one.purpose != JoinPurpose::merge; });
+}
+
+}  // namespace
 
 void Joiner::set_homes(std::vector<HostPort> seeds, std::vector<Address> saved_peers) {
   homes_ = std::move(seeds);
@@ -353,7 +361,8 @@ void Joiner::go_home_later() {
 void Joiner::on_deadline() {
   lan_.on_deadline();
   outlook_.on_deadline(homes_, saved_peers_);
-  seed_watch_.on_deadline();
+  // An attempt that is under way asks the seeds itself.
+  if (!asks_seeds(tries_)) seed_watch_.on_deadline();
   for (JoinTry& attempt : tries_) {
     for (JoinSeed& seed : attempt.seeds) {
       if (seed.next_at <= context_.now) ask_next(seed);
@@ -373,8 +382,8 @@ void Joiner::on_deadline() {
 }
 
 Instant Joiner::next_deadline() const {
-  Instant next = std::min(
-      {next_try_, lan_.next_deadline(), outlook_.next_deadline(), seed_watch_.next_deadline()});
+  Instant next = std::min({next_try_, lan_.next_deadline(), outlook_.next_deadline()});
+  if (!asks_seeds(tries_)) next = std::min(next, seed_watch_.next_deadline());
   for (const JoinTry& attempt : tries_) {
     next = std::min(next, attempt.stage_ends);
     for (const JoinSeed& seed : attempt.seeds) next = std::min(next, seed.next_at);
