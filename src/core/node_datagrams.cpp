@@ -180,6 +180,13 @@ void Node::State::on_answered(const SentPing& ping, const LifeId& sender) {
 }
 
 void Node::State::handle(const wire::PingRequest& request, const Address& from, const LifeId&) {
+  // A report could prove the death of a member that has left, before the asker hears that it has.
+  const auto target = context.table.find(request.target);
+  const bool has_left = target && context.table.at(*target).state == wire::State::left;
+  if (has_left && context.config.profile == Profile::rollcall) {
+    outbox_.send_record(from, compose_update(context.table.at(*target)));
+    return;
+  }
   helper_desk_.on_request(from, request);
 }
 
