@@ -78,8 +78,9 @@ TEST_F(AgreementTest, WithoutAQuorumReadsGoOnAndWritesAreRefusedWithTheReason) {
 
 TEST_P(EitherEngineTest, EverybodyKilledAndStartedAgainHasWhatWasAnswered) {
   const Agents agents = start_voters(3);
-  for (const std::string& id : {client_a, client_b, client_c})
+  for (const std::string& id : {client_a, client_b, client_c}) {
     ASSERT_TRUE(is_done(join(*agents[1], "kept", id)));
+  }
   const Json before = group(*agents[1], "kept", "linearizable");
   const Json status = agreement(*agents[0]);
   const std::uint64_t view = view_number(*agents[0]);

@@ -89,8 +89,9 @@ TEST(LogTiming, VotersDoNotAwaitAnHeirThatDiedAsACandidate) {
   std::size_t heir = 0;
   const auto has_asked = [&] {
     for (heir = 1; heir < 5; ++heir) {
-      if (script.world.log(heir)->replica().raft()->role() != consensus::raft::Role::candidate)
+      if (script.world.log(heir)->replica().raft()->role() != consensus::raft::Role::candidate) {
         continue;
+      }
       return script.status(heir % 4 + 1).term > term;
     }
     return false;

@@ -46,8 +46,9 @@ Founding Bootstrap::progress() const {
   if (log_.raft() == nullptr || config.never_votes) return Founding::cannot_vote;
   const Peer* const own = context_.peer(config.self);
   if (own == nullptr) return Founding::joining;
-  if ((own->is_cut_off || own->lacks_seeds) && config.waits_for_seeds)
+  if ((own->is_cut_off || own->lacks_seeds) && config.waits_for_seeds) {
     return Founding::seeds_silent;
+  }
   return has_listened() ? Founding::asking : Founding::listening;
 }
 

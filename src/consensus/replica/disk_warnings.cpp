@@ -11,8 +11,9 @@ void DiskWarnings::tick() {
   next_look_ = context_.now + context_.config.timing.heartbeat_interval();
   look_at_followers();
   const auto since = log_.raft()->storing_since();
-  if (!since || context_.now < std::max(*since + Timing::store_time_max, next_hang_warning_))
+  if (!since || context_.now < std::max(*since + Timing::store_time_max, next_hang_warning_)) {
     return;
+  }
   next_hang_warning_ = context_.now + Timing::warning_interval;
   context_.add(Warn{to_text(Reason{Reason::Kind::disk_hangs})});
 }

@@ -36,8 +36,9 @@ std::vector<const Peer*> in_order_of(std::string_view member, std::vector<const 
 Instant Fetcher::needed_from() const {
   if (!log_.participates()) return context_.now;
   const Timing& timing = context_.config.timing;
-  if (const auto since = leader_.core_leaderless_since())
+  if (const auto since = leader_.core_leaderless_since()) {
     return *since + timing.leaderless_fetch_after();
+  }
   // With a long election timeout, the core gives a silent leader up too late for this.
   if (log_.leads() || timing.election_timeout == timing.contact_window()) return never;
   return log_.raft()->vouched_at() + Timing::fetch_overdue;

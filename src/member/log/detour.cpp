@@ -67,8 +67,9 @@ Detour::Verdict Detour::on_relay(const std::string& from, consensus::Relay relay
         consensus::Relay{.member = from, .is_passed_on = true, .frame = std::move(relay.frame)}};
   }
   if (!is_request && from != source_) return {};
-  if (is_request)
+  if (is_request) {
     path->second = {.cut_until = now + consensus::Timing::detour_lifetime, .asks_through = from};
+  }
   return Arrived{path->first, std::move(*frame)};
 }
 

@@ -73,8 +73,9 @@ Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
   std::array complaint{current.trouble, current.unready, current.voters_lack};
   const bool is_new = complaint != complaint_;
   complaint_ = std::move(complaint);
-  if (has_told_caught_up_ && complaint_ == decltype(complaint_)())
+  if (has_told_caught_up_ && complaint_ == decltype(complaint_)()) {
     return rest_interval + idle_slack;
+  }
   const Duration longest =
       !current.voters_lack ? rest_interval : consensus::Timing::voter_search_interval;
   refresh_ = is_new ? refresh_interval : std::min(2 * refresh_, longest);

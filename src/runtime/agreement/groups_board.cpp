@@ -14,8 +14,9 @@ namespace {
 /// A copy that was up to date stays so until the next status is overdue, as after a pause.
 std::optional<Duration> staleness(Duration published, Duration since) {
   if (published >= stale_forever) return std::nullopt;
-  if (published <= Duration::zero() && since < consensus::Timing::stale_max)
+  if (published <= Duration::zero() && since < consensus::Timing::stale_max) {
     return Duration::zero();
+  }
   return published + since;
 }
 

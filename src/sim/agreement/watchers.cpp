@@ -19,8 +19,9 @@ void Watchers::come_and_go() {
     if (watcher.at || watcher.opening_at) continue;
     const std::size_t member = prng_.below(world_.size());
     if (world_.log(member) == nullptr || world_.is_paused(member)) continue;
-    if (world_.log(member)->front().is_open())
+    if (world_.log(member)->front().is_open()) {
       open(watcher, world_.run(member), Consistency::local);
+    }
   }
 }
 
