@@ -299,6 +299,9 @@ Instant Agreement::next_deadline() const {
 Instant Agreement::writes_wait_since() const {
   return state_->writes_wait_since();
 }
+Instant Agreement::stopped_at() const {
+  return state_->stopped_at();
+}
 std::size_t Agreement::leases() const {
   return state_->leases();
 }

@@ -12,7 +12,7 @@
 namespace rollcall::consensus {
 
 void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
-  if (has_stopped_ || committed.index <= applied_) return;
+  if (has_stopped() || committed.index <= applied_) return;
   if (committed.term < registry_.term() || committed.index <= registry_.index()) {
     return stop(
         "Entry " + std::to_string(committed.index) +
@@ -49,7 +49,7 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
 }
 
 void Agreement::State::on(Restored& restored, AgreementEffects& effects) {
-  if (has_stopped_ || restored.index <= applied_) return;
+  if (has_stopped() || restored.index <= applied_) return;
   auto next = registry::Registry::restore(restored.snapshot, cluster_);
   if (!next) {
     return stop(
@@ -90,14 +90,14 @@ void Agreement::State::on(const Ended&, AgreementEffects& effects) {
 
 /// Nothing may be decided upon a registry that is behind.
 void Agreement::State::stop(std::string why, AgreementEffects& effects) {
-  has_stopped_ = true;
+  stopped_at_ = std::min(stopped_at_, now_);
   trouble_ = std::move(why);
   end_duties();
   heartbeats_.on_leadership(evictions_.keeper(), at(effects));
 }
 
 void Agreement::State::on(const ReadReady& ready, AgreementEffects& effects) {
-  if (has_stopped_) {
+  if (has_stopped()) {
     return on(ReadFailed{.token = ready.token, .why = LogRefusal::no_leader}, effects);
   }
   if (owner_of(ready.token) == ReadOwner::reads) {

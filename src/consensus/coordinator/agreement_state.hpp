@@ -58,6 +58,7 @@ class Agreement::State {
   void set_now(Instant now);
   [[nodiscard]] const registry::Registry& registry() const { return registry_; }
   [[nodiscard]] Instant writes_wait_since() const { return requests_.waiting_since(); }
+  [[nodiscard]] Instant stopped_at() const { return stopped_at_; }
   [[nodiscard]] std::size_t leases() const { return evictions_.keeper().size(); }
   [[nodiscard]] const Leadership& leadership() const { return leadership_; }
   [[nodiscard]] std::string trouble() const;
@@ -65,7 +66,8 @@ class Agreement::State {
   void check_invariants() const;
 
  private:
-  [[nodiscard]] bool leads() const { return leadership_.is_leading && !has_stopped_; }
+  [[nodiscard]] bool has_stopped() const { return stopped_at_ != never; }
+  [[nodiscard]] bool leads() const { return leadership_.is_leading && !has_stopped(); }
   Moment at(AgreementEffects& effects) const {
     const Peer* const leader = picture_.peer(leadership_.leader);
     return {.now = now_,
@@ -95,8 +97,8 @@ class Agreement::State {
   std::uint64_t applied_ = 0;
   Leadership leadership_;
   bool has_first_view_ = false;
-  bool has_stopped_ = false;  // nothing is applied any more
-  std::string trouble_;       // why it has stopped
+  Instant stopped_at_ = never;  // nothing has been applied since
+  std::string trouble_;         // why it has stopped
   std::optional<Life> told_;
 
   Requests requests_;

@@ -15,8 +15,7 @@ bool proves_catching_up(const consensus::Agreement& agreement,
     return read->result.has_value();
   }
   if (const auto* const news = std::get_if<consensus::LeaderNews>(&effect)) {
-    // It may have stopped applying halfway. If its trouble is another, the read decides.
-    return news->leadership.is_leading && agreement.trouble().empty();
+    return news->leadership.is_leading && agreement.stopped_at() == never;
   }
   const auto* const write = std::get_if<consensus::Answered>(&effect);
   if (write == nullptr || !write->result) return false;
@@ -138,6 +137,11 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   if (const std::string trouble = agreement_->trouble(); !trouble.empty()) {
     of_log.trouble = {Kind::engine_error,
                       of_log.trouble ? to_text(of_log.trouble) + "; " + trouble : trouble};
+  }
+  // The log goes on, and knows nothing of a registry that has stopped.
+  if (const Instant stopped = agreement_->stopped_at(); stopped != never) {
+    of_log.stale_for = std::max(of_log.stale_for, now - stopped);
+    of_log.unready = of_log.trouble;
   }
   return of_log;
 }

@@ -70,6 +70,17 @@ TEST_F(AgreementFrontTest, ALeaderWhoseReplayHasStoppedAnswersNothing) {
   EXPECT_FALSE(front_.is_open());
 }
 
+TEST_F(AgreementFrontTest, AMemberThatHasStoppedApplyingIsNotReadyAndGrowsStale) {
+  hear_leader();
+  confirm_read();
+
+  give(consensus::Restored{.term = 1, .index = 9, .snapshot = {}});
+
+  const auto status = front_.status(of_log_, Instant() + std::chrono::seconds(5));
+  EXPECT_TRUE(to_text(status.unready).contains("stopped following"));
+  EXPECT_EQ(status.stale_for, std::chrono::seconds(5));
+}
+
 TEST_F(AgreementFrontTest, AForkWithdrawsReadsAndTheLeader) {
   hear_leader();
   confirm_read();

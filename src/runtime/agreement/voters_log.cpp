@@ -256,6 +256,7 @@ bool VotersLogImpl::is_known(const LogEvent& event) {
 /// What follows waits until it is read.
 void VotersLogImpl::give_up(const raft::SnapshotMeta& snapshot) {
   is_reading_ = true;
+  held_since_ = std::min(held_since_, current_instant());
   disk_->read(snapshot, [this, snapshot](std::expected<ByteVector, Error> data) {
     on_snapshot_read(snapshot, std::move(data));
   });
@@ -271,6 +272,7 @@ void VotersLogImpl::on_snapshot_read(const raft::SnapshotMeta& snapshot,
   }
   if (data->empty()) return read_again(snapshot, read_next_after);
   is_reading_ = false;
+  held_since_ = never;
   reads_failed_ = 0;
   read_trouble_.clear();
   LogEvent event = consensus::Restored{.term = raft::number(snapshot.last.term),
@@ -329,6 +331,13 @@ consensus::LogStatus VotersLogImpl::status() const {
   if (disk_ && !status.unready && !disk_->removed().empty()) {
     status.unready = {disk_error, disk_->removed()};
   }
+  if (held_since_ != never) {
+    status.stale_for = std::max(status.stale_for, current_instant() - held_since_);
+    if (!status.unready && status.stale_for >= consensus::Timing::stale_max) {
+      status.unready = {consensus::Reason::Kind::not_caught_up};
+    }
+  }
+  if (follows_no_more_) status.unready = status.trouble;
   status.given_up = given_up_;
   return status;
 }

@@ -119,6 +119,7 @@ class VotersLogImpl final : public VotersLog {
   std::size_t reads_failed_ = 0;
   std::string read_trouble_;      // why it cannot be read
   bool follows_no_more_ = false;  // for that
+  Instant held_since_ = never;    // newer entries have waited for the snapshot since then
   std::uint64_t told_ = 0;        // the host has all up to that index
   std::vector<std::string> warnings_;
 

@@ -91,6 +91,8 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCann
 
   EXPECT_TRUE(std::holds_alternative<consensus::ProposalRefused>(back.refusals.front()));
   EXPECT_NE(to_text(back.engine().status().trouble).find("stopped following"), std::string::npos);
+  EXPECT_TRUE(to_text(back.engine().status().unready).contains("stopped following"));
+  EXPECT_GT(back.engine().status().stale_for, 0ms);
   EXPECT_NE(back.warnings.back().find("the disk says no"), std::string::npos);
   EXPECT_FALSE(back.is_leading()) << "by a registry that it has not";
   EXPECT_EQ(back.committed + back.restored, 0U);
