@@ -156,8 +156,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
   /// Empty if the copy is not known to have been up to date.
   [[nodiscard]] std::optional<Duration> stale_for() const;
-  /// Why nothing can be decided now; empty: it can.
-  [[nodiscard]] std::string trouble() const { return to_text(status().trouble); }
+  /// Why nothing can be decided now, if that is so.
+  [[nodiscard]] consensus::Reason trouble() const { return status().trouble; }
   /// For work in slices: comes back when others have had their turn.
   void run_later(std::function<void()> slice);
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }

@@ -352,15 +352,18 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
             "id"});
 }
 
-Error to_error(consensus::RequestFailure failure, const std::string& trouble) {
+Error to_error(consensus::RequestFailure failure, const consensus::Reason& reason) {
+  using Kind = consensus::Reason::Kind;
+  const std::string trouble = to_text(reason);
   const std::string why = trouble.empty() ? "" : ": " + trouble;
   switch (failure) {
     case consensus::RequestFailure::no_leader:
-      // In these two cases, there are no voters yet that could be missing.
-      if (trouble.starts_with("no Raft log was created")) {
+      // In these cases, there are no voters yet that could be missing.
+      if (reason.kind == Kind::no_founder || reason.kind == Kind::too_few_founders ||
+          reason.kind == Kind::seeds_silent) {
         return {ErrorCode::no_quorum, "not saved: " + trouble, {}};
       }
-      if (trouble.starts_with("the cluster is still starting")) {
+      if (reason.kind == Kind::listens_before_founding) {
         return {ErrorCode::no_quorum, "not saved: the cluster is still starting; try again", {}};
       }
       return {ErrorCode::no_quorum,

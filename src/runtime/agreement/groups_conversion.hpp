@@ -53,7 +53,7 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
                                                const registry::MemberName& holder);
 
 /// Why a request was not done. `trouble`: LogStatus's, or empty.
-Error to_error(consensus::RequestFailure failure, const std::string& trouble);
+Error to_error(consensus::RequestFailure failure, const consensus::Reason& reason);
 Error unknown_group(const std::string& group);
 Error unknown_client(const std::string& group, const std::string& id);
 

@@ -130,7 +130,8 @@ TEST_F(GroupsConversionTest, AnOutcomeSaysWhatBecameOfTheRequest) {
 TEST_F(GroupsConversionTest, WhereItCannotBeDoneTheReasonIsGiven) {
   using consensus::RequestFailure;
 
-  const Error refused = to_error(RequestFailure::no_leader, "two of three voters are missing");
+  const Error refused = to_error(RequestFailure::no_leader, {consensus::Reason::Kind::engine_error,
+                                                             "two of three voters are missing"});
 
   EXPECT_EQ(refused.code, ErrorCode::no_quorum);
   EXPECT_NE(refused.message.find("two of three voters are missing"), std::string::npos);
@@ -146,8 +147,10 @@ TEST_F(GroupsConversionTest, ATimeoutSaysThatTheOutcomeIsUnknownAndThenWhy) {
       "the current state";
 
   EXPECT_EQ(to_error(consensus::RequestFailure::timeout, {}).message, unknown);
-  EXPECT_EQ(to_error(consensus::RequestFailure::timeout, disk).message,
-            unknown + ". Cause: " + disk);
+  EXPECT_EQ(
+      to_error(consensus::RequestFailure::timeout, {consensus::Reason::Kind::disk_error, disk})
+          .message,
+      unknown + ". Cause: " + disk);
 }
 
 }  // namespace

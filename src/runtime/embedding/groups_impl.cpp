@@ -112,7 +112,7 @@ void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
 
 Error closed_gate_error(const AgreementLoop& loop) {
   if (loop.is_stopped()) return closed_error();
-  const std::string trouble = loop.trouble();
+  const std::string trouble = to_text(loop.trouble());
   if (loop.read_gate().has_caught_up() && !trouble.empty()) return {ErrorCode::no_quorum, trouble};
   return {ErrorCode::no_quorum, "this member has not caught up with the replicated log yet" +
                                     (trouble.empty() ? "" : ": " + trouble)};
