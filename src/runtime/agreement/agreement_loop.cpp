@@ -160,7 +160,7 @@ void AgreementLoop::run_jobs() {
     std::swap(jobs, jobs_);
   }
   if (jobs.empty()) return;
-  if (!is_stopped_ && !has_told_caught_up_) publish(current_instant());
+  if (!is_stopped_ && !pacer_.has_published_open()) publish(current_instant());
   for (const Job& job : jobs) job(is_stopped_ ? Standing::closed : Standing::open);
 }
 
@@ -228,7 +228,7 @@ void AgreementLoop::prepare_to_leave(consensus::Departure departure,
 }
 
 void AgreementLoop::tell_leavers() {
-  published_ = Instant{};
+  pacer_.hurry();
   if (!fail_stop().error()) publish(current_instant());  // whether its vote was taken over
   for (const auto& done : std::exchange(leavers_, {})) done();
 }
@@ -270,7 +270,7 @@ void AgreementLoop::take_round() {
 }
 
 void AgreementLoop::arm_timer() {
-  const Instant deadline = std::min(agreement_.next_deadline(), publish_due_);
+  const Instant deadline = std::min(agreement_.next_deadline(), pacer_.due());
   // Firing early is harmless, and costs less than to set the timer anew, unless it is a wake-up
   // more.
   if (armed_for_ <= deadline && deadline - armed_for_ < early_max) return;

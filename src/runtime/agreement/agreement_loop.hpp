@@ -31,6 +31,7 @@
 #include "member/log/agreement_front.hpp"
 #include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
+#include "member/log/status_pacer.hpp"
 #include "runtime/agreement/agreement_news.hpp"
 #include "runtime/agreement/client_checks.hpp"
 #include "runtime/agreement/groups_board.hpp"
@@ -81,13 +82,6 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   static constexpr std::size_t jobs_max = 65'536;
   /// So often agreement and engine go on in one turn; streams and timers come before the rest.
   static constexpr int rounds_max = 16;
-  /// Readers see the status at most so often, and what the log engine does by itself this late.
-  static constexpr Duration publish_interval = std::chrono::milliseconds(50);
-  static constexpr Duration refresh_interval = std::chrono::milliseconds(250);
-  /// The same while all is well: an agent at rest is to sleep.
-  static constexpr Duration rest_interval = std::chrono::seconds(1);
-  /// Added while the log is idle, so that its next heartbeat or reply comes before the timer.
-  static constexpr Duration idle_slack = std::chrono::milliseconds(100);
 
   explicit AgreementLoop(const AgreementSetup& setup);
   ~AgreementLoop();
@@ -220,9 +214,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void announce(const member::AgreementFront::News& news);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
-  [[nodiscard]] Duration refresh_after(const consensus::LogStatus& current);
   void publish_standing(const consensus::LogId& log);
-  void look_for_voters(const consensus::LogStatus& current, Instant now);
 
   void perform(consensus::ProposeToLog& effect);
   void perform(consensus::ReadFromLog& effect);
@@ -283,13 +275,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   consensus::Departure departure_ = consensus::Departure::stop;
 
   std::optional<LogEngine::Standing> standing_;  // as the others were told
-  Instant published_{};
-  Instant publish_due_{};
-  Duration refresh_ = refresh_interval;
-  std::array<consensus::Reason, 3> complaint_;
-  bool is_idle_ = false;             // the agreement has had no input since the last publish()
-  bool has_told_caught_up_ = false;  // what was published last says so
-  Instant looked_{};
+  member::StatusPacer pacer_;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
 
@@ -301,7 +287,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 template <class Input>
 void AgreementLoop::drive(Input input) {
   if (is_stopped_) return;
-  is_idle_ = false;
+  pacer_.on_input();
   const Instant now = current_instant();
   input(now);
   note_changes(now);

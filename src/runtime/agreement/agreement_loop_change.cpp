@@ -126,7 +126,7 @@ void AgreementLoop::open_next_log() {
   engine_->start();
   engine_->on_peers(peers_);
   if (!leavers_.empty()) leave_with_engine(departure_);
-  published_ = Instant{};
+  pacer_.hurry();
   drive([this](Instant now) { agreement_.on_peers(peers_, now, effects_); });
 }
 

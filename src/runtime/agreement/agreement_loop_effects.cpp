@@ -67,53 +67,25 @@ std::optional<Duration> AgreementLoop::stale_for() const {
   return age < stale_forever ? std::optional(age) : std::nullopt;
 }
 
-/// What is wrong can be right again in a moment; the longer it lasts, the less often it is looked
-/// at.
-Duration AgreementLoop::refresh_after(const consensus::LogStatus& current) {
-  std::array complaint{current.trouble, current.unready, current.voters_lack};
-  const bool is_new = complaint != complaint_;
-  complaint_ = std::move(complaint);
-  if (has_told_caught_up_ && complaint_ == decltype(complaint_)()) {
-    return rest_interval + idle_slack;
-  }
-  const Duration longest =
-      !current.voters_lack ? rest_interval : consensus::Timing::voter_search_interval;
-  refresh_ = is_new ? refresh_interval : std::min(2 * refresh_, longest);
-  return refresh_;
-}
-
-/// That this member has caught up is told at once: readers already have what it caught up with, and
-/// would be told that it may be missing.
 void AgreementLoop::publish(Instant now) {
-  const bool catches_up = !has_told_caught_up_ && front_.is_open();
-  if (!catches_up && published_ != Instant{} && now - published_ < publish_interval) {
-    publish_due_ = published_ + publish_interval + (is_idle_ ? idle_slack : Duration());
-    return;
-  }
-  published_ = now;
-  is_idle_ = true;
+  if (!pacer_.on_turn(front_.is_open(), now)) return;
   consensus::LogStatus of_log = engine_->status();
   if (!is_between_logs_ && !is_stopped_) {
     front_.on_status(of_log);
     note_changes(now);
     if (!effects_.empty()) want_turn();
   }
-  has_told_caught_up_ = front_.is_open();
   consensus::LogStatus current = front_.status(std::move(of_log), now);
-  publish_due_ = now + refresh_after(current);
-  look_for_voters(current, now);
+  pacer_.on_published(current, front_.is_open(), agreement_.writes_wait_since(), now);
+  if (pacer_.take_voter_search(now)) {
+    std::vector<std::string> missed = member::missed_voters(current, peers_);
+    if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
+  }
   witness_.forget_ended(registry());
-  if (has_told_caught_up_) witness_.on_log(current.log);
+  if (front_.is_open()) witness_.on_log(current.log);
   const consensus::LogId log = current.log;
   board_.set_status(std::move(current), now);
   publish_standing(log);
-}
-
-void AgreementLoop::look_for_voters(const consensus::LogStatus& current, Instant now) {
-  if (now - looked_ < consensus::Timing::voter_search_interval) return;
-  looked_ = now;
-  std::vector<std::string> missed = member::missed_voters(current, peers_);
-  if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
 }
 
 void AgreementLoop::publish_standing(const consensus::LogId& log) {
@@ -167,7 +139,7 @@ void AgreementLoop::perform(consensus::Reset&) {
 
 /// Readers must not wait for who leads the log.
 void AgreementLoop::perform(consensus::LeaderNews&) {
-  published_ = Instant{};
+  pacer_.hurry();
 }
 
 void AgreementLoop::perform(consensus::BeginCheck& effect) {

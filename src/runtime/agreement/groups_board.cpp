@@ -6,21 +6,10 @@
 
 #include "base/ids.hpp"
 #include "io/system/clock.hpp"
+#include "member/log/status_pacer.hpp"
 #include "runtime/agreement/log_engine.hpp"
 
 namespace rollcall::runtime {
-namespace {
-
-/// A copy that was up to date stays so until the next status is overdue, as after a pause.
-std::optional<Duration> staleness(Duration published, Duration since) {
-  if (published >= stale_forever) return std::nullopt;
-  if (published <= Duration::zero() && since < consensus::Timing::stale_max) {
-    return Duration::zero();
-  }
-  return published + since;
-}
-
-}  // namespace
 
 std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
   std::shared_ptr<const ClusterLeader> leader;
@@ -33,7 +22,8 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
     leader = leader_;
     published = status_;
   }
-  const auto stale_for = staleness(published->status.stale_for, current_instant() - published->at);
+  const auto stale_for =
+      member::staleness(published->status.stale_for, current_instant() - published->at);
   const std::string trouble = to_text(published->status.trouble);
   if (leader && consensus::may_name_leader(stale_for.value_or(Duration::zero()))) return *leader;
   if (leader) {
@@ -80,7 +70,7 @@ AgreementStatus GroupsBoard::status() const {
           .applied = status.applied,
           .voters = status.voters,
           .learners = status.learners,
-          .stale_for = staleness(status.stale_for, current_instant() - published->at),
+          .stale_for = member::staleness(status.stale_for, current_instant() - published->at),
           .trouble = to_text(status.trouble),
           .voters_in_memory = status.voters_in_memory,
           .voters_wanted = status.voters_wanted,

@@ -30,7 +30,6 @@ LogProcess::LogProcess(Surroundings around, const Setup& setup, consensus::Repli
 
 void LogProcess::start() {
   settle();
-  check_status();
 }
 
 // --- One input, and all that follows from it ---------------------------------------------------
@@ -52,6 +51,7 @@ Fabric::Task LogProcess::later(Input input) const {
 
 template <class Call>
 void LogProcess::to_agreement(Call call) {
+  pacer_.on_input();
   consensus::AgreementEffects effects;
   call(local(), effects);
   front_.review(local(), effects);
@@ -60,6 +60,7 @@ void LogProcess::to_agreement(Call call) {
 
 void LogProcess::settle() {
   give_events();
+  if (pacer_.on_turn(front_.is_open(), local())) publish();
   replica_.check_invariants();
   agreement_.check_invariants();
   const member::Advertisement now = member::with_agreement(
@@ -94,7 +95,8 @@ void LogProcess::give_events() {
 }
 
 void LogProcess::arm_timer() {
-  const Instant due = std::min(replica_.next_deadline(), agreement_.next_deadline());
+  const Instant due =
+      std::min({replica_.next_deadline(), agreement_.next_deadline(), pacer_.due()});
   const Instant now = around_.world.now();
   const Instant at = due <= local() ? now : clock_.world_time(due);
   if (at >= timer_at_) return;
@@ -119,15 +121,23 @@ void LogProcess::on_timer() {
   });
 }
 
-void LogProcess::check_status() {
-  around_.world.after(consensus::Timing::voter_search_interval, later([this] { check_status(); }));
-  if (is_paused_) return;
-  give([this] {
-    to_agreement([this](auto now, auto&) { front_.on_status(replica_.status(now)); });
-  });
-  if (std::ranges::all_of(peers_, &consensus::Peer::is_live)) return;
-  std::vector<std::string> missed = member::missed_voters(status(), peers_);
-  if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
+void LogProcess::publish() {
+  const Instant now = local();
+  consensus::LogStatus of_log = replica_.status(now);
+  to_agreement([&](auto, auto&) { front_.on_status(of_log); });
+  published_ = front_.status(std::move(of_log), now);
+  published_at_ = now;
+  pacer_.on_published(published_, front_.is_open(), agreement_.writes_wait_since(), now);
+  if (pacer_.take_voter_search(now)) {
+    std::vector<std::string> missed = member::missed_voters(published_, peers_);
+    if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
+  }
+  if (!events_.empty()) settle();
+}
+
+bool LogProcess::names_leader() const {
+  const auto stale_for = member::staleness(published_.stale_for, local() - published_at_);
+  return front_.leader() && consensus::may_name_leader(stale_for.value_or(Duration::zero()));
 }
 
 // --- Inputs ------------------------------------------------------------------------------------

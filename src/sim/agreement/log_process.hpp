@@ -17,6 +17,7 @@
 #include "member/log/agreement_front.hpp"
 #include "member/log/detour.hpp"
 #include "member/log/log_rules.hpp"
+#include "member/log/status_pacer.hpp"
 #include "sim/agreement/disk.hpp"
 #include "sim/agreement/observer.hpp"
 #include "sim/world.hpp"
@@ -86,6 +87,10 @@ class LogProcess {
   [[nodiscard]] consensus::LogStatus status() const {
     return front_.status(replica_.status(local()), local());
   }
+  /// What /readyz and the other readers see, which can be older than status().
+  [[nodiscard]] const consensus::LogStatus& published() const { return published_; }
+  /// Whether readers are given the leader that front() has announced.
+  [[nodiscard]] bool names_leader() const;
   [[nodiscard]] const member::AgreementFront& front() const { return front_; }
   [[nodiscard]] const std::set<registry::LeaseName>& checks() const { return checks_; }
 
@@ -115,7 +120,7 @@ class LogProcess {
   void give_events();
   void arm_timer();
   void on_timer();
-  void check_status();
+  void publish();
   void broken(const std::string& what) const {
     around_.observers.tell(&Observer::on_broken, around_.run, what);
   }
@@ -143,7 +148,7 @@ class LogProcess {
   void perform(consensus::HeartbeatAnswered& answered);
   void perform(consensus::Changed& changed) const;
   void perform(consensus::Reset& reset);
-  static void perform(consensus::LeaderNews&) {}
+  void perform(consensus::LeaderNews&) { pacer_.hurry(); }
   void perform(consensus::BeginCheck& begin);
   void perform(consensus::EndCheck& end);
   void perform(consensus::BeginNewLife& begin) const;
@@ -158,6 +163,9 @@ class LogProcess {
   consensus::Replica replica_;
   consensus::Agreement agreement_;
   member::AgreementFront front_{agreement_, setup_.agreement.self};
+  member::StatusPacer pacer_;
+  consensus::LogStatus published_;
+  Instant published_at_{};
   /// The registry that snapshots are taken of.
   registry::Registry copy_;
   /// What the log has delivered and the agreement was not given yet.

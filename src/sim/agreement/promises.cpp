@@ -30,10 +30,10 @@ void Promises::look() {
     const bool answers = world_.log(member) != nullptr && !world_.is_paused(member);
     if (!answers || asked_[member].run != world_.run(member)) asked_[member] = {world_.run(member)};
     if (!answers) continue;
-    const consensus::LogStatus status = world_.log(member)->status();
+    const consensus::LogStatus status = world_.log(member)->published();
     checkers_.check_fork(member, status);
     look_at_readiness(member, status);
-    look_at_leader(member, status);
+    look_at_leader(member);
     look_at_lookups(member);
   }
 }
@@ -118,10 +118,10 @@ void Promises::probe(std::size_t member) {
                            checkers_.allowed(checkers_.bounds().commit), on_answer);
 }
 
-void Promises::look_at_leader(std::size_t member, const consensus::LogStatus& status) {
+void Promises::look_at_leader(std::size_t member) {
   const auto& named = world_.log(member)->front().leader();
   const registry::Member* const agreed = checkers_.reference().cluster().leader();
-  const bool names_one = named && consensus::may_name_leader(status.stale_for);
+  const bool names_one = named && world_.log(member)->names_leader();
   const bool is_old = names_one && (agreed == nullptr || agreed->spec.id != named->name);
   Instant& since = asked_[member].names_old_leader_since;
   track(since, is_old, world_.now());

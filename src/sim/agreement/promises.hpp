@@ -57,7 +57,7 @@ class Promises {
   [[nodiscard]] bool do_most_work(const std::vector<std::string>& voters) const;
   [[nodiscard]] bool hears_another(std::size_t member) const;
   void probe(std::size_t member);
-  void look_at_leader(std::size_t member, const consensus::LogStatus& status);
+  void look_at_leader(std::size_t member);
   void look_at_lookups(std::size_t member);
   void look_up(std::size_t member, std::size_t owner);
   /// Objects if `what` has been true of the member for longer than the bound.
