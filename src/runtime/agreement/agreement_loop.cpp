@@ -123,6 +123,7 @@ void AgreementLoop::refuse_all() {
   refuse(results_);
   refuse(reads_);
   refuse(heartbeats_);
+  for (const auto& [deadline, done] : std::exchange(founders_, {})) done(engine_->founding());
   calls_.clear();  // those of a turn that an exception has ended
   tell_leavers();
 }

@@ -188,7 +188,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_round();
   void run_jobs();
   void take_peers();
-  void await_founding(Instant until, std::function<void(consensus::Founding)> done);
+  void answer_founders(Instant now);
   void take_frame(const std::string& from, consensus::Frame frame);
   void request_stop();
   void on_exception() noexcept;
@@ -271,6 +271,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Of users, in order; made at the end of a turn.
   std::deque<std::function<void()>> calls_;
   std::vector<AgreementNews> news_;
+  std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;
   std::vector<std::function<void()>> leavers_;
   consensus::Departure departure_ = consensus::Departure::stop;
 

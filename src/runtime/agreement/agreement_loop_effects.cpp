@@ -86,6 +86,7 @@ void AgreementLoop::publish(Instant now) {
   const consensus::LogId log = current.log;
   board_.set_status(std::move(current), now);
   publish_standing(log);
+  answer_founders(now);
 }
 
 void AgreementLoop::publish_standing(const consensus::LogId& log) {
