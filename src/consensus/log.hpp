@@ -123,6 +123,7 @@ struct LogStatus {
   std::vector<std::string> voters_without_data = {};
   /// The wanted number of voters, as set in the log; 0 if this member does not know it.
   std::size_t voters_wanted = 0;
+  bool is_voter_count_pending = false;  // voters_wanted is not known to be committed
   /// For how long it has not been known to be up to date; zero while it is. `never` less start:
   /// it never was.
   Duration stale_for{};

@@ -31,6 +31,17 @@ class LogTest : public testing::Test, protected LogScript {
     start();
     ASSERT_TRUE(soon([&] { return voters() == Members{0} && status(0).learners.size() == 1; }));
   }
+  /// Returns why the request has failed, if it has.
+  std::optional<consensus::RequestFailure> set_voters(std::size_t member, std::uint8_t wanted) {
+    std::optional<consensus::RequestFailure> failure;
+    bool is_answered = false;
+    world.log(member)->set_voters(wanted, 5s, [&](const auto& result) {
+      is_answered = true;
+      if (!result) failure = result.error();
+    });
+    EXPECT_TRUE(soon([&] { return is_answered; }, 6s));
+    return failure;
+  }
   bool gets_leader(Duration limit) {
     return soon([this] { return world.leader().has_value(); }, limit);
   }
@@ -210,10 +221,25 @@ TEST_F(LogTest, AnOperatorSaysHowManyVote) {
   ASSERT_TRUE(converges());
 
   for (const std::uint8_t wanted : std::initializer_list<std::uint8_t>{5, 1, 3}) {
-    world.log(3)->want_voters(wanted);
+    EXPECT_EQ(set_voters(3, wanted), std::nullopt);
     EXPECT_TRUE(
         soon([&] { return voters().size() == wanted && status(3).voters_wanted == wanted; }, 10s));
   }
+}
+
+TEST_F(LogTest, AMemberThatIsCutOffDoesNotConfirmItsOldNumberOfVoters) {
+  three_voters(1);
+  world.partition({3});
+  ASSERT_EQ(set_voters(0, 5), std::nullopt);
+
+  EXPECT_EQ(set_voters(3, 3), consensus::RequestFailure::no_leader);
+}
+
+TEST_F(LogTest, ANumberOfVotersThatIsNotCommittedHasAnUnknownOutcome) {
+  three_voters();
+  world.set_disk_delay(1h);
+
+  EXPECT_EQ(set_voters(world.leader().value(), 5), consensus::RequestFailure::timeout);
 }
 
 TEST_F(LogTest, AfterACrashOfTheLeaderAnotherLeadsWithoutAnElectionTimeout) {

@@ -201,6 +201,9 @@ const Entry& Raft::entry(Index index) const {
 const std::optional<SnapshotMeta>& Raft::snapshot() const {
   return state_->snapshot;
 }
+const Membership& Raft::committed_membership() const {
+  return state_->committed_membership();
+}
 const Membership& Raft::membership() const {
   return state_->membership();
 }

@@ -191,6 +191,8 @@ class Raft {
   [[nodiscard]] const std::optional<SnapshotMeta>& snapshot() const;
   /// In force: the last one in the log, committed or not.
   [[nodiscard]] const Membership& membership() const;
+  /// The last one that was applied.
+  [[nodiscard]] const Membership& committed_membership() const;
   [[nodiscard]] const HardState& stored_hard() const;
   /// Whether the disk refused the last store.
   [[nodiscard]] bool store_failing() const;

@@ -63,6 +63,9 @@ class Raft::State {
   bool store_failing = false;
 
   [[nodiscard]] const Membership& membership() const { return memberships_.back().membership; }
+  [[nodiscard]] const Membership& committed_membership() const {
+    return memberships_.front().membership;
+  }
   [[nodiscard]] bool is_new() const;
   [[nodiscard]] Instant vouched_at() const;
   [[nodiscard]] std::optional<Instant> storing_since() const {

@@ -88,7 +88,8 @@ FetchReply FetchServer::reply_to(const Fetch& fetch) const {
     return reply;
   }
   const raft::Raft& raft = *log_.raft();
-  reply.voters_wanted = raft.membership().wanted;
+  const std::uint8_t wanted = raft.membership().wanted;
+  reply.voters_wanted = wanted == raft.committed_membership().wanted ? wanted : 0;
   for (const raft::VoterId voter : raft.membership().voters) {
     const std::string_view name = log_.name_of(voter);
     if (!name.empty()) reply.voters.emplace_back(name);

@@ -70,6 +70,7 @@ LogStatus StatusReporter::status(Instant now) const {
   const raft::Raft& raft = *log_.raft();
   status.commit = std::max(status.commit, raft::number(raft.commit()));
   status.voters_wanted = raft.membership().wanted;
+  status.is_voter_count_pending = status.voters_wanted != raft.committed_membership().wanted;
   status.is_still_needed = autopilot_.is_still_needed();
   if (log_.leads()) status.stuck_learners = autopilot_.stuck_learners();
   status.snapshots_taken = raft.counters().snapshots_taken;

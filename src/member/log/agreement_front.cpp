@@ -42,9 +42,18 @@ void AgreementFront::on_peers(const consensus::Peers& peers) {
   own_life_ = self == peers.end() ? LifeId{} : self->life.id;
 }
 
-void AgreementFront::on_status(const consensus::LogStatus& of_log) {
+std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus& of_log,
+                                                      Instant now,
+                                                      consensus::AgreementEffects& effects) {
   gate_.on_status(of_log);
   is_log_current_ = of_log.stale_for < stale_forever;
+  return voter_counts_.on_status(of_log, now, effects);
+}
+
+void AgreementFront::set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until,
+                                Instant now, consensus::AgreementEffects& effects) {
+  voter_counts_.start(token, wanted, until);
+  agreement_->read(token, until, now, effects);
 }
 
 void AgreementFront::remove(consensus::RequestToken token, const consensus::Removal& removal,
@@ -88,7 +97,9 @@ void AgreementFront::ask_for_proof(const Removals::Step& step) {
 
 bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Removals::Step& step) {
   if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
-    if (read->token != proof_) return removals_.consume(*read, step);
+    if (read->token != proof_) {
+      return removals_.consume(*read, step) || voter_counts_.consume(*read);
+    }
     proof_.reset();
     return true;
   }

@@ -8,12 +8,13 @@
 #include "consensus/coordinator/agreement.hpp"
 #include "member/log/read_gate.hpp"
 #include "member/log/removals.hpp"
+#include "member/log/voter_count_requests.hpp"
 #include "rollcall/groups.hpp"
 
 namespace rollcall::member {
 
 /// The decisions between an Agreement and its users: when they may read, which leader and status
-/// they see, and how a removal is repeated. The agreement thread and the simulator both drive it.
+/// they see, and how requests are repeated. The agreement thread and the simulator both drive it.
 ///
 /// Order:   review() follows every input of the agreement or of this class, before any of that
 ///          input's effects is performed. A new Agreement needs a new front.
@@ -38,8 +39,13 @@ class AgreementFront {
   consensus::RequestToken next_token() { return consensus::RequestToken{++last_token_}; }
 
   void on_peers(const consensus::Peers& peers);
-  /// Takes the status of the log engine, at least about once a second.
-  void on_status(const consensus::LogStatus& of_log);
+  /// Takes the status of the log engine, as often as StatusPacer says. If it returns a number of
+  /// voters, the driver asks the engine for that number, and expects a change of the status.
+  std::optional<std::uint8_t> on_status(const consensus::LogStatus& of_log, Instant now,
+                                        consensus::AgreementEffects& effects);
+  /// Its answer is one consensus::ReadAnswered.
+  void set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until, Instant now,
+                  consensus::AgreementEffects& effects);
   /// Its answer is one consensus::Answered.
   void remove(consensus::RequestToken token, const consensus::Removal& removal, Instant until,
               Instant now, consensus::AgreementEffects& effects);
@@ -73,6 +79,7 @@ class AgreementFront {
   std::uint64_t last_token_ = 0;
   ReadGate gate_;
   Removals removals_;
+  VoterCountRequests voter_counts_;
   std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate
   bool is_log_current_ = false;                   // by the engine's own account
   std::optional<ClusterLeader> leader_;

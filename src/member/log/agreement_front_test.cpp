@@ -14,7 +14,7 @@ class AgreementFrontTest : public testing::Test {
     registry::MemberSpec leader;
     leader.id = "db2";
     leader.life.id = {.high = 2, .low = 2};
-    front_.on_status(of_log_);
+    front_.on_status(of_log_, {}, effects_);
     commit({{}, registry::ChangeCluster{.removed = {}, .joined = {leader}}});
   }
 
@@ -86,7 +86,7 @@ TEST_F(AgreementFrontTest, AForkWithdrawsReadsAndTheLeader) {
   confirm_read();
 
   of_log_.fork = {consensus::Reason::Kind::second_leader};
-  front_.on_status(of_log_);
+  front_.on_status(of_log_, {}, effects_);
   const auto news = front_.review({}, effects_);
 
   EXPECT_TRUE(news.must_read_again && news.has_new_leader);

@@ -400,20 +400,10 @@ void AgreementLoop::heartbeat(registry::MemberName holder, Duration timeout, OnH
   });
 }
 
-/// The word may be lost with a leader: it is said again until the log has it.
-void AgreementLoop::want_voters(std::uint8_t wanted, Instant until,
-                                std::function<void(bool)> done) {
-  constexpr Duration again_after = std::chrono::milliseconds(100);
-  const bool is_so = engine_->status().voters_wanted == wanted;
-  if (is_so || is_stopped_ || current_instant() >= until) return done(is_so);
-  engine_->want_voters(wanted);
-  const auto timer = std::make_shared<boost::asio::steady_timer>(room_->io, again_after);
-  timer->async_wait([timer, weak = weak_from_this(), wanted, until,
-                     done = std::move(done)](const boost::system::error_code&) mutable {
-    const auto self = weak.lock();
-    if (!self) return done(false);
-    self->want_voters(wanted, until, std::move(done));
-  });
+void AgreementLoop::set_voters(std::uint8_t wanted, Duration timeout, OnRead done) {
+  const consensus::RequestToken token = front_.next_token();
+  reads_.emplace(token, std::move(done));
+  drive([&](Instant now) { front_.set_voters(token, wanted, until(timeout, now), now, effects_); });
 }
 
 }  // namespace rollcall::runtime

@@ -135,9 +135,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   }
   void read(Duration timeout, OnRead done);
   void heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done);
-  /// Calls back when the log contains this number of voters; with false, if it did not within the
-  /// time.
-  void want_voters(std::uint8_t wanted, Instant until, std::function<void(bool)> done);
+  /// Calls back when this number of voters is committed.
+  void set_voters(std::uint8_t wanted, Duration timeout, OnRead done);
   /// Creates the Raft log. Calls back with the step at which the request is over, or has run out.
   void found(Instant until, std::function<void(consensus::Founding)> done);
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }

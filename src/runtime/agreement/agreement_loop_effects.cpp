@@ -70,8 +70,9 @@ std::optional<Duration> AgreementLoop::stale_for() const {
 void AgreementLoop::publish(Instant now) {
   if (!pacer_.on_turn(front_.is_open(), now)) return;
   consensus::LogStatus of_log = engine_->status();
+  std::optional<std::uint8_t> wanted;
   if (!is_between_logs_ && !is_stopped_) {
-    front_.on_status(of_log);
+    wanted = front_.on_status(of_log, now, effects_);
     note_changes(now);
     if (!effects_.empty()) want_turn();
   }
@@ -87,6 +88,9 @@ void AgreementLoop::publish(Instant now) {
   board_.set_status(std::move(current), now);
   publish_standing(log);
   answer_founders(now);
+  if (!wanted) return;
+  engine_->want_voters(*wanted);
+  pacer_.expect_change(now);
 }
 
 void AgreementLoop::publish_standing(const consensus::LogId& log) {

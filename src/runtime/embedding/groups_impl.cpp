@@ -336,11 +336,12 @@ void GroupsImpl::set_voters(std::size_t voters, Timeout timeout, Callback<void> 
                 "changes them",
                 "voters"}));
     }
-    loop.want_voters(static_cast<std::uint8_t>(voters), current_instant() + timeout,
-                     [&loop, answer = std::move(answer)](bool is_done) {
-                       if (is_done) return answer({});
-                       answer(std::unexpected(failure_error(loop, RequestFailure::no_leader)));
-                     });
+    loop.set_voters(
+        static_cast<std::uint8_t>(voters), timeout,
+        [&loop, answer = std::move(answer)](std::expected<void, RequestFailure> result) {
+          if (result) return answer({});
+          answer(std::unexpected(failure_error(loop, result.error())));
+        });
   });
 }
 

@@ -124,13 +124,18 @@ void LogProcess::on_timer() {
 void LogProcess::publish() {
   const Instant now = local();
   consensus::LogStatus of_log = replica_.status(now);
-  to_agreement([&](auto, auto&) { front_.on_status(of_log); });
+  std::optional<std::uint8_t> wanted;
+  to_agreement([&](auto, auto& effects) { wanted = front_.on_status(of_log, now, effects); });
   published_ = front_.status(std::move(of_log), now);
   published_at_ = now;
   pacer_.on_published(published_, front_.is_open(), agreement_.writes_wait_since(), now);
   if (pacer_.take_voter_search(now)) {
     std::vector<std::string> missed = member::missed_voters(published_, peers_);
     if (!missed.empty()) around_.command(core::LookForCommand{std::move(missed)});
+  }
+  if (wanted) {
+    to_replica([&](auto, auto& effects) { replica_.want_voters(*wanted, now, effects); });
+    pacer_.expect_change(now);
   }
   if (!events_.empty()) settle();
 }
@@ -190,12 +195,6 @@ void LogProcess::prepare_to_leave(consensus::Departure departure) {
 void LogProcess::found(Duration timeout) {
   give([this, timeout] {
     to_replica([&](auto now, auto& effects) { replica_.found(now + timeout, now, effects); });
-  });
-}
-
-void LogProcess::want_voters(std::uint8_t wanted) {
-  give([this, wanted] {
-    to_replica([&](auto now, auto& effects) { replica_.want_voters(wanted, now, effects); });
   });
 }
 
@@ -259,6 +258,12 @@ void LogProcess::end_lease(const registry::MemberName& holder) {
 
 void LogProcess::read(Duration timeout, Answer<const registry::Registry*> answer) {
   ask(reads_, timeout, std::move(answer), [this](auto&&... all) { agreement_.read(all...); });
+}
+
+void LogProcess::set_voters(std::uint8_t wanted, Duration timeout,
+                            Answer<const registry::Registry*> answer) {
+  ask(reads_, timeout, std::move(answer),
+      [this, wanted](auto token, auto&&... rest) { front_.set_voters(token, wanted, rest...); });
 }
 
 void LogProcess::heartbeat(registry::MemberName member, Duration timeout,

@@ -66,7 +66,6 @@ class LogProcess {
   void on_frame(const std::string& from, consensus::Frame frame);
   void on_unreachable(const std::string& peer);
   void prepare_to_leave(consensus::Departure departure);
-  void want_voters(std::uint8_t wanted);
   /// As `rollcall bootstrap`. The replica's founding() tells what becomes of it.
   void found(Duration timeout);
   [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
@@ -78,6 +77,7 @@ class LogProcess {
   void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
   void end_lease(const registry::MemberName& holder);
   void read(Duration timeout, Answer<const registry::Registry*> answer);
+  void set_voters(std::uint8_t wanted, Duration timeout, Answer<const registry::Registry*> answer);
   void heartbeat(registry::MemberName member, Duration timeout, Answer<registry::Heartbeat> answer);
   void fail_check(const registry::LeaseName& lease);
 
