@@ -191,6 +191,7 @@ struct Peer {
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
   /// Only of this member itself: it has at least twice as many seeds as there are live members.
+  /// A member that is alone counts only if it is one of its seeds.
   bool lacks_seeds = false;
   /// Only of this member itself: many are joining, and its list may lack some for a while.
   bool awaits_members = false;

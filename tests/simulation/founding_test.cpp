@@ -100,6 +100,19 @@ TEST_P(Founders, WaitForSeedsThatAreOnlyStopped) {
   EXPECT_EQ(found_at(0), Founding::log_known);
 }
 
+TEST_P(Founders, WaitForTheirOnlySeedUnlessTheyAreThatSeed) {
+  for (int member = 0; member < 2; ++member) {
+    world.add({.begin_silence = 3s, .waits_for_seeds = true, .has_seeds = false, .seeds = {0}});
+  }
+  world.start(0);
+  ASSERT_EQ(found_at(0), Founding::founded);
+  world.crash(0);
+
+  world.start(1);
+
+  EXPECT_EQ(found_at(1), Founding::seeds_silent);
+}
+
 TEST_P(Founders, RefuseBesideARunningClusterThatTheyHaveForgotten) {
   start_all(6);
   ASSERT_EQ(found_at(0), Founding::founded);

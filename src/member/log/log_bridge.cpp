@@ -93,6 +93,10 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   follow_batches(has_batches);
   const bool is_cut_off = node.join_trouble().were_most_silent && node.members().live_count() <= 1;
   if (std::exchange(is_cut_off_, is_cut_off) != is_cut_off) are_peers_new_ = true;
+  const std::size_t live = node.members().live_count();
+  const std::size_t present = live > 1 || node.join_trouble().is_own_seed ? live : 0;
+  const bool lacks_seeds = node.seed_count() > 0 && 2 * present <= node.seed_count();
+  if (std::exchange(lacks_seeds_, lacks_seeds) != lacks_seeds) are_peers_new_ = true;
   if (!are_peers_new_) return;
   const Phase phase = node.phase();
   has_looked_ = has_looked_ || (phase != Phase::starting && phase != Phase::joining &&
@@ -122,7 +126,6 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   published_ = context_.now;
   due_ = never;
   are_peers_new_ = false;
-  const bool lacks_seeds = 2 * node.members().live_count() <= node.seed_count();
   consensus::Peers peers = peers_.list();
   for (consensus::Peer& peer : peers) {
     peer.is_cut_off = is_cut_off && peer.name == node.config().name;

@@ -36,6 +36,7 @@ class LogBridge final : public Extension {
   AgentPeers peers_;
   bool are_peers_new_ = false;
   bool is_cut_off_ = false;
+  bool lacks_seeds_ = false;
   /// It has joined, or has found nobody to join.
   bool has_looked_ = false;
   Instant published_{};
