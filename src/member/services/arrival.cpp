@@ -15,7 +15,7 @@ namespace {
 constexpr Duration arrival_look_interval = std::chrono::milliseconds(500);
 /// Where nothing shows whether more is to come.
 constexpr Duration listen_time = std::chrono::seconds(1);
-/// While most seeds are absent: time for two rounds of the search for them (core::SeedWatch).
+/// While seeds are absent: time for two rounds of the search for them (core::SeedWatch).
 constexpr Duration seed_search_time = std::chrono::milliseconds(2500);
 /// For saved peers that nobody else knows, and that do not answer.
 constexpr Duration silent_peer_time = std::chrono::seconds(3);
@@ -102,7 +102,9 @@ bool Arrival::has_heard_all() {
   // Those that answered first may be newcomers too.
   if (waited < listen_time && may_miss_a_seed()) return false;
   const bool misses_most = 2 * context_.members().live_count() <= origin_.seeds.size();
-  if (waited < seed_search_time && misses_most) return false;
+  // The cluster would list a seed that has failed or left, so this may be only a part of it.
+  const bool lacks_one = context_.members().size() < origin_.seeds.size();
+  if (waited < seed_search_time && (misses_most || lacks_one)) return false;
   if (context_.members().is_used(awaited_) && !has_heard(awaited_)) return false;
   return std::ranges::all_of(context_.members().slots(),
                              [this](core::Slot slot) { return has_heard(awaited_ = slot); });
