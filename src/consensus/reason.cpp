@@ -32,7 +32,10 @@ std::string quorum_advice(const Reason& reason) {
   }
   if (!reason.has_log) {
     return text +
-           "; start them, or if all are lost, keep this agent running and save its copy with "
+           (is_any(Absentee::Why::without_data)
+                ? "; run 'rollcall recover' on a voter that has its data"
+                : "; start them") +
+           ", or if all are lost, keep this agent running and save its copy with "
            "'rollcall backup --local FILE'";
   }
   return text +

@@ -214,6 +214,21 @@ TEST_F(LogTest, WhoComesBackWithoutItsDiskVotesAgainAtOnce) {
   }
 }
 
+TEST_F(LogTest, EveryMemberSaysWhichVotersHaveLostTheirData) {
+  three_voters(1);
+
+  world.restart(2, Directory::lost);
+  world.restart(1, Directory::lost);
+  world.run_for(20s);
+
+  for (std::size_t member = 0; member < world.size(); ++member) {
+    EXPECT_THAT(status(member).voters_without_data,
+                testing::UnorderedElementsAre(world.name(2), world.name(1)))
+        << member;
+    EXPECT_THAT(to_text(status(member).trouble), HasSubstr("rollcall recover"));
+  }
+}
+
 TEST_F(LogTest, AnOperatorSaysHowManyVote) {
   three_voters();
   start();

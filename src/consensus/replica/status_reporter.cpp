@@ -182,8 +182,10 @@ StatusReporter::Voters StatusReporter::known_voters() const {
   const auto note = [&](std::string name, std::string_view of, std::uint64_t id) {
     const Peer* known = of.empty() ? nullptr : context_.peer(of);
     const bool here = of == context_.config.self || (known != nullptr && known->is_live());
-    const bool is_another = here && known != nullptr && id != 0 && known->voter != 0 &&
-                            known->voter != id && of != context_.config.self;
+    // A member without a vote knows only the voters' names, and what each says that it stores.
+    const bool is_another = here && known != nullptr && known->voter != 0 &&
+                            (id == 0 ? known->log.is_nobody() && is_election_overdue()
+                                     : known->voter != id && of != context_.config.self);
     if (!here) voters.missing.push_back({name});
     // The last survivor cannot declare anybody failed.
     if (here && !is_another && known != nullptr && known->state == Peer::State::suspect &&
