@@ -5,6 +5,7 @@ import shutil
 import subprocess
 import sys
 import unittest
+import urllib.request
 
 import rollcall
 from rig import PATIENCE, PROGRAM, ROOT, Rig, eventually, new_host
@@ -35,6 +36,27 @@ class Founding(unittest.TestCase):
             command = self.rig.run(PROGRAM, "bootstrap", "--http", http)
             self.assertEqual(command.wait(), code, command.said())
             self.assertIn(text, command.said())
+
+    def test_a_backup_has_a_checksum_unless_an_older_command_may_ask(self):
+        http = self.agent("--begin-after", "0s")
+        self.assertEqual(self.rig.run(PROGRAM, "bootstrap", "--http", http).wait(), 0)
+        direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+        file = self.rig.directory / "cluster.backup"
+        self.assertEqual(self.rig.run(PROGRAM, "backup", file, "--http", http).wait(), 0)
+
+        def download(program):
+            direct.addheaders = [("User-Agent", program)]
+            with direct.open(f"http://{http}/v1/backup") as answer:
+                return answer.read()
+
+        for contents, code in ((file.read_bytes(), 1), (download("curl/7.88.1"), 1),
+                               (download("rollcall"), 0)):
+            file.write_bytes(contents)
+            self.assertEqual(self.rig.run(PROGRAM, "backup", "--show", file).wait(), 0)
+            damaged = bytearray(contents)
+            damaged[35] ^= 1  # in the id of the Raft log
+            file.write_bytes(damaged)
+            self.assertEqual(self.rig.run(PROGRAM, "backup", "--show", file).wait(), code)
 
     def test_a_client_is_told_why_nothing_was_founded(self):
         for flags, error, text in ((["--vote", "never"], rollcall.NotAllowed, "vote: never"),

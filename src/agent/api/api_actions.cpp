@@ -11,6 +11,7 @@
 #include "api/types/members.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
+#include "runtime/storage/backup.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -99,8 +100,12 @@ void get_backup(Call& call) {
   const Groups::Timeout timeout = call.timeout();
   const bool is_local = call.chooses("consistency", "linearizable", "local");
   if (call.is_refused) return;
-  const auto answer = [responder = call.responder](std::expected<std::string, Error> backup) {
+  // 'rollcall backup' of older releases refuses the checksum, and that of later ones adds it.
+  const bool is_command = call.request.header("user-agent") == "rollcall";
+  const auto answer = [responder = call.responder,
+                       is_command](std::expected<std::string, Error> backup) {
     if (!backup) return responder.respond(failure_response(backup.error()));
+    if (is_command) backup->resize(backup->size() - runtime::backup_checksum_bytes);
     responder.respond({.content_type = "application/octet-stream",
                        .body = std::make_shared<const std::string>(std::move(*backup))});
   };

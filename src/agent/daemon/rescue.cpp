@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
+#include "io/system/durable_file.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/agreement/stopped_log.hpp"
 #include "runtime/storage/backup.hpp"
@@ -37,7 +38,9 @@ std::expected<AgreedFacts, Error> save_backup(const std::filesystem::path& file,
     return std::unexpected(
         Error{ErrorCode::storage, "what the agent answered " + backup.error(), {}});
   }
-  if (auto written = runtime::write_backup(file, as_bytes(bytes)); !written) {
+  ByteVector contents(as_bytes(bytes).begin(), as_bytes(bytes).end());
+  if (!backup->has_checksum) runtime::append_backup_checksum(contents);
+  if (auto written = runtime::write_durably(file, contents); !written) {
     return std::unexpected(written.error());
   }
   return facts_of(backup->head, backup->registry);

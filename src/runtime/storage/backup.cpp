@@ -34,10 +34,15 @@ LifeId agreed_cluster_id(std::string_view cluster) {
   return {hash_bytes(cluster), hash_bytes(cluster, 1)};
 }
 
+void append_backup_checksum(ByteVector& bytes) {
+  const std::uint64_t checksum = hash_bytes(as_text(bytes));
+  ByteWriter<std::endian::big>(bytes).word(checksum);
+}
+
 ByteVector encode_backup(const BackupHead& head, const registry::Registry& registry) {
   const ByteVector snapshot = registry.snapshot();
   ByteVector bytes;
-  bytes.reserve(snapshot.size() + head_bytes_max);
+  bytes.reserve(head_bytes_max + snapshot.size() + backup_checksum_bytes);
   ByteWriter<std::endian::big> out(bytes);
   out.bytes(as_bytes(backup_magic));
   out.word(head.is_possibly_old ? local_backup_version : backup_version);
@@ -46,6 +51,7 @@ ByteVector encode_backup(const BackupHead& head, const registry::Registry& regis
   out.word(static_cast<std::uint64_t>(head.taken.count()));
   out.count(snapshot.size());
   out.bytes(snapshot);
+  append_backup_checksum(bytes);
   return bytes;
 }
 
@@ -68,7 +74,8 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
   const consensus::LogId log = in.life_id();
   const auto taken = static_cast<std::int64_t>(in.word<std::uint64_t>());
   const Bytes snapshot = in.bytes(in.word<std::uint32_t>());
-  if (in.left() == sizeof(std::uint64_t)) {
+  const bool has_checksum = in.left() == backup_checksum_bytes;
+  if (has_checksum) {
     const std::uint64_t checksum = hash_bytes(as_text(bytes.first(bytes.size() - in.left())));
     in.require(in.word<std::uint64_t>() == checksum);
   }
@@ -80,16 +87,8 @@ std::expected<Backup, std::string> decode_backup(Bytes bytes) {
                          .log = log,
                          .taken = std::chrono::seconds(taken),
                          .is_possibly_old = version == local_backup_version},
-                .registry = std::move(*registry)};
-}
-
-std::expected<void, Error> write_backup(const std::filesystem::path& file, Bytes encoded) {
-  ByteVector bytes;
-  bytes.reserve(encoded.size() + sizeof(std::uint64_t));
-  ByteWriter<std::endian::big> out(bytes);
-  out.bytes(encoded);
-  out.word(hash_bytes(as_text(encoded)));
-  return write_durably(file, bytes);
+                .registry = std::move(*registry),
+                .has_checksum = has_checksum};
 }
 
 std::expected<Backup, Error> read_backup(const std::filesystem::path& file) {

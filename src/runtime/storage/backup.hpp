@@ -30,10 +30,13 @@ struct BackupHead {
 struct Backup {
   BackupHead head;
   registry::Registry registry;
+  bool has_checksum = false;  // older releases write none
 };
 
+inline constexpr std::size_t backup_checksum_bytes = 8;
+
 /// Layout (big-endian): "rollcall-backup\n", version (1 byte), cluster (text), log (16 bytes),
-/// taken (8), size (4), the registry's snapshot, which has a checksum of its own. Version 2 has
+/// taken (8), size (4), the registry's snapshot, a checksum of all that (8). Version 2 has
 /// the layout of version 1, and means is_possibly_old.
 ByteVector encode_backup(const BackupHead& head, const registry::Registry& registry);
 /// The same, taken now.
@@ -41,9 +44,8 @@ ByteVector backup_now(const std::string& cluster, const consensus::LogId& log,
                       const registry::Registry& registry);
 /// Errors: a sentence about the bytes, to follow the name of the file.
 std::expected<Backup, std::string> decode_backup(Bytes bytes);
-/// Appends a checksum (8 bytes) of everything, the head included. Agents send backups without it,
-/// because the commands of older releases would refuse them.
-std::expected<void, Error> write_backup(const std::filesystem::path& file, Bytes encoded);
+/// Completes a backup that has come without its checksum.
+void append_backup_checksum(ByteVector& bytes);
 std::expected<Backup, Error> read_backup(const std::filesystem::path& file);
 
 /// In a data directory: what was agreed in a log that gave way to another.

@@ -16,7 +16,7 @@ class BackupFileTest : public testing::Test {
 };
 
 TEST_F(BackupFileTest, IsRefusedWithAnyFlippedBit) {
-  ASSERT_TRUE(write_backup(file_, encoded_));
+  ASSERT_TRUE(write_durably(file_, encoded_));
   const ByteVector whole = read_file(file_, SIZE_MAX).value();
   ASSERT_TRUE(decode_backup(whole));
 
@@ -28,6 +28,7 @@ TEST_F(BackupFileTest, IsRefusedWithAnyFlippedBit) {
 }
 
 TEST_F(BackupFileTest, OpensWithoutAChecksumAsOlderReleasesWroteIt) {
+  encoded_.resize(encoded_.size() - backup_checksum_bytes);
   ASSERT_TRUE(write_durably(file_, encoded_));
 
   EXPECT_EQ(read_backup(file_).value().head.log, (consensus::LogId{1, 2}));
