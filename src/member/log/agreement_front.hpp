@@ -64,6 +64,8 @@ class AgreementFront {
   [[nodiscard]] const std::optional<ClusterLeader>& leader() const { return leader_; }
   /// The life that the last BeginNewLife ends.
   [[nodiscard]] const LifeId& ended_life() const { return ended_life_; }
+  /// When the log was last known to be up to date. A fork alarm does not erase this.
+  [[nodiscard]] std::optional<Instant> current_at() const { return current_at_; }
   /// Completes the status of the log engine.
   [[nodiscard]] consensus::LogStatus status(consensus::LogStatus of_log, Instant now) const;
 
@@ -82,6 +84,7 @@ class AgreementFront {
   VoterCountRequests voter_counts_;
   std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate
   bool is_log_current_ = false;                   // by the engine's own account
+  std::optional<Instant> current_at_;
   std::optional<ClusterLeader> leader_;
   std::uint64_t announced_view_ = 0;
   LifeId own_life_;

@@ -86,13 +86,15 @@ TEST_F(AgreementFrontTest, AForkWithdrawsReadsAndTheLeader) {
   confirm_read();
 
   of_log_.fork = {consensus::Reason::Kind::second_leader};
-  front_.on_status(of_log_, {}, effects_);
+  of_log_.stale_for = stale_forever;
+  front_.on_status(of_log_, Instant() + std::chrono::hours(1), effects_);
   const auto news = front_.review({}, effects_);
 
   EXPECT_TRUE(news.must_read_again && news.has_new_leader);
   EXPECT_FALSE(front_.is_open());
   EXPECT_FALSE(front_.gate().should_wait(ReadGate::wait_max));
   EXPECT_FALSE(front_.leader());
+  EXPECT_EQ(front_.current_at(), Instant());
 }
 
 TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {

@@ -53,7 +53,9 @@ std::string AgreementLoop::backup(Consistency consistency) const {
       .cluster = setup_.cluster, .log = current.log, .taken = std::chrono::seconds(unix_seconds())};
   if (consistency == Consistency::local) {
     head.is_possibly_old = true;
-    head.taken -= std::chrono::ceil<std::chrono::seconds>(stale_for().value_or(Duration::zero()));
+    const Instant now = current_instant();
+    const Duration age = stale_for().value_or(now - front_.current_at().value_or(now));
+    head.taken -= std::chrono::ceil<std::chrono::seconds>(age);
   }
   return std::string(as_text(encode_backup(head, registry())));
 }
