@@ -140,11 +140,16 @@ std::expected<void, Error> Client::bootstrap(std::chrono::nanoseconds timeout) {
   if (timeout < std::chrono::milliseconds(100) || timeout > std::chrono::minutes(1)) {
     return std::unexpected(invalid_option("timeout", "allowed: 100ms to 1m"));
   }
-  // Only the first call is repeated while the agent starts: a second founding would be refused.
-  if (const auto health = impl_->call(api::get_health); !health) return without_value(health);
-  return without_value(impl_->with_link([&](client::AgentLink& link) {
-    return link.call_once(api::bootstrap_cluster, client::agreed_request({}, timeout));
-  }));
+  const auto own = impl_->link();
+  if (!own) return std::unexpected(own.error());
+  client::AgentLink& link = **own;
+  // Only this call is repeated while the agent starts: a second founding would be refused.
+  constexpr std::chrono::seconds start_time{5};
+  runtime::poll_until(link.closing(), std::min<Duration>(timeout, start_time), [&] {
+    const auto health = link.call_once(api::get_health, {});
+    return health || health.error().code != ErrorCode::unreachable;
+  });
+  return without_value(link.call_once(api::bootstrap_cluster, client::agreed_request({}, timeout)));
 }
 
 std::expected<void, Error> Client::wait_until_ready(std::chrono::nanoseconds timeout) {

@@ -58,6 +58,14 @@ class Founding(unittest.TestCase):
             file.write_bytes(damaged)
             self.assertEqual(self.rig.run(PROGRAM, "backup", "--show", file).wait(), code)
 
+    def test_a_client_waits_for_an_agent_that_is_starting(self):
+        host = new_host()
+        client = self.enterContext(rollcall.Client(f"{host}:19480", timeout=PATIENCE))
+        self.rig.run(PROGRAM, "agent", "--name", "db1", "--bind", f"{host}:19420",
+                     "--http", f"{host}:19480", "--begin-after", "0s")
+        client.bootstrap()
+        self.assertRaises(rollcall.NotAllowed, client.bootstrap)
+
     def test_a_client_is_told_why_nothing_was_founded(self):
         for flags, error, text in ((["--vote", "never"], rollcall.NotAllowed, "vote: never"),
                                    (["--begin-after", "10m"], rollcall.NotReady, "no Raft log")):
