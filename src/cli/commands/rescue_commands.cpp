@@ -76,7 +76,8 @@ Outcome<ExitCode> run_backup(const BackupOptions& options) {
   auto answer = ask(options.agent, "backup", api::get_backup, {.query = query, .timeout = timeout});
   if (!answer && !options.local && !answer.error().why.contains("--local") &&
       (answer.error().agent_code == "no-quorum" || answer.error().agent_code == "timeout")) {
-    answer.error().todo = "add --local to save this member's copy, which may be old";
+    answer.error().todo =
+        "if this member has caught up since its start, --local saves its copy, which may be old";
   }
   if (!answer) return std::unexpected(answer.error());
   const auto facts = agent::save_backup(options.file, answer->body);

@@ -37,10 +37,10 @@ std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
       trouble.empty() && !unready.empty()) {
     return std::unexpected(Error{ErrorCode::no_quorum, "no leader is known yet: " + unready, {}});
   }
-  return std::unexpected(Error{
-      ErrorCode::no_quorum,
-      "the cluster has no leader: " + (trouble.empty() ? "nothing was agreed on yet" : trouble),
-      {}});
+  return std::unexpected(Error{ErrorCode::no_quorum,
+                               "the cluster's leader is not known: " +
+                                   (trouble.empty() ? "nothing was agreed on yet" : trouble),
+                               {}});
 }
 
 AgreementStatus GroupsBoard::status() const {

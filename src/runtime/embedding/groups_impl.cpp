@@ -86,6 +86,14 @@ Error failure_error(AgreementLoop& loop, RequestFailure failure) {
   return to_error(failure, loop.trouble());
 }
 
+Error failed_read_error(AgreementLoop& loop, RequestFailure failure) {
+  Error error = failure_error(loop, failure);
+  if (error.code != ErrorCode::no_quorum && error.code != ErrorCode::timeout) return error;
+  error.message = "no majority of voters has confirmed this read in time";
+  if (const consensus::Reason trouble = loop.trouble()) error.message += ": " + to_text(trouble);
+  return error;
+}
+
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
 template <class Done, class Work>
 void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
@@ -105,7 +113,7 @@ template <class Done, class Work>
 void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
   loop.read(timeout, [&loop, done = std::move(done),
                       work = std::move(work)](std::expected<void, RequestFailure> result) {
-    if (!result) return done(std::unexpected(failure_error(loop, result.error())));
+    if (!result) return done(std::unexpected(failed_read_error(loop, result.error())));
     work(loop, done);
   });
 }
@@ -157,6 +165,7 @@ Groups::Callback<Group> with_staleness(AgreementLoop& loop, Consistency consiste
       group->stale_for = age;
     } else if (!loop.read_gate().is_open()) {
       group = std::unexpected(closed_gate_error(loop));
+      group.error().message.insert(0, "the stored copy lacks this group, which may exist: ");
     }
     done(std::move(group));
   };
