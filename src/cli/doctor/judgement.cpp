@@ -108,7 +108,12 @@ Finding judge_cluster(const AgentFacts& agent) {
   } else if (!agent.not_member.empty()) {
     finding.text = agent.not_member;
     finding.advice.push_back(way_in(agent));
-    if (agent.phase == "alone" && !agent.undecided.empty()) finding.text += "; " + agent.undecided;
+    if (agent.phase == "alone" && !agent.undecided.empty()) {
+      finding.text += "; " + agent.undecided;
+      finding.advice.push_back(
+          {"if the other members are stopped, start them; to see which voters are missing",
+           "rollcall voters"});
+    }
   } else if (!agent.undecided.empty() || !agent.not_ready.empty()) {
     finding.text = agent.undecided.empty() ? agent.not_ready : agent.undecided;
     finding.advice.push_back(
