@@ -16,6 +16,8 @@ enum class Mutant : std::uint8_t {
   answers_before_writing,  // a command is acknowledged when its write is queued
   takes_no_detour,         // requests do not go round a cut path to the leader
   answers_from_replay,     // local reads are answered before the member has caught up
+  stays_ready,             // a member that has caught up once is ready for ever
+  never_stale,             // readers are told that the copy is up to date
 };
 
 /// Witnesses that end a lease on weak evidence (tests/simulation/holders_test.hpp).

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "member/mutants.hpp"
+
 namespace rollcall::member {
 namespace {
 
@@ -155,6 +157,7 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
     of_log.stale_for = std::max(of_log.stale_for, now - stopped);
     of_log.unready = of_log.trouble;
   }
+  if (is_mutant(Mutant::stays_ready) && is_open()) of_log.unready = {};
   return of_log;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "member/log/read_gate.hpp"
+#include "member/mutants.hpp"
 
 namespace rollcall::member {
 
@@ -54,6 +55,7 @@ bool StatusPacer::take_voter_search(Instant now) {
 
 std::optional<Duration> staleness(Duration published, Duration since) {
   if (published >= stale_forever) return std::nullopt;
+  if (is_mutant(Mutant::never_stale)) return Duration::zero();
   if (published <= Duration::zero() && since < consensus::Timing::stale_max) {
     return Duration::zero();
   }

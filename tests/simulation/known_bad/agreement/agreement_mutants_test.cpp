@@ -63,6 +63,16 @@ std::string cut_a_follower_from_the_leader(std::uint64_t seed) {
   return trial.violations();
 }
 
+std::string cut_off_the_leader_of_the_cluster(std::uint64_t seed) {
+  Trial trial({.seed = seed, .members = 5}, {.clients = 0, .groups = 1});
+  WholeCluster& world = trial.world();
+  trial.begin();
+  world.run_for(10s);
+  world.partition({world.find(world.log(0)->front().leader().value().name).value()});
+  world.run_for(20s);
+  return trial.violations();
+}
+
 constexpr KnownBad known_bad[] = {
     {.state = State::retries_done_again, .checker = "linearizability"},
     {.state = State::sessions_lost_in_snapshot, .checker = "views"},
@@ -86,6 +96,10 @@ constexpr KnownBad known_bad[] = {
     {.whole = Whole::key_changes_forgotten, .checker = "liveness"},
     {.whole = Whole::answers_before_writing, .checker = "durability"},
     {.whole = Whole::answers_from_replay, .checker = "watches"},
+    {.whole = Whole::stays_ready, .checker = "ready", .script = cut_off_the_leader_of_the_cluster},
+    {.whole = Whole::never_stale,
+     .checker = "one-leader",
+     .script = cut_off_the_leader_of_the_cluster},
     {.whole = Whole::takes_no_detour,
      .checker = "writes",
      .script = cut_a_follower_from_the_leader},
