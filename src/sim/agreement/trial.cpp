@@ -83,9 +83,16 @@ void Trial::end() {
     checkers_.object("liveness",
                      what + ", " + duration_text(limit) + " after everything was healed" + text());
   }
-  // The excuses of the last faults must run out, or their members would never be judged.
   clients_.stop();
+  awaited_index_ = checkers_.reference().index();
+  // The excuses of the last faults must run out, or their members would never be judged. With a
+  // long probe-interval that would take hours, so the wait is that of the default settings.
   world_.world().run_until(std::max(world_.now(), healed + bounds_of().lookup + 1s));
+  for (std::size_t member = 0; is_over && member < world_.size(); ++member) {
+    if (!world_.run_until([&] { return missing_of(member).empty(); }, limit)) {
+      checkers_.object("liveness", missing_of(member) + ", after the clients stopped" + text());
+    }
+  }
   checkers_.check_no_gaps();
   check_history();
 }
