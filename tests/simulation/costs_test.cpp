@@ -96,8 +96,8 @@ TEST_F(Costs, OfAMemberWhenOneCrashes) {
 TEST_F(Costs, OfAnIdleSecondAmongFifty) {
   // How long the coordinates take to settle is chance.
   grow_to(50, 90s);
-  crowd_.world.run_for(30s);
-  expect_each_of(50 * 30, {4.7, 740, 0});
+  crowd_.world.run_for(60s);
+  expect_each_of(50 * 60, {4.7, 740, 0});
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongTwoHundredWhileCoordinatesSpread) {
