@@ -46,8 +46,6 @@ struct Timing {
   static constexpr Duration contact_window_max = Millis(500);
   /// A member that is stale for this long is not ready, and names no leader of the cluster.
   static constexpr Duration stale_max = Seconds(3);
-  /// The same, counted from a partition: the leader and a voter may each vouch for one more window.
-  static constexpr Duration cut_off_max = stale_max + 2 * contact_window_max;
   /// Frames that end a longer silence may have waited in a queue, so they prove nothing.
   static constexpr Duration silence_max = Seconds(1);
   /// How often a voter that needs proof of being up to date asks the leader for it.

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "log_script_test.hpp"
+#include "sim/bounds.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {
@@ -38,7 +39,7 @@ TEST_P(AnyElectionTimeout, AMinorityAroundTheLeaderIsSoonUnready) {
   const Members minority{0, 1, 5};
 
   script.world.partition(minority);
-  script.world.run_for(Timing::cut_off_max);
+  script.world.run_for(bounds_of().old_leader);
 
   for (const std::size_t member : minority) {
     EXPECT_FALSE(script.is_ready(member)) << member;

@@ -58,9 +58,7 @@ class Room {
 }  // namespace
 
 ClusterKeeper::ClusterKeeper(const AgreementConfig& config)
-    : join_settle_(Timing::join_settle),
-      silence_(config.propose_again),
-      report_interval_(Timing::report_interval),
+    : silence_(config.propose_again),
       cut_(config.cut) {}
 
 void ClusterKeeper::on_leading(const ClusterPicture& picture, const Moment& moment) {
@@ -68,7 +66,7 @@ void ClusterKeeper::on_leading(const ClusterPicture& picture, const Moment& mome
   is_leading_ = true;
   on_view(moment);
   for (const auto& [observer, early] : std::exchange(early_, {})) {
-    if (moment.now - early.when > report_interval_) continue;
+    if (moment.now - early.when > Timing::report_interval) continue;
     take_up(observer, early.report, moment.now);
   }
   on_picture(picture, moment);
@@ -127,7 +125,7 @@ void ClusterKeeper::on_report(const std::string& observer, const CutReport& repo
 void ClusterKeeper::keep_early(const std::string& observer, const CutReport& report,
                                const Moment& moment) {
   std::erase_if(early_, [&](const auto& entry) {
-    return entry.first == observer || moment.now - entry.second.when > report_interval_;
+    return entry.first == observer || moment.now - entry.second.when > Timing::report_interval;
   });
   if (report.failed.empty() || early_.size() >= early_reports_max) return;
   early_.emplace(observer, Early{.report = report, .when = moment.now});
@@ -168,7 +166,7 @@ void ClusterKeeper::act(const ClusterPicture& picture, const Moment& moment) {
   }
   act_at_ = cut_.next_deadline();
   if (joining_since_ != never) {
-    act_at_ = std::min(act_at_, std::max(joining_since_ + join_settle_, joins_not_before_));
+    act_at_ = std::min(act_at_, std::max(joining_since_ + Timing::join_settle, joins_not_before_));
   }
 }
 
@@ -187,7 +185,7 @@ registry::ChangeCluster ClusterKeeper::next_change(const ClusterPicture& picture
     change.removed.push_back(std::move(one));
   }
   const bool is_settled = joining_since_ != never && moment.now >= joins_not_before_ &&
-                          moment.now - joining_since_ >= join_settle_;
+                          moment.now - joining_since_ >= Timing::join_settle;
   if (!is_settled && (change.removed.empty() || moment.now < joins_not_before_)) return change;
   for (const registry::MemberSpec& spec : joining_) {
     if (!room.take(bytes_of(spec))) break;
@@ -214,7 +212,7 @@ void ClusterKeeper::on_committed(Bytes command, const ClusterPicture& picture,
   trouble_.clear();
   if (const auto* const refused = first_refused(under_way_->joined, joining_)) {
     trouble_ = "Member '" + refused->id + "' cannot join the agreed view: a limit is reached.";
-    joins_not_before_ = moment.now + report_interval_;
+    joins_not_before_ = moment.now + Timing::report_interval;
   } else if (under_way_->joined.size() > 1 && command.size() < change_bytes_max / 2) {
     // After a full change, the rest is waiting already.
     joins_not_before_ = moment.now + join_spacing(moment.registry.cluster().size());

@@ -75,9 +75,7 @@ class ClusterKeeper {
   void hear(const ClusterPicture& picture, Instant now);
   void give_up(Instant again);
 
-  Duration join_settle_;
   Duration silence_;
-  Duration report_interval_;
   registry::CutDetector cut_;
   /// The members that each observer reported last.
   std::map<std::string, std::vector<std::string>> reported_;

@@ -23,8 +23,7 @@ class FailureReports {
  public:
   explicit FailureReports(const AgreementConfig& config)
       : self_(config.self),
-        observers_(config.observers),
-        interval_(Timing::report_interval) {}
+        observers_(config.observers) {}
 
   /// Each is true when the report is to be sent now.
   [[nodiscard]] bool on_picture(const ClusterPicture& picture, Instant now);
@@ -36,11 +35,12 @@ class FailureReports {
 
  private:
   [[nodiscard]] bool is_observer(const std::string& subject, const ClusterPicture& picture) const;
-  void sent(Instant now) { again_ = report_.failed.empty() ? never : now + interval_; }
+  void sent(Instant now) {
+    again_ = report_.failed.empty() ? never : now + Timing::report_interval;
+  }
 
   std::string self_;
   std::size_t observers_;
-  Duration interval_;
   CutReport report_;
   Instant again_ = never;
 };
