@@ -298,9 +298,10 @@ void Joiner::go_on_merging(const JoinTry& attempt) {
   // Members that restart together may let each other in, and know nothing of the rest.
   std::set<Address> unknown;
   for (const JoinSeed& seed : attempt.seeds) {
-    if (seed.stage == JoinStage::saved_peers && !seed.settled) {
-      unknown.insert(seed.addresses.front());
-    }
+    if (seed.settled || seed.addresses.empty()) continue;
+    // While many join, the list comes in batches, and may only not have the seed yet.
+    const bool is_seed = seed.stage == JoinStage::seeds && !context_.has_batches();
+    if (is_seed || seed.stage == JoinStage::saved_peers) unknown.insert(seed.addresses.front());
   }
   if (unknown.empty()) return;
   for (const Slot slot : context_.table.slots()) unknown.erase(context_.table.at(slot).address);
