@@ -101,7 +101,7 @@ void AgreementFront::ask_for_proof(const Removals::Step& step) {
 bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Removals::Step& step) {
   if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
     if (read->token != proof_) {
-      return removals_.consume(*read, step) || voter_counts_.consume(*read);
+      return removals_.consume(*read, step) || voter_counts_.consume(*read, step.effects);
     }
     proof_.reset();
     return true;

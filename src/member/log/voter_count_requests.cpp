@@ -8,14 +8,19 @@ void VoterCountRequests::start(consensus::RequestToken token, std::uint8_t wante
   open_.emplace(token, Request{wanted, until});
 }
 
-bool VoterCountRequests::consume(const consensus::ReadAnswered& answer) {
+bool VoterCountRequests::consume(const consensus::ReadAnswered& answer,
+                                 consensus::AgreementEffects& effects) {
   const auto found = open_.find(answer.token);
   if (found == open_.end()) return false;
-  if (!answer.result) {
-    open_.erase(found);
-    return false;
+  if (answer.result) {
+    found->second.has_read = true;
+    return true;
   }
-  found->second.has_read = true;
+  open_.erase(found);
+  if (answer.result.error() != consensus::RequestFailure::timeout) return false;
+  // The leader has not been asked, so the outcome is known.
+  effects.emplace_back(
+      consensus::ReadAnswered{answer.token, std::unexpected(consensus::RequestFailure::no_leader)});
   return true;
 }
 

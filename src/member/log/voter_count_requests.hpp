@@ -17,7 +17,7 @@ class VoterCountRequests {
   /// The caller starts the read, with the same token.
   void start(consensus::RequestToken token, std::uint8_t wanted, Instant until);
   /// Returns true if the answer was only for this class.
-  bool consume(const consensus::ReadAnswered& answer);
+  bool consume(const consensus::ReadAnswered& answer, consensus::AgreementEffects& effects);
   /// Answers the requests that are over. Returns the number to ask the leader for, if any.
   std::optional<std::uint8_t> on_status(const consensus::LogStatus& status, Instant now,
                                         consensus::AgreementEffects& effects);
