@@ -58,4 +58,10 @@ std::size_t Exchanges::count(ExchangePurpose purpose) const {
       open_, [&](const auto& entry) { return entry.second.purpose == purpose; }));
 }
 
+bool Exchanges::is_open(ExchangePurpose purpose, Slot slot) const {
+  return std::ranges::any_of(open_, [&](const auto& entry) {
+    return entry.second.purpose == purpose && entry.second.slot == slot;
+  });
+}
+
 }  // namespace rollcall::core

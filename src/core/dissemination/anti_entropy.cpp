@@ -66,7 +66,7 @@ void AntiEntropy::on_digest(Slot slot, std::uint64_t digest) {
 void AntiEntropy::on_compared(Slot slot, std::uint64_t digest) {
   has_synced_ = has_synced_ || digest == context_.digest_for(slot);
   if (digest == context_.digest_for(slot) || is_mutant(Mutant::digests_always_equal)) return;
-  if (exchanges_.count(ExchangePurpose::sync) > 0 || context_.has_batches()) return;
+  if (!has_room_for(slot) || context_.has_batches()) return;
   // A comparison lists all members, so coordinates get fewer the more there are.
   const bool is_for_coordinates = (digest ^ context_.digest_for(slot)) <= Context::coordinates_bits;
   if (is_for_coordinates && !context_.gossips_coordinates() &&
@@ -74,6 +74,14 @@ void AntiEntropy::on_compared(Slot slot, std::uint64_t digest) {
     return;
   }
   compare_with(slot);
+}
+
+/// A member that hears nothing always differs and never answers. It must not keep this one from
+/// comparing with the others.
+bool AntiEntropy::has_room_for(Slot slot) const {
+  const std::size_t open = exchanges_.count(ExchangePurpose::sync);
+  return open == 0 || (open < exchanges_max && context_.now >= next_allowed_ &&
+                       !exchanges_.is_open(ExchangePurpose::sync, slot));
 }
 
 void AntiEntropy::compare_with(Slot slot) {

@@ -18,13 +18,14 @@ namespace rollcall::core {
 /// after a quiet time are buckets, then entries, then records compared over TCP, and, where these
 /// are the same, facts.
 ///
-/// Limits: one exchange of this node's own at a time, at most one per exchange_spacing.
+/// Limits: this node starts at most one exchange per exchange_spacing, and has exchanges_max open.
 /// Source: Demers et al., 1987, section 1.3 (checksums before databases).
 class AntiEntropy {
  public:
   /// Digests differ all the time while news travels; only a lasting difference is one.
   static constexpr Duration quiet_time = std::chrono::seconds(1);
   static constexpr Duration exchange_spacing = std::chrono::seconds(1);
+  static constexpr std::size_t exchanges_max = 3;
   /// Where records never rest (a lossy network), a difference is looked into all the same.
   static constexpr Duration overdue_time = std::chrono::seconds(5);
   /// The first comparison after joining; the next ones are each twice as far.
@@ -67,6 +68,7 @@ class AntiEntropy {
   [[nodiscard]] Instant next_deadline() const { return next_compare_; }
 
  private:
+  [[nodiscard]] bool has_room_for(Slot slot) const;
   void compare_with(Slot slot);
   void on_same_records(ExchangeId id, std::optional<std::uint64_t> facts);
   void schedule();
