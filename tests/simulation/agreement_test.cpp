@@ -17,11 +17,7 @@ namespace {
 class AgreementTrial : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(AgreementTrial, HoldsWhatMustHoldAndRecovers) {
-  std::ofstream transcript;
-  if (const char* path = std::getenv("ROLLCALL_SIM_TRANSCRIPT")) transcript.open(path);
-
-  const TrialResult result =
-      run_drawn_trial(GetParam(), transcript.is_open() ? &transcript : nullptr);
+  const TrialResult result = run_drawn_trial(GetParam(), requested_transcript());
   EXPECT_EQ(result.violations, "") << result.setup;
   EXPECT_EQ(result.undecided, "");
 }

@@ -11,6 +11,7 @@
 #include "objections_test.hpp"
 #include "sim/agreement/checkers.hpp"
 #include "sim/agreement/whole_cluster.hpp"
+#include "transcript_test.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -21,7 +22,7 @@ using Members = std::set<std::size_t>;
 class LogScript {
  public:
   explicit LogScript(WholeOptions options = {.seed = 7, .voter_replace_after = 5s})
-      : world(without_members(options), checkers) {
+      : world(for_script(options), checkers) {
     checkers.watch(world, options);
     world.world().observe([this](const Observation& seen) {
       if (seen.event.kind == EventType::protocol_warning) warnings += seen.event.message + "\n";
@@ -101,8 +102,9 @@ class LogScript {
   WholeCluster world;
 
  private:
-  static WholeOptions without_members(WholeOptions options) {
+  static WholeOptions for_script(WholeOptions options) {
     options.members = 0;
+    options.transcript = requested_transcript();
     return options;
   }
 

@@ -19,10 +19,7 @@ std::optional<std::uint64_t> environment_number(const char* name) {
 
 Cluster& SimulationTest::make(ClusterOptions options) {
   options.world.seed = GetParam();
-  if (const char* path = std::getenv("ROLLCALL_SIM_TRANSCRIPT")) {
-    transcript_.open(path);
-    options.world.transcript = &transcript_;
-  }
+  if (std::ostream* const file = requested_transcript()) options.world.transcript = file;
   cluster_ = std::make_unique<Cluster>(options);
   return *cluster_;
 }

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <cstdint>
-#include <fstream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include <gtest/gtest.h>
 
 #include "sim/cluster.hpp"
+#include "transcript_test.hpp"
 
 namespace rollcall::sim {
 
@@ -47,7 +47,6 @@ class SimulationTest : public testing::TestWithParam<std::uint64_t> {
 
  private:
   Prng chooser_{GetParam()};
-  std::ofstream transcript_;
 };
 
 /// The seeds 1 to count. ROLLCALL_SIM_SEED=n takes that one alone; ROLLCALL_SIM_FACTOR=n takes
