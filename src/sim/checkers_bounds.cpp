@@ -105,7 +105,8 @@ void BoundsChecker::check_drains(HostId host) {
 
 void BoundsChecker::check_traffic() {
   if (world_.now() - window_began_ < window_time) return;
-  const bool was_quiet = troubles_.still_since() + settle_time <= window_began_;
+  const bool was_quiet =
+      std::max(troubles_.still_since(), commanded_at_) + settle_time <= window_began_;
   const double seconds = to_seconds(world_.now() - window_began_);
   const std::vector<std::uint64_t> before = std::exchange(bytes_before_, {});
   window_began_ = world_.now();

@@ -39,6 +39,8 @@ class BoundsChecker : public Checker {
         troubles_(troubles) {}
 
   void look();
+  /// A user has given a command, so the cluster is not quiet.
+  void note_command() { commanded_at_ = world_.now(); }
 
  private:
   void check_queues(HostId host);
@@ -53,6 +55,7 @@ class BoundsChecker : public Checker {
   const TroubleLog& troubles_;
   std::size_t look_count_ = 0;
   std::vector<Instant> drained_at_;
+  Instant commanded_at_{};
   Instant window_began_{};
   std::vector<std::uint64_t> bytes_before_;
 };

@@ -38,6 +38,7 @@ class CheckerSet {
   [[nodiscard]] Tallies tallies() const;
   /// Call it before and after a fault that may be over by the next look.
   void note_faults() { troubles_.look(); }
+  void note_command() { bounds_.note_command(); }
   [[nodiscard]] const TroubleLog& troubles() const { return troubles_; }
   [[nodiscard]] const AccuracyChecker& accuracy() const { return accuracy_; }
 

@@ -12,6 +12,7 @@ void Operator::begin(Duration interval) {
                [this, interval] { begin(interval); });
   const std::size_t member = prng_.below(world_.size());
   if (!world_.is_running(member) || world_.is_paused(member)) return;
+  checkers_.membership().note_command();
   const auto ignore = [](const member::Outcome&) {};
   switch (prng_.below(8)) {
     case 0:
