@@ -30,6 +30,7 @@ void Promises::look() {
     const bool answers = world_.log(member) != nullptr && !world_.is_paused(member);
     if (!answers || asked_[member].run != world_.run(member)) asked_[member] = {world_.run(member)};
     if (!answers) continue;
+    note_life(member);
     const consensus::LogStatus status = world_.log(member)->published();
     checkers_.check_fork(member, status);
     look_at_readiness(member, status);
@@ -43,6 +44,12 @@ void Promises::note_faults() {
   for (std::size_t member = 0; member < world_.size(); ++member) {
     track(asked_[member].cut_off_since, !hears_another(member), world_.now());
   }
+}
+
+void Promises::note_life(std::size_t member) {
+  Asked& asked = asked_[member];
+  const LifeId before = std::exchange(asked.life, world_.life(member).id);
+  if (!before.is_nobody() && before != asked.life) asked.rejoined = world_.now();
 }
 
 bool Promises::do_most_work(const std::vector<std::string>& voters) const {
@@ -148,6 +155,10 @@ void Promises::look_up(std::size_t member, std::size_t owner) {
     const core::Record& record = members.at(*slot);
     const LifeId before = std::exchange(life, record.life.id);
     if (!core::is_live(record.state) || (!before.is_nobody() && before != life)) gone = now;
+    if (before.is_nobody()) {  // it may have listed the former life since the last look
+      note_life(owner);
+      gone = std::max(gone, asked_[owner].rejoined);
+    }
   }
   if (now - world_.machine(owner).process->started < checkers_.bounds().lookup) return;
   const Instant touched = checkers_.membership().troubles().last_touched(WholeCluster::host(member),

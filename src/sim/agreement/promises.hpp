@@ -46,6 +46,8 @@ class Promises {
     Instant ready_since = never;
     Instant otherwise_ready_since = never;  // but for writes that wait
     Instant cut_off_since = never;
+    LifeId life = {};
+    Instant rejoined{};  // when it last began a new life without a restart
     Instant next_probe{};
     Instant writing_since = never;
     Instant names_old_leader_since = never;
@@ -53,6 +55,7 @@ class Promises {
   };
 
   void look();
+  void note_life(std::size_t member);
   void look_at_readiness(std::size_t member, const consensus::LogStatus& status);
   [[nodiscard]] bool do_most_work(const std::vector<std::string>& voters) const;
   [[nodiscard]] bool hears_another(std::size_t member) const;
