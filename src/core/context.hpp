@@ -93,8 +93,12 @@ struct Context {
   /// No member was heard for twice the pause budget, although there are several, so the fault is
   /// more likely at this node. Profile swim does not have this rule.
   [[nodiscard]] bool hears_nobody() const {
+    // The silence between two probes is normal, however short the pause budget is.
+    const bool has_probes = config.detector != DetectorKind::gossip;
+    const Duration usual =
+        has_probes ? config.probe_interval + config.probe_timeout : Duration::zero();
     return config.profile == Profile::rollcall && others() >= 2 &&
-           now - last_heard >= std::max(2 * pause_budget(), calm_silence());
+           now - last_heard >= std::max({2 * pause_budget(), calm_silence(), usual});
   }
   /// What this node knows, in one number, for others to compare: live records and settings.
   [[nodiscard]] std::uint64_t digest() const { return table.digest() ^ settings_digest; }

@@ -64,6 +64,17 @@ TEST_P(Crash, OfASilentHostIsKnownWithinItsPauseBudget) {
   EXPECT_EQ(failures(), 9U);
 }
 
+TEST_P(Crash, OfASilentHostIsKnownIfProbesAreFurtherApartThanThePauseBudget) {
+  ClusterOptions options{.size = 4};
+  options.config.probe_interval = 30s;
+  make_joined(options);
+  world().run_for(2min);
+
+  EXPECT_TRUE(power_off(draw_host(), 70s));
+
+  EXPECT_EQ(failures(), 3U);
+}
+
 TEST_P(Crash, OfOneOfTwoIsKnown) {
   make_joined(2);
   world().run_for(5s);
