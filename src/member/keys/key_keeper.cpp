@@ -397,10 +397,16 @@ bool KeyKeeper::follow(const core::MemberTable& members, std::string_view name) 
   if (lid) lids.push_back(*lid);
   auto keys = seal::unpack_keys(*parcel, told.number, lids, cluster_);
   if (!keys) return false;
+  auto removed = id_set(fact(members, *slot, removed_fact).value_or(""));
+  // An outdated change may be older than the key in use, which this member could never get back.
+  const std::uint32_t in_use = own->first().id;
+  const bool ignores_key =
+      keys->find(in_use) == nullptr && !removed.contains(seal::key_id_text(in_use));
+  if (latest_.number == 0 && ignores_key && told.number < latest_number(members)) return false;
   std::set<seal::PublicKey> expelled = keys_in(fact(members, *slot, expelled_fact).value_or(""));
   expelled.insert(expelled_.begin(), expelled_.end());
   if (expelled.size() <= expelled_max) expelled_ = std::move(expelled);
-  removed_ = id_set(fact(members, *slot, removed_fact).value_or(""));
+  removed_ = std::move(removed);
   const bool is_kept_here = is_kept(*keys);
   latest_ = told;
   parcel_.clear();

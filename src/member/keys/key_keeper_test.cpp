@@ -113,6 +113,17 @@ TEST_F(KeyKeeperTest, ChangesTheKeyOfAllInThreeSteps) {
               HasSubstr("allowed: " + text_two));
 }
 
+TEST_F(KeyKeeperTest, AMemberWithoutADataDirectoryDoesNotGoBackToAnOutdatedChange) {
+  for (const std::string& name : {"a"_host, "b"_host}) start(name, seal::key_one);
+  ASSERT_EQ(change("a"_host, {.step = KeyStep::use, .key = text_one}), "");
+  ASSERT_EQ(change("b"_host, {.step = KeyStep::add, .key = seal::key_two}), "");
+  start("c"_host, std::string(seal::key_two) + "\n" + seal::key_one);
+
+  EXPECT_FALSE(hosts_.at("c"_host).keeper.follow(members_, "a"_host));
+
+  EXPECT_THAT(keys("c"_host), ElementsAre(text_two, text_one));
+}
+
 TEST_F(KeyKeeperTest, AMemberThatWasDownComesBack) {
   for (const std::string& name : {"a"_host, "b"_host, "c"_host}) start(name, seal::key_one);
   set_state("c"_host, wire::State::failed);
