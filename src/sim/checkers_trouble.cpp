@@ -36,6 +36,10 @@ void TroubleLog::follow(HostId host) {
     track.phase = node.phase();
     track.still_since = still_since_ = world_.now();
   }
+  if (node.config().transport == Transport::udp &&
+      world_.fabric().rejects(host, Rejects::datagrams)) {
+    track.last_rejected = world_.now();
+  }
   follow_soundness(track, world_.sound_since(host).has_value(), host);
 }
 
@@ -99,6 +103,9 @@ Instant TroubleLog::last_touched(HostId one, HostId other) const {
   for (const HostId host : {one, other}) {
     const auto spell = last_trouble(host);
     if (spell) last = std::max(last, spell->ended.value_or(world_.now()));
+    if (index_of(host) < tracks_.size()) {
+      last = std::max(last, tracks_[index_of(host)].last_rejected);
+    }
   }
   return last;
 }

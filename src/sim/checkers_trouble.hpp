@@ -66,6 +66,7 @@ class TroubleLog {
     std::optional<Spell> spell;
     Instant calm_since{};
     Instant still_since{};
+    Instant last_rejected{};  // by its firewall, while UDP was its only transport
   };
 
   void follow(HostId host);

@@ -26,7 +26,8 @@ INSTANTIATE_TEST_SUITE_P(Seeds, AgreementTrial, testing::ValuesIn(seeds(200)), s
 INSTANTIATE_TEST_SUITE_P(Found, AgreementTrial,
                          testing::Values(89'339'237, 683'416'559, 38'253'712, 286, 298, 841, 953,
                                          700'464, 810'736, 2'000'547, 2'002'439, 2'003'040,
-                                         3'002'193, 7'002'902, 8'000'847, 8'001'738),
+                                         3'002'193, 7'002'902, 8'000'847, 8'001'738, 10'001'386,
+                                         10'001'501, 10'001'618),
                          seed_name);
 
 /// One seed is one course of events, to the last input.
