@@ -65,9 +65,9 @@ TEST_P(Crash, OfASilentHostIsKnownWithinItsPauseBudget) {
 }
 
 TEST_P(Crash, OfASilentHostIsKnownIfProbesAreFurtherApartThanThePauseBudget) {
-  ClusterOptions options{.size = 4};
-  options.config.probe_interval = 30s;
-  make_joined(options);
+  core::Config config;
+  config.probe_interval = 30s;
+  make_joined({.size = 4, .config = config});
   world().run_for(2min);
 
   EXPECT_TRUE(power_off(draw_host(), 70s));
