@@ -137,7 +137,10 @@ void Promises::look_at_leader(std::size_t member) {
 }
 
 void Promises::look_at_lookups(std::size_t member) {
-  if (!world_.answers_lookups(member) || world_.machine(member).process->is_leaving) return;
+  const Machine& machine = world_.machine(member);
+  const bool has_seeds = machine.options.has_seeds || !machine.options.seeds.empty();
+  if (!has_seeds && machine.directory.peers.empty()) asked_[member].knew_nobody = true;
+  if (!world_.answers_lookups(member) || machine.process->is_leaving) return;
   for (std::size_t owner = 0; owner < world_.size(); ++owner) {
     const auto& process = world_.machine(owner).process;
     if (!process || process->is_leaving) continue;
@@ -163,7 +166,10 @@ void Promises::look_up(std::size_t member, std::size_t owner) {
   if (now - world_.machine(owner).process->started < checkers_.bounds().lookup) return;
   const Instant touched = checkers_.membership().troubles().last_touched(WholeCluster::host(member),
                                                                          WholeCluster::host(owner));
-  const bool is_excused = now - touched < checkers_.bounds().lookup ||
+  const bool seems_first =
+      asked_[member].knew_nobody &&
+      now - world_.machine(member).process->started < checkers_.bounds().lookup;
+  const bool is_excused = seems_first || now - touched < checkers_.bounds().lookup ||
                           now - gone < checkers_.allowed(checkers_.bounds().relisting);
   if (!checkers_.tally("lookups").judges_unless(is_excused)) return;
 

@@ -46,6 +46,7 @@ class Promises {
     Instant ready_since = never;
     Instant otherwise_ready_since = never;  // but for writes that wait
     Instant cut_off_since = never;
+    bool knew_nobody = false;  // it started without seeds and saved peers
     LifeId life = {};
     Instant rejoined{};  // when it last began a new life without a restart
     Instant next_probe{};
