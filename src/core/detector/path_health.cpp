@@ -26,9 +26,9 @@ constexpr std::size_t answers_poor = 2;
 /// reaches the limit after about 50 samples; one with a half answered after days.
 constexpr double score_of_a_loss = 0.375;
 constexpr double score_of_an_answer = -0.811;
-constexpr double score_unfit = 7;
+constexpr double score_unfit = 8;
 /// Above it there is nothing more to prove, and a network that is mended should soon be trusted.
-constexpr double score_max = 7.5;
+constexpr double score_max = 8.5;
 constexpr std::uint8_t lost_by_the_well = 255 / 16;
 /// What a sound member may lose above what others lose: two samples of a window.
 constexpr unsigned lost_above_others = std::size_t{255} * 2 / PathHealth::window;

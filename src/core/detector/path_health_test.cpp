@@ -75,7 +75,7 @@ TEST_F(PathHealthTest, TellsTheShareLostOnceThereAreAFewSamples) {
 
 TEST_F(PathHealthTest, IsUnfitWhenItLosesWhatOthersDoNot) {
   answer(PathHealth::window);
-  lose_while_others_report(0, 18);
+  lose_while_others_report(0, 21);
   EXPECT_FALSE(path_.is_unfit());
 
   lose_while_others_report(0, 1);
