@@ -52,13 +52,22 @@ void Promises::note_life(std::size_t member) {
   if (!before.is_nobody() && before != asked.life) asked.rejoined = world_.now();
 }
 
+/// Whether a majority of the voters work, and one of them reaches the rest.
 bool Promises::do_most_work(const std::vector<std::string>& voters) const {
-  const auto works = [this](const std::string& name) {
+  std::vector<HostId> working;
+  for (const std::string& name : voters) {
     const auto voter = world_.find(name);
-    return voter && world_.is_running(*voter) && !world_.is_paused(*voter) &&
-           world_.machine(*voter).directory.raft_db.is_sound();
-  };
-  return 2 * std::ranges::count_if(voters, works) > std::ssize(voters);
+    if (voter && world_.is_running(*voter) && !world_.is_paused(*voter) &&
+        world_.machine(*voter).directory.raft_db.is_sound()) {
+      working.push_back(WholeCluster::host(*voter));
+    }
+  }
+  return std::ranges::any_of(working, [&](HostId one) {
+    const auto is_reached = [&](HostId other) {
+      return one == other || world_.world().are_connected(one, other);
+    };
+    return 2 * std::ranges::count_if(working, is_reached) > std::ssize(voters);
+  });
 }
 
 bool Promises::hears_another(std::size_t member) const {
