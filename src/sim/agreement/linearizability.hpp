@@ -24,7 +24,7 @@ struct Linearizability {
   std::string why;
 };
 
-inline constexpr std::size_t search_steps_max = 2'000'000;
+inline constexpr std::size_t search_steps_max = 20'000'000;
 
 /// Whether an operation without an answer may be what made the view with that number. It only
 /// narrows the search: an order that is found is valid whatever this says.
