@@ -48,7 +48,11 @@ void Node::State::on_request(StreamId id, const Address& from, Bytes frame) {
     return refuse(id, wire::RefusalCode::wrong_cluster,
                   "this is cluster '" + context.config.cluster + "'");
   }
-  if (!context.is_taking_part()) {
+  // A refusal is evidence of a crash, and could overtake the news of the leave.
+  const bool is_pinged_while_leaving = context.phase == Phase::leaving &&
+                                       std::holds_alternative<wire::StreamPing>(*request) &&
+                                       context.table.find(head->envelope.sender);
+  if (!context.is_taking_part() && !is_pinged_while_leaving) {
     return refuse(id, wire::RefusalCode::not_joined, "this member is not part of a cluster now");
   }
   if (join != nullptr) {
