@@ -35,6 +35,7 @@ void Exchanges::end(ExchangeId id) {
 
 void Exchanges::end_all() {
   std::vector<ExchangeId> ids;
+  ids.reserve(open_.size());
   for (const auto& [id, exchange] : open_) ids.push_back(id);
   std::ranges::sort(ids);  // effects never depend on hash order
   for (const ExchangeId id : ids) end(id);
