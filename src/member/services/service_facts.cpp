@@ -191,7 +191,7 @@ std::string fitting_note(std::string_view text) {
   std::string note(text.substr(0, service_note_bytes_max));
   for (char& c : note) {
     if (c == '\n' || c == '\r' || c == '\t') c = ' ';
-    const bool is_control = (c >= 0 && c < ' ') || c == 0x7F;
+    const bool is_control = static_cast<unsigned char>(c) < ' ' || c == 0x7F;
     if (is_control) c = '?';
   }
   // The last character may have been cut.
@@ -199,7 +199,7 @@ std::string fitting_note(std::string_view text) {
     for (int i = 1; i < character_bytes_max && !is_utf8(note); ++i) note.pop_back();
     return note;
   }
-  std::ranges::replace_if(note, [](char c) { return c < ' ' || c == 0x7F; }, '?');
+  std::ranges::replace_if(note, [](char c) { return static_cast<unsigned char>(c) > '~'; }, '?');
   return note;
 }
 
