@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "agent/api/api_json.hpp"
 #include "agent/consul/duration.hpp"

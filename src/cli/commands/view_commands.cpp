@@ -5,6 +5,7 @@
 #include <optional>
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/client/view_follower.hpp"
