@@ -11,6 +11,7 @@
 
 #include "base/text.hpp"
 #include "launcher/netns_plan.hpp"
+#include "os/libc.hpp"
 
 namespace rollcall::launcher {
 namespace {
@@ -171,7 +172,7 @@ std::vector<std::string> command_environment(std::vector<std::string> environmen
 }
 
 std::string signal_name(int signal) {
-  const char* const abbreviation = sigabbrev_np(signal);
+  const char* const abbreviation = os::signal_abbreviation(signal);
   return abbreviation == nullptr ? "signal " + std::to_string(signal)
                                  : std::string("SIG") + abbreviation;
 }
@@ -188,7 +189,7 @@ std::optional<int> parse_signal(std::string_view text) {
   }
   if (name.starts_with("SIG")) name.erase(0, 3);
   for (int signal = 1; signal < NSIG; ++signal) {
-    const char* abbreviation = sigabbrev_np(signal);
+    const char* abbreviation = os::signal_abbreviation(signal);
     if (abbreviation != nullptr && name == abbreviation) return signal;
   }
   return std::nullopt;

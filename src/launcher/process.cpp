@@ -16,14 +16,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-// Debian 12's header (glibc 2.36) forgets to say that these are C functions.
-extern "C" {
-#include <sys/pidfd.h>
-}
-
 #include "base/address.hpp"
 #include "base/whole_text.hpp"
 #include "launcher/system.hpp"
+#include "os/pidfd.hpp"
 
 namespace rollcall::launcher {
 namespace {
@@ -41,6 +37,11 @@ std::string ending_text(int status) {
   if (WIFEXITED(status)) return "exit status " + std::to_string(WEXITSTATUS(status));
   const int signal = WTERMSIG(status);
   return "signal " + std::to_string(signal) + " (" + strsignal(signal) + ")";
+}
+
+/// Falls back to the pid where the kernel has no pidfd.
+bool signal_pinned(const Descriptor& pin, int pid, int signal) {
+  return pin.is_open() ? os::signal_pidfd(pin.get(), signal) : kill(pid, signal) == 0;
 }
 
 }  // namespace
@@ -78,21 +79,16 @@ ProcessState state_of(const ProcessIdentity& process) {
 }
 
 SignalResult send_signal(const ProcessIdentity& process, int signal) {
-  const Descriptor pin(pidfd_open(process.pid, 0));
+  const Descriptor pin = os::open_pidfd(process.pid);
   if (state_of(process) == ProcessState::gone) return SignalResult::gone;
-  const int result =
-      pin.is_open() ? pidfd_send_signal(pin.get(), signal, nullptr, 0) : kill(process.pid, signal);
-  if (result == 0) return SignalResult::sent;
+  if (signal_pinned(pin, process.pid, signal)) return SignalResult::sent;
   return errno == EPERM ? SignalResult::not_permitted : SignalResult::gone;
 }
 
 bool signal_if(int pid, std::initializer_list<int> signals,
                const std::function<bool()>& condition) {
-  const Descriptor pin(pidfd_open(pid, 0));
-  const auto send = [&pin, pid](int signal) {
-    return (pin.is_open() ? pidfd_send_signal(pin.get(), signal, nullptr, 0) : kill(pid, signal)) ==
-           0;
-  };
+  const Descriptor pin = os::open_pidfd(pid);
+  const auto send = [&pin, pid](int signal) { return signal_pinned(pin, pid, signal); };
   return pid > 0 && condition() && std::ranges::all_of(signals, send);
 }
 

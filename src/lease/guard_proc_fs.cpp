@@ -13,9 +13,9 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/prctl.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include "os/pidfd.hpp"
 #include "os/unique_fd.hpp"
 
 namespace rollcall::lease {
@@ -63,8 +63,7 @@ class ProcEntry {
 
   /// False if the kernel or a sandbox does not allow this way.
   [[nodiscard]] bool send(int signal) const {
-    return ::syscall(SYS_pidfd_send_signal, directory_.get(), signal, nullptr, 0) == 0 ||
-           errno == ESRCH;
+    return os::signal_pidfd(directory_.get(), signal) || errno == ESRCH;
   }
 
  private:

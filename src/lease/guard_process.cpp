@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "lease/guard_proc_fs.hpp"
+#include "os/libc.hpp"
 #include "os/unique_fd.hpp"
 
 namespace rollcall::lease {
@@ -107,7 +108,7 @@ class GuardProcess {
     for (int fd = 0; fd < highest; ++fd) {
       if (std::ranges::count(kept, fd) == 0) ::close(fd);
     }
-    ::closefrom(highest + 1);
+    os::close_from(highest + 1);
   }
 
   void wake_on_sigchld() const {

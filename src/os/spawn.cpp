@@ -13,6 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "os/libc.hpp"
 #include "os/unique_fd.hpp"
 
 namespace rollcall::os {
@@ -67,7 +68,7 @@ bool redirect(int from, int to) {
 int close_other_descriptors(int channel) {
   constexpr int first = STDERR_FILENO + 1;
   if (channel != first) ::dup3(channel, first, O_CLOEXEC);
-  ::closefrom(first + 1);
+  close_from(first + 1);
   return first;
 }
 
@@ -96,7 +97,7 @@ void print_error(std::string_view text) {
   } else {
     print_error(setup.arguments.front());
     print_error(": ");
-    print_error(error == ENOENT ? "no such command" : ::strerrordesc_np(error));
+    print_error(error == ENOENT ? "no such command" : describe_errno(error));
     print_error("\n");
   }
   ::_exit(error == ENOENT ? not_found_code : not_executable_code);

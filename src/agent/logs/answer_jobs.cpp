@@ -111,7 +111,7 @@ class JobAnswer final : public AnswerSource {
 
 /// On Linux each thread has a priority of its own.
 void yield_to_the_protocol() {
-  static_cast<void>(::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), job_niceness));
+  static_cast<void>(::setpriority(PRIO_PROCESS, 0, job_niceness));  // on Linux, of this thread only
 }
 
 /// An agent must outlive whatever a search runs into.

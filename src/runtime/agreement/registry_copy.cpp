@@ -17,7 +17,7 @@ namespace {
 constexpr int niceness = 10;
 
 void give_way() {
-  static_cast<void>(::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), niceness));
+  static_cast<void>(::setpriority(PRIO_PROCESS, 0, niceness));  // on Linux, of this thread only
 }
 
 }  // namespace
