@@ -160,6 +160,9 @@ bool QuicConnection::begin(const ngtcp2_pkt_hd* initial) {
   const ngtcp2_path way = path();
   if (initial != nullptr) {
     terms.original_dcid = first_id_ = initial->dcid;
+#if NGTCP2_VERSION_NUM >= 0x010000
+    terms.original_dcid_present = 1;
+#endif
     return lib_.ngtcp2_conn_server_new(&connection_, &initial->scid, &own_id_, &way,
                                        initial->version, &calls, &settings, &terms, nullptr,
                                        this) == 0;
@@ -269,7 +272,11 @@ void QuicConnection::close() {
   has_ended_ = true;
   if (!says_so) return;
   std::array<std::uint8_t, quic_packet_bytes> packet{};
+#if NGTCP2_VERSION_NUM >= 0x010000
+  const ngtcp2_ccerr no_error{};
+#else
   const ngtcp2_connection_close_error no_error{};
+#endif
   const ngtcp2_ssize size = lib_.ngtcp2_conn_write_connection_close(
       connection_, nullptr, nullptr, packet.data(), packet.size(), &no_error, quic_now());
   if (size > 0) transmit(packet, size);

@@ -2,19 +2,37 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/quic/ngtcp2_library.hpp"
 
+#include <string_view>
+
 #include <dlfcn.h>
 
+#include "os/static_program.hpp"
 #include "runtime/quic/quic.hpp"
 
 namespace rollcall::runtime {
 namespace {
 
+/// The library's ABI must be that of the headers.
+#if NGTCP2_VERSION_NUM >= 0x010000
+constexpr std::string_view quic_abi = "8";
+#else
+constexpr std::string_view quic_abi = "2";
+#endif
+
 QuicLibrary open_quic_library() {
   QuicLibrary library;
+  if (os::is_static_program()) {
+    library.error =
+        "this static program has no QUIC; run rollcall-quic from the same tarball, or choose auto, "
+        "udp or tcp";
+    return library;
+  }
+  const std::string file = "libngtcp2_crypto_gnutls.so." + std::string(quic_abi);
   // It brings the other two along. Never unloaded: GnuTLS runs code at exit.
-  void* const handle = dlopen("libngtcp2_crypto_gnutls.so.2", RTLD_NOW | RTLD_LOCAL);
+  void* const handle = dlopen(file.c_str(), RTLD_NOW | RTLD_LOCAL);
   if (handle == nullptr) {
-    library.error = std::string("quic needs the package libngtcp2-crypto-gnutls2: ") + dlerror();
+    library.error = "quic needs the package libngtcp2-crypto-gnutls" + std::string(quic_abi) +
+                    ", or a rollcall that was built on this system: " + dlerror();
     return library;
   }
   const auto find = [&]<class Symbol>(Symbol*& symbol, const char* name) {
