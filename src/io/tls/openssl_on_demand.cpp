@@ -123,6 +123,8 @@ ROLLCALL_ON_DEMAND(int, X509_check_host, (X509* x, const char* chk, size_t chkle
 ROLLCALL_ON_DEMAND(int, X509_check_ip_asc, (X509* x, const char* ipasc, unsigned int flags), (x, ipasc, flags))
 ROLLCALL_ON_DEMAND(const ASN1_TIME*, X509_get0_notAfter, (const X509* x), (x))
 ROLLCALL_ON_DEMAND(const ASN1_TIME*, X509_get0_notBefore, (const X509* x), (x))
+ROLLCALL_ON_DEMAND(const char*, X509_get_default_cert_dir, (), ())
+ROLLCALL_ON_DEMAND(const char*, X509_get_default_cert_file, (), ())
 ROLLCALL_ON_DEMAND(const char*, X509_verify_cert_error_string, (long n), (n))
 // clang-format on
 

@@ -2,12 +2,16 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "io/tls/tls_context.hpp"
 
+#include <algorithm>
+#include <array>
+#include <cstdlib>
 #include <ctime>
 #include <exception>
 #include <utility>
 
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#include <unistd.h>
 
 #include "io/tls/context_parts.hpp"
 
@@ -71,6 +75,24 @@ void forget_sessions(SSL_CTX* context) {
   SSL_CTX_set_num_tickets(context, 0);
 }
 
+/// The static program and the wheel carry Debian's OpenSSL, which looks in Debian's place only.
+void trust_system_authorities(Context& context) {
+  constexpr std::array bundles = {
+      "/etc/ssl/certs/ca-certificates.crt",  // Debian, Ubuntu, Alpine, Arch
+      "/etc/pki/tls/certs/ca-bundle.crt",    // RHEL, Fedora, Amazon Linux
+      "/etc/ssl/ca-bundle.pem",              // SUSE
+      "/etc/ssl/cert.pem"};
+  const auto is_readable = [](const char* path) { return ::access(path, R_OK) == 0; };
+  Code ignored;
+  context.set_default_verify_paths(ignored);
+  // NOLINTBEGIN(concurrency-mt-unsafe)
+  if (std::getenv("SSL_CERT_FILE") != nullptr || std::getenv("SSL_CERT_DIR") != nullptr) return;
+  // NOLINTEND(concurrency-mt-unsafe)
+  if (is_readable(X509_get_default_cert_file()) || is_readable(X509_get_default_cert_dir())) return;
+  const auto* const bundle = std::ranges::find_if(bundles, is_readable);
+  if (bundle != bundles.end()) context.load_verify_file(*bundle, ignored);
+}
+
 }  // namespace
 
 std::expected<std::shared_ptr<TlsContext>, TlsProblem> make_client_context(const TlsFiles& files) {
@@ -80,7 +102,7 @@ std::expected<std::shared_ptr<TlsContext>, TlsProblem> make_client_context(const
   Code code;
   context.set_verify_mode(asio::ssl::verify_peer, code);
   if (files.authorities.empty()) {
-    context.set_default_verify_paths(code);
+    trust_system_authorities(context);
   } else if (context.load_verify_file(files.authorities, code); code) {
     return problem(About::authorities, code);
   }
