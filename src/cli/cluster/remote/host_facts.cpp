@@ -32,6 +32,8 @@ if [ -e "$program" ]; then say program "$(hash_of "$program")"; fi
 say package "$(dpkg-query -W -f '${db:Status-Status} ${Version}' rollcall 2>/dev/null |
   sed -n 's/^installed //p')"
 if [ -e "$packaged_program" ]; then say packaged "$(hash_of "$packaged_program")"; fi
+static=/usr/libexec/rollcall/rollcall-static
+if [ -e "$static" ]; then say static "$(hash_of "$static")"; fi
 if [ -e "$config" ]; then sed 's/^/config=/; $a\' "$config"; fi
 if [ -s "$directory/cluster.key" ]; then say key "$(hash_of "$directory/cluster.key")"; fi
 if [ -e "$data/rollcall.db" ] || [ -e "$data/raft.db" ]; then say data yes; fi
@@ -90,6 +92,7 @@ std::expected<HostFacts, std::string> parse_facts(const std::string& text) {
                   .program_hash = said["program"],
                   .package_version = said["package"],
                   .packaged_hash = said["packaged"],
+                  .packaged_static_hash = said["static"],
                   .config = config,
                   .key_hash = said["key"],
                   .is_active = said.contains("active"),

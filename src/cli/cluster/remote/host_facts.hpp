@@ -39,6 +39,8 @@ struct HostFacts {
   std::string package_version;
   /// SHA-256 of the package's program; empty: there is none.
   std::string packaged_hash;
+  /// Likewise, of the static program that the package carries for other machines.
+  std::string packaged_static_hash;
   /// The configuration; empty: there is none.
   std::string config;
   /// SHA-256 of the file with the cluster's keys; empty: there is none.

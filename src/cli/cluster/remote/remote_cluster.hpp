@@ -75,6 +75,8 @@ class RemoteCluster {
   static void on_each(SeenHosts& hosts, const std::function<Step(SeenHost&)>& work);
   Outcome<void> prepare(SeenHosts& hosts);
   Outcome<void> open_programs();
+  /// A host that uses QUIC gets the variant that has it.
+  [[nodiscard]] const RemoteProgram& program_for(const SeenHost& host) const;
   /// Whether the host has the inventory's package or program.
   [[nodiscard]] bool has_program(const SeenHost& host) const;
   [[nodiscard]] Step install_program(const SeenHost& host) const;

@@ -13,6 +13,7 @@
 
 #include "base/text.hpp"
 #include "cli/cluster/cluster_options.hpp"
+#include "cli/cluster/remote/program_variants.hpp"
 #include "cli/cluster/remote/side_by_side.hpp"
 #include "launcher/process.hpp"
 #include "terminal/command_setup.hpp"
@@ -87,7 +88,7 @@ Outcome<bool> is_remote(const RemoteOptions& options) {
 
 Outcome<ExitCode> with_cluster(const RemoteOptions& options,
                                const std::function<Outcome<void>(RemoteCluster&)>& work) {
-  const auto inventory = read_inventory(options.inventory, launcher::own_program());
+  const auto inventory = read_inventory(options.inventory, static_variant(launcher::own_program()));
   if (!inventory) {
     return std::unexpected(failure_of(inventory.error(), options.inventory, "cluster"));
   }

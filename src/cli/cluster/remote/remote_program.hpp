@@ -19,7 +19,8 @@ class RemoteProgram {
 
   /// As the program that the agent's unit runs: one of its own comes before the package's.
   [[nodiscard]] bool is_on(const HostFacts& facts) const {
-    return (facts.program_hash.empty() ? facts.packaged_hash : facts.program_hash) == hash_;
+    if (!facts.program_hash.empty()) return facts.program_hash == hash_;
+    return facts.packaged_hash == hash_ || facts.packaged_static_hash == hash_;
   }
   /// Puts it in its place, once it has shown that it runs there. The agent keeps the old one until
   /// it is restarted.

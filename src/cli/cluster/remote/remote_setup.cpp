@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/cluster/remote/host_files.hpp"
+#include "cli/cluster/remote/program_variants.hpp"
 #include "cli/cluster/remote/remote_cluster.hpp"
 #include "seal/key_ring.hpp"
 #include "terminal/document_failure.hpp"
@@ -15,23 +16,31 @@ Outcome<void> RemoteCluster::open_programs() {
     return {};
   }
   for (const RemoteHost& host : inventory_.hosts) {
-    if (programs_.contains(host.program)) continue;
-    auto program = RemoteProgram::open(host.program);
-    if (!program) return refused("cluster", program.error());
-    programs_.emplace(host.program, *std::move(program));
+    for (const std::filesystem::path& file : {host.program, quic_variant(host.program)}) {
+      if (programs_.contains(file)) continue;
+      auto program = RemoteProgram::open(file);
+      if (!program) return refused("cluster", program.error());
+      programs_.emplace(file, *std::move(program));
+    }
   }
   return {};
 }
 
+const RemoteProgram& RemoteCluster::program_for(const SeenHost& host) const {
+  const std::string& present = host.facts->config;
+  const bool keeps_config = !present.empty() && !is_own_config(present);
+  const std::filesystem::path& file = host.host->program;
+  return programs_.at(chooses_quic(keeps_config ? present : host.config) ? quic_variant(file)
+                                                                         : file);
+}
+
 bool RemoteCluster::has_program(const SeenHost& host) const {
-  return package_ ? package_->is_on(*host.facts)
-                  : programs_.at(host.host->program).is_on(*host.facts);
+  return package_ ? package_->is_on(*host.facts) : program_for(host).is_on(*host.facts);
 }
 
 RemoteCluster::Step RemoteCluster::install_program(const SeenHost& host) const {
   const Ssh ssh = ssh_to(*host.host);
-  return package_ ? package_->install(ssh)
-                  : programs_.at(host.host->program).install(ssh, *host.facts);
+  return package_ ? package_->install(ssh) : program_for(host).install(ssh, *host.facts);
 }
 
 Outcome<void> RemoteCluster::choose_configs(SeenHosts& hosts) const {
