@@ -15,23 +15,31 @@ die() {
   exit 1
 }
 
-# packages_in SECTION…: the names listed under these headings of packages.txt.
+# packages_in SECTION…: the names listed under these headings of packages.txt. Of "A | B", it is A
+# unless this system's apt has no such package.
 packages_in() {
-  local section
+  local section first other
   for section in "$@"; do
     awk -v wanted="[$section]" \
-      '/^\[/ { inside = ($1 == wanted); next } inside && NF && !/^#/ { print $1 }' \
+      '/^\[/ { inside = ($1 == wanted); next } inside && NF && !/^#/ { print $1, $3 }' \
       "$rollcall_root/scripts/packages.txt"
+  done | while read -r first other; do
+    if [ -z "$other" ] || apt-cache show "$first" 2>/dev/null | grep '^Version:' >/dev/null; then
+      echo "$first"
+    else
+      echo "$other"
+    fi
   done
 }
 
-# missing_of NAME…: those that are not installed. One question to dpkg, so it is quick.
-missing_of() {
+# missing_in SECTION…: the packages that are not installed. One question to dpkg, so it is quick.
+missing_in() {
+  local wanted installed
+  mapfile -t wanted < <(packages_in "$@")
   # dpkg-query fails when a name is unknown to it; that name is then simply missing.
-  local installed
-  installed=$(dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' "$@" 2>/dev/null |
+  installed=$(dpkg-query --show --showformat='${db:Status-Status} ${Package}\n' "${wanted[@]}" 2>/dev/null |
     sed -n 's/^installed //p') || true
-  comm -23 <(printf '%s\n' "$@" | sort -u) <(printf '%s\n' "$installed" | sort -u)
+  comm -23 <(printf '%s\n' "${wanted[@]}" | sort -u) <(printf '%s\n' "$installed" | sort -u)
 }
 
 # as_root COMMAND…: directly when we are root, else through sudo.
@@ -41,26 +49,35 @@ as_root() {
   elif command -v sudo >/dev/null; then
     sudo "$@"
   else
-    die "installing packages needs root, and there is no sudo; run as root: $*"
+    die "this needs root, and there is no sudo: $*"
   fi
 }
 
+# Whether packages can be installed: with apt, and as root or by sudo, which may ask for a password.
+can_install() {
+  command -v apt-get >/dev/null || return 1
+  [ "$(id -u)" = 0 ] || { command -v sudo >/dev/null && sudo true; }
+}
+
 # install_packages SECTION…: installs what is missing; does nothing, offline too, when all is there.
+# Where it cannot install, it names the packages and goes on, because they may be there by other means.
 install_packages() {
-  command -v dpkg-query >/dev/null ||
-    die "this is not a Debian system; install what scripts/packages.txt lists, by hand"
-  local wanted missing
-  mapfile -t wanted < <(packages_in "$@")
-  mapfile -t missing < <(missing_of "${wanted[@]}")
+  local missing apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Dpkg::Use-Pty=0)
+  mapfile -t missing < <(missing_in "$@")
   [ "${#missing[@]}" -gt 0 ] || return 0
-  say "installing ${missing[*]}"
-  local apt=(env DEBIAN_FRONTEND=noninteractive apt-get -qq -o Dpkg::Use-Pty=0)
+  if ! can_install; then
+    say "without apt and root, nothing is installed; the Debian names of what is used: ${missing[*]}"
+    return 0
+  fi
   as_root "${apt[@]}" update </dev/null ||
     die "cannot reach the package server; install by hand: ${missing[*]}"
+  # Only now does apt know which alternatives it has.
+  mapfile -t missing < <(missing_in "$@")
+  say "installing ${missing[*]}"
   # --no-remove: another Boost on this machine is its owner's to give up, not ours to take.
   without_services as_root "${apt[@]}" install -y --no-install-recommends --no-remove \
     "${missing[@]}" </dev/null ||
-    die "cannot install ${missing[*]}; libboost1.81-dev cannot stand beside another libboost-dev"
+    die "apt cannot install these packages without removing others, or for the reason above: ${missing[*]}"
 }
 
 # without_services COMMAND…: packages that it installs start nothing. Tests start the servers that they
@@ -83,6 +100,36 @@ build_jobs() {
   printf '%d\n' $((fitting < 1 ? 1 : fitting < rollcall_jobs ? fitting : rollcall_jobs))
 }
 
+# try_configure PRESET: prints what the build lacks, and fails, if CMake cannot configure it.
+try_configure() {
+  local log=$rollcall_root/build/$1.configure.log tool lacking=()
+  for tool in cmake:cmake ninja:ninja-build "${CXX:-g++}:g++"; do
+    command -v "${tool%%[ :]*}" >/dev/null || lacking+=("${tool%:*} (Debian: ${tool##*:})")
+  done
+  if [ "${#lacking[@]}" -gt 0 ]; then
+    printf '  missing: %s\n' "${lacking[@]}"
+    echo "With these, CMake can tell which libraries are missing; scripts/packages.txt lists them all."
+    return 1
+  fi
+  mkdir -p "$rollcall_root/build"
+  (cd "$rollcall_root" && cmake --preset "$1") >"$log" 2>&1 && return
+  grep '^ *missing: ' "$log" || cat "$log"
+  # Otherwise CMake would remember what it did not find.
+  rm -f "$rollcall_root/build/$1/CMakeCache.txt"
+  return 1
+}
+
+# configure_preset PRESET: CMake decides whether anything is missing, and only then is apt asked.
+configure_preset() {
+  local problem
+  problem=$(try_configure "$1") && return
+  if [ -n "$(missing_in build)" ] && can_install; then
+    install_packages build
+    problem=$(try_configure "$1") && return
+  fi
+  die "cannot build on this system yet:"$'\n'"$problem"
+}
+
 # build_preset PRESET [TARGET…]: configures and builds one preset of CMakePresets.json.
 build_preset() {
   local preset=$1 targets=()
@@ -90,9 +137,7 @@ build_preset() {
   [ $# -eq 0 ] || targets=(--target "$@")
   (
     cd "$rollcall_root"
-    local log=build/$preset.configure.log
-    mkdir -p build
-    cmake --preset "$preset" >"$log" 2>&1 || { cat "$log" >&2; exit 1; }
+    configure_preset "$preset"
     # Quiet while all is well: the lines that count are the compiler's.
     cmake --build --preset "$preset" -j "$(build_jobs)" "${targets[@]}" -- --quiet
   )
