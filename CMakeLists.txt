@@ -15,6 +15,7 @@ if(ROLLCALL_INSTALL)
 endif()
 include(rollcall_compiler)
 include(rollcall_packages)
+include(rollcall_effort)
 include(rollcall_rooms)
 include(rollcall_embed)
 
@@ -45,7 +46,7 @@ rollcall_room(runtime DEPENDS member lease PCH asio
                     ${rollcall_nghttp2})
 rollcall_room(http DEPENDS io PCH asio
               LINKS Boost::headers nlohmann_json::nlohmann_json Threads::Threads)
-rollcall_room(api DEPENDS schema LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(api DEPENDS schema PCH json LINKS nlohmann_json::nlohmann_json Boost::headers)
 rollcall_room(client DEPENDS api http lease PCH asio LINKS nlohmann_json::nlohmann_json Boost::headers)
 # In the order in which a linker wants them.
 set(client_rooms client api http lease io election registry os schema base)
@@ -71,34 +72,35 @@ endfunction()
 rollcall_public_library(rollcall_library rollcall client runtime)
 rollcall_public_library(rollcall_client_only client_only client)
 
-rollcall_room(capi DEPENDS client runtime LINKS nlohmann_json::nlohmann_json Boost::headers)
+rollcall_room(capi DEPENDS client runtime PCH json LINKS nlohmann_json::nlohmann_json Boost::headers)
 include(rollcall_shared)
 
 # --- the daemon, the simulator and their command lines -----------------------------------------
 if(ROLLCALL_PROGRAMS)
   rollcall_room(documents DEPENDS base LINKS rollcall_yaml)
   rollcall_room(charts DEPENDS base)
-  rollcall_room(launcher DEPENDS base os LINKS nlohmann_json::nlohmann_json Threads::Threads)
+  rollcall_room(launcher DEPENDS base os PCH json LINKS nlohmann_json::nlohmann_json Threads::Threads)
   rollcall_room(discovery DEPENDS runtime PCH asio LINKS Boost::headers Threads::Threads resolv)
-  rollcall_room(agent DEPENDS runtime api http documents discovery
+  rollcall_room(agent DEPENDS runtime api http documents discovery PCH json
                 LINKS rollcall_yaml rollcall_log nlohmann_json::nlohmann_json CLI11::CLI11
                       Boost::headers ${rollcall_re2} ${rollcall_zlib})
   rollcall_embed(rollcall_agent agent/files/dashboard_files "${PROJECT_SOURCE_DIR}/web/dist"
                  index.html app.js app.css)
   rollcall_embed(rollcall_agent agent/files/unit_files "${PROJECT_SOURCE_DIR}/deploy/systemd"
                  rollcall.service)
-  rollcall_room(terminal DEPENDS base documents LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
-  rollcall_room(cli DEPENDS agent client http launcher terminal documents charts
+  rollcall_room(terminal DEPENDS base documents PCH json LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
+  rollcall_room(cli DEPENDS agent client http launcher terminal documents charts PCH json
                 LINKS rollcall_yaml rollcall_log CLI11::CLI11 nlohmann_json::nlohmann_json Boost::headers)
   rollcall_program(rollcall src/cli/main.cpp LINKS rollcall_cli)
 
   # What needs no agent but a simulator is a program of its own, so that agents do not carry one.
   rollcall_room(sim DEPENDS member)
   rollcall_room(lab DEPENDS sim documents charts LINKS rollcall_yaml nlohmann_json::nlohmann_json)
-  rollcall_room(lab_cli DEPENDS lab terminal LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
+  rollcall_room(lab_cli DEPENDS lab terminal PCH json LINKS CLI11::CLI11 nlohmann_json::nlohmann_json)
   rollcall_program(rollcall-lab src/lab_cli/main.cpp LINKS rollcall_lab_cli)
 endif()
 include(rollcall_lean)
+include(rollcall_static)
 
 # --- what proves it ----------------------------------------------------------------------------
 if(ROLLCALL_TESTS OR ROLLCALL_FUZZ)

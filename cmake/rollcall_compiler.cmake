@@ -13,6 +13,8 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 # The archives also go into shared objects. For all targets, because they share precompiled headers.
 add_compile_options(-fPIC -fno-semantic-interposition)
+# Arm would fuse multiplications with additions and round differently, so a seed would be another run there.
+add_compile_options(-ffp-contract=off)
 
 # --- warnings ----------------------------------------------------------------------------------
 add_library(rollcall_warnings INTERFACE)
@@ -49,6 +51,14 @@ if(ROLLCALL_FUZZ)
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
+# --- coverage ----------------------------------------------------------------------------------
+if(ROLLCALL_COVERAGE)
+  # Processes of the same program add their counts to one of four files.
+  set(count_lines "-fprofile-instr-generate=${PROJECT_BINARY_DIR}/counts/%4m.profraw")
+  add_compile_options(${count_lines} -fcoverage-mapping)
+  add_link_options(${count_lines})
+endif()
+
 # --- size in memory ----------------------------------------------------------------------------
 if(ROLLCALL_LEAN)
   # Every function in a section of its own, so that the link can drop what nobody calls.
@@ -59,9 +69,9 @@ endif()
 find_program(ROLLCALL_CCACHE ccache)
 if(ROLLCALL_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   # The sloppiness is what ccache asks for when headers are precompiled; the base directory lets
-  # two checkouts share one cache.
+  # two checkouts share one cache. In depend mode, a miss does not run the preprocessor as well.
   set(CMAKE_CXX_COMPILER_LAUNCHER
-      /usr/bin/env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_NOHASHDIR=1
+      /usr/bin/env CCACHE_SLOPPINESS=pch_defines,time_macros CCACHE_NOHASHDIR=1 CCACHE_DEPEND=1
       "CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}" "${ROLLCALL_CCACHE}")
   if(ROLLCALL_PCH AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     add_compile_options(-fpch-preprocess)
@@ -74,6 +84,8 @@ find_program(ROLLCALL_MOLD mold)
 find_program(ROLLCALL_LLD NAMES ld.lld-19 ld.lld)
 if(ROLLCALL_IPO)
   set(CMAKE_INTERPROCEDURAL_OPTIMIZATION ON)
+elseif(CMAKE_CROSSCOMPILING)
+  # The cross compiler finds only its own linker.
 elseif(ROLLCALL_MOLD)
   add_link_options(-fuse-ld=mold)
 elseif(ROLLCALL_LLD)
@@ -92,36 +104,3 @@ if(ROLLCALL_UNITY)
     add_compile_options(--param=ggc-min-heapsize=1000000)
   endif()
 endif()
-
-# --- precompiled headers -----------------------------------------------------------------------
-# Separate sets, so that Asio and GoogleTest are seen only by those who may use them.
-function(rollcall_pch_set name header)
-  add_library(rollcall_pch_${name} OBJECT EXCLUDE_FROM_ALL
-              "${PROJECT_SOURCE_DIR}/cmake/pch/empty.cpp")
-  # The same options as the files that use it: g++ refuses it otherwise.
-  target_link_libraries(rollcall_pch_${name} PRIVATE rollcall_warnings)
-  target_precompile_headers(rollcall_pch_${name} PRIVATE "${PROJECT_SOURCE_DIR}/cmake/pch/${header}")
-  add_dependencies(rollcall_precompiled rollcall_pch_${name})
-endfunction()
-# Builds the precompiled headers alone, which clang-tidy needs too.
-add_custom_target(rollcall_precompiled)
-if(ROLLCALL_PCH)
-  rollcall_pch_set(std standard.hpp)
-  rollcall_pch_set(asio asio.hpp)
-endif()
-if(ROLLCALL_PCH AND ROLLCALL_TESTS)
-  rollcall_pch_set(test test.hpp)
-  target_link_libraries(rollcall_pch_test PRIVATE GTest::gtest)
-endif()
-
-function(rollcall_use_pch target set)
-  if(ROLLCALL_PCH)
-    target_precompile_headers(${target} REUSE_FROM rollcall_pch_${set})
-  endif()
-endfunction()
-
-# For code that waits more than it computes: optimising it takes longer than running it. Such a
-# target uses no precompiled header, which is made with the build's own optimisation.
-function(rollcall_do_not_optimise target)
-  target_compile_options(${target} PRIVATE -O0)
-endfunction()

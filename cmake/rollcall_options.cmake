@@ -3,14 +3,18 @@
 #
 # Every switch of the build. CMakePresets.json sets them; nothing else needs to. In another project
 # rollcall is only its library, and leaves that project's own variables, tests and install rules alone.
-option(ROLLCALL_WERROR "Treat warnings as errors" ${PROJECT_IS_TOP_LEVEL})
+option(ROLLCALL_WERROR "Treat warnings as errors, as the presets for developers do" OFF)
 option(ROLLCALL_PROGRAMS "Build the daemon and the simulator" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_INSTALL "Install what is built" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_BENCH "Build the benchmarks" OFF)
 option(ROLLCALL_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(ROLLCALL_FUZZ "Build libFuzzer targets (clang only) in place of their corpus replays" OFF)
-option(ROLLCALL_QUIC "Support transport quic, if the headers of ngtcp2 0.12 and GnuTLS are there" ON)
+option(ROLLCALL_QUIC "Support transport quic, if the headers of ngtcp2 and GnuTLS are there" ON)
+set(ROLLCALL_STATIC OFF CACHE STRING "Also link static programs: ON, OFF, or AUTO where that is possible")
+set(ROLLCALL_OPTIMISE "computes;waits" CACHE STRING
+    "The kinds of code that are optimised: computes, waits, tests (cmake/rollcall_effort.cmake)")
+option(ROLLCALL_COVERAGE "Count the lines that run, for llvm-cov (clang only)" OFF)
 option(ROLLCALL_IPO "Optimise across translation units" OFF)
 option(ROLLCALL_UNITY "Compile the sources of a target in batches, not each file alone" ON)
 set(ROLLCALL_BATCH_SIZE 60 CACHE STRING

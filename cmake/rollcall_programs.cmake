@@ -12,6 +12,9 @@ function(rollcall_example name source)
   endif()
   target_compile_options(${name} PRIVATE -Wall -Wextra -Wpedantic -Wshadow -Wconversion
                          $<$<BOOL:${ROLLCALL_WERROR}>:-Werror>)
+  if(NOT "waits" IN_LIST ROLLCALL_OPTIMISE)
+    target_compile_options(${name} PRIVATE ${least_optimisation})
+  endif()
 endfunction()
 
 # Each block of C++ in a document, as it stands there, is the program rollcall_snippet_DOCUMENT_N.
@@ -60,6 +63,6 @@ if(ROLLCALL_BENCH)
     target_link_libraries(rollcall_bench_${name} PRIVATE
       rollcall_runtime rollcall_http rollcall_sim nlohmann_json::nlohmann_json Boost::headers
       Threads::Threads benchmark::benchmark rollcall_warnings)
-    rollcall_use_pch(rollcall_bench_${name} std)
+    rollcall_set_effort(rollcall_bench_${name} computes standard)
   endforeach()
 endif()

@@ -1,16 +1,16 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# rollcall_room(NAME [DEPENDS room…] [LINKS target…] [PCH std|asio])
+# rollcall_room(NAME [DEPENDS room…] [LINKS target…] [PCH standard|json|asio])
 #
 # Makes src/NAME the library rollcall_NAME, and its *_test.cpp files the program
-# rollcall_NAME_tests; main.cpp and *_on_demand.cpp are for a program to name. DEPENDS are rooms
-# whose headers this room may include; LINKS are third-party targets that stay behind it. A room
+# rollcall_NAME_tests; main.cpp, static_start.cpp and *_on_demand.cpp are for a program to name. DEPENDS
+# are rooms whose headers this room may include; LINKS are third-party targets that stay behind it. A room
 # without sources yet is an empty target, so that the whole picture configures from the first day.
 set_property(GLOBAL PROPERTY rollcall_rooms "")
 
-# These wait more than they compute. With a sanitizer, optimising them takes longer than all their tests.
-set(rooms_that_wait io lease runtime http discovery api client capi agent launcher terminal cli lab_cli)
+# These wait more than they compute (rollcall_effort.cmake).
+set(rooms_that_wait os documents charts io lease runtime http discovery api client capi agent launcher terminal cli lab_cli)
 
 function(rollcall_room name)
   cmake_parse_arguments(room "" "PCH" "DEPENDS;LINKS" ${ARGN})
@@ -20,7 +20,7 @@ function(rollcall_room name)
     list(FILTER sources EXCLUDE REGEX "/quic/ngtcp2_[a-z_]+\\.cpp$")
   endif()
   set(tests ${sources})
-  list(FILTER sources EXCLUDE REGEX "(_test|_on_demand|/main)\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "(_test|_on_demand|/static_start|/main)\\.cpp$")
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   list(TRANSFORM room_DEPENDS PREPEND rollcall_)
 
@@ -31,12 +31,12 @@ function(rollcall_room name)
       rollcall_link_behind(${target} ${link})
     endforeach()
     if(NOT room_PCH)
-      set(room_PCH std)
+      set(room_PCH standard)
     endif()
-    if(ROLLCALL_SANITIZE AND name IN_LIST rooms_that_wait)
-      rollcall_do_not_optimise(${target})
+    if(name IN_LIST rooms_that_wait)
+      rollcall_set_effort(${target} waits ${room_PCH})
     else()
-      rollcall_use_pch(${target} ${room_PCH})
+      rollcall_set_effort(${target} computes ${room_PCH})
     endif()
     set(scope PUBLIC)
   else()
@@ -52,6 +52,7 @@ function(rollcall_room name)
   set_property(GLOBAL APPEND PROPERTY rollcall_rooms ${name})
   set_property(GLOBAL PROPERTY rollcall_${name}_test_sources "${tests}")
   set_property(GLOBAL PROPERTY rollcall_${name}_links "${room_LINKS}")
+  set_property(GLOBAL PROPERTY rollcall_${name}_pch "${room_PCH}")
 endfunction()
 
 # Links without handing the dependency's headers on. Header-only parts are needed by this build
@@ -76,5 +77,5 @@ function(rollcall_program name source)
   endif()
   add_executable(${name} ${found})
   target_link_libraries(${name} PRIVATE ${program_LINKS} rollcall_warnings)
-  rollcall_use_pch(${name} std)
+  rollcall_set_effort(${name} waits standard)
 endfunction()

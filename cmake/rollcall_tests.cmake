@@ -1,10 +1,13 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# ctest labels: what a test is (unit, scenario, simulation, fuzz, process, system), and under which
-# sanitizers it can find something that the other builds cannot (asan, tsan).
+# ctest labels: what a test is (unit, scenario, simulation, fuzz, process, system, packaging), and under
+# which sanitizers it can find something that the other builds cannot (asan, tsan).
 include(GoogleTest)
 set(ROLLCALL_UNIT_SECONDS_MAX 120)
+if(CMAKE_CROSSCOMPILING)
+  set(ROLLCALL_UNIT_SECONDS_MAX 1200)  # emulated
+endif()
 set(ROLLCALL_SIMULATION_SECONDS_MAX 300)
 set(ROLLCALL_PROCESS_SECONDS_MAX 180)
 set(ROLLCALL_FUZZ_SECONDS_MAX 120)
@@ -19,7 +22,7 @@ if(ROLLCALL_TESTS)
   if(support)
     add_library(rollcall_test_support STATIC ${support})
     target_link_libraries(rollcall_test_support PRIVATE rollcall_warnings)
-    rollcall_use_pch(rollcall_test_support test)
+    rollcall_set_effort(rollcall_test_support tests test)
     set(support_scope PUBLIC)
   else()
     add_library(rollcall_test_support INTERFACE)
@@ -33,14 +36,11 @@ endif()
 
 # The rooms that start threads.
 set(rooms_with_threads io lease client runtime http capi agent launcher)
-# The rooms whose tests run simulations and are worth optimising.
-set(rooms_with_simulations core consensus registry sim lab)
-if(ROLLCALL_SANITIZE)
-  # Optimising costs more here; only these have the simulated world in their test code.
-  set(rooms_with_simulations consensus)
-endif()
+# The rooms that have a simulated world in their test code, which is therefore worth optimising.
+set(rooms_with_simulations consensus)
 
-# rollcall_asan_tests and rollcall_tsan_tests build what the labels asan and tsan run.
+# These build what the labels unit, asan and tsan run.
+add_custom_target(rollcall_unit_tests)
 add_custom_target(rollcall_asan_tests)
 add_custom_target(rollcall_tsan_tests)
 function(rollcall_sanitized_test target)
@@ -49,10 +49,11 @@ function(rollcall_sanitized_test target)
   endforeach()
 endfunction()
 
-# rollcall_test_executable(NAME SOURCES file… LINKS target… [NO_SUPPORT] [UNOPTIMISED])
-# One GoogleTest program. NO_SUPPORT leaves out the helpers, and with them the core.
+# rollcall_test_executable(NAME SOURCES file… LINKS target… [NO_SUPPORT] [COMPUTES] [ASIO])
+# One GoogleTest program. NO_SUPPORT leaves out the helpers, and with them the core. COMPUTES optimises the
+# test code itself, and ASIO precompiles Asio for it.
 function(rollcall_test_executable name)
-  cmake_parse_arguments(test "NO_SUPPORT;UNOPTIMISED" "" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(test "NO_SUPPORT;COMPUTES;ASIO" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${test_SOURCES})
   if(NOT test_NO_SUPPORT)
     list(APPEND test_LINKS rollcall_test_support)
@@ -62,15 +63,17 @@ function(rollcall_test_executable name)
   target_compile_definitions(${name} PRIVATE
     ROLLCALL_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
     $<$<TARGET_EXISTS:rollcall>:ROLLCALL_BINARY="$<TARGET_FILE:rollcall>">)
-  if(test_UNOPTIMISED)
-    rollcall_do_not_optimise(${name})
+  if(test_COMPUTES)
+    rollcall_set_effort(${name} computes test)
+  elseif(test_ASIO)
+    rollcall_set_effort(${name} tests test_asio)
   else()
-    rollcall_use_pch(${name} test)
+    rollcall_set_effort(${name} tests test)
   endif()
 endfunction()
 
 # rollcall_test_program(NAME LABEL label SECONDS n SHARDS n SOURCES file… LINKS target…
-#                       [SANITIZERS asan tsan] [OPTIONS NO_SUPPORT UNOPTIMISED])
+#                       [SANITIZERS asan tsan] [OPTIONS NO_SUPPORT COMPUTES ASIO])
 # A rollcall_test_executable that ctest runs as SHARDS processes, each with its share of the tests,
 # because a process for each test costs more than most tests do.
 function(rollcall_test_program name)
@@ -80,6 +83,9 @@ function(rollcall_test_program name)
   endif()
   rollcall_test_executable(${name} SOURCES ${test_SOURCES} LINKS ${test_LINKS} ${test_OPTIONS})
   rollcall_sanitized_test(${name} ${test_SANITIZERS})
+  if(test_LABEL STREQUAL "unit")
+    add_dependencies(rollcall_unit_tests ${name})
+  endif()
   string(REGEX REPLACE "^rollcall_(.*)_tests$" "\\1" prefix ${name})
   # Started by hand, a program draws a new seed for its property tests.
   set(same_each_time "GTEST_BRIEF=1;RC_PARAMS=seed=1")
@@ -108,9 +114,12 @@ if(ROLLCALL_TESTS)
     if(room IN_LIST rooms_with_threads)
       list(APPEND sanitizers tsan)
     endif()
-    set(options UNOPTIMISED)
+    get_property(pch GLOBAL PROPERTY rollcall_${room}_pch)
+    set(options "")
     if(room IN_LIST rooms_with_simulations)
-      set(options "")
+      set(options COMPUTES)
+    elseif(pch STREQUAL "asio")
+      set(options ASIO)
     endif()
     rollcall_test_program(rollcall_${room}_tests LABEL unit SECONDS ${ROLLCALL_UNIT_SECONDS_MAX}
                           SHARDS 4 SANITIZERS ${sanitizers} OPTIONS ${options}
@@ -125,7 +134,7 @@ endif()
 # rollcall_real_tests(KIND [FILE…]): all of tests/KIND as one program that starts real processes.
 function(rollcall_real_tests kind)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${kind}/*.cpp")
-  rollcall_test_executable(rollcall_${kind}_tests UNOPTIMISED SOURCES ${sources} ${ARGN}
+  rollcall_test_executable(rollcall_${kind}_tests ASIO SOURCES ${sources} ${ARGN}
                            LINKS rollcall_launcher rollcall_client rollcall_runtime Boost::headers
                                  nlohmann_json::nlohmann_json Threads::Threads)
   add_dependencies(rollcall_${kind}_tests rollcall rollcall-lab)
@@ -152,7 +161,10 @@ if(ROLLCALL_TESTS)
   # Packages, containers, the browser and the manual. The packages are made once for all of them.
   rollcall_real_tests(system "${PROJECT_SOURCE_DIR}/tests/process/agents.cpp"
                       "${PROJECT_SOURCE_DIR}/tests/process/etcd_cluster.cpp")
-  rollcall_discover(system "-FirstStepsTest.*" LABELS system PROCESSORS ${ROLLCALL_SLOTS_PER_CORE}
+  set(packaging_suites "*Package*Test.*:InstalledLibraryTest.*:*ContainersTest.*")
+  rollcall_discover(system "-FirstStepsTest.*:${packaging_suites}" LABELS system
+                    PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
+  rollcall_discover(system "${packaging_suites}" LABELS packaging PROCESSORS ${ROLLCALL_SLOTS_PER_CORE}
                     FIXTURES_REQUIRED packages)
   # The demo and the README's cluster, which also run under the address sanitizer.
   rollcall_discover(system "FirstStepsTest.*" LABELS system-first-steps
@@ -161,7 +173,7 @@ if(ROLLCALL_TESTS)
   add_test(NAME system.packages
            COMMAND "${PROJECT_SOURCE_DIR}/scripts/package" --preset ${preset} --no-build --quick
                    --to "${PROJECT_BINARY_DIR}/packages")
-  set_tests_properties(system.packages PROPERTIES LABELS system FIXTURES_SETUP packages
+  set_tests_properties(system.packages PROPERTIES LABELS packaging FIXTURES_SETUP packages
                        TIMEOUT ${ROLLCALL_PROCESS_SECONDS_MAX})
 endif()
 
@@ -183,8 +195,8 @@ if(ROLLCALL_TESTS)
   rollcall_program_test(package process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(servers process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
-  rollcall_program_test(install system ${ROLLCALL_EMBEDDING_SECONDS_MAX})
-  rollcall_program_test(install_from_git long-system ${ROLLCALL_EMBEDDING_SECONDS_MAX}
+  rollcall_program_test(install packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX})
+  rollcall_program_test(install_from_git packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX}
     "${PROJECT_SOURCE_DIR}/tests/embedding/from_git" "${PROJECT_SOURCE_DIR}" "${PROJECT_BINARY_DIR}/pip")
   set_tests_properties(programs.install PROPERTIES FIXTURES_REQUIRED packages
                        PROCESSORS ${ROLLCALL_SLOTS_PER_CORE})
@@ -209,7 +221,7 @@ if(ROLLCALL_TESTS)
                    --build-options "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}"
                    --test-command "${CMAKE_CTEST_COMMAND}" --output-on-failure)
   # Its build uses all cores.
-  set_tests_properties(embedding.subproject PROPERTIES LABELS system RUN_SERIAL ON
+  set_tests_properties(embedding.subproject PROPERTIES LABELS packaging RUN_SERIAL ON
                        TIMEOUT ${ROLLCALL_EMBEDDING_SECONDS_MAX})
 endif()
 
@@ -222,7 +234,7 @@ if(ROLLCALL_TESTS)
   target_compile_definitions(rollcall_core_mutable PUBLIC ROLLCALL_MUTANTS)
   target_link_libraries(rollcall_core_mutable PUBLIC rollcall_wire rollcall_schema PRIVATE rollcall_warnings)
   target_include_directories(rollcall_core_mutable PUBLIC "${PROJECT_SOURCE_DIR}/src")
-  rollcall_use_pch(rollcall_core_mutable std)
+  rollcall_set_effort(rollcall_core_mutable computes standard)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/*.cpp")
   rollcall_test_program(rollcall_known_bad_tests LABEL simulation
                         SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
@@ -239,11 +251,11 @@ if(ROLLCALL_TESTS)
   target_link_libraries(rollcall_consensus_mutable PUBLIC rollcall_registry
                         PRIVATE rollcall_warnings)
   target_include_directories(rollcall_consensus_mutable PUBLIC "${PROJECT_SOURCE_DIR}/src")
-  rollcall_use_pch(rollcall_consensus_mutable std)
+  rollcall_set_effort(rollcall_consensus_mutable computes standard)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/raft/*.cpp")
   rollcall_test_program(rollcall_raft_known_bad_tests LABEL simulation
-                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
+                        SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT COMPUTES
                         SOURCES ${sources}
                                 "${PROJECT_SOURCE_DIR}/src/consensus/raft/raft_world_test.cpp"
                                 "${PROJECT_SOURCE_DIR}/src/consensus/raft/raft_trials_test.cpp"
@@ -259,17 +271,17 @@ if(ROLLCALL_TESTS)
   target_compile_definitions(rollcall_registry_mutable PUBLIC ROLLCALL_MUTANTS)
   target_link_libraries(rollcall_registry_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
   target_include_directories(rollcall_registry_mutable PUBLIC "${PROJECT_SOURCE_DIR}/src")
-  rollcall_use_pch(rollcall_registry_mutable std)
+  rollcall_set_effort(rollcall_registry_mutable computes standard)
   get_target_property(member_sources rollcall_member SOURCES)
   add_library(rollcall_member_mutable OBJECT EXCLUDE_FROM_ALL ${member_sources})
   target_compile_definitions(rollcall_member_mutable PUBLIC ROLLCALL_MUTANTS)
   target_link_libraries(rollcall_member_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
-  rollcall_use_pch(rollcall_member_mutable std)
+  rollcall_set_effort(rollcall_member_mutable computes standard)
   get_target_property(election_sources rollcall_election SOURCES)
   add_library(rollcall_election_mutable OBJECT EXCLUDE_FROM_ALL ${election_sources})
   target_compile_definitions(rollcall_election_mutable PUBLIC ROLLCALL_MUTANTS)
   target_link_libraries(rollcall_election_mutable PUBLIC rollcall_base PRIVATE rollcall_warnings)
-  rollcall_use_pch(rollcall_election_mutable std)
+  rollcall_set_effort(rollcall_election_mutable computes standard)
   file(GLOB sources CONFIGURE_DEPENDS
        "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/agreement/*.cpp")
   rollcall_test_program(rollcall_agreement_known_bad_tests LABEL simulation
@@ -308,20 +320,25 @@ set(fuzz_links_seal_fuzz rollcall_seal)
 file(GLOB fuzzers CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/fuzz/*.cpp")
 set(replay_main "${PROJECT_SOURCE_DIR}/tests/fuzz/replay_main.cpp")
 list(REMOVE_ITEM fuzzers "${replay_main}")
+if(NOT ROLLCALL_FUZZ)
+  add_library(rollcall_fuzz_replay OBJECT "${replay_main}")
+  target_link_libraries(rollcall_fuzz_replay PRIVATE rollcall_warnings)
+  rollcall_set_effort(rollcall_fuzz_replay tests standard)
+endif()
 foreach(source IN LISTS fuzzers)
   cmake_path(GET source STEM name)
   set(target rollcall_fuzz_${name})
   add_executable(${target} ${source})
   target_link_libraries(${target} PRIVATE rollcall_core ${fuzz_links_${name}} rollcall_warnings)
   target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-  rollcall_use_pch(${target} std)
+  rollcall_set_effort(${target} tests standard)
   rollcall_sanitized_test(${target} asan)
   set(corpus "${PROJECT_SOURCE_DIR}/tests/fuzz/corpus/${name}")
   if(ROLLCALL_FUZZ)
     target_link_options(${target} PRIVATE -fsanitize=fuzzer)
     add_test(NAME fuzz.${name} COMMAND ${target} -runs=20000 -seed=1 "${corpus}")
   else()
-    target_sources(${target} PRIVATE "${replay_main}")
+    target_link_libraries(${target} PRIVATE rollcall_fuzz_replay)
     add_test(NAME fuzz.${name} COMMAND ${target} "${corpus}")
   endif()
   set_tests_properties(fuzz.${name} PROPERTIES LABELS "fuzz;asan" TIMEOUT ${ROLLCALL_FUZZ_SECONDS_MAX})

@@ -1,9 +1,9 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 
-/// The standard headers and Asio, for the rooms that do I/O.
+/// The standard headers, JSON and Asio, for the rooms that do I/O.
 #pragma once
 
 #include <boost/asio.hpp>
 
-#include "standard.hpp"
+#include "json.hpp"

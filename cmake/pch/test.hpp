@@ -1,9 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 
-/// The standard headers and GoogleTest, for the tests.
+/// The standard headers, JSON and GoogleTest, for the tests.
 #pragma once
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "standard.hpp"
+#include "json.hpp"
