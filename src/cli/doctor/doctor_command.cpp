@@ -15,6 +15,7 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/doctor/agent_report.hpp"
+#include "cli/doctor/data_directory.hpp"
 #include "cli/doctor/judgement.hpp"
 #include "cli/doctor/machine.hpp"
 #include "cli/install/machine_user.hpp"
@@ -55,7 +56,7 @@ Outcome<std::optional<agent::Config>> config_of(const Options& options) {
 std::vector<std::string> unreadable_files(const agent::Config& config) {
   const schema::Settings& settings = config.settings;
   const auto user = machine_user("").value_or(std::nullopt);
-  if (!user || look_at_directory(settings.data_dir).owner != user->name) return {};
+  if (!user || agent_credentials(settings.data_dir, AgentRuns::no).user != user->id) return {};
   std::vector<std::string> files = settings.service_files;
   files.push_back(config.file);
   for (const schema::Key& key : schema::all_keys()) {
@@ -107,7 +108,9 @@ void look_at_machine(DoctorFacts& facts, const std::string& address, const std::
   facts.interface = interface_of(address);
   // One that is named from where the agent was started cannot be found.
   const bool is_seen = data.empty() || data.starts_with('/') || !facts.agent;
-  if (facts.interface && is_seen) facts.data = look_at_directory(data);
+  if (!facts.interface || !is_seen) return;
+  const AgentRuns runs = facts.agent ? AgentRuns::yes : AgentRuns::no;
+  facts.data = look_at_directory(data, agent_credentials(data, runs));
 }
 
 Outcome<DoctorFacts> look(Options options) {

@@ -108,11 +108,12 @@ struct AgentFacts {
 
 struct DirectoryFacts {
   std::string path;
-  /// Empty: it is there, and can be written to.
+  /// Empty: it is there, on a disk that can be written to.
   std::string trouble = {};
-  std::string owner = {};
-  /// Files in it that belong to another user than the directory.
-  std::string other_owner = {};
+  /// Whom the agent runs as, or would.
+  std::string user = {};
+  /// The directory or a file of the agent's in it, if that user may not write to it.
+  std::string denied = {};
   std::uint64_t free_bytes = 0;
 };
 

@@ -339,19 +339,20 @@ Finding judge_directory(const DirectoryFacts& data) {
     finding.text += ": " + data.trouble;
     finding.advice.push_back({"create it for the user that the agent runs as",
                               "install -d -m 700 -o USER " + data.path});
-  } else if (!data.other_owner.empty()) {
+  } else if (!data.denied.empty()) {
     finding.verdict = Verdict::wrong;
-    finding.text += " belongs to " + data.owner + ", but files in it to " + data.other_owner;
-    finding.advice.push_back({"give all of it to the user that the agent runs as",
-                              "chown -R " + data.owner + " " + data.path});
+    finding.text = "the agent's user " + data.user + " may not write to " + data.denied;
+    finding.advice.push_back(
+        {"give all of it to that user",
+         "chown -R " + data.user + " " + data.path + " && chmod -R u+rwX " + data.path});
   } else if (data.free_bytes < free_bytes_good) {
     finding.verdict = data.free_bytes < free_bytes_least ? Verdict::wrong : Verdict::warning;
     finding.text += " has only " + std::to_string(data.free_bytes >> 20U) + " MiB left";
     finding.advice.push_back(
         {"check what fills the disk", "du -xh " + data.path + "/.. | sort -h"});
   } else {
-    finding.text +=
-        ", owned by " + data.owner + ", " + std::to_string(data.free_bytes >> 30U) + " GiB left";
+    finding.text += ", writable by the user " + data.user + ", " +
+                    std::to_string(data.free_bytes >> 30U) + " GiB left";
   }
   return finding;
 }

@@ -36,7 +36,7 @@ DoctorFacts healthy() {
                    {.member = "n3"_host, .paths = {{.member = "n1"_host}, {.member = "n2"_host}}}}};
   return {.http = "127.0.0.1:7480",
           .agent = std::move(agent),
-          .data = DirectoryFacts{.path = "/data", .owner = "rollcall", .free_bytes = 5ULL << 30U},
+          .data = DirectoryFacts{.path = "/data", .user = "rollcall", .free_bytes = 5ULL << 30U},
           .interface = InterfaceFacts{.name = "eth0"},
           .clock_synchronised = true};
 }
@@ -271,14 +271,15 @@ TEST(DoctorJudgement, DoesNotTakeALateAnswerForAWrongClock) {
 TEST(DoctorJudgement, LooksAtThisMachine) {
   DoctorFacts facts = healthy();
   facts.agent->descriptors_max = 64;
-  facts.data->other_owner = "root";
+  facts.data->denied = "/data/raft.db";
   facts.interface->mtu = 1400;
   facts.lacks_pidfd = true;
   const std::string found = complaints(facts);
   EXPECT_THAT(found, HasSubstr("warning witness: pidfd_open is not available"));
   EXPECT_THAT(found,
               HasSubstr("wrong open files: the agent may open 64, and 3 members need up to"));
-  EXPECT_THAT(found, HasSubstr("  chown -R rollcall /data\n"));
+  EXPECT_THAT(found, HasSubstr("the agent's user rollcall may not write to /data/raft.db"));
+  EXPECT_THAT(found, HasSubstr("  chown -R rollcall /data && chmod -R u+rwX /data\n"));
   EXPECT_THAT(found, HasSubstr("  ip link set eth0 mtu 1500\n"));
 
   facts = healthy();

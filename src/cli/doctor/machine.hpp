@@ -13,8 +13,6 @@ namespace rollcall::cli::doctor {
 /// The interface that has the address ("10.0.0.1:7420"); nothing if it is not this machine's.
 std::optional<InterfaceFacts> interface_of(const std::string& address);
 
-DirectoryFacts look_at_directory(const std::string& path);
-
 /// Whether the clock is set by the network; nothing where the system does not say.
 std::optional<bool> is_clock_synchronised();
 
