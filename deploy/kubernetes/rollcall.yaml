@@ -1,36 +1,9 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Three members that vote, each with its own volume, for Kubernetes 1.27 or later. docs/containers.md explains
-# how to make the Secret and the image:
-#   kubectl apply -f deploy/kubernetes/rollcall.yaml
-#   kubectl rollout status statefulset/rollcall
-#   kubectl exec rollcall-0 -- rollcall bootstrap    # only the first time
----
-# The members find each other by this name. A member that starts is not ready yet, but must be found.
-apiVersion: v1
-kind: Service
-metadata:
-  name: rollcall
-  labels: {app: rollcall}
-spec:
-  clusterIP: None
-  publishNotReadyAddresses: true
-  selector: {app: rollcall}
-  ports:
-    - {name: member, port: 7420, protocol: TCP}
-    - {name: member-udp, port: 7420, protocol: UDP}
----
-# Programs ask any member that is ready.
-apiVersion: v1
-kind: Service
-metadata:
-  name: rollcall-api
-  labels: {app: rollcall}
-spec:
-  selector: {app: rollcall}
-  ports:
-    - {name: http, port: 7480, targetPort: http}
+# Three members that vote, each with its own volume, for Kubernetes 1.27 or later. docs/containers.md
+# explains how to make the Secret and the image, and how to found the cluster.
+# scripts/manifest generates this file from deploy/helm/rollcall.
 ---
 # Two of three voters are a majority, so nodes are drained one at a time.
 apiVersion: policy/v1
@@ -45,6 +18,32 @@ spec:
   selector:
     matchLabels: {app: rollcall}
 ---
+# Members find each other by this name, also while they are not ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: rollcall
+  labels: {app: rollcall}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: rollcall}
+  ports:
+    - {name: member, port: 7420, protocol: TCP}
+    - {name: member-udp, port: 7420, protocol: UDP}
+---
+# Each connection reaches any ready member, which suits groups and lookups. A program that offers a
+# service needs an agent of its own, as a sidecar.
+apiVersion: v1
+kind: Service
+metadata:
+  name: rollcall-api
+  labels: {app: rollcall}
+spec:
+  selector: {app: rollcall}
+  ports:
+    - {name: http, port: 7480, targetPort: http}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -53,8 +52,8 @@ metadata:
 spec:
   serviceName: rollcall
   replicas: 3
-  # After an outage of all, none is ready before two run. In order, the second would wait for the first for ever.
-  # Updates still go on to the next member only when the last one is ready.
+  # No member is ready before a majority runs, so the second must not wait for the first.
+  # An update still replaces one member at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: rollcall}
@@ -65,6 +64,7 @@ spec:
       # Kubernetes would set variables that begin with ROLLCALL_, as the agent's settings do.
       enableServiceLinks: false
       automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
         runAsUser: 7420
@@ -83,40 +83,54 @@ spec:
       containers:
         - name: rollcall
           image: rollcall:0.3.0
+          imagePullPolicy: IfNotPresent
           args:
             - agent
             - --join=rollcall
-            # IPv6 and IPv4. On a kernel without IPv6, write 0.0.0.0:7480.
+            # On a kernel without IPv6, this must be 0.0.0.0:7480.
             - --http=[::]:7480
             - --token-file=/etc/rollcall/tokens
           env:
             - name: ROLLCALL_KEY
               valueFrom:
-                secretKeyRef: {name: rollcall, key: key}
+                secretKeyRef: {name: "rollcall", key: key}
             # For commands in this container: kubectl exec rollcall-0 -- rollcall members
             - name: ROLLCALL_TOKEN
               valueFrom:
-                secretKeyRef: {name: rollcall, key: token}
+                secretKeyRef: {name: "rollcall", key: token}
           ports:
             - {name: member, containerPort: 7420, protocol: TCP}
             - {name: member-udp, containerPort: 7420, protocol: UDP}
             - {name: http, containerPort: 7480, protocol: TCP}
-          # Whether the cluster can decide, and has all its voters again: an update waits for this.
-          # A hanging disk fails it too. ?for=serving would not hold an update back, and ?for=restart
-          # would take all pods out of service while one is missing.
-          readinessProbe:
-            httpGet: {path: /readyz, port: http}
+          # This holds an update back until the cluster has all its voters again. The wait has a
+          # limit, because one broken voter must not keep the others out of the Service.
+          startupProbe:
+            exec:
+              command: [sh, -c, rollcall health ready --wait 30s || rollcall health alive]
             periodSeconds: 2
-          # Whether the process answers, and no more: a restart brings no majority back.
+            timeoutSeconds: 45
+            failureThreshold: 10
+          # A member is in the Service while writes through it succeed.
+          readinessProbe:
+            httpGet: {path: "/readyz?for=serving", port: http}
+            periodSeconds: 2
+          # This asks only whether the process answers, because a restart brings no majority back.
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+          # Nodes send new connections here until they learn that the pod is stopping.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "5"]
           resources:
-            requests: {cpu: 50m, memory: 32Mi}
-            # Groups may hold 256 MiB, and a snapshot copies them.
-            limits: {memory: 1Gi}
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 50m
+              memory: 32Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -127,7 +141,7 @@ spec:
       volumes:
         - name: tokens
           secret:
-            secretName: rollcall
+            secretName: "rollcall"
             items: [{key: tokens, path: tokens}]
   volumeClaimTemplates:
     - metadata:

@@ -4,10 +4,12 @@
 """Files for Kubernetes: every field exists and has the right type, and none is missing.
 
 Debian's client for Kubernetes knows them: it is made from the official description. Without names
-of files, it checks those in deploy/kubernetes.
+of files, it checks those in deploy/kubernetes, also that they name this version and that the
+manifest is what the Helm chart makes.
 """
 import pathlib
 import re
+import subprocess
 import sys
 from collections.abc import Iterator
 from typing import Any
@@ -18,10 +20,12 @@ import yaml  # type: ignore[import]
 import tree
 
 PLACE = tree.ROOT / "deploy/kubernetes"
+CHART = tree.ROOT / "deploy/helm/rollcall"
 PLAIN: dict[str, tuple[type, ...]] = {"str": (str,), "int": (int,), "bool": (bool,),
                                       "float": (int, float), "object": (object,)}
 # Fields that are newer than Debian's client, with their values.
-NEWER = {("V1PodDisruptionBudgetSpec", "unhealthyPodEvictionPolicy"):
+NEWER = {("V1Container", "restartPolicy"): ("Always",),
+         ("V1PodDisruptionBudgetSpec", "unhealthyPodEvictionPolicy"):
          ("IfHealthyBudget", "AlwaysAllow"),
          ("V1TopologySpreadConstraint", "nodeTaintsPolicy"): ("Honor", "Ignore")}
 
@@ -83,9 +87,23 @@ def check(text: str) -> Iterator[str]:
             yield f"{name}: unknown apiVersion or kind"
 
 
+def other_versions(paths: list[pathlib.Path]) -> Iterator[str]:
+    """The places that name another version of rollcall than the sources have."""
+    project = (tree.ROOT / "CMakeLists.txt").read_text()
+    version = re.findall(r"set\(PROJECT_VERSION (\S+)\)", project)[0]
+    for path in paths:
+        for found in re.findall(r"(?m)(?:image: rollcall:|^version: )(\S+)", path.read_text()):
+            if found != version:
+                yield f"{path}: found version {found}; allowed: {version}, as in CMakeLists.txt"
+
+
 def main(names: list[str]) -> int:
     paths = [pathlib.Path(name) for name in names] or sorted(PLACE.glob("*.yaml"))
     found = [f"{path}: {problem}" for path in paths for problem in check(path.read_text())]
+    if not names:
+        found += other_versions([*paths, CHART / "Chart.yaml"])
+        if subprocess.run([tree.ROOT / "scripts/manifest", "--check"], check=False).returncode:
+            found.append(f"{PLACE / 'rollcall.yaml'}: it is not what {CHART} makes")
     return tree.report(found, "mistakes in files for Kubernetes")
 
 

@@ -1,0 +1,41 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+
+image:
+  # Built from deploy/docker/Dockerfile. Another image must have `sh` and `sleep` too.
+  repository: rollcall
+  # Empty means the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # The names of Secrets for a private registry.
+  pullSecrets: []
+
+# The number of members. Three of them vote, unless `rollcall voters` says otherwise.
+replicas: 3
+
+# The Secret with the entries key, token and tokens. Empty means the release's name.
+secretName: ""
+
+# More settings of the agent, such as {log-format: json}. docs/configuration.md lists them.
+settings: {}
+
+# Whether the HTTP API also listens on IPv6. Turn it off on a kernel without IPv6.
+ipv6: true
+
+# How long a member still answers after Kubernetes has begun to take it out of the Service.
+stopDelaySeconds: 5
+
+# Each member's volume. Kubernetes does not let an upgrade change these values.
+storage:
+  size: 1Gi
+  # Empty means the cluster's default class.
+  className: ""
+
+resources:
+  requests: {cpu: 50m, memory: 32Mi}
+  # Groups may hold 256 MiB, and a snapshot copies them.
+  limits: {memory: 1Gi}
+
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
