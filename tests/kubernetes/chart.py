@@ -1,0 +1,24 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""The chart by itself: the manifest is made from it, and bad values are refused by name."""
+import subprocess
+
+from box import SOURCE, expect, run
+from members import CHART
+
+# A value, and what the refusal must name.
+BAD_VALUES = {"replica=3": "'replica'", "replicas=0": "/replicas", "ipv6=no": "/ipv6",
+              "storage.size=1GB": "/storage/size", "image.pullPolicy=never": "/image/pullPolicy",
+              "image.repository=rollcall:1": "/image/repository",
+              "resources.limits.memory=lots": "/resources/limits/memory",
+              "settings.data-dir=/data": "settings.data-dir"}
+
+
+def check() -> None:
+    run("helm", "lint", "--strict", CHART)
+    run(str(SOURCE / "scripts/manifest"), "--check")
+    for value, named in BAD_VALUES.items():
+        done = subprocess.run(["helm", "template", CHART, f"--set={value}"], check=False,
+                              capture_output=True, text=True)
+        expect(done.returncode != 0 and named in done.stderr,
+               f"{value} is not refused by its name: {done.stderr}")
