@@ -59,7 +59,9 @@ class DebianMachines(machines.Lan):
         self.first = place / "first"
         package, lab = (package_in(folder, name) for name in ("rollcall", "rollcall-lab"))
         needs = {*needs_of(package), *needs_of(lab)} - {"rollcall"}
-        root.make(self.first, [*needs, "apt", "openssh-server", "procps", "systemd"])
+        root.make(self.first, [*needs, "apt", "openssh-server", "systemd"])
+        # It came with openssh-server, and rollcall must not need it.
+        (self.first / "usr/bin/kill").unlink()
         shutil.copy(package, self.first / "root")
         shutil.copy(lab, self.first / "root")
         (self.first / "root/next").mkdir()
