@@ -8,14 +8,16 @@ import concurrent.futures
 import contextlib
 import contextvars
 import functools
+import sys
 import weakref
 from collections.abc import Callable, Coroutine, Sequence
 from subprocess import CompletedProcess
-from typing import Any, Concatenate, Generic, ParamSpec, Self, TypeVar, overload
+from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from . import cluster, lease, watch
 from ._arguments import Duration, Path
 from ._children import Command, Job, with_run_keywords
+from ._compat import Self
 from ._library import NOT_LEADING, Owned, lib
 from ._poller import Poller
 from ._threads import running_calls
@@ -47,6 +49,20 @@ class _Scope:
         while scope and scope is not self:
             scope = scope._outer
         return scope is self
+
+
+# Python 3.10 does not count the cancellations of a task, so there a lease takes its own for the
+# only one.
+def _cancels(task: asyncio.Task[Any]) -> int:
+    if sys.version_info >= (3, 11):
+        return task.cancelling()
+    return 0
+
+
+def _uncancel(task: asyncio.Task[Any]) -> int:
+    if sys.version_info >= (3, 11):
+        return task.uncancel()
+    return 0
 
 
 def _poller() -> Poller:
@@ -135,7 +151,7 @@ class Lease(lease.BaseLease):
         except BaseException:
             await self._leave()
             raise
-        self._task, self._cancels_before, self._body = task, task.cancelling(), _Scope()
+        self._task, self._cancels_before, self._body = task, _cancels(task), _Scope()
         self._listening.enter_context(poller.calling(self._candidate.address, self._cancel_if_lost))
         return self
 
@@ -149,7 +165,7 @@ class Lease(lease.BaseLease):
         self._listening.close()
         self._body.is_open = False
         is_lost = self._end()
-        is_only_cause = self._has_cancelled and self._task.uncancel() <= self._cancels_before
+        is_only_cause = self._has_cancelled and _uncancel(self._task) <= self._cancels_before
         for job in self._jobs:
             job.stop()
         work = set(self._jobs.values())

@@ -6,10 +6,11 @@ import atexit
 import contextlib
 import weakref
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, Never, Self, TypeVar, overload
+from typing import Any, TypeVar, overload
 
 from ._arguments import (
     Duration, Path, details, duration, seconds, settings, text, texts, wrong_type)
+from ._compat import Never, Self
 from ._library import Owned, Result, call, lib, quick
 from ._waiting import interruptible
 from .errors import Error, InvalidOption

@@ -6,10 +6,11 @@ import ctypes
 import os
 from collections.abc import Callable, Iterator
 from subprocess import CompletedProcess
-from typing import Any, NamedTuple, Self
+from typing import Any, NamedTuple
 
 from ._arguments import Duration
 from ._children import Command, Job, report_children, with_run_keywords
+from ._compat import Self
 from ._library import (
     CLOSED, FAILING, LEADING, LEFT, NOT_LEADING, SPENT, TRIED, UNWATCHED, WATCHED, Owned, Result,
     call, lib, quick)

@@ -5,9 +5,10 @@
 import dataclasses
 import functools
 from dataclasses import field
-from typing import TYPE_CHECKING, Any, Literal, Self, TypedDict
+from typing import TYPE_CHECKING, Any, Literal, TypedDict
 
 from ._arguments import Duration, wrong_type
+from ._compat import Self
 from ._library import Result, lib
 from .errors import NotAllowed
 

@@ -5,9 +5,10 @@
 import collections
 import os
 from collections.abc import Callable
-from typing import Generic, Self, TypeVar
+from typing import Generic, TypeVar
 
 from ._arguments import Duration
+from ._compat import Self
 from ._library import Owned, Result, lib
 from ._waiting import Deadline, is_transient, log, wait_for
 from .errors import Closed, Error, Overloaded
