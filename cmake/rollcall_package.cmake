@@ -10,11 +10,28 @@ set(CPACK_PACKAGE_CONTACT "The rollcall authors <rollcall@packages.invalid>")
 set(CPACK_GENERATOR DEB)
 set(CPACK_VERBATIM_VARIABLES ON)
 set(CPACK_THREADS 0)
-
-# --- the tarball -------------------------------------------------------------------------------
-string(TOLOWER "rollcall-${PROJECT_VERSION}-${CMAKE_SYSTEM_NAME}-${CMAKE_SYSTEM_PROCESSOR}"
-       CPACK_PACKAGE_FILE_NAME)
 set(CPACK_STRIP_FILES ON)
+
+# --- for deploy/package.cmake, which adds what the installation lacks --------------------------
+set(CPACK_PROJECT_CONFIG_FILE "${PROJECT_SOURCE_DIR}/deploy/package.cmake")
+set(CPACK_ROLLCALL_SOURCE "${PROJECT_SOURCE_DIR}")
+set(CPACK_ROLLCALL_BUILD "${PROJECT_BINARY_DIR}")
+set(CPACK_ROLLCALL_PROCESSOR "${CMAKE_SYSTEM_PROCESSOR}")
+if(CMAKE_CROSSCOMPILING)
+  set(CPACK_ROLLCALL_CROSS ON)
+endif()
+set(CPACK_ROLLCALL_STRIP "${CMAKE_STRIP}")
+set(CPACK_ROLLCALL_STATIC OFF)
+if(TARGET rollcall-static)
+  set(CPACK_ROLLCALL_STATIC ON)
+  find_library(CPACK_ROLLCALL_LIBC libc.so.6 NO_CACHE)
+endif()
+
+# --- the wheel, which scripts/package makes itself ---------------------------------------------
+# Where the programs can be static, there are archives for this too.
+if(CPACK_ROLLCALL_STATIC AND NOT CMAKE_CROSSCOMPILING)
+  include(rollcall_wheel)
+endif()
 
 # --- the Debian packages -----------------------------------------------------------------------
 set(CPACK_DEB_COMPONENT_INSTALL ON)
@@ -23,15 +40,19 @@ set(CPACK_COMPONENTS_GROUPING IGNORE)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1)
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
-# Adds what is Debian's own: the unit, conffiles, changelogs.
-set(CPACK_PROJECT_CONFIG_FILE "${PROJECT_SOURCE_DIR}/deploy/debian/package.cmake")
-set(CPACK_ROLLCALL_SOURCE "${PROJECT_SOURCE_DIR}")
 
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_NAME rollcall)
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SHLIBDEPS ON)
 # Only agents that use TLS or QUIC load these libraries, so the program does not name them.
-set(CPACK_DEBIAN_ROLLCALL_PACKAGE_DEPENDS "adduser, libngtcp2-crypto-gnutls2, libssl3")
+set(CPACK_DEBIAN_ROLLCALL_PACKAGE_DEPENDS "adduser, libssl3")
+# Another Debian has another ngtcp2, and the package must install there too.
+find_library(ROLLCALL_QUIC_LIBRARY ngtcp2_crypto_gnutls)
+if(rollcall_has_quic AND ROLLCALL_QUIC_LIBRARY)
+  file(REAL_PATH "${ROLLCALL_QUIC_LIBRARY}" quic_library)
+  string(REGEX MATCH "[.]so[.]([0-9]+)" quic_library "${quic_library}")
+  set(CPACK_DEBIAN_ROLLCALL_PACKAGE_RECOMMENDS "libngtcp2-crypto-gnutls${CMAKE_MATCH_1}")
+endif()
 set(CPACK_DEBIAN_ROLLCALL_PACKAGE_SUGGESTS "rollcall-lab")
 set(CPACK_COMPONENT_ROLLCALL_DESCRIPTION
     "cluster membership, failure detection and agreement
@@ -65,7 +86,7 @@ A program can be a member, or use the local agent.")
 set(CPACK_DEBIAN_PYTHON_PACKAGE_NAME python3-rollcall)
 set(CPACK_DEBIAN_PYTHON_PACKAGE_SECTION python)
 set(CPACK_DEBIAN_PYTHON_PACKAGE_ARCHITECTURE all)
-set(CPACK_DEBIAN_PYTHON_PACKAGE_DEPENDS "librollcall1, python3 (>= 3.11)")
+set(CPACK_DEBIAN_PYTHON_PACKAGE_DEPENDS "librollcall1, python3 (>= 3.10)")
 set(CPACK_DEBIAN_PYTHON_PACKAGE_CONTROL_EXTRA "${deploy}/python/prerm")
 set(CPACK_COMPONENT_PYTHON_DESCRIPTION
     "Python package for programs in a rollcall cluster

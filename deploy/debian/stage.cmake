@@ -2,14 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Run by cpack between the installation and the packages: turns each component's tree into what Debian expects.
-unset(ENV{DESTDIR})  # of the last component; file(INSTALL) would prepend it
 set(here "${CMAKE_CURRENT_LIST_DIR}")
+include("${here}/../stage_common.cmake")
 set(version "${CPACK_PACKAGE_VERSION}-${CPACK_DEBIAN_PACKAGE_RELEASE}")
-
-# run(COMMAND ARGUMENT…): ends cpack if it fails.
-function(run)
-  execute_process(COMMAND ${ARGN} COMMAND_ERROR_IS_FATAL ANY)
-endfunction()
 
 # The same build has the same changelog. The time is that of the last commit, or of SOURCE_DATE_EPOCH.
 set(seconds "$ENV{SOURCE_DATE_EPOCH}")
@@ -23,6 +18,7 @@ endif()
 execute_process(COMMAND date --utc --rfc-email "--date=@${seconds}" OUTPUT_VARIABLE date
                 OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
 
+# add_documents(ROOT PACKAGE [CONTENT…]): with the notices of these contents.
 function(add_documents root package)
   set(documents "${root}/usr/share/doc/${package}")
   file(MAKE_DIRECTORY "${documents}")
@@ -32,11 +28,21 @@ function(add_documents root package)
   file(CHMOD "${documents}/copyright" "${documents}/changelog.Debian" "${documents}/changelog"
        PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
   run(gzip -9n "${documents}/changelog.Debian" "${documents}/changelog")
+  if(ARGN)
+    write_notices("${documents}" ${ARGN})
+  endif()
 endfunction()
 
 # --- rollcall ----------------------------------------------------------------------------------
 set(root "${CPACK_TEMPORARY_DIRECTORY}/rollcall")
-add_documents("${root}" rollcall)
+if(CPACK_ROLLCALL_STATIC)
+  add_documents("${root}" rollcall program static)
+  # What `rollcall cluster up` copies to other hosts.
+  install_static(rollcall "${root}/usr/libexec/rollcall/rollcall-static")
+  file(INSTALL "${here}/lintian-overrides" DESTINATION "${root}/usr/share/lintian/overrides" RENAME rollcall)
+else()
+  add_documents("${root}" rollcall program)
+endif()
 file(INSTALL "${here}/../systemd/rollcall.service" DESTINATION "${root}/lib/systemd/system")
 file(INSTALL "${here}/../systemd/no-sandbox.conf" DESTINATION "${root}/usr/lib/rollcall")
 file(INSTALL "${here}/default" DESTINATION "${root}/etc/default")
@@ -56,20 +62,20 @@ run(gzip -9n "${root}/usr/share/man/man1/rollcall.1")
 
 # --- rollcall-lab ------------------------------------------------------------------------------
 set(root "${CPACK_TEMPORARY_DIRECTORY}/lab")
-add_documents("${root}" rollcall-lab)
+add_documents("${root}" rollcall-lab lab)
 file(INSTALL "${CPACK_ROLLCALL_SOURCE}/examples/scenarios" DESTINATION "${root}/usr/share/doc/rollcall-lab/examples")
 file(WRITE "${root}/usr/share/man/man1/rollcall-lab.1" ".so man1/rollcall.1\n")
 run(gzip -9n "${root}/usr/share/man/man1/rollcall-lab.1")
 
 # --- librollcall1 and python3-rollcall ---------------------------------------------------------
-add_documents("${CPACK_TEMPORARY_DIRECTORY}/shared" librollcall1)
+add_documents("${CPACK_TEMPORARY_DIRECTORY}/shared" librollcall1 library)
 add_documents("${CPACK_TEMPORARY_DIRECTORY}/python" python3-rollcall)
 file(GLOB examples "${CPACK_ROLLCALL_SOURCE}/examples/python/*.py")
 file(INSTALL ${examples} DESTINATION "${CPACK_TEMPORARY_DIRECTORY}/python/usr/share/doc/python3-rollcall/examples")
 
 # --- librollcall-dev ---------------------------------------------------------------------------
 set(root "${CPACK_TEMPORARY_DIRECTORY}/library")
-add_documents("${root}" librollcall-dev)
+add_documents("${root}" librollcall-dev library)
 file(GLOB examples "${CPACK_ROLLCALL_SOURCE}/examples/*.c*")
 file(INSTALL ${examples}
      DESTINATION "${root}/usr/share/doc/librollcall-dev/examples")

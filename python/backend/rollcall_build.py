@@ -3,7 +3,8 @@
 """Builds the wheel, with librollcall.so.1 inside (PEP 517).
 
 pip's --config-settings: library=FILE takes a library that is built already; cxxflags=FLAGS replaces
-the flags of the release build.
+the flags of the release build. Such a wheel is for this system only. scripts/package adds
+notices=FILE, and manylinux=true for a library that carries all that it needs.
 """
 
 import base64
@@ -17,12 +18,17 @@ import sys
 import sysconfig
 import tarfile
 import tempfile
-import tomllib
 import zipfile
+from typing import NoReturn
+
+import manylinux
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 VERSION = re.findall(r"set\(PROJECT_VERSION (\S+)\)", (ROOT / "CMakeLists.txt").read_text())[0]
-NAME = f"rollcall-{VERSION}"
+# Python 3.10 has no tomllib.
+PROJECT = dict(re.findall(r'^([a-z-]+) = (?:{text = )?"(.*)"',
+                          (ROOT / "pyproject.toml").read_text(), re.MULTILINE))
+NAME = f"{PROJECT['name'].replace('-', '_')}-{VERSION}"
 LIBRARY = "librollcall.so.1"
 SOURCES = ("CMakeLists.txt", "LICENSE", "cmake", "include", "pyproject.toml", "python",
            "scripts/packages.txt", "src")
@@ -31,10 +37,9 @@ Settings = dict[str, str] | None
 
 
 def _metadata() -> bytes:
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    return (f"Metadata-Version: 2.2\nName: rollcall\nVersion: {VERSION}\n"
-            f"Summary: {project['description']}\nLicense: {project['license']['text']}\n"
-            f"Requires-Python: {project['requires-python']}\n").encode()
+    return (f"Metadata-Version: 2.2\nName: {PROJECT['name']}\nVersion: {VERSION}\n"
+            f"Summary: {PROJECT['description']}\nLicense: {PROJECT['license']}\n"
+            f"Requires-Python: {PROJECT['requires-python']}\n").encode()
 
 
 def _compile(build: pathlib.Path, flags: str) -> pathlib.Path:
@@ -53,13 +58,17 @@ def _compile(build: pathlib.Path, flags: str) -> pathlib.Path:
     return build / LIBRARY
 
 
-def _library(settings: dict[str, str]) -> bytes:
+def _library(settings: dict[str, str]) -> tuple[bytes, str]:
+    """With its platform tag."""
     with tempfile.TemporaryDirectory() as directory:
         work = pathlib.Path(directory)
         build = (ROOT if os.access(ROOT, os.W_OK) else work) / "build/wheel"
         built = settings.get("library") or _compile(build, settings.get("cxxflags", "-O2 -DNDEBUG"))
         subprocess.run(["strip", "-o", work / LIBRARY, built], check=True)
-        return (work / LIBRARY).read_bytes()
+        platform = sysconfig.get_platform().replace("-", "_")
+        if settings.get("manylinux") == "true":
+            platform = manylinux.tag(work / LIBRARY)
+        return (work / LIBRARY).read_bytes(), platform
 
 
 def _record(path: str, data: bytes) -> str:
@@ -77,12 +86,16 @@ def prepare_metadata_for_build_wheel(metadata_directory: str,
 
 def build_wheel(wheel_directory: str, config_settings: Settings = None,
                 metadata_directory: str | None = None) -> str:
-    tag = "py3-none-" + sysconfig.get_platform().replace("-", "_")
+    settings = config_settings or {}
+    library, platform = _library(settings)
+    tag = f"py3-none-{platform}"
     info = f"{NAME}.dist-info"
     files = {f"rollcall/{path.name}": path.read_bytes()
              for path in sorted((ROOT / "python/rollcall").iterdir()) if path.is_file()}
-    files[f"rollcall/{LIBRARY}"] = _library(config_settings or {})
+    files[f"rollcall/{LIBRARY}"] = library
     files[f"{info}/LICENSE"] = (ROOT / "LICENSE").read_bytes()
+    if "notices" in settings:
+        files[f"{info}/NOTICES"] = pathlib.Path(settings["notices"]).read_bytes()
     files[f"{info}/METADATA"] = _metadata()
     files[f"{info}/WHEEL"] = (
         f"Wheel-Version: 1.0\nGenerator: rollcall\nRoot-Is-Purelib: false\nTag: {tag}\n".encode())
@@ -97,6 +110,13 @@ def build_wheel(wheel_directory: str, config_settings: Settings = None,
     return wheel.name
 
 
+def build_editable(wheel_directory: str, config_settings: Settings = None,
+                   metadata_directory: str | None = None) -> NoReturn:
+    """Without this hook, pip would let setuptools guess, and link the C++ sources."""
+    sys.exit("rollcall has no editable installation; build it, and set "
+             f"PYTHONPATH={ROOT}/python and ROLLCALL_LIBRARY={ROOT}/build/dev/{LIBRARY}")
+
+
 def build_sdist(sdist_directory: str, config_settings: Settings = None) -> str:
     sdist = pathlib.Path(sdist_directory, f"{NAME}.tar.gz")
     with tarfile.open(sdist, "w:gz") as archive:
@@ -109,5 +129,5 @@ def build_sdist(sdist_directory: str, config_settings: Settings = None) -> str:
     return sdist.name
 
 
-if __name__ == "__main__":  # for scripts/package: DIRECTORY LIBRARY
-    build_wheel(sys.argv[1], {"library": sys.argv[2]})
+if __name__ == "__main__":  # for scripts/package: DIRECTORY SETTING=VALUE…
+    build_wheel(sys.argv[1], dict(setting.split("=", 1) for setting in sys.argv[2:]))

@@ -40,7 +40,29 @@ class InstallCase(unittest.TestCase):
 
 class Installing(InstallCase):
     def test_wheel(self):
-        self.pip('"$P"/rollcall-*.whl')
+        self.pip('"$P"/rollcall_cluster-*.whl')
+
+    def test_each_package_with_compiled_code_has_notices(self):
+        self.type("""
+            for package in "$P"/*.deb; do dpkg-deb -x "$package" .; done
+            /usr/bin/python3 -m zipfile -e "$P"/*.whl .
+            grep nlohmann rollcall_cluster-*.dist-info/NOTICES
+            cd usr/share/doc
+            grep nlohmann librollcall1/NOTICES
+            grep nlohmann librollcall-dev/NOTICES
+            grep CLI11 rollcall-lab/NOTICES
+            grep 'RE2 Authors' rollcall/NOTICES
+            grep 'Jason Miller' rollcall/NOTICES""")
+
+    def test_a_library_that_needs_others_is_not_called_manylinux(self):
+        self.type(f"""
+            /usr/bin/python3 "$ROOT/python/backend/rollcall_build.py" . manylinux=true \\
+                "library={BUILD}/librollcall.so.1" 2>&1 | grep 'the library needs .*libsodium'
+            test -z "$(ls)" """)
+
+    def test_an_editable_installation_is_refused(self):
+        self.type("""/usr/bin/python3 -m venv venv
+                     venv/bin/pip install --no-index -e "$ROOT" 2>&1 | grep 'no editable inst' """)
 
     def test_debian_packages(self):
         self.type(UNPACK + """
