@@ -130,15 +130,20 @@ configure_preset() {
   die "cannot build on this system yet:"$'\n'"$problem"
 }
 
+# compile PRESET ARGUMENT…: cmake --build. With huge pages for its heap, a compiler is a tenth quicker.
+compile() {
+  (cd "$rollcall_root" && GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1} \
+    cmake --build --preset "$1" -j "$(build_jobs)" "${@:2}")
+}
+
 # build_preset PRESET [TARGET…]: configures and builds one preset of CMakePresets.json.
 build_preset() {
   local preset=$1 targets=()
   shift
   [ $# -eq 0 ] || targets=(--target "$@")
   (
-    cd "$rollcall_root"
     configure_preset "$preset"
     # Quiet while all is well: the lines that count are the compiler's.
-    cmake --build --preset "$preset" -j "$(build_jobs)" "${targets[@]}" -- --quiet
+    compile "$preset" "${targets[@]}" -- --quiet
   )
 }
