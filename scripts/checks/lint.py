@@ -50,7 +50,7 @@ def commands(root: pathlib.Path) -> Iterator[list[str]]:
 
 
 def check(root: pathlib.Path = tree.ROOT) -> list[str]:
-    problems = [f"{tool} is not installed; run scripts/setup"
+    problems = [f"{tool} is not installed; run scripts/setup --ci"
                 for tool in TOOLS if not shutil.which(tool)]
     if problems:
         return problems
