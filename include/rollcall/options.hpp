@@ -152,6 +152,9 @@ struct Options {
   Transport transport = Transport::automatic;
   /// Whether Event::member lists its services. They are copied each time that an event is read.
   bool events_list_services = true;
+  /// How many members must report a suspect for it to fail after suspicion_time; with fewer, it
+  /// gets up to three times as long. 0 means auto.
+  std::size_t suspicion_reports = 0;
 };
 
 }  // namespace rollcall

@@ -47,6 +47,9 @@ struct ClusterSettings {
   std::chrono::nanoseconds cleanup_time = std::chrono::hours(24);
   /// Drops this share of incoming datagrams, for tests. 0 to 1.
   double drop_rate = 0;
+  /// How many members must report a suspect for it to fail after suspicion_time; with fewer, it
+  /// gets up to three times as long. 0 means auto.
+  std::size_t suspicion_reports = 0;
 
   bool operator==(const ClusterSettings&) const = default;
 };
@@ -87,6 +90,7 @@ struct SettingsChange {
   std::optional<HeartbeatCast> heartbeat_cast = {};
   std::optional<std::chrono::nanoseconds> cleanup_time = {};
   std::optional<double> drop_rate = {};
+  std::optional<std::size_t> suspicion_reports = {};
 
   bool operator==(const SettingsChange&) const = default;
 };

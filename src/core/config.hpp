@@ -103,6 +103,10 @@ struct Config : ClusterSettings {
   Profile profile = Profile::rollcall;
   /// Profile swim only.
   SwimTuning swim{};
+  /// The tuning's, unless suspicion-reports is set, which counts the first accuser too.
+  [[nodiscard]] std::size_t swim_confirmations() const {
+    return suspicion_reports == 0 ? swim.confirmations : suspicion_reports - 1;
+  }
 
   /// A full comparison with a random member at the latest this often.
   Duration anti_entropy_interval = 30s;

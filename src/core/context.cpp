@@ -6,11 +6,11 @@
 
 namespace rollcall::core {
 
-std::vector<Slot> Context::ring_judges_of(Slot slot) const {
+std::vector<Slot> Context::ring_judges_of(Slot slot, std::size_t count) const {
   const Ring& ring = table.ring();
   const std::size_t place = table.ring_index(slot);
   std::vector<Slot> judges;
-  for (std::size_t step = 1; step < ring.size() && judges.size() < ring_judges; ++step) {
+  for (std::size_t step = 1; step < ring.size() && judges.size() < count; ++step) {
     const Slot before = ring[(place + ring.size() - step) % ring.size()];
     if (table.at(before).state == State::alive) judges.push_back(before);
   }

@@ -152,10 +152,20 @@ struct Context {
     return config.suspicion_time == Duration::zero() ? suspicion_time_auto : config.suspicion_time;
   }
 
+  /// The reports, a judge's own among them, that shorten a suspicion to the pause budget.
+  [[nodiscard]] std::size_t reports_expected() const {
+    constexpr std::size_t reports_auto = 3;
+    return config.suspicion_reports == 0 ? reports_auto : config.suspicion_reports;
+  }
+
   /// The members that judge a suspected one, besides its accuser: the few before it on the ring.
   /// Suspects do not judge, so that neighbours that die together still find judges.
   static constexpr std::size_t ring_judges = 4;
-  [[nodiscard]] std::vector<Slot> ring_judges_of(Slot slot) const;
+  [[nodiscard]] std::vector<Slot> ring_judges_of(Slot slot, std::size_t count = ring_judges) const;
+  /// The ring judges of a suspect: more if the reports need them, with one to spare.
+  [[nodiscard]] std::vector<Slot> reporters_of(Slot slot) const {
+    return ring_judges_of(slot, std::max(ring_judges, reports_expected() + 1));
+  }
   /// The members up to so many places before and after a live one on the ring, nearest first.
   [[nodiscard]] std::vector<Slot> around(Slot slot, std::size_t places) const;
 

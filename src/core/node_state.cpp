@@ -294,7 +294,7 @@ void Node::State::learn(const wire::Update& update, Provenance provenance) {
 
 /// Only those who may pass the verdict need to know that another member accuses too.
 void Node::State::confirm(Slot slot) {
-  std::vector<Slot> judges = context.ring_judges_of(slot);
+  std::vector<Slot> judges = context.reporters_of(slot);
   const auto accuser = context.table.find(context.table.at(slot).witness);
   if (accuser && std::ranges::find(judges, *accuser) == judges.end()) judges.push_back(*accuser);
   const wire::Update accusation = own_finding(context, slot, wire::State::suspect);

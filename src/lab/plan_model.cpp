@@ -233,7 +233,7 @@ Times SwimModel::silent_loss() const {
   const core::Config& config = question_.config;
   const auto at = [&](double share) {
     const double intervals = formulas::swim_detection(
-        question_.members, config.swim.suspicion_multiplier, config.swim.confirmations, share);
+        question_.members, config.swim.suspicion_multiplier, config.swim_confirmations(), share);
     return scaled(config.probe_interval, intervals) +
            formulas::timed_spread(question_.members, gossip());
   };

@@ -27,7 +27,8 @@ ClusterSettings unusual() {
           .accrual_threshold = 8.5,
           .heartbeat_cast = HeartbeatCast::broadcast,
           .cleanup_time = 1h,
-          .drop_rate = 0.05};
+          .drop_rate = 0.05,
+          .suspicion_reports = 6};
 }
 
 TEST(ClusterSettingsTest, AreTheSameAfterTravelling) {
@@ -40,7 +41,7 @@ TEST(ClusterSettingsTest, AreToldInTheOrderOfTheProtocol) {
   EXPECT_EQ(
       numbers_of(unusual()),
       (std::vector<std::uint64_t>{1, 0, 3'000'000'000, 2'000'000'000, 700'000'000, 5, 300'000'000,
-                                  4, 5'000'000'000, 8'500'000, 1, 3'600'000'000'000, 50'000}));
+                                  4, 5'000'000'000, 8'500'000, 1, 3'600'000'000'000, 50'000, 6}));
 }
 
 TEST(ClusterSettingsTest, AreRefusedWhereANumberIsNoValue) {
@@ -64,7 +65,7 @@ TEST(ClusterSettingsTest, AreRefusedWhereANumberIsNoValue) {
 TEST(ClusterSettingsTest, AreReadFromEarlierAndLaterVersions) {
   std::vector<std::uint64_t> numbers = numbers_of(unusual());
   ClusterSettings earlier = unusual();
-  earlier.drop_rate = 0;
+  earlier.suspicion_reports = 0;
   EXPECT_EQ(from_numbers(std::span(numbers).first(numbers.size() - 1)), earlier);
   EXPECT_THAT(unknown_numbers(numbers), testing::IsEmpty());
 
@@ -97,7 +98,7 @@ TEST(ClusterSettingsTest, AreWrittenAsInAConfigurationFile) {
             "detector=gossip suspicion=disabled suspicion-time=3s probe-interval=2s "
             "probe-timeout=700ms indirect-probes=5 gossip-interval=300ms gossip-fanout=4 "
             "fail-time=5s accrual-threshold=8.5 heartbeat-cast=broadcast cleanup-time=1h "
-            "drop-rate=0.05 ");
+            "drop-rate=0.05 suspicion-reports=6 ");
 }
 
 }  // namespace

@@ -291,6 +291,10 @@ constexpr auto keys = std::to_array<Key>({
     shared<&O::drop_rate, &C::drop_rate, &X::drop_rate>(
         "drop-rate", NumberField{}, "Drop this share of incoming datagrams; for tests.",
         drop_rate_aliases),
+    shared<&O::suspicion_reports, &C::suspicion_reports, &X::suspicion_reports>(
+        "suspicion-reports", CountField{.low = 1, .high = 8, .zero_word = "auto"},
+        "How many members must report a suspect for it to fail after suspicion-time; with fewer "
+        "reports, it gets up to three times as long. auto is 3."),
     {"start-delay", of<&S::start_delay>(DurationField{}), "Wait this long before starting."},
     {"crash-after", of<&S::crash_after>(DurationField{.low = 1ms, .zero_word = "never"}),
      "Kill the agent this long after it starts; for tests."},

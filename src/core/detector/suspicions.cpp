@@ -23,13 +23,13 @@ Duration stretched(Duration time, double stretch) {
 }  // namespace
 
 bool Suspicions::is_ring_judge(Slot slot) const {
-  const std::vector<Slot> judges = context_.ring_judges_of(slot);
+  const std::vector<Slot> judges = context_.reporters_of(slot);
   return std::ranges::find(judges, context_.self) != judges.end();
 }
 
 std::size_t Suspicions::confirmations_possible() const {
   const std::size_t others = context_.others();
-  return std::min(confirmations_expected, others > 0 ? others - 1 : 0);
+  return std::min(context_.reports_expected() - 1, others > 0 ? others - 1 : 0);
 }
 
 Duration Suspicions::look_interval() const {
@@ -79,7 +79,7 @@ bool Suspicions::add_witness(Slot slot, const LifeId& witness) {
   const auto suspicion = std::ranges::find(list_, slot, &Suspicion::slot);
   if (suspicion == list_.end()) return false;
   const bool is_new = suspicion->witnesses.add(witness);
-  return is_new && suspicion->witnesses.size() <= confirmations_expected + 1;
+  return is_new && suspicion->witnesses.size() <= context_.reports_expected();
 }
 
 void Suspicions::add_cause(Suspicion& suspicion, SuspicionCause cause,
@@ -230,7 +230,7 @@ void Suspicions::maybe_confirm(Suspicion& suspicion) {
   if (suspicion.has_confirmed) return;
   if (suspicion.silent_looks <= looks_for_confirmation) return;
   suspicion.has_confirmed = true;
-  if (suspicion.witnesses.size() > confirmations_expected) return;
+  if (suspicion.witnesses.size() >= context_.reports_expected()) return;
   if (context_.hears_nobody()) return;
   suspicion.witnesses.add(context_.self_record().life.id);
   registrar_.confirm(suspicion.slot);

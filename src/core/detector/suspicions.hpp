@@ -51,8 +51,6 @@ class Suspicions {
   /// Looks, and the share of the pause budget, after which a doubt is told: whichever is first.
   static constexpr unsigned looks_for_accusation = 5;
   static constexpr int doubts_per_budget = 4;
-  /// Independent accusers, besides the judge, that make the time-out the pause budget itself.
-  static constexpr std::size_t confirmations_expected = 2;
   /// Members asked beside the last look at a suspect, to see that answers arrive at all.
   static constexpr std::size_t controls = 2;
 

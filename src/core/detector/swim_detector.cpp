@@ -68,7 +68,7 @@ void SwimDetector::open_suspicion(Slot slot) {
       scaled(context_.probe_interval(),
              tuning().suspicion_multiplier * growth(tuning().growth, context_.table.live_count()));
   const std::size_t possible = context_.others() > 0 ? context_.others() - 1 : 0;
-  const std::size_t expected = tuning().confirmations;
+  const std::size_t expected = context_.config.swim_confirmations();
   Suspicion suspicion{.slot = slot,
                       .life = record.life.id,
                       .began = context_.now,

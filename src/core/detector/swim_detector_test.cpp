@@ -29,6 +29,7 @@ class SwimDetectorTest : public testing::Test, public Registrar {
     config.name = "self";
     config.profile = Profile::swim;
     config.swim = tuning;
+    config.suspicion_reports = reports_;
     context_ = std::make_unique<Context>(config, 1, start);
     context_->effects = &effects_;
     context_->phase = Phase::joined;
@@ -97,6 +98,7 @@ class SwimDetectorTest : public testing::Test, public Registrar {
     effects_.clear();
   }
 
+  std::size_t reports_ = 0;
   std::unique_ptr<Context> context_;
   std::unique_ptr<Gossip> gossip_;
   std::unique_ptr<Outbox> outbox_;
@@ -209,6 +211,14 @@ TEST_F(SuspicionTimeTest, IsTheLongestWhileNobodyConfirms) {
   EXPECT_EQ(
       time_of({.suspicion_multiplier = 2, .suspicion_max_multiplier = 6, .confirmations = 3}, 9),
       12s);
+}
+
+TEST_F(SuspicionTimeTest, IsTheShortestWhereOneReportIsEnough) {
+  reports_ = 1;
+
+  EXPECT_EQ(
+      time_of({.suspicion_multiplier = 2, .suspicion_max_multiplier = 6, .confirmations = 3}, 9),
+      2s);
 }
 
 TEST_F(SwimDetectorTest, StretchesWhatItsTuningSaysWhenItsHealthIsBad) {
