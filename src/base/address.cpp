@@ -9,6 +9,7 @@
 #include <arpa/inet.h>
 
 #include "base/ids.hpp"
+#include "base/letters.hpp"
 
 namespace rollcall {
 namespace {
@@ -95,6 +96,16 @@ std::optional<HostPort> parse_host_port(std::string_view text,
     return make_host_port(text, default_port);
   }
   return make_host_port(text.substr(0, colon), parse_port(text.substr(colon + 1)));
+}
+
+bool is_loopback(const HostPort& host_port) {
+  if (const auto numeric = parse_address(to_text(host_port))) return numeric->is_loopback();
+  std::string name = lower_case(host_port.host);
+  if (name.ends_with('.')) name.pop_back();
+  constexpr std::array<std::string_view, 8> names = {
+      "localhost",  "localhost.localdomain",   "localhost4",    "localhost4.localdomain4",
+      "localhost6", "localhost6.localdomain6", "ip6-localhost", "ip6-loopback"};
+  return name.ends_with(".localhost") || std::ranges::find(names, name) != names.end();
 }
 
 std::string to_text(const HostPort& host_port) {

@@ -74,6 +74,10 @@ std::optional<HostPort> parse_host_port(std::string_view text,
 
 std::string to_text(const HostPort& host_port);
 
+/// Whether every host takes it for itself: 127.0.0.0/8, ::1, or a name such as localhost. Nothing
+/// is looked up.
+bool is_loopback(const HostPort& host_port);
+
 }  // namespace rollcall
 
 template <>

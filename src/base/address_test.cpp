@@ -168,5 +168,15 @@ TEST(ParseHostPortTest, RefusesNumbersThatAResolverWouldMisread) {
   }
 }
 
+TEST(HostPortTest, IsLoopbackInEverySpelling) {
+  for (const char* host : {"127.0.0.1", "127.8.9.10", "[::1]", "[0:0::1]", "[::ffff:127.0.0.1]",
+                           "localhost", "LocalHost.", "app.localhost"}) {
+    EXPECT_TRUE(is_loopback(parse_host_port(host, 80).value())) << host;
+  }
+  for (const char* host : {"10.0.0.1", "[fd00::1]", "127.example.com", "localhost.example.com"}) {
+    EXPECT_FALSE(is_loopback(parse_host_port(host, 80).value())) << host;
+  }
+}
+
 }  // namespace
 }  // namespace rollcall

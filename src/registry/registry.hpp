@@ -106,6 +106,12 @@ class Registry {
   [[nodiscard]] std::string_view responsible(std::string_view group, std::string_view id) const {
     return responsibility_.of(group, id);
   }
+  /// The same for a client with this check, which may have to run on one host.
+  [[nodiscard]] std::string_view responsible(std::string_view group, std::string_view id,
+                                             const Check& check) const {
+    const auto local = parse_local_check(check);
+    return local ? responsibility_.of(group, id, *local) : responsible(group, id);
+  }
   /// The latest of that name that was removed; null: none is known.
   [[nodiscard]] const Life* removed_life(std::string_view id) const {
     return removed_lives_.find(id);

@@ -10,6 +10,7 @@
 
 #include "base/ids.hpp"
 #include "registry/group.hpp"
+#include "registry/local_check.hpp"
 
 namespace rollcall::registry {
 
@@ -27,7 +28,7 @@ class Responsibility {
     candidates_.clear();
     candidates_.reserve(cluster.size());
     for (const auto& [standing, member] : cluster.members()) {
-      candidates_.push_back({hash_bytes(member.spec.id), member.spec.id});
+      candidates_.push_back({hash_bytes(member.spec.id), member.spec.id, member.spec.address});
     }
   }
 
@@ -41,10 +42,33 @@ class Responsibility {
 
   /// Empty: the cluster has no members.
   [[nodiscard]] std::string_view of(std::string_view group, std::string_view id) const {
+    return best_of(client_hash(group, id), [](const Candidate&) { return true; });
+  }
+  /// The member that took the join. Without it, another on its host; without one, any.
+  [[nodiscard]] std::string_view of(std::string_view group, std::string_view id,
+                                    const LocalCheck& local) const {
     const std::uint64_t client = client_hash(group, id);
+    std::string_view name =
+        best_of(client, [&local](const Candidate& one) { return one.name == local.member; });
+    if (name.empty()) {
+      name = best_of(client, [&local](const Candidate& one) { return local.is_at(one.address); });
+    }
+    return name.empty() ? of(group, id) : name;
+  }
+
+ private:
+  struct Candidate {
+    std::uint64_t name_hash = 0;
+    std::string name;
+    std::string address;
+  };
+
+  template <class Filter>
+  [[nodiscard]] std::string_view best_of(std::uint64_t client, Filter is_eligible) const {
     const Candidate* best = nullptr;
     std::uint64_t best_score = 0;
     for (const Candidate& one : candidates_) {
+      if (!is_eligible(one)) continue;
       const std::uint64_t its = score(one.name_hash, client);
       // Of equal scores the lower name, so that the order of joining has no say.
       if (best == nullptr || its > best_score || (its == best_score && one.name < best->name)) {
@@ -55,11 +79,6 @@ class Responsibility {
     return best == nullptr ? std::string_view() : std::string_view(best->name);
   }
 
- private:
-  struct Candidate {
-    std::uint64_t name_hash = 0;
-    std::string name;
-  };
   std::vector<Candidate> candidates_;
 };
 

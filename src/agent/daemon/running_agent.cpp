@@ -123,8 +123,7 @@ void append_change(LogFields& fields, const SettingsNews& news) {
 /// Whether "HOST:PORT" is on this very host, whichever host reads it.
 bool is_loopback_host(const std::string& host_port) {
   const auto parsed = parse_host_port(host_port, std::uint16_t{0});
-  return parsed &&
-         (parsed->host == "localhost" || parsed->host == "::1" || parsed->host.starts_with("127."));
+  return parsed && is_loopback(*parsed);
 }
 
 Clock::time_point after(Clock::time_point now, Duration interval) {

@@ -131,7 +131,7 @@ bool Agreement::State::is_failed_check(const std::string& from,
   const registry::Member* const member = group == nullptr ? nullptr : group->find(lease.id);
   return member != nullptr && lease.group != registry::cluster_group &&
          member->granted == lease.granted && member->spec.check.kind != registry::CheckKind::none &&
-         registry_.responsible(lease.group, lease.id) == from;
+         registry_.responsible(lease.group, lease.id, member->spec.check) == from;
 }
 
 void Agreement::State::on_check_failed(const registry::LeaseName& lease,
@@ -140,6 +140,11 @@ void Agreement::State::on_check_failed(const registry::LeaseName& lease,
   const Moment moment = at(effects);
   if (leads()) return evictions_.on_check_failed(lease, moment);
   if (!moment.has_leader() || leadership_.leader == self_) return;
+  if (checks_.is_local(lease)) {
+    // A leader of an earlier release would believe only the member with the highest score.
+    return submit(own_request, registry::Evict{registry::Cause::check_failed, {lease}},
+                  now_ + Timing::forward_timeout, effects);
+  }
   effects.emplace_back(
       SendToMember{.to = leadership_.leader, .frame = CheckFailed{.lease = lease}});
 }

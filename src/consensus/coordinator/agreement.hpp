@@ -47,6 +47,8 @@ struct Removal {
 
 /// Names a request to its asker.
 enum class RequestToken : std::uint64_t {};
+/// Of a request that the agreement makes itself. It is not answered.
+inline constexpr RequestToken own_request{~std::uint64_t{0}};
 
 enum class RequestFailure : std::uint8_t {
   no_leader,   // nothing was done: nobody could be asked within the time
@@ -104,6 +106,8 @@ struct BeginCheck {
   registry::LeaseName lease;
   std::string address;
   registry::Check check;
+  /// For a loopback target on another host: that host's IP, to connect to instead. Else empty.
+  std::string host = {};
 };
 struct EndCheck {
   registry::LeaseName lease;

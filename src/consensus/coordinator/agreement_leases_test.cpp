@@ -349,5 +349,83 @@ TEST_F(ChecksTest, BeginsAnewAfterASnapshot) {
   expect_covered();
 }
 
+/// Twelve clients at 127.0.0.1 that joined through m01. Only m02 shares its host.
+class LocalChecksTest : public testing::Test {
+ protected:
+  static constexpr std::size_t clients = 12;
+
+  LocalChecksTest() : world({.members = 4}) {
+    world.peers["m01"_host].address = "[fd00::2]:7420";
+    world.peers["m02"_host].address = "[fd00::2]:7421";
+    world.tell_peers();
+    world.lead("m00"_host);
+    world.run(1s);
+    for (std::size_t i = 0; i < clients; ++i) {
+      registry::MemberSpec spec = checked(id_named("c" + std::to_string(i)));
+      spec.check.target = "127.0.0.1:9021";
+      spec.check = to_stored(
+          registry::LocalCheck{.member = "m01"_host, .host = "[fd00::2]", .check = spec.check});
+      world.join("m01"_host, "jobs", spec);
+    }
+    world.run(200ms);
+  }
+  ~LocalChecksTest() override { world.check(); }
+  void fail(const std::string& name) {
+    world.kill(name);
+    world.tell_peers();
+    world.run(2s);
+  }
+  /// How many clients these members check in that way.
+  std::size_t count(std::initializer_list<std::string> names, const std::string& host) {
+    std::size_t found = 0;
+    for (const std::string& name : names) {
+      for (const auto& [key, granted] : world.hosts.at(name).checking) {
+        const BeginCheck& begun = world.hosts.at(name).begun.at(key);
+        EXPECT_EQ(begun.check.kind, registry::CheckKind::tcp);
+        EXPECT_EQ(begun.check.target, "127.0.0.1:9021");
+        EXPECT_EQ(begun.host, host);
+        ++found;
+      }
+    }
+    return found;
+  }
+
+  AgreementWorld world;  // NOLINT(readability-identifier-naming)
+};
+
+TEST_F(LocalChecksTest, RunAtTheMemberThatTookTheJoin) {
+  EXPECT_EQ(count({"m01"_host}, ""), clients);
+  EXPECT_EQ(count({"m00"_host, "m02"_host, "m03"_host}, ""), 0U);
+}
+
+TEST_F(LocalChecksTest, StayOnTheHostWhenThatMemberFails) {
+  fail("m01"_host);
+
+  EXPECT_EQ(count({"m02"_host}, ""), clients);
+}
+
+TEST_F(LocalChecksTest, AskTheHostFromOutsideWhenItHasNoMember) {
+  fail("m01"_host);
+  fail("m02"_host);
+
+  EXPECT_EQ(count({"m00"_host, "m03"_host}, "[fd00::2]"), clients);
+}
+
+TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
+  const auto [key, granted] = *world.hosts.at("m01"_host).checking.begin();
+  const registry::LeaseName lease{.group = "jobs", .id = key.substr(5), .granted = granted};
+
+  for (const std::string& other : {"m02"_host, "m03"_host}) {
+    AgreementEffects effects;
+    world.hosts.at("m00"_host).agreement->on_frame(other, CheckFailed{lease}, world.now, effects);
+    EXPECT_TRUE(effects.empty());
+  }
+  world.check_failed("m01"_host, lease);
+  world.run(100ms);
+
+  EXPECT_FALSE(world.holds("m03"_host, "jobs", lease.id));
+  EXPECT_EQ(world.registry("m03"_host).find("jobs")->cause(), registry::Cause::check_failed);
+}
+
 }  // namespace
 }  // namespace rollcall::consensus

@@ -74,6 +74,7 @@ class AgreementWorld {
     std::vector<std::string> views;             // of the cluster: "1 joined: m0 m1"
     std::vector<std::string> checks;            // "+jobs/a", "-jobs/a"
     std::map<std::string, std::uint64_t> checking;
+    std::map<std::string, BeginCheck> begun;  // the latest of each client
     std::size_t new_lives = 0;
     std::size_t resets = 0;
     std::size_t news = 0;
@@ -379,6 +380,7 @@ class AgreementWorld {
     const std::string key = begin.lease.group + "/" + begin.lease.id;
     EXPECT_TRUE(host.checking.emplace(key, begin.lease.granted).second) << key;
     host.checks.push_back("+" + key);
+    host.begun.insert_or_assign(key, begin);
   }
   void perform(const std::string& name, EndCheck& end) {
     Host& host = hosts.at(name);

@@ -62,6 +62,7 @@ void CheckDuty::put(const std::string& group, const registry::Member& member,
   client.granted = member.granted;
   client.address = member.spec.address;
   client.check = member.spec.check;
+  client.local = registry::parse_local_check(client.check);
   assign(key, client, moment);
 }
 
@@ -84,33 +85,45 @@ void CheckDuty::renew(const registry::LeaseName& lease, const Moment& moment) {
 void CheckDuty::on_cluster_changed(const registry::ViewDelta& delta, const Moment& moment) {
   const auto left = hashes_of_left(delta);
   const auto joined = hashes_of_joined(delta);
-  if (left.empty() && joined.empty()) return;
+  if (left.empty() && joined.empty() && delta.updated.empty()) return;
   for (auto& [key, client] : clients_) {
     const std::uint64_t hash = Responsibility::client_hash(key.first, key.second);
     const bool is_left = std::ranges::binary_search(left, client.best);
     const bool is_better = std::ranges::any_of(joined, [&](std::uint64_t name) {
       return Responsibility::score(name, hash) >= client.best_score;
     });
-    if (is_left || is_better) assign(key, client, moment);
+    if (is_left || is_better || client.local) assign(key, client, moment);
   }
 }
 
 void CheckDuty::assign(const Key& key, Client& client, const Moment& moment) {
-  const std::string_view name = moment.registry.responsible(key.first, key.second);
+  const std::string_view name = moment.registry.responsible(key.first, key.second, client.check);
   client.best = name.empty() ? 0 : hash_bytes(name);
   client.best_score =
       name.empty()
           ? 0
           : Responsibility::score(client.best, Responsibility::client_hash(key.first, key.second));
   const bool is_mine = name == self_;
-  if (is_mine && !client.is_mine) begin(key, client, moment);
-  if (!is_mine && client.is_mine) end(key, client, moment);
+  std::string host = is_mine ? host_to_ask(client, moment.registry) : std::string();
+  if (is_mine == client.is_mine && host == client.host) return;
+  if (client.is_mine) end(key, client, moment);
   client.is_mine = is_mine;
+  client.host = std::move(host);
+  if (is_mine) begin(key, client, moment);
+}
+
+std::string CheckDuty::host_to_ask(const Client& client, const registry::Registry& registry) const {
+  if (!client.local || client.local->member == self_) return {};
+  const registry::Member* const self = registry.cluster().find(self_);
+  const bool is_there = self != nullptr && client.local->is_at(self->spec.address);
+  return is_there ? std::string() : client.local->host;
 }
 
 void CheckDuty::begin(const Key& key, const Client& client, const Moment& moment) {
-  moment.effects.emplace_back(BeginCheck{
-      .lease = lease_name(key, client.granted), .address = client.address, .check = client.check});
+  moment.effects.emplace_back(BeginCheck{.lease = lease_name(key, client.granted),
+                                         .address = client.address,
+                                         .check = client.local ? client.local->check : client.check,
+                                         .host = client.host});
 }
 
 void CheckDuty::end(const Key& key, const Client& client, const Moment& moment) {
@@ -122,6 +135,11 @@ bool CheckDuty::is_mine(const registry::LeaseName& lease) const {
   return at != clients_.end() && at->second.is_mine && at->second.granted == lease.granted;
 }
 
+bool CheckDuty::is_local(const registry::LeaseName& lease) const {
+  const auto at = clients_.find({lease.group, lease.id});
+  return at != clients_.end() && at->second.local.has_value();
+}
+
 void CheckDuty::check_invariants(const registry::Registry& registry) const {
   for (const auto& [key, client] : clients_) {
     const registry::Group* const group = registry.find(key.first);
@@ -129,7 +147,8 @@ void CheckDuty::check_invariants(const registry::Registry& registry) const {
     const registry::Member* const member = group->find(key.second);
     ROLLCALL_CHECK(member != nullptr && member->granted == client.granted);
     ROLLCALL_CHECK(member->spec.check == client.check);
-    ROLLCALL_CHECK(client.is_mine == (registry.responsible(key.first, key.second) == self_));
+    ROLLCALL_CHECK(client.is_mine ==
+                   (registry.responsible(key.first, key.second, client.check) == self_));
   }
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -21,7 +22,7 @@ namespace rollcall::consensus {
 ///
 /// Limits:  one entry a client that has a check. A change of a client costs O(cluster members); a
 ///          change of the cluster O(clients with a check), and O(cluster members) for each that
-///          gets another responsible member.
+///          gets another responsible member or has a LocalCheck.
 /// Threads: none; the caller serialises calls.
 class CheckDuty {
  public:
@@ -33,6 +34,8 @@ class CheckDuty {
 
   /// Whether this member looks after exactly this lease.
   [[nodiscard]] bool is_mine(const registry::LeaseName& lease) const;
+  /// Whether that client has a LocalCheck.
+  [[nodiscard]] bool is_local(const registry::LeaseName& lease) const;
   [[nodiscard]] std::size_t size() const { return clients_.size(); }
   void check_invariants(const registry::Registry& registry) const;
 
@@ -42,6 +45,8 @@ class CheckDuty {
     std::uint64_t granted = 0;
     std::string address;
     registry::Check check;
+    std::optional<registry::LocalCheck> local;
+    std::string host;        // as in BeginCheck
     std::uint64_t best = 0;  // the hash of the responsible member's name
     std::uint64_t best_score = 0;
     bool is_mine = false;
@@ -53,6 +58,8 @@ class CheckDuty {
   void on_cluster_changed(const registry::ViewDelta& delta, const Moment& moment);
   /// Consults the registry again, and starts or stops the check.
   void assign(const Key& key, Client& client, const Moment& moment);
+  [[nodiscard]] std::string host_to_ask(const Client& client,
+                                        const registry::Registry& registry) const;
   static void begin(const Key& key, const Client& client, const Moment& moment);
   static void end(const Key& key, const Client& client, const Moment& moment);
 

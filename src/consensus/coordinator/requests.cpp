@@ -14,6 +14,7 @@ namespace {
 
 void answer(RequestToken token, std::expected<registry::Result, RequestFailure> result,
             const Moment& moment) {
+  if (token == own_request) return;
   moment.effects.emplace_back(Answered{.token = token, .result = std::move(result)});
 }
 

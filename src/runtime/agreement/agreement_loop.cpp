@@ -338,6 +338,11 @@ void AgreementLoop::on_check_failed(const registry::LeaseName& lease) {
   drive([&](Instant now) { agreement_.on_check_failed(lease, now, effects_); });
 }
 
+std::string AgreementLoop::own_address() const {
+  const auto self = std::ranges::find(peers_, self_, &consensus::Peer::name);
+  return self == peers_.end() ? std::string() : self->address;
+}
+
 // --- Requests --------------------------------------------------------------------------------
 
 /// Notes how long it took until the request was committed.

@@ -140,6 +140,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Creates the Raft log. Calls back with the step at which the request is over, or has run out.
   void found(Instant until, std::function<void(consensus::Founding)> done);
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
+  /// Where other members reach this one; empty until the node loop has said so.
+  [[nodiscard]] std::string own_address() const;
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// Waits up to an hour for a majority. If this fails, the lease runs out.
   void end_lease(const registry::MemberName& holder);
@@ -175,7 +177,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   // PeerLinksHost
   void on_peer_frame(const std::string& from, consensus::Frame frame) override;
   void on_peer_unreachable(const std::string& peer) override;
-  // ClientChecksHost
+  // ClientChecksHost, which has warn() too
   void on_check_failed(const registry::LeaseName& lease) override;
 
   template <class Call>

@@ -148,7 +148,7 @@ void AgreementLoop::perform(consensus::LeaderNews&) {
 }
 
 void AgreementLoop::perform(consensus::BeginCheck& effect) {
-  checks_.begin(effect.lease, effect.check);
+  checks_.begin(effect.lease, effect.check, effect.host);
 }
 
 void AgreementLoop::perform(consensus::EndCheck& effect) {

@@ -15,6 +15,8 @@ class ClientChecksHost {
  public:
   /// So many checks in a row as the client allows were missed; again at each further one.
   virtual void on_check_failed(const registry::LeaseName& lease) = 0;
+  /// Says why, before the first of those calls.
+  virtual void warn(std::string message) = 0;
 
  protected:
   ~ClientChecksHost() = default;
@@ -28,16 +30,26 @@ class ClientChecks : private HealthChecks {
       : HealthChecks(io, resolver, seed),
         host_(host) {}
 
-  void begin(const registry::LeaseName& lease, const registry::Check& check) {
+  /// `host`: an IP to connect to in place of the target's.
+  void begin(const registry::LeaseName& lease, const registry::Check& check,
+             const std::string& host = {}) {
     auto target = parse_target(check);
     if (!target) return end(lease);  // a program with other rules let this client in
+    if (const auto other = parse_host_port(host, target->host_port.port))
+      target->host_port = *other;
     HealthChecks::begin(
         key_of(lease),
         {.subject = Subject::client,
          .check = {.interval = check.interval, .timeout = check.timeout, .misses = check.misses},
          .target = std::move(*target),
-         .on_health = [this, lease](Health health, const std::string&) {
-           if (health == Health::critical) host_.on_check_failed(lease);
+         .on_health = [this, lease, has_warned = false](Health health,
+                                                        const std::string& note) mutable {
+           if (health != Health::critical) return;
+           if (!std::exchange(has_warned, true)) {
+             host_.warn("'" + lease.id + "' is being removed from the group '" + lease.group +
+                        "', because this member's checks of it failed: " + note);
+           }
+           host_.on_check_failed(lease);
          }});
   }
   void end(const registry::LeaseName& lease) { HealthChecks::end(key_of(lease)); }

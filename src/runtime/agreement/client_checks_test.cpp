@@ -103,6 +103,7 @@ class ClientChecksTest : public testing::Test, private ClientChecksHost {
 
   asio::io_context io_;
   std::vector<std::string> failed_;
+  std::vector<std::string> warnings_;
   Resolver resolver_{io_, [](const HostPort&) -> Resolved {
                        return std::unexpected(core::ResolveError::not_found);
                      }};
@@ -110,6 +111,7 @@ class ClientChecksTest : public testing::Test, private ClientChecksHost {
 
  private:
   void on_check_failed(const registry::LeaseName& failed) override { failed_.push_back(failed.id); }
+  void warn(std::string message) override { warnings_.push_back(std::move(message)); }
 };
 
 using registry::CheckKind;
@@ -129,6 +131,18 @@ TEST_F(ClientChecksTest, AClientThatIsGoneFailsAfterSoManyMisses) {
   EXPECT_TRUE(comes_to_fail(2)) << "and again at each further miss";
 
   EXPECT_EQ(failed_, (std::vector<std::string>{"w", "w"}));
+  ASSERT_EQ(warnings_.size(), 1U);
+  EXPECT_TRUE(warnings_.front().starts_with("'w' is being removed from the group"));
+  EXPECT_TRUE(warnings_.front().contains("refused")) << warnings_.front();
+}
+
+TEST_F(ClientChecksTest, AnotherHostIsAskedInPlaceOfTheTargets) {
+  TestServer server(io_, "");
+  const std::string port = server.address().substr(server.address().rfind(':'));
+
+  checks_.begin(lease("w"), check(CheckKind::tcp, "127.0.0.2" + port), "127.0.0.1");
+
+  EXPECT_TRUE(run_until(io_, [&] { return server.connections >= 2; }));
 }
 
 TEST_F(ClientChecksTest, AsksByHttpForThePathOfTheTarget) {

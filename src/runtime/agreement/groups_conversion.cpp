@@ -7,6 +7,7 @@
 #include "base/leading.hpp"
 #include "base/text.hpp"
 #include "registry/limits.hpp"
+#include "registry/local_check.hpp"
 #include "registry/rules.hpp"
 #include "runtime/network/client_target.hpp"
 #include "schema/errors.hpp"
@@ -127,12 +128,14 @@ GroupMemberSpec public_spec(const registry::MemberSpec& spec) {
     if (entry.key == claim_meta_key) continue;
     member.meta.emplace_hint(member.meta.end(), entry.key, entry.value);
   }
-  member.check.type = to_type(spec.check);
-  if (spec.check.kind == registry::CheckKind::none) return member;
-  member.check.target = spec.check.target;
-  member.check.interval = spec.check.interval;
-  member.check.timeout = spec.check.timeout;
-  member.check.misses = spec.check.misses;
+  const auto local = registry::parse_local_check(spec.check);
+  const registry::Check& check = local ? local->check : spec.check;
+  member.check.type = to_type(check);
+  if (check.kind == registry::CheckKind::none) return member;
+  member.check.target = check.target;
+  member.check.interval = check.interval;
+  member.check.timeout = check.timeout;
+  member.check.misses = check.misses;
   return member;
 }
 
@@ -227,6 +230,27 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
   return join;
 }
 
+std::expected<void, Error> tie_to_host(registry::Check& check, const std::string& member,
+                                       const std::string& address) {
+  const auto target = parse_target(check);
+  if (!target || !is_loopback(target->host_port)) return {};
+  if (const auto own = parse_address(address); own && own->is_loopback()) return {};
+  registry::Check stored =
+      registry::to_stored({.member = member,
+                           .host = std::string(registry::LocalCheck::host_of(address)),
+                           .check = check});
+  if (stored.target.size() > registry::check_target_bytes_max) {
+    const std::size_t room =
+        registry::check_target_bytes_max - (stored.target.size() - check.target.size());
+    return std::unexpected(invalid_option(
+        "check.target", "found " + std::to_string(check.target.size()) +
+                            " bytes; allowed for a loopback address at this member: at most " +
+                            std::to_string(room)));
+  }
+  check = std::move(stored);
+  return {};
+}
+
 std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
                                                             const std::string& address,
                                                             Duration ttl) {
@@ -268,7 +292,8 @@ GroupMember to_public(const registry::Member& member, std::string_view group,
   const bool is_looked_after =
       member.spec.ttl > Duration::zero() || member.spec.check.kind != registry::CheckKind::none;
   GroupMember shown{.spec = public_spec(member.spec), .since = member.since, .responsible = {}};
-  if (is_looked_after) shown.responsible = registry.responsible(group, member.spec.id);
+  if (is_looked_after)
+    shown.responsible = registry.responsible(group, member.spec.id, member.spec.check);
   return shown;
 }
 

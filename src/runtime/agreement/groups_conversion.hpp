@@ -18,8 +18,14 @@ namespace rollcall::runtime {
 ///         is given back keeps every rule of the registry.
 std::expected<registry::Join, Error> checked_join(const std::string& group,
                                                   const GroupMemberSpec& member);
-/// The same rules for the check of a service at `address`. It may also have the fields that only
-/// services have, which the result lacks.
+/// Ties the check of a loopback address to the member that takes the join, and to its host. A
+/// cluster that is on loopback itself has only one host, so there the check stays as it is.
+///
+/// Errors: invalid_option, if the target leaves no room for that.
+std::expected<void, Error> tie_to_host(registry::Check& check, const std::string& member,
+                                       const std::string& address);
+/// As checked_join(), for the check of a service at `address`. It may also have the fields that
+/// only services have, which the result lacks.
 std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
                                                             const std::string& address,
                                                             Duration ttl);

@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "base/sample_names_test.hpp"
+#include "runtime/network/client_target.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -55,6 +56,45 @@ TEST_F(GroupsConversionTest, AMemberComesOutAsItWentIn) {
   EXPECT_EQ(shown.spec.check.timeout, 500ms);
   EXPECT_EQ(shown.spec.check.misses, 4);
   EXPECT_EQ(shown.since, 1U);
+}
+
+TEST_F(GroupsConversionTest, ALoopbackCheckIsTiedToItsHostAndShownAsItWasGiven) {
+  for (const GroupCheck& given :
+       {GroupCheck{.type = CheckType::tcp, .target = "127.0.0.1:9021"},
+        GroupCheck{.type = CheckType::tcp, .target = "[::1]:9021"},
+        GroupCheck{.type = CheckType::http, .target = "https://localhost/up?as=a@b"},
+        GroupCheck{.type = CheckType::grpc, .target = "grpc://127.1.2.3:9021/api"}}) {
+    registry::Member member{.spec = checked_join("a", {.id = "c1", .check = given})->member};
+
+    ASSERT_TRUE(tie_to_host(member.spec.check, "db1", "10.0.0.1:7420"));
+
+    EXPECT_EQ(member.spec.check.target, "local://db1@10.0.0.1/" + given.target);
+    EXPECT_FALSE(parse_target(member.spec.check)) << "so no earlier release checks it";
+    const GroupCheck shown = to_public(member, "a", registry_).spec.check;
+    EXPECT_EQ(shown.type, given.type);
+    EXPECT_EQ(shown.target, given.target);
+  }
+}
+
+TEST_F(GroupsConversionTest, ACheckThatAnyMemberCanRunIsNotTied) {
+  for (const auto& [target, address] :
+       {std::pair("10.0.0.9:80", "10.0.0.1:7420"), {"127.0.0.1:80", "127.0.0.2:7420"}}) {
+    registry::Check check{.kind = registry::CheckKind::tcp, .target = target};
+
+    ASSERT_TRUE(tie_to_host(check, "db1", address));
+
+    EXPECT_EQ(check.target, target);
+  }
+}
+
+TEST_F(GroupsConversionTest, ALoopbackCheckWithoutRoomForItsHostIsRefused) {
+  registry::Check check{.kind = registry::CheckKind::http,
+                        .target = "http://localhost/" + std::string(480, 'a')};
+
+  const auto tied = tie_to_host(check, "db1", "10.0.0.1:7420");
+
+  ASSERT_FALSE(tied);
+  EXPECT_TRUE(tied.error().message.ends_with("at most 491")) << tied.error().message;
 }
 
 TEST_F(GroupsConversionTest, AHeartbeatWithoutALeaseIsNotOfAStranger) {

@@ -225,6 +225,10 @@ void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, T
   if (!join) return done(std::unexpected(std::move(join).error()));
   run(loop_, std::move(done),
       [join = std::move(*join), timeout](AgreementLoop& loop, auto answer) mutable {
+        if (join.member.check.kind != registry::CheckKind::none) {
+          auto tied = tie_to_host(join.member.check, loop.self(), loop.own_address());
+          if (!tied) return answer(std::unexpected(std::move(tied).error()));
+        }
         auto on_result = outcome_of(loop, join.group, join.member.id, std::move(answer));
         loop.submit(std::move(join), timeout, std::move(on_result));
       });

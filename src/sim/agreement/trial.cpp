@@ -166,7 +166,7 @@ std::string Trial::missing_checks() {
   for (const auto& [name, group] : reference.groups()) {
     for (const auto& [standing, member] : group.members()) {
       if (member.spec.check.kind == registry::CheckKind::none) continue;
-      wanted.emplace(reference.responsible(name, member.spec.id),
+      wanted.emplace(reference.responsible(name, member.spec.id, member.spec.check),
                      registry::LeaseName{name, member.spec.id, member.granted});
     }
   }
