@@ -278,6 +278,27 @@ std::expected<Config, ConfigProblems> with_service_files(
   return std::unexpected(ConfigProblems{config->placed({"service-files", all.error().message})});
 }
 
+/// Members on one machine need different names. A data directory or an identity is bound to the
+/// name that it was made for, and the usual ports are those of a machine's only member.
+void name_by_port(Config& config, const std::string& port) {
+  Settings& settings = config.settings;
+  const bool is_usual = port.empty() || port == "8080" || port == "7420";
+  if (is_usual || !settings.name.empty() || !settings.data_dir.empty() ||
+      !settings.identity_file.empty()) {
+    return;
+  }
+  settings.name = runtime::host_name() + "-" + port;
+  config.origins.insert_or_assign("name", Origin{.source = Origin::Source::flag, .name = "port"});
+}
+
+void advise_on_dgm_ports(Config& config, const std::string& line) {
+  if (line.empty() || config.origins.contains("bind")) return;
+  config.warnings.push_back(
+      "members listen on port " + std::to_string(default_member_port) +
+      " by default; for DGM's ports, give every member the flags that end this line: " + line +
+      " -bind :6000" + (config.origins.contains("http") ? "" : " -admin 0.0.0.0:8080"));
+}
+
 /// A power cut or a full disk can empty a file, and with it every protection that it named. A
 /// device or a pipe is empty on purpose.
 bool is_emptied(const std::string& file) {
@@ -321,6 +342,9 @@ std::expected<Config, ConfigProblems> load_config(const ParsedFlags& flags,
     config->warnings.insert(config->warnings.end(), sentences.begin(), sentences.end());
   }
   config->file = file.value_or("");
+  config->has_ordered_hosts = flags.hints.has_ordered_hosts;
+  name_by_port(*config, flags.hints.port);
+  advise_on_dgm_ports(*config, flags.hints.dgm_line);
   if (config->settings.key_file.empty()) {
     auto key = key_in(environment, own_variables);
     if (!key) return std::unexpected(ConfigProblems{std::move(key).error()});

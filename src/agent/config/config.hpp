@@ -25,6 +25,8 @@ struct Config {
   std::vector<std::string> warnings;
   /// What the last reload did not apply; empty if it applied everything, or there was none.
   std::string reload_trouble = {};
+  /// As in ForeignHints; see appoint_introducer().
+  bool has_ordered_hosts = false;
 
   [[nodiscard]] Origin origin_of(std::string_view key) const;
   /// The problem, at the place where its key was given.

@@ -23,7 +23,9 @@ constexpr const char* footer =
     "On SIGTERM or SIGINT the agent leaves the cluster and exits; SIGUSR2 does that for a "
     "restart,\n"
     "which keeps its services in lookups. SIGHUP reloads services and handlers, and reopens the "
-    "log.";
+    "log.\n"
+    "Other systems' flags work too: -port PORT, -control-port PORT, -foreground, -h FILE,\n"
+    "-d SECONDS and -c SECONDS. So do NODE_ID, NODE_IP, NODE_PORT, SEED_NODES and SERVICES.";
 
 /// "http.allow_get_mutations" is --http-allow-get-mutations.
 std::string flag_name(std::string_view name) {
@@ -106,7 +108,9 @@ class FlagParser {
 
   ParsedFlags parse(const std::vector<std::string>& arguments) {
     ParsedFlags parsed;
-    auto words = normalize_flags(with_own_flags(arguments, find_agent_flag), find_agent_flag);
+    OwnFlags own = with_own_flags(arguments, find_agent_flag);
+    parsed.hints = std::move(own.hints);
+    auto words = normalize_flags(own.words, find_agent_flag);
     if (!words) {
       parsed.raw.problems.push_back({flag(""), "", std::move(words).error()});
       return parsed;

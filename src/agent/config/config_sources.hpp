@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/config/config_file.hpp"
+#include "agent/config/foreign_names.hpp"
 
 namespace CLI {
 class App;
@@ -39,6 +40,7 @@ struct ParsedFlags {
   bool help = false;
   std::optional<std::string> config_file;
   RawConfig raw;
+  ForeignHints hints;
 };
 ParsedFlags parse_flags(const std::vector<std::string>& arguments);
 

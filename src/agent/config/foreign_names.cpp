@@ -8,6 +8,8 @@
 #include <utility>
 
 #include "base/address.hpp"
+#include "base/phrases.hpp"
+#include "base/text.hpp"
 #include "schema/key.hpp"
 
 namespace rollcall::agent {
@@ -42,7 +44,6 @@ constexpr auto replacements = std::to_array<Replacement>({
     {"control-port", "use http"},
     {"foreground", "that is the default; daemon detaches"},
     {"id", "use name"},
-    {"cmd", "leave out 'agent': rollcall -cmd list_mem"},
 });
 
 bool fits_foreign(const ForeignFlag& flag, std::string_view value) {
@@ -64,6 +65,17 @@ bool names_http(const std::string& word) {
   return flag && schema::find_key(flag->name) == schema::find_key("http");
 }
 
+bool counts_on_dgm_ports(const std::vector<std::string>& words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::string& word = words[i];
+    if (word == "-is-introducer" || word == "-is-introducer=true") return true;
+    if (flag_in(word, any_flag).value_or(KnownFlag()).name != "introducer") continue;
+    const bool has_next = !word.contains('=') && i + 1 < words.size();
+    if ((has_next ? words[i + 1] : word).ends_with(":6000")) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 std::string control_address_of(std::string_view port) {
@@ -73,10 +85,9 @@ std::string control_address_of(std::string_view port) {
   return "127.0.0.1:" + std::to_string(address->port + offset);
 }
 
-std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
-                                        const FlagLookup& own) {
+OwnFlags with_own_flags(const std::vector<std::string>& words, const FlagLookup& own) {
   std::vector<std::string> result;
-  std::string control;
+  ForeignHints hints;
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = result.emplace_back(words[i]);
     const std::size_t equals = word.find('=');
@@ -92,14 +103,19 @@ std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
       result.back() = "--daemon=false";
     } else if (flag != foreign_flags.end() && fits_foreign(*flag, value)) {
       result.back() = own_form(*flag, value);
-      if (name == "port") control = control_address_of(value);
+      if (name == "port") hints.port = value;
+      if (name == "h") hints.has_ordered_hosts = true;
       if (has_next) ++i;
     }
   }
+  if (counts_on_dgm_ports(words) && !hints.has_ordered_hosts) {
+    hints.dgm_line = "rollcall agent " + joined(words, " ", shell_word);
+  }
+  const std::string control = control_address_of(hints.port);
   if (!control.empty() && std::ranges::none_of(result, names_http)) {
     result.insert(result.begin(), "--http=" + control);
   }
-  return result;
+  return {.words = std::move(result), .hints = std::move(hints)};
 }
 
 std::string_view instead_of(std::string key) {

@@ -12,9 +12,22 @@
 /// ours. Plain aliases are in the table of settings.
 namespace rollcall::agent {
 
+/// What such flags mean beyond the key that they set.
+struct ForeignHints {
+  /// The value of `-port`, which tells members on one machine apart.
+  std::string port;
+  /// The hosts file came with `-h`, so its first host is the introducer.
+  bool has_ordered_hosts = false;
+  /// The whole line, for a shell, if it seems to count on DGM's default ports.
+  std::string dgm_line;
+};
+struct OwnFlags {
+  std::vector<std::string> words;
+  ForeignHints hints;
+};
+
 /// Rewrites flags whose value has another form: `-d 2` is `--start-delay=2s`.
-std::vector<std::string> with_own_flags(const std::vector<std::string>& words,
-                                        const FlagLookup& own);
+OwnFlags with_own_flags(const std::vector<std::string>& words, const FlagLookup& own);
 
 /// The HTTP address that goes with `-port`; empty if the text is no such port.
 std::string control_address_of(std::string_view port);

@@ -19,6 +19,7 @@
 
 #include "agent/api/value_json.hpp"
 #include "agent/config/config.hpp"
+#include "agent/config/founding.hpp"
 #include "agent/daemon/daemon.hpp"
 #include "agent/daemon/main_loop.hpp"
 #include "agent/daemon/memory.hpp"
@@ -150,6 +151,7 @@ class Process {
 
   std::optional<StartFailure> start() {
     for (const std::string& warning : launch_.config.warnings) log_.warn_always(warning);
+    appoint_introducer(launch_.config);
     auto agent = RunningAgent::start(launch_.config, launch_.seeds, log_, loop_);
     if (!agent) {
       // On standard error it is said anyhow.

@@ -28,12 +28,6 @@ namespace {
 /// A name that nobody answers for costs the start some seconds.
 constexpr std::size_t names_asked_max = 4;
 
-std::string host_name() {
-  std::array<char, 256> name{};
-  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
-  return name.data();
-}
-
 /// Reads "HOST:PORT" and looks the host up if it is a name.
 std::expected<Address, Error> parse_endpoint(const std::string& text, const char* field) {
   const auto host_port =
@@ -113,6 +107,12 @@ Address outward_address(Family family, const std::vector<HostPort>& seeds) {
 }
 
 }  // namespace
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  if (::gethostname(name.data(), name.size() - 1) != 0) return {};
+  return name.data();
+}
 
 std::vector<FieldProblem> problems_of(const Options& options) {
   schema::Settings given;

@@ -47,6 +47,9 @@ struct CheckedOptions {
   }
 };
 
+/// A member's name unless it is given one.
+std::string host_name();
+
 /// Everything that is out of its range or contradicts something else. No file is read for that, and
 /// no name is looked up.
 std::vector<FieldProblem> problems_of(const Options& options);

@@ -16,7 +16,14 @@
 namespace rollcall::runtime {
 namespace {
 
-/// Every address of the host, with that port; empty if the system does not say.
+core::HostNetwork state_among(const AddressWatch::Addresses& all, const Address& address) {
+  if (address.is_loopback()) return {};
+  const auto found = all.find(address);
+  return found == all.end() ? core::HostNetwork{core::HostNetwork::Own::missing} : found->second;
+}
+
+}  // namespace
+
 AddressWatch::Addresses host_addresses(std::uint16_t port) {
   using Own = core::HostNetwork::Own;
   ifaddrs* list = nullptr;
@@ -32,14 +39,6 @@ AddressWatch::Addresses host_addresses(std::uint16_t port) {
   ::freeifaddrs(list);
   return all;
 }
-
-core::HostNetwork state_among(const AddressWatch::Addresses& all, const Address& address) {
-  if (address.is_loopback()) return {};
-  const auto found = all.find(address);
-  return found == all.end() ? core::HostNetwork{core::HostNetwork::Own::missing} : found->second;
-}
-
-}  // namespace
 
 AddressWatch::AddressWatch(boost::asio::io_context& io, const core::Node& node, Setup setup)
     : node_(node),

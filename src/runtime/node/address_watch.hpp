@@ -56,4 +56,7 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
   boost::asio::steady_timer timer_;
 };
 
+/// Every address of the host, with that port; empty if the system does not say.
+AddressWatch::Addresses host_addresses(std::uint16_t port);
+
 }  // namespace rollcall::runtime
