@@ -561,6 +561,10 @@ void RunningAgent::log_phase(Phase phase) const {
       return log_.write(LogLevel::info, "this member is in the cluster", fields);
     case Phase::alone:
       if (!seeds_.empty()) fields["join"] = seeds_;
+      if (const auto config = config_.get();
+          config->origin_of("join").name == "SEED_NODES" && !config->settings.broadcast) {
+        fields["advice"] = "to search the LAN too, set ROLLCALL_BROADCAST=true on all members";
+      }
       return log_.write(is_meant ? LogLevel::info : LogLevel::warn,
                         "no other member could be joined yet; still trying", fields);
     case Phase::conflict:
@@ -629,6 +633,14 @@ void RunningAgent::log_voters() {
       {{"voters", given}});
 }
 
+void RunningAgent::log_missing_log() {
+  log_due_ = Clock::time_point::max();
+  if (agent_.groups() == nullptr) return;
+  const AgreementStatus status = agent_.groups()->status();
+  if (!status.log.empty() || status.trouble.empty()) return;
+  log_.write(LogLevel::info, "there are no views and no leader yet: " + status.trouble);
+}
+
 void RunningAgent::look_whether_alone(const Status& status) {
   Groups* const groups = agent_.groups();
   const std::vector alone{status.name};
@@ -657,6 +669,7 @@ void RunningAgent::look(Clock::time_point now) {
   const bool has_arrived = this->knows_services();
   if (std::exchange(has_arrived_, has_arrived) != has_arrived) wake_readers();
   if (has_arrived && !are_voters_compared_) log_voters();
+  if (now >= log_due_) log_missing_log();
   const bool is_settled = phase != Phase::starting && phase != Phase::joining &&
                           status.join_stage == JoinStage::none &&
                           (has_arrived || phase == Phase::joined);

@@ -117,6 +117,7 @@ class RunningAgent {
   void log_phase(Phase phase) const;
   void log_join_stages(const Status& status);
   void log_voters();
+  void log_missing_log();
   /// Logs how far this member has come on its way in, if that has changed.
   void look(MainLoop::Clock::time_point now);
 
@@ -144,6 +145,8 @@ class RunningAgent {
   std::atomic<bool> is_resting_ = false;
   bool has_arrived_ = false;
   bool are_voters_compared_ = false;
+  /// When to say why there is no Raft log, if there is still none.
+  MainLoop::Clock::time_point log_due_ = MainLoop::Clock::now() + std::chrono::seconds(10);
   JoinStage join_stage_ = JoinStage::none;
   std::array<std::uint64_t, join_stage_count> join_stages_{};
   MainLoop::Clock::time_point next_stats_;
