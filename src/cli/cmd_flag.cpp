@@ -3,10 +3,13 @@
 #include "cli/cmd_flag.hpp"
 
 #include <algorithm>
+#include <filesystem>
+#include <initializer_list>
 #include <map>
 #include <ranges>
 #include <utility>
 
+#include "agent/config/config_sources.hpp"
 #include "agent/config/foreign_names.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
@@ -16,12 +19,19 @@ namespace {
 
 using CmdValues = std::map<std::string, std::string>;
 
-/// Takes the flags of the control client out of the line.
-CmdValues take_cmd_values(std::vector<std::string>& words) {
+/// What follows the program's name, or `agent`, if it begins with a flag; else nothing.
+std::vector<std::string> flags_of_line(const std::vector<std::string>& words) {
+  const auto first = words.begin() + (!words.empty() && words.front() == "agent" ? 1 : 0);
+  if (first == words.end() || !first->starts_with('-')) return {};
+  return {first, words.end()};
+}
+
+/// Takes these flags out of the line.
+CmdValues take_values(std::vector<std::string>& words,
+                      std::initializer_list<std::string_view> names) {
   CmdValues values;
-  const auto lookup = [](const std::string& name) -> std::optional<KnownFlag> {
-    const bool is_known = name == "cmd" || name == "arg1" || name == "arg2" || name == "port" ||
-                          name == "control-port";
+  const auto lookup = [names](const std::string& name) -> std::optional<KnownFlag> {
+    const bool is_known = std::ranges::find(names, name) != names.end();
     return is_known ? std::optional(KnownFlag{.name = name}) : std::nullopt;
   };
   const std::vector<std::string> all = std::exchange(words, {});
@@ -47,12 +57,72 @@ std::unexpected<Failure> wrong_cmd_value(const char* flag, const std::string& va
                                  .todo = "allowed: " + allowed});
 }
 
+std::unexpected<Failure> advise_line(std::string why, const std::vector<std::string>& words) {
+  return bad_usage("command line", std::move(why),
+                   "run: rollcall " + joined(words, " ", shell_word));
+}
+
+/// HOST:PORT of "http://HOST:PORT/".
+std::string authority_of(std::string_view url) {
+  if (url.contains("://")) url.remove_prefix(url.find("://") + 3);
+  return std::string(url.substr(0, url.find('/')));
+}
+
+/// `given` has all three flags of GroupMembershipConsensus's server.
+std::unexpected<Failure> advise_server_line(const CmdValues& given) {
+  std::vector<std::string> peers;
+  for (const auto url : std::views::split(given.at("cluster"), ',')) {
+    peers.push_back(authority_of({url.begin(), url.end()}));
+  }
+  const std::string& id = given.at("id");
+  const std::string count = std::to_string(peers.size());
+  for (std::size_t i = 0; i < peers.size(); ++i) {
+    if (id != std::to_string(i + 1)) continue;
+    const std::string http = peers[i].substr(0, peers[i].rfind(':')) + ":" + given.at("port");
+    return advise_line("an agent has a name, and addresses in place of URLs",
+                       {"agent", "--name", "node" + id, "--bind", peers[i], "--http", http,
+                        "--join", joined(peers, ","), "--bootstrap-expect", count});
+  }
+  return wrong_cmd_value("--id", id, "1 to " + count + ", its place in --cluster");
+}
+
+/// `rollcall -h members` asks for help.
+bool names_a_topic(const std::vector<std::string>& words) {
+  std::error_code ignored;
+  return words.size() == 2 && words[0] == "-h" && !words[1].contains('.') &&
+         !std::filesystem::is_regular_file(words[1], ignored);
+}
+
 }  // namespace
 
-Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string>& words) {
-  if (words.empty() || !words.front().starts_with('-')) return words;
+Outcome<void> refuse_foreign_line(const std::vector<std::string>& words) {
+  std::vector<std::string> flags = flags_of_line(words);
+  if (flags.empty()) return {};
+  CmdValues given = take_values(flags, {"id", "address", "clusterAddress", "cluster", "port"});
+  const bool is_client =
+      given.contains("clusterAddress") || (given.contains("id") && given.contains("address"));
+  // GroupMembershipConsensus's defaults.
+  given.insert({{"id", "1"},
+                {"address", "127.0.0.1:10001"},
+                {"clusterAddress", "127.0.0.1:22380"},
+                {"port", "8001"}});
+  if (is_client) {
+    return advise_line(
+        "a client joins a group with a command",
+        {"group", "join", "a", given["id"], "--address", authority_of(given["address"]), "--check",
+         "tcp", "--http", authority_of(given["clusterAddress"])});
+  }
+  if (given["cluster"].contains("://")) return advise_server_line(given);
+  if (words.front() == "agent" || names_a_topic(words) || !agent::are_agent_flags(words)) return {};
   std::vector<std::string> line = words;
-  CmdValues values = take_cmd_values(line);
+  line.insert(line.begin(), "agent");
+  return advise_line("a command is missing, and these are flags of an agent", line);
+}
+
+Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string>& words,
+                                                   const std::function<bool()>& has_default_agent) {
+  std::vector<std::string> line = flags_of_line(words);
+  CmdValues values = take_values(line, {"cmd", "arg1", "arg2", "port", "control-port"});
   if (!values.contains("cmd")) return words;
   const CmdValues commands = {{"list_mem", "members"},
                               {"list_self", "self"},
@@ -74,6 +144,9 @@ Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string
     }
     line.emplace_back(word == "suspect" ? "--suspicion=enabled" : "--suspicion=disabled");
   }
+  std::vector<std::string> rest = line;
+  const bool names_agent = values.contains("port") || !take_values(rest, {"http"}).empty();
+  if (!names_agent && !has_default_agent()) values["port"] = "8080";
   if (values.contains("control-port")) {
     line.push_back("--http=127.0.0.1:" + values["control-port"]);
   } else if (values.contains("port")) {

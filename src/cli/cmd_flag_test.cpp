@@ -7,19 +7,71 @@
 namespace rollcall::cli {
 namespace {
 
+Outcome<std::vector<std::string>> translated(const std::vector<std::string>& words,
+                                             bool has_default_agent = true) {
+  return without_cmd_flag(words, [has_default_agent] { return has_default_agent; });
+}
+
+std::string advice_on(const std::vector<std::string>& words) {
+  const auto checked = refuse_foreign_line(words);
+  return checked ? "" : checked.error().todo;
+}
+
 TEST(CmdFlag, StandsForACommand) {
-  EXPECT_THAT(without_cmd_flag({"-port", "8081", "-cmd", "list_mem", "--json"}).value(),
+  EXPECT_THAT(translated({"-port", "8081", "-cmd", "list_mem", "--json"}).value(),
               testing::ElementsAre("members", "--json", "--http=127.0.0.1:18081"));
-  EXPECT_THAT(without_cmd_flag({"-cmd=switch", "-arg1", "ping", "-arg2", "nosuspect"}).value(),
+  EXPECT_THAT(translated({"-cmd=switch", "-arg1", "ping", "-arg2", "nosuspect"}).value(),
               testing::ElementsAre("switch", "ping", "--suspicion=disabled"));
-  EXPECT_THAT(without_cmd_flag({"event", "-cmd"}).value(), testing::ElementsAre("event", "-cmd"));
+  EXPECT_THAT(translated({"event", "-cmd"}).value(), testing::ElementsAre("event", "-cmd"));
 }
 
 TEST(CmdFlag, SaysWhatIsAllowed) {
-  const auto line = without_cmd_flag({"-cmd"});
+  const auto line = translated({"-cmd"});
 
   ASSERT_FALSE(line);
   EXPECT_THAT(line.error().todo, testing::HasSubstr("list_mem"));
+}
+
+TEST(CmdFlag, AsksTheUsualNodeUnlessThereIsAnotherAgent) {
+  EXPECT_THAT(translated({"agent", "-cmd", "list_mem"}, false).value(),
+              testing::ElementsAre("members", "--http=127.0.0.1:18080"));
+  EXPECT_THAT(translated({"-cmd", "list_mem"}, true).value(), testing::ElementsAre("members"));
+  EXPECT_THAT(translated({"-cmd", "list_mem", "--http", "db1"}, false).value(),
+              testing::ElementsAre("members", "--http", "db1"));
+}
+
+TEST(ForeignLine, WithoutTheWordAgentGetsIt) {
+  EXPECT_EQ(advice_on({"-h", "hostsfile.txt", "-d", "2"}),
+            "run: rollcall agent -h hostsfile.txt -d 2");
+  EXPECT_EQ(advice_on({"-port", "8080", "-is-introducer"}),
+            "run: rollcall agent -port 8080 -is-introducer");
+}
+
+TEST(ForeignLine, OfGroupMembershipConsensusIsTranslated) {
+  EXPECT_EQ(advice_on({"agent", "--id", "2", "--cluster",
+                       "http://127.0.0.1:12379,http://127.0.0.1:22379", "--port", "22380"}),
+            "run: rollcall agent --name node2 --bind 127.0.0.1:22379 --http 127.0.0.1:22380 --join "
+            "127.0.0.1:12379,127.0.0.1:22379 --bootstrap-expect 2");
+  EXPECT_EQ(advice_on({"--id", "1", "--address", "http://127.0.0.1:9021", "--clusterAddress",
+                       "http://127.0.0.1:22380"}),
+            "run: rollcall group join a 1 --address 127.0.0.1:9021 --check tcp --http "
+            "127.0.0.1:22380");
+  EXPECT_EQ(advice_on({"--id", "3", "--cluster", "http://db1:1,http://db2:1"}),
+            "allowed: 1 to 2, its place in --cluster");
+}
+
+TEST(ForeignLine, IsNoneOfOurOwn) {
+  for (const std::vector<std::string>& words :
+       std::vector<std::vector<std::string>>{{},
+                                             {"agent"},
+                                             {"-h"},
+                                             {"-h", "members"},
+                                             {"--version"},
+                                             {"--http", "db1", "members"},
+                                             {"agent", "--cluster", "prod"},
+                                             {"group", "join", "a", "1", "--address", "db1:80"}}) {
+    EXPECT_EQ(advice_on(words), "") << testing::PrintToString(words);
+  }
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 
 #include "agent/config/config_sources.hpp"
 #include "agent/daemon/agent_command.hpp"
+#include "cli/client/local_agent.hpp"
 #include "cli/cmd_flag.hpp"
 #include "cli/commands.hpp"
 #include "cli/help.hpp"
@@ -60,10 +61,11 @@ int run_rollcall(int argc, const char* const* argv) {
       .add_commands = add_all_commands,
       .own_readers = {
           {"agent", run_agent}, {"simulate", run_in_lab_program}, {"plan", run_in_lab_program}}};
-  const auto words = without_cmd_flag({argv + std::min(argc, 1), argv + argc});
-  if (!words) {
-    std::cerr << to_text(words.error());
-    return static_cast<int>(words.error().code);
+  const auto words = without_cmd_flag({argv + std::min(argc, 1), argv + argc}, has_default_agent);
+  const auto checked = words ? refuse_foreign_line(*words) : std::unexpected(words.error());
+  if (!checked) {
+    std::cerr << to_text(checked.error());
+    return static_cast<int>(checked.error().code);
   }
   std::vector<const char*> line{"rollcall"};
   for (const std::string& word : *words) line.push_back(word.c_str());

@@ -181,6 +181,15 @@ ParsedFlags parse_flags(const std::vector<std::string>& arguments) {
   return FlagParser().parse(arguments);
 }
 
+bool are_agent_flags(const std::vector<std::string>& words) {
+  const ParsedFlags parsed = parse_flags(words);
+  const auto is_known = [](const Assignment& one) {
+    return schema::find_key(one.key) != nullptr || one.key == "t";  // which the agent explains
+  };
+  return !words.empty() && !parsed.help && parsed.raw.problems.empty() &&
+         std::ranges::all_of(parsed.raw.assignments, is_known);
+}
+
 void add_flags(CLI::App& command) {
   command.footer(footer);
   add_config_flag(command);

@@ -44,6 +44,9 @@ struct ParsedFlags {
 };
 ParsedFlags parse_flags(const std::vector<std::string>& arguments);
 
+/// Whether all words are flags of an agent, with their values.
+bool are_agent_flags(const std::vector<std::string>& words);
+
 /// Gives a command the flags that parse_flags() reads: for what is made from the tree of commands.
 void add_flags(CLI::App& command);
 

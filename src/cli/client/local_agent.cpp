@@ -116,6 +116,12 @@ std::string advice_on_token() {
   return advice + "; the operator's token is in " + file + " on the agent's machine";
 }
 
+bool has_default_agent() {
+  if (agent::process_environment()("ROLLCALL_HTTP")) return true;
+  const auto server = http::parse_server("127.0.0.1");
+  return server && client::if_listener_is_trusted("", *server, may_run_agent).has_value();
+}
+
 std::string advice_on_absence(const http::ServerAddress& server) {
   if (!server.socket.empty()) return "check that it runs, and that its http-socket is this file";
   const LocalAgent& local = local_agent();

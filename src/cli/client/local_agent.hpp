@@ -25,6 +25,10 @@ std::string token_file_problem(const std::string& given);
 /// What to do when an agent asks for a token.
 std::string advice_on_token();
 
+/// Whether a command without --http has somebody to ask: ROLLCALL_HTTP is set, or a server
+/// listens at the default address.
+bool has_default_agent();
+
 /// What to do when no agent answers there.
 std::string advice_on_absence(const http::ServerAddress& server);
 
