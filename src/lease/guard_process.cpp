@@ -46,7 +46,7 @@ class GuardProcess {
     ::setpgid(0, 0);
     timer_ = ::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
     if (timer_ < 0 || ::pipe2(tripwire_.data(), O_CLOEXEC) != 0) finish(Stage::failed, errno);
-    job_ = ::_Fork();
+    job_ = os::fork_without_handlers();
     if (job_ < 0) finish(Stage::failed, errno);
     ::setpgid(job_, shared_group_);  // in both, because either may run first
     if (job_ != 0) supervise();

@@ -9,11 +9,16 @@
 #include <utility>
 
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 namespace rollcall::os {
 
 #if __GLIBC_PREREQ(2, 34)
+
+pid_t fork_without_handlers() {
+  return ::_Fork();
+}
 
 void close_from(int lowest) {
   ::closefrom(lowest);
@@ -28,6 +33,10 @@ const char* signal_abbreviation(int signal) {
 }
 
 #else
+
+pid_t fork_without_handlers() {
+  return static_cast<pid_t>(::syscall(SYS_clone, SIGCHLD, nullptr, nullptr, nullptr, nullptr));
+}
 
 void close_from(int lowest) {
   constexpr long close_range_call = 436;  // since Linux 5.9

@@ -2,8 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <sys/types.h>
+
 /// What glibc offers only since 2.32 or 2.34, for builds with versions back to 2.28.
 namespace rollcall::os {
+
+/// fork(2) without the handlers of pthread_atfork(3). The child may make only async-signal-safe
+/// calls.
+pid_t fork_without_handlers();
 
 /// Closes this descriptor and all higher ones. It is safe between fork(2) and exec.
 void close_from(int lowest);
