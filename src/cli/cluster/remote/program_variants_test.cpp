@@ -2,27 +2,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/cluster/remote/program_variants.hpp"
 
+#include <cstdlib>
 #include <fstream>
 #include <utility>
 
 #include <gtest/gtest.h>
-
-#include "support/process.hpp"
 
 namespace rollcall::cli {
 namespace {
 
 class ProgramVariantsTest : public testing::Test {
  protected:
+  void SetUp() override { ASSERT_NE(::mkdtemp(directory_.data()), nullptr); }
+  void TearDown() override { std::filesystem::remove_all(directory_); }
+
   [[nodiscard]] std::filesystem::path create(const std::string& name) const {
-    std::filesystem::path file = directory_.path() / name;
+    std::filesystem::path file = directory_ + "/" + name;
     std::filesystem::create_directories(file.parent_path());
     std::ofstream(file) << "a program";
     return file;
   }
 
  private:
-  test::TempDirectory directory_;
+  std::string directory_ = testing::TempDir() + "rollcall-variants-XXXXXX";
 };
 
 TEST_F(ProgramVariantsTest, FindEachOtherInTheTarballThePackageAndABuild) {
