@@ -48,7 +48,7 @@ struct Field {
 };
 
 template <auto member>
-inline constexpr Field annotation{};
+inline constexpr Field annotation = Field();  // braces crash g++ 16.2
 
 /// ROLLCALL_API_FIELD(Member::rtt, .name = "rtt_ms"); must precede the first use of the type.
 // NOLINTBEGIN(bugprone-macro-parentheses): &(T::field) is no pointer to a member
