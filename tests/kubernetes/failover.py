@@ -21,9 +21,12 @@ KILLS = 5
 LIMIT_MS = 100
 GROUP = "scheduler"
 LEADING = re.compile(r"(?m)^(\S+) leading with token (\d+)")
-GROUP_LEAD = ["sh", "-c", f"exec rollcall group lead {GROUP} $HOSTNAME -- "
+# The kubelet may restart a killed container before its pod is deleted. It must not become a third
+# candidate then, and /dev/shm lasts as long as the pod.
+ONCE = "test ! -e /dev/shm/started && : >/dev/shm/started && exec "
+GROUP_LEAD = ["sh", "-c", f"{ONCE}rollcall group lead {GROUP} $HOSTNAME -- "
               "sh -c 'echo leading with token $ROLLCALL_VIEW; exec sleep infinity'"]
-PYTHON = ["python3", "/app/leader.py"]
+PYTHON = ["sh", "-c", f"{ONCE}python3 /app/leader.py"]
 
 
 def log_path(pod: str) -> str:
@@ -70,7 +73,6 @@ def kill_leader(api: Api) -> float:
     working = datetime.datetime.fromisoformat(line[1]).timestamp()
     expect(working > killed, f"{standby} led while {leader} was alive")
     expect(int(line[2]) > old_token, f"token {line[2]} follows token {old_token}")
-    # A new pod comes at once, whereas the kubelet restarts a container later each time.
     kube.kubectl("delete", "pod", leader, "--wait=false")
     return (working - killed) * 1000
 
