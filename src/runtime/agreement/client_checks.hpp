@@ -35,8 +35,7 @@ class ClientChecks : private HealthChecks {
              const std::string& host = {}) {
     auto target = parse_target(check);
     if (!target) return end(lease);  // a program with other rules let this client in
-    if (const auto other = parse_host_port(host, target->host_port.port))
-      target->host_port = *other;
+    target->via = parse_host_port(host, target->host_port.port);
     HealthChecks::begin(
         key_of(lease),
         {.subject = Subject::client,

@@ -292,8 +292,9 @@ GroupMember to_public(const registry::Member& member, std::string_view group,
   const bool is_looked_after =
       member.spec.ttl > Duration::zero() || member.spec.check.kind != registry::CheckKind::none;
   GroupMember shown{.spec = public_spec(member.spec), .since = member.since, .responsible = {}};
-  if (is_looked_after)
+  if (is_looked_after) {
     shown.responsible = registry.responsible(group, member.spec.id, member.spec.check);
+  }
   return shown;
 }
 

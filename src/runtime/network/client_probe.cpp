@@ -68,7 +68,8 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
       const auto self = weak.lock();
       if (!error && self) self->on_timeout();
     });
-    resolver.resolve(target_.host_port, [weak = weak_from_this()](const Resolved& addresses) {
+    const HostPort where = target_.via.value_or(target_.host_port);
+    resolver.resolve(where, [weak = weak_from_this()](const Resolved& addresses) {
       if (const auto self = weak.lock()) self->on_resolved(addresses);
     });
   }

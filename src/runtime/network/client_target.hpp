@@ -29,6 +29,8 @@ struct ClientTarget {
   std::string method = {};
   decltype(GroupCheck::headers) headers = {};
   std::string body = {};
+  /// Where to connect in place of host_port, which the certificate must still name.
+  std::optional<HostPort> via = {};
 
   bool operator==(const ClientTarget&) const = default;
 };
