@@ -115,6 +115,10 @@ struct Timing {
   /// How long a follower believes in the leader that a reply named.
   static constexpr Duration hint_lifetime = 3 * fetch_timeout;
 
+  // --- checks of clients ---
+  /// A client on loopback cannot pass checks from other hosts. Its agent has this long to return.
+  static constexpr Duration agent_restart_time = Seconds(30);
+
   // --- requests ---
   /// A read that was sent on to the leader fails after this time.
   static constexpr Duration forward_timeout = Seconds(2);

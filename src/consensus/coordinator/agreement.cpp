@@ -136,7 +136,7 @@ bool Agreement::State::is_failed_check(const std::string& from,
 
 void Agreement::State::on_check_failed(const registry::LeaseName& lease,
                                        AgreementEffects& effects) {
-  if (!checks_.is_mine(lease)) return;
+  if (!checks_.is_mine(lease) || !checks_.accept_failure(lease, now_)) return;
   const Moment moment = at(effects);
   if (leads()) return evictions_.on_check_failed(lease, moment);
   if (!moment.has_leader() || leadership_.leader == self_) return;

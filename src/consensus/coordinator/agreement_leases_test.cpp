@@ -411,6 +411,28 @@ TEST_F(LocalChecksTest, AskTheHostFromOutsideWhenItHasNoMember) {
   EXPECT_EQ(count({"m00"_host, "m03"_host}, "[fd00::2]"), clients);
 }
 
+TEST_F(LocalChecksTest, FromOutsideLeaveTheAgentTimeToRestart) {
+  fail("m01"_host);
+  fail("m02"_host);
+  const auto fail_all_checks = [&] {
+    for (const std::string& name : {"m00"_host, "m03"_host}) {
+      const auto checking = world.hosts.at(name).checking;
+      for (const auto& [key, granted] : checking) {
+        world.check_failed(name, {.group = "jobs", .id = key.substr(5), .granted = granted});
+      }
+    }
+    world.run(1s);
+  };
+
+  world.run(25s);
+  fail_all_checks();
+  EXPECT_EQ(count({"m00"_host, "m03"_host}, "[fd00::2]"), clients);
+
+  world.run(5s);
+  fail_all_checks();
+  EXPECT_EQ(count({"m00"_host, "m03"_host}, "[fd00::2]"), 0U);
+}
+
 TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
   const auto [key, granted] = *world.hosts.at("m01"_host).checking.begin();
   const registry::LeaseName lease{.group = "jobs", .id = key.substr(5), .granted = granted};

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "consensus/timing.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -109,6 +110,7 @@ void CheckDuty::assign(const Key& key, Client& client, const Moment& moment) {
   if (client.is_mine) end(key, client, moment);
   client.is_mine = is_mine;
   client.host = std::move(host);
+  client.excused_until = client.host.empty() ? moment.now : moment.now + Timing::agent_restart_time;
   if (is_mine) begin(key, client, moment);
 }
 
@@ -133,6 +135,13 @@ void CheckDuty::end(const Key& key, const Client& client, const Moment& moment) 
 bool CheckDuty::is_mine(const registry::LeaseName& lease) const {
   const auto at = clients_.find({lease.group, lease.id});
   return at != clients_.end() && at->second.is_mine && at->second.granted == lease.granted;
+}
+
+bool CheckDuty::accept_failure(const registry::LeaseName& lease, Instant now) {
+  Client& client = clients_.at({lease.group, lease.id});
+  if (now < client.excused_until) return false;
+  if (client.local) client.excused_until = now + Timing::forward_timeout;
+  return true;
 }
 
 bool CheckDuty::is_local(const registry::LeaseName& lease) const {

@@ -34,6 +34,10 @@ class CheckDuty {
 
   /// Whether this member looks after exactly this lease.
   [[nodiscard]] bool is_mine(const registry::LeaseName& lease) const;
+  /// Whether to act on a failed check of a lease that is_mine(). A LocalCheck from another host
+  /// first waits for that host's agent, and none is acted on while its last eviction may be under
+  /// way.
+  [[nodiscard]] bool accept_failure(const registry::LeaseName& lease, Instant now);
   /// Whether that client has a LocalCheck.
   [[nodiscard]] bool is_local(const registry::LeaseName& lease) const;
   [[nodiscard]] std::size_t size() const { return clients_.size(); }
@@ -49,6 +53,7 @@ class CheckDuty {
     std::string host;        // as in BeginCheck
     std::uint64_t best = 0;  // the hash of the responsible member's name
     std::uint64_t best_score = 0;
+    Instant excused_until = {};
     bool is_mine = false;
   };
 

@@ -45,7 +45,7 @@ class ClientChecks : private HealthChecks {
                                                         const std::string& note) mutable {
            if (health != Health::critical) return;
            if (!std::exchange(has_warned, true)) {
-             host_.warn("'" + lease.id + "' is being removed from the group '" + lease.group +
+             host_.warn("'" + lease.id + "' is due for removal from the group '" + lease.group +
                         "', because this member's checks of it failed: " + note);
            }
            host_.on_check_failed(lease);

@@ -132,7 +132,7 @@ TEST_F(ClientChecksTest, AClientThatIsGoneFailsAfterSoManyMisses) {
 
   EXPECT_EQ(failed_, (std::vector<std::string>{"w", "w"}));
   ASSERT_EQ(warnings_.size(), 1U);
-  EXPECT_TRUE(warnings_.front().starts_with("'w' is being removed from the group"));
+  EXPECT_TRUE(warnings_.front().starts_with("'w' is due for removal from the group"));
   EXPECT_TRUE(warnings_.front().contains("refused")) << warnings_.front();
 }
 
