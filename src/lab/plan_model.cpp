@@ -55,7 +55,9 @@ Duration RollcallModel::look_interval() const {
 }
 
 double RollcallModel::judges() const {
-  return std::min(number(core::Context::ring_judges) + 1, number(question_.members) - 1);
+  const auto on_ring =
+      std::max<std::size_t>(core::Context::ring_judges, question_.config.suspicion_reports + 1);
+  return std::min(number(on_ring) + 1, number(question_.members) - 1);
 }
 
 double RollcallModel::fanout() const {

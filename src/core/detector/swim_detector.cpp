@@ -68,12 +68,14 @@ void SwimDetector::open_suspicion(Slot slot) {
       scaled(context_.probe_interval(),
              tuning().suspicion_multiplier * growth(tuning().growth, context_.table.live_count()));
   const std::size_t possible = context_.others() > 0 ? context_.others() - 1 : 0;
-  const std::size_t expected = context_.config.swim_confirmations();
+  std::size_t expected = context_.config.swim_confirmations();
+  // The tuning waits for none where there are too few. An operator who asks for more gets all.
+  if (possible < expected) expected = context_.config.suspicion_reports == 0 ? 0 : possible;
   Suspicion suspicion{.slot = slot,
                       .life = record.life.id,
                       .began = context_.now,
                       .shortest = shortest,
-                      .expected = possible < expected ? 0 : expected};
+                      .expected = expected};
   suspicion.witnesses.add(record.witness);
   suspicions_.push_back(std::move(suspicion));
 }

@@ -213,6 +213,12 @@ TEST_F(SuspicionTimeTest, IsTheLongestWhileNobodyConfirms) {
       12s);
 }
 
+TEST_F(SuspicionTimeTest, IsNoShorterWhereMoreReportsAreAskedForThanThereAreMembers) {
+  reports_ = 8;
+
+  EXPECT_EQ(time_of({.suspicion_multiplier = 2, .suspicion_max_multiplier = 6}, 4), 12s);
+}
+
 TEST_F(SuspicionTimeTest, IsTheShortestWhereOneReportIsEnough) {
   reports_ = 1;
 
