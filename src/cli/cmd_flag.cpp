@@ -109,8 +109,8 @@ Outcome<void> refuse_foreign_line(const std::vector<std::string>& words) {
   if (is_client) {
     return advise_line(
         "a client joins a group with a command",
-        {"group", "join", "a", given["id"], "--address", authority_of(given["address"]), "--check",
-         "tcp", "--http", authority_of(given["clusterAddress"])});
+        {"group", "join", "a", given["id"], "--address", authority_of(given["address"]), "--keep",
+         "--http", authority_of(given["clusterAddress"])});
   }
   if (given["cluster"].contains("://")) return advise_server_line(given);
   if (words.front() == "agent" || names_a_topic(words) || !agent::are_agent_flags(words)) return {};

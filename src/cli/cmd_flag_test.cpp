@@ -54,7 +54,7 @@ TEST(ForeignLine, OfGroupMembershipConsensusIsTranslated) {
             "127.0.0.1:12379,127.0.0.1:22379 --bootstrap-expect 2");
   EXPECT_EQ(advice_on({"--id", "1", "--address", "http://127.0.0.1:9021", "--clusterAddress",
                        "http://127.0.0.1:22380"}),
-            "run: rollcall group join a 1 --address 127.0.0.1:9021 --check tcp --http "
+            "run: rollcall group join a 1 --address 127.0.0.1:9021 --keep --http "
             "127.0.0.1:22380");
   EXPECT_EQ(advice_on({"--id", "3", "--cluster", "http://db1:1,http://db2:1"}),
             "allowed: 1 to 2, its place in --cluster");
