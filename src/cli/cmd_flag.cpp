@@ -95,7 +95,10 @@ bool names_a_topic(const std::vector<std::string>& words) {
 
 }  // namespace
 
-Outcome<void> refuse_foreign_line(const std::vector<std::string>& words) {
+Outcome<void> refuse_foreign_line(const std::vector<std::string>& words, bool has_node_id) {
+  if (words.empty() && has_node_id) {
+    return advise_line("a command is missing, and NODE_ID is the name of an agent", {"agent"});
+  }
   std::vector<std::string> flags = flags_of_line(words);
   if (flags.empty()) return {};
   CmdValues given = take_values(flags, {"id", "address", "clusterAddress", "cluster", "port"});

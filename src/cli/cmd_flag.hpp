@@ -17,7 +17,8 @@ Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string
                                                    const std::function<bool()>& has_default_agent);
 
 /// For a line that only another system understands, or that lacks the word `agent`: a failure whose
-/// advice is the line to type.
-Outcome<void> refuse_foreign_line(const std::vector<std::string>& words);
+/// advice is the line to type. One system starts with no words at all, and NODE_ID in its
+/// environment.
+Outcome<void> refuse_foreign_line(const std::vector<std::string>& words, bool has_node_id = false);
 
 }  // namespace rollcall::cli

@@ -47,6 +47,14 @@ TEST(ForeignLine, WithoutTheWordAgentGetsIt) {
             "run: rollcall agent -port 8080 -is-introducer");
 }
 
+TEST(ForeignLine, OfVariablesAloneGetsTheWordAgent) {
+  const auto checked = refuse_foreign_line({}, true);
+
+  ASSERT_FALSE(checked);
+  EXPECT_EQ(checked.error().todo, "run: rollcall agent");
+  EXPECT_TRUE(refuse_foreign_line({"members"}, true));
+}
+
 TEST(ForeignLine, OfGroupMembershipConsensusIsTranslated) {
   EXPECT_EQ(advice_on({"agent", "--id", "2", "--cluster",
                        "http://127.0.0.1:12379,http://127.0.0.1:22379", "--port", "22380"}),

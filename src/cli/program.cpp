@@ -62,7 +62,9 @@ int run_rollcall(int argc, const char* const* argv) {
       .own_readers = {
           {"agent", run_agent}, {"simulate", run_in_lab_program}, {"plan", run_in_lab_program}}};
   const auto words = without_cmd_flag({argv + std::min(argc, 1), argv + argc}, has_default_agent);
-  const auto checked = words ? refuse_foreign_line(*words) : std::unexpected(words.error());
+  const bool has_node_id = agent::process_environment()("NODE_ID").has_value();
+  const auto checked =
+      words ? refuse_foreign_line(*words, has_node_id) : std::unexpected(words.error());
   if (!checked) {
     std::cerr << to_text(checked.error());
     return static_cast<int>(checked.error().code);
