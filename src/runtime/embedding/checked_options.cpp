@@ -81,14 +81,15 @@ std::optional<Error> fill_in_name(Options& options) {
 
 std::optional<Error> check_transport(Transport transport, const seal::SharedKeys& keys) {
   if (transport != Transport::quic) return std::nullopt;
+  if (std::string trouble = load_quic(); !trouble.empty()) {
+    return invalid_option("transport", std::move(trouble));
+  }
   if (!keys || std::ranges::all_of(keys->keys(), &seal::Key::is_open)) {
     return invalid_option("transport",
                           "quic needs the cluster's key; give --key-file ('rollcall keygen' prints "
                           "a new key), or choose auto, udp or tcp");
   }
-  std::string trouble = load_quic();
-  if (trouble.empty()) return std::nullopt;
-  return invalid_option("transport", std::move(trouble));
+  return std::nullopt;
 }
 
 /// The address at which others reach a host that listens on all of its own.
