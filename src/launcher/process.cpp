@@ -112,7 +112,9 @@ std::expected<ProcessIdentity, std::string> spawn(const SpawnPlan& plan) {
     const std::optional<ProcStat> stat = read_stat(pid);
     process = {.pid = pid, .start_ticks = stat ? stat->start_ticks : 0, .boot_id = boot_id()};
     if (!stat) {
-      failure = "it exited before it was recorded";
+      failure = read_stat(::getpid())
+                    ? "it exited before it was recorded"
+                    : "its process cannot be recorded, because /proc is not mounted";
     } else if (plan.record) {
       failure = plan.record(process);
     }
