@@ -48,10 +48,11 @@ std::optional<PathValues> match_segments(const std::vector<std::string>& pattern
 }
 
 Response unknown_path(const Request& request) {
-  return error_response({.status = 404,
-                         .code = "unknown-path",
-                         .message = "there is nothing at " + request.raw_path +
-                                    "; the paths are listed in docs/http.md"});
+  return error_response(
+      {.status = 404,
+       .code = "unknown-path",
+       .message = "there is nothing at " + request.raw_path +
+                  "; the paths, such as /v1/members and /v1/groups, are listed in docs/http.md"});
 }
 
 }  // namespace
