@@ -43,3 +43,16 @@ function(rollcall_set_effort target kind headers)
   endif()
   target_precompile_headers(${target} REUSE_FROM ${pch})
 endfunction()
+
+# rollcall_link_first(PROGRAM ROOM…)
+#
+# Of the copies of a template or an inline function, the linker keeps the first. That would be the
+# unoptimised one of a test, even where optimised code calls it. Link options precede all objects.
+function(rollcall_link_first program)
+  foreach(room IN LISTS ARGN)
+    set(objects "$<TARGET_OBJECTS:rollcall_${room}>")
+    target_link_options(${program} PRIVATE ${objects})
+    set_property(TARGET ${program} APPEND PROPERTY LINK_DEPENDS ${objects})
+    add_dependencies(${program} rollcall_${room})
+  endforeach()
+endfunction()

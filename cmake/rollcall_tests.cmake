@@ -129,6 +129,7 @@ if(ROLLCALL_TESTS)
                        LINKS rollcall_sim)
   rollcall_test_folder(simulation SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 16
                        SANITIZERS asan LINKS rollcall_lab rollcall_election)
+  rollcall_link_first(rollcall_simulation_tests base wire core registry consensus member sim lab)
 endif()
 
 # rollcall_real_tests(KIND [FILE…]): all of tests/KIND as one program that starts real processes.
@@ -238,8 +239,8 @@ if(ROLLCALL_TESTS)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/simulation/known_bad/*.cpp")
   rollcall_test_program(rollcall_known_bad_tests LABEL simulation
                         SECONDS ${ROLLCALL_SIMULATION_SECONDS_MAX} SHARDS 4 OPTIONS NO_SUPPORT
-                        SOURCES ${sources} $<TARGET_OBJECTS:rollcall_sim> $<TARGET_OBJECTS:rollcall_member>
-                        LINKS rollcall_core_mutable rollcall_consensus rollcall_seal)
+                        SOURCES ${sources} LINKS rollcall_core_mutable rollcall_consensus rollcall_seal)
+  rollcall_link_first(rollcall_known_bad_tests base wire core_mutable member sim)
 endif()
 
 # tests/simulation/known_bad/raft likewise, with a consensus room that can be told to be wrong
