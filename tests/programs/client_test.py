@@ -6,6 +6,7 @@ Most leases are too long to run out here. How long each case may take is tested 
 """
 import concurrent.futures
 import contextlib
+import os
 import signal
 import subprocess
 import unittest
@@ -132,6 +133,8 @@ class ClientTest(unittest.TestCase):
         raft_leader = self.here.ask("GET", "/v1/status")[1]["agreement"]["leader"]
         paused = self.third if self.here.name == raft_leader else self.here
         paused.agent.send_signal(signal.SIGSTOP)
+        # Its other threads run on until one of them has taken the signal.
+        os.waitid(os.P_PID, paused.agent.pid, os.WSTOPPED)
         try:
             with self.connect([paused.http, self.other.http]).lead(self.group, ttl=6, timeout=0):
                 pass
