@@ -28,12 +28,15 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--seconds", type=float, default=60,
                         help="for how long new rounds of faults begin (default: 60)")
     parser.add_argument("--program", type=pathlib.Path, default=ROOT / "build/dev/rollcall",
-                        help="with librollcall.so.1 beside it (default: build/dev/rollcall)")
+                        help="the agents' rollcall (default: build/dev/rollcall)")
+    parser.add_argument("--library", type=pathlib.Path,
+                        help="the clients' librollcall.so.1 (default: beside the program)")
     parser.add_argument("--check", type=pathlib.Path, metavar="HISTORY",
                         help="only check a saved history again")
     arguments = parser.parse_args()
     arguments.program = arguments.program.absolute()
-    arguments.library = arguments.program.with_name("librollcall.so.1")
+    library = arguments.library or arguments.program.with_name("librollcall.so.1")
+    arguments.library = library.absolute()
     for file in [arguments.check] if arguments.check else [arguments.program, arguments.library]:
         if not file.is_file():
             parser.error(f"there is no file {file}")

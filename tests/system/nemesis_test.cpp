@@ -22,12 +22,13 @@ TEST(NemesisTest, AgentsKeepTheirPromisesUnderFaultsAndPowerCuts) {
   const TempDirectory directory;
   const auto log = directory.path() / "log";
   const std::string script = ROLLCALL_SOURCE_DIR "/scripts/nemesis";
+  const auto library = std::filesystem::path(ROLLCALL_BINARY).replace_filename("librollcall.so.1");
 
   // The first five rounds of this seed have nine kinds of fault.
-  Child nemesis(
-      {.command = {script, "--seed", "70", "--seconds", "28", "--program", program_under_test()},
-       .out = log,
-       .err = log});
+  Child nemesis({.command = {script, "--seed", "70", "--seconds", "28", "--program",
+                             program_under_test(), "--library", library.string()},
+                 .out = log,
+                 .err = log});
 
   EXPECT_EQ(nemesis.wait(nemesis_time_max), 0) << read_file(log);
 }
