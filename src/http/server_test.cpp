@@ -347,7 +347,7 @@ TEST_F(ServerTest, ClosesAConnectionThatStaysIdle) {
 }
 
 TEST_F(ServerTest, TellsConnectionsAboveTheLimit) {
-  start({.connections_max = 2});
+  start({.connections_max = 2, .stall_max_when_full = 1h});
   RawSocket first = connect();
   RawSocket second = connect();
   first.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
@@ -365,7 +365,7 @@ TEST_F(ServerTest, TellsConnectionsAboveTheLimit) {
 }
 
 TEST_F(ServerTest, TellsEveryConnectionAboveTheLimit) {
-  start({.connections_max = 1});
+  start({.connections_max = 1, .stall_max_when_full = 1h});
   RawSocket first = connect();
   first.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_EQ(first.read_answer().status, 200);
@@ -380,7 +380,7 @@ TEST_F(ServerTest, TellsEveryConnectionAboveTheLimit) {
 }
 
 TEST_F(ServerTest, LetsSilentConnectionsMakeRoomTheOldestFirst) {
-  start({.connections_max = 3});
+  start({.connections_max = 3, .stall_max_when_full = 1h});
   RawSocket busy = connect();
   busy.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_EQ(busy.read_answer().status, 200);
