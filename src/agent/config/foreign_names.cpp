@@ -76,6 +76,13 @@ bool counts_on_dgm_ports(const std::vector<std::string>& words) {
   return false;
 }
 
+void add_control_address(std::vector<std::string>& words, std::string_view port) {
+  const std::string control = control_address_of(port);
+  if (!control.empty() && std::ranges::none_of(words, names_http)) {
+    words.insert(words.begin(), "--http=" + control);
+  }
+}
+
 }  // namespace
 
 std::string control_address_of(std::string_view port) {
@@ -104,17 +111,14 @@ OwnFlags with_own_flags(const std::vector<std::string>& words, const FlagLookup&
     } else if (flag != foreign_flags.end() && fits_foreign(*flag, value)) {
       result.back() = own_form(*flag, value);
       if (name == "port") hints.port = value;
-      if (name == "h") hints.has_ordered_hosts = true;
+      hints.has_ordered_hosts = hints.has_ordered_hosts || name == "h";
       if (has_next) ++i;
     }
   }
   if (counts_on_dgm_ports(words) && !hints.has_ordered_hosts) {
     hints.dgm_line = "rollcall agent " + joined(words, " ", shell_word);
   }
-  const std::string control = control_address_of(hints.port);
-  if (!control.empty() && std::ranges::none_of(result, names_http)) {
-    result.insert(result.begin(), "--http=" + control);
-  }
+  add_control_address(result, hints.port);
   return {.words = std::move(result), .hints = std::move(hints)};
 }
 
