@@ -86,6 +86,24 @@ std::unexpected<Failure> advise_server_line(const CmdValues& given) {
   return wrong_cmd_value("--id", id, "1 to " + count + ", its place in --cluster");
 }
 
+std::unexpected<Failure> advise_agent_line(std::vector<std::string> line) {
+  const std::vector<std::string> ports = agent::missing_dgm_flags(line);
+  std::string why = "a command is missing, and these are flags of an agent";
+  if (!ports.empty()) why += "; the added flags open DGM's ports to the network";
+  line.insert(line.begin(), "agent");
+  line.insert(line.end(), ports.begin(), ports.end());
+  return advise_line(std::move(why), line);
+}
+
+/// mp2-node's script takes a host and the members' port: `monitor localhost 8080`.
+Outcome<void> refuse_monitor_of_port(const std::vector<std::string>& words) {
+  if (words.size() != 3 || words[1].starts_with('-')) return {};
+  const std::string control = agent::control_address_of(words[2]);
+  if (control.empty()) return {};
+  return advise_line("monitor takes the address of the HTTP API, which is at -port plus 10,000",
+                     {"monitor", "--http", words[1] + control.substr(control.rfind(':'))});
+}
+
 /// `rollcall -h members` asks for help.
 bool names_a_topic(const std::vector<std::string>& words) {
   std::error_code ignored;
@@ -99,6 +117,7 @@ Outcome<void> refuse_foreign_line(const std::vector<std::string>& words, bool ha
   if (words.empty() && has_node_id) {
     return advise_line("a command is missing, and NODE_ID is the name of an agent", {"agent"});
   }
+  if (!words.empty() && words.front() == "monitor") return refuse_monitor_of_port(words);
   std::vector<std::string> flags = flags_of_line(words);
   if (flags.empty()) return {};
   CmdValues given = take_values(flags, {"id", "address", "clusterAddress", "cluster", "port"});
@@ -117,9 +136,7 @@ Outcome<void> refuse_foreign_line(const std::vector<std::string>& words, bool ha
   }
   if (given["cluster"].contains("://")) return advise_server_line(given);
   if (words.front() == "agent" || names_a_topic(words) || !agent::are_agent_flags(words)) return {};
-  std::vector<std::string> line = words;
-  line.insert(line.begin(), "agent");
-  return advise_line("a command is missing, and these are flags of an agent", line);
+  return advise_agent_line(words);
 }
 
 Outcome<std::vector<std::string>> without_cmd_flag(const std::vector<std::string>& words,

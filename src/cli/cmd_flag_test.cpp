@@ -47,6 +47,21 @@ TEST(ForeignLine, WithoutTheWordAgentGetsIt) {
             "run: rollcall agent -port 8080 -is-introducer");
 }
 
+TEST(ForeignLine, OfDgmGetsItsPortsInTheSameMessage) {
+  EXPECT_EQ(advice_on({"-introducer=db1:6000"}),
+            "run: rollcall agent -introducer=db1:6000 -bind :6000 -admin 0.0.0.0:8080");
+  EXPECT_EQ(advice_on({"-is-introducer", "-admin", ":9090"}),
+            "run: rollcall agent -is-introducer -admin :9090 -bind :6000");
+  EXPECT_EQ(advice_on({"-is-introducer", "-bind", ":6001"}),
+            "run: rollcall agent -is-introducer -bind :6001");
+}
+
+TEST(ForeignLine, OfAMonitorGetsTheAddressOfTheApi) {
+  EXPECT_EQ(advice_on({"monitor", "localhost", "8080"}),
+            "run: rollcall monitor --http localhost:18080");
+  EXPECT_EQ(advice_on({"monitor", "--http", "8080"}), "");
+}
+
 TEST(ForeignLine, OfVariablesAloneGetsTheWordAgent) {
   const auto checked = refuse_foreign_line({}, true);
 

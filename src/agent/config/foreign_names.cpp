@@ -65,6 +65,12 @@ bool names_http(const std::string& word) {
   return flag && schema::find_key(flag->name) == schema::find_key("http");
 }
 
+bool may_choose_port(const std::string& word) {
+  const std::string name = flag_in(word, any_flag).value_or(KnownFlag()).name;
+  return name == "port" || name == "h" || name == "config" ||
+         schema::find_key(name) == schema::find_key("bind");
+}
+
 bool counts_on_dgm_ports(const std::vector<std::string>& words) {
   for (std::size_t i = 0; i < words.size(); ++i) {
     const std::string& word = words[i];
@@ -90,6 +96,12 @@ std::string control_address_of(std::string_view port) {
   const auto address = parse_address("127.0.0.1:" + std::string(port));
   if (!address || address->port == 0 || address->port + offset > UINT16_MAX) return {};
   return "127.0.0.1:" + std::to_string(address->port + offset);
+}
+
+std::vector<std::string> missing_dgm_flags(const std::vector<std::string>& words) {
+  if (!counts_on_dgm_ports(words) || std::ranges::any_of(words, may_choose_port)) return {};
+  if (std::ranges::any_of(words, names_http)) return {"-bind", ":6000"};
+  return {"-bind", ":6000", "-admin", "0.0.0.0:8080"};
 }
 
 OwnFlags with_own_flags(const std::vector<std::string>& words, const FlagLookup& own) {

@@ -29,6 +29,9 @@ struct OwnFlags {
 /// Rewrites flags whose value has another form: `-d 2` is `--start-delay=2s`.
 OwnFlags with_own_flags(const std::vector<std::string>& words, const FlagLookup& own);
 
+/// The flags to add to a line that counts on DGM's default ports; none for any other line.
+std::vector<std::string> missing_dgm_flags(const std::vector<std::string>& words);
+
 /// The HTTP address that goes with `-port`; empty if the text is no such port.
 std::string control_address_of(std::string_view port);
 
