@@ -18,7 +18,7 @@ COPY . .
 # For `rollcall --version`, because .git is not copied.
 ARG COMMIT=unknown
 RUN cmake --preset release -DROLLCALL_COMMIT="$COMMIT" \
- && cmake --build --preset release --target rollcall \
+ && bash -c '. scripts/lib.sh && compile release --target rollcall' \
  && install -D --strip build/release/rollcall /out/rollcall
 
 FROM system AS rollcall
