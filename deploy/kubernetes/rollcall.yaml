@@ -102,6 +102,10 @@ spec:
             - {name: member, containerPort: 7420, protocol: TCP}
             - {name: member-udp, containerPort: 7420, protocol: UDP}
             - {name: http, containerPort: 7480, protocol: TCP}
+          # A member is in the Service while writes through it succeed.
+          readinessProbe:
+            httpGet: {path: "/readyz?for=serving", port: http}
+            periodSeconds: 2
           # This holds an update back until the cluster has all its voters again. The wait has a
           # limit, because one broken voter must not keep the others out of the Service.
           startupProbe:
@@ -110,10 +114,6 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 45
             failureThreshold: 10
-          # A member is in the Service while writes through it succeed.
-          readinessProbe:
-            httpGet: {path: "/readyz?for=serving", port: http}
-            periodSeconds: 2
           # This asks only whether the process answers, because a restart brings no majority back.
           livenessProbe:
             httpGet: {path: /healthz, port: http}

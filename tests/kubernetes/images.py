@@ -60,7 +60,7 @@ def write(archive: pathlib.Path, program: pathlib.Path, library: pathlib.Path | 
     with tempfile.TemporaryDirectory(dir=archive.parent) as name:
         place = pathlib.Path(name)
         root = place / "root"
-        for tool in TOOLS:
+        for tool in [*TOOLS, "/usr/bin/find"]:
             add(root, tool, tool)
         add(root, program, "/usr/local/bin/rollcall")
         if library:

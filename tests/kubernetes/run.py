@@ -26,6 +26,7 @@ import install
 import kube
 import node
 import readiness
+import recovery
 import roll
 import services
 import tools
@@ -42,6 +43,7 @@ CHECKS: dict[str, Callable[[Api], None]] = {
     "failover-python": lambda api: failover.check(api, failover.PYTHON),
     "roll": roll.check,
     "readiness": readiness.check,
+    "recovery": recovery.check,
 }
 
 

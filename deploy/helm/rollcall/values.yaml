@@ -19,6 +19,9 @@ secretName: ""
 # More settings of the agent, such as {log-format: json}. docs/configuration.md lists them.
 settings: {}
 
+# Whether the pods run without their agents, so that `rollcall recover` or `restore` can use the volumes.
+maintenance: false
+
 # Whether the HTTP API also listens on IPv6. Turn it off on a kernel without IPv6.
 ipv6: true
 

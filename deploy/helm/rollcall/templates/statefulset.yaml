@@ -59,6 +59,9 @@ spec:
         - name: rollcall
           image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
+          {{- if .Values.maintenance }}
+          command: [sh, -c, "trap exit TERM; sleep infinity & wait"]
+          {{- else }}
           args:
             - agent
             - --join={{ $name }}
@@ -66,6 +69,7 @@ spec:
             - --http={{ .Values.ipv6 | ternary "[::]" "0.0.0.0" }}:7480
             - --token-file=/etc/rollcall/tokens
             {{- with include "rollcall.settings" . }}{{ trim . | nindent 12 }}{{ end }}
+          {{- end }}
           env:
             - name: ROLLCALL_KEY
               valueFrom:
@@ -78,6 +82,11 @@ spec:
             - {name: member, containerPort: 7420, protocol: TCP}
             - {name: member-udp, containerPort: 7420, protocol: UDP}
             - {name: http, containerPort: 7480, protocol: TCP}
+          # A member is in the Service while writes through it succeed.
+          readinessProbe:
+            httpGet: {path: "/readyz?for=serving", port: http}
+            periodSeconds: 2
+          {{- if not .Values.maintenance }}
           # This holds an update back until the cluster has all its voters again. The wait has a
           # limit, because one broken voter must not keep the others out of the Service.
           startupProbe:
@@ -86,10 +95,6 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 45
             failureThreshold: 10
-          # A member is in the Service while writes through it succeed.
-          readinessProbe:
-            httpGet: {path: "/readyz?for=serving", port: http}
-            periodSeconds: 2
           # This asks only whether the process answers, because a restart brings no majority back.
           livenessProbe:
             httpGet: {path: /healthz, port: http}
@@ -101,6 +106,7 @@ spec:
             preStop:
               exec:
                 command: [sleep, {{ quote .Values.stopDelaySeconds }}]
+          {{- end }}
           {{- with .Values.resources }}
           resources: {{- toYaml . | nindent 12 }}
           {{- end }}
