@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "support/certificates.hpp"
 
+#include <fstream>
 #include <stdexcept>
 #include <tuple>
 #include <utility>
@@ -21,6 +22,20 @@ void openssl(const std::vector<std::string>& arguments) {
 
 std::pair<std::filesystem::path, std::filesystem::path> as_pair(const CertificateFiles& files) {
   return {files.certificate, files.key};
+}
+
+/// Only `openssl ca` takes dates in the past in every version of OpenSSL 3.
+void sign_as_expired(const CertificateFiles& authority, const std::string& request,
+                     const std::string& certificate) {
+  std::ofstream(request + ".index").close();
+  std::ofstream(request + ".cnf")
+      << "[signer]\ndatabase=" << request << ".index\n"
+      << "rand_serial=yes\ncopy_extensions=copyall\npolicy=any\n[any]\n";
+  openssl({"ca", "-batch", "-notext", "-preserveDN", "-md=sha256", "-name=signer",
+           "-config=" + request + ".cnf", "-cert=" + authority.certificate.string(),
+           "-keyfile=" + authority.key.string(), "-outdir=" + authority.key.parent_path().string(),
+           "-startdate=20200101000000Z", "-enddate=20200103000000Z", "-in=" + request,
+           "-out=" + certificate});
 }
 
 }  // namespace
@@ -44,6 +59,8 @@ Authority::Authority(std::filesystem::path directory, const std::string& name,
                                         own_.key,
                                         "-out",
                                         own_.certificate};
+  // Python 3.13 refuses an authority without this.
+  arguments.insert(arguments.end(), {"-addext", "keyUsage=critical,keyCertSign"});
   if (issuer != nullptr) {
     arguments.insert(arguments.end(),
                      {"-CA", issuer->own_.certificate, "-CAkey", issuer->own_.key});
@@ -57,6 +74,10 @@ CertificateFiles Authority::sign(const std::string& name, const Wanted& wanted) 
   openssl({"req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
            wanted.subject, "-addext", "subjectAltName=" + wanted.names, "-addext",
            "extendedKeyUsage=" + wanted.usage, "-keyout", files.key, "-out", request});
+  if (wanted.days < 0) {
+    sign_as_expired(own_, request, files.certificate);
+    return files;
+  }
   openssl({"x509", "-req", "-in", request, "-CA", own_.certificate, "-CAkey", own_.key,
            "-CAcreateserial", "-days", std::to_string(wanted.days), "-copy_extensions", "copyall",
            "-out", files.certificate});
