@@ -50,13 +50,15 @@ void EtcdCluster::restart(std::size_t server, const std::vector<std::string>& fl
   run(server, std::move(changed));
 }
 
-void EtcdCluster::restart_from_file(std::size_t server) {
+void EtcdCluster::restart_without_gateway(std::size_t server) {
   kill(server);
   std::ofstream settings(file(server, "yml"));
   for (const std::string& flag : command(server) | std::views::drop(1)) {
     const std::size_t equals = flag.find('=');
     settings << flag.substr(2, equals - 2) << ": " << flag.substr(equals + 1) << "\n";
   }
+  // With a file, this is the default of etcd 3.4, but not of 3.5.
+  settings << "enable-grpc-gateway: false\n";
   settings.close();
   run(server, {"etcd", "--config-file=" + file(server, "yml").string()});
 }

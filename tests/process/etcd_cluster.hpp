@@ -26,7 +26,7 @@ class EtcdCluster {
   /// With these flags after its own.
   void restart(std::size_t server, const std::vector<std::string>& flags);
   /// With the same settings, from a configuration file; without TLS only.
-  void restart_from_file(std::size_t server);
+  void restart_without_gateway(std::size_t server);
   /// As a power failure would.
   void kill(std::size_t server);
   void kill_all();

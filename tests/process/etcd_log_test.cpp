@@ -252,8 +252,8 @@ TEST_F(EtcdLogLibraryTest, NeedsNoRevisionsThatEtcdHasCompacted) {
   EXPECT_TRUE(until([&] { return texts_of(late) == texts_of(member); }));
 }
 
-TEST_F(EtcdLogLibraryTest, SaysThatTheGatewayIsOffUnlessAConfigurationFileTurnsItOn) {
-  for (std::size_t server = 0; server < etcd.size(); ++server) etcd.restart_from_file(server);
+TEST_F(EtcdLogLibraryTest, SaysHowToTurnOnAGatewayThatIsOff) {
+  for (std::size_t server = 0; server < etcd.size(); ++server) etcd.restart_without_gateway(server);
 
   EtcdMember& member = add("a"_host);
 
