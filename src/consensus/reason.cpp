@@ -35,8 +35,8 @@ std::string quorum_advice(const Reason& reason) {
            (is_any(Absentee::Why::without_data)
                 ? "; run 'rollcall recover' on a voter that has its data"
                 : "; start them") +
-           ", or if all are lost, keep this agent running and save its copy with "
-           "'rollcall backup --local FILE'";
+           ", or if all are lost, restart no agent, and save a copy with "
+           "'rollcall backup --local FILE' at one that has run since before the loss";
   }
   return text +
          (is_any(Absentee::Why::without_data) ? "; if that data is gone for good"
