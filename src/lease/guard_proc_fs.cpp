@@ -12,6 +12,7 @@
 
 #include <dirent.h>
 #include <fcntl.h>
+#include <sys/auxv.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -88,6 +89,13 @@ void for_each_pid(Visit visit) {
   }
 }
 
+/// Under an emulator, /proc gives the address of the emulator's arguments. A program's own lie
+/// between these two entries of its first stack.
+bool is_own_argv(std::int64_t address) {
+  const auto place = static_cast<std::uint64_t>(address);
+  return ::getauxval(AT_RANDOM) < place && place <= ::getauxval(AT_EXECFN);
+}
+
 }  // namespace
 
 void signal_descendants(int signal, pid_t job) noexcept {
@@ -109,7 +117,7 @@ void rename_this_process(const char* name) noexcept {
   const ProcEntry self = ProcEntry::self();
   const std::int64_t begin = self.read(StatField::argv);
   const std::int64_t size = self.read(StatField::argv_end) - begin;
-  if (begin <= 0 || size <= 0) return;
+  if (!is_own_argv(begin) || size <= 0) return;
   // NOLINTNEXTLINE(performance-no-int-to-ptr): the kernel gives the address as text
   char* const line = reinterpret_cast<char*>(begin);
   std::fill_n(line, size, '\0');
