@@ -12,6 +12,9 @@
 namespace rollcall::cli {
 namespace {
 
+/// The answer begins with the first word of a member, which has 5 s for that.
+constexpr http::FollowTimeouts log_timeouts{.open = std::chrono::seconds(15)};
+
 void complain(const std::string& member, const std::string& what) {
   std::cout << std::flush;
   remark("logs", member + ": " + what);
@@ -84,9 +87,7 @@ Outcome<LogTally> follow_logs(const AskedMembers& options, const api::Operation<
   if (!agent) return std::unexpected(agent.error());
   const PatientOutput output;
   Reader reader(options, on_found);
-  // The answer begins with the first word of a member, which has 5 s for that.
-  constexpr http::FollowTimeouts timeouts{.open = std::chrono::seconds(15)};
-  const auto end = agent->follow(operation, request, timeouts,
+  const auto end = agent->follow(operation, request, log_timeouts,
                                  [&reader](const auto& event) { return reader.on_event(event); });
   if (!end && reader.has_begun()) {
     return refused("logs",
