@@ -119,6 +119,12 @@ class Children(unittest.TestCase):
         holder.says("status -9 False")
         eventually(lambda: not is_running(worker))
 
+    def test_the_guard_does_not_keep_the_command_line_of_its_holder(self):
+        holder, guard, _ = self.start_job(JOB, 3600)
+        line = pathlib.Path(f"/proc/{guard}/cmdline")
+        eventually(lambda: line.read_text().rstrip("\0") == "lease-guard")
+        holder.kill()
+
     def test_a_cancelled_run_stops_its_job(self):
         async def run():
             async with rollcall.aio.Client(machine.http, token=machine.token) as it, \
