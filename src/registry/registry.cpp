@@ -3,6 +3,7 @@
 #include "registry/registry.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "base/check.hpp"
@@ -41,8 +42,7 @@ Registry::Registry(LifeId cluster)
     : cluster_id_(cluster),
       cluster_history_(cluster_history_limits),
       history_(history_limits) {
-  const std::string name(cluster_group);
-  groups_.emplace(name, Group(name, 0));
+  groups_.add(Group(std::string(cluster_group), 0));
 }
 
 std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
@@ -79,7 +79,8 @@ Applied Registry::run(const Command& command) {
 
 Result Registry::run(const Join& join, Applied& applied) {
   const bool is_auto = join.group == auto_group;
-  Group* const group = find_or_make(is_auto ? choose_group(join.member.id) : join.group);
+  Group* const group =
+      is_auto ? find_or_make(groups_.choose_for(join.member.id)) : find_or_make(join.group);
   if (group == nullptr) return result_of(Status::too_many_groups);
   ViewDelta draft;
   Result result = join_group(*group, join.member, draft);
@@ -90,7 +91,7 @@ Result Registry::run(const Join& join, Applied& applied) {
   result.number = group->number();
   if (is_auto) result.group = group->name();
   // A group that was made for a member that was refused is no group.
-  if (group->index() == 0) groups_.erase(groups_.find(group->name()));
+  if (group->index() == 0) groups_.erase(*group);
   return result;
 }
 
@@ -152,7 +153,7 @@ void Registry::remove(Group& group, const Member& member, Cause cause, ViewDelta
 }
 
 Result Registry::run(const Leave& leave, Applied& applied) {
-  Group* const group = find_mutable(leave.group);
+  Group* const group = groups_.find(leave.group);
   if (group == nullptr) return result_of(Status::no_such_group);
   const Member* const member = group->find(leave.id);
   if (member == nullptr || !is_meant(leave.life, member->spec.life)) {
@@ -169,7 +170,7 @@ Result Registry::run(const Evict& evict, Applied& applied) {
   const Cause cause = evict == release_of(evict.leases.front()) ? Cause::left : evict.cause;
   Status status = Status::unchanged;
   for (const LeaseName& lease : evict.leases) {
-    Group* const group = find_mutable(lease.group);
+    Group* const group = groups_.find(lease.group);
     const Member* const member = group == nullptr ? nullptr : group->find(lease.id);
     if (member == nullptr) {
       status = group == nullptr ? Status::no_such_group : Status::no_such_member;
@@ -179,13 +180,13 @@ Result Registry::run(const Evict& evict, Applied& applied) {
       remove(*group, *member, cause, drafts[group->name()]);
     }
   }
-  for (auto& [name, draft] : drafts) commit(*find_mutable(name), draft, applied);
+  for (auto& [name, draft] : drafts) commit(*groups_.find(name), draft, applied);
   const std::uint64_t number = applied.changes.empty() ? 0 : applied.changes.back().number;
   return result_of(applied.changes.empty() ? status : Status::done, number);
 }
 
 Result Registry::run(const ChangeCluster& change, Applied& applied) {
-  Group& group = *find_mutable(cluster_group);
+  Group& group = *groups_.find(cluster_group);
   ViewDelta draft;
   Status status = Status::unchanged;
   for (const ClusterRemoval& removal : change.removed) {
@@ -225,7 +226,8 @@ Result Registry::run(const Renumber& renumber, Applied& applied) {
   const auto lifted = [&](std::uint64_t number) {
     return std::max(number + renumber_step, renumber.floor);
   };
-  for (auto& [name, group] : groups_) {
+  for (const std::string& name : groups() | std::views::keys) {
+    Group& group = *groups_.find(name);
     group.renumber(lifted(group.number()), term_, index_);
     if (!renumber.keeps_holders) group.rejoin_all();
   }
@@ -249,50 +251,25 @@ Status Registry::join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta&
 
 void Registry::commit(Group& group, ViewDelta& draft, Applied& applied) {
   if (draft.is_empty()) return;
-  group.commit(draft, term_, index_);
+  groups_.commit(group, draft, term_, index_);
   history_of(group.name()).append(draft);
   applied.changes.push_back(std::move(draft));
 }
 
-std::string Registry::choose_group(std::string_view id) const {
-  const Group* smallest = nullptr;
-  for (const auto& [name, group] : groups_) {
-    if (name == cluster_group || group.is_reserved()) continue;
-    if (group.find(id) != nullptr) return name;
-    if (smallest == nullptr || group.size() < smallest->size()) smallest = &group;
-  }
-  if (smallest != nullptr) return smallest->name();
-  // All that there are, are reserved; perhaps one of this name, too.
-  std::string name(default_group);
-  for (std::size_t i = 2; groups_.contains(name); ++i) {
-    name = std::string(default_group) + "-" + std::to_string(i);
-  }
-  return name;
-}
-
 Group* Registry::find_or_make(std::string_view name) {
-  if (Group* const group = find_mutable(name)) return group;
+  if (Group* const group = groups_.find(name)) return group;
   if (groups_.size() >= groups_max && !forget_an_empty_group()) return nullptr;
-  return &groups_.emplace(name, Group(std::string(name), forgotten_number_)).first->second;
+  return &groups_.add(Group(std::string(name), forgotten_number_));
 }
 
-/// The one that has been empty for longest, which is the one that changed longest ago.
 bool Registry::forget_an_empty_group() {
-  auto oldest = groups_.end();
-  for (auto at = groups_.begin(); at != groups_.end(); ++at) {
-    if (!at->second.is_empty() || at->first == cluster_group) continue;
-    if (oldest == groups_.end() || at->second.index() < oldest->second.index()) oldest = at;
-  }
-  if (oldest == groups_.end()) return false;
-  forgotten_number_ = std::max(forgotten_number_, oldest->second.number());
-  groups_.erase(oldest);
+  const Group* const oldest = groups_.longest_empty();
+  if (oldest == nullptr) return false;
+  forgotten_number_ = std::max(forgotten_number_, oldest->number());
+  groups_.erase(*oldest);
   return true;
 }
 
-const Group* Registry::find(std::string_view group) const {
-  const auto at = groups_.find(group);
-  return at == groups_.end() ? nullptr : &at->second;
-}
 const Member* Registry::find_member(const MemberName& name) const {
   const Group* const group = find(name.group);
   const Member* const member = group == nullptr ? nullptr : group->find(name.id);
@@ -307,10 +284,6 @@ bool Registry::has_ended(const MemberName& name) const {
          find_member(name) == nullptr;
 }
 
-Group* Registry::find_mutable(std::string_view group) {
-  const auto at = groups_.find(group);
-  return at == groups_.end() ? nullptr : &at->second;
-}
 const History& Registry::history_of(std::string_view group) const {
   return group == cluster_group ? cluster_history_ : history_;
 }

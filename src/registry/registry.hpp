@@ -15,7 +15,7 @@
 #include "base/bytes.hpp"
 #include "base/ids.hpp"
 #include "registry/commands.hpp"
-#include "registry/group.hpp"
+#include "registry/group_table.hpp"
 #include "registry/history.hpp"
 #include "registry/removed_lives.hpp"
 #include "registry/responsibility.hpp"
@@ -76,8 +76,7 @@ enum class WatchError : std::uint8_t {
 ///          entries. Errors:  committed bytes are only an error if they come from a later version,
 ///          which must stop this replica before it diverges from the others. A refused command
 ///          creates no view.
-/// Limits:  limits.hpp. A command costs O(log members) for each member that it names; a join of
-///          `auto`, or one that needs a new group beyond groups_max, costs O(groups log members).
+/// Limits:  limits.hpp. A command costs O(log members) for each member that it names.
 /// Threads: none; the caller serialises calls.
 class Registry {
  public:
@@ -95,12 +94,12 @@ class Registry {
   /// Another cluster takes over what was agreed here.
   void set_cluster(const LifeId& cluster) { cluster_id_ = cluster; }
   /// By name; `cluster` is always there.
-  [[nodiscard]] const std::map<std::string, Group, std::less<>>& groups() const { return groups_; }
-  [[nodiscard]] const Group* find(std::string_view group) const;
+  [[nodiscard]] const GroupTable::ByName& groups() const { return groups_.all(); }
+  [[nodiscard]] const Group* find(std::string_view group) const { return groups_.find(group); }
   [[nodiscard]] const Member* find_member(const MemberName& name) const;
   /// Whether that incarnation is gone for certain. One that is not found may also be still to come.
   [[nodiscard]] bool has_ended(const MemberName& name) const;
-  [[nodiscard]] const Group& cluster() const { return groups_.find(cluster_group)->second; }
+  [[nodiscard]] const Group& cluster() const { return *find(cluster_group); }
   [[nodiscard]] std::size_t member_count() const { return member_count_; }
   /// The cluster member that looks after a client; empty: the cluster has no members.
   [[nodiscard]] std::string_view responsible(std::string_view group, std::string_view id) const {
@@ -164,17 +163,15 @@ class Registry {
   Status join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta& draft);
   void commit(Group& group, ViewDelta& draft, Applied& applied);
 
-  [[nodiscard]] std::string choose_group(std::string_view id) const;
   Group* find_or_make(std::string_view name);
   bool forget_an_empty_group();
-  [[nodiscard]] Group* find_mutable(std::string_view group);
   [[nodiscard]] const History& history_of(std::string_view group) const;
   [[nodiscard]] History& history_of(std::string_view group);
 
   LifeId cluster_id_;
   std::uint64_t term_ = 0;
   std::uint64_t index_ = 0;
-  std::map<std::string, Group, std::less<>> groups_;
+  GroupTable groups_;
   std::size_t member_count_ = 0;
   std::size_t content_bytes_ = 0;
   /// The highest number of any group that was forgotten; new ones begin above it.

@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 #include <rapidcheck/gtest.h>
 
+#include "base/leading.hpp"
 #include "registry/registry.hpp"
 #include "registry/test_commands.hpp"
 
@@ -132,6 +133,34 @@ RC_GTEST_PROP(RegistryPropertyTest, HoldsWhatPlainListsHold, ()) {
       }
       RC_ASSERT(found == wanted);
     }
+  }
+}
+
+/// The choice of `auto` by a scan, as earlier releases make it; empty if no group can be chosen.
+std::string scanned_choice(const Registry& registry, const std::string& id) {
+  const Group* smallest = nullptr;
+  for (const auto& [name, group] : registry.groups()) {
+    if (name == cluster_group || group.is_reserved()) continue;
+    if (group.find(id) != nullptr) return name;
+    if (smallest == nullptr || group.size() < smallest->size()) smallest = &group;
+  }
+  return smallest == nullptr ? "" : smallest->name();
+}
+
+RC_GTEST_PROP(RegistryPropertyTest, ChoosesForAutoWhatAScanChooses, ()) {
+  Registry registry(property_cluster);
+  std::uint64_t index = 0;
+  for (Command command : any_commands()) {
+    command.request = {};
+    std::string expected;
+    if (auto* const join = std::get_if<Join>(&command.action)) {
+      if (*rc::gen::inRange(0, 3) == 0) {
+        join->member.meta = {{std::string(auto_meta_key), std::string(auto_meta_off)}};
+      }
+      if (join->group == auto_group) expected = scanned_choice(registry, join->member.id);
+    }
+    const std::string chosen = apply(registry, command, ++index).result.group;
+    if (!expected.empty()) RC_ASSERT(chosen == expected);
   }
 }
 

@@ -68,7 +68,7 @@ std::vector<View> Registry::views_since(std::string_view group, std::uint64_t af
 void Registry::check_invariants() const {
   std::size_t members = 0;
   std::size_t bytes = 0;
-  for (const auto& [name, group] : groups_) {
+  for (const auto& [name, group] : groups()) {
     ROLLCALL_CHECK(name == group.name());
     ROLLCALL_CHECK(group.index() <= index_ && group.term() <= term_);
     ROLLCALL_CHECK(name == cluster_group || group.number() > 0);
@@ -81,7 +81,7 @@ void Registry::check_invariants() const {
   }
   ROLLCALL_CHECK(members == member_count_ && members <= members_max);
   ROLLCALL_CHECK(bytes == content_bytes_ && bytes <= content_bytes_max);
-  ROLLCALL_CHECK(groups_.size() <= groups_max && groups_.contains(cluster_group));
+  ROLLCALL_CHECK(groups_.size() <= groups_max && groups().contains(cluster_group));
   std::size_t results = 0;
   for (const auto& [client, session] : sessions_.all()) results += session.results.size();
   ROLLCALL_CHECK(results == sessions_.results() && results <= results_max);

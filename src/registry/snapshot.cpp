@@ -149,7 +149,7 @@ ByteVector Registry::snapshot() const {
   out.word(index_);
   out.word(forgotten_number_);
   out.count(groups_.size());
-  for (const auto& [name, group] : groups_) write_group(out, group);
+  for (const auto& [name, group] : groups()) write_group(out, group);
   write_history(out, cluster_history_);
   write_history(out, history_);
   write_sessions(out, sessions_);
@@ -159,7 +159,7 @@ ByteVector Registry::snapshot() const {
     out.life_id(log);
     out.flag(is_led);
   }
-  write_reserved_groups(out, groups_);
+  write_reserved_groups(out, groups());
   out.word(hash_bytes(as_text(bytes)));
   return bytes;
 }
@@ -170,7 +170,7 @@ struct Registry::SnapshotReader {
   Reader& in;
 
   void read_group() {
-    std::string name = read_name(in);
+    const std::string name = read_name(in);
     const auto number = in.word<std::uint64_t>();
     Group group(name, number);
     Group::Heading heading;
@@ -189,19 +189,19 @@ struct Registry::SnapshotReader {
       in.require(group.restore(std::move(member)));
     }
     registry.member_count_ += count;
-    in.require(registry.groups_.empty() || registry.groups_.rbegin()->first < name);
+    in.require(registry.groups().empty() || registry.groups().rbegin()->first < name);
     const bool is_kept = !group.is_empty() || name == cluster_group;
     if (is_mutant(Mutant::empty_groups_lost_in_snapshot) && !is_kept) return;
-    registry.groups_.emplace(std::move(name), std::move(group));
+    if (in.is_good()) registry.groups_.add(std::move(group));
   }
 
   void read_groups() {
-    registry.groups_.clear();
+    registry.groups_ = {};
     const std::size_t count = in.count(groups_max, group_bytes_min);
     for (std::size_t i = 0; i < count && in.is_good(); ++i) read_group();
     in.require(registry.member_count_ <= members_max &&
                registry.content_bytes_ <= content_bytes_max &&
-               registry.groups_.contains(cluster_group));
+               registry.groups().contains(cluster_group));
   }
 
   void read_history(History& history, std::size_t views_max) {
@@ -255,9 +255,9 @@ struct Registry::SnapshotReader {
     std::string last;
     for (std::size_t i = 0; i < count && in.is_good(); ++i) {
       std::string name = read_name(in);
-      const auto group = registry.groups_.find(name);
-      in.require(group != registry.groups_.end() && last < name);
-      if (in.is_good()) group->second.restore_reserved();
+      Group* const group = registry.groups_.find(name);
+      in.require(group != nullptr && last < name);
+      if (group != nullptr) group->restore_reserved();
       last = std::move(name);
     }
   }

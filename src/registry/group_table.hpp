@@ -1,0 +1,58 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+#include "registry/group.hpp"
+
+namespace rollcall::registry {
+
+/// All groups, with the indexes that spare a command from scanning them.
+class GroupTable {
+ public:
+  using ByName = std::map<std::string, Group, std::less<>>;
+
+  [[nodiscard]] const ByName& all() const { return groups_; }
+  [[nodiscard]] std::size_t size() const { return groups_.size(); }
+  [[nodiscard]] const Group* find(std::string_view name) const { return lookup(name); }
+  [[nodiscard]] Group* find(std::string_view name) { return lookup(name); }
+
+  /// The name must be new.
+  Group& add(Group group);
+  /// The group must be empty.
+  void erase(const Group& group);
+  /// Makes the draft the group's next view.
+  void commit(Group& group, ViewDelta& draft, std::uint64_t term, std::uint64_t index);
+
+  /// Counts only groups of clients.
+  [[nodiscard]] std::size_t empty_count() const { return empty_.size(); }
+  /// The group of clients that has been empty for longest; null if none is empty.
+  [[nodiscard]] const Group* longest_empty() const;
+  /// The name of the group in which `auto` puts this client.
+  [[nodiscard]] std::string choose_for(std::string_view id);
+
+ private:
+  [[nodiscard]] Group* lookup(std::string_view name) const;
+  void offer_to_auto(const Group& group);
+  void update_auto(const Group& group, const ViewDelta& delta, bool was_reserved);
+
+  ByName groups_;
+  // The names in the indexes point into the groups.
+  std::unordered_map<std::string_view, Group*> hashed_;         // never iterated
+  std::set<std::pair<std::uint64_t, std::string_view>> empty_;  // by the index of the last view
+
+  // The groups that `auto` may choose. Most clusters never use it, so its first use fills these.
+  bool is_auto_used_ = false;
+  std::set<std::pair<std::size_t, std::string_view>> by_size_;
+  std::set<std::pair<std::string, std::string_view>> by_member_;
+};
+
+}  // namespace rollcall::registry
