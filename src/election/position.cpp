@@ -16,7 +16,7 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
   return {.view = group->number(),
           .incarnation = member == nullptr ? 0 : member->since,
           .leads = member != nullptr && member == leader,
-          .leader = leader == nullptr ? "" : leader->spec.id,
+          .leader = leader == nullptr ? "" : std::string(leader->spec.id()),
           .is_renumbered = group->cause() == registry::Cause::renumbered};
 }
 
@@ -27,10 +27,9 @@ Creator creator_in(const registry::Registry& registry, const registry::MemberNam
   const auto deltas = registry.deltas_since(name.group, member->since - 1);
   if (!deltas || deltas->empty()) return Creator::unknown;
   for (const registry::Member& joined : deltas->front()->joined) {
-    const auto entry =
-        std::ranges::find(joined.spec.meta, claim_meta_key, &registry::MetaEntry::key);
-    if (joined.spec.id != name.id || entry == joined.spec.meta.end()) continue;
-    return entry->value == claim ? Creator::self : Creator::other;
+    const auto claimed = joined.spec.meta(claim_meta_key);
+    if (joined.spec.id() != name.id || !claimed) continue;
+    return *claimed == claim ? Creator::self : Creator::other;
   }
   return Creator::unknown;
 }

@@ -50,8 +50,8 @@ bool is_each_once(const std::vector<Entry>& entries) {
 }
 
 /// A group that clients may change.
-std::string read_group(Reader& in) {
-  std::string group = read_name(in);
+std::string_view read_group(Reader& in) {
+  const std::string_view group = read_name(in);
   in.require(group != cluster_group);
   return group;
 }
@@ -91,11 +91,9 @@ void write_fields(Writer& out, const Renumber& renumber) {
   out.flag(renumber.is_led);
 }
 
-Join read_join(Reader& in) {
-  Join join;
+void read_join(Reader& in, Join& join) {
   join.group = read_group(in);
-  join.member = read_spec(in);
-  return join;
+  read_spec(in, join.member);
 }
 Leave read_leave(Reader& in) {
   Leave leave;
@@ -176,14 +174,14 @@ RequestId read_request(Reader& in) {
   return request;
 }
 
-Command read_command(Reader& in, std::uint8_t version) {
+void read_command(Reader& in, std::uint8_t version, Command& command) {
   const Kind kind = in.choice(Kind::renumber);
   in.require(has_version(kind, version));
-  Command command;
   command.request = read_request(in);
   switch (kind) {
     case Kind::join:
-      command.action = read_join(in);
+      if (kind_of(command) != kind) command.action = Join();
+      read_join(in, std::get<Join>(command.action));
       break;
     case Kind::leave:
       command.action = read_leave(in);
@@ -198,7 +196,6 @@ Command read_command(Reader& in, std::uint8_t version) {
       command.action = read_renumber(in, version);
       break;
   }
-  return command;
 }
 
 }  // namespace
@@ -223,14 +220,20 @@ std::string_view to_text(CommandError error) {
 }
 
 std::expected<Command, CommandError> decode_command(Bytes bytes) {
+  Command command;
+  if (const auto read = decode_command(bytes, command); !read) return std::unexpected(read.error());
+  return command;
+}
+
+std::expected<void, CommandError> decode_command(Bytes bytes, Command& command) {
   if (bytes.empty()) return std::unexpected(CommandError::malformed);
   Reader in(bytes);
   const auto version = in.word<std::uint8_t>();
   if (version > command_version) return std::unexpected(CommandError::too_new);
   if (bytes.size() > command_bytes_max) return std::unexpected(CommandError::too_large);
-  Command command = read_command(in, version);
+  read_command(in, version, command);
   if (!in.is_whole()) return std::unexpected(CommandError::malformed);
-  return command;
+  return {};
 }
 
 std::optional<RequestId> peek_request(Bytes bytes) {
@@ -242,8 +245,8 @@ std::optional<RequestId> peek_request(Bytes bytes) {
   return request;
 }
 
-ByteVector encode(const Command& command) {
-  ByteVector bytes;
+void encode(const Command& command, ByteVector& bytes) {
+  bytes.clear();
   Writer out(bytes);
   out.word(version_of(command));
   out.choice(kind_of(command));
@@ -251,6 +254,11 @@ ByteVector encode(const Command& command) {
   out.word(command.request.sequence);
   out.word(command.request.answered_below);
   std::visit([&](const auto& action) { write_fields(out, action); }, command.action);
+}
+
+ByteVector encode(const Command& command) {
+  ByteVector bytes;
+  encode(command, bytes);
   ROLLCALL_CHECK(!is_small_enough(bytes) || decode_command(bytes).has_value());
   return bytes;
 }

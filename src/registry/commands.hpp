@@ -144,6 +144,8 @@ std::string_view to_text(CommandError error);
 /// The decoder is total: any bytes yield either a valid command or an error. Bytes from other
 /// members are decoded before they are proposed, so that only valid ones reach the log.
 std::expected<Command, CommandError> decode_command(Bytes bytes);
+/// Reuses the memory that `command` has.
+std::expected<void, CommandError> decode_command(Bytes bytes, Command& command);
 
 /// Whose request a command is, read from its head alone; nothing: it has no whole head of this
 /// version. What decode_command() takes has the same request here.
@@ -152,6 +154,8 @@ std::optional<RequestId> peek_request(Bytes bytes);
 /// Checked: what is encoded keeps every rule but the size, which the caller asks with
 /// is_small_enough() when it builds batches.
 ByteVector encode(const Command& command);
+/// Replaces `bytes`. This is for a caller that has checked the rules itself.
+void encode(const Command& command, ByteVector& bytes);
 bool is_small_enough(Bytes command);
 
 }  // namespace rollcall::registry

@@ -18,11 +18,11 @@ CutDetector::CutDetector(CutConfig config) : config_(config) {
 void CutDetector::set_members(const Group& cluster, Instant now) {
   Subjects next;
   for (const auto& [standing, member] : cluster.members()) {
-    const auto known = subjects_.find(member.spec.id);
-    const bool is_same = known != subjects_.end() && known->second.life == member.spec.life;
-    Subject subject{.life = member.spec.life, .heard = now, .reports = {}};
+    const auto known = subjects_.find(member.spec.id());
+    const bool is_same = known != subjects_.end() && known->second.life == member.spec.life();
+    Subject subject{.life = member.spec.life(), .heard = now, .reports = {}};
     if (is_same) subject = std::move(known->second);
-    next.emplace(member.spec.id, std::move(subject));
+    next.emplace(member.spec.id(), std::move(subject));
   }
   subjects_ = std::move(next);
   std::erase_if(reported_, [&](const std::string& name) { return !subjects_.contains(name); });

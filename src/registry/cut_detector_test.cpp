@@ -31,7 +31,7 @@ class Cuts {
 
   void join(const std::string& id, std::uint64_t boot) {
     if (const Member* const old = cluster.find(id)) cluster.remove(*old, Cause::rejoined, draft);
-    cluster.add(server(id, boot), 1, draft);
+    cluster.add(Record(server(id, boot)), 1, draft);
   }
   void refresh() { detector.set_members(cluster, now); }
   void silence(std::size_t i) { silent.insert(name(i)); }
@@ -47,7 +47,9 @@ class Cuts {
     while (now < end) {
       now += 10ms;
       for (const auto& [standing, member] : cluster.members()) {
-        if (!silent.contains(member.spec.id)) detector.on_heard(member.spec.id, now);
+        if (!silent.contains(std::string(member.spec.id()))) {
+          detector.on_heard(member.spec.id(), now);
+        }
       }
       collect();
     }

@@ -10,15 +10,17 @@
 namespace rollcall::registry {
 namespace {
 
-bool reserves_its_group(const Member& leader) {
-  return std::ranges::any_of(leader.spec.meta, [](const MetaEntry& entry) {
-    return entry.key == auto_meta_key && entry.value == auto_meta_off;
-  });
-}
+/// A smaller group, such as a lock, is searched without an index.
+constexpr std::size_t indexed_members_min = 8;
 
 }  // namespace
 
 const Member* Group::find(std::string_view id) const {
+  if (by_id_.empty()) {
+    for (const auto& [standing, member] : members_) {
+      if (member.spec.id() == id) return &member;
+    }
+  }
   const auto at = by_id_.find(id);
   return at == by_id_.end() ? nullptr : at->second;
 }
@@ -35,27 +37,39 @@ View Group::view() const {
   view.term = term_;
   view.index = index_;
   view.members.reserve(members_.size());
-  for (const auto& [standing, member] : members_) view.members.push_back(member.spec.id);
+  for (const auto& [standing, member] : members_) view.members.emplace_back(member.spec.id());
   if (!view.members.empty()) view.leader = view.members.front();
   return view;
 }
 
-void Group::add(MemberSpec spec, std::uint64_t index, ViewDelta& draft) {
-  ROLLCALL_CHECK(find(spec.id) == nullptr);
+void Group::append(Member member) {
+  const std::uint64_t place = member.standing;
+  const Member& last = members_.emplace_hint(members_.end(), place, std::move(member))->second;
+  if (!by_id_.empty()) {
+    by_id_.emplace(last.spec.id(), &last);
+  } else if (size() >= indexed_members_min) {
+    for (const auto& [standing, one] : members_) by_id_.emplace(one.spec.id(), &one);
+  }
+}
+
+void Group::add(Record spec, std::uint64_t index, ViewDelta& draft) {
+  ROLLCALL_CHECK(find(spec.id()) == nullptr);
   const std::uint64_t standing = next_standing_++;
   Member member{
       .spec = std::move(spec), .since = number_ + 1, .standing = standing, .granted = index};
   draft.joined.push_back(member);
-  const auto at = members_.emplace_hint(members_.end(), standing, std::move(member));
-  by_id_.emplace(at->second.spec.id, &at->second);
+  append(std::move(member));
 }
 
-void Group::update(const Member& member, MemberSpec spec, std::uint64_t index, ViewDelta& draft) {
-  ROLLCALL_CHECK(member.spec.id == spec.id);
+void Group::update(const Member& member, Record spec, std::uint64_t index, ViewDelta& draft) {
+  ROLLCALL_CHECK(member.spec.id() == spec.id());
   Member& mine = members_.at(member.standing);
-  by_id_.erase(mine.spec.id);  // the key views the id that is replaced
+  auto indexed = by_id_.extract(mine.spec.id());  // its key points into the old record
   mine.spec = std::move(spec);
-  by_id_.emplace(mine.spec.id, &mine);
+  if (indexed) {
+    indexed.key() = mine.spec.id();
+    by_id_.insert(std::move(indexed));
+  }
   mine.granted = index;
   draft.updated.push_back(mine);
 }
@@ -66,10 +80,13 @@ void Group::grant(const Member& member, std::uint64_t index) {
 
 void Group::remove(const Member& member, Cause cause, ViewDelta& draft) {
   const std::uint64_t standing = member.standing;
-  draft.left.push_back(
-      {.id = member.spec.id, .life = member.spec.life, .standing = standing, .cause = cause});
-  ROLLCALL_CHECK(by_id_.erase(member.spec.id) == 1);
+  draft.left.push_back({.id = std::string(member.spec.id()),
+                        .life = member.spec.life(),
+                        .standing = standing,
+                        .cause = cause});
+  by_id_.erase(member.spec.id());
   members_.erase(standing);
+  if (members_.empty()) by_id_ = decltype(by_id_)();
 }
 
 void Group::promote(const Member& member, ViewDelta& draft) {
@@ -96,9 +113,9 @@ void Group::commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index) {
   draft.cause = cause_;
   draft.term = term;
   draft.index = index;
-  draft.leader = members_.empty() ? std::string() : leader()->spec.id;
-  if (!members_.empty()) is_reserved_ = reserves_its_group(*leader());
-  ROLLCALL_CHECK(members_.size() == by_id_.size());
+  draft.leader = members_.empty() ? std::string_view() : leader()->spec.id();
+  if (!members_.empty()) is_reserved_ = leader()->spec.meta(auto_meta_key) == auto_meta_off;
+  ROLLCALL_CHECK(by_id_.empty() || members_.size() == by_id_.size());
 }
 
 void Group::renumber(std::uint64_t number, std::uint64_t term, std::uint64_t index) {
@@ -125,9 +142,8 @@ bool Group::restore(Member member) {
   const std::uint64_t standing = member.standing;
   if (standing == 0 || standing >= next_standing_ || member.since > number_) return false;
   if (!members_.empty() && members_.rbegin()->first >= standing) return false;
-  if (find(member.spec.id) != nullptr) return false;
-  const auto at = members_.emplace_hint(members_.end(), standing, std::move(member));
-  by_id_.emplace(at->second.spec.id, &at->second);
+  if (find(member.spec.id()) != nullptr) return false;
+  append(std::move(member));
   return true;
 }
 

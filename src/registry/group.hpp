@@ -50,9 +50,9 @@ class Group {
   [[nodiscard]] View view() const;
 
   /// Adds a member at the end of the order, after removing any member with the same id.
-  void add(MemberSpec spec, std::uint64_t index, ViewDelta& draft);
+  void add(Record spec, std::uint64_t index, ViewDelta& draft);
   /// What is said of a member changes; its standing does not.
-  void update(const Member& member, MemberSpec spec, std::uint64_t index, ViewDelta& draft);
+  void update(const Member& member, Record spec, std::uint64_t index, ViewDelta& draft);
   /// Renames the lease, without a new view, if a join changes nothing else.
   void grant(const Member& member, std::uint64_t index);
   void remove(const Member& member, Cause cause, ViewDelta& draft);
@@ -81,6 +81,8 @@ class Group {
   void restore_reserved() { is_reserved_ = true; }
 
  private:
+  void append(Member member);
+
   std::string name_;
   std::uint64_t number_;
   std::uint64_t next_standing_ = 1;
@@ -89,7 +91,7 @@ class Group {
   std::uint64_t index_ = 0;
   bool is_reserved_ = false;
   std::map<std::uint64_t, Member> members_;
-  std::unordered_map<std::string_view, const Member*> by_id_;  // never iterated
+  std::unordered_map<std::string_view, const Member*> by_id_;  // has all members or none
 };
 
 }  // namespace rollcall::registry

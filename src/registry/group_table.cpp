@@ -46,7 +46,7 @@ void GroupTable::offer_to_auto(const Group& group) {
   if (group.is_reserved() || group.name() == cluster_group) return;
   by_size_.emplace(group.size(), group.name());
   for (const auto& [standing, member] : group.members()) {
-    by_member_.emplace(member.spec.id, group.name());
+    by_member_.emplace(member.spec.id(), group.name());
   }
 }
 
@@ -57,12 +57,12 @@ void GroupTable::update_auto(const Group& group, const ViewDelta& delta, bool wa
   for (const Departure& one : delta.left) by_member_.erase({one.id, name});
   if (group.is_reserved()) {
     for (const auto& [standing, member] : group.members()) {
-      by_member_.erase({std::string(member.spec.id), name});
+      by_member_.erase({std::string(member.spec.id()), name});
     }
     return;
   }
   by_size_.emplace(group.size(), name);
-  for (const Member& one : delta.joined) by_member_.emplace(one.spec.id, name);
+  for (const Member& one : delta.joined) by_member_.emplace(one.spec.id(), name);
 }
 
 std::string GroupTable::choose_for(std::string_view id) {

@@ -17,12 +17,12 @@ void LeaseKeeper::on_leading(const Registry& registry, Instant now, const LeaseN
   credited_at_ = now;
   for (const auto& [name, group] : registry.groups()) {
     for (const auto& [standing, member] : group.members()) {
-      const Duration ttl = member.spec.ttl;
+      const Duration ttl = member.spec.ttl();
       const auto noted = inherited.find(member.granted);
       Duration left = noted == inherited.end() ? ttl : std::min(ttl, noted->second);
       if (is_mutant(Mutant::whole_lease_not_given)) left = ttl / 4;
       grant(name, member, now - (ttl - left));
-      if (Lease* const lease = find(name, member.spec.id)) silent_[member.granted] = lease;
+      if (Lease* const lease = find(name, member.spec.id())) silent_[member.granted] = lease;
     }
   }
 }
@@ -137,18 +137,18 @@ Instant LeaseKeeper::next_deadline() const {
 }
 
 void LeaseKeeper::grant(std::string_view group, const Member& member, Instant now) {
-  if (member.spec.ttl == Duration::zero()) {
-    drop(group, member.spec.id);
+  if (member.spec.ttl() == Duration::zero()) {
+    drop(group, member.spec.id());
     return;
   }
   const auto leases = groups_.try_emplace(std::string(group)).first;
-  const auto [at, is_new] = leases->second.try_emplace(member.spec.id);
+  const auto [at, is_new] = leases->second.try_emplace(std::string(member.spec.id()));
   if (is_new) ++size_;
   if (!is_new && !at->second.is_expiring) {
     due_.erase({at->second.deadline, leases->first, at->first});
   }
   silent_.erase(at->second.granted);
-  at->second = {.ttl = member.spec.ttl, .granted = member.granted, .is_expiring = true};
+  at->second = {.ttl = member.spec.ttl(), .granted = member.granted, .is_expiring = true};
   schedule(leases->first, at->first, at->second, now);
 }
 

@@ -24,17 +24,6 @@ Duration read_duration(Reader& in) {
   return {};
 }
 
-Check read_check(Reader& in) {
-  Check check;
-  check.kind = in.choice(CheckKind::http);
-  if (check.kind == CheckKind::none) return check;
-  check.target = in.text(check_target_bytes_max);
-  check.interval = read_duration(in);
-  check.timeout = read_duration(in);
-  check.misses = in.word<std::uint16_t>();
-  return check;
-}
-
 void write_check(Writer& out, const Check& check) {
   out.choice(check.kind);
   if (check.kind == CheckKind::none) return;
@@ -70,7 +59,7 @@ void write(Writer& out, const MemberSpec& spec) {
   write_check(out, spec.check);
 }
 void write(Writer& out, const Member& member) {
-  write(out, member.spec);
+  out.bytes(member.spec.bytes());
   out.word(member.since);
   out.word(member.standing);
   out.word(member.granted);
@@ -98,30 +87,50 @@ void write(Writer& out, const ViewDelta& delta) {
   for (const Member& one : delta.updated) write(out, one);
 }
 
-std::string read_name(Reader& in) {
-  std::string name(in.text(name_bytes_max));
+bool ends_with_check(Bytes encoded) {
+  // The last byte is CheckKind::none, or else the low byte of Check::misses.
+  static_assert(check_misses_max <= UINT8_MAX);
+  return !encoded.empty() && encoded.back() != std::byte{0};
+}
+
+std::string_view read_name(Reader& in) {
+  const std::string_view name = in.text(name_bytes_max);
   in.require(is_valid_name(name));
   return name;
 }
+Check read_check(Reader& in) {
+  Check check;
+  check.kind = in.choice(CheckKind::http);
+  if (check.kind == CheckKind::none) return check;
+  check.target = in.text(check_target_bytes_max);
+  check.interval = read_duration(in);
+  check.timeout = read_duration(in);
+  check.misses = in.word<std::uint16_t>();
+  return check;
+}
 MemberSpec read_spec(Reader& in) {
   MemberSpec spec;
+  read_spec(in, spec);
+  return spec;
+}
+void read_spec(Reader& in, MemberSpec& spec) {
   spec.id = in.text(name_bytes_max);
   spec.life = in.life();
   spec.address = in.text(address_bytes_max);
   spec.ttl = read_duration(in);
-  const std::size_t count = in.count(meta_entries_max, meta_entry_bytes_min);
-  spec.meta.reserve(count);
-  for (std::size_t i = 0; i < count && in.is_good(); ++i) {
-    std::string key(in.text(meta_key_bytes_max));
-    spec.meta.push_back({std::move(key), std::string(in.text(meta_value_bytes_max))});
+  spec.meta.resize(in.count(meta_entries_max, meta_entry_bytes_min));
+  for (MetaEntry& entry : spec.meta) {
+    entry.key = in.text(meta_key_bytes_max);
+    entry.value = in.text(meta_value_bytes_max);
   }
   spec.check = read_check(in);
   in.require(in.is_good() && !problem_with(spec));
-  return spec;
 }
 Member read_member(Reader& in) {
   Member member;
-  member.spec = read_spec(in);
+  const Bytes rest = Reader(in).rest();
+  read_spec(in);
+  if (in.is_good()) member.spec = Record(rest.first(rest.size() - in.left()));
   member.since = in.word<std::uint64_t>();
   member.standing = in.word<std::uint64_t>();
   member.granted = in.word<std::uint64_t>();

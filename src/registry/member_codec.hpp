@@ -26,8 +26,14 @@ void write(Writer& out, const Member& member);
 void write(Writer& out, const Departure& departure);
 void write(Writer& out, const ViewDelta& delta);
 
-std::string read_name(Reader& in);
+/// For bytes that end with a valid MemberSpec: whether it has a check.
+bool ends_with_check(Bytes encoded);
+
+std::string_view read_name(Reader& in);
+Check read_check(Reader& in);
 MemberSpec read_spec(Reader& in);
+/// Reuses the memory that `spec` has.
+void read_spec(Reader& in, MemberSpec& spec);
 Member read_member(Reader& in);
 Departure read_departure(Reader& in);
 ViewDelta read_delta(Reader& in);

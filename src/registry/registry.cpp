@@ -8,6 +8,7 @@
 
 #include "base/check.hpp"
 #include "registry/limits.hpp"
+#include "registry/member_codec.hpp"
 #include "registry/mutants.hpp"
 
 namespace rollcall::registry {
@@ -48,7 +49,7 @@ Registry::Registry(LifeId cluster)
 std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
   ROLLCALL_CHECK(entry.index > index_);
   ROLLCALL_CHECK(entry.term >= term_);
-  const auto command = decode_command(entry.command);
+  const auto command = decode_command(entry.command, command_);
   if (!command && command.error() == CommandError::too_new) {
     return std::unexpected(CommandError::too_new);
   }
@@ -59,7 +60,9 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
     applied.result = result_of(Status::malformed);
     return applied;
   }
-  return run(*command);
+  Applied applied = run(command_);
+  if (!std::holds_alternative<Join>(command_.action)) command_ = {};  // batches can be large
+  return applied;
 }
 
 Applied Registry::run(const Command& command) {
@@ -97,7 +100,7 @@ Result Registry::run(const Join& join, Applied& applied) {
 
 Result Registry::join_group(Group& group, const MemberSpec& spec, ViewDelta& draft) {
   const Member* const member = group.find(spec.id);
-  if (member != nullptr && is_meant(spec.life, member->spec.life)) {
+  if (member != nullptr && is_meant(spec.life, member->spec.life())) {
     return renew(group, *member, spec, draft);
   }
   const Status status =
@@ -108,10 +111,13 @@ Result Registry::join_group(Group& group, const MemberSpec& spec, ViewDelta& dra
 /// The life that is there says something new of itself, or only that it is still there.
 Result Registry::renew(Group& group, const Member& member, const MemberSpec& spec,
                        ViewDelta& draft) {
-  MemberSpec next = spec;
-  next.life = member.spec.life;
-  const std::size_t before = content_bytes(member.spec);
-  const std::size_t after = content_bytes(next);
+  const auto with_present_life = [&member](MemberSpec copy) {
+    copy.life = member.spec.life();
+    return Record(copy);
+  };
+  Record next = spec.life == member.spec.life() ? record_of(spec) : with_present_life(spec);
+  const std::size_t before = member.spec.content_bytes();
+  const std::size_t after = content_bytes(spec);
   if (content_bytes_ - before + after > content_bytes_max) return result_of(Status::registry_full);
   const bool is_same = next == member.spec;
   if (is_same) {
@@ -125,9 +131,9 @@ Result Registry::renew(Group& group, const Member& member, const MemberSpec& spe
 
 Status Registry::replace_life(Group& group, const Member& member, const MemberSpec& spec,
                               ViewDelta& draft) {
-  const bool is_old = spec.life.boot < member.spec.life.boot;
+  const bool is_old = spec.life.boot < member.spec.life().boot;
   if (is_old && !is_mutant(Mutant::old_life_accepted)) return Status::stale_life;
-  const std::size_t freed = content_bytes(member.spec);
+  const std::size_t freed = member.spec.content_bytes();
   if (content_bytes_ - freed + content_bytes(spec) > content_bytes_max) {
     return Status::registry_full;
   }
@@ -135,19 +141,26 @@ Status Registry::replace_life(Group& group, const Member& member, const MemberSp
   return add(group, spec, draft);
 }
 
+Record Registry::record_of(const MemberSpec& spec) {
+  encoded_.clear();
+  Writer out(encoded_);
+  write(out, spec);
+  return Record(encoded_);
+}
+
 Status Registry::add(Group& group, const MemberSpec& spec, ViewDelta& draft) {
   if (group.size() >= members_per_group_max) return Status::group_full;
   if (member_count_ >= members_max) return Status::too_many_members;
   const std::size_t bytes = content_bytes(spec);
   if (content_bytes_ + bytes > content_bytes_max) return Status::registry_full;
-  group.add(spec, index_, draft);
+  group.add(record_of(spec), index_, draft);
   ++member_count_;
   content_bytes_ += bytes;
   return Status::done;
 }
 
 void Registry::remove(Group& group, const Member& member, Cause cause, ViewDelta& draft) {
-  content_bytes_ -= content_bytes(member.spec);
+  content_bytes_ -= member.spec.content_bytes();
   --member_count_;
   group.remove(member, cause, draft);
 }
@@ -156,7 +169,7 @@ Result Registry::run(const Leave& leave, Applied& applied) {
   Group* const group = groups_.find(leave.group);
   if (group == nullptr) return result_of(Status::no_such_group);
   const Member* const member = group->find(leave.id);
-  if (member == nullptr || !is_meant(leave.life, member->spec.life)) {
+  if (member == nullptr || !is_meant(leave.life, member->spec.life())) {
     return result_of(Status::no_such_member, group->number());
   }
   ViewDelta draft;
@@ -191,7 +204,7 @@ Result Registry::run(const ChangeCluster& change, Applied& applied) {
   Status status = Status::unchanged;
   for (const ClusterRemoval& removal : change.removed) {
     const Member* const member = group.find(removal.id);
-    if (member == nullptr || member->spec.life != removal.life) {
+    if (member == nullptr || member->spec.life() != removal.life) {
       status = Status::no_such_member;
       continue;
     }
@@ -241,7 +254,7 @@ Result Registry::run(const Renumber& renumber, Applied& applied) {
 Status Registry::join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta& draft) {
   if (removed_lives_.contains(spec.id, spec.life)) return Status::removed_life;
   const Member* const member = cluster.find(spec.id);
-  const Life old_life = member == nullptr ? spec.life : member->spec.life;
+  const Life old_life = member == nullptr ? spec.life : member->spec.life();
   const Status status = join_group(cluster, spec, draft).status;
   if (status == Status::done && old_life != spec.life) {
     removed_lives_.insert(spec.id, old_life, index_);

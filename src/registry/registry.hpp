@@ -158,6 +158,7 @@ class Registry {
   Result join_group(Group& group, const MemberSpec& spec, ViewDelta& draft);
   Result renew(Group& group, const Member& member, const MemberSpec& spec, ViewDelta& draft);
   Status replace_life(Group& group, const Member& member, const MemberSpec& spec, ViewDelta& draft);
+  Record record_of(const MemberSpec& spec);
   Status add(Group& group, const MemberSpec& spec, ViewDelta& draft);
   void remove(Group& group, const Member& member, Cause cause, ViewDelta& draft);
   Status join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta& draft);
@@ -183,6 +184,10 @@ class Registry {
   /// Other logs whose numbers are not given again, and whether they had a leader; the latest last.
   std::vector<std::pair<LifeId, bool>> met_logs_;
   Responsibility responsibility_;  // follows from the group `cluster`
+
+  // Not part of the state: each command reuses their memory.
+  Command command_;
+  ByteVector encoded_;
 };
 
 }  // namespace rollcall::registry

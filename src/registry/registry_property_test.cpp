@@ -41,7 +41,7 @@ struct Watcher {
     for (const Departure& one : delta.left) {
       const auto at = members.find(one.standing);
       RC_ASSERT(at != members.end());
-      RC_ASSERT(at->second.spec.id == one.id && at->second.spec.life == one.life);
+      RC_ASSERT(at->second.spec.id() == one.id && at->second.spec.life() == one.life);
       members.erase(at);
     }
     for (const Member& one : delta.joined) {
@@ -54,7 +54,7 @@ struct Watcher {
       RC_ASSERT(members.contains(one.standing));
       members[one.standing] = one;
     }
-    const std::string leader = members.empty() ? "" : members.begin()->second.spec.id;
+    const std::string_view leader = members.empty() ? "" : members.begin()->second.spec.id();
     RC_ASSERT(delta.leader == leader);
   }
 };
@@ -127,8 +127,11 @@ RC_GTEST_PROP(RegistryPropertyTest, HoldsWhatPlainListsHold, ()) {
       std::vector<MemberSpec> found;
       if (const Group* const group = registry.find(name)) {
         for (const auto& [standing, member] : group->members()) {
-          RC_ASSERT(group->find(member.spec.id) == &member);
-          found.push_back(member.spec);
+          RC_ASSERT(group->find(member.spec.id()) == &member);
+          found.push_back(member.spec.decode());
+          RC_ASSERT(member.spec.content_bytes() == content_bytes(found.back()));
+          RC_ASSERT(member.spec.check() == found.back().check);
+          RC_ASSERT(member.spec.has_check() == (found.back().check.kind != CheckKind::none));
         }
       }
       RC_ASSERT(found == wanted);
@@ -256,7 +259,7 @@ RC_GTEST_PROP(RegistryPropertyTest, NeverTakesARemovedLifeBackIntoTheCluster, ()
       if (delta.group != cluster_group) continue;
       for (const Departure& one : delta.left) removed_boots[one.id] = one.life.boot;
       for (const Member& one : delta.joined) {
-        RC_ASSERT(one.spec.life.boot > removed_boots[one.spec.id]);
+        RC_ASSERT(one.spec.life().boot > removed_boots[std::string(one.spec.id())]);
       }
     }
   }

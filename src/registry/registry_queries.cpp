@@ -51,7 +51,7 @@ std::vector<View> Registry::views_since(std::string_view group, std::uint64_t af
   if (found == nullptr || after >= found->number()) return {};
   const std::uint64_t wanted = std::min<std::uint64_t>(count_max, found->number() - after);
   Ids ids;
-  for (const auto& [standing, member] : found->members()) ids.emplace(standing, member.spec.id);
+  for (const auto& [standing, member] : found->members()) ids.emplace(standing, member.spec.id());
   std::vector<View> views;
   std::uint64_t number = found->number();
   for (const ViewDelta* delta : history_of(group).latest(group, static_cast<std::size_t>(wanted))) {
@@ -74,8 +74,8 @@ void Registry::check_invariants() const {
     ROLLCALL_CHECK(name == cluster_group || group.number() > 0);
     members += group.size();
     for (const auto& [standing, member] : group.members()) {
-      bytes += content_bytes(member.spec);
-      ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id) == &member);
+      bytes += member.spec.content_bytes();
+      ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id()) == &member);
       ROLLCALL_CHECK(member.since <= group.number() && member.granted <= index_);
     }
   }

@@ -67,10 +67,10 @@ TEST_F(RegistryTest, NumbersTheViewsOfEachGroup) {
 TEST_F(RegistryTest, LetsTheLongestStandingLead) {
   join("jobs", client("z"_id));
   join("jobs", client("a"_id));
-  EXPECT_EQ(registry_.find("jobs")->leader()->spec.id, "z"_id);
+  EXPECT_EQ(registry_.find("jobs")->leader()->spec.id(), "z"_id);
   apply(Leave{"jobs", "z"_id, {}});
   join("jobs", client("z"_id));
-  EXPECT_EQ(registry_.find("jobs")->leader()->spec.id, "a"_id);
+  EXPECT_EQ(registry_.find("jobs")->leader()->spec.id(), "a"_id);
   EXPECT_EQ(view("jobs"), "4 joined: <#a> <#z>"_named);
 }
 
@@ -102,7 +102,7 @@ TEST_F(RegistryTest, PutsANewLifeAtTheEndAndRefusesAnOldOne) {
   EXPECT_EQ(apply(Leave{"jobs", "a"_id, life(2)}).result.status, Status::no_such_member);
   // Who does not say its life is the one that is there.
   EXPECT_EQ(join("jobs", client("a"_id)), Status::unchanged);
-  EXPECT_EQ(registry_.find("jobs")->find("a"_id)->spec.life, life(3));
+  EXPECT_EQ(registry_.find("jobs")->find("a"_id)->spec.life(), life(3));
 }
 
 TEST_F(RegistryTest, EvictsOnlyTheLeaseThatIsNamed) {
@@ -148,7 +148,7 @@ TEST_F(RegistryTest, ChangesTheClusterInOneViewForAWholeBatch) {
                    {server("m5"_host, 1)}),
             Status::done);
   EXPECT_EQ(view("cluster"), "2 failed: <m2> <m4> <m5>"_named);
-  EXPECT_EQ(registry_.cluster().leader()->spec.id, "m2"_host);
+  EXPECT_EQ(registry_.cluster().leader()->spec.id(), "m2"_host);
 }
 
 TEST_F(RegistryTest, TellsARemovedLifeToComeBackAsANewOne) {
@@ -299,7 +299,7 @@ TEST_F(RegistryTest, LiftsAllNumbersOnceForEachLogThatItMeets) {
   const Group& jobs = *registry_.find("jobs");
   EXPECT_EQ(jobs.number(), floor);
   EXPECT_EQ(to_text(jobs.cause()), "renumbered");
-  EXPECT_EQ(jobs.leader()->spec.id, "a"_id) << "nobody came or went";
+  EXPECT_EQ(jobs.leader()->spec.id(), "a"_id) << "nobody came or went";
   EXPECT_EQ(jobs.find("b"_id)->since, floor) << "its token is the new number";
   EXPECT_EQ(registry_.deltas_since("jobs", 1).error(), WatchError::too_old);
 
@@ -319,7 +319,7 @@ TEST_F(RegistryTest, TellsAReaderThatResumesWhatItMissed) {
   ASSERT_TRUE(deltas.has_value());
   ASSERT_EQ(deltas->size(), 2U);
   EXPECT_EQ((*deltas)[0]->number, 2U);
-  EXPECT_EQ((*deltas)[0]->joined.front().spec.id, "b"_id);
+  EXPECT_EQ((*deltas)[0]->joined.front().spec.id(), "b"_id);
   EXPECT_EQ((*deltas)[1]->number, 3U);
   EXPECT_TRUE(registry_.deltas_since("jobs", 3)->empty());
   EXPECT_EQ(registry_.deltas_since("jobs", 4).error(), WatchError::in_future);

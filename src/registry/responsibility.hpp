@@ -28,7 +28,7 @@ class Responsibility {
     candidates_.clear();
     candidates_.reserve(cluster.size());
     for (const auto& [standing, member] : cluster.members()) {
-      candidates_.push_back({hash_bytes(member.spec.id), member.spec.id, member.spec.address});
+      candidates_.push_back({hash_bytes(member.spec.id()), member.spec});
     }
   }
 
@@ -49,9 +49,10 @@ class Responsibility {
                                     const LocalCheck& local) const {
     const std::uint64_t client = client_hash(group, id);
     std::string_view name =
-        best_of(client, [&local](const Candidate& one) { return one.name == local.member; });
+        best_of(client, [&local](const Candidate& one) { return one.spec.id() == local.member; });
     if (name.empty()) {
-      name = best_of(client, [&local](const Candidate& one) { return local.is_at(one.address); });
+      name = best_of(client,
+                     [&local](const Candidate& one) { return local.is_at(one.spec.address()); });
     }
     return name.empty() ? of(group, id) : name;
   }
@@ -59,8 +60,7 @@ class Responsibility {
  private:
   struct Candidate {
     std::uint64_t name_hash = 0;
-    std::string name;
-    std::string address;
+    Record spec;
   };
 
   template <class Filter>
@@ -71,12 +71,13 @@ class Responsibility {
       if (!is_eligible(one)) continue;
       const std::uint64_t its = score(one.name_hash, client);
       // Of equal scores the lower name, so that the order of joining has no say.
-      if (best == nullptr || its > best_score || (its == best_score && one.name < best->name)) {
+      if (best == nullptr || its > best_score ||
+          (its == best_score && one.spec.id() < best->spec.id())) {
         best = &one;
         best_score = its;
       }
     }
-    return best == nullptr ? std::string_view() : std::string_view(best->name);
+    return best == nullptr ? std::string_view() : best->spec.id();
   }
 
   std::vector<Candidate> candidates_;

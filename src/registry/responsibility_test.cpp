@@ -21,7 +21,7 @@ class ResponsibilityTest : public testing::Test {
     for (int i = 0; i < 10; ++i) add(sample::host_name(static_cast<std::size_t>(i)));
   }
   void add(const std::string& id) {
-    cluster_.add(server(id, 1), 1, draft_);
+    cluster_.add(Record(server(id, 1)), 1, draft_);
     responsibility_.set_members(cluster_);
   }
   void remove(const std::string& id) {
@@ -81,7 +81,7 @@ TEST_F(ResponsibilityTest, GivesANewMemberItsShareAndMovesNothingElse) {
 TEST_F(ResponsibilityTest, DependsOnNamesAlone) {
   const auto before = duties();
   remove(sample::host_name(0));
-  cluster_.add(server(sample::host_name(0), 2), 2, draft_);
+  cluster_.add(Record(server(sample::host_name(0), 2)), 2, draft_);
   responsibility_.set_members(cluster_);
   EXPECT_EQ(duties(), before);
 }

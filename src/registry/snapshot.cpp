@@ -170,7 +170,7 @@ struct Registry::SnapshotReader {
   Reader& in;
 
   void read_group() {
-    const std::string name = read_name(in);
+    const std::string name(read_name(in));
     const auto number = in.word<std::uint64_t>();
     Group group(name, number);
     Group::Heading heading;
@@ -184,7 +184,7 @@ struct Registry::SnapshotReader {
     const std::size_t count = in.count(members_per_group_max, member_bytes_min);
     for (std::size_t i = 0; i < count && in.is_good(); ++i) {
       Member member = read_member(in);
-      registry.content_bytes_ += content_bytes(member.spec);
+      registry.content_bytes_ += member.spec.content_bytes();
       in.require(member.granted <= registry.index_);
       in.require(group.restore(std::move(member)));
     }
@@ -234,7 +234,7 @@ struct Registry::SnapshotReader {
   }
 
   void read_removed_life() {
-    const std::string id = read_name(in);
+    const std::string id(read_name(in));
     const Life life = in.life();
     const auto index = in.word<std::uint64_t>();
     in.require(index <= registry.index_ && !registry.removed_lives_.all().contains(id));
@@ -254,7 +254,7 @@ struct Registry::SnapshotReader {
     const std::size_t count = in.count(groups_max, name_bytes_min);
     std::string last;
     for (std::size_t i = 0; i < count && in.is_good(); ++i) {
-      std::string name = read_name(in);
+      std::string name(read_name(in));
       Group* const group = registry.groups_.find(name);
       in.require(group != nullptr && last < name);
       if (group != nullptr) group->restore_reserved();

@@ -4,11 +4,13 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "base/ids.hpp"
+#include "base/shared_bytes.hpp"
 #include "base/time.hpp"
 
 /// The types of the replicated state: members, groups, views.
@@ -57,14 +59,41 @@ struct MemberSpec {
   auto operator<=>(const MemberSpec&) const = default;
 };
 
+/// A MemberSpec as it is encoded in commands and snapshots. It never changes, so the registry, its
+/// snapshots and its readers share the bytes. Texts that it returns live as long as any copy of it.
+class Record {
+ public:
+  Record() = default;
+  explicit Record(const MemberSpec& spec);
+  /// The bytes must be a valid encoding.
+  explicit Record(Bytes encoded) : bytes_(encoded) {}
+
+  [[nodiscard]] std::string_view id() const;
+  [[nodiscard]] Life life() const;
+  [[nodiscard]] std::string_view address() const;
+  [[nodiscard]] Duration ttl() const;
+  [[nodiscard]] std::optional<std::string_view> meta(std::string_view key) const;
+  [[nodiscard]] bool has_check() const;
+  [[nodiscard]] Check check() const;
+  [[nodiscard]] MemberSpec decode() const;
+  [[nodiscard]] Bytes bytes() const { return bytes_; }
+  /// The same as content_bytes(decode()).
+  [[nodiscard]] std::size_t content_bytes() const;
+
+  bool operator==(const Record&) const = default;
+
+ private:
+  SharedBytes bytes_;
+};
+
 /// A member of a group, since it joined.
 struct Member {
-  MemberSpec spec;
+  Record spec;
   std::uint64_t since = 0;     // the number of the view that it joined with
   std::uint64_t standing = 0;  // its place among the joins of its group; the lowest leads
   std::uint64_t granted = 0;   // the log index of its latest join: names this lease and no other
 
-  auto operator<=>(const Member&) const = default;
+  bool operator==(const Member&) const = default;
 };
 
 /// Why a view followed its predecessor, the gravest last: of a batch, the gravest is the view's.
@@ -110,7 +139,7 @@ struct ViewDelta {
     return left.empty() && joined.empty() && updated.empty() && promoted == 0;
   }
 
-  auto operator<=>(const ViewDelta&) const = default;
+  bool operator==(const ViewDelta&) const = default;
 };
 
 /// An agreed membership: for a given group and number, all members see the same view.

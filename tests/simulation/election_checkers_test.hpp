@@ -111,8 +111,9 @@ class ElectionCheckers {
     if (!std::exchange(record.leads, group->leader() == entry)) record.leads_at = now();
   }
 
-  [[nodiscard]] const std::string& creator_address(std::uint64_t incarnation) const {
-    return script_.checkers.view(std::string(leased_group), incarnation)->joined.at(0).spec.address;
+  [[nodiscard]] std::string creator_address(std::uint64_t incarnation) const {
+    return std::string(
+        script_.checkers.view(std::string(leased_group), incarnation)->joined.at(0).spec.address());
   }
 
   void note_reach(const Contender& one, const Members& writable, Record& record) const {

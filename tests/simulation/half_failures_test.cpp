@@ -343,7 +343,7 @@ TEST(HalfFailureTrial, ALeaderOfTheClusterThatIsCutOffStopsNamingItself) {
   ASSERT_TRUE(world.run_until([&] { return trial.missing().empty(); }, 20s));
   world.run_for(15s);
   const std::size_t leader =
-      world.find(world.log(0)->registry().cluster().leader()->spec.id).value();
+      world.find(world.log(0)->registry().cluster().leader()->spec.id()).value();
 
   world.partition({leader});
   world.run_for(30s);

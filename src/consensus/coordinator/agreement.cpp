@@ -130,8 +130,8 @@ bool Agreement::State::is_failed_check(const std::string& from,
   const registry::Group* const group = registry_.find(lease.group);
   const registry::Member* const member = group == nullptr ? nullptr : group->find(lease.id);
   return member != nullptr && lease.group != registry::cluster_group &&
-         member->granted == lease.granted && member->spec.check.kind != registry::CheckKind::none &&
-         registry_.responsible(lease.group, lease.id, member->spec.check) == from;
+         member->granted == lease.granted && member->spec.has_check() &&
+         registry_.responsible(lease.group, lease.id, member->spec.check()) == from;
 }
 
 void Agreement::State::on_check_failed(const registry::LeaseName& lease,
@@ -171,7 +171,7 @@ void Agreement::State::submit_removal(RequestToken token, const Removal& removal
     return submit(token, removal_action(lease, removal.cause, picture_), until, effects);
   }
   registry::ChangeCluster change;
-  change.removed.push_back({name.id, member->spec.life, registry::Cause::removed});
+  change.removed.push_back({name.id, member->spec.life(), registry::Cause::removed});
   change.leader = leader_after(change, *found, picture_);
   submit(token, std::move(change), until, effects);
 }

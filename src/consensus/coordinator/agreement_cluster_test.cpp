@@ -54,9 +54,9 @@ TEST(AgreementClusterTest, GathersThoseWhoJoinTogether) {
   }
   world.run(1s);
   EXPECT_EQ(later_views(world), Views{"2 joined +m03 +m04 +m05"});
-  EXPECT_EQ(world.registry("m01"_host).cluster().find("m04"_host)->spec.meta,
+  EXPECT_EQ(world.registry("m01"_host).cluster().find("m04"_host)->spec.decode().meta,
             (registry::Meta{{"zone", "eu-1"}}));
-  EXPECT_EQ(world.registry("m01"_host).cluster().find("m04"_host)->spec.address, "10.0.0.1:7420");
+  EXPECT_EQ(world.registry("m01"_host).cluster().find("m04"_host)->spec.address(), "10.0.0.1:7420");
 }
 
 TEST(AgreementClusterTest, LetsWhoLeavesGoAtOnce) {
@@ -76,7 +76,7 @@ TEST(AgreementClusterTest, TakesALaterLifeInPlaceOfAnEarlier) {
   world.tell_peers();
   world.run(1s);
   EXPECT_EQ(later_views(world), Views{"2 rejoined -m02 +m02"});
-  EXPECT_EQ(world.registry("m01"_host).cluster().members().rbegin()->second.spec.id, "m02"_host);
+  EXPECT_EQ(world.registry("m01"_host).cluster().members().rbegin()->second.spec.id(), "m02"_host);
   // Who still speaks of the earlier life is behind.
   world.peers["m02"_host].life = life(1);
   world.tell_peers();
@@ -269,7 +269,7 @@ TEST(AgreementClusterTest, LeavesOutWhatNoRuleAllowsAndSaysSo) {
             "Member '" + "m02"_host +
                 "' is left out of the agreed view: its address must be at most 256 bytes "
                 "of UTF-8 without control characters.");
-  EXPECT_TRUE(world.registry("m00"_host).cluster().find("m01"_host)->spec.meta.empty());
+  EXPECT_TRUE(world.registry("m00"_host).cluster().find("m01"_host)->spec.decode().meta.empty());
 }
 
 TEST(AgreementClusterTest, BringsTwoThousandIn) {

@@ -72,7 +72,7 @@ Counts replay(const AgreementWorld& world, registry::Registry& registry) {
     const auto applied =
         registry.apply({.term = one.term, .index = one.index, .command = one.command});
     for (const registry::ViewDelta& delta : applied->changes) {
-      for (const auto& member : delta.joined) ++counts.joined[member.spec.id];
+      for (const auto& member : delta.joined) ++counts.joined[std::string(member.spec.id())];
       for (const auto& member : delta.left) ++counts.left[member.id];
     }
   }
@@ -224,7 +224,7 @@ TEST_P(SoakTest, EndsWithTheViewOfThoseWhoAreThere) {
     const registry::Member* const member = cluster.registry("m00"_host).cluster().find(name);
     EXPECT_EQ(member != nullptr, peer.state == Peer::State::alive) << name;
     if (member != nullptr) {
-      EXPECT_EQ(member->spec.life, peer.life) << name;
+      EXPECT_EQ(member->spec.life(), peer.life) << name;
     }
   }
   EXPECT_GT(cluster.registry("m00"_host).cluster().number(), 30U);

@@ -363,8 +363,8 @@ class AgreementWorld {
       if (delta.group != registry::cluster_group) continue;
       std::string text = std::to_string(delta.number) + " " + std::string(to_text(delta.cause));
       for (const auto& one : delta.left) text += " -" + label_of(one.id);
-      for (const auto& one : delta.joined) text += " +" + label_of(one.spec.id);
-      for (const auto& one : delta.updated) text += " ~" + label_of(one.spec.id);
+      for (const auto& one : delta.joined) text += " +" + label_of(std::string(one.spec.id()));
+      for (const auto& one : delta.updated) text += " ~" + label_of(std::string(one.spec.id()));
       host.views.push_back(text);
     }
   }

@@ -27,7 +27,7 @@ std::vector<std::uint64_t> hashes_of_left(const registry::ViewDelta& delta) {
 std::vector<std::uint64_t> hashes_of_joined(const registry::ViewDelta& delta) {
   std::vector<std::uint64_t> hashes;
   hashes.reserve(delta.joined.size());
-  for (const registry::Member& one : delta.joined) hashes.push_back(hash_bytes(one.spec.id));
+  for (const registry::Member& one : delta.joined) hashes.push_back(hash_bytes(one.spec.id()));
   return hashes;
 }
 
@@ -56,19 +56,20 @@ void CheckDuty::on_reset(const Moment& moment) {
 
 void CheckDuty::put(const std::string& group, const registry::Member& member,
                     const Moment& moment) {
-  drop(group, member.spec.id, moment);
-  if (member.spec.check.kind == registry::CheckKind::none) return;
-  const Key key{group, member.spec.id};
+  drop(group, member.spec.id(), moment);
+  if (!member.spec.has_check()) return;
+  const Key key{group, member.spec.id()};
   Client& client = clients_[key];
   client.granted = member.granted;
-  client.address = member.spec.address;
-  client.check = member.spec.check;
+  client.address = member.spec.address();
+  client.check = member.spec.check();
   client.local = registry::parse_local_check(client.check);
   assign(key, client, moment);
 }
 
-void CheckDuty::drop(const std::string& group, const std::string& id, const Moment& moment) {
-  const auto at = clients_.find({group, id});
+void CheckDuty::drop(const std::string& group, std::string_view id, const Moment& moment) {
+  if (clients_.empty()) return;
+  const auto at = clients_.find(Key(group, id));
   if (at == clients_.end()) return;
   if (at->second.is_mine) end(at->first, at->second, moment);
   clients_.erase(at);
@@ -117,7 +118,7 @@ void CheckDuty::assign(const Key& key, Client& client, const Moment& moment) {
 std::string CheckDuty::host_to_ask(const Client& client, const registry::Registry& registry) const {
   if (!client.local || client.local->member == self_) return {};
   const registry::Member* const self = registry.cluster().find(self_);
-  const bool is_there = self != nullptr && client.local->is_at(self->spec.address);
+  const bool is_there = self != nullptr && client.local->is_at(self->spec.address());
   return is_there ? std::string() : client.local->host;
 }
 
@@ -155,7 +156,7 @@ void CheckDuty::check_invariants(const registry::Registry& registry) const {
     ROLLCALL_CHECK(group != nullptr);
     const registry::Member* const member = group->find(key.second);
     ROLLCALL_CHECK(member != nullptr && member->granted == client.granted);
-    ROLLCALL_CHECK(member->spec.check == client.check);
+    ROLLCALL_CHECK(member->spec.check() == client.check);
     ROLLCALL_CHECK(client.is_mine ==
                    (registry.responsible(key.first, key.second, client.check) == self_));
   }

@@ -58,7 +58,7 @@ class CheckDuty {
   };
 
   void put(const std::string& group, const registry::Member& member, const Moment& moment);
-  void drop(const std::string& group, const std::string& id, const Moment& moment);
+  void drop(const std::string& group, std::string_view id, const Moment& moment);
   void renew(const registry::LeaseName& lease, const Moment& moment);
   void on_cluster_changed(const registry::ViewDelta& delta, const Moment& moment);
   /// Consults the registry again, and starts or stops the check.

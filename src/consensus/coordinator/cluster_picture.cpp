@@ -13,11 +13,6 @@ namespace {
 
 constexpr std::string_view zone_key = "zone";
 
-std::string zone_of(const registry::MemberSpec& spec) {
-  const auto at = std::ranges::find(spec.meta, zone_key, &registry::MetaEntry::key);
-  return at == spec.meta.end() ? std::string() : at->value;
-}
-
 std::string_view zone_of(const Peer& peer) {
   return registry::is_meta_value(peer.zone) ? std::string_view(peer.zone) : std::string_view();
 }
@@ -63,10 +58,10 @@ void ClusterPicture::set_view(const registry::Group& cluster, Instant now) {
   view_.clear();
   view_.reserve(cluster.size());
   for (const auto& [standing, member] : cluster.members()) {
-    view_.push_back({.name = member.spec.id,
-                     .life = member.spec.life,
-                     .address = member.spec.address,
-                     .zone = zone_of(member.spec)});
+    view_.push_back({.name = std::string(member.spec.id()),
+                     .life = member.spec.life(),
+                     .address = std::string(member.spec.address()),
+                     .zone = std::string(member.spec.meta(zone_key).value_or(""))});
   }
   std::ranges::sort(view_, {}, &InView::name);
   compare(now);

@@ -56,16 +56,13 @@ void Evictions::evict_clients_of_failed(const registry::ViewDelta& view, const M
     }
   }
   if (failed.empty()) return;
-  const auto names_failed = [&failed](const registry::MetaEntry& entry) {
-    return entry.key == ends_with_meta_key && failed.contains(entry.value);
-  };
   std::vector<registry::Evict> batches;
   for (const auto& [name, group] : moment.registry.groups()) {
     if (name == registry::cluster_group) continue;
     for (const auto& [standing, member] : group.members()) {
-      const bool is_tied = std::ranges::any_of(member.spec.meta, names_failed);
+      const bool is_tied = failed.contains(member.spec.meta(ends_with_meta_key).value_or(""));
       if (!is_tied && !is_mutant(LeaseMutant::all_end_with_member)) continue;
-      add_eviction(batches, {name, member.spec.id, member.granted});
+      add_eviction(batches, {name, std::string(member.spec.id()), member.granted});
     }
   }
   for (registry::Evict& evict : batches) {

@@ -12,7 +12,7 @@ namespace {
 
 bool has_lease(const registry::Registry& registry, const registry::MemberName& holder) {
   const registry::Member* const member = registry.find_member(holder);
-  return member != nullptr && member->spec.ttl > Duration::zero();
+  return member != nullptr && member->spec.ttl() > Duration::zero();
 }
 
 /// On the leader. The lease of another incarnation is not touched.

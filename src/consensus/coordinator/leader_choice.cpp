@@ -8,19 +8,19 @@
 namespace rollcall::consensus {
 namespace {
 
-std::vector<const registry::MemberSpec*> order_after(const registry::ChangeCluster& change,
-                                                     const registry::Group& cluster) {
+std::vector<std::pair<std::string_view, Life>> order_after(const registry::ChangeCluster& change,
+                                                           const registry::Group& cluster) {
   std::set<std::string_view> gone;
   for (const registry::ClusterRemoval& removal : change.removed) gone.insert(removal.id);
   for (const registry::MemberSpec& spec : change.joined) {
     const registry::Member* const before = cluster.find(spec.id);
-    if (before != nullptr && before->spec.life != spec.life) gone.insert(spec.id);
+    if (before != nullptr && before->spec.life() != spec.life) gone.insert(spec.id);
   }
-  std::vector<const registry::MemberSpec*> order;
+  std::vector<std::pair<std::string_view, Life>> order;
   for (const auto& [standing, member] : cluster.members()) {
-    if (!gone.contains(member.spec.id)) order.push_back(&member.spec);
+    if (!gone.contains(member.spec.id())) order.emplace_back(member.spec.id(), member.spec.life());
   }
-  for (const registry::MemberSpec& spec : change.joined) order.push_back(&spec);
+  for (const registry::MemberSpec& spec : change.joined) order.emplace_back(spec.id, spec.life);
   return order;
 }
 
@@ -29,12 +29,12 @@ std::vector<const registry::MemberSpec*> order_after(const registry::ChangeClust
 std::string leader_after(const registry::ChangeCluster& change, const registry::Group& cluster,
                          const ClusterPicture& picture) {
   const auto order = order_after(change, cluster);
-  const Peer* const first = order.empty() ? nullptr : picture.peer(order.front()->id);
+  const Peer* const first = order.empty() ? nullptr : picture.peer(order.front().first);
   if (first == nullptr || !first->avoids_leading || !picture.outdated_member().empty()) return {};
-  for (const registry::MemberSpec* const spec : order) {
-    const Peer* const peer = picture.peer(spec->id);
-    if (peer != nullptr && peer->is_live() && peer->life == spec->life && !peer->avoids_leading) {
-      return spec->id;
+  for (const auto& [name, life] : order) {
+    const Peer* const peer = picture.peer(name);
+    if (peer != nullptr && peer->is_live() && peer->life == life && !peer->avoids_leading) {
+      return peer->name;
     }
   }
   return {};

@@ -21,7 +21,7 @@ class LeaderChoiceTest : public testing::Test {
       spec.life = peer.life = {1, {7, i}};
       peer.applies_version_3 = true;
       peer.avoids_leading = i == 0;
-      cluster_.add(spec, 1, draft);
+      cluster_.add(registry::Record(spec), 1, draft);
     }
   }
   [[nodiscard]] ClusterPicture picture() const {

@@ -29,7 +29,8 @@ bool proves_catching_up(const consensus::Agreement& agreement,
 std::optional<ClusterLeader> cluster_leader_in(const registry::Group& cluster) {
   const registry::Member* const leader = cluster.leader();
   if (leader == nullptr) return std::nullopt;
-  return ClusterLeader{leader->spec.id, leader->spec.address, cluster.number(), cluster.term()};
+  return ClusterLeader{std::string(leader->spec.id()), std::string(leader->spec.address()),
+                       cluster.number(), cluster.term()};
 }
 
 bool is_same_leader(const std::optional<ClusterLeader>& a, const std::optional<ClusterLeader>& b) {
@@ -136,7 +137,7 @@ AgreementFront::News AgreementFront::take_news() {
 /// have noticed its restart yet.
 bool AgreementFront::is_leader_outdated() const {
   const registry::Member* const leader = agreement_->registry().cluster().leader();
-  return leader != nullptr && leader->spec.id == self_ && leader->spec.life.id != own_life_;
+  return leader != nullptr && leader->spec.id() == self_ && leader->spec.life().id != own_life_;
 }
 
 consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant now) const {

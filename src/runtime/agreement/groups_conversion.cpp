@@ -289,11 +289,11 @@ std::expected<void, Error> check_removal(const std::string& group, const std::st
 
 GroupMember to_public(const registry::Member& member, std::string_view group,
                       const registry::Registry& registry) {
-  const bool is_looked_after =
-      member.spec.ttl > Duration::zero() || member.spec.check.kind != registry::CheckKind::none;
-  GroupMember shown{.spec = public_spec(member.spec), .since = member.since, .responsible = {}};
+  const bool is_looked_after = member.spec.ttl() > Duration::zero() || member.spec.has_check();
+  GroupMember shown{
+      .spec = public_spec(member.spec.decode()), .since = member.since, .responsible = {}};
   if (is_looked_after) {
-    shown.responsible = registry.responsible(group, member.spec.id, member.spec.check);
+    shown.responsible = registry.responsible(group, member.spec.id(), member.spec.check());
   }
   return shown;
 }
@@ -365,7 +365,7 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
   }
   const auto& [group, id, incarnation] = holder;
   const registry::Member* const member = registry.find_member(holder);
-  if (member != nullptr && member->spec.ttl == Duration::zero()) {
+  if (member != nullptr && member->spec.ttl() == Duration::zero()) {
     return std::unexpected(
         Error{ErrorCode::not_allowed,
               "'" + id + "' is in the group '" + group +

@@ -64,12 +64,13 @@ TEST_F(GroupsConversionTest, ALoopbackCheckIsTiedToItsHostAndShownAsItWasGiven) 
         GroupCheck{.type = CheckType::tcp, .target = "[::1]:9021"},
         GroupCheck{.type = CheckType::http, .target = "https://localhost/up?as=a@b"},
         GroupCheck{.type = CheckType::grpc, .target = "grpc://127.1.2.3:9021/api"}}) {
-    registry::Member member{.spec = checked_join("a", {.id = "c1", .check = given})->member};
+    registry::MemberSpec spec = checked_join("a", {.id = "c1", .check = given})->member;
 
-    ASSERT_TRUE(tie_to_host(member.spec.check, "db1", "10.0.0.1:7420"));
+    ASSERT_TRUE(tie_to_host(spec.check, "db1", "10.0.0.1:7420"));
 
-    EXPECT_EQ(member.spec.check.target, "local://db1@10.0.0.1/" + given.target);
-    EXPECT_FALSE(parse_target(member.spec.check)) << "so no earlier release checks it";
+    EXPECT_EQ(spec.check.target, "local://db1@10.0.0.1/" + given.target);
+    EXPECT_FALSE(parse_target(spec.check)) << "so no earlier release checks it";
+    const registry::Member member{.spec = registry::Record(spec)};
     const GroupCheck shown = to_public(member, "a", registry_).spec.check;
     EXPECT_EQ(shown.type, given.type);
     EXPECT_EQ(shown.target, given.target);

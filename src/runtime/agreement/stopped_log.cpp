@@ -39,7 +39,7 @@ std::vector<Address> addresses_of(const registry::Registry& registry, const std:
                                   const std::vector<Address>& saved) {
   std::vector<Address> addresses = saved;
   const registry::Member* const member = registry.cluster().find(name);
-  const auto agreed = member == nullptr ? std::nullopt : parse_address(member->spec.address);
+  const auto agreed = member == nullptr ? std::nullopt : parse_address(member->spec.address());
   if (agreed && std::ranges::find(addresses, *agreed) == addresses.end()) {
     addresses.push_back(*agreed);
   }
@@ -170,8 +170,8 @@ std::expected<std::vector<std::string>, Error> running_members(const registry::R
   std::vector<VoteQuestion> questions;
   for (const auto& [standing, member] : registry.cluster().members()) {
     if (questions.size() >= asked_max) break;
-    questions.push_back(
-        {.name = member.spec.id, .addresses = addresses_of(registry, member.spec.id, {})});
+    questions.push_back({.name = std::string(member.spec.id()),
+                         .addresses = addresses_of(registry, std::string(member.spec.id()), {})});
   }
   const auto asked =
       ask_for_votes({.cluster = cluster, .keys = std::move(*read), .timeout = timeout}, questions);

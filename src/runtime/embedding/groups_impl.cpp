@@ -181,7 +181,7 @@ AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::
     if (outcome) {
       const registry::Group* const found = loop.registry().find(outcome->group);
       const registry::Member* const leader = found == nullptr ? nullptr : found->leader();
-      outcome->leads = leader != nullptr && leader->spec.id == id;
+      outcome->leads = leader != nullptr && leader->spec.id() == id;
       if (outcome->changed &&
           loop.registry().find_member({outcome->group, id, outcome->view}) != nullptr) {
         outcome->incarnation = outcome->view;

@@ -45,7 +45,7 @@ void Checkers::check_lease(const registry::LeaseName& lease, const registry::Mem
 
 void Checkers::check_expiry(const registry::LeaseName& lease, const registry::Member& member) {
   const std::string who = lease.id + " in " + lease.group;
-  const Duration ttl = member.spec.ttl;
+  const Duration ttl = member.spec.ttl();
   if (ttl == Duration::zero()) return object("leases", who + " has no lease, and it ran out");
   constexpr double million = 1e6;
   const double fastest = 1 + static_cast<double>(options_.drift_ppm_max) / million;
@@ -68,7 +68,7 @@ void Checkers::on_change(const registry::ChangeCluster& change,
   const Instant decided = appended == appended_.end() ? world_->now() : appended->second;
   for (const registry::ClusterRemoval& removal : change.removed) {
     const registry::Member* const member = reference_->cluster().find(removal.id);
-    if (member == nullptr || member->spec.life != removal.life) continue;
+    if (member == nullptr || member->spec.life() != removal.life) continue;
     ++counts_.cuts;
     if (removal.cause != registry::Cause::failed || leader == leaders_.end()) continue;
     check_removal(removal, leader->second.member, decided);
@@ -98,11 +98,11 @@ std::size_t Checkers::sure_voices(std::size_t leader, Instant decided) const {
   std::size_t voices = 0;
   for (std::size_t member = 0; member < world_->size(); ++member) {
     const registry::Member* const known = reference_->cluster().find(world_->name(member));
-    if (known == nullptr || known->spec.life != world_->life(member)) continue;
+    if (known == nullptr || known->spec.life() != world_->life(member)) continue;
     const Verdicts& verdicts = world_->verdicts();
     const Instant since = verdicts.live_since(leader, member);
     const bool is_heard = since != never && decided - since >= margin;
-    const Instant accused = verdicts.accused(leader, member, known->spec.life, world_->now());
+    const Instant accused = verdicts.accused(leader, member, known->spec.life(), world_->now());
     const bool is_doubted = accused != never && decided - accused <= margin;
     if (member == leader || (is_heard && !is_doubted)) ++voices;
   }

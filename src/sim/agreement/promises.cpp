@@ -138,7 +138,7 @@ void Promises::look_at_leader(std::size_t member) {
   const auto& named = world_.log(member)->front().leader();
   const registry::Member* const agreed = checkers_.reference().cluster().leader();
   const bool names_one = named && world_.log(member)->names_leader();
-  const bool is_old = names_one && (agreed == nullptr || agreed->spec.id != named->name);
+  const bool is_old = names_one && (agreed == nullptr || agreed->spec.id() != named->name);
   Instant& since = asked_[member].names_old_leader_since;
   track(since, is_old, world_.now());
   if (!names_one) return;

@@ -21,8 +21,8 @@ bool could_have_made(const Operation& operation, const registry::ViewDelta& delt
   const auto* const join = std::get_if<JoinOperation>(&operation.what);
   if (join == nullptr) return true;
   const auto is_joiner = [&](const registry::Member& one) {
-    return one.spec.id == join->id && one.spec.life == join->life &&
-           one.spec.address == join->address;
+    return one.spec.id() == join->id && one.spec.life() == join->life &&
+           one.spec.address() == join->address;
   };
   return std::ranges::any_of(delta.joined, is_joiner) ||
          std::ranges::any_of(delta.updated, is_joiner);
@@ -144,7 +144,7 @@ std::string Trial::missing_of(std::size_t member) {
   if (world_.log(member) == nullptr) return name + " does not run";
   const registry::Member* const known = checkers_.reference().cluster().find(name);
   if (known == nullptr) return name + " is not in the view";
-  if (known->spec.life != world_.life(member)) return name + " is in the view with another life";
+  if (known->spec.life() != world_.life(member)) return name + " is in the view with another life";
   if (world_.log(member)->registry().index() <
       std::min(awaited_index_, checkers_.reference().index())) {
     return name + " has applied index " + std::to_string(world_.log(member)->registry().index()) +
@@ -165,9 +165,9 @@ std::string Trial::missing_checks() {
   std::set<std::pair<std::string, registry::LeaseName>> wanted;
   for (const auto& [name, group] : reference.groups()) {
     for (const auto& [standing, member] : group.members()) {
-      if (member.spec.check.kind == registry::CheckKind::none) continue;
-      wanted.emplace(reference.responsible(name, member.spec.id, member.spec.check),
-                     registry::LeaseName{name, member.spec.id, member.granted});
+      if (!member.spec.has_check()) continue;
+      wanted.emplace(reference.responsible(name, member.spec.id(), member.spec.check()),
+                     registry::LeaseName{name, std::string(member.spec.id()), member.granted});
     }
   }
   std::set<std::pair<std::string, registry::LeaseName>> done;
