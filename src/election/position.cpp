@@ -24,9 +24,9 @@ Creator creator_in(const registry::Registry& registry, const registry::MemberNam
                    std::string_view claim) {
   const registry::Member* const member = registry.find_member(name);
   if (member == nullptr) return Creator::unknown;
-  const auto deltas = registry.deltas_since(name.group, member->since - 1);
+  const auto deltas = registry.deltas_since(name.group, member->since - 1, 1);
   if (!deltas || deltas->empty()) return Creator::unknown;
-  for (const registry::Member& joined : deltas->front()->joined) {
+  for (const registry::Member& joined : deltas->front().joined) {
     const auto claimed = joined.spec.meta(claim_meta_key);
     if (joined.spec.id() != name.id || !claimed) continue;
     return *claimed == claim ? Creator::self : Creator::other;

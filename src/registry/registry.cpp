@@ -14,11 +14,6 @@
 namespace rollcall::registry {
 namespace {
 
-constexpr History::Limits cluster_history_limits = {.views_max = cluster_history_views_max,
-                                                    .bytes_max = cluster_history_bytes_max};
-constexpr History::Limits history_limits = {.views_max = history_views_max,
-                                            .bytes_max = history_bytes_max};
-
 Result result_of(Status status, std::uint64_t number = 0) {
   Result result;
   result.status = status;
@@ -41,8 +36,8 @@ bool is_meant(const Life& meant, const Life& present) {
 
 Registry::Registry(LifeId cluster)
     : cluster_id_(cluster),
-      cluster_history_(cluster_history_limits),
-      history_(history_limits) {
+      cluster_history_(History::of_cluster),
+      history_(History::of_clients) {
   groups_.add(Group(std::string(cluster_group), 0));
 }
 

@@ -7,6 +7,7 @@
 #include <expected>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -128,13 +129,19 @@ class Registry {
   [[nodiscard]] bool is_news(const LifeId& log, bool is_led) const;
 
   // --- for readers that resume ---
-  /// What followed view `after`, oldest first; empty if it is the present one.
-  [[nodiscard]] std::expected<std::vector<const ViewDelta*>, WatchError> deltas_since(
-      std::string_view group, std::uint64_t after) const;
+  /// The first `count_max` changes after view `after`, oldest first; none if that is the present
+  /// view. `older` continues the history backwards.
+  [[nodiscard]] std::expected<std::vector<ViewDelta>, WatchError> deltas_since(
+      std::string_view group, std::uint64_t after, std::size_t count_max = SIZE_MAX,
+      std::span<const History> older = {}) const;
   /// The views after number `after`, whole, oldest first: those still known, at most the latest
   /// `count_max`. O(views x members).
   [[nodiscard]] std::vector<View> views_since(std::string_view group, std::uint64_t after,
-                                              std::size_t count_max) const;
+                                              std::size_t count_max,
+                                              std::span<const History> older = {}) const;
+  /// The changes of clients' groups. No result depends on them, so members may keep more or fewer.
+  [[nodiscard]] const History& history() const { return history_; }
+  [[nodiscard]] History& history() { return history_; }
 
   // --- snapshots ---
   [[nodiscard]] ByteVector snapshot() const;
@@ -168,6 +175,9 @@ class Registry {
   bool forget_an_empty_group();
   [[nodiscard]] const History& history_of(std::string_view group) const;
   [[nodiscard]] History& history_of(std::string_view group);
+  /// The known changes after that view, newest first.
+  [[nodiscard]] std::vector<Bytes> encoded_since(const Group& group, std::uint64_t after,
+                                                 std::span<const History> older) const;
 
   LifeId cluster_id_;
   std::uint64_t term_ = 0;

@@ -182,7 +182,7 @@ RC_GTEST_PROP(RegistryPropertyTest, ResumesAWatchFromAnyView, ()) {
       RC_ASSERT(deltas.has_value());
       RC_ASSERT(deltas->size() == all.size() - after);
       for (std::size_t i = 0; i < deltas->size(); ++i) {
-        RC_ASSERT(*(*deltas)[i] == all[static_cast<std::size_t>(after) + i]);
+        RC_ASSERT((*deltas)[i] == all[static_cast<std::size_t>(after) + i]);
       }
     }
   }

@@ -10,7 +10,7 @@ namespace rollcall::registry {
 namespace {
 
 /// Who was in a view, by standing.
-using Ids = std::map<std::uint64_t, std::string_view>;
+using Ids = std::map<std::uint64_t, std::string>;
 
 void undo(const ViewDelta& delta, Ids& ids) {
   if (const auto at = ids.find(delta.promoted); at != ids.end()) {
@@ -35,31 +35,43 @@ View view_of(const ViewDelta& delta, const Ids& ids) {
 
 }  // namespace
 
-std::expected<std::vector<const ViewDelta*>, WatchError> Registry::deltas_since(
-    std::string_view group, std::uint64_t after) const {
+std::vector<Bytes> Registry::encoded_since(const Group& group, std::uint64_t after,
+                                           std::span<const History> older) const {
+  HistorySearch search{.group = group.name(), .after = after, .wanted = group.number()};
+  std::vector<Bytes> found;
+  history_of(group.name()).search(search, found);
+  for (const History& page : older) page.search(search, found);
+  return found;
+}
+
+std::expected<std::vector<ViewDelta>, WatchError> Registry::deltas_since(
+    std::string_view group, std::uint64_t after, std::size_t count_max,
+    std::span<const History> older) const {
   const Group* const found = find(group);
   if (found == nullptr) return std::unexpected(WatchError::no_such_group);
   if (after > found->number()) return std::unexpected(WatchError::in_future);
-  auto deltas = history_of(group).since(group, after, found->number());
-  if (!deltas) return std::unexpected(WatchError::too_old);
-  return std::move(*deltas);
+  const std::vector<Bytes> encoded = encoded_since(*found, after, older);
+  if (encoded.size() < found->number() - after) return std::unexpected(WatchError::too_old);
+  std::vector<ViewDelta> deltas;
+  for (auto at = encoded.rbegin(); at != encoded.rend() && deltas.size() < count_max; ++at) {
+    deltas.push_back(decode_delta(*at));
+  }
+  return deltas;
 }
 
 std::vector<View> Registry::views_since(std::string_view group, std::uint64_t after,
-                                        std::size_t count_max) const {
+                                        std::size_t count_max,
+                                        std::span<const History> older) const {
   const Group* const found = find(group);
   if (found == nullptr || after >= found->number()) return {};
   const std::uint64_t wanted = std::min<std::uint64_t>(count_max, found->number() - after);
   Ids ids;
   for (const auto& [standing, member] : found->members()) ids.emplace(standing, member.spec.id());
   std::vector<View> views;
-  std::uint64_t number = found->number();
-  for (const ViewDelta* delta : history_of(group).latest(group, static_cast<std::size_t>(wanted))) {
-    // What is older than a forgotten group of the same name is another group's.
-    if (delta->number != number) break;
-    views.push_back(view_of(*delta, ids));
-    undo(*delta, ids);
-    --number;
+  for (const Bytes encoded : encoded_since(*found, found->number() - wanted, older)) {
+    const ViewDelta delta = decode_delta(encoded);
+    views.push_back(view_of(delta, ids));
+    undo(delta, ids);
   }
   std::ranges::reverse(views);
   return views;

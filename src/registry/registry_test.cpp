@@ -318,9 +318,9 @@ TEST_F(RegistryTest, TellsAReaderThatResumesWhatItMissed) {
   const auto deltas = registry_.deltas_since("jobs", 1);
   ASSERT_TRUE(deltas.has_value());
   ASSERT_EQ(deltas->size(), 2U);
-  EXPECT_EQ((*deltas)[0]->number, 2U);
-  EXPECT_EQ((*deltas)[0]->joined.front().spec.id(), "b"_id);
-  EXPECT_EQ((*deltas)[1]->number, 3U);
+  EXPECT_EQ((*deltas)[0].number, 2U);
+  EXPECT_EQ((*deltas)[0].joined.front().spec.id(), "b"_id);
+  EXPECT_EQ((*deltas)[1].number, 3U);
   EXPECT_TRUE(registry_.deltas_since("jobs", 3)->empty());
   EXPECT_EQ(registry_.deltas_since("jobs", 4).error(), WatchError::in_future);
   EXPECT_EQ(registry_.deltas_since("web", 0).error(), WatchError::no_such_group);

@@ -35,10 +35,7 @@ constexpr std::size_t group_name_bytes_max = 128;
 
 /// As low as possible, so that members of the release before can read it.
 std::uint8_t version_for(const History& of_cluster) {
-  for (std::size_t i = 0; i < of_cluster.size(); ++i) {
-    if (of_cluster.at(i).promoted != 0) return 3;
-  }
-  return 2;
+  return of_cluster.has_promotion() ? 3 : 2;
 }
 
 void write_group(Writer& out, const Group& group) {
@@ -55,7 +52,7 @@ void write_group(Writer& out, const Group& group) {
 
 void write_history(Writer& out, const History& history) {
   out.count(history.size());
-  for (std::size_t i = 0; i < history.size(); ++i) write(out, history.at(i));
+  out.bytes(history.encoded());
 }
 
 void write_sessions(Writer& out, const Sessions& sessions) {
@@ -139,7 +136,7 @@ std::string_view to_text(RestoreError error) {
 ByteVector Registry::snapshot() const {
   ByteVector bytes;
   // One allocation, where growing would hold the bytes twice.
-  bytes.reserve(content_bytes_ + history_.bytes() + cluster_history_.bytes() +
+  bytes.reserve(content_bytes_ + history_.encoded().size() + cluster_history_.encoded().size() +
                 sessions_.results() * 2 * result_bytes_min);
   Writer out(bytes);
   out.bytes(as_bytes(magic));
@@ -207,10 +204,10 @@ struct Registry::SnapshotReader {
   void read_history(History& history, std::size_t views_max) {
     const std::size_t count = in.count(views_max, delta_bytes_min);
     for (std::size_t i = 0; i < count && in.is_good(); ++i) {
-      ViewDelta delta = read_delta(in);
+      const ViewDelta delta = read_delta(in);
       in.require(delta.index <= registry.index_);
       in.require((delta.group == cluster_group) == (&history == &registry.cluster_history_));
-      history.append(std::move(delta));
+      if (in.is_good()) history.append(delta);
     }
     in.require(history.size() == count);
   }

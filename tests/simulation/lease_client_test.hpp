@@ -184,10 +184,10 @@ class LeaseClient {
     if (seen == view_) return;
     const auto deltas = copy.deltas_since(leased_group, seen);
     if (!deltas) return stream_.reset();
-    for (const registry::ViewDelta* const delta : *deltas) {
+    for (const registry::ViewDelta& delta : *deltas) {
       if (faults_.stream == lossy && prng_.chance(0.5)) continue;
-      const bool has_left = std::ranges::count(delta->left, id(), &registry::Departure::id) > 0;
-      election_.on_change({delta->number, delta->leader == id(), has_left}, world_.now());
+      const bool has_left = std::ranges::count(delta.left, id(), &registry::Departure::id) > 0;
+      election_.on_change({delta.number, delta.leader == id(), has_left}, world_.now());
     }
   }
 

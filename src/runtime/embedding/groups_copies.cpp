@@ -85,10 +85,10 @@ bool GroupCopy::step(AgreementLoop& loop) {
 bool GroupCopy::catch_up(const registry::Registry& registry) {
   const auto deltas = registry.deltas_since(name, number);
   if (!deltas) return false;
-  for (const registry::ViewDelta* delta : *deltas) {
-    if (delta->promoted != 0) return false;
-    for (const registry::Departure& one : delta->left) undo(one.standing);
-    for (const registry::Member& one : delta->updated) replace(one, registry);
+  for (const registry::ViewDelta& delta : *deltas) {
+    if (delta.promoted != 0) return false;
+    for (const registry::Departure& one : delta.left) undo(one.standing);
+    for (const registry::Member& one : delta.updated) replace(one, registry);
   }
   return true;
 }
@@ -153,13 +153,13 @@ struct ChangesCopy {
 
   bool step(AgreementLoop& loop) {
     const registry::Registry& registry = loop.registry();
-    const auto deltas = registry.deltas_since(name, after);
+    const auto deltas = registry.deltas_since(name, after, copy_slice_max + 1);
     if (!deltas) {
       done(std::unexpected(error_of(deltas.error())));
       return true;
     }
     const std::size_t count = std::min(deltas->size(), copy_slice_max);
-    for (std::size_t i = 0; i < count; ++i) changes.push_back(change_of(*(*deltas)[i], registry));
+    for (std::size_t i = 0; i < count; ++i) changes.push_back(change_of((*deltas)[i], registry));
     if (count < deltas->size()) {
       after = changes.back()->view.number;
       return false;

@@ -61,7 +61,7 @@ void Watchers::resume(Watcher& watcher) {
   const registry::Registry& registry = world_.log(watcher.at->member)->registry();
   const auto deltas = registry.deltas_since(watcher.group, watcher.last);
   if (deltas) {
-    for (const registry::ViewDelta* delta : *deltas) show(watcher, *delta);
+    for (const registry::ViewDelta& delta : *deltas) show(watcher, delta);
   } else if (deltas.error() == registry::WatchError::too_old) {
     show_whole(watcher, registry.find(watcher.group));
   }
