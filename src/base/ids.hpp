@@ -45,14 +45,30 @@ std::optional<LifeId> parse_life_id(std::string_view text);
 /// A stable 64-bit hash, the same on every machine: it travels in digests.
 ///
 /// Source: FNV-1a, finished by the splitmix64 mixer, which FNV's weak high bits need.
-constexpr std::uint64_t hash_bytes(std::string_view bytes, std::uint64_t seed = 0) {
-  std::uint64_t hash = 0xcbf29ce484222325U ^ seed;
-  for (const char byte : bytes) {
-    hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
+class ByteHasher {
+ public:
+  constexpr explicit ByteHasher(std::uint64_t seed = 0) : state_(0xcbf29ce484222325U ^ seed) {}
+
+  constexpr ByteHasher& add(std::string_view bytes) {
+    std::uint64_t hash = state_;
+    for (const char byte : bytes) {
+      hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
+    }
+    state_ = hash;
+    return *this;
   }
-  hash = (hash ^ (hash >> 30U)) * 0xbf58476d1ce4e5b9U;
-  hash = (hash ^ (hash >> 27U)) * 0x94d049bb133111ebU;
-  return hash ^ (hash >> 31U);
+  [[nodiscard]] constexpr std::uint64_t value() const {
+    std::uint64_t hash = (state_ ^ (state_ >> 30U)) * 0xbf58476d1ce4e5b9U;
+    hash = (hash ^ (hash >> 27U)) * 0x94d049bb133111ebU;
+    return hash ^ (hash >> 31U);
+  }
+
+ private:
+  std::uint64_t state_;
+};
+
+constexpr std::uint64_t hash_bytes(std::string_view bytes, std::uint64_t seed = 0) {
+  return ByteHasher(seed).add(bytes).value();
 }
 
 /// Mixes one more word into a hash.

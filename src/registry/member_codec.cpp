@@ -60,6 +60,9 @@ void write(Writer& out, const MemberSpec& spec) {
 }
 void write(Writer& out, const Member& member) {
   out.bytes(member.spec.bytes());
+  write_numbers(out, member);
+}
+void write_numbers(Writer& out, const Member& member) {
   out.word(member.since);
   out.word(member.standing);
   out.word(member.granted);

@@ -23,6 +23,8 @@ inline constexpr std::size_t departure_bytes_min = 36;
 void write(Writer& out, Duration duration);
 void write(Writer& out, const MemberSpec& spec);
 void write(Writer& out, const Member& member);
+/// The fields that follow a member's record.
+void write_numbers(Writer& out, const Member& member);
 void write(Writer& out, const Departure& departure);
 void write(Writer& out, const ViewDelta& delta);
 

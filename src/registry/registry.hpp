@@ -21,6 +21,7 @@
 #include "registry/removed_lives.hpp"
 #include "registry/responsibility.hpp"
 #include "registry/sessions.hpp"
+#include "registry/snapshot_image.hpp"
 #include "registry/types.hpp"
 
 namespace rollcall::registry {
@@ -144,7 +145,11 @@ class Registry {
   [[nodiscard]] History& history() { return history_; }
 
   // --- snapshots ---
-  [[nodiscard]] ByteVector snapshot() const;
+  /// `history_bytes` shortens history() as History::page_before() does.
+  [[nodiscard]] SnapshotImage image(std::size_t history_bytes = SIZE_MAX) const;
+  [[nodiscard]] ByteVector snapshot(std::size_t history_bytes = SIZE_MAX) const {
+    return image(history_bytes).next_piece(SIZE_MAX);
+  }
   /// An error leaves nothing half done: there is no registry.
   [[nodiscard]] static std::expected<Registry, RestoreError> restore(Bytes snapshot,
                                                                      const LifeId& cluster);

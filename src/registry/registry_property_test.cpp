@@ -226,6 +226,22 @@ RC_GTEST_PROP(RegistryPropertyTest, IsTheSameAfterARestoreAtAnyPlace, ()) {
   if (place < commands.size()) RC_ASSERT(restored.snapshot() == whole.snapshot());
 }
 
+RC_GTEST_PROP(RegistryPropertyTest, GivesASnapshotInPiecesWhileItChanges, ()) {
+  Registry registry(property_cluster);
+  std::uint64_t index = 0;
+  for (const Command& command : any_commands()) apply(registry, command, ++index);
+  const ByteVector whole = registry.snapshot();
+  SnapshotImage image = registry.image();
+  RC_ASSERT(image.size() == whole.size());
+  ByteVector joined;
+  while (joined.size() < whole.size()) {
+    apply(registry, *any_command(), ++index);
+    Writer(joined).bytes(image.next_piece(1 + (index * 37 % 900)));
+  }
+  RC_ASSERT(joined == whole);
+  RC_ASSERT(image.next_piece(1).empty());
+}
+
 RC_GTEST_PROP(RegistryPropertyTest, DoesEachRequestAtMostOnce, ()) {
   // A log in which everything is committed twice does what the log without repetitions does.
   std::vector<Command> commands = any_commands();

@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view magic = "rcregist";
 /// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
 constexpr std::uint8_t snapshot_version = 3;
-constexpr std::size_t checksum_bytes = 8;
+constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
 
 constexpr std::size_t group_bytes_min = 40;
@@ -38,7 +38,8 @@ std::uint8_t version_for(const History& of_cluster) {
   return of_cluster.has_promotion() ? 3 : 2;
 }
 
-void write_group(Writer& out, const Group& group) {
+void write_group(SnapshotImage& image, const Group& group) {
+  Writer out = image.writer();
   const Group::Heading heading = group.heading();
   out.text(group.name());
   out.word(group.number());
@@ -47,12 +48,15 @@ void write_group(Writer& out, const Group& group) {
   out.word(heading.term);
   out.word(heading.index);
   out.count(group.size());
-  for (const auto& [standing, member] : group.members()) write(out, member);
+  for (const auto& [standing, member] : group.members()) {
+    image.append(member.spec);
+    write_numbers(out, member);
+  }
 }
 
-void write_history(Writer& out, const History& history) {
-  out.count(history.size());
-  out.bytes(history.encoded());
+void write_history(Writer& out, const HistoryPage& history) {
+  out.count(history.views);
+  out.bytes(history.deltas);
 }
 
 void write_sessions(Writer& out, const Sessions& sessions) {
@@ -133,12 +137,9 @@ std::string_view to_text(RestoreError error) {
   ROLLCALL_CHECK(false);
 }
 
-ByteVector Registry::snapshot() const {
-  ByteVector bytes;
-  // One allocation, where growing would hold the bytes twice.
-  bytes.reserve(content_bytes_ + history_.encoded().size() + cluster_history_.encoded().size() +
-                sessions_.results() * 2 * result_bytes_min);
-  Writer out(bytes);
+SnapshotImage Registry::image(std::size_t history_bytes) const {
+  SnapshotImage image;
+  Writer out = image.writer();
   out.bytes(as_bytes(magic));
   out.word(version_for(cluster_history_));
   out.life_id(cluster_id_);
@@ -146,9 +147,9 @@ ByteVector Registry::snapshot() const {
   out.word(index_);
   out.word(forgotten_number_);
   out.count(groups_.size());
-  for (const auto& [name, group] : groups()) write_group(out, group);
-  write_history(out, cluster_history_);
-  write_history(out, history_);
+  for (const auto& [name, group] : groups()) write_group(image, group);
+  write_history(out, cluster_history_.page_before(index_, SIZE_MAX));
+  write_history(out, history_.page_before(index_, history_bytes));
   write_sessions(out, sessions_);
   write_removed_lives(out, removed_lives_);
   out.count(met_logs_.size());
@@ -157,8 +158,7 @@ ByteVector Registry::snapshot() const {
     out.flag(is_led);
   }
   write_reserved_groups(out, groups());
-  out.word(hash_bytes(as_text(bytes)));
-  return bytes;
+  return image;
 }
 
 /// Fills a new registry; whatever does not fit makes the reader bad.
@@ -203,9 +203,10 @@ struct Registry::SnapshotReader {
 
   void read_history(History& history, std::size_t views_max) {
     const std::size_t count = in.count(views_max, delta_bytes_min);
+    std::uint64_t last = 1;
     for (std::size_t i = 0; i < count && in.is_good(); ++i) {
       const ViewDelta delta = read_delta(in);
-      in.require(delta.index <= registry.index_);
+      in.require(std::exchange(last, delta.index) <= delta.index && delta.index <= registry.index_);
       in.require((delta.group == cluster_group) == (&history == &registry.cluster_history_));
       if (in.is_good()) history.append(delta);
     }

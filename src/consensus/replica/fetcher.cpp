@@ -34,7 +34,7 @@ std::vector<const Peer*> in_order_of(std::string_view member, std::vector<const 
 /// A participant fetches only when it has heard no leader for so long that the others may have gone
 /// on without it.
 Instant Fetcher::needed_from() const {
-  if (!log_.participates()) return context_.now;
+  if (!log_.participates()) return log_.must_await_core() ? never : context_.now;
   const Timing& timing = context_.config.timing;
   if (const auto since = leader_.core_leaderless_since()) {
     return *since + timing.leaderless_fetch_after();

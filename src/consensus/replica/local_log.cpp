@@ -164,6 +164,7 @@ void LocalLog::perform_effects() {
     std::visit([this](auto& one) { perform(one); }, effect);
   }
   raft_effects_.clear();
+  if (std::exchange(must_refuse_snapshot_, false)) input(&raft::Raft::on_snapshot_failed);
 }
 
 void LocalLog::perform(raft::Send& effect) {
@@ -188,7 +189,6 @@ void LocalLog::perform(raft::SendChunk& effect) {
 }
 
 void LocalLog::perform(raft::Apply& effect) {
-  context_.add(effect);
   for (raft::Index at = raft::next(std::max(delivered_, raft::previous(effect.first)));
        at <= effect.last; at = raft::next(at)) {
     const raft::Entry& entry = raft_->entry(at);
@@ -199,8 +199,19 @@ void LocalLog::perform(raft::Apply& effect) {
   mark_delivered(effect.last);
 }
 
+/// Fetches may have taken the registry beyond the core's position. The core then asks again later.
+void LocalLog::perform(raft::TakeSnapshot& effect) {
+  must_refuse_snapshot_ = delivered_ > effect.last.index;
+  snapshots_refused_ = must_refuse_snapshot_ ? snapshots_refused_ + 1 : 0;
+  if (!must_refuse_snapshot_) context_.add(std::move(effect));
+}
+
+bool LocalLog::must_await_core() const {
+  constexpr std::size_t refusals_max = 64;
+  return snapshots_refused_ >= refusals_max && hears_leader() && !raft_->store_failing();
+}
+
 void LocalLog::perform(raft::RestoreSnapshot& effect) {
-  context_.add(effect);
   if (effect.snapshot.last.index <= delivered_) return;
   delivered_ = effect.snapshot.last.index;
   context_.add(GiveUpSnapshot{effect.snapshot});

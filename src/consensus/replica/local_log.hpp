@@ -87,6 +87,9 @@ class LocalLog {
   }
   /// A member whose core has applied all that was delivered, so that it need not fetch.
   [[nodiscard]] bool participates() const { return is_member() && raft_->applied() >= delivered_; }
+  /// Fetches have run ahead of the core for so long that they must pause, or its log would grow
+  /// without a snapshot.
+  [[nodiscard]] bool must_await_core() const;
   [[nodiscard]] bool hears_leader() const {
     return raft_ && raft_->leader() != raft::VoterId::nobody;
   }
@@ -125,6 +128,7 @@ class LocalLog {
   void perform(raft::Send& effect);
   void perform(raft::SendChunk& effect);
   void perform(raft::Apply& effect);
+  void perform(raft::TakeSnapshot& effect);
   void perform(raft::RestoreSnapshot& effect);
   void perform(raft::RoleChanged& effect);
   void perform(raft::MembershipChanged& effect);
@@ -146,13 +150,15 @@ class LocalLog {
   raft::Term last_leader_term_{};
   Instant reminded_at_{};  // by watch_awaited()
   raft::Position last_fetched_;
-  raft::Term previous_term_{};        // of the entry before term_start_
-  raft::Term led_term_{};             // the latest term that this member led
-  raft::Term all_clear_in_{};         // none unless that term's leader gave it in its latest frame
-  Instant all_clear_until_{};         // when that frame is too old
-  raft::Index term_start_{};          // the no-op that began led_term_
-  raft::Index membership_at_{};       // the latest membership entry that was appended
-  std::vector<const Peer*> holders_;  // the few of the context's peers that advertise a log
+  bool must_refuse_snapshot_ = false;
+  std::size_t snapshots_refused_ = 0;  // in a row
+  raft::Term previous_term_{};         // of the entry before term_start_
+  raft::Term led_term_{};              // the latest term that this member led
+  raft::Term all_clear_in_{};          // none unless that term's leader gave it in its latest frame
+  Instant all_clear_until_{};          // when that frame is too old
+  raft::Index term_start_{};           // the no-op that began led_term_
+  raft::Index membership_at_{};        // the latest membership entry that was appended
+  std::vector<const Peer*> holders_;   // the few of the context's peers that advertise a log
   std::map<raft::VoterId, std::string> names_;  // learned from the member list and from frames
 };
 

@@ -280,10 +280,6 @@ void Replica::on_deadline(Instant now, ReplicaEffects& effects) {
 Instant Replica::next_deadline() const {
   return state_->next_deadline();
 }
-const raft::Entry& Replica::entry(raft::Index index) const {
-  ROLLCALL_CHECK(raft() != nullptr);
-  return raft()->entry(index);
-}
 LogStatus Replica::status(Instant now) const {
   return state_->reporter.status(now);
 }

@@ -88,10 +88,7 @@ struct SendFetchedPiece {
 struct GiveUpSnapshot {
   raft::SnapshotMeta snapshot;
 };
-/// The raft core's own, performed as raft/effects.hpp says. Apply, RestoreSnapshot and
-/// TakeSnapshot are about the *copy*: a second registry on voters that is fed by these alone, and
-/// that snapshots are taken of; so commits never wait for a snapshot. SendChunk goes to `to`'s
-/// name by SendFrame's rules as an InstallChunk in a RaftFrame.
+/// Like SendFetchedPiece, for an InstallChunk of the Raft core.
 struct SendRaftChunk {
   std::string to;
   RaftFrame head;  // its message is an InstallChunk without data
@@ -103,9 +100,11 @@ struct Warn {
   std::string message;
 };
 
-using ReplicaEffect = std::variant<SendFrame, KeepLog, raft::Store, raft::StoreChunk, SendRaftChunk,
-                                   raft::Apply, raft::RestoreSnapshot, raft::TakeSnapshot,
-                                   SendFetchedPiece, GiveUpSnapshot, Warn, LogEvent>;
+/// The Raft core's own effects are performed as raft/effects.hpp says. TakeSnapshot means the
+/// registry as it is after the LogEvents before it.
+using ReplicaEffect =
+    std::variant<SendFrame, KeepLog, raft::Store, raft::StoreChunk, SendRaftChunk,
+                 raft::TakeSnapshot, SendFetchedPiece, GiveUpSnapshot, Warn, LogEvent>;
 using ReplicaEffects = std::vector<ReplicaEffect>;
 
 /// Since the start; each only grows.
@@ -122,9 +121,9 @@ struct ReplicaCounters {
 /// a follower without a vote. On the leader, it also decides which members vote.
 ///
 /// Sans-I/O, deterministic, as raft::Raft. The world performs each effect once, in order, before
-/// the next input; for Apply it calls entry().
+/// the next input.
 ///
-/// A replica whose data directory has a snapshot passes it on (RestoreSnapshot, GiveUpSnapshot)
+/// A replica whose data directory has a snapshot passes it on (GiveUpSnapshot)
 /// with its first input, whichever that is; until then next_deadline() is due immediately.
 ///
 /// Order:   on_peers() is first called after the members to join have been asked. LogEvents deliver
@@ -181,8 +180,6 @@ class Replica {
   void on_deadline(Instant now, ReplicaEffects& effects);
   [[nodiscard]] Instant next_deadline() const;
 
-  /// For Apply, until the next input.
-  [[nodiscard]] const raft::Entry& entry(raft::Index index) const;
   [[nodiscard]] LogStatus status(Instant now) const;
   /// What to tell the others of this member's vote (Peer's).
   [[nodiscard]] bool gives_up_vote() const;

@@ -174,6 +174,10 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void on_log(consensus::LogEvent event) override;
   void send(const std::string& to, consensus::Frame frame) override;
   void warn(std::string message) override;
+  [[nodiscard]] const registry::Registry* applied_state() const override {
+    const bool is_whole = !is_stopped_ && !is_between_logs_ && agreement_.stopped_at() == never;
+    return is_whole ? &registry() : nullptr;
+  }
   // PeerLinksHost
   void on_peer_frame(const std::string& from, consensus::Frame frame) override;
   void on_peer_unreachable(const std::string& peer) override;

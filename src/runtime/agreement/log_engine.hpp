@@ -33,6 +33,8 @@ class LogHost {
   virtual void send(const std::string& to, consensus::Frame frame) = 0;
   /// Something that an operator should know, as a sentence; becomes an event and a line of the log.
   virtual void warn(std::string message) = 0;
+  /// The registry after all events so far; null if the host could not apply them.
+  [[nodiscard]] virtual const registry::Registry* applied_state() const { return nullptr; }
 
  protected:
   ~LogHost() = default;

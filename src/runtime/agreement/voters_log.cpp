@@ -170,14 +170,6 @@ void VotersLogImpl::on_result(const VotersLogDisk::Result& result) {
 
 // --- Effects ---------------------------------------------------------------------------------
 
-void VotersLogImpl::perform(raft::Apply& effect) {
-  for (raft::Index at = effect.first; at <= effect.last; at = raft::next(at)) {
-    const raft::Entry& entry = replica_.entry(at);
-    if (entry.kind != raft::EntryKind::command) continue;
-    disk_->apply({raft::number(entry.term), raft::number(entry.index), entry.payload});
-  }
-}
-
 void VotersLogImpl::perform(consensus::SendRaftChunk& effect) {
   const auto* const chunk = std::get_if<raft::InstallChunk>(&effect.head.message);
   if (chunk == nullptr) return;
@@ -230,6 +222,11 @@ void VotersLogImpl::deliver() {
     pending_.pop_front();
     if (const auto* const snapshot = std::get_if<GiveUp>(&next)) {
       give_up(snapshot->snapshot);
+      continue;
+    }
+    if (const auto* const take = std::get_if<raft::TakeSnapshot>(&next)) {
+      const bool is_in_step = !follows_no_more_ && told_ <= raft::number(take->last.index);
+      disk_->take_snapshot(*take, is_in_step ? host_.applied_state() : nullptr);
       continue;
     }
     auto& event = std::get<LogEvent>(next);
@@ -307,7 +304,10 @@ void VotersLogImpl::follow_no_more(const std::string& why) {
       before + "its snapshot could not be read, and " + why +
       ": this agent has stopped following the Raft log. Check its disk, and restart it.";
   warnings_.push_back(read_trouble_);
-  pending_.clear();
+  // The replica waits for the result of a snapshot that it asked for.
+  std::erase_if(pending_, [](const Pending& one) {
+    return !std::holds_alternative<raft::TakeSnapshot>(one);
+  });
   pending_bytes_ = 0;
   tell_later(consensus::Leadership{});
   follows_no_more_ = true;

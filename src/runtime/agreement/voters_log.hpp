@@ -26,8 +26,6 @@ struct VotersLogSetup {
   /// config.raft.self is set here: the data directory's voter id.
   consensus::ReplicaConfig config;
   std::string cluster;  // its name
-  /// Names the cluster in the registry's snapshots, as in AgreementConfig.
-  LifeId cluster_id;
   /// The member's data directory; empty: there is none, and the member votes from memory, as
   /// another voter with each start.
   std::filesystem::path directory;
@@ -42,12 +40,12 @@ struct VotersLogSetup {
   /// leadership.
   std::size_t waiting_bytes_max = std::size_t{64} << 20U;
   std::size_t read_tries_max = 30;
-  /// Where tests hold up the reading of the own snapshot, on the copy's thread, or let it fail.
-  std::function<std::optional<Error>(const raft::Position& snapshot)> before_read = nullptr;
+  /// Tests can replace the result of reading the member's own snapshot, on the disk's thread.
+  using BeforeRead = std::function<std::optional<std::expected<ByteVector, Error>>()>;
+  BeforeRead before_read = nullptr;
 };
 
-/// The log that the cluster's own members keep: consensus::Replica, its disk, and the copy of the
-/// registry from which snapshots are taken.
+/// The log that the cluster's own members keep: consensus::Replica and its disk.
 ///
 /// Order:   after a pause, input that has arrived in the meantime is processed before timers that
 ///          were due.
@@ -55,8 +53,7 @@ struct VotersLogSetup {
 ///          cannot be written, it is left as it is: the member continues without a vote, logs a
 ///          warning, and says so in status(). Turning into a new voter is a decision for the
 ///          operator, not for a program. A full disk is tried again each second.
-/// Threads: the io_context's; besides, `rollcall-raft` waits for the disk and `rollcall-copy`
-///          keeps the copy. open() waits for the disk.
+/// Threads: the io_context's; besides, `rollcall-raft` waits for the disk, as open() does.
 class VotersLog : public LogEngine {
  public:
   static std::expected<std::unique_ptr<VotersLog>, Error> open(boost::asio::io_context& io,
@@ -68,7 +65,7 @@ class VotersLog : public LogEngine {
     bool is_under_way = false;
     std::uint64_t taken = 0;
     std::uint64_t bytes = 0;  // of the last one
-    Duration serialising{};   // of the last one, on the copy's thread
+    Duration serialising{};   // of the last one, on the agreement's thread
     Duration saving{};        // of the last one, from the first piece to the last
   };
   [[nodiscard]] virtual SnapshotFigures snapshots() const = 0;

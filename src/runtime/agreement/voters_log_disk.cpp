@@ -3,7 +3,6 @@
 #include "runtime/agreement/voters_log_disk.hpp"
 
 #include <algorithm>
-#include <future>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -17,35 +16,9 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// Two of the writer's own, one of the copy, and one for each piece that is read.
+/// Two of the writer's own, one for its own snapshot, and one for each piece that is read.
 constexpr std::size_t disk_jobs_max = VotersLogDisk::pieces_read_max + 16;
 constexpr Duration look_interval = std::chrono::seconds(2);
-
-/// For the copy's thread, which may wait.
-RegistryCopy::Read reader_of(const std::shared_ptr<RaftWriter>& writer,
-                             const VotersLogSetup& setup) {
-  return [writer, before_read = setup.before_read](
-             raft::Position last, std::uint64_t offset,
-             std::uint64_t size) -> std::expected<ByteVector, Error> {
-    if (before_read) {
-      if (auto error = before_read(last)) return std::unexpected(std::move(*error));
-    }
-    const Error closed{ErrorCode::closed, "the data directory was closed", ""};
-    // Broken, and so found out, when the job goes without having run.
-    auto promise = std::make_shared<std::promise<std::expected<ByteVector, Error>>>();
-    auto answer = promise->get_future();
-    if (!writer->use([promise = std::move(promise), last, offset, size](RaftStore& store) {
-          promise->set_value(store.read_snapshot(last, offset, size));
-        })) {
-      return std::unexpected(closed);
-    }
-    try {
-      return answer.get();
-    } catch (const std::future_error&) {
-      return std::unexpected(closed);
-    }
-  };
-}
 
 }  // namespace
 
@@ -66,6 +39,7 @@ VotersLogDisk::VotersLogDisk(asio::io_context& io, RaftStore store, const Voters
       file_(setup.directory.empty() ? std::filesystem::path()
                                     : setup.directory / RaftStore::file_name),
       look_timer_(io),
+      before_read_(setup.before_read),
       disk_(std::make_unique<Worker>("rollcall-raft", disk_jobs_max, Worker::AtEnd::finish,
                                      rethrow_on(io))) {
   writer_ = std::make_shared<RaftWriter>(
@@ -73,8 +47,6 @@ VotersLogDisk::VotersLogDisk(asio::io_context& io, RaftStore store, const Voters
       on_io([this](std::uint64_t upto, const std::optional<Error>& error) {
         on_written(upto, error);
       }));
-  copy_ =
-      std::make_unique<RegistryCopy>(setup.cluster_id, reader_of(writer_, setup), rethrow_on(io));
 }
 
 VotersLogDisk::~VotersLogDisk() {
@@ -84,7 +56,6 @@ VotersLogDisk::~VotersLogDisk() {
 void VotersLogDisk::close(std::function<void()> done) {
   *alive_ = false;
   look_timer_.cancel();
-  copy_->stop();
   writer_->close(std::move(done));
 }
 
@@ -137,10 +108,9 @@ void VotersLogDisk::settle(const Purpose& purpose, bool is_done) {
     tell(Stored{stored->id, is_done});
   } else if (const auto* const chunk = std::get_if<ChunkStored>(&purpose)) {
     tell(ChunkStored{chunk->id, is_done});
-  } else if (const auto* const piece = std::get_if<PieceSaved>(&purpose)) {
-    if (!saving_ || piece->snapshot != snapshot_number_) return;
+  } else if (std::holds_alternative<PieceSaved>(purpose)) {
     if (is_done) return save_next_piece();
-    fail_snapshot("");  // note_trouble() has said it
+    fail_snapshot();  // note_trouble() has said it
   } else if (const auto* const kept = std::get_if<KeptLog>(&purpose)) {
     is_keeping_ = false;
     if (is_done && kept->log == log_to_keep_->log) log_to_keep_.reset();
@@ -204,8 +174,28 @@ std::optional<VotersLogDisk::Result> VotersLogDisk::next_result() {
 
 // --- Reading ---------------------------------------------------------------------------------
 
-void VotersLogDisk::read(const raft::SnapshotMeta& snapshot, RegistryCopy::OnRead done) {
-  copy_->read(snapshot, on_io(std::move(done)));
+void VotersLogDisk::read(const raft::SnapshotMeta& snapshot, const OnRead& done) {
+  const auto data = std::make_shared<ByteVector>();
+  data->reserve(snapshot.size);
+  read_on(snapshot, data, done);
+}
+
+/// One piece at a time, so that commits come between.
+void VotersLogDisk::read_on(const raft::SnapshotMeta& snapshot,
+                            const std::shared_ptr<ByteVector>& data, const OnRead& done) {
+  constexpr std::uint64_t read_bytes = std::uint64_t{256} << 10U;
+  using Piece = std::expected<ByteVector, Error>;
+  const auto told = on_io([this, snapshot, data, done](Piece piece) {
+    if (!piece || piece->empty()) return done(std::move(piece));
+    data->insert(data->end(), piece->begin(), piece->end());
+    data->size() < snapshot.size ? read_on(snapshot, data, done) : done(std::move(*data));
+  });
+  const bool is_posted = writer_->use(
+      [told, before = before_read_, last = snapshot.last, offset = data->size()](RaftStore& store) {
+        const std::optional<Piece> replaced = before ? before() : std::nullopt;
+        told(replaced ? *replaced : store.read_snapshot(last, offset, read_bytes));
+      });
+  if (!is_posted) told(Piece(std::unexpect, Error{ErrorCode::overloaded, "the disk is busy"}));
 }
 
 void VotersLogDisk::read_piece(raft::Position last, std::uint64_t offset, std::uint64_t size,
@@ -223,82 +213,40 @@ void VotersLogDisk::read_piece(raft::Position last, std::uint64_t offset, std::u
   if (is_posted) ++pieces_being_read_;
 }
 
-// --- The copy, and its snapshots -------------------------------------------------------------
+// --- Snapshots -------------------------------------------------------------------------------
 
-/// The copy is needed only for the next snapshot, so its thread is woken seldom.
-void VotersLogDisk::apply(RegistryCopy::Command command) {
-  constexpr std::size_t batch_bytes = std::size_t{128} << 10U;
-  unapplied_bytes_ += sizeof command + command.bytes.size();
-  unapplied_.push_back(std::move(command));
-  if (unapplied_bytes_ >= batch_bytes) flush();
-}
-
-void VotersLogDisk::flush() {
-  unapplied_bytes_ = 0;
-  if (!unapplied_.empty()) copy_->apply(std::exchange(unapplied_, {}));
-}
-
-void VotersLogDisk::restore_copy(const raft::SnapshotMeta& snapshot) {
-  unapplied_.clear();
-  forget_snapshot();
-  copy_->restore(snapshot);
-}
-
-void VotersLogDisk::take_snapshot(const raft::TakeSnapshot& take) {
-  flush();
-  forget_snapshot();
-  figures_.is_under_way = true;
-  const raft::SnapshotMeta meta{.last = take.last, .membership = take.membership, .size = 0};
-  copy_->take(on_io([this, number = snapshot_number_,
-                     meta](std::expected<RegistryCopy::Taken, std::string> taken) {
-    on_taken(number, meta, std::move(taken));
-  }));
-}
-
-/// One that is under way is wanted no more.
-void VotersLogDisk::forget_snapshot() {
-  ++snapshot_number_;
-  figures_.is_under_way = false;
-  saving_.reset();
-  std::erase_if(results_,
-                [](const Result& result) { return std::holds_alternative<SnapshotSaved>(result); });
-}
-
-void VotersLogDisk::on_taken(std::uint64_t number, raft::SnapshotMeta meta,
-                             std::expected<RegistryCopy::Taken, std::string> taken) {
-  if (number != snapshot_number_) return;
-  if (!taken) return fail_snapshot(taken.error());
-  meta.size = taken->data.size();
-  figures_.serialising = taken->serialising;
-  saving_ = Saving{.meta = std::move(meta),
-                   .data = std::move(taken->data),
-                   .offset = 0,
+void VotersLogDisk::take_snapshot(const raft::TakeSnapshot& take, const registry::Registry* state) {
+  ROLLCALL_CHECK(!saving_);
+  if (state == nullptr) return fail_snapshot();
+  const Instant begun = current_instant();
+  saving_ = Saving{.meta = {.last = take.last, .membership = take.membership},
+                   .image = state->image(),
                    .begun = current_instant()};
+  saving_->meta.size = saving_->image.size();
+  figures_.is_under_way = true;
+  figures_.serialising = saving_->begun - begun;
   save_next_piece();
 }
 
 /// One at a time, so that what else is to be written comes between.
 void VotersLogDisk::save_next_piece() {
-  const Bytes rest = Bytes(saving_->data).subspan(static_cast<std::size_t>(saving_->offset));
-  if (rest.empty()) {
+  if (saving_->offset == saving_->meta.size) {
     figures_.saving = current_instant() - saving_->begun;
     figures_.bytes = saving_->meta.size;
     ++figures_.taken;
     figures_.is_under_way = false;
     return tell(SnapshotSaved{std::exchange(saving_, std::nullopt)->meta.size});
   }
-  const Bytes piece = rest.first(std::min(rest.size(), piece_bytes));
   SaveSnapshotPiece write{.snapshot = saving_->meta,
                           .offset = saving_->offset,
-                          .data = ByteVector(piece.begin(), piece.end())};
-  saving_->offset += piece.size();
-  submit(std::move(write), PieceSaved{snapshot_number_});
+                          .data = saving_->image.next_piece(piece_bytes)};
+  saving_->offset += write.data.size();
+  submit(std::move(write), PieceSaved{});
 }
 
-void VotersLogDisk::fail_snapshot(const std::string& why) {
+void VotersLogDisk::fail_snapshot() {
   figures_.is_under_way = false;
   saving_.reset();
-  if (!why.empty()) told_.warn("no snapshot of the registry can be taken: " + why);
   tell(SnapshotSaved{0});
 }
 

@@ -18,20 +18,20 @@
 
 #include "base/time.hpp"
 #include "consensus/replica/replica.hpp"
-#include "runtime/agreement/registry_copy.hpp"
+#include "registry/registry.hpp"
 #include "runtime/agreement/voters_log.hpp"
 #include "runtime/storage/raft_writer.hpp"
 
 namespace rollcall::runtime {
 
-/// What a voter has besides the replica: its disk, on a thread of its own, and the copy of the
-/// registry. Confirms, on the io_context's thread, what was asked for.
+/// What a voter has besides the replica: its disk, on a thread of its own.
+/// Confirms, on the io_context's thread, what was asked for.
 ///
 /// Order:   results come in the order of what was asked for.
 /// Threads: the io_context's.
 class VotersLogDisk {
  public:
-  /// A piece of an own snapshot is so large at most: a commit takes 1 ms more for it on a disk that
+  /// A piece of an own snapshot is about this large: a commit takes 1 ms more for it on a disk that
   /// writes 64 MB in a second.
   static constexpr std::size_t piece_bytes = std::size_t{64} << 10U;
   /// So many pieces of snapshots for others are read at once; beyond it they have to ask again.
@@ -68,14 +68,14 @@ class VotersLogDisk {
   void watch_file();
   void store(raft::Store store);
   void store(raft::StoreChunk chunk);
-  void apply(RegistryCopy::Command command);
   /// Nothing: there is none for now.
   [[nodiscard]] std::optional<Result> next_result();
 
-  void restore_copy(const raft::SnapshotMeta& snapshot);
-  void take_snapshot(const raft::TakeSnapshot& take);
+  /// Fails without a registry.
+  void take_snapshot(const raft::TakeSnapshot& take, const registry::Registry* state);
+  using OnRead = std::function<void(std::expected<ByteVector, Error>)>;
   /// The whole snapshot, for the registry itself. Empty if it is not the replica's any more.
-  void read(const raft::SnapshotMeta& snapshot, RegistryCopy::OnRead done);
+  void read(const raft::SnapshotMeta& snapshot, const OnRead& done);
   /// A piece of it; not called when it cannot be read.
   void read_piece(raft::Position last, std::uint64_t offset, std::uint64_t size,
                   std::function<void(ByteVector)> done);
@@ -91,9 +91,7 @@ class VotersLogDisk {
   struct KeptLog {
     consensus::LogId log;
   };
-  struct PieceSaved {
-    std::uint64_t snapshot = 0;  // which of them
-  };
+  struct PieceSaved {};
   using Purpose = std::variant<KeptLog, Stored, ChunkStored, PieceSaved>;
   struct UnderWay {
     std::uint64_t number = 0;
@@ -101,7 +99,7 @@ class VotersLogDisk {
   };
   struct Saving {
     raft::SnapshotMeta meta;
-    ByteVector data;
+    registry::SnapshotImage image;
     std::uint64_t offset = 0;
     Instant begun{};
   };
@@ -113,12 +111,10 @@ class VotersLogDisk {
   void on_written(std::uint64_t upto, const std::optional<Error>& error);
   void settle(const Purpose& purpose, bool is_done);
   void note_trouble(const std::optional<Error>& error);
-  void on_taken(std::uint64_t number, raft::SnapshotMeta meta,
-                std::expected<RegistryCopy::Taken, std::string> taken);
+  void read_on(const raft::SnapshotMeta& snapshot, const std::shared_ptr<ByteVector>& data,
+               const OnRead& done);
   void save_next_piece();
-  void flush();
-  void forget_snapshot();
-  void fail_snapshot(const std::string& why);
+  void fail_snapshot();
   void tell(Result result);
   void look_later();
   void on_looked(bool is_there);
@@ -141,15 +137,12 @@ class VotersLogDisk {
   std::size_t pieces_being_read_ = 0;
   bool is_watching_ = false;
 
-  std::vector<RegistryCopy::Command> unapplied_;
-  std::size_t unapplied_bytes_ = 0;
-  std::uint64_t snapshot_number_ = 0;  // of the last one asked for, or overtaken by another
+  VotersLogSetup::BeforeRead before_read_;
   std::optional<Saving> saving_;
   VotersLog::SnapshotFigures figures_;
   /// Callbacks that were queued before the end find it gone.
   std::shared_ptr<std::atomic<bool>> alive_ = std::make_shared<std::atomic<bool>>(true);
-  std::unique_ptr<Worker> disk_;  // goes after the copy, which waits for it
-  std::unique_ptr<RegistryCopy> copy_;
+  std::unique_ptr<Worker> disk_;
 };
 
 }  // namespace rollcall::runtime

@@ -61,8 +61,8 @@ class VotersLogImpl final : public VotersLog {
   struct GiveUp {
     raft::SnapshotMeta snapshot;
   };
-  /// For the host: events, sentences, and the place where a snapshot comes that is to be read yet.
-  using Pending = std::variant<consensus::LogEvent, GiveUp>;
+  /// For the host: events, and the places at which a snapshot is read or taken.
+  using Pending = std::variant<consensus::LogEvent, GiveUp, raft::TakeSnapshot>;
 
   template <class Input>
   void drive(Input input);
@@ -89,9 +89,7 @@ class VotersLogImpl final : public VotersLog {
   void perform(raft::Store& effect) { disk_->store(std::move(effect)); }
   void perform(raft::StoreChunk& effect) { disk_->store(std::move(effect)); }
   void perform(consensus::SendRaftChunk& effect);
-  void perform(raft::Apply& effect);
-  void perform(raft::RestoreSnapshot& effect) { disk_->restore_copy(effect.snapshot); }
-  void perform(raft::TakeSnapshot& effect) { disk_->take_snapshot(effect); }
+  void perform(raft::TakeSnapshot& effect) { pending_.emplace_back(std::move(effect)); }
   void perform(consensus::SendFetchedPiece& effect);
   void perform(consensus::GiveUpSnapshot& effect) {
     if (!follows_no_more_) pending_.emplace_back(GiveUp{effect.snapshot});

@@ -1,7 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-#include <condition_variable>
-#include <mutex>
+
+#include <atomic>
 
 #include "base/sample_names_test.hpp"
 #include "runtime/agreement/voters_log_cluster_test.hpp"
@@ -13,26 +13,6 @@ namespace {
 
 class VotersLogReadingTest : public VotersLogTest {};
 
-/// Holds up whoever passes until it is opened.
-class ReadingGate {
- public:
-  std::optional<Error> pass() {
-    std::unique_lock lock(mutex_);
-    opened_.wait(lock, [this] { return is_open_; });
-    return std::nullopt;
-  }
-  void open() {
-    const std::lock_guard lock(mutex_);
-    is_open_ = true;
-    opened_.notify_all();
-  }
-
- private:
-  std::mutex mutex_;
-  std::condition_variable opened_;
-  bool is_open_ = false;
-};
-
 TEST_F(VotersLogReadingTest, GoesOnFromTheSnapshotThatTookThePlaceOfTheOneItRead) {
   add_three(200);
   ASSERT_TRUE(until_three_vote());
@@ -42,14 +22,16 @@ TEST_F(VotersLogReadingTest, GoesOnFromTheSnapshotThatTookThePlaceOfTheOneItRead
   LogParty* leading = nullptr;
   ASSERT_TRUE(until([&] { return (leading = leader()) != nullptr; }));
   ASSERT_TRUE(until_log_is_cut(*leading, 5000));
-  ReadingGate gate;
-  setups_.at("c"_host).before_read = [&gate](const raft::Position&) { return gate.pass(); };
+  const auto is_readable = std::make_shared<std::atomic<bool>>(false);
+  setups_.at("c"_host).before_read = [is_readable] {
+    return *is_readable ? std::nullopt : std::optional(ByteVector());  // as if it was replaced
+  };
 
   LogParty& behind = restart("c"_host);
   EXPECT_TRUE(until(
       [&] { return behind.engine().status().applied == leading->engine().status().applied; }));
   EXPECT_EQ(behind.restored, 0U) << "the leader's snapshot was installed, its own not yet read";
-  gate.open();
+  *is_readable = true;
 
   ASSERT_TRUE(until_joined(*leading, "last"));
   EXPECT_GE(behind.restored, 1U);
@@ -65,8 +47,8 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreWhenTooMuchWaitsForASnapshotThatItCann
   ASSERT_TRUE(until_log_is_cut(at("a"_host)));
   kill("a"_host);
   setups_.at("a"_host).waiting_bytes_max = std::size_t{32} << 10U;
-  setups_.at("a"_host).before_read = [](const raft::Position&) {
-    return Error{ErrorCode::storage, "the disk says no", ""};
+  setups_.at("a"_host).before_read = [] {
+    return std::unexpected(Error{ErrorCode::storage, "the disk says no", ""});
   };
 
   LogParty& back = restart("a"_host);
@@ -116,8 +98,8 @@ TEST_F(VotersLogReadingTest, FollowsNoMoreAfterItHasTriedToReadItsSnapshotTooOft
   ASSERT_TRUE(until_log_is_cut(at("a"_host)));
   kill("a"_host);
   setups_.at("a"_host).read_tries_max = 2;
-  setups_.at("a"_host).before_read = [](const raft::Position&) {
-    return Error{ErrorCode::storage, "the disk says no", ""};
+  setups_.at("a"_host).before_read = [] {
+    return std::unexpected(Error{ErrorCode::storage, "the disk says no", ""});
   };
 
   LogParty& back = restart("a"_host);

@@ -50,7 +50,7 @@ class LogParty final : private LogHost, private PeerLinksHost, private StreamHos
     std::uint64_t seed = 1;
     std::size_t waiting_bytes_max = VotersLogSetup{}.waiting_bytes_max;
     std::size_t read_tries_max = VotersLogSetup{}.read_tries_max;
-    std::function<std::optional<Error>(const raft::Position&)> before_read = nullptr;
+    VotersLogSetup::BeforeRead before_read = nullptr;
   };
 
   static std::expected<std::unique_ptr<LogParty>, Error> open(boost::asio::io_context& io,
@@ -60,7 +60,6 @@ class LogParty final : private LogHost, private PeerLinksHost, private StreamHos
     std::unique_ptr<LogParty> party(new LogParty(io, setup, std::move(*sockets)));
     VotersLogSetup log;
     log.cluster = "test";
-    log.cluster_id = rig_cluster;
     log.directory = setup.directory;
     log.waiting_bytes_max = setup.waiting_bytes_max;
     log.read_tries_max = setup.read_tries_max;
@@ -167,6 +166,7 @@ class LogParty final : private LogHost, private PeerLinksHost, private StreamHos
   void send(const std::string& to, consensus::Frame frame) override { links_.send(to, frame); }
   void warn(std::string message) override { warnings.push_back(std::move(message)); }
 
+  [[nodiscard]] const registry::Registry* applied_state() const override { return &registry_; }
   void on_peer_frame(const std::string& from, consensus::Frame frame) override {
     engine_->on_frame(from, std::move(frame));
   }

@@ -40,7 +40,6 @@ VotersLogSetup voters_setup(const Options& options, const consensus::LogId& kept
   setup.config.voters_wanted = agreement.voters;
   setup.config.timing.voter_replace_after = agreement.voter_replace_after;
   setup.cluster = options.cluster;
-  setup.cluster_id = agreed_cluster_id(options.cluster);
   setup.directory = options.data_dir;
   setup.kept_log = kept_log;
   setup.ended = ended;

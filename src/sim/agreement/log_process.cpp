@@ -25,8 +25,7 @@ LogProcess::LogProcess(Surroundings around, const Setup& setup, consensus::Repli
       setup_(setup),
       clock_(around_.world.clock(around_.host)),
       replica_(std::move(replica)),
-      agreement_(setup.agreement, local()),
-      copy_(setup.agreement.cluster) {}
+      agreement_(setup.agreement, local()) {}
 
 void LogProcess::start() {
   settle();
@@ -75,8 +74,13 @@ void LogProcess::settle() {
 /// Each event's effects are performed before the next event is given.
 void LogProcess::give_events() {
   while (!events_.empty()) {
-    consensus::LogEvent event = std::move(events_.front());
+    auto next = std::move(events_.front());
     events_.pop_front();
+    if (const auto* const take = std::get_if<raft::TakeSnapshot>(&next)) {
+      save_snapshot(*take);
+      continue;
+    }
+    auto& event = std::get<consensus::LogEvent>(next);
     if (const auto* const one = std::get_if<consensus::Committed>(&event)) {
       around_.observers.tell(&Observer::on_committed, around_.run, *one);
     } else if (const auto* const restored = std::get_if<consensus::Restored>(&event)) {

@@ -133,13 +133,11 @@ class LogProcess {
   void perform(raft::Store& store) { put(std::move(store)); }
   void perform(raft::StoreChunk& chunk) { put(std::move(chunk)); }
   void perform(consensus::SendRaftChunk& one);
-  void perform(raft::Apply& apply);
-  void perform(raft::RestoreSnapshot& restore);
-  void perform(raft::TakeSnapshot& take);
+  void perform(raft::TakeSnapshot& take) { events_.emplace_back(std::move(take)); }
   void perform(consensus::SendFetchedPiece& one);
   void perform(consensus::GiveUpSnapshot& give_up);
   void perform(consensus::Warn& warn) { warnings_.push_back(std::move(warn.message)); }
-  void perform(consensus::LogEvent& event) { events_.push_back(std::move(event)); }
+  void perform(consensus::LogEvent& event) { events_.emplace_back(std::move(event)); }
   void perform(consensus::ProposeToLog& propose);
   void perform(consensus::ReadFromLog& read);
   void perform(consensus::SendToMember& one) { send(one.to, one.frame); }
@@ -153,6 +151,7 @@ class LogProcess {
   void perform(consensus::EndCheck& end);
   void perform(consensus::BeginNewLife& begin) const;
   void send(const std::string& to, const consensus::Frame& frame) const;
+  void save_snapshot(const raft::TakeSnapshot& take);
   void put(DiskWrite write);
   void serve_disk();
   void on_written(const VirtualDisk::Ended& ended);
@@ -166,10 +165,8 @@ class LogProcess {
   member::StatusPacer pacer_;
   consensus::LogStatus published_;
   Instant published_at_{};
-  /// The registry that snapshots are taken of.
-  registry::Registry copy_;
   /// What the log has delivered and the agreement was not given yet.
-  std::deque<consensus::LogEvent> events_;
+  std::deque<std::variant<consensus::LogEvent, raft::TakeSnapshot>> events_;
   consensus::Peers peers_;
   member::Detour detour_{setup_.replica.self};
   std::optional<member::Advertisement> advertised_;

@@ -78,32 +78,10 @@ void LogProcess::on_written(const VirtualDisk::Ended& ended) {
   });
 }
 
-void LogProcess::perform(raft::Apply& apply) {
-  for (raft::Index at = apply.first; at <= apply.last; at = raft::next(at)) {
-    const raft::Entry& entry = replica_.entry(at);
-    if (entry.kind != raft::EntryKind::command) continue;
-    const auto applied = copy_.apply({.term = raft::number(entry.term),
-                                      .index = raft::number(entry.index),
-                                      .command = entry.payload});
-    if (!applied) broken("the log has a command of a later version");
-  }
-}
-
-void LogProcess::perform(raft::RestoreSnapshot& restore) {
-  const VirtualDisk& disk = around_.disk;
-  const bool is_there = disk.snapshot() && disk.snapshot()->last == restore.snapshot.last;
-  auto restored = is_there ? registry::Registry::restore(disk.data(), setup_.agreement.cluster)
-                           : std::unexpected(registry::RestoreError::foreign);
-  if (!restored) {
-    return broken("its snapshot cannot be restored: " +
-                  std::string(registry::to_text(restored.error())));
-  }
-  copy_ = std::move(*restored);
-}
-
-void LogProcess::perform(raft::TakeSnapshot& take) {
+void LogProcess::save_snapshot(const raft::TakeSnapshot& take) {
+  if (registry().index() > raft::number(take.last.index)) broken("takes a snapshot too late");
   SaveSnapshot save;
-  save.data = copy_.snapshot();
+  save.data = registry().snapshot();
   save.snapshot = {.last = take.last, .membership = take.membership, .size = save.data.size()};
   put(std::move(save));
 }
