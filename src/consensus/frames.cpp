@@ -109,7 +109,7 @@ Frame read_propose(Reader& in) {
   ProposeFrame frame;
   frame.log = in.life_id();
   frame.token = ProposalToken{in.word<std::uint64_t>()};
-  frame.command = in.payload();
+  frame.command = in.shared_payload();
   return frame;
 }
 
@@ -193,7 +193,7 @@ FetchedEntries read_entries(Reader& in) {
     fetched.entries.push_back({.index = at.index,
                                .term = at.term,
                                .kind = raft::EntryKind::command,
-                               .payload = in.payload()});
+                               .payload = in.shared_payload()});
   }
   return fetched;
 }

@@ -59,7 +59,7 @@ struct BeginReply {
 struct ProposeFrame {
   LogId log;
   ProposalToken token{};
-  ByteVector command;
+  SharedBytes command;
   bool operator==(const ProposeFrame&) const = default;
 };
 struct ProposeRefused {

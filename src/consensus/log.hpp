@@ -8,8 +8,8 @@
 #include <variant>
 #include <vector>
 
-#include "base/bytes.hpp"
 #include "base/ids.hpp"
+#include "base/shared_bytes.hpp"
 #include "base/time.hpp"
 #include "consensus/reason.hpp"
 #include "consensus/timing.hpp"
@@ -26,11 +26,19 @@ using LogId = LifeId;
 enum class ProposalToken : std::uint64_t {};
 enum class ReadToken : std::uint64_t {};
 
+struct Proposal {
+  ProposalToken token{};
+  SharedBytes command;
+  /// Not zero: this member decided it as the leader of that term. It is dropped without a word
+  /// unless the member still leads that term, because another leader may know better.
+  std::uint64_t term = 0;
+};
+
 /// The next committed command. Index grows; what lies between two is the log's own.
 struct Committed {
   std::uint64_t term = 0;
   std::uint64_t index = 0;
-  ByteVector command;
+  SharedBytes command;
 };
 
 /// This member was too far behind for single commands: its state is to be replaced by this

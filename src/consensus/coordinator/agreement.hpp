@@ -61,13 +61,7 @@ std::string_view to_text(RequestFailure failure);
 // --- effects -------------------------------------------------------------------------------------
 
 /// To the log below.
-struct ProposeToLog {
-  ProposalToken token{};
-  ByteVector command;
-  /// Not zero: what this member decided as the leader of that term (an eviction, a change of the
-  /// cluster), which must not reach the log under another leader: for Replica::propose_as_leader().
-  std::uint64_t term = 0;
-};
+using ProposeToLog = Proposal;
 struct ReadFromLog {
   ReadToken token{};
 };

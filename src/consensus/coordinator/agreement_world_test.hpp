@@ -297,7 +297,7 @@ class AgreementWorld {
       });
     }
   }
-  void append(const ByteVector& command) {
+  void append(const SharedBytes& command) {
     const std::uint64_t index = log.empty() ? 1 : log.back().index + 1 + prng_.below(2);
     log.push_back({.term = term, .index = index, .command = command});
     if (on_append) on_append(command);

@@ -14,7 +14,7 @@ constexpr std::uint32_t silences_counted = 2;
 
 }  // namespace
 
-Proposals::Id Proposals::add(ByteVector command, const Moment& moment) {
+Proposals::Id Proposals::add(SharedBytes command, const Moment& moment) {
   const Id id{++last_id_};
   Item& item = items_.emplace(id, Item{}).first->second;
   item.command = std::move(command);

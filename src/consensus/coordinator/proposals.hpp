@@ -32,7 +32,7 @@ class Proposals {
         silence_(config.propose_again),
         last_attempt_(first_number(config)) {}
 
-  Id add(ByteVector command, const Moment& moment);
+  Id add(SharedBytes command, const Moment& moment);
   void remove(Id id);
   void clear();
 
@@ -57,7 +57,7 @@ class Proposals {
   /// Zero: there is none.
   using Attempt = std::uint64_t;
   struct Item {
-    ByteVector command;
+    SharedBytes command;
     Instant added{};
     Attempt attempt = 0;  // that is without an answer
     std::uint32_t silences = 0;

@@ -88,7 +88,7 @@ Message read_append(Reader& in) {
     entry.index = advanced(message.previous.index, i);
     entry.term = in.term();
     entry.kind = in.choice(EntryKind::no_op, EntryKind::membership);
-    entry.payload = in.payload();
+    entry.payload = in.shared_payload();
     message.entries.push_back(std::move(entry));
   }
   return message;

@@ -57,11 +57,23 @@ class Reader : public ByteReader<std::endian::little> {
     require(value != 0);
     return VoterId{value};
   }
-  ByteVector payload() {
+  Bytes payload_view() {
     const std::size_t size = word<std::uint32_t>();
     if (size > Config::payload_bytes_max) fail(DecodeError::too_large);
-    const Bytes taken = bytes(size);
+    return bytes(size);
+  }
+  ByteVector payload() {
+    const Bytes taken = payload_view();
     return {taken.begin(), taken.end()};
+  }
+
+  /// All payloads that are read in this way share one copy of the message's rest.
+  SharedBytes shared_payload() {
+    const Bytes taken = payload_view();
+    if (taken.empty()) return {};
+    const std::size_t to_end = taken.size() + left();
+    if (shared_.empty()) shared_ = SharedBytes(Bytes(taken.data(), to_end));
+    return shared_.part(Bytes(shared_).last(to_end).first(taken.size()));
   }
 
   /// Likewise refuse(), for a reason of its own.
@@ -75,6 +87,7 @@ class Reader : public ByteReader<std::endian::little> {
   }
 
  private:
+  SharedBytes shared_;
   DecodeError error_ = DecodeError::bad_value;
 };
 

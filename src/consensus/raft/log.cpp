@@ -61,6 +61,7 @@ std::vector<Entry> Log::copy(Index from, Index last, std::size_t entries_max,
   std::vector<Entry> copied;
   std::size_t bytes = 0;
   const Index end = std::min(last, this->last().index);
+  copied.reserve(std::min<std::size_t>(distance(previous(from), end), entries_max));
   for (Index index = from; index <= end && copied.size() < entries_max; index = next(index)) {
     const Entry& entry = at(index);
     bytes += size_of(entry);

@@ -123,12 +123,20 @@ Instant Raft::next_deadline() const {
   return state_->next_deadline();
 }
 
-std::expected<Position, ProposeError> Raft::propose(ByteVector command, Instant now,
+std::expected<Position, ProposeError> Raft::propose(SharedBytes command, Instant now,
                                                     Effects& effects) {
-  state_->begin(now, effects);
-  const auto result = state_->propose(std::move(command));
-  state_->settle();
+  const auto result = stage(std::move(command));
+  flush(now, effects);
   return result;
+}
+
+std::expected<Position, ProposeError> Raft::stage(SharedBytes command) {
+  return state_->propose(std::move(command));
+}
+
+void Raft::flush(Instant now, Effects& effects) {
+  state_->begin(now, effects);
+  state_->settle();
 }
 
 std::expected<Position, ChangeError> Raft::change(const MembershipChange& change, Instant now,

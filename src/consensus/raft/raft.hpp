@@ -153,8 +153,11 @@ class Raft {
 
   /// Appends a command. It is committed when Apply hands over this very position; it is lost when
   /// another term's entry is applied at that index; until then its outcome is open.
-  [[nodiscard]] std::expected<Position, ProposeError> propose(ByteVector command, Instant now,
+  [[nodiscard]] std::expected<Position, ProposeError> propose(SharedBytes command, Instant now,
                                                               Effects& effects);
+  /// Like propose(), but the command waits for flush(), so that many share one write and message.
+  [[nodiscard]] std::expected<Position, ProposeError> stage(SharedBytes command);
+  void flush(Instant now, Effects& effects);
   [[nodiscard]] std::expected<Position, ChangeError> change(const MembershipChange& change,
                                                             Instant now, Effects& effects);
   /// Asks for a linearizable read: ReadReady or ReadFailed follows, exactly once.

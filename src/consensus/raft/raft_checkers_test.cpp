@@ -40,7 +40,7 @@ TEST(RaftCheckers, AnAcknowledgedWriteIsThereAtTheEnd) {
   const Entry entry = command(1, 4);
   Checkers checkers;
   checkers.proposed(VoterId{1}, at(1, 4), entry.payload);
-  checkers.applied(VoterId{1}, Term{1}, entry, Index::none, 0, {{Index{1}, entry}});
+  checkers.applied(VoterId{1}, Term{1}, entry, {Index::none, 0}, {{Index{1}, entry}});
   checkers.answered(VoterId{1}, entry);
   EXPECT_EQ(checkers.writes_done(), 1U);
   checkers.nothing_is_lost(Index{1});
@@ -60,12 +60,13 @@ TEST(RaftCheckers, ReplicasApplyTheSameAtOnePlaceAndInOrder) {
   const Entry one = command(1, 1);
   const Entry other = command(1, 2);
   Checkers checkers;
-  checkers.applied(VoterId{1}, Term{1}, one, Index::none, 0, {{Index{1}, one}});
-  checkers.applied(VoterId{2}, Term{1}, other, Index::none, 0, {{Index{1}, other}});
+  checkers.applied(VoterId{1}, Term{1}, one, {Index::none, 0}, {{Index{1}, one}});
+  checkers.applied(VoterId{2}, Term{1}, other, {Index::none, 0}, {{Index{1}, other}});
   EXPECT_TRUE(objects(checkers, "state-machine safety")) << checkers.objection();
 
   Checkers skipping;
-  skipping.applied(VoterId{1}, Term{1}, command(2, 1), Index::none, 0, {{Index{2}, command(2, 1)}});
+  skipping.applied(VoterId{1}, Term{1}, command(2, 1), {Index::none, 0},
+                   {{Index{2}, command(2, 1)}});
   EXPECT_TRUE(objects(skipping, "state-machine safety")) << skipping.objection();
 }
 

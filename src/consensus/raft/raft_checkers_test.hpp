@@ -95,8 +95,9 @@ class Checkers {
 
   // --- the state machine ---------------------------------------------------------------------
   /// By a replica whose term is `term`. Returns the state after it.
-  Chain applied(VoterId id, Term term, const Entry& entry, Index before, Chain state,
+  Chain applied(VoterId id, Term term, const Entry& entry, std::pair<Index, Chain> so_far,
                 const std::map<Index, Entry>& on_disk) {
+    const auto [before, state] = so_far;
     require(entry.index == next(before), "state-machine safety", who(id) + " skips an entry");
     const auto kept = on_disk.find(entry.index);
     require(kept != on_disk.end() && kept->second == entry, "durability",
@@ -121,7 +122,7 @@ class Checkers {
   }
 
   // --- clients -------------------------------------------------------------------------------
-  void proposed(VoterId by, Position at, const ByteVector& command) {
+  void proposed(VoterId by, Position at, const SharedBytes& command) {
     open_[{by, at.index}] = {at.term, hash_bytes(as_text(command))};
   }
   /// The proposer applied something at this place: the client is told.

@@ -19,7 +19,7 @@ Progress* Raft::State::peer(VoterId id) {
   return found == peers_.end() ? nullptr : &found->second;
 }
 
-void Raft::State::append_own(EntryKind kind, ByteVector payload) {
+void Raft::State::append_own(EntryKind kind, SharedBytes payload) {
   Entry entry{.index = next(log.last().index),
               .term = hard.term,
               .kind = kind,
@@ -28,7 +28,7 @@ void Raft::State::append_own(EntryKind kind, ByteVector payload) {
   log.append(std::move(entry));
 }
 
-std::expected<Position, ProposeError> Raft::State::propose(ByteVector command) {
+std::expected<Position, ProposeError> Raft::State::propose(SharedBytes command) {
   if (role != Role::leader) return std::unexpected(ProposeError::not_leader);
   if (command.size() > config.command_bytes_max) return std::unexpected(ProposeError::too_large);
   if (transfer_) return std::unexpected(ProposeError::transferring);
@@ -199,7 +199,9 @@ void Raft::State::on_mismatch(Progress& peer, const AppendReply& reply) {
 }
 
 void Raft::State::advance_commit() {
+  if (commit == log.last().index) return;
   std::vector<Index> matches;
+  matches.reserve(membership().voters.size());
   const Index own = is_mutant(Mutant::counts_unstored) ? log.last().index : stored;
   for (const VoterId voter : membership().voters) {
     matches.push_back(voter == config.self ? own : peers_.at(voter).match);

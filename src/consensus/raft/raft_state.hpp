@@ -35,7 +35,7 @@ class Raft::State {
   void on_snapshot_failed();
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const;
-  std::expected<Position, ProposeError> propose(ByteVector command);
+  std::expected<Position, ProposeError> propose(SharedBytes command);
   std::expected<Position, ChangeError> change(const MembershipChange& wanted);
   std::expected<void, ReadError> read(ReadId id);
   std::expected<void, TransferError> transfer(VoterId to);
@@ -149,7 +149,7 @@ class Raft::State {
   void on(VoterId from, AppendReply& reply);
   void on_mismatch(Progress& peer, const AppendReply& reply);
   bool has_lost_entries(Progress& peer) const;
-  void append_own(EntryKind kind, ByteVector payload);
+  void append_own(EntryKind kind, SharedBytes payload);
   void heartbeat();
   void send_append(VoterId to, Progress& peer);
   void send_heartbeat(VoterId to, Progress& peer);

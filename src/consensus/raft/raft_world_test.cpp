@@ -77,7 +77,7 @@ VoterId RaftWorld::run_first_event(Effects& effects) {
   Event event = std::move(events_.begin()->second);
   events_.erase(events_.begin());
   const VoterId due = event.at;
-  Host& one = hosts_[due];
+  const Host& one = hosts_[due];
   if (!one.raft || (event.life != 0 && event.life != one.life)) return due;
   if (one.paused_until > now_) {
     schedule(one.paused_until - now_, std::move(event));
@@ -169,7 +169,8 @@ void RaftWorld::perform(VoterId id, Host& at, StoreChunk& chunk) {
 void RaftWorld::perform(VoterId id, Host& at, Apply& apply) {
   for (Index index = apply.first; index <= apply.last; index = next(index)) {
     const Entry& entry = at.raft->entry(index);
-    at.state = checkers_.applied(id, at.raft->term(), entry, at.applied, at.state, at.disk.entries);
+    at.state =
+        checkers_.applied(id, at.raft->term(), entry, {at.applied, at.state}, at.disk.entries);
     at.applied = index;
     checkers_.answered(id, entry);
   }

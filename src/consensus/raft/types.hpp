@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/bytes.hpp"
+#include "base/shared_bytes.hpp"
 
 /// The words of the replicated log.
 namespace rollcall::consensus::raft {
@@ -71,7 +71,7 @@ struct Entry {
   Index index{};
   Term term{};
   EntryKind kind = EntryKind::command;
-  ByteVector payload;
+  SharedBytes payload;
 
   bool operator==(const Entry&) const = default;
 };

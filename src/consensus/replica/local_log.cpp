@@ -45,9 +45,9 @@ const Peer* LocalLog::first_foreign() const {
   return found == holders_.end() ? nullptr : *found;
 }
 
-std::optional<LogRefusal> LocalLog::append(ByteVector command) {
+std::optional<LogRefusal> LocalLog::append(SharedBytes command) {
   if (refuses_requests()) return LogRefusal::no_leader;
-  const auto proposed = request(&raft::Raft::propose, std::move(command));
+  const auto proposed = raft_->stage(std::move(command));
   if (proposed) return std::nullopt;
   if (proposed.error() == raft::ProposeError::too_large) return LogRefusal::too_large;
   if (proposed.error() == raft::ProposeError::backlog) return LogRefusal::overloaded;

@@ -47,8 +47,11 @@ class LocalLog {
     perform_effects();
     return result;
   }
-  /// On the leader; nothing if the command was appended.
-  [[nodiscard]] std::optional<LogRefusal> append(ByteVector command);
+  /// On the leader; nothing if the command was appended. flush() must follow in the same input.
+  [[nodiscard]] std::optional<LogRefusal> append(SharedBytes command);
+  void flush() {
+    if (leads()) input(&raft::Raft::flush);
+  }
   void deliver_stored_snapshot();
   void on_raft_frame(const std::string& from, RaftFrame& frame);
   /// `leader_before`: what leader_life() said of the previous member list.

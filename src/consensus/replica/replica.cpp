@@ -67,7 +67,7 @@ class Replica::State final : public LocalLog::Listener {
     reads.check_invariants();
   }
 
-  void propose(ProposalToken token, ByteVector command) {
+  void propose(ProposalToken token, SharedBytes command) {
     std::optional<LogRefusal> refusal;
     if (command.size() > context.config.raft.command_bytes_max) {
       refusal = LogRefusal::too_large;
@@ -132,6 +132,7 @@ class Replica::State final : public LocalLog::Listener {
   void handle(From from, ProposeFrame& frame) {
     std::optional<LogRefusal> refusal = LogRefusal::no_leader;
     if (log.accepts(frame.log) && log.leads()) refusal = log.append(std::move(frame.command));
+    log.flush();
     if (refusal) context.send(from, ProposeRefused{.token = frame.token, .why = *refusal});
   }
   void handle(From, ProposeRefused& frame) const {
@@ -238,16 +239,13 @@ void Replica::on_snapshot_failed(Instant now, ReplicaEffects& effects) {
   state_->input(now, effects, [&] { state_->log.input(&raft::Raft::on_snapshot_failed); });
 }
 
-void Replica::propose(ProposalToken token, ByteVector command, Instant now,
-                      ReplicaEffects& effects) {
-  state_->input(now, effects, [&] { state_->propose(token, std::move(command)); });
-}
-
-void Replica::propose_as_leader(ProposalToken token, ByteVector command, std::uint64_t term,
-                                Instant now, ReplicaEffects& effects) {
+void Replica::propose(std::span<const Proposal> proposals, Instant now, ReplicaEffects& effects) {
   state_->input(now, effects, [&] {
-    const bool leads_that_term = state_->log.leads() && raft()->term() == raft::Term{term};
-    if (leads_that_term) state_->propose(token, std::move(command));
+    for (const auto& [token, command, term] : proposals) {
+      const bool leads_that_term = state_->log.leads() && raft()->term() == raft::Term{term};
+      if (term == 0 || leads_that_term) state_->propose(token, command);
+    }
+    state_->log.flush();
   });
 }
 

@@ -8,6 +8,7 @@
 #include <expected>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <variant>
 #include <vector>
@@ -157,11 +158,8 @@ class Replica {
   void on_snapshot_saved(std::uint64_t size, Instant now, ReplicaEffects& effects);
   void on_snapshot_failed(Instant now, ReplicaEffects& effects);
 
-  void propose(ProposalToken token, ByteVector command, Instant now, ReplicaEffects& effects);
-  /// What this member decided as the leader of a term: dropped without a word unless it still leads
-  /// that very term, and never sent on to another leader, who may know better.
-  void propose_as_leader(ProposalToken token, ByteVector command, std::uint64_t term, Instant now,
-                         ReplicaEffects& effects);
+  /// The leader stores and sends them together.
+  void propose(std::span<const Proposal> proposals, Instant now, ReplicaEffects& effects);
   void read(ReadToken token, Instant now, ReplicaEffects& effects);
   /// This member is about to leave: hands leadership to another voter if it leads; and its vote to
   /// another member, if there is one and this member leaves for good or would end the majority.

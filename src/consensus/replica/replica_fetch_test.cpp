@@ -70,7 +70,8 @@ class Driven {
     now = end;
   }
   void propose(std::size_t bytes = 1) {
-    replica_->propose(ProposalToken{1}, ByteVector(bytes), now, effects_);
+    const Proposal proposal{ProposalToken{1}, ByteVector(bytes)};
+    replica_->propose({&proposal, 1}, now, effects_);
     settle();
   }
   void read() {

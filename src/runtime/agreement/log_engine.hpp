@@ -63,10 +63,10 @@ class LogEngine {
   /// Frames up to FetchReply (frames.hpp).
   virtual void on_frame(const std::string& from, consensus::Frame frame) = 0;
   virtual void on_unreachable(const std::string& peer) = 0;
-  virtual void propose(consensus::ProposalToken token, ByteVector command) = 0;
+  virtual void propose(consensus::ProposalToken token, SharedBytes command) = 0;
   /// What this member decided as the leader of a term: dropped without a word unless it still leads
   /// that very term, and never sent on to another leader, who may know better.
-  virtual void propose_as_leader(consensus::ProposalToken token, ByteVector command,
+  virtual void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                                  std::uint64_t term) = 0;
   virtual void read(consensus::ReadToken token) = 0;
   /// This member leaves the cluster: hands over what it leads, and its vote if it leaves for good

@@ -78,7 +78,16 @@ void VotersLogImpl::drive(Input input) {
   if (!*alive_) return;
   const Instant now = current_instant();
   replica_.set_clock(unix_seconds(), now);
+  if (!proposals_.empty()) {
+    replica_.propose(proposals_, now, effects_);
+    proposals_.clear();
+    perform_effects();
+  }
   input(now);
+  perform_effects();
+}
+
+void VotersLogImpl::perform_effects() {
   for (consensus::ReplicaEffect& effect : effects_) {
     std::visit([this](auto& one) { this->perform(one); }, effect);
   }
@@ -87,6 +96,7 @@ void VotersLogImpl::drive(Input input) {
 }
 
 void VotersLogImpl::take_turn() {
+  if (!proposals_.empty()) drive([](Instant) {});
   while (const auto result = disk_ ? disk_->next_result() : std::nullopt) on_result(*result);
   if (std::exchange(is_due_, false) && current_instant() >= replica_.next_deadline()) {
     drive([this](Instant now) { replica_.on_deadline(now, effects_); });
@@ -112,19 +122,19 @@ void VotersLogImpl::on_unreachable(const std::string& peer) {
   drive([&](Instant now) { replica_.on_unreachable(peer, now, effects_); });
 }
 
-void VotersLogImpl::propose(consensus::ProposalToken token, ByteVector command) {
+void VotersLogImpl::propose(consensus::ProposalToken token, SharedBytes command) {
   if (follows_no_more_) {  // what became of it would never be seen here
     tell_later(consensus::ProposalRefused{.token = token, .why = consensus::LogRefusal::no_leader});
     return host_.want_turn();
   }
-  drive([&](Instant now) { replica_.propose(token, std::move(command), now, effects_); });
+  proposals_.push_back({token, std::move(command)});
+  host_.want_turn();
 }
 
-void VotersLogImpl::propose_as_leader(consensus::ProposalToken token, ByteVector command,
+void VotersLogImpl::propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                                       std::uint64_t term) {
-  drive([&](Instant now) {
-    replica_.propose_as_leader(token, std::move(command), term, now, effects_);
-  });
+  proposals_.push_back({token, std::move(command), term});
+  host_.want_turn();
 }
 
 void VotersLogImpl::read(consensus::ReadToken token) {

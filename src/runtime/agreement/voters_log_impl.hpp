@@ -42,8 +42,8 @@ class VotersLogImpl final : public VotersLog {
   void on_peers(const consensus::Peers& peers) override;
   void on_frame(const std::string& from, consensus::Frame frame) override;
   void on_unreachable(const std::string& peer) override;
-  void propose(consensus::ProposalToken token, ByteVector command) override;
-  void propose_as_leader(consensus::ProposalToken token, ByteVector command,
+  void propose(consensus::ProposalToken token, SharedBytes command) override;
+  void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                          std::uint64_t term) override;
   void read(consensus::ReadToken token) override;
   void prepare_to_leave(consensus::Departure departure, std::function<void()> done) override;
@@ -66,6 +66,7 @@ class VotersLogImpl final : public VotersLog {
 
   template <class Input>
   void drive(Input input);
+  void perform_effects();
   void use_directory(OpenedDirectory opened);
   void open_again_later();
   void open_again();
@@ -106,7 +107,8 @@ class VotersLogImpl final : public VotersLog {
   std::vector<std::pair<consensus::EndedLog, std::string>> given_up_;
   std::unique_ptr<VotersLogDisk> disk_;  // null without a vote
 
-  bool is_due_ = false;  // what next_deadline() said
+  bool is_due_ = false;                         // what next_deadline() said
+  std::vector<consensus::Proposal> proposals_;  // gathered until the next input or turn
   consensus::ReplicaEffects effects_;
   std::deque<Pending> pending_;
   std::size_t pending_bytes_ = 0;

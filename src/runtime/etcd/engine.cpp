@@ -124,12 +124,14 @@ void EtcdLog::prepare_to_leave(consensus::Departure, std::function<void()> done)
 
 // --- what others ask ----------------------------------------------------------------------------
 
-void EtcdLog::propose(consensus::ProposalToken token, ByteVector command) {
+void EtcdLog::propose(consensus::ProposalToken token, SharedBytes command) {
   if (is_stopped_) return;
   if (command.size() > registry::command_bytes_max) {
     return give_up(consensus::ProposalRefused{token, consensus::LogRefusal::too_large});
   }
-  if (term_ != 0) return appender_.propose({.token = token, .command = std::move(command)});
+  if (term_ != 0) {
+    return appender_.propose({.token = token, .command = {command.begin(), command.end()}});
+  }
   const std::string leader = leader_name();
   if (leader.empty()) {
     return give_up(consensus::ProposalRefused{token, consensus::LogRefusal::no_leader});
@@ -138,7 +140,7 @@ void EtcdLog::propose(consensus::ProposalToken token, ByteVector command) {
                          .log = follower_.log(), .token = token, .command = std::move(command)});
 }
 
-void EtcdLog::propose_as_leader(consensus::ProposalToken token, ByteVector command,
+void EtcdLog::propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                                 std::uint64_t term) {
   if (term_ != 0 && term_ == term) propose(token, std::move(command));
 }
@@ -154,7 +156,8 @@ void EtcdLog::on_frame(const std::string& from, consensus::Frame frame) {
 void EtcdLog::on_frame(const std::string& from, consensus::ProposeFrame& frame) {
   const bool is_for_us = term_ != 0 && frame.log == follower_.log();
   const bool is_long = frame.command.size() > registry::command_bytes_max;
-  Proposal proposal{.from = from, .token = frame.token, .command = std::move(frame.command)};
+  Proposal proposal{
+      .from = from, .token = frame.token, .command = {frame.command.begin(), frame.command.end()}};
   if (!is_for_us || is_long) {
     return on_refused(
         proposal, is_long ? consensus::LogRefusal::too_large : consensus::LogRefusal::no_leader);

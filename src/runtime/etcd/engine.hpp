@@ -44,8 +44,8 @@ class EtcdLog final : public LogEngine,
   void on_peers(const consensus::Peers& peers) override;
   void on_frame(const std::string& from, consensus::Frame frame) override;
   void on_unreachable(const std::string& peer) override;
-  void propose(consensus::ProposalToken token, ByteVector command) override;
-  void propose_as_leader(consensus::ProposalToken token, ByteVector command,
+  void propose(consensus::ProposalToken token, SharedBytes command) override;
+  void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                          std::uint64_t term) override;
   void read(consensus::ReadToken token) override;
   void prepare_to_leave(consensus::Departure departure, std::function<void()> done) override;

@@ -122,7 +122,7 @@ class Checkers final : public Observer {
   using GroupMember = std::pair<std::string, std::string>;
   struct Entry {
     std::uint64_t term = 0;
-    ByteVector command;
+    SharedBytes command;
     Instant seen{};  // first, by anybody
   };
   /// What one process was given.

@@ -99,11 +99,7 @@ void LogProcess::perform(consensus::GiveUpSnapshot& give_up) {
 // --- Between the log and the agreement ---------------------------------------------------------
 
 void LogProcess::perform(consensus::ProposeToLog& propose) {
-  to_replica([&](Instant now, consensus::ReplicaEffects& effects) {
-    ByteVector command = std::move(propose.command);
-    if (propose.term == 0) return replica_.propose(propose.token, std::move(command), now, effects);
-    replica_.propose_as_leader(propose.token, std::move(command), propose.term, now, effects);
-  });
+  to_replica([&](auto now, auto& effects) { replica_.propose({&propose, 1}, now, effects); });
 }
 
 void LogProcess::perform(consensus::ReadFromLog& read) {
