@@ -37,7 +37,9 @@ enum class Kind : std::uint8_t {
   log_over = 16,
   relay = 17,
   raft_all_clear = 18,
-  fetch_reply_all_clear = 19
+  fetch_reply_all_clear = 19,
+  history_request = 20,
+  history_reply = 21
 };
 enum class Fetched : std::uint8_t { entries = 1, piece = 2, elsewhere = 3 };
 
@@ -390,6 +392,26 @@ Frame read_relay(Reader& in) {
   return frame;
 }
 
+void write(Writer& out, const HistoryRequest& frame) {
+  out.choice(Kind::history_request);
+  out.life_id(frame.log);
+  out.word(frame.token);
+  out.word(frame.upto);
+}
+Frame read_history_request(Reader& in) {
+  return HistoryRequest{
+      .log = in.life_id(), .token = in.word<std::uint64_t>(), .upto = in.number()};
+}
+
+void write(Writer& out, const HistoryReply& frame) {
+  out.choice(Kind::history_reply);
+  out.word(frame.token);
+  out.payload(frame.deltas);
+}
+Frame read_history_reply(Reader& in) {
+  return HistoryReply{.token = in.word<std::uint64_t>(), .deltas = in.shared_payload()};
+}
+
 std::optional<Frame> read(Kind kind, Reader& in) {
   switch (kind) {
     case Kind::raft:
@@ -428,6 +450,10 @@ std::optional<Frame> read(Kind kind, Reader& in) {
       return read_log_over(in);
     case Kind::relay:
       return read_relay(in);
+    case Kind::history_request:
+      return read_history_request(in);
+    case Kind::history_reply:
+      return read_history_reply(in);
   }
   return std::nullopt;
 }

@@ -182,6 +182,21 @@ struct CheckFailed {
   bool operator==(const CheckFailed&) const = default;
 };
 
+/// Asks a voter with Peer::applies_version_4 for the changes of groups up to a log index.
+struct HistoryRequest {
+  LogId log;
+  std::uint64_t token = 0;
+  std::uint64_t upto = 0;
+
+  bool operator==(const HistoryRequest&) const = default;
+};
+struct HistoryReply {
+  std::uint64_t token = 0;
+  SharedBytes deltas;  // of the registry::HistoryPage with that index; empty if the voter has none
+
+  bool operator==(const HistoryReply&) const = default;
+};
+
 /// Another frame, on its way round a cut path (member/log/detour.hpp).
 struct Relay {
   std::string member;  // whom it is for; once it is passed on, whom it is from
@@ -190,10 +205,10 @@ struct Relay {
   bool operator==(const Relay&) const = default;
 };
 
-/// For the log (replica.hpp) up to LogOver; from there to CheckFailed for the agreement above it.
+/// For the log (replica.hpp) up to LogOver; the rest, except Relay, for the agreement above it.
 using Frame = std::variant<RaftFrame, BeginAsk, BeginReply, ProposeFrame, ProposeRefused, ReadFrame,
                            ReadReply, Fetch, FetchReply, WantVoters, Meet, LogOver, Renew,
-                           RenewReply, CutReport, CheckFailed, Relay>;
+                           RenewReply, CutReport, CheckFailed, Relay, HistoryRequest, HistoryReply>;
 
 enum class FrameError : std::uint8_t {
   unknown_kind,  // of a later version, or nonsense

@@ -196,7 +196,7 @@ TEST(Frames, CutOffOrTooLongAreRefused) {
 }
 
 TEST(Frames, OfALaterVersionAreTold) {
-  for (const unsigned kind : {0U, 20U, 255U}) {
+  for (const unsigned kind : {0U, 23U, 255U}) {
     EXPECT_EQ(decode_frame(ByteVector{std::byte(kind)}).error(), FrameError::unknown_kind);
   }
   EXPECT_EQ(decode_frame({}).error(), FrameError::malformed);

@@ -190,6 +190,8 @@ struct Peer {
   bool relays = false;
   /// It can apply version 3 of the registry's commands, and reads the all-clear in frames.
   bool applies_version_3 = false;
+  /// It can apply version 4 of the commands, serves old history, and knows paced fetches.
+  bool applies_version_4 = false;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;
   /// Its disk refuses writes, so it is the last choice for a vote.

@@ -115,6 +115,14 @@ struct Timing {
   /// How long a follower believes in the leader that a reply named.
   static constexpr Duration hint_lifetime = 3 * fetch_timeout;
 
+  // --- old changes of groups ---
+  /// How long a voter has to send a page, before the next one is asked.
+  static constexpr Duration history_timeout = Seconds(1);
+  /// Pages that were fetched for a reader stay in memory for this long after the last such reader.
+  static constexpr Duration history_linger = Seconds(10);
+  /// A voter that could not reach all others to complete its history tries again after this time.
+  static constexpr Duration history_retry = Seconds(30);
+
   // --- checks of clients ---
   /// A client on loopback cannot pass checks from other hosts. Its agent has this long to return.
   static constexpr Duration agent_restart_time = Seconds(30);

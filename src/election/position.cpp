@@ -21,10 +21,10 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
 }
 
 Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
-                   std::string_view claim) {
+                   std::string_view claim, std::span<const registry::History> older) {
   const registry::Member* const member = registry.find_member(name);
   if (member == nullptr) return Creator::unknown;
-  const auto deltas = registry.deltas_since(name.group, member->since - 1, 1);
+  const auto deltas = registry.deltas_since(name.group, member->since - 1, 1, older);
   if (!deltas || deltas->empty()) return Creator::unknown;
   for (const registry::Member& joined : deltas->front().joined) {
     const auto claimed = joined.spec.meta(claim_meta_key);

@@ -16,6 +16,6 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
 /// Whether a join with this claim in its meta (claim_meta_key) created the member. Only the history
 /// can tell, because a later join with the same id overwrites the meta.
 Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,
-                   std::string_view claim);
+                   std::string_view claim, std::span<const registry::History> older = {});
 
 }  // namespace rollcall::election

@@ -21,6 +21,8 @@ struct HistoryPage {
   std::uint64_t upto = 0;
   std::size_t views = 0;
   SharedBytes deltas;  // encoded as in a snapshot, oldest first
+
+  [[nodiscard]] bool has(std::uint64_t index) const { return after < index && index <= upto; }
 };
 
 /// Looks for the views of a group from `wanted` down to `after` + 1, in ever older histories.

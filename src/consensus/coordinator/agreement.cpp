@@ -59,7 +59,8 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
       reports_(config),
       keeper_(config),
       checks_(config.self),
-      numbers_(config) {
+      numbers_(config),
+      archive_(config) {
   ROLLCALL_CHECK(config.observers >= 1);
   ROLLCALL_CHECK(Timing::report_interval < config.cut.report_lifetime);
   ROLLCALL_CHECK(config.propose_again > Duration::zero());
@@ -85,6 +86,25 @@ void Agreement::State::on_picture(const Moment& moment) {
   if (reports_.on_picture(picture_, now_)) send_report(moment);
   keeper_.on_picture(picture_, moment);
   tell_if_removed(moment);
+  update_archive(moment);
+}
+
+void Agreement::State::update_archive(const Moment& moment) {
+  archive_.on_picture(picture_, moment);
+  archive_.shorten(registry_.history(), moment);
+}
+
+void Agreement::State::on_status(const LogStatus& status, AgreementEffects& effects) {
+  if (status.engine == "raft" && archive_.set_voters(status.log, status.voters)) {
+    update_archive(at(effects));
+  }
+}
+
+void Agreement::State::recall(RequestToken token, const std::string& group, std::uint64_t after,
+                              Instant until, AgreementEffects& effects) {
+  const registry::Group* const found = registry_.find(group);
+  const std::uint64_t wanted = found == nullptr ? after : std::max(after, found->number());
+  archive_.recall(token, {.group = group, .after = after, .wanted = wanted}, until, at(effects));
 }
 
 void Agreement::State::send_report(const Moment& moment) {
@@ -121,6 +141,10 @@ void Agreement::State::on_frame(const std::string& from, const Frame& frame,
     keeper_.on_report(from, *report, picture_, moment);
   } else if (const auto* const failed = std::get_if<CheckFailed>(&frame)) {
     if (is_failed_check(from, failed->lease)) evictions_.on_check_failed(failed->lease, moment);
+  } else if (const auto* const request = std::get_if<HistoryRequest>(&frame)) {
+    archive_.on_request(from, *request, moment);
+  } else if (const auto* const page = std::get_if<HistoryReply>(&frame)) {
+    archive_.on_reply(from, *page, moment);
   }
 }
 
@@ -192,6 +216,7 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
   heartbeats_.on_deadline(evictions_.keeper(), moment);
   evictions_.on_deadline(moment);
   numbers_.on_deadline(moment);
+  archive_.on_deadline(moment);
   if (picture_.next_deadline() <= now_) {
     picture_.on_deadline(now_);
     on_picture(moment);
@@ -203,7 +228,8 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
 Instant Agreement::State::next_deadline() const {
   return std::min({requests_.next_deadline(), reads_.next_deadline(), heartbeats_.next_deadline(),
                    evictions_.next_deadline(now_), picture_.next_deadline(),
-                   reports_.next_deadline(), keeper_.next_deadline(), numbers_.next_deadline()});
+                   reports_.next_deadline(), keeper_.next_deadline(), numbers_.next_deadline(),
+                   archive_.next_deadline()});
 }
 
 std::string Agreement::State::trouble() const {
@@ -288,6 +314,21 @@ void Agreement::read(RequestToken token, Instant until, Instant now, AgreementEf
   state_->set_now(now);
   state_->read(token, until, effects);
 }
+void Agreement::on_status(const LogStatus& status, Instant now, AgreementEffects& effects) {
+  state_->set_now(now);
+  state_->on_status(status, effects);
+}
+
+void Agreement::recall(RequestToken token, const std::string& group, std::uint64_t after,
+                       Instant until, Instant now, AgreementEffects& effects) {
+  state_->set_now(now);
+  state_->recall(token, group, after, until, effects);
+}
+
+std::span<const registry::History> Agreement::recalled() const {
+  return state_->archive().recalled();
+}
+
 void Agreement::heartbeat(RequestToken token, registry::MemberName member, Instant until,
                           Instant now, AgreementEffects& effects) {
   state_->set_now(now);

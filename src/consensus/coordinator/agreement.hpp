@@ -36,6 +36,8 @@ struct AgreementConfig {
   std::size_t requests_open_max = 1000;
   std::size_t requests_waiting_max = 65'536;
   std::size_t heartbeats_open_max = 65'536;
+  /// The registry keeps one to two pages of history. It must be the same on all members.
+  std::size_t history_page_bytes = std::size_t{128} << 10U;
 };
 
 /// Takes a member out of its group.
@@ -75,10 +77,10 @@ struct Answered {
   RequestToken token{};
   std::expected<registry::Result, RequestFailure> result;
 };
-/// The answer to read(): registry() is now as it must be.
+/// The answer to read() or recall(): registry() is now as it must be.
 struct ReadAnswered {
   RequestToken token{};
-  std::expected<void, RequestFailure> result;
+  std::expected<void, RequestFailure> result = {};
 };
 struct HeartbeatAnswered {
   RequestToken token{};
@@ -112,9 +114,21 @@ struct BeginNewLife {
   std::uint64_t boot_above = 0;
 };
 
-using AgreementEffect =
-    std::variant<ProposeToLog, ReadFromLog, SendToMember, Answered, ReadAnswered, HeartbeatAnswered,
-                 Changed, Reset, LeaderNews, BeginCheck, EndCheck, BeginNewLife>;
+/// To the voter's disk, before any later snapshot. It is not confirmed.
+struct StoreHistory {
+  registry::HistoryPage page;
+};
+/// Read the stored page that has this log index, and give it to the asker as a HistoryReply. The
+/// asker may be this member.
+struct LoadHistory {
+  std::string asker;
+  std::uint64_t token = 0;
+  std::uint64_t upto = 0;
+};
+
+using AgreementEffect = std::variant<ProposeToLog, ReadFromLog, SendToMember, Answered,
+                                     ReadAnswered, HeartbeatAnswered, Changed, Reset, LeaderNews,
+                                     BeginCheck, EndCheck, BeginNewLife, StoreHistory, LoadHistory>;
 using AgreementEffects = std::vector<AgreementEffect>;
 
 /// One member's use of the log: the registry, the requests of its clients and, on the leader, the
@@ -142,6 +156,7 @@ class Agreement {
 
   void on_log(LogEvent event, Instant now, AgreementEffects& effects);
   void on_peers(const Peers& peers, Instant now, AgreementEffects& effects);
+  void on_status(const LogStatus& status, Instant now, AgreementEffects& effects);
   void on_frame(const std::string& from, const Frame& frame, Instant now,
                 AgreementEffects& effects);
   /// The responsible member (this one) has missed all the checks it may.
@@ -165,6 +180,10 @@ class Agreement {
   /// cannot.
   [[nodiscard]] bool releases_by_incarnation() const;
   void read(RequestToken token, Instant until, Instant now, AgreementEffects& effects);
+  /// Fetches the changes of a group after a view into recalled(), as far as the voters have them.
+  /// It fails if no voter answers. Only for a member that has caught up.
+  void recall(RequestToken token, const std::string& group, std::uint64_t after, Instant until,
+              Instant now, AgreementEffects& effects);
   void heartbeat(RequestToken token, registry::MemberName member, Instant until, Instant now,
                  AgreementEffects& effects);
 
@@ -172,6 +191,8 @@ class Agreement {
   [[nodiscard]] Instant next_deadline() const;
 
   [[nodiscard]] const registry::Registry& registry() const;
+  /// The history before the registry's own, for Registry::deltas_since().
+  [[nodiscard]] std::span<const registry::History> recalled() const;
   [[nodiscard]] const Leadership& leadership() const;
   /// How many leases it watches; 0 while another leads.
   [[nodiscard]] std::size_t leases() const;

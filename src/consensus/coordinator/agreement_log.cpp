@@ -37,6 +37,7 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   checks_.on_applied(*applied, moment);
   if (applied->is_renumbered) begin_anew(moment);
   if (is_view) on_cluster_view(moment);
+  archive_.shorten(registry_.history(), moment);
   const auto request = registry::peek_request(committed.command);
   if (request && request->client.is_nobody()) {
     evictions_.on_committed(committed.command);
@@ -80,6 +81,7 @@ void Agreement::State::on(Restored& restored, AgreementEffects& effects) {
 void Agreement::State::begin_anew(const Moment& moment) {
   if (!is_mutant(Mutant::reset_not_told)) moment.effects.emplace_back(Reset{});
   checks_.on_reset(moment);
+  archive_.on_reset(moment);
   on_cluster_view(moment);
 }
 

@@ -14,6 +14,7 @@
 #include "consensus/coordinator/evictions.hpp"
 #include "consensus/coordinator/failure_reports.hpp"
 #include "consensus/coordinator/heartbeats.hpp"
+#include "consensus/coordinator/history_archive.hpp"
 #include "consensus/coordinator/reads.hpp"
 #include "consensus/coordinator/renumbering.hpp"
 #include "consensus/coordinator/requests.hpp"
@@ -36,6 +37,7 @@ class Agreement::State {
     numbers_.on_met(met, picture_, at(effects));
   }
   void on(const Ended& ended, AgreementEffects& effects);
+  void on_status(const LogStatus& status, AgreementEffects& effects);
 
   // --- the other members' ---
   void on_peers(const Peers& peers, AgreementEffects& effects);
@@ -48,6 +50,8 @@ class Agreement::State {
   void submit_removal(RequestToken token, const Removal& removal, Instant until,
                       AgreementEffects& effects);
   void read(RequestToken token, Instant until, AgreementEffects& effects);
+  void recall(RequestToken token, const std::string& group, std::uint64_t after, Instant until,
+              AgreementEffects& effects);
   void heartbeat(RequestToken token, registry::MemberName member, Instant until,
                  AgreementEffects& effects);
 
@@ -63,6 +67,7 @@ class Agreement::State {
   [[nodiscard]] const Leadership& leadership() const { return leadership_; }
   [[nodiscard]] std::string trouble() const;
   [[nodiscard]] const ClusterPicture& picture() const { return picture_; }
+  [[nodiscard]] const HistoryArchive& archive() const { return archive_; }
   void check_invariants() const;
 
  private:
@@ -83,6 +88,7 @@ class Agreement::State {
   void end_duties();
   void on_cluster_view(const Moment& moment);
   void on_picture(const Moment& moment);
+  void update_archive(const Moment& moment);
   void send_report(const Moment& moment);
   void tell_if_removed(const Moment& moment);
   [[nodiscard]] const Life* later_life(const Life& own) const;
@@ -110,6 +116,7 @@ class Agreement::State {
   ClusterKeeper keeper_;
   CheckDuty checks_;
   Renumbering numbers_;
+  HistoryArchive archive_;
 };
 
 }  // namespace rollcall::consensus

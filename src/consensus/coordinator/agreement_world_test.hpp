@@ -390,6 +390,9 @@ class AgreementWorld {
     host.checks.push_back("-" + key);
   }
   void perform(const std::string& name, BeginNewLife&) { ++hosts.at(name).new_lives; }
+  // This world has no voters.
+  static void perform(const std::string&, StoreHistory&) { ADD_FAILURE(); }
+  static void perform(const std::string&, LoadHistory&) { ADD_FAILURE(); }
 
   WorldOptions options_;
   Prng prng_;

@@ -160,10 +160,10 @@ const Peer* ClusterPicture::peer(std::string_view name) const {
   return at == peers_.end() || at->peer.name != name ? nullptr : &at->peer;
 }
 
-std::string_view ClusterPicture::outdated_member() const {
+std::string_view ClusterPicture::outdated_member(bool Peer::* applies) const {
   for (const Known& one : peers_) {
     const bool is_gone = one.peer.state == Peer::State::left && one.peer.gives_up_vote;
-    if (one.peer.takes_part && !one.peer.applies_version_3 && !is_gone) return one.peer.name;
+    if (one.peer.takes_part && !(one.peer.*applies) && !is_gone) return one.peer.name;
   }
   for (const auto& [name, since] : absent_since_) {
     if (!std::ranges::binary_search(failed_, name, {}, &Named::name)) return name;

@@ -51,9 +51,10 @@ class ClusterPicture {
 
   /// Null if the failure detector does not know it.
   [[nodiscard]] const Peer* peer(std::string_view name) const;
-  /// A member that may be unable to apply version 3 of the commands; empty if all can. One that is
+  /// A member that may be unable to apply a version of the commands; empty if all can. One that is
   /// stopped counts, because it may come back as it was.
-  [[nodiscard]] std::string_view outdated_member() const;
+  [[nodiscard]] std::string_view outdated_member(
+      bool Peer::* applies = &Peer::applies_version_3) const;
 
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }

@@ -139,7 +139,8 @@ class Replica::State final : public LocalLog::Listener {
     context.emit(ProposalRefused{.token = frame.token, .why = frame.why});
   }
   template <class Other>
-    requires std::constructible_from<std::variant<Renew, RenewReply, CutReport, CheckFailed, Relay>,
+    requires std::constructible_from<std::variant<Renew, RenewReply, CutReport, CheckFailed, Relay,
+                                                  HistoryRequest, HistoryReply>,
                                      Other>
   void handle(From, Other&) {
     ++context.counters.frames_misdirected;

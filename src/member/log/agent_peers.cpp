@@ -32,6 +32,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.has_seen_fork = vote->has_seen_fork;
   peer.relays = vote->relays;
   peer.applies_version_3 = vote->applies_version_3;
+  peer.applies_version_4 = vote->applies_version_4;
   peer.avoids_leading = vote->avoids_leading;
 }
 

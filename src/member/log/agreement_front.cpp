@@ -49,6 +49,7 @@ std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus
                                                       Instant now,
                                                       consensus::AgreementEffects& effects) {
   gate_.on_status(of_log);
+  agreement_->on_status(of_log, now, effects);
   is_log_current_ = of_log.stale_for < stale_forever;
   if (is_log_current_) current_at_ = now - of_log.stale_for;
   return voter_counts_.on_status(of_log, now, effects);

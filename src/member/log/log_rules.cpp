@@ -57,6 +57,7 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
                              const consensus::LogId& log, const registry::Registry& registry) {
   of_log.applies_version_3 = true;
+  of_log.applies_version_4 = true;
   of_log.avoids_leading = config.avoids_leading;
   if (registry.groups().size() > 1) of_log.written_log = log;
   return of_log;
@@ -66,6 +67,8 @@ bool is_for_agreement(const consensus::Frame& frame) {
   return std::holds_alternative<consensus::Renew>(frame) ||
          std::holds_alternative<consensus::RenewReply>(frame) ||
          std::holds_alternative<consensus::CutReport>(frame) ||
+         std::holds_alternative<consensus::HistoryRequest>(frame) ||
+         std::holds_alternative<consensus::HistoryReply>(frame) ||
          std::holds_alternative<consensus::CheckFailed>(frame);
 }
 

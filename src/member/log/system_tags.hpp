@@ -29,6 +29,7 @@ struct Advertisement {
   bool is_preferred = false;
   bool relays = false;
   bool applies_version_3 = false;
+  bool applies_version_4 = false;
   bool avoids_leading = false;
   bool cannot_store = false;
   bool has_seen_fork = false;

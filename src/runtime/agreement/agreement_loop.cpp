@@ -397,6 +397,16 @@ void AgreementLoop::read(Duration timeout, OnRead done) {
   drive([&](Instant now) { agreement_.read(token, until(timeout, now), now, effects_); });
 }
 
+void AgreementLoop::recall(const std::string& group, std::uint64_t after, Duration timeout,
+                           OnRead done) {
+  if (is_stopped_) return done(std::unexpected(consensus::RequestFailure::no_leader));
+  const consensus::RequestToken token = front_.next_token();
+  reads_.emplace(token, std::move(done));
+  drive([&](Instant now) {
+    agreement_.recall(token, group, after, until(timeout, now), now, effects_);
+  });
+}
+
 void AgreementLoop::heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done) {
   const consensus::RequestToken token = front_.next_token();
   heartbeats_.emplace(token, std::move(done));

@@ -134,6 +134,11 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
     return agreement_.why_not_leader(name);
   }
   void read(Duration timeout, OnRead done);
+  /// As in consensus::Agreement.
+  void recall(const std::string& group, std::uint64_t after, Duration timeout, OnRead done);
+  [[nodiscard]] std::span<const registry::History> recalled() const {
+    return agreement_.recalled();
+  }
   void heartbeat(registry::MemberName holder, Duration timeout, OnHeartbeat done);
   /// Calls back when this number of voters is committed.
   void set_voters(std::uint8_t wanted, Duration timeout, OnRead done);
@@ -233,6 +238,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void perform(consensus::BeginCheck& effect);
   void perform(consensus::EndCheck& effect);
   void perform(consensus::BeginNewLife& effect);
+  void perform(consensus::StoreHistory& /*effect*/) {}  // note_changes() has seen to it
+  void perform(consensus::LoadHistory& effect);
 
   std::shared_ptr<Room> room_;
   std::string self_;

@@ -28,8 +28,12 @@ void AgreementLoop::note_changes(Instant now) {
   const auto read_again = [this] { board_.changes.call(nullptr); };
   if (news.must_read_again) calls_.emplace_back(read_again);
   if (news.has_new_view || news.has_new_leader) announce(news);
-  if (!front_.is_open()) noted_ = effects_.size();
   for (; noted_ < effects_.size(); ++noted_) {
+    // A snapshot without this page may be taken before the effects are performed.
+    if (const auto* const store = std::get_if<consensus::StoreHistory>(&effects_[noted_])) {
+      engine_->store_history(store->page);
+    }
+    if (!front_.is_open()) continue;
     if (const auto* const changed = std::get_if<consensus::Changed>(&effects_[noted_])) {
       for (const registry::ViewDelta& delta : changed->changes) note_change(delta);
     } else if (std::holds_alternative<consensus::Reset>(effects_[noted_])) {
@@ -153,6 +157,13 @@ void AgreementLoop::perform(consensus::BeginCheck& effect) {
 
 void AgreementLoop::perform(consensus::EndCheck& effect) {
   checks_.end(effect.lease);
+}
+
+void AgreementLoop::perform(consensus::LoadHistory& effect) {
+  engine_->load_history(effect.upto, [this, effect](SharedBytes deltas) {
+    const consensus::HistoryReply reply{effect.token, std::move(deltas)};
+    effect.asker == self_ ? take_frame(self_, reply) : send(effect.asker, reply);
+  });
 }
 
 void AgreementLoop::perform(consensus::BeginNewLife& effect) {

@@ -69,6 +69,12 @@ class LogEngine {
   virtual void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                                  std::uint64_t term) = 0;
   virtual void read(consensus::ReadToken token) = 0;
+
+  /// As consensus::StoreHistory and LoadHistory, which only voters need. If the disk cannot be
+  /// read, `done` is not called.
+  using OnHistory = std::function<void(SharedBytes)>;
+  virtual void store_history(const registry::HistoryPage& /*page*/) {}
+  virtual void load_history(std::uint64_t /*upto*/, const OnHistory& /*done*/) {}
   /// This member leaves the cluster: hands over what it leads, and its vote if it leaves for good
   /// or the majority needs that. Calls back within consensus::Timing::hand_over_time.
   virtual void prepare_to_leave(consensus::Departure departure, std::function<void()> done) = 0;

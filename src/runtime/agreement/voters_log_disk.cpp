@@ -18,6 +18,8 @@ namespace asio = boost::asio;
 
 /// Two of the writer's own, one for its own snapshot, and one for each piece that is read.
 constexpr std::size_t disk_jobs_max = VotersLogDisk::pieces_read_max + 16;
+/// About as many as the whole history has.
+constexpr std::size_t refused_pages_max = 256;
 constexpr Duration look_interval = std::chrono::seconds(2);
 
 }  // namespace
@@ -61,7 +63,7 @@ void VotersLogDisk::close(std::function<void()> done) {
 
 // --- Writing ---------------------------------------------------------------------------------
 
-void VotersLogDisk::submit(RaftWrite write, Purpose purpose) {
+void VotersLogDisk::submit(RaftWrite write, const Purpose& purpose) {
   const auto number = writer_->submit(std::move(write));
   if (number) {
     under_way_.push_back({*number, purpose});
@@ -94,6 +96,10 @@ void VotersLogDisk::store(raft::StoreChunk chunk) {
   submit(std::move(chunk), ChunkStored{id, false});
 }
 
+void VotersLogDisk::store(const registry::HistoryPage& page) {
+  submit(page, page);
+}
+
 void VotersLogDisk::on_written(std::uint64_t upto, const std::optional<Error>& error) {
   note_trouble(error);
   while (!under_way_.empty() && under_way_.front().number <= upto) {
@@ -111,6 +117,9 @@ void VotersLogDisk::settle(const Purpose& purpose, bool is_done) {
   } else if (std::holds_alternative<PieceSaved>(purpose)) {
     if (is_done) return save_next_piece();
     fail_snapshot();  // note_trouble() has said it
+  } else if (const auto* const page = std::get_if<registry::HistoryPage>(&purpose)) {
+    if (!is_done) refused_pages_.push_back(*page);
+    if (refused_pages_.size() > refused_pages_max) refused_pages_.pop_front();
   } else if (const auto* const kept = std::get_if<KeptLog>(&purpose)) {
     is_keeping_ = false;
     if (is_done && kept->log == log_to_keep_->log) log_to_keep_.reset();
@@ -198,6 +207,21 @@ void VotersLogDisk::read_on(const raft::SnapshotMeta& snapshot,
   if (!is_posted) told(Piece(std::unexpect, Error{ErrorCode::overloaded, "the disk is busy"}));
 }
 
+void VotersLogDisk::read_history(std::uint64_t upto, const LogEngine::OnHistory& done) {
+  for (const UnderWay& write : under_way_) {
+    const auto* const page = std::get_if<registry::HistoryPage>(&write.purpose);
+    if (page != nullptr && page->has(upto)) return on_io(done)(page->deltas);
+  }
+  if (pieces_being_read_ >= pieces_read_max) return;
+  const auto told = on_io([this, done](const std::expected<SharedBytes, Error>& deltas) {
+    --pieces_being_read_;
+    if (deltas) done(*deltas);
+  });
+  if (writer_->use([upto, told](RaftStore& store) { told(store.read_history(upto)); })) {
+    ++pieces_being_read_;
+  }
+}
+
 void VotersLogDisk::read_piece(raft::Position last, std::uint64_t offset, std::uint64_t size,
                                std::function<void(ByteVector)> done) {
   // What is not read, or is gone, is asked for again.
@@ -218,6 +242,7 @@ void VotersLogDisk::read_piece(raft::Position last, std::uint64_t offset, std::u
 void VotersLogDisk::take_snapshot(const raft::TakeSnapshot& take, const registry::Registry* state) {
   ROLLCALL_CHECK(!saving_);
   if (state == nullptr) return fail_snapshot();
+  for (const registry::HistoryPage& page : std::exchange(refused_pages_, {})) store(page);
   const Instant begun = current_instant();
   saving_ = Saving{.meta = {.last = take.last, .membership = take.membership},
                    .image = state->image(),

@@ -68,6 +68,9 @@ class VotersLogDisk {
   void watch_file();
   void store(raft::Store store);
   void store(raft::StoreChunk chunk);
+  /// If the disk refuses it, it is tried again before the next snapshot.
+  void store(const registry::HistoryPage& page);
+  void read_history(std::uint64_t upto, const LogEngine::OnHistory& done);
   /// Nothing: there is none for now.
   [[nodiscard]] std::optional<Result> next_result();
 
@@ -92,7 +95,7 @@ class VotersLogDisk {
     consensus::LogId log;
   };
   struct PieceSaved {};
-  using Purpose = std::variant<KeptLog, Stored, ChunkStored, PieceSaved>;
+  using Purpose = std::variant<KeptLog, Stored, ChunkStored, PieceSaved, registry::HistoryPage>;
   struct UnderWay {
     std::uint64_t number = 0;
     Purpose purpose;
@@ -106,7 +109,7 @@ class VotersLogDisk {
 
   template <class Job>
   auto on_io(Job job);
-  void submit(RaftWrite write, Purpose purpose);
+  void submit(RaftWrite write, const Purpose& purpose);
   void keep_pending();
   void on_written(std::uint64_t upto, const std::optional<Error>& error);
   void settle(const Purpose& purpose, bool is_done);
@@ -124,6 +127,7 @@ class VotersLogDisk {
   std::shared_ptr<RaftWriter> writer_;
   std::deque<UnderWay> under_way_;
   std::deque<Result> results_;
+  std::deque<registry::HistoryPage> refused_pages_;
   std::string trouble_;
   std::filesystem::path file_;  // empty: what is kept is in memory
   std::string removed_;

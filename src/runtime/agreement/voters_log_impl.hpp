@@ -46,6 +46,12 @@ class VotersLogImpl final : public VotersLog {
   void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                          std::uint64_t term) override;
   void read(consensus::ReadToken token) override;
+  void store_history(const registry::HistoryPage& page) override {
+    if (disk_ && *alive_) disk_->store(page);
+  }
+  void load_history(std::uint64_t upto, const OnHistory& done) override {
+    if (disk_ && *alive_) disk_->read_history(upto, done);
+  }
   void prepare_to_leave(consensus::Departure departure, std::function<void()> done) override;
   void want_voters(std::uint8_t wanted) override;
   consensus::Founding found(Instant until) override;

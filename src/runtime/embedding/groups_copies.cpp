@@ -153,7 +153,7 @@ struct ChangesCopy {
 
   bool step(AgreementLoop& loop) {
     const registry::Registry& registry = loop.registry();
-    const auto deltas = registry.deltas_since(name, after, copy_slice_max + 1);
+    const auto deltas = registry.deltas_since(name, after, copy_slice_max + 1, loop.recalled());
     if (!deltas) {
       done(std::unexpected(error_of(deltas.error())));
       return true;
@@ -164,21 +164,22 @@ struct ChangesCopy {
       after = changes.back()->view.number;
       return false;
     }
-    tell_members(registry);
+    tell_members(registry, loop.recalled());
     done(std::move(changes));
     return true;
   }
 
  private:
   /// The latest changes say who the members are, as those of on_change() do.
-  void tell_members(const registry::Registry& registry) {
+  void tell_members(const registry::Registry& registry, std::span<const registry::History> older) {
     const std::size_t size = std::max<std::size_t>(registry.find(name)->size(), 1);
     const bool is_large = name != registry::cluster_group && size > ViewChange::members_told_max;
     if (is_large) return;
     const std::size_t told = std::min(changes.size(), GroupsImpl::view_members_max / size);
     auto change = changes.end() - static_cast<std::ptrdiff_t>(told);
     if (told == 0) return;
-    for (registry::View& view : registry.views_since(name, (*change)->view.number - 1, told)) {
+    for (registry::View& view :
+         registry.views_since(name, (*change)->view.number - 1, told, older)) {
       if (change == changes.end() || (*change)->view.number != view.number) return;
       auto whole = std::make_shared<ViewChange>(**change);
       whole->view.members = std::move(view.members);

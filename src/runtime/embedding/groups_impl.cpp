@@ -94,6 +94,16 @@ Error failed_read_error(AgreementLoop& loop, RequestFailure failure) {
   return error;
 }
 
+/// The whole history is about a hundred pages, and each takes a round trip.
+constexpr Duration recall_timeout = std::chrono::seconds(20);
+
+Error failed_recall_error(const AgreementLoop& loop) {
+  if (loop.is_stopped()) return closed_error();
+  return {ErrorCode::no_quorum,
+          "only the voters keep changes as old as these, and none has sent them in time; try "
+          "again, or start from the group's current state"};
+}
+
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
 template <class Done, class Work>
 void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
@@ -400,14 +410,20 @@ void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout 
 
 void GroupsImpl::read_position(const registry::MemberName& name, const std::string& claim,
                                Timeout timeout, Callback<election::Position> done) {
-  run_read(loop_, Consistency::linearizable, timeout, std::move(done),
-           [name, claim](AgreementLoop& loop, const auto& answer) {
-             election::Position position = election::position_in(loop.registry(), name);
-             if (!claim.empty()) {
-               position.creator = election::creator_in(loop.registry(), name, claim);
-             }
-             answer(position);
-           });
+  const auto locate = [name, claim, timeout](AgreementLoop& loop, const auto& answer) {
+    const registry::Member* const member = loop.registry().find_member(name);
+    if (claim.empty()) return answer(election::position_in(loop.registry(), name));
+    const std::uint64_t before = member == nullptr ? UINT64_MAX : member->since - 1;
+    // Without the change that created the member, its creator is unknown.
+    loop.recall(name.group, before, timeout / 2, [&loop, name, claim, answer](const auto&) {
+      if (loop.is_stopped() || !loop.read_gate().is_open())
+        return answer(std::unexpected(closed_gate_error(loop)));
+      election::Position position = election::position_in(loop.registry(), name);
+      position.creator = election::creator_in(loop.registry(), name, claim, loop.recalled());
+      answer(position);
+    });
+  };
+  run_read(loop_, Consistency::linearizable, timeout, std::move(done), locate);
 }
 
 void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
@@ -427,8 +443,12 @@ void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
 void GroupsImpl::changes(const std::string& group, std::uint64_t after,
                          Callback<std::vector<std::shared_ptr<const ViewChange>>> done) {
   run_read(loop_, Consistency::local, default_timeout, std::move(done),
-           [group, after](AgreementLoop& loop, auto answer) {
-             copy_changes(loop, group, after, std::move(answer));
+           [group, after](AgreementLoop& loop, const auto& answer) {
+             loop.recall(group, after, recall_timeout,
+                         [&loop, group, after, answer](const auto& recalled) {
+                           if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
+                           copy_changes(loop, group, after, answer);
+                         });
            });
 }
 

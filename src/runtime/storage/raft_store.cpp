@@ -25,6 +25,9 @@ std::size_t bytes_in(const raft::StoreChunk& chunk) {
 std::size_t bytes_in(const SaveSnapshotPiece& piece) {
   return piece.data.size();
 }
+std::size_t bytes_in(const registry::HistoryPage& page) {
+  return page.deltas.size();
+}
 std::size_t bytes_in(const consensus::KeepLog&) {
   return stored_entry_bytes;
 }

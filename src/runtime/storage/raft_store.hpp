@@ -20,7 +20,7 @@
 namespace rollcall::runtime {
 
 /// The persistent state of a replica, in raft.db of the data directory: the id of the log, term and
-/// vote, the log itself, and the snapshot.
+/// vote, the log itself, the snapshot, and the older changes of groups.
 ///
 /// Order:   open(), load(), then the others.
 /// Errors:  open() and load() say which file, what is wrong and what to do; nothing is changed. A
@@ -82,6 +82,9 @@ class RaftStore {
   /// Up to size bytes of the snapshot; fewer at its end. None if this is not the snapshot any more.
   std::expected<ByteVector, Error> read_snapshot(raft::Position last, std::uint64_t offset,
                                                  std::uint64_t size);
+
+  /// The deltas of the history's page that has this log index; empty if it is missing or damaged.
+  std::expected<SharedBytes, Error> read_history(std::uint64_t index);
 
   [[nodiscard]] bool has_garbage() const { return now_.has_garbage; }
   /// One step of taking away what is of no use any more, in a commit of its own.
@@ -150,6 +153,7 @@ class RaftStore {
   Done perform(const raft::StoreChunk& chunk);
   Done perform(const SaveSnapshotPiece& piece);
   Done perform(const consensus::KeepLog& keep);
+  Done perform(const registry::HistoryPage& page);
   void keep(const raft::HardState& hard);
   Done install(const raft::SnapshotMeta& meta);
   Done cut(raft::Index from);
@@ -165,6 +169,7 @@ class RaftStore {
   Statements statements_;  // goes before the database
   raft::VoterId voter_{};
   bool is_loaded_ = false;
+  std::uint64_t pages_added_ = 0;
   Mirror now_;
 };
 

@@ -43,6 +43,9 @@ constexpr const char* raft_schema =
     " number INTEGER NOT NULL, place INTEGER NOT NULL,"
     " term INTEGER NOT NULL, membership BLOB NOT NULL, size INTEGER NOT NULL,"
     " hash INTEGER NOT NULL);"
+    // Earlier releases ignore this table.
+    "CREATE TABLE IF NOT EXISTS history (upto INTEGER PRIMARY KEY, above INTEGER NOT NULL,"
+    " views INTEGER NOT NULL, hash INTEGER NOT NULL, deltas BLOB NOT NULL);"
     "CREATE TABLE IF NOT EXISTS piece (key INTEGER PRIMARY KEY, data BLOB NOT NULL,"
     " hash INTEGER NOT NULL);";
 

@@ -217,6 +217,7 @@ class RaftDiskModel {
     entries_.insert(entries_.end(), store.entries.begin(), store.entries.end());
     if (!store.entries.empty()) last_ = raft::number(store.entries.back().index);
   }
+  void perform(const registry::HistoryPage&) {}  // load() does not return those
   void perform(const consensus::KeepLog& keep) { log_ = keep.log; }
   void perform(const raft::StoreChunk& chunk) { add(incoming_, chunk.snapshot, chunk.data); }
   void perform(const SaveSnapshotPiece& piece) {

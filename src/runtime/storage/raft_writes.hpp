@@ -24,8 +24,8 @@ struct SaveSnapshotPiece {
 };
 
 /// What a replica asks of the disk.
-using RaftWrite =
-    std::variant<raft::Store, raft::StoreChunk, SaveSnapshotPiece, consensus::KeepLog>;
+using RaftWrite = std::variant<raft::Store, raft::StoreChunk, SaveSnapshotPiece, consensus::KeepLog,
+                               registry::HistoryPage>;
 
 /// Roughly what it takes on the disk.
 std::size_t bytes_of(const RaftWrite& write);

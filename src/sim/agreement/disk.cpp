@@ -23,6 +23,15 @@ std::optional<ByteVector> VirtualDisk::read(raft::Position last, std::uint64_t o
   return ByteVector(begin, begin + static_cast<std::ptrdiff_t>(size));
 }
 
+SharedBytes VirtualDisk::history(std::uint64_t upto) const {
+  for (const DiskWrite& write : under_way_) {
+    const auto* const page = std::get_if<registry::HistoryPage>(&write);
+    if (page != nullptr && page->has(upto)) return page->deltas;
+  }
+  const auto at = history_.lower_bound(upto);
+  return at != history_.end() && at->second.has(upto) ? at->second.deltas : SharedBytes();
+}
+
 VirtualDisk::Ended VirtualDisk::end_write(Prng& prng) {
   ROLLCALL_CHECK(!under_way_.empty());
   Ended ended{.write = std::move(under_way_.front()), .is_stored = false};

@@ -23,7 +23,8 @@ struct SaveSnapshot {
   raft::SnapshotMeta snapshot;  // with its size
   ByteVector data;
 };
-using DiskWrite = std::variant<consensus::KeepLog, raft::Store, raft::StoreChunk, SaveSnapshot>;
+using DiskWrite = std::variant<consensus::KeepLog, raft::Store, raft::StoreChunk, SaveSnapshot,
+                               registry::HistoryPage>;
 
 /// What a data directory holds, and the writes on their way to it.
 ///
@@ -44,6 +45,9 @@ class VirtualDisk {
   [[nodiscard]] std::optional<ByteVector> read(raft::Position last, std::uint64_t offset,
                                                std::uint64_t size) const;
   [[nodiscard]] const ByteVector& data() const { return data_; }
+
+  /// The page of history that has this log index; empty if there is none.
+  [[nodiscard]] SharedBytes history(std::uint64_t upto) const;
 
   /// No room: everything is refused until there is.
   void set_full(bool is_full) { is_full_ = is_full; }
@@ -75,6 +79,7 @@ class VirtualDisk {
   void perform(const raft::Store& store);
   void perform(const raft::StoreChunk& chunk);
   void perform(const SaveSnapshot& save);
+  void perform(const registry::HistoryPage& page) { history_[page.upto] = page; }
 
   raft::VoterId voter_;
   consensus::LogId log_;
@@ -82,6 +87,7 @@ class VirtualDisk {
   std::map<raft::Index, raft::Entry> entries_;
   std::optional<raft::SnapshotMeta> snapshot_;
   ByteVector data_;
+  std::map<std::uint64_t, registry::HistoryPage> history_;
   ByteVector received_;  // pieces of a snapshot that arrives; a crash takes them away
 
   bool is_full_ = false;

@@ -264,6 +264,13 @@ void LogProcess::read(Duration timeout, Answer<const registry::Registry*> answer
   ask(reads_, timeout, std::move(answer), [this](auto&&... all) { agreement_.read(all...); });
 }
 
+void LogProcess::recall(const std::string& group, std::uint64_t after, Duration timeout,
+                        Answer<const registry::Registry*> answer) {
+  ask(reads_, timeout, std::move(answer), [this, group, after](auto token, auto&&... rest) {
+    agreement_.recall(token, group, after, rest...);
+  });
+}
+
 void LogProcess::set_voters(std::uint8_t wanted, Duration timeout,
                             Answer<const registry::Registry*> answer) {
   ask(reads_, timeout, std::move(answer),

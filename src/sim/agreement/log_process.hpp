@@ -77,12 +77,17 @@ class LogProcess {
   void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
   void end_lease(const registry::MemberName& holder);
   void read(Duration timeout, Answer<const registry::Registry*> answer);
+  void recall(const std::string& group, std::uint64_t after, Duration timeout,
+              Answer<const registry::Registry*> answer);
   void set_voters(std::uint8_t wanted, Duration timeout, Answer<const registry::Registry*> answer);
   void heartbeat(registry::MemberName member, Duration timeout, Answer<registry::Heartbeat> answer);
   void fail_check(const registry::LeaseName& lease);
 
   [[nodiscard]] const consensus::Replica& replica() const { return replica_; }
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
+  [[nodiscard]] std::span<const registry::History> recalled() const {
+    return agreement_.recalled();
+  }
   [[nodiscard]] const consensus::Leadership& leadership() const { return agreement_.leadership(); }
   [[nodiscard]] consensus::LogStatus status() const {
     return front_.status(replica_.status(local()), local());
@@ -149,6 +154,8 @@ class LogProcess {
   void perform(consensus::LeaderNews&) { pacer_.hurry(); }
   void perform(consensus::BeginCheck& begin);
   void perform(consensus::EndCheck& end);
+  void perform(consensus::StoreHistory& store) { put(std::move(store.page)); }
+  void perform(consensus::LoadHistory& load);
   void perform(consensus::BeginNewLife& begin) const;
   void send(const std::string& to, const consensus::Frame& frame) const;
   void save_snapshot(const raft::TakeSnapshot& take);

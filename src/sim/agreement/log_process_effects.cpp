@@ -78,6 +78,14 @@ void LogProcess::on_written(const VirtualDisk::Ended& ended) {
   });
 }
 
+void LogProcess::perform(consensus::LoadHistory& load) {
+  const auto reply = [this, load] {
+    const consensus::HistoryReply page{load.token, around_.disk.history(load.upto)};
+    load.asker == setup_.agreement.self ? take_frame(load.asker, page) : send(load.asker, page);
+  };
+  around_.after_write(later([this, reply] { give(reply); }));
+}
+
 void LogProcess::save_snapshot(const raft::TakeSnapshot& take) {
   if (registry().index() > raft::number(take.last.index)) broken("takes a snapshot too late");
   SaveSnapshot save;
