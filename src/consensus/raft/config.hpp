@@ -50,9 +50,9 @@ struct Config {
   std::uint64_t promote_gap_max = 256;
 
   /// Entries after the last snapshot that make the next one due.
-  std::uint64_t snapshot_entries = 16'384;
+  std::uint64_t snapshot_entries = 2'048;
   /// Entries kept before a snapshot, so that a follower a little behind needs no snapshot.
-  std::uint64_t trailing_entries = 4'096;
+  std::uint64_t trailing_entries = 16'384;
   /// Bytes of log in memory that make a snapshot due too; half of it may trail.
   std::size_t log_bytes_max = 64U << 20U;
   /// Of one piece of a snapshot on its way to a follower.

@@ -32,11 +32,13 @@ bool Raft::State::is_snapshot_due() const {
   if (grown == 0 || applied < snapshot_retry_at_) return false;
   // Whoever receives the present one should have the time to; but not without end.
   constexpr std::uint64_t patience = 4;
-  constexpr std::uint64_t small_snapshot_bytes = 1U << 20U;
+  constexpr std::uint64_t small_snapshot_bytes = 512U << 10U;
   const std::uint64_t times = somebody_receives() ? patience : 1;
   // Or each entry would pay for writing a larger state the larger that gets.
+  const std::uint64_t grown_bytes =
+      log.bytes() * grown / distance(log.base().index, log.last().index);
   const bool is_worth_it =
-      !snapshot || log.bytes() >= snapshot->size || snapshot->size <= small_snapshot_bytes;
+      !snapshot || grown_bytes >= snapshot->size || snapshot->size <= small_snapshot_bytes;
   return (grown >= times * config.snapshot_entries && is_worth_it) ||
          log.bytes() >= times * config.log_bytes_max;
 }

@@ -95,7 +95,10 @@ FetchReply FetchServer::reply_to(const Fetch& fetch) const {
     if (!name.empty()) reply.voters.emplace_back(name);
   }
   if (!fetch.log.is_nobody() && fetch.log != log_.id()) return reply;
-  if (raft::next(fetch.after) >= raft.first() || !raft.snapshot()) {
+  // For a newcomer, the snapshot is shorter than the entries that it covers.
+  const bool has_entries =
+      fetch.after != raft::Index::none && raft::next(fetch.after) >= raft.first();
+  if (has_entries || !raft.snapshot()) {
     reply.what = entries_after(fetch.after);
     return reply;
   }
