@@ -19,8 +19,9 @@ constexpr std::uint8_t version_of(Kind kind) {
   return kind == Kind::renumber ? 2 : 1;
 }
 
-/// Version 3 has a second form of some kinds.
+/// Versions 3 and 4 have further forms of some kinds.
 constexpr bool has_version(Kind kind, std::uint8_t version) {
+  if (version == 4) return kind == Kind::join || kind == Kind::change_cluster;
   return version == version_of(kind) || (version == 3 && kind >= Kind::change_cluster);
 }
 
@@ -137,8 +138,9 @@ ChangeCluster read_change(Reader& in, std::uint8_t version) {
     change.joined.push_back(read_spec(in));
     in.require(is_cluster_member(change.joined.back()));
   }
-  if (version == 3) change.leader = read_name(in);
-  in.require((removed + joined > 0 || version == 3) && removed + joined <= batch_entries_max);
+  if (version == 3 || (version == 4 && in.left() > 0)) change.leader = read_name(in);
+  in.require((removed + joined > 0 || !change.leader.empty()) &&
+             removed + joined <= batch_entries_max);
   in.require(is_each_once(change.removed) && is_each_once(change.joined));
   return change;
 }
@@ -158,6 +160,7 @@ Kind kind_of(const Command& command) {
 }
 
 std::uint8_t version_of(const Command& command) {
+  if (command.is_wide) return 4;
   const auto* const change = std::get_if<ChangeCluster>(&command.action);
   if (change != nullptr && !change->leader.empty()) return 3;
   const auto* const renumber = std::get_if<Renumber>(&command.action);
@@ -178,6 +181,7 @@ void read_command(Reader& in, std::uint8_t version, Command& command) {
   const Kind kind = in.choice(Kind::renumber);
   in.require(has_version(kind, version));
   command.request = read_request(in);
+  command.is_wide = version == 4;
   switch (kind) {
     case Kind::join:
       if (kind_of(command) != kind) command.action = Join();

@@ -25,7 +25,7 @@ namespace rollcall::registry {
 /// The latest version of the layout, of the limits and of what the commands do. A command carries
 /// the first version that has it. A replica that meets a later one must not guess; see
 /// Registry::apply().
-inline constexpr std::uint8_t command_version = 3;
+inline constexpr std::uint8_t command_version = 4;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
 ///
@@ -130,6 +130,9 @@ std::uint64_t renumber_floor(Duration since_1970);
 struct Command {
   RequestId request;
   std::variant<Join, Leave, Evict, ChangeCluster, Renumber> action;
+  /// Version 4 of Join and ChangeCluster, which may use the higher limits. Members of earlier
+  /// releases stop at it, so it is used only after the ordinary command has met a limit.
+  bool is_wide = false;
 
   auto operator<=>(const Command&) const = default;
 };

@@ -61,6 +61,7 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
 }
 
 Applied Registry::run(const Command& command) {
+  while (has_too_many_empty_groups()) forget_an_empty_group();
   Sessions::Ruling ruling = sessions_.admit(command.request, index_);
   Applied applied;
   const bool is_answered = ruling.kind == Sessions::Ruling::Kind::answer;
@@ -71,7 +72,7 @@ Applied Registry::run(const Command& command) {
   applied.result =
       std::visit([&](const auto& action) { return run(action, applied); }, command.action);
   if (!is_answered) sessions_.record(command.request, applied.result);
-  ROLLCALL_CHECK(member_count_ <= members_max && groups_.size() <= groups_max);
+  ROLLCALL_CHECK(groups_.size() <= groups_max);
   return applied;
 }
 
@@ -113,7 +114,7 @@ Result Registry::renew(Group& group, const Member& member, const MemberSpec& spe
   Record next = spec.life == member.spec.life() ? record_of(spec) : with_present_life(spec);
   const std::size_t before = member.spec.content_bytes();
   const std::size_t after = content_bytes(spec);
-  if (content_bytes_ - before + after > content_bytes_max) return result_of(Status::registry_full);
+  if (!may_resize(before, after)) return result_of(Status::registry_full);
   const bool is_same = next == member.spec;
   if (is_same) {
     group.grant(member, index_);
@@ -129,11 +130,12 @@ Status Registry::replace_life(Group& group, const Member& member, const MemberSp
   const bool is_old = spec.life.boot < member.spec.life().boot;
   if (is_old && !is_mutant(Mutant::old_life_accepted)) return Status::stale_life;
   const std::size_t freed = member.spec.content_bytes();
-  if (content_bytes_ - freed + content_bytes(spec) > content_bytes_max) {
+  if (!may_resize(freed, content_bytes(spec))) {
     return Status::registry_full;
   }
   remove(group, member, Cause::rejoined, draft);
-  return add(group, spec, draft);
+  insert(group, spec, draft);
+  return Status::done;
 }
 
 Record Registry::record_of(const MemberSpec& spec) {
@@ -143,15 +145,36 @@ Record Registry::record_of(const MemberSpec& spec) {
   return Record(encoded_);
 }
 
+bool Registry::is_wide() const {
+  return groups_.size() > narrow_groups_max || !has_room(0, 0);
+}
+
+bool Registry::has_room(std::size_t members, std::size_t bytes) const {
+  return member_count_ + members <= members_max && content_bytes_ + bytes <= content_bytes_max;
+}
+
+bool Registry::may_use_reserve() const {
+  return command_.is_wide && std::holds_alternative<ChangeCluster>(command_.action);
+}
+
+bool Registry::may_resize(std::size_t bytes_before, std::size_t bytes_after) const {
+  const std::size_t limit = content_bytes_max + (may_use_reserve() ? cluster_reserve_bytes : 0);
+  return bytes_after <= bytes_before || content_bytes_ - bytes_before + bytes_after <= limit;
+}
+
 Status Registry::add(Group& group, const MemberSpec& spec, ViewDelta& draft) {
   if (group.size() >= members_per_group_max) return Status::group_full;
-  if (member_count_ >= members_max) return Status::too_many_members;
-  const std::size_t bytes = content_bytes(spec);
-  if (content_bytes_ + bytes > content_bytes_max) return Status::registry_full;
+  const std::size_t limit = members_max + (may_use_reserve() ? cluster_reserve_members : 0);
+  if (member_count_ >= limit) return Status::too_many_members;
+  if (!may_resize(0, content_bytes(spec))) return Status::registry_full;
+  insert(group, spec, draft);
+  return Status::done;
+}
+
+void Registry::insert(Group& group, const MemberSpec& spec, ViewDelta& draft) {
   group.add(record_of(spec), index_, draft);
   ++member_count_;
-  content_bytes_ += bytes;
-  return Status::done;
+  content_bytes_ += content_bytes(spec);
 }
 
 void Registry::remove(Group& group, const Member& member, Cause cause, ViewDelta& draft) {
@@ -266,8 +289,17 @@ void Registry::commit(Group& group, ViewDelta& draft, Applied& applied) {
 
 Group* Registry::find_or_make(std::string_view name) {
   if (Group* const group = groups_.find(name)) return group;
-  if (groups_.size() >= groups_max && !forget_an_empty_group()) return nullptr;
+  const bool may_widen = command_.is_wide || groups_.size() > narrow_groups_max;
+  const std::size_t limit = may_widen ? groups_max : narrow_groups_max;
+  if (groups_.size() >= limit && !forget_an_empty_group()) return nullptr;
   return &groups_.add(Group(std::string(name), forgotten_number_));
+}
+
+/// Once few groups are in use, the registry returns to what earlier releases can read.
+bool Registry::has_too_many_empty_groups() const {
+  if (groups_.size() <= narrow_groups_max) return false;
+  const std::size_t used = groups_.size() - groups_.empty_count();
+  return groups_.empty_count() > empty_groups_max || used <= narrow_groups_max / 2;
 }
 
 bool Registry::forget_an_empty_group() {

@@ -66,9 +66,9 @@ enum class WatchError : std::uint8_t {
 /// has failed, and this arrives as a command. Two registries that applied the same commands are
 /// equal, and produce the same snapshot, byte for byte.
 ///
-/// A group is created with its first member. An empty group keeps its number. Only when groups_max
-/// is reached, the group that has been empty for longest is forgotten, and no new group starts
-/// below its number: a view number is a fencing token, whatever happens to the group.
+/// A group is created with its first member. An empty group keeps its number. At a limit, the group
+/// that has been empty for longest is forgotten, and no new group starts below its number: a view
+/// number is a fencing token, whatever happens to the group.
 ///
 /// A client that joins the group `auto` is added to the group that already has its id; otherwise to
 /// the smallest group of clients (the first by name, if several are equal); otherwise to `default`.
@@ -102,6 +102,10 @@ class Registry {
   /// Whether that incarnation is gone for certain. One that is not found may also be still to come.
   [[nodiscard]] bool has_ended(const MemberName& name) const;
   [[nodiscard]] const Group& cluster() const { return *find(cluster_group); }
+  /// Whether it has more than members of earlier releases can read.
+  [[nodiscard]] bool is_wide() const;
+  /// Whether ordinary commands can add this many members and content_bytes().
+  [[nodiscard]] bool has_room(std::size_t members, std::size_t bytes) const;
   [[nodiscard]] std::size_t member_count() const { return member_count_; }
   /// The cluster member that looks after a client; empty: the cluster has no members.
   [[nodiscard]] std::string_view responsible(std::string_view group, std::string_view id) const {
@@ -171,12 +175,16 @@ class Registry {
   Result renew(Group& group, const Member& member, const MemberSpec& spec, ViewDelta& draft);
   Status replace_life(Group& group, const Member& member, const MemberSpec& spec, ViewDelta& draft);
   Record record_of(const MemberSpec& spec);
+  [[nodiscard]] bool may_use_reserve() const;
+  [[nodiscard]] bool may_resize(std::size_t bytes_before, std::size_t bytes_after) const;
   Status add(Group& group, const MemberSpec& spec, ViewDelta& draft);
+  void insert(Group& group, const MemberSpec& spec, ViewDelta& draft);
   void remove(Group& group, const Member& member, Cause cause, ViewDelta& draft);
   Status join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta& draft);
   void commit(Group& group, ViewDelta& draft, Applied& applied);
 
   Group* find_or_make(std::string_view name);
+  [[nodiscard]] bool has_too_many_empty_groups() const;
   bool forget_an_empty_group();
   [[nodiscard]] const History& history_of(std::string_view group) const;
   [[nodiscard]] History& history_of(std::string_view group);
@@ -200,7 +208,7 @@ class Registry {
   std::vector<std::pair<LifeId, bool>> met_logs_;
   Responsibility responsibility_;  // follows from the group `cluster`
 
-  // Not part of the state: each command reuses their memory.
+  // Not part of the state: the command that is being applied, and a buffer. Their memory is reused.
   Command command_;
   ByteVector encoded_;
 };

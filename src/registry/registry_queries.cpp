@@ -91,8 +91,8 @@ void Registry::check_invariants() const {
       ROLLCALL_CHECK(member.since <= group.number() && member.granted <= index_);
     }
   }
-  ROLLCALL_CHECK(members == member_count_ && members <= members_max);
-  ROLLCALL_CHECK(bytes == content_bytes_ && bytes <= content_bytes_max);
+  ROLLCALL_CHECK(members == member_count_ && members <= members_max + cluster_reserve_members);
+  ROLLCALL_CHECK(bytes == content_bytes_ && bytes <= content_bytes_max + cluster_reserve_bytes);
   ROLLCALL_CHECK(groups_.size() <= groups_max && groups().contains(cluster_group));
   std::size_t results = 0;
   for (const auto& [client, session] : sessions_.all()) results += session.results.size();

@@ -272,7 +272,7 @@ TEST_F(RegistryTest, StopsAtACommandOfALaterVersion) {
 }
 
 TEST_F(RegistryTest, ForgetsAnEmptyGroupOnlyForANewOneAndNeverGoesBackBehindItsNumber) {
-  for (std::size_t i = 0; i + 1 < groups_max; ++i) {
+  for (std::size_t i = 0; i + 1 < narrow_groups_max; ++i) {
     const std::string name = "g" + std::to_string(i);
     const ByteVector bytes = encode({.request = {}, .action = Join{name, client("a"_id)}});
     ASSERT_TRUE(registry_.apply({.term = 1, .index = ++index_, .command = bytes}).has_value());
@@ -286,6 +286,54 @@ TEST_F(RegistryTest, ForgetsAnEmptyGroupOnlyForANewOneAndNeverGoesBackBehindItsN
   EXPECT_EQ(view("one-more"), "3 joined: <#a>"_named);
   EXPECT_EQ(registry_.deltas_since("one-more", 0).error(), WatchError::too_old);
   EXPECT_EQ(registry_.deltas_since("one-more", 2)->size(), 1U);
+}
+
+/// Without the check of the invariants, which goes through all members.
+Status apply_next(Registry& registry, const Command& command) {
+  ByteVector bytes;
+  encode(command, bytes);
+  return registry.apply({1, registry.index() + 1, bytes}).value().result.status;
+}
+
+TEST_F(RegistryTest, GoesBeyondTheNarrowLimitOfGroupsOnlyAfterAWideJoin) {
+  const auto lock = [this](std::size_t number, bool is_wide = false) {
+    return apply_next(registry_,
+                      {{}, Join{"job-" + std::to_string(number), client("a"_id)}, is_wide});
+  };
+  for (std::size_t i = 1; i < narrow_groups_max; ++i) ASSERT_EQ(lock(i), Status::done);
+  EXPECT_EQ(lock(0), Status::too_many_groups);
+  EXPECT_EQ(registry_.snapshot()[8], std::byte{2}) << "earlier releases can still read it";
+
+  EXPECT_EQ(lock(0, /*is_wide=*/true), Status::done);
+  registry_ = Registry::restore(registry_.snapshot(), registry_.cluster_id()).value();
+  for (std::size_t i = narrow_groups_max; i < 12'000; ++i) ASSERT_EQ(lock(i), Status::done);
+  EXPECT_EQ(registry_.snapshot()[8], std::byte{4});
+
+  for (std::size_t i = 0; i < 12'000; ++i) {
+    apply_next(registry_, {{}, Leave{"job-" + std::to_string(i), "a"_id, {}}});
+  }
+  EXPECT_EQ(lock(0), Status::done);
+  EXPECT_EQ(registry_.groups().size(), narrow_groups_max);
+  EXPECT_FALSE(registry_.is_wide());
+  EXPECT_EQ(registry_.find("job-0")->number(), 3U) << "a forgotten group's tokens go on growing";
+  registry_.check_invariants();
+}
+
+TEST_F(RegistryTest, HasRoomForTheClusterWhenClientsHaveFilledIt) {
+  const auto add = [this](std::size_t number, bool is_wide = false) {
+    return apply_next(registry_, {{},
+                                  Join{"web-" + std::to_string(number % 3),
+                                       client("worker-" + std::to_string(number))},
+                                  is_wide});
+  };
+  for (std::size_t i = 0; i < members_max; ++i) ASSERT_EQ(add(i), Status::done);
+  const ChangeCluster newcomer{{}, {server("m1"_host, 1)}};
+
+  EXPECT_EQ(apply_next(registry_, {{}, newcomer}), Status::too_many_members);
+  EXPECT_EQ(apply_next(registry_, {{}, newcomer, /*is_wide=*/true}), Status::done);
+  EXPECT_EQ(add(members_max, /*is_wide=*/true), Status::too_many_members);
+  EXPECT_EQ(add(0), Status::unchanged);
+  EXPECT_TRUE(Registry::restore(registry_.snapshot(), registry_.cluster_id()));
 }
 
 TEST_F(RegistryTest, LiftsAllNumbersOnceForEachLogThatItMeets) {

@@ -19,7 +19,8 @@ namespace {
 
 constexpr std::string_view magic = "rcregist";
 /// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
-constexpr std::uint8_t snapshot_version = 3;
+/// Version 4 has the same layout, and goes beyond the limits of version 3.
+constexpr std::uint8_t snapshot_version = 4;
 constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
 
@@ -34,7 +35,8 @@ constexpr std::size_t name_bytes_min = 3;
 constexpr std::size_t group_name_bytes_max = 128;
 
 /// As low as possible, so that members of the release before can read it.
-std::uint8_t version_for(const History& of_cluster) {
+std::uint8_t version_for(const Registry& registry, const History& of_cluster) {
+  if (registry.is_wide()) return 4;
   return of_cluster.has_promotion() ? 3 : 2;
 }
 
@@ -141,7 +143,7 @@ SnapshotImage Registry::image(std::size_t history_bytes) const {
   SnapshotImage image;
   Writer out = image.writer();
   out.bytes(as_bytes(magic));
-  out.word(version_for(cluster_history_));
+  out.word(version_for(*this, cluster_history_));
   out.life_id(cluster_id_);
   out.word(term_);
   out.word(index_);
@@ -196,8 +198,8 @@ struct Registry::SnapshotReader {
     registry.groups_ = {};
     const std::size_t count = in.count(groups_max, group_bytes_min);
     for (std::size_t i = 0; i < count && in.is_good(); ++i) read_group();
-    in.require(registry.member_count_ <= members_max &&
-               registry.content_bytes_ <= content_bytes_max &&
+    in.require(registry.member_count_ <= members_max + cluster_reserve_members &&
+               registry.content_bytes_ <= content_bytes_max + cluster_reserve_bytes &&
                registry.groups().contains(cluster_group));
   }
 
@@ -273,7 +275,8 @@ struct Registry::SnapshotReader {
     for (std::size_t i = 0; i < lives && in.is_good(); ++i) read_removed_life();
     if (version > 1) read_met_logs();
     if (version > 1) read_reserved_groups();
-    in.require(in.left() == 0 && (version == 3) == (version_for(registry.cluster_history_) == 3));
+    in.require(in.left() == 0 && std::max<std::uint8_t>(version, 2) ==
+                                     version_for(registry, registry.cluster_history_));
   }
 };
 

@@ -46,6 +46,10 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   }
   if (!applied->changes.empty()) effects.emplace_back(Changed{std::move(applied->changes)});
   if (is_view) tell_first_view(moment);
+  if (applied->result.status == registry::Status::too_many_groups && picture_.allows_version_4()) {
+    auto join = registry::decode_command(committed.command);
+    if (join && !join->is_wide) return requests_.widen(std::move(*join), moment);
+  }
   if (request) requests_.on_committed(*request, std::move(applied->result), moment);
 }
 

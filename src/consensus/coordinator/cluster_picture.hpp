@@ -56,6 +56,10 @@ class ClusterPicture {
   [[nodiscard]] std::string_view outdated_member(
       bool Peer::* applies = &Peer::applies_version_3) const;
 
+  /// Whether no member is outdated for version 4.
+  [[nodiscard]] bool allows_version_4() const {
+    return outdated_member(&Peer::applies_version_4).empty();
+  }
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }
   /// Sentences that name the members whose details keep them out of the view; empty if there are

@@ -37,7 +37,7 @@ void HistoryArchive::on_picture(const ClusterPicture& picture, const Moment& mom
   std::ranges::sort(sources_.voters, {}, [this](const std::string& name) {
     return name == sources_.self ? 0 : hash_bytes(name, hash_bytes(sources_.self));
   });
-  may_shorten_ = has_archives_ && picture.outdated_member(&Peer::applies_version_4).empty();
+  may_shorten_ = has_archives_ && picture.allows_version_4();
   const bool is_voter = std::ranges::count(voters_, sources_.self) > 0;
   if (std::exchange(is_voter_, is_voter) != is_voter) restart_backfill(moment);
 }

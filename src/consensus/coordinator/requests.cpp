@@ -65,12 +65,25 @@ void Requests::submit(RequestToken token, Action action, Instant until, const Mo
     result.status = registry::Status::malformed;
     return answer(token, std::move(result), moment);
   }
-  Waiting waiting{.token = token, .action = std::move(action), .until = until};
+  enqueue({.token = token, .action = std::move(action), .until = until}, moment);
+}
+
+void Requests::widen(registry::Command join, const Moment& moment) {
+  const auto at = open_.find({join.request.client, join.request.sequence});
+  if (at == open_.end()) return;
+  const Open open = take(at);
+  enqueue(
+      {.token = open.token, .action = std::move(join.action), .until = open.until, .is_wide = true},
+      moment);
+  pump(moment);
+}
+
+void Requests::enqueue(Waiting waiting, const Moment& moment) {
   if (waiting_.empty() && has_room(moment.registry)) return begin(std::move(waiting), moment);
   if (waiting_.size() >= waiting_max_) {
-    return answer(token, std::unexpected(RequestFailure::overloaded), moment);
+    return answer(waiting.token, std::unexpected(RequestFailure::overloaded), moment);
   }
-  waiting_alarms_.set(++last_waiting_, until);
+  waiting_alarms_.set(++last_waiting_, waiting.until);
   waiting_.emplace(last_waiting_, std::move(waiting));
 }
 
@@ -114,6 +127,7 @@ void Requests::begin(Waiting waiting, const Moment& moment) {
                      .answered_below = is_established_ ? lowest_open() : 1};
   const auto removal = removal_of(waiting.action);
   command.action = std::move(waiting.action);
+  command.is_wide = waiting.is_wide;
   ByteVector bytes = registry::encode(command);
   if (!registry::is_small_enough(bytes)) {
     return answer(waiting.token, std::unexpected(RequestFailure::too_large), moment);

@@ -151,8 +151,11 @@ Error error_of_status(registry::Status status, const std::string& group, const s
     case Status::lease_renewed:
       return {ErrorCode::not_allowed, "'" + id + "' has just joined again; try again", "id"};
     case Status::too_many_groups:
-      return full("there are " + std::to_string(registry::groups_max) +
-                  " groups already, which is the limit; join one of them");
+      return full(
+          "no more groups can be in use at once: the limit is " +
+          std::to_string(registry::groups_max) + ", or " +
+          std::to_string(registry::narrow_groups_max) +
+          " while a member's version is too old or unknown; release locks, or upgrade all members");
     case Status::too_many_members:
       return full("all groups together have " + std::to_string(registry::members_max) +
                   " members, which is the limit; have some leave");
