@@ -82,3 +82,10 @@ groups:
         annotations:
           summary: "{{ $labels.service }} at {{ $labels.instance }} is critical"
           runbook_url: docs/metrics.md#rollcallservicecritical
+      - alert: RollcallNearLimit
+        expr: max by (job, limit) (rollcall_limit_used_ratio) >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} used"
+          runbook_url: docs/metrics.md#rollcallnearlimit

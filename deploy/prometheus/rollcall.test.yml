@@ -146,3 +146,16 @@ tests:
             exp_annotations:
               summary: "Not all voters work: stop no member"
               runbook_url: docs/metrics.md#rollcallunsafetorestart
+  - name: groups fill up
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_limit_used_ratio{job="rollcall",instance="a",limit="members"}', values: "0.79x8 0.85x12"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RollcallNearLimit}
+      - eval_time: 4m
+        alertname: RollcallNearLimit
+        exp_alerts:
+          - exp_labels: {job: rollcall, limit: members, severity: warning}
+            exp_annotations:
+              summary: The limit members is 85% used
+              runbook_url: docs/metrics.md#rollcallnearlimit

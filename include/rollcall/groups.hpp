@@ -148,6 +148,15 @@ enum class Consistency : std::uint8_t {
   stored
 };
 
+/// How much of one of the limits of groups is in use.
+struct LimitUsage {
+  std::string name = {};  // "groups", "members", "largest_group" or "bytes"
+  std::uint64_t used = 0;
+  std::uint64_t limit = 0;
+
+  bool operator==(const LimitUsage&) const = default;
+};
+
 struct AgreementStatus {
   std::string engine = {};  // "raft", "etcd"; "off"
   std::string log = {};     // 32 hexadecimal digits; empty if there is no log yet
@@ -197,6 +206,8 @@ struct AgreementStatus {
   std::string fork = {};
   /// On the leader of the log: the members that should get a vote but do not catch up, and why.
   std::vector<std::string> stuck_learners = {};
+  /// Empty until this member has caught up.
+  std::vector<LimitUsage> limits = {};
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -13,6 +14,7 @@
 #include "base/time.hpp"
 #include "consensus/reason.hpp"
 #include "consensus/timing.hpp"
+#include "registry/usage.hpp"
 
 /// The interface between the registry and the log: commands go in, and committed commands come out,
 /// in the same order on all members. It has two engines: voters among the members themselves
@@ -154,6 +156,9 @@ struct LogStatus {
   std::uint64_t snapshots_received = 0;
   /// It has left for good but still votes, and the voters that stay are no majority.
   bool is_still_needed = false;
+  /// Empty until this member has caught up.
+  std::optional<registry::Usage> usage = {};
+  std::size_t groups_max = 0;  // depends on the members' versions
 };
 
 /// One member of the cluster, as this member's failure detector knows it.

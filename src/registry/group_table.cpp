@@ -6,6 +6,14 @@
 
 namespace rollcall::registry {
 
+namespace {
+
+std::size_t size_before(const Group& group, const ViewDelta& delta) {
+  return group.size() + delta.left.size() - delta.joined.size();
+}
+
+}  // namespace
+
 Group* GroupTable::lookup(std::string_view name) const {
   const auto at = hashed_.find(name);
   return at == hashed_.end() ? nullptr : at->second;
@@ -18,6 +26,7 @@ Group& GroupTable::add(Group group) {
   if (added.is_empty() && added.index() > 0 && added.name() != cluster_group) {
     empty_.emplace(added.index(), added.name());
   }
+  count_size(0, added.size());
   return added;
 }
 
@@ -33,9 +42,15 @@ void GroupTable::commit(Group& group, ViewDelta& draft, std::uint64_t term, std:
   const bool was_reserved = group.is_reserved();
   empty_.erase({group.index(), group.name()});
   group.commit(draft, term, index);
+  count_size(size_before(group, draft), group.size());
   if (group.name() == cluster_group) return;
   if (group.is_empty()) empty_.emplace_hint(empty_.end(), index, group.name());
   if (is_auto_used_) update_auto(group, draft, was_reserved);
+}
+
+void GroupTable::count_size(std::size_t before, std::size_t after) {
+  if (after > 0) ++sizes_[after];
+  if (before > 0 && --sizes_[before] == 0) sizes_.erase(before);
 }
 
 const Group* GroupTable::longest_empty() const {
@@ -53,7 +68,7 @@ void GroupTable::offer_to_auto(const Group& group) {
 void GroupTable::update_auto(const Group& group, const ViewDelta& delta, bool was_reserved) {
   if (was_reserved) return offer_to_auto(group);
   const std::string_view name = group.name();
-  by_size_.erase({group.size() + delta.left.size() - delta.joined.size(), name});
+  by_size_.erase({size_before(group, delta), name});
   for (const Departure& one : delta.left) by_member_.erase({one.id, name});
   if (group.is_reserved()) {
     for (const auto& [standing, member] : group.members()) {

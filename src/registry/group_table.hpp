@@ -32,6 +32,9 @@ class GroupTable {
   /// Makes the draft the group's next view.
   void commit(Group& group, ViewDelta& draft, std::uint64_t term, std::uint64_t index);
 
+  [[nodiscard]] std::size_t largest_size() const {
+    return sizes_.empty() ? 0 : sizes_.rbegin()->first;
+  }
   /// Counts only groups of clients.
   [[nodiscard]] std::size_t empty_count() const { return empty_.size(); }
   /// The group of clients that has been empty for longest; null if none is empty.
@@ -41,10 +44,12 @@ class GroupTable {
 
  private:
   [[nodiscard]] Group* lookup(std::string_view name) const;
+  void count_size(std::size_t before, std::size_t after);
   void offer_to_auto(const Group& group);
   void update_auto(const Group& group, const ViewDelta& delta, bool was_reserved);
 
   ByName groups_;
+  std::map<std::size_t, std::size_t> sizes_;  // how many groups have each size above 0
   // The names in the indexes point into the groups.
   std::unordered_map<std::string_view, Group*> hashed_;         // never iterated
   std::set<std::pair<std::uint64_t, std::string_view>> empty_;  // by the index of the last view

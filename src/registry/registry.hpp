@@ -23,6 +23,7 @@
 #include "registry/sessions.hpp"
 #include "registry/snapshot_image.hpp"
 #include "registry/types.hpp"
+#include "registry/usage.hpp"
 
 namespace rollcall::registry {
 
@@ -102,6 +103,7 @@ class Registry {
   /// Whether that incarnation is gone for certain. One that is not found may also be still to come.
   [[nodiscard]] bool has_ended(const MemberName& name) const;
   [[nodiscard]] const Group& cluster() const { return *find(cluster_group); }
+  [[nodiscard]] Usage usage() const;
   /// Whether it has more than members of earlier releases can read.
   [[nodiscard]] bool is_wide() const;
   /// Whether ordinary commands can add this many members and content_bytes().

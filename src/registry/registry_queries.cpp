@@ -77,14 +77,25 @@ std::vector<View> Registry::views_since(std::string_view group, std::uint64_t af
   return views;
 }
 
+Usage Registry::usage() const {
+  return {.groups = groups_.size(),
+          .empty_groups = groups_.empty_count(),
+          .members = member_count_,
+          .cluster_members = cluster().size(),
+          .largest_group = groups_.largest_size(),
+          .content_bytes = content_bytes_};
+}
+
 void Registry::check_invariants() const {
   std::size_t members = 0;
   std::size_t bytes = 0;
+  std::size_t largest = 0;
   for (const auto& [name, group] : groups()) {
     ROLLCALL_CHECK(name == group.name());
     ROLLCALL_CHECK(group.index() <= index_ && group.term() <= term_);
     ROLLCALL_CHECK(name == cluster_group || group.number() > 0);
     members += group.size();
+    largest = std::max(largest, group.size());
     for (const auto& [standing, member] : group.members()) {
       bytes += member.spec.content_bytes();
       ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id()) == &member);
@@ -94,6 +105,7 @@ void Registry::check_invariants() const {
   ROLLCALL_CHECK(members == member_count_ && members <= members_max + cluster_reserve_members);
   ROLLCALL_CHECK(bytes == content_bytes_ && bytes <= content_bytes_max + cluster_reserve_bytes);
   ROLLCALL_CHECK(groups_.size() <= groups_max && groups().contains(cluster_group));
+  ROLLCALL_CHECK(largest == groups_.largest_size());
   std::size_t results = 0;
   for (const auto& [client, session] : sessions_.all()) results += session.results.size();
   ROLLCALL_CHECK(results == sessions_.results() && results <= results_max);

@@ -158,6 +158,15 @@ void write_agreement(MetricsText& out, const MetricsSample& sample) {
       .sample(now.write_times);
 }
 
+void write_limits(MetricsText& out, const MetricsSample& sample) {
+  if (!sample.agreement) return;
+  out.family("limit_used_ratio", Type::gauge,
+             "How much of each limit of groups is in use. At 1, joins are refused.");
+  for (const LimitUsage& usage : sample.agreement->limits) {
+    out.sample(number(usage.used) / number(usage.limit), {{"limit", usage.name}});
+  }
+}
+
 void write_groups(MetricsText& out, const MetricsSample& sample) {
   if (!sample.groups) return;
   std::size_t groups = 0;
@@ -288,6 +297,7 @@ std::string metrics_page(const MetricsSample& sample) {
   write_traffic(out, sample.status);
   write_agreement(out, sample);
   write_groups(out, sample);
+  write_limits(out, sample);
   write_services(out, sample);
   write_api(out, sample.numbers);
   return out.take();

@@ -19,11 +19,12 @@ namespace rollcall {
 BOOST_DESCRIBE_ENUM(Phase, starting, joining, alone, joined, leaving, left, conflict, aside);
 BOOST_DESCRIBE_ENUM(JoinStage, none, saved_peers, seeds, hosts_file, lan, waiting);
 BOOST_DESCRIBE_STRUCT(FieldProblem, (), (field, message));
+BOOST_DESCRIBE_STRUCT(LimitUsage, (), (name, used, limit));
 BOOST_DESCRIBE_STRUCT(AgreementStatus::GivenUp, (), (log, successor, file));
 BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
                       (role, term, leader, log, commit, applied, voters, learners, stale_for,
                        trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up,
-                       voters_without_data, fork, stuck_learners));
+                       voters_without_data, fork, stuck_learners, limits));
 
 }  // namespace rollcall
 
@@ -32,6 +33,7 @@ namespace rollcall::api {
 
 ROLLCALL_API_FIELD(AgreementStatus::stale_for, .name = "stale_ms");
 ROLLCALL_API_FIELD(AgreementStatus::voters_without_data, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(AgreementStatus::limits, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::fork, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::stuck_learners, .if_default = Default::omitted);
 

@@ -9,6 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "rollcall/groups.hpp"
+
 /// What `rollcall doctor` has found out, before anybody judges it.
 namespace rollcall::cli::doctor {
 
@@ -101,6 +103,7 @@ struct AgentFacts {
   /// As in AgreementStatus.
   std::string fork = {};
   std::vector<std::string> stuck_learners = {};
+  std::vector<LimitUsage> limits = {};
   /// Zero if the agent does not say.
   std::chrono::nanoseconds election_timeout{};
   VoterDistance farthest_voters = {};

@@ -77,6 +77,19 @@ TEST(DoctorJudgement, AdvisesToSaveBothHistoriesOfAFork) {
                                        Not(HasSubstr("rollcall voters"))));
 }
 
+TEST(DoctorJudgement, WarnsBeforeALimitIsReached) {
+  DoctorFacts facts = healthy();
+  facts.agent->limits = {{"members", 199'999, 250'000}};
+  EXPECT_EQ(complaints(facts), "");
+  facts.agent->limits = {{"members", 200'000, 250'000}};
+  EXPECT_THAT(complaints(facts), HasSubstr("warning limits: the limit 'members' is 250000"));
+  facts.agent->limits = {{"groups", 10'000, 10'000}};
+  EXPECT_THAT(complaints(facts), HasSubstr("wrong limits: "));
+  const auto findings = judge(facts);
+  EXPECT_THAT(std::ranges::find(findings, "limits", &Finding::check)->advice.back().what,
+              HasSubstr("upgraded"));
+}
+
 TEST(DoctorJudgement, SaysWhyALearnerIsStuck) {
   DoctorFacts facts = healthy();
   facts.agent->stuck_learners = {"db4 (runs, but stores nothing)"};

@@ -348,6 +348,12 @@ Instant Agreement::writes_wait_since() const {
 Instant Agreement::stopped_at() const {
   return state_->stopped_at();
 }
+std::size_t Agreement::groups_max() const {
+  const bool is_wide = registry().groups().size() > registry::narrow_groups_max ||
+                       state_->picture().allows_version_4();
+  return is_wide ? registry::groups_max : registry::narrow_groups_max;
+}
+
 std::size_t Agreement::leases() const {
   return state_->leases();
 }

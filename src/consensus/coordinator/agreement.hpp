@@ -194,6 +194,8 @@ class Agreement {
   /// The history before the registry's own, for Registry::deltas_since().
   [[nodiscard]] std::span<const registry::History> recalled() const;
   [[nodiscard]] const Leadership& leadership() const;
+  /// The limit that holds for the versions of the present members.
+  [[nodiscard]] std::size_t groups_max() const;
   /// How many leases it watches; 0 while another leads.
   [[nodiscard]] std::size_t leases() const;
   /// When the oldest unanswered write was first proposed; never if there is none.

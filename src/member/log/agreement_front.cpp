@@ -145,6 +145,8 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   using Kind = consensus::Reason::Kind;
   gate_.amend(of_log, now);
   of_log.leases = agreement_->leases();
+  if (is_open()) of_log.usage = agreement_->registry().usage();
+  of_log.groups_max = agreement_->groups_max();
   if (!of_log.unready && is_leader_outdated()) of_log.unready = {Kind::led_before_restart};
   // A member can be up to date while its own proposals are lost, or while nothing is committed.
   const bool is_stuck = agreement_->writes_wait_since() <= now - consensus::Timing::stale_max;

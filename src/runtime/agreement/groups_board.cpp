@@ -7,9 +7,22 @@
 #include "base/ids.hpp"
 #include "io/system/clock.hpp"
 #include "member/log/status_pacer.hpp"
+#include "registry/limits.hpp"
 #include "runtime/agreement/log_engine.hpp"
 
 namespace rollcall::runtime {
+namespace {
+
+std::vector<LimitUsage> limits_in(const consensus::LogStatus& status) {
+  if (!status.usage) return {};
+  const registry::Usage& used = *status.usage;
+  return {{"groups", used.groups - used.empty_groups, status.groups_max},
+          {"members", used.members, registry::members_max},
+          {"largest_group", used.largest_group, registry::members_per_group_max},
+          {"bytes", used.content_bytes, registry::content_bytes_max}};
+}
+
+}  // namespace
 
 std::expected<ClusterLeader, Error> GroupsBoard::leader() const {
   std::shared_ptr<const ClusterLeader> leader;
@@ -84,7 +97,8 @@ AgreementStatus GroupsBoard::status() const {
           .is_still_needed = status.is_still_needed,
           .voters_without_data = status.voters_without_data,
           .fork = to_text(status.fork),
-          .stuck_learners = std::move(stuck)};
+          .stuck_learners = std::move(stuck),
+          .limits = limits_in(status)};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {
