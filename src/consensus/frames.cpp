@@ -39,7 +39,8 @@ enum class Kind : std::uint8_t {
   raft_all_clear = 18,
   fetch_reply_all_clear = 19,
   history_request = 20,
-  history_reply = 21
+  history_reply = 21,
+  paced_fetch = 22
 };
 enum class Fetched : std::uint8_t { entries = 1, piece = 2, elsewhere = 3 };
 
@@ -150,7 +151,7 @@ Frame read_read_reply(Reader& in) {
 }
 
 void write(Writer& out, const Fetch& frame) {
-  out.choice(Kind::fetch);
+  out.choice(frame.is_paced ? Kind::paced_fetch : Kind::fetch);
   out.life_id(frame.log);
   out.word(frame.token);
   out.index(frame.after);
@@ -158,8 +159,9 @@ void write(Writer& out, const Fetch& frame) {
   out.position(frame.snapshot);
   out.word(frame.offset);
 }
-Frame read_fetch(Reader& in) {
+Frame read_fetch(Reader& in, bool is_paced) {
   Fetch frame;
+  frame.is_paced = is_paced;
   frame.log = in.life_id();
   frame.token = in.word<std::uint64_t>();
   frame.after = in.index();
@@ -430,7 +432,8 @@ std::optional<Frame> read(Kind kind, Reader& in) {
     case Kind::read_reply:
       return read_read_reply(in);
     case Kind::fetch:
-      return read_fetch(in);
+    case Kind::paced_fetch:
+      return read_fetch(in, kind == Kind::paced_fetch);
     case Kind::fetch_reply:
     case Kind::fetch_reply_all_clear:
       return read_fetch_reply(in, kind == Kind::fetch_reply_all_clear);

@@ -92,6 +92,10 @@ struct Fetch {
   /// which the voter compares with its own log; or zero.
   raft::Position snapshot;
   std::uint64_t offset = 0;
+  /// Nobody waits at the follower, so clients' writes need not end the wait. Only to a
+  /// Peer::applies_version_4.
+  bool is_paced = false;
+
   bool operator==(const Fetch&) const = default;
 };
 struct FetchedEntries {

@@ -112,6 +112,12 @@ struct Timing {
   static constexpr Duration first_hedge_max = Millis(750);
   static constexpr Duration hedge_gap_min = Millis(250);
   static constexpr Duration hedge_gap_per_member = Millis(2);
+  /// After a request, a follower takes every write at once for this long.
+  static constexpr Duration attention_time = Seconds(15);
+  /// A follower without users takes writes in batches while they come more often than this.
+  static constexpr Duration paced_write_gap = Millis(500);
+  /// A read at such a follower waits at most this long for the writes that it lacks.
+  static constexpr Duration catch_up_time = Seconds(1);
   /// How long a follower believes in the leader that a reply named.
   static constexpr Duration hint_lifetime = 3 * fetch_timeout;
 

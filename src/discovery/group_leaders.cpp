@@ -19,24 +19,26 @@ std::string leader_address(const Group& group) {
 
 }  // namespace
 
-GroupLeaders::GroupLeaders(Groups& groups)
-    : groups_(groups),
-      news_(groups.on_change([this](const std::shared_ptr<const ViewChange>& change) {
-        const std::lock_guard lock(mutex_);
-        ++changes_;
-        if (change) {
-          const std::string& group = change->view.group;
-          addresses_.erase(group);
-          if (has_names_) names_.emplace(lower_case(group), group);
-          // Also groups that ended long ago: the next query reads the list again.
-          if (names_.size() > names_max_) has_names_ = false;
-        } else {
-          addresses_.clear();
-          has_names_ = false;
-        }
-      })) {}
+void GroupLeaders::on_change(const std::shared_ptr<const ViewChange>& change) {
+  const std::lock_guard lock(mutex_);
+  ++changes_;
+  if (change) {
+    const std::string& group = change->view.group;
+    addresses_.erase(group);
+    if (has_names_) names_.emplace(lower_case(group), group);
+    // Also groups that ended long ago: the next query reads the list again.
+    if (names_.size() > names_max_) has_names_ = false;
+  } else {
+    addresses_.clear();
+    has_names_ = false;
+  }
+}
 
 std::expected<std::string, ErrorCode> GroupLeaders::address(const std::string& group) {
+  // A subscriber makes the agent take each write at once, so only an agent that is asked has one.
+  std::call_once(subscribed_, [this] {
+    news_ = groups_.on_change([this](const auto& change) { on_change(change); });
+  });
   auto exact = address_of(group);
   if (exact || exact.error() != ErrorCode::unknown_member) return exact;
   const auto name = real_name(group);

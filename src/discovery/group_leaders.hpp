@@ -22,7 +22,7 @@ class GroupLeaders {
  public:
   static constexpr std::size_t leaders_max = 4096;
 
-  explicit GroupLeaders(Groups& groups);
+  explicit GroupLeaders(Groups& groups) : groups_(groups) {}
 
   /// The address that the leader gave; empty if the group has no leader, or it gave none. Where no
   /// group has exactly this name, one that differs only in upper and lower case is meant.
@@ -31,11 +31,13 @@ class GroupLeaders {
   std::expected<std::string, ErrorCode> address(const std::string& group);
 
  private:
+  void on_change(const std::shared_ptr<const ViewChange>& change);
   std::expected<std::string, ErrorCode> address_of(const std::string& group);
   /// What it is really called; empty if there is none.
   std::expected<std::string, ErrorCode> real_name(const std::string& group);
 
   Groups& groups_;
+  std::once_flag subscribed_;
   std::mutex mutex_;
   std::uint64_t changes_ = 0;
   std::map<std::string, std::string, std::less<>> addresses_;

@@ -249,6 +249,13 @@ std::optional<RequestId> peek_request(Bytes bytes) {
   return request;
 }
 
+bool concerns_all_members(Bytes command) {
+  if (command.size() < 2) return false;
+  const auto kind = static_cast<Kind>(command[1]);
+  return kind == Kind::change_cluster || kind == Kind::renumber ||
+         (kind == Kind::join && ends_with_check(command));
+}
+
 void encode(const Command& command, ByteVector& bytes) {
   bytes.clear();
   Writer out(bytes);

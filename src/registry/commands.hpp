@@ -154,6 +154,10 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command);
 /// version. What decode_command() takes has the same request here.
 std::optional<RequestId> peek_request(Bytes bytes);
 
+/// Whether a member without users must act on this command: it changes the cluster, or may give the
+/// member a client to check.
+bool concerns_all_members(Bytes command);
+
 /// Checked: what is encoded keeps every rule but the size, which the caller asks with
 /// is_small_enough() when it builds batches.
 ByteVector encode(const Command& command);

@@ -16,13 +16,14 @@ constexpr std::int64_t fetch_group = 32;
 
 void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
   drop(from);
+  look_at_new_entries();
   const bool is_for_this_log = fetch.log.is_nobody() || log_.accepts(fetch.log);
   const auto end = merge_.committed_end();
   if (end && fetch.log == end->log && fetch.after >= log_.delivered()) {
     return context_.send(from, LogOver{*end});
   }
-  const bool waits = is_for_this_log && log_.participates() &&
-                     fetch.after >= log_.raft()->applied() && fetch.patience_ms > 0;
+  const bool waits =
+      is_for_this_log && log_.participates() && !has_news_for(fetch) && fetch.patience_ms > 0;
   if (!waits || held_.size() >= context_.config.fetches_held_max) {
     return answer(from, reply_to(fetch));
   }
@@ -41,9 +42,11 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
 void FetchServer::hold(const std::string& follower, const Held& held) {
   held_[follower] = held;
   due_.emplace(held.due, follower);
+  if (!held.fetch.is_paced) unpaced_.insert(follower);
 }
 
 void FetchServer::drop(const std::string& follower) {
+  unpaced_.erase(follower);
   if (const auto held = held_.extract(follower)) due_.erase({held.mapped().due, follower});
 }
 
@@ -143,21 +146,49 @@ void FetchServer::pass_on_all_clear() {
   }
 }
 
+void FetchServer::look_at_new_entries() {
+  if (!log_.participates()) return;
+  const raft::Raft& raft = *log_.raft();
+  if (raft::next(seen_) < raft.first()) urgent_ = seen_ = raft.applied();
+  while (seen_ < raft.applied()) {
+    seen_ = raft::next(seen_);
+    const raft::Entry& entry = raft.entry(seen_);
+    batch_bytes_ += size_of(entry);
+    const bool is_full = batch_bytes_ >= context_.config.fetch_bytes_max / 2 ||
+                         distance(urgent_, seen_) >= context_.config.raft.trailing_entries;
+    if (is_full || entry.kind != raft::EntryKind::command ||
+        registry::concerns_all_members(entry.payload)) {
+      urgent_ = seen_;
+      batch_bytes_ = 0;
+    }
+  }
+}
+
+bool FetchServer::has_news_for(const Fetch& fetch) const {
+  return fetch.after < (fetch.is_paced ? urgent_ : log_.raft()->applied());
+}
+
+void FetchServer::release_served(bool all) {
+  const raft::Index before = std::exchange(served_, log_.raft()->applied());
+  if (!all && served_ == before) return;
+  look_at_new_entries();
+  std::vector<std::string> ready;
+  if (all || urgent_ > before) {
+    for (const auto& [follower, held] : held_) ready.push_back(follower);
+  } else {
+    ready.assign(unpaced_.begin(), unpaced_.end());
+  }
+  for (const std::string& follower : ready) {
+    if (all || has_news_for(held_.at(follower).fetch)) release(follower);
+  }
+}
+
 void FetchServer::tick() {
   if (std::exchange(had_doubts_, leader_.has_doubts()) && !had_doubts_) on_leadership_changed();
   pass_on_all_clear();
   const bool has_leader_changed = std::exchange(has_leader_changed_, false);
   if (held_.empty()) return;
-  const bool all = has_leader_changed || !log_.participates();
-  const raft::Index applied = log_.raft()->applied();
-  if (all || applied > served_) {
-    std::vector<std::string> ready;
-    for (const auto& [follower, held] : held_) {
-      if (all || held.fetch.after < applied) ready.push_back(follower);
-    }
-    for (const std::string& follower : ready) release(follower);
-    served_ = applied;
-  }
+  release_served(has_leader_changed || !log_.participates());
   if (next_deadline() > context_.now) return;
   // Those that are due soon are answered with the first, and stay together: a voter to which a
   // hundred members come wakes up a few times a second, and not for each of them.

@@ -10,7 +10,8 @@
 namespace rollcall::consensus {
 
 /// Serves what is applied here to followers without a vote, and holds a fetch until there is
-/// something new (a long poll).
+/// something new (a long poll). A paced fetch waits for a full batch, or for an entry that
+/// concerns all members.
 class FetchServer {
  public:
   FetchServer(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader,
@@ -37,6 +38,9 @@ class FetchServer {
 
   void answer(const std::string& to, FetchReply reply);
   void pass_on_all_clear();
+  void look_at_new_entries();
+  [[nodiscard]] bool has_news_for(const Fetch& fetch) const;
+  void release_served(bool all);
   void hold(const std::string& follower, const Held& held);
   void release(const std::string& follower);
   [[nodiscard]] FetchReply reply_to(const Fetch& fetch) const;
@@ -48,11 +52,15 @@ class FetchServer {
   const LogMerge& merge_;
   std::map<std::string, Held> held_;               // by follower; at most fetches_held_max
   std::set<std::pair<Instant, std::string>> due_;  // one for each of held_
-  raft::Index served_{};                           // no held fetch lacks an entry up to here
-  bool has_leader_changed_ = false;                // since the last tick
-  bool had_doubts_ = false;                        // at the last tick
-  bool was_all_clear_ = false;                     // at the last tick
-  Instant stragglers_due_{};  // fetches that come before then may have missed its change
+  std::set<std::string> unpaced_;                  // those of held_ that each entry ends
+  raft::Index served_{};         // the held fetches have been compared with the entries up to here
+  raft::Index seen_{};           // by look_at_new_entries()
+  raft::Index urgent_{};         // the latest entry that ends paced fetches too
+  std::size_t batch_bytes_ = 0;  // of the entries after it
+  bool has_leader_changed_ = false;  // since the last tick
+  bool had_doubts_ = false;          // at the last tick
+  bool was_all_clear_ = false;       // at the last tick
+  Instant stragglers_due_{};         // fetches that come before then may have missed its change
 };
 
 }  // namespace rollcall::consensus

@@ -44,7 +44,15 @@ Instant Fetcher::needed_from() const {
   return log_.raft()->vouched_at() + Timing::fetch_overdue;
 }
 
+bool Fetcher::attend(Instant now) {
+  if (!pace_.attend(now)) return false;
+  timeout_at_ = never;  // a new fetch replaces the one that is held
+  send_at_ = now;
+  return true;
+}
+
 void Fetcher::tick() {
+  pace_.tick(context_.now);
   if (context_.now < needed_from()) return stop();
   if (timeout_at_ != never) {
     if (context_.now >= hedge_at_) send_hedge();
@@ -59,7 +67,7 @@ void Fetcher::tick() {
 }
 
 Instant Fetcher::next_deadline() const {
-  Instant at = std::min(send_at_, timeout_at_);
+  Instant at = std::min({send_at_, timeout_at_, pace_.next_deadline()});
   if (timeout_at_ != never) at = std::min(at, hedge_at_);
   if (leader_.has_hint()) at = std::min(at, leader_.hint().expires);
   const Instant needed = needed_from();
@@ -77,6 +85,7 @@ void Fetcher::on_peers() {
 }
 
 void Fetcher::stop() {
+  pace_.on_level();
   source_.clear();
   download_.reset();
   send_at_ = timeout_at_ = never;
@@ -165,7 +174,7 @@ void Fetcher::await_reply() {
   timeout_at_ = context_.now + Timing::fetch_patience + Timing::fetch_timeout;
   awaits_since_ = context_.now;
   hedges_ = 0;
-  const Duration held = has_turned_ ? Duration() : Timing::fetch_patience;
+  const Duration held = has_turned_ || pace_.is_catching_up() ? Duration() : Timing::fetch_patience;
   const Duration wait =
       std::min(held + hedge_gap(context_.peers), Timing::fetch_patience + Timing::first_hedge_max);
   hedge_at_ = is_level_ ? context_.now + wait : never;
@@ -174,10 +183,15 @@ void Fetcher::await_reply() {
 
 void Fetcher::send_fetch() {
   const Peer* const source = context_.peer(source_);
-  const bool stands = is_level_ && !was_overdue_ && source != nullptr && source->applies_version_3;
+  const bool must_not_wait = std::exchange(was_overdue_, false) || pace_.is_catching_up();
+  const bool may_rest = is_level_ && !must_not_wait && source != nullptr;
+  const bool is_paced = may_rest && source->applies_version_4 && !log_.is_member() &&
+                        pace_.wants_batches(context_.now);
+  if (is_paced) pace_.on_paced_fetch();
+  const bool stands = may_rest && !is_paced && source->applies_version_3;
   stands_after_ = stands ? std::optional(log_.delivered()) : std::nullopt;
   Duration patience = stands ? Timing::standing_fetch_time : Timing::fetch_patience;
-  if (std::exchange(was_overdue_, false)) patience = {};
+  if (must_not_wait) patience = {};
   const auto wait_ms = std::clamp<std::int64_t>(
       std::chrono::ceil<std::chrono::milliseconds>(patience).count(), 0, UINT32_MAX);
   sent_at_ = context_.now;
@@ -187,7 +201,8 @@ void Fetcher::send_fetch() {
                                .after = log_.delivered(),
                                .patience_ms = static_cast<std::uint32_t>(wait_ms),
                                .snapshot = download_ ? download_->snapshot : log_.last_fetched(),
-                               .offset = download_ ? download_->data.size() : 0});
+                               .offset = download_ ? download_->data.size() : 0,
+                               .is_paced = is_paced});
 }
 
 /// The source keeps its chance: it may only be slow, and the other voter may be the one that is
@@ -241,14 +256,18 @@ void Fetcher::on_fetched(FetchedEntries& fetched) {
                             .index = raft::number(entry.index),
                             .command = std::move(entry.payload)});
   }
+  const bool was_catching_up = pace_.is_catching_up() && !has_turned_;
   const bool has_progress = fetched.upto > log_.delivered();
   log_.mark_delivered(fetched.upto);
   is_level_ = fetched.upto >= fetched.applied;
+  pace_.on_entries(fetched.entries.size(), context_.now);
+  if (is_level_ && !has_turned_) pace_.on_level();
   download_.reset();
   failures_ = 0;
   backoff_ = Timing::fetch_retry_min;
   // A voter that does not hold the fetch, or knows less, must not be polled in a tight loop.
-  send_at_ = has_progress ? context_.now : std::max(context_.now, sent_at_ + backoff_);
+  send_at_ =
+      has_progress || was_catching_up ? context_.now : std::max(context_.now, sent_at_ + backoff_);
 }
 
 void Fetcher::on_fetched(FetchedPiece& fetched) {

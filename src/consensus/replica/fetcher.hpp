@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include "consensus/replica/fetch_pace.hpp"
 #include "consensus/replica/log_merge.hpp"
 
 namespace rollcall::consensus {
@@ -25,6 +26,9 @@ class Fetcher {
   void on_unreachable(const std::string& peer) {
     if (peer == source_) fail_source();
   }
+  /// As in Replica.
+  bool attend(Instant now);
+  [[nodiscard]] bool is_catching_up() const { return pace_.is_catching_up(); }
   void tick();
   void check_invariants() const;
   [[nodiscard]] Instant next_deadline() const;
@@ -52,6 +56,7 @@ class Fetcher {
   LocalLog& log_;
   LeaderTracker& leader_;
   const LogMerge& merge_;
+  FetchPace pace_;
   Instant hedge_at_ = never;  // when another voter is asked too, while the source is silent
   std::size_t hedges_ = 0;    // of the open fetch
   bool is_level_ = false;     // the latest reply left nothing to fetch

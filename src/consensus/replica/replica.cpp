@@ -242,6 +242,7 @@ void Replica::on_snapshot_failed(Instant now, ReplicaEffects& effects) {
 
 void Replica::propose(std::span<const Proposal> proposals, Instant now, ReplicaEffects& effects) {
   state_->input(now, effects, [&] {
+    attend(now);
     for (const auto& [token, command, term] : proposals) {
       const bool leads_that_term = state_->log.leads() && raft()->term() == raft::Term{term};
       if (term == 0 || leads_that_term) state_->propose(token, command);
@@ -251,7 +252,18 @@ void Replica::propose(std::span<const Proposal> proposals, Instant now, ReplicaE
 }
 
 void Replica::read(ReadToken token, Instant now, ReplicaEffects& effects) {
-  state_->input(now, effects, [&] { state_->reads.read(token); });
+  state_->input(now, effects, [&] {
+    attend(now);
+    state_->reads.read(token);
+  });
+}
+
+bool Replica::attend(Instant now) {
+  return state_->fetcher.attend(now);
+}
+
+bool Replica::is_catching_up() const {
+  return state_->fetcher.is_catching_up();
 }
 void Replica::prepare_to_leave(Instant now, ReplicaEffects& effects, Departure departure) {
   state_->input(now, effects, [&] { state_->autopilot.prepare_to_leave(departure); });

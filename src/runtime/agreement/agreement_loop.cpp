@@ -123,6 +123,7 @@ void AgreementLoop::refuse_all() {
   refuse(results_);
   refuse(reads_);
   refuse(heartbeats_);
+  for (const auto& call : std::exchange(catching_up_, {})) call();
   for (const auto& [deadline, done] : std::exchange(founders_, {})) done(engine_->founding());
   calls_.clear();  // those of a turn that an exception has ended
   tell_leavers();
@@ -257,6 +258,8 @@ void AgreementLoop::take_turn() {
   if (!news_.empty()) hooks_.tell(std::exchange(news_, {}));
   // Last of all, for they are others' and may do anything.
   for (auto& call : std::exchange(calls_, {})) call();
+  if (catching_up_.empty() || engine_->is_catching_up()) return;
+  for (const auto& call : std::exchange(catching_up_, {})) call();
 }
 
 /// What the agreement asks for, and what the engine makes of that and tells the agreement.

@@ -158,6 +158,14 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] std::optional<Duration> stale_for() const;
   /// Why nothing can be decided now, if that is so.
   [[nodiscard]] consensus::Reason trouble() const { return status().trouble; }
+  /// Calls back, usually at once, when this member has the writes that it put off while nobody used
+  /// it. The loop may have stopped by then.
+  template <class Call>
+  void when_caught_up(Call call) {
+    engine_->attend();
+    if (!engine_->is_catching_up()) return call();
+    catching_up_.emplace_back(std::move(call));
+  }
   /// For work in slices: comes back when others have had their turn.
   void run_later(std::function<void()> slice);
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
@@ -282,6 +290,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Waiting<OnHeartbeat> heartbeats_;
   /// Of users, in order; made at the end of a turn.
   std::deque<std::function<void()>> calls_;
+  std::vector<std::function<void()>> catching_up_;
   std::vector<AgreementNews> news_;
   std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;
   std::vector<std::function<void()>> leavers_;

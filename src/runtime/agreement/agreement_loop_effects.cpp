@@ -73,6 +73,7 @@ std::optional<Duration> AgreementLoop::stale_for() const {
 
 void AgreementLoop::publish(Instant now) {
   if (!pacer_.on_turn(front_.is_open(), now)) return;
+  if (board_.changes.has_client_watchers() || checks_.size() > 0) engine_->attend();
   consensus::LogStatus of_log = engine_->status();
   std::optional<std::uint8_t> wanted;
   if (!is_between_logs_ && !is_stopped_) {

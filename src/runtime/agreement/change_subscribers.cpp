@@ -5,40 +5,53 @@
 #include <utility>
 #include <vector>
 
+#include "registry/types.hpp"
+
 namespace rollcall::runtime {
+namespace {
+
+/// The key of those who want all groups. No group can have this name.
+constexpr std::string_view every_group = "*";
+
+}  // namespace
+
+Subscription ChangeSubscribers::subscribe(Groups::OnChange callback) {
+  return subscribe(std::string(every_group), std::move(callback));
+}
 
 Subscription ChangeSubscribers::subscribe(const std::string& group, Groups::OnChange callback) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(by_group_, [](const auto& one) { return one.second.expired(); });
-  std::shared_ptr<List> list = by_group_[group].lock();
-  if (!list) by_group_[group] = list = std::make_shared<List>();
+  std::shared_ptr<List> list = by_group_.find(group);
+  if (!list) by_group_.set(group, list = std::make_shared<List>());
   return Subscription(std::make_shared<std::pair<std::shared_ptr<List>, Subscription>>(
       list, list->subscribe(std::move(callback))));
 }
 
-std::shared_ptr<ChangeSubscribers::List> ChangeSubscribers::list_of(
-    const std::string& group) const {
+std::shared_ptr<ChangeSubscribers::List> ChangeSubscribers::list_of(std::string_view group) const {
   const std::lock_guard lock(mutex_);
-  const auto found = by_group_.find(group);
-  return found == by_group_.end() ? nullptr : found->second.lock();
+  return by_group_.find(group);
 }
 
 bool ChangeSubscribers::wants(const std::string& group) const {
-  return of_all_.size() > 0 || list_of(group) != nullptr;
+  return list_of(every_group) != nullptr || list_of(group) != nullptr;
+}
+
+bool ChangeSubscribers::has_client_watchers() {
+  const std::lock_guard lock(mutex_);
+  return by_group_.has_other_than(registry::cluster_group);
 }
 
 void ChangeSubscribers::call(const Change& change) {
   std::vector<std::shared_ptr<List>> lists;
   if (change) {
-    lists.push_back(list_of(change->view.group));
+    lists = {list_of(change->view.group), list_of(every_group)};
   } else {
     const std::lock_guard lock(mutex_);
-    for (const auto& [group, list] : by_group_) lists.push_back(list.lock());
+    lists = by_group_.all();
   }
   for (const auto& list : lists) {
     if (list) list->call(change);
   }
-  of_all_.call(change);
 }
 
 }  // namespace rollcall::runtime

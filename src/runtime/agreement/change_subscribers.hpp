@@ -2,11 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <map>
 #include <memory>
 #include <mutex>
 #include <string>
 
+#include "base/weak_map.hpp"
 #include "io/system/callback_slot.hpp"
 #include "rollcall/groups.hpp"
 
@@ -20,22 +20,21 @@ class ChangeSubscribers {
  public:
   using Change = std::shared_ptr<const ViewChange>;
 
-  [[nodiscard]] Subscription subscribe(Groups::OnChange callback) {
-    return of_all_.subscribe(std::move(callback));
-  }
+  [[nodiscard]] Subscription subscribe(Groups::OnChange callback);
   [[nodiscard]] Subscription subscribe(const std::string& group, Groups::OnChange callback);
   [[nodiscard]] bool wants(const std::string& group) const;
+  /// Whether anybody wants a group other than `cluster`.
+  [[nodiscard]] bool has_client_watchers();
   /// Null goes to everybody.
   void call(const Change& change);
 
  private:
   using List = Subscribers<const Change&>;
 
-  [[nodiscard]] std::shared_ptr<List> list_of(const std::string& group) const;
+  [[nodiscard]] std::shared_ptr<List> list_of(std::string_view group) const;
 
-  List of_all_;
   mutable std::mutex mutex_;
-  std::map<std::string, std::weak_ptr<List>> by_group_;  // their subscriptions keep them
+  WeakMap<List> by_group_;  // their subscriptions keep them
 };
 
 }  // namespace rollcall::runtime

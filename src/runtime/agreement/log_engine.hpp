@@ -69,6 +69,9 @@ class LogEngine {
   virtual void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                                  std::uint64_t term) = 0;
   virtual void read(consensus::ReadToken token) = 0;
+  /// As in consensus::Replica. Other engines put no writes off.
+  virtual void attend() {}
+  [[nodiscard]] virtual bool is_catching_up() const { return false; }
 
   /// As consensus::StoreHistory and LoadHistory, which only voters need. If the disk cannot be
   /// read, `done` is not called.

@@ -141,6 +141,15 @@ void VotersLogImpl::read(consensus::ReadToken token) {
   drive([&](Instant now) { replica_.read(token, now, effects_); });
 }
 
+void VotersLogImpl::attend() {
+  if (replica_.attend(current_instant())) on_due();
+}
+
+/// A follower's host may not have been given the latest batch yet.
+bool VotersLogImpl::is_catching_up() const {
+  return *alive_ && (replica_.is_catching_up() || (!pending_.empty() && !is_reading_));
+}
+
 void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::function<void()> done) {
   when_left_ = std::move(done);
   leaves_at_ = current_instant() + consensus::Timing::hand_over_time;

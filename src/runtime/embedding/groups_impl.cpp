@@ -149,21 +149,49 @@ void through_gate(AgreementLoop& loop, Duration timeout, Done done, Work work) {
   loop.read(std::min(timeout, member::ReadGate::wait_max), std::move(answer));
 }
 
+/// Like run(), when this member has the writes that it has put off.
+template <class Done, class Work>
+void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
+  run(loop, std::move(done), [work = std::move(work)](AgreementLoop& here, auto answer) mutable {
+    here.when_caught_up([&here, answer = std::move(answer), work = std::move(work)]() mutable {
+      if (here.is_stopped()) return answer(std::unexpected(closed_error()));
+      work(here, std::move(answer));
+    });
+  });
+}
+
+/// Even a member that takes writes in batches has the latest view of the cluster.
+enum class Subject : std::uint8_t { clients, cluster };
+
+Subject subject_of(std::string_view group) {
+  return group == registry::cluster_group ? Subject::cluster : Subject::clients;
+}
+
+void attend_soon(AgreementLoop& loop) {
+  loop.post([&loop](AgreementLoop::Standing standing) {
+    if (standing == AgreementLoop::Standing::open) loop.when_caught_up([] {});
+  });
+}
+
 /// Runs work(loop, done) when what is here is as new as was asked for.
 template <class Done, class Work>
 void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistency, Duration timeout,
-              Done done, Work work) {
-  run(loop, std::move(done),
-      [consistency, timeout, work = std::move(work)](AgreementLoop& here, Done answer) mutable {
-        switch (consistency) {
-          case Consistency::local:
-            return through_gate(here, timeout, std::move(answer), std::move(work));
-          case Consistency::linearizable:
-            return after_read(here, timeout, std::move(answer), std::move(work));
-          case Consistency::stored:
-            return work(here, std::move(answer));
-        }
-      });
+              Done done, Work work, Subject subject = Subject::clients) {
+  auto read = [consistency, timeout, work = std::move(work)](AgreementLoop& here,
+                                                             Done answer) mutable {
+    switch (consistency) {
+      case Consistency::local:
+        return through_gate(here, timeout, std::move(answer), std::move(work));
+      case Consistency::linearizable:
+        return after_read(here, timeout, std::move(answer), std::move(work));
+      case Consistency::stored:
+        return work(here, std::move(answer));
+    }
+  };
+  if (subject == Subject::cluster || consistency == Consistency::linearizable) {
+    return run(loop, std::move(done), std::move(read));
+  }
+  run_caught_up(loop, std::move(done), std::move(read));
 }
 
 /// Adds the age of the copy. A group that a stored copy lacks may only not have come yet.
@@ -296,7 +324,7 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
         "process", "found '" + shown(holder.process) + "'; allowed: " +
                        std::string(member::process_name_rule) + ", together with an incarnation")));
   }
-  run(loop_, std::move(done), [holder, timeout](AgreementLoop& loop, auto answer) {
+  run_caught_up(loop_, std::move(done), [holder, timeout](AgreementLoop& loop, auto answer) {
     loop.heartbeat({holder.group, holder.id, holder.incarnation}, timeout,
                    [&loop, holder, answer = std::move(answer)](const auto& result) {
                      answer(after_heartbeat(loop, holder, result));
@@ -383,7 +411,7 @@ void GroupsImpl::backup(Timeout timeout, Callback<std::string> done) {
 
 void GroupsImpl::backup_local(Callback<std::string> done) {
   if (loop_->board().status().engine == "etcd") return backup(default_timeout, std::move(done));
-  run(loop_, std::move(done), [](AgreementLoop& loop, const auto& answer) {
+  run_caught_up(loop_, std::move(done), [](AgreementLoop& loop, const auto& answer) {
     if (loop.read_gate().has_caught_up()) return answer(loop.backup(Consistency::local));
     answer(std::unexpected(Error{
         ErrorCode::no_quorum,
@@ -402,10 +430,12 @@ void GroupsImpl::list(Consistency consistency, Timeout timeout, Callback<std::ve
 
 void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout timeout,
                      Callback<Group> done) {
-  run_read(loop_, consistency, timeout, std::move(done),
-           [group, consistency](AgreementLoop& loop, auto answer) {
-             copy_group(loop, group, with_staleness(loop, consistency, std::move(answer)));
-           });
+  run_read(
+      loop_, consistency, timeout, std::move(done),
+      [group, consistency](AgreementLoop& loop, auto answer) {
+        copy_group(loop, group, with_staleness(loop, consistency, std::move(answer)));
+      },
+      subject_of(group));
 }
 
 void GroupsImpl::read_position(const registry::MemberName& name, const std::string& claim,
@@ -437,19 +467,21 @@ void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
     }
     answer(std::move(views));
   };
-  run_read(loop_, Consistency::local, default_timeout, std::move(done), copy);
+  run_read(loop_, Consistency::local, default_timeout, std::move(done), copy, Subject::cluster);
 }
 
 void GroupsImpl::changes(const std::string& group, std::uint64_t after,
                          Callback<std::vector<std::shared_ptr<const ViewChange>>> done) {
-  run_read(loop_, Consistency::local, default_timeout, std::move(done),
-           [group, after](AgreementLoop& loop, const auto& answer) {
-             loop.recall(group, after, recall_timeout,
-                         [&loop, group, after, answer](const auto& recalled) {
-                           if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
-                           copy_changes(loop, group, after, answer);
-                         });
-           });
+  run_read(
+      loop_, Consistency::local, default_timeout, std::move(done),
+      [group, after](AgreementLoop& loop, const auto& answer) {
+        loop.recall(group, after, recall_timeout,
+                    [&loop, group, after, answer](const auto& recalled) {
+                      if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
+                      copy_changes(loop, group, after, answer);
+                    });
+      },
+      subject_of(group));
 }
 
 std::expected<ClusterLeader, Error> GroupsImpl::leader() const {
@@ -463,10 +495,12 @@ AgreementStatus GroupsImpl::status() const {
 // --- News ------------------------------------------------------------------------------------
 
 Subscription GroupsImpl::on_change(OnChange callback) {
+  attend_soon(*loop_);
   return loop_->board().changes.subscribe(std::move(callback));
 }
 
 Subscription GroupsImpl::on_change_of(const std::string& group, OnChange callback) {
+  if (subject_of(group) == Subject::clients) attend_soon(*loop_);
   return loop_->board().changes.subscribe(group, std::move(callback));
 }
 

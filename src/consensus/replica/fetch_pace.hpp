@@ -1,0 +1,56 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+
+#include "consensus/timing.hpp"
+
+namespace rollcall::consensus {
+
+/// Decides whether a follower takes writes in batches, and whether its readers must wait for that.
+/// It paces its fetches only while the log is busy and nobody uses this member.
+class FetchPace {
+ public:
+  void on_entries(std::size_t count, Instant now) {
+    const Duration added = Timing::paced_write_gap * static_cast<std::int64_t>(count);
+    busy_until_ =
+        std::min(std::max(busy_until_, now) + added, now + burst + 2 * Timing::fetch_patience);
+  }
+  /// Returns true if the member lacks writes on purpose, and must fetch them now.
+  bool attend(Instant now) {
+    attended_until_ = now + Timing::attention_time;
+    if (!is_behind_) return false;
+    is_behind_ = false;
+    catch_up_until_ = now + Timing::catch_up_time;
+    return true;
+  }
+  void on_paced_fetch() { is_behind_ = true; }
+  /// The member has all that its source has, or no longer fetches.
+  void on_level() {
+    is_behind_ = false;
+    catch_up_until_ = never;
+  }
+  void tick(Instant now) {
+    if (now >= catch_up_until_) catch_up_until_ = never;
+  }
+
+  [[nodiscard]] bool wants_batches(Instant now) const {
+    return now >= attended_until_ && busy_until_ > now + burst;
+  }
+  [[nodiscard]] bool is_catching_up() const { return catch_up_until_ != never; }
+  [[nodiscard]] Instant next_deadline() const { return catch_up_until_; }
+
+ private:
+  /// Twenty writes in a row do not make a log busy yet.
+  static constexpr Duration burst = 20 * Timing::paced_write_gap;
+
+  Instant busy_until_ = Instant::min();
+  Instant attended_until_ = Instant::min();
+  Instant catch_up_until_ = never;
+  bool is_behind_ = false;
+};
+
+}  // namespace rollcall::consensus
