@@ -3,18 +3,24 @@
 #include "discovery/group_leaders.hpp"
 
 #include <algorithm>
+#include <future>
 #include <memory>
+#include <utility>
 
 #include "base/letters.hpp"
+#include "runtime/embedding/group_reader.hpp"
 
 namespace rollcall::discovery {
 namespace {
 
-std::string leader_address(const Group& group) {
-  for (const GroupMember& member : group.members) {
-    if (member.spec.id == group.view.leader) return member.spec.address;
-  }
-  return {};
+/// Makes a local read, and waits for it.
+template <class Value, class Read>
+std::expected<Value, Error> read_now(Groups& groups, Read read) {
+  const auto answer = std::make_shared<std::promise<std::expected<Value, Error>>>();
+  auto result = answer->get_future();
+  read(runtime::GroupReader(groups, Consistency::local, Groups::Timeout::zero()),
+       [answer](std::expected<Value, Error> value) { answer->set_value(std::move(value)); });
+  return result.get();
 }
 
 }  // namespace
@@ -25,12 +31,12 @@ void GroupLeaders::on_change(const std::shared_ptr<const ViewChange>& change) {
   if (change) {
     const std::string& group = change->view.group;
     addresses_.erase(group);
-    if (has_names_) names_.emplace(lower_case(group), group);
+    if (has_names_ || is_listing_) names_.emplace(lower_case(group), group);
     // Also groups that ended long ago: the next query reads the list again.
     if (names_.size() > names_max_) has_names_ = false;
   } else {
     addresses_.clear();
-    has_names_ = false;
+    has_names_ = is_listing_ = false;
   }
 }
 
@@ -52,20 +58,27 @@ std::expected<std::string, ErrorCode> GroupLeaders::real_name(const std::string&
     const auto found = names_.find(lower);
     return found == names_.end() ? std::string() : found->second;
   };
-  std::uint64_t changes = 0;
+  // The agreement waits for mutex_, so the long work is done without it.
+  const std::lock_guard one_at_a_time(listing_mutex_);
+  std::map<std::string, std::string> names;
   {
     const std::lock_guard lock(mutex_);
     if (has_names_) return known();
-    changes = changes_;
+    names.swap(names_);
+    is_listing_ = true;
   }
-  const auto groups = groups_.list(Consistency::local, Groups::Timeout::zero());
+  const auto groups = read_now<std::vector<runtime::GroupSummary>>(
+      groups_, [](const auto& reader, const auto& done) { reader.summaries(done); });
+  names.clear();
+  if (groups) {
+    for (const auto& one : *groups) names.emplace(lower_case(one.name), one.name);
+  }
   const std::lock_guard lock(mutex_);
+  has_names_ = std::exchange(is_listing_, false) && groups;
   if (!groups) return std::unexpected(groups.error().code);
-  names_.clear();
-  for (const View& view : *groups) names_.emplace(lower_case(view.group), view.group);
-  names_max_ = names_.size() + leaders_max;
-  // A group that has come meanwhile may be missing.
-  has_names_ = changes == changes_;
+  names.merge(names_);  // those that have changed meanwhile
+  names_.swap(names);
+  names_max_ = (2 * names_.size()) + leaders_max;
   return known();
 }
 
@@ -76,9 +89,10 @@ std::expected<std::string, ErrorCode> GroupLeaders::address_of(const std::string
     if (const auto known = addresses_.find(group); known != addresses_.end()) return known->second;
     changes = changes_;
   }
-  const auto found = groups_.get(group, Consistency::local, Groups::Timeout::zero());
+  const auto found = read_now<runtime::GroupSummary>(
+      groups_, [&group](const auto& reader, const auto& done) { reader.summary(group, done); });
   if (!found) return std::unexpected(found.error().code);
-  std::string address = leader_address(*found);
+  std::string address = found->leader_address;
   const std::lock_guard lock(mutex_);
   // What has changed meanwhile may be what was just read.
   if (changes == changes_ && addresses_.size() < leaders_max) addresses_.emplace(group, address);

@@ -38,7 +38,9 @@ class GroupLeaders {
 
   Groups& groups_;
   std::once_flag subscribed_;
+  std::mutex listing_mutex_;
   std::mutex mutex_;
+  bool is_listing_ = false;  // and no views were skipped since that began
   std::uint64_t changes_ = 0;
   std::map<std::string, std::string, std::less<>> addresses_;
   std::map<std::string, std::string> names_;  // by their lower case

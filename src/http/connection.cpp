@@ -427,6 +427,7 @@ void Connection::pump() {
 }
 
 void Connection::end_stream(std::string_view reason, std::string_view message) {
+  if (is_within_frame_) return close();  // readers drop a frame that is cut off
   piece_.clear();
   append_closed(piece_, reason, message);
   send_piece(StreamState::ended);
@@ -434,6 +435,7 @@ void Connection::end_stream(std::string_view reason, std::string_view message) {
 
 void Connection::send_piece(StreamState state) {
   ended_ = state == StreamState::ended;
+  is_within_frame_ = state == StreamState::within_frame;
   if (!piece_.empty() && !is_http_1_0_) {
     append_hex(encoded_, piece_.size());
     encoded_.append("\r\n").append(piece_).append("\r\n");

@@ -167,6 +167,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::string encoded_;
   SteadyTime last_sent_{};
   bool sending_ = false;
+  bool is_within_frame_ = false;
   bool ended_ = false;
   bool finishing_ = false;
   bool was_stream_ = false;

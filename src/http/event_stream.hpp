@@ -10,9 +10,10 @@
 namespace rollcall::http {
 
 enum class StreamState : std::uint8_t {
-  waiting,  // nothing more now: ask again after Server::wake_streams()
-  more,     // there is more, ask again when this has been sent
-  ended     // the last frame, which says why, has been appended
+  within_frame,  // a long frame goes on, and nothing may come between its parts
+  waiting,       // nothing more now: ask again after Server::wake_streams()
+  more,          // there is more, ask again when this has been sent
+  ended          // the last frame, which says why, has been appended
 };
 
 /// The source of one server-sent-event stream. The server asks for each piece when the client has
@@ -31,7 +32,7 @@ class StreamSource {
   StreamSource& operator=(const StreamSource&) = delete;
   virtual ~StreamSource() = default;
 
-  /// Appends whole frames, about `bytes` of them at the most.
+  /// Appends frames, about `bytes` of them at the most.
   virtual StreamState fill(std::string& out, std::size_t bytes) = 0;
 };
 

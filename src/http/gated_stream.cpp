@@ -16,13 +16,17 @@ class GatedStream final : public StreamSource {
         recheck_(std::move(recheck)) {}
 
   StreamState fill(std::string& out, std::size_t bytes) override {
-    if (!recheck_()) return source_->fill(out, bytes);
+    if (state_ == StreamState::within_frame || !recheck_()) {
+      state_ = source_->fill(out, bytes);
+      return state_;
+    }
     append_closed(out, "not-allowed", "this client is no longer allowed to read this");
     return StreamState::ended;
   }
 
  private:
   std::unique_ptr<StreamSource> source_;
+  StreamState state_ = StreamState::waiting;
   Recheck recheck_;
 };
 

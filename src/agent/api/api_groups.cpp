@@ -12,6 +12,7 @@
 #include "agent/api/call.hpp"
 #include "agent/api/watch_hub.hpp"
 #include "base/text.hpp"
+#include "runtime/embedding/group_reader.hpp"
 #include "runtime/network/client_target.hpp"
 
 namespace rollcall::agent {
@@ -168,11 +169,12 @@ Consistency consistency_in(Call& call) {
 }
 
 /// A callback that has `show` make the answer on a thread that may take its time.
+template <class Item>
 auto show_later(const Groups& groups, const Call& call,
-                http::Response (*show)(const std::vector<View>&, const api::Freshness&),
+                http::Response (*show)(const std::vector<Item>&, const api::Freshness&),
                 Consistency consistency) {
   return [&groups, responder = call.responder, run_later = call.context.run_later, show,
-          consistency](std::expected<std::vector<View>, Error> found) {
+          consistency](std::expected<std::vector<Item>, Error> found) {
     if (!found) return responder.respond(failure_response(found.error()));
     const api::Freshness freshness = freshness_of(consistency, groups.status().stale_for);
     run_later([responder, show, freshness, views = std::move(*found)] {
@@ -181,10 +183,14 @@ auto show_later(const Groups& groups, const Call& call,
   };
 }
 
-http::Response group_answer(const Group& group, const api::Freshness& freshness) {
-  api::Group shown = to_api(group);
-  shown.freshness = freshness;
-  return json_answer(shown);
+http::Response group_answer(const runtime::SharedGroup& shared, Consistency consistency) {
+  http::Response response = http::json_response(200, {});
+  response.body = shared.text("group", [consistency](const Group& group) {
+    api::Group shown = to_api(group);
+    shown.freshness = freshness_of(consistency, group.stale_for);
+    return api::to_json(shown) + "\n";
+  });
+  return response;
 }
 
 void get_group(Groups& groups, Call& call) {
@@ -192,24 +198,23 @@ void get_group(Groups& groups, Call& call) {
   const Consistency consistency = consistency_in(call);
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  groups.get(name, consistency, timeout,
-             [responder = call.responder, name, consistency,
-              run_later = call.context.run_later](std::expected<Group, Error> group) {
-               if (!group) return responder.respond(group_failure(group.error(), name));
-               const api::Freshness freshness = freshness_of(consistency, group->stale_for);
-               if (group->members.size() <= small_group_members_max) {
-                 return responder.respond(group_answer(*group, freshness));
-               }
-               run_later([responder, large = std::move(*group), freshness] {
-                 responder.respond(group_answer(large, freshness));
-               });
-             });
+  const auto answer = [responder = call.responder, name, consistency,
+                       run_later = call.context.run_later](const auto& found) {
+    if (!found) return responder.respond(group_failure(found.error(), name));
+    const auto show = [responder, group = *found, consistency] {
+      responder.respond(group_answer(*group, consistency));
+    };
+    if ((*found)->group().members.size() <= small_group_members_max) return show();
+    run_later(show);
+  };
+  runtime::GroupReader(groups, consistency, timeout).whole(name, answer);
 }
 
-http::Response groups_answer(const std::vector<View>& views, const api::Freshness& freshness) {
-  api::Groups list{.count = views.size(), .freshness = freshness};
-  for (const View& view : views) {
-    list.groups.push_back({view.group, view.number, view.leader, view.members.size()});
+http::Response groups_answer(const std::vector<runtime::GroupSummary>& groups,
+                             const api::Freshness& freshness) {
+  api::Groups list{.count = groups.size(), .freshness = freshness};
+  for (const runtime::GroupSummary& one : groups) {
+    list.groups.push_back({one.name, one.view, one.leader, one.size});
   }
   return json_answer(list);
 }
@@ -218,7 +223,8 @@ void list_groups(Groups& groups, Call& call) {
   const Consistency consistency = consistency_in(call);
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  groups.list(consistency, timeout, show_later(groups, call, groups_answer, consistency));
+  runtime::GroupReader(groups, consistency, timeout)
+      .summaries(show_later(groups, call, groups_answer, consistency));
 }
 
 void watch_group(const std::shared_ptr<WatchHub>& whole, const std::shared_ptr<WatchHub>& brief,
@@ -248,20 +254,19 @@ void get_views(const std::shared_ptr<WatchHub>& hub, Groups& groups, Call& call)
 }
 
 void get_current_view(Groups& groups, Call& call) {
-  groups.get(
-      cluster_group, Consistency::local, Groups::default_timeout,
-      [responder = call.responder](const std::expected<Group, Error>& group) {
+  runtime::GroupReader(groups, Consistency::local, Groups::default_timeout)
+      .whole(cluster_group, [responder = call.responder](const auto& group) {
         if (!group) {
           const bool is_none = group.error().code == ErrorCode::unknown_member;
           return responder.respond(failure_response(
               is_none ? Error{ErrorCode::no_quorum, "the cluster has not agreed on a view yet", {}}
                       : group.error()));
         }
-        http::Response response = json_answer(group->view);
+        http::Response response = json_answer((*group)->group().view);
         // The same view is the same body everywhere; how fresh it is, is each agent's own.
-        if (group->stale_for) {
+        if (const auto age = (*group)->group().stale_for) {
           std::string stale;
-          api::append_milliseconds(stale, *group->stale_for);
+          api::append_milliseconds(stale, *age);
           response.headers.emplace_back("X-Rollcall-Stale-Ms", std::move(stale));
         }
         responder.respond(std::move(response));

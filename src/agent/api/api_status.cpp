@@ -162,11 +162,11 @@ void get_metrics(Call& call) {
   if (groups == nullptr) return call.respond(metrics_answer(*sample));
   sample->agreement = groups->status();
   // A scrape does not wait for this member to catch up.
-  groups->list(Consistency::local, Groups::Timeout::zero(),
-               [sample, responder = call.responder](std::expected<std::vector<View>, Error> views) {
-                 if (views) sample->groups = std::move(*views);
-                 responder.respond(metrics_answer(*sample));
-               });
+  runtime::GroupReader(*groups, Consistency::local, Groups::Timeout::zero())
+      .totals([sample, responder = call.responder](const auto& totals) {
+        if (totals) sample->groups = *totals;
+        responder.respond(metrics_answer(*sample));
+      });
 }
 
 }  // namespace

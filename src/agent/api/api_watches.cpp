@@ -90,44 +90,49 @@ class SharedStream final : public http::StreamSource {
     if (!std::exchange(has_begun_, true)) {
       http::append_frame(out, {.event = "stream", .data = api::to_json(api::WatchStream{id_})});
     }
+    if (unfinished_) fill_from(std::exchange(unfinished_, nullptr), /*is_marked=*/true, out, bytes);
     auto next = watches_.upper_bound(last_key_);
-    for (std::size_t left = watches_.size(); left > 0 && out.size() < bytes; --left) {
+    for (std::size_t left = watches_.size(); left > 0 && out.size() < bytes && !unfinished_;
+         --left) {
       if (next == watches_.end()) next = watches_.begin();
       last_key_ = next->first;
-      WatchTicket& watch = *(next++)->second;
-      if (watch.is_answered && !fill_from(last_key_, watch, out, bytes)) remove(last_key_);
+      const Ticket& watch = (next++)->second;
+      if (watch->is_answered) fill_from(watch, /*is_marked=*/false, out, bytes);
     }
+    if (unfinished_) return http::StreamState::within_frame;
     return out.empty() ? http::StreamState::waiting : http::StreamState::more;
   }
 
  private:
-  /// False if the watch has ended.
-  static bool fill_from(std::uint64_t key, WatchTicket& watch, std::string& out,
-                        std::size_t bytes) {
+  using Ticket = std::shared_ptr<WatchTicket>;
+
+  /// For the watch of last_key_, which is removed if it has ended.
+  void fill_from(const Ticket& watch, bool is_marked, std::string& out, std::size_t bytes) {
     const auto mark = [&out](const api::WatchMark& data) {
       http::append_frame(out, {.event = "watch", .data = api::to_json(data)});
     };
-    if (!watch.source) {
-      mark({.key = key,
+    if (!watch->source) {
+      mark({.key = last_key_,
             .ended = true,
-            .status = watch.refusal.status,
-            .error = api::answer_or_default<api::Error>(*watch.refusal.body).error});
-      return false;
+            .status = watch->refusal.status,
+            .error = api::answer_or_default<api::Error>(*watch->refusal.body).error});
+      return remove(last_key_);
     }
     std::string frames;
-    const bool has_ended = watch.source->fill(frames, bytes) == http::StreamState::ended;
-    if (!frames.empty()) {
-      mark({.key = key});
-      out += frames;
-    }
-    if (has_ended) mark({.key = key, .ended = true});
-    return !has_ended;
+    const http::StreamState state = watch->source->fill(frames, bytes);
+    if (!frames.empty() && !is_marked) mark({.key = last_key_});
+    out += frames;
+    if (state == http::StreamState::within_frame) unfinished_ = watch;
+    if (state != http::StreamState::ended) return;
+    mark({.key = last_key_, .ended = true});
+    remove(last_key_);
   }
 
   std::shared_ptr<SharedStreams> all_;
   std::string id_ = random_word() + random_word();
   std::map<std::uint64_t, std::shared_ptr<WatchTicket>> watches_;
   std::uint64_t last_key_ = 0;
+  Ticket unfinished_;  // the watch whose frame is sent in part
   bool has_begun_ = false;
 };
 

@@ -8,7 +8,9 @@
 #include <vector>
 
 #include "agent/api/agreement_json.hpp"
+#include "base/free_memory.hpp"
 #include "base/watch_order.hpp"
+#include "runtime/embedding/group_reader.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -19,7 +21,7 @@ using SharedChange = std::shared_ptr<const ViewChange>;
 /// What a watcher gets before the feed.
 struct Beginning {
   enum class Kind : std::uint8_t { nothing, present, reset } kind = Kind::nothing;
-  std::shared_ptr<const Group> group;
+  runtime::SharedGroup::Ptr group;
   /// Instead: what followed the view that the watcher has.
   std::vector<SharedChange> changes;
   /// The view that the watcher has then.
@@ -35,10 +37,19 @@ class WatchSource final : public http::StreamSource {
 
   StreamState fill(std::string& out, std::size_t bytes) override {
     if (std::exchange(is_first_, false)) begin(out);
+    if (whole_) {
+      const bool is_continued = whole_sent_ > 0;
+      out.append(*whole_, whole_sent_, bytes);
+      whole_sent_ += bytes;
+      if (whole_sent_ < whole_->size()) return StreamState::within_frame;
+      whole_.reset();
+      if (is_continued) return StreamState::more;
+    }
     for (; told_ < beginning_.changes.size(); ++told_) {
       if (out.size() >= bytes) return StreamState::more;
       out += view_frame(*beginning_.changes[told_], feed_->detail());
     }
+    free_memory(beginning_.changes);
     feed_->update();
     return follow(out, bytes);
   }
@@ -50,9 +61,13 @@ class WatchSource final : public http::StreamSource {
     feed_->begin_at(number_);
     feed_->update();
     place_ = feed_->oldest();
-    if (beginning_.kind == Beginning::Kind::present) out += first_frame(*beginning_.group);
-    if (beginning_.kind == Beginning::Kind::reset) out += reset_frame(*beginning_.group);
-    if (out.empty()) http::append_comment(out, "views after " + std::to_string(beginning_.number));
+    if (beginning_.kind == Beginning::Kind::present) {
+      whole_ = beginning_.group->text("view", first_frame);
+    } else if (beginning_.kind == Beginning::Kind::reset) {
+      whole_ = beginning_.group->text("reset", reset_frame);
+    } else {
+      http::append_comment(out, "views after " + std::to_string(beginning_.number));
+    }
     beginning_.group.reset();
   }
 
@@ -79,6 +94,8 @@ class WatchSource final : public http::StreamSource {
 
   std::shared_ptr<WatchFeed> feed_;
   Beginning beginning_;
+  runtime::SharedGroup::Text whole_;  // the first frame, until it is sent
+  std::size_t whole_sent_ = 0;
   std::size_t told_ = 0;
   std::uint64_t place_ = 0;
   std::uint64_t number_ = 0;
@@ -106,55 +123,72 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
         responder_(std::move(responder)),
         unknown_(unknown) {}
 
-  void look(std::optional<std::uint64_t> since, Consistency consistency) {
-    groups_.get(group_, consistency, Groups::default_timeout,
-                [self = shared_from_this(), since, consistency](auto group) {
-                  // The group may be unknown only because this agent is behind.
-                  const bool may_exist = since > 0U && consistency == Consistency::local;
-                  if (!group && group.error().code == ErrorCode::unknown_member &&
-                      (may_exist || self->unknown_ == Unknown::awaited)) {
-                    group = Group{.view = {.group = self->group_}};
-                  }
-                  if (!group) {
-                    return self->responder_.respond(group_failure(group.error(), self->group_));
-                  }
-                  self->on_group(std::make_shared<const Group>(std::move(*group)), since,
-                                 consistency);
-                });
+  void start(std::optional<std::uint64_t> since) {
+    since ? compare(*since, Consistency::local) : send_whole(Kind::present, Consistency::local);
   }
 
  private:
-  void on_group(std::shared_ptr<const Group> group, std::optional<std::uint64_t> since,
-                Consistency consistency) {
-    using Kind = Beginning::Kind;
-    const std::uint64_t number = group->view.number;
+  using Kind = Beginning::Kind;
+
+  void compare(std::uint64_t since, Consistency consistency) {
+    const auto decide = [self = shared_from_this(), since, consistency](const auto& group) {
+      if (group) return self->resume(since, group->view, consistency);
+      // The group may be unknown only because this agent is behind.
+      const bool may_exist = since > 0 && consistency == Consistency::local &&
+                             group.error().code == ErrorCode::unknown_member;
+      if (may_exist || self->awaits(group.error())) return self->resume(since, 0, consistency);
+      self->refuse(group.error());
+    };
+    runtime::GroupReader(groups_, consistency, Groups::default_timeout).summary(group_, decide);
+  }
+
+  void resume(std::uint64_t since, std::uint64_t number, Consistency consistency) {
     switch (start_of_watch(since, {number, consistency == Consistency::linearizable})) {
-      case WatchStart::present:
-        return begin({.kind = Kind::present, .group = std::move(group), .number = number});
       case WatchStart::nothing:
         return begin({.number = number});
       case WatchStart::changes:
-        return ask_changes(std::move(group), since.value_or(0));
+        return send_changes(since);
       case WatchStart::confirm:
-        return look(since, Consistency::linearizable);
+        // No view can match that number, so the libraries need only one linearizable read.
+        if (since != WatchCursor::beyond_all_views)
+          return compare(since, Consistency::linearizable);
+        break;
+      case WatchStart::present:
       case WatchStart::reset:
-        return begin({.kind = Kind::reset, .group = std::move(group), .number = number});
+        break;
     }
+    send_whole(Kind::reset, Consistency::linearizable);
   }
 
-  void ask_changes(std::shared_ptr<const Group> group, std::uint64_t since) {
-    groups_.changes(
-        group_, since, [self = shared_from_this(), group = std::move(group), since](auto changes) {
-          if (changes && follows(*changes, since)) {
-            return self->begin({.changes = std::move(*changes), .number = since});
-          }
-          if (!changes && changes.error().code != ErrorCode::gone) {
-            return self->responder_.respond(group_failure(changes.error(), self->group_));
-          }
-          self->begin(
-              {.kind = Beginning::Kind::reset, .group = group, .number = group->view.number});
-        });
+  void send_changes(std::uint64_t since) {
+    groups_.changes(group_, since, [self = shared_from_this(), since](auto changes) {
+      if (changes && follows(*changes, since)) {
+        return self->begin({.changes = std::move(*changes), .number = since});
+      }
+      if (!changes && changes.error().code != ErrorCode::gone) {
+        return self->refuse(changes.error());
+      }
+      self->send_whole(Kind::reset, Consistency::local);
+    });
   }
+
+  void send_whole(Kind kind, Consistency consistency) {
+    const auto send = [self = shared_from_this(), kind](auto found) {
+      if (!found && !self->awaits(found.error())) return self->refuse(found.error());
+      if (!found) {
+        found =
+            std::make_shared<const runtime::SharedGroup>(Group{.view = {.group = self->group_}});
+      }
+      self->begin({.kind = kind, .group = *found, .number = (*found)->group().view.number});
+    };
+    runtime::GroupReader(groups_, consistency, Groups::default_timeout).whole(group_, send);
+  }
+
+  [[nodiscard]] bool awaits(const Error& error) const {
+    return error.code == ErrorCode::unknown_member && unknown_ == Unknown::awaited;
+  }
+
+  void refuse(const Error& error) const { responder_.respond(group_failure(error, group_)); }
 
   void begin(Beginning beginning) {
     responder_.stream(std::make_unique<WatchSource>(feed_, std::move(beginning)));
@@ -174,25 +208,20 @@ WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake, ViewDetail
 
 /// Feeds may outlive the hub, and must not wake a server that is gone.
 WatchHub::~WatchHub() {
-  for (const auto& [group, kept] : feeds_) {
-    if (const auto feed = kept.lock()) feed->unsubscribe();
-  }
+  for (const auto& feed : feeds_.all()) feed->unsubscribe();
 }
 
 void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> since,
                      const http::Responder& responder, Unknown unknown) {
-  std::make_shared<Opening>(groups_, group, feed_of(group), responder, unknown)
-      ->look(since, Consistency::local);
+  std::make_shared<Opening>(groups_, group, feed_of(group), responder, unknown)->start(since);
 }
 
 std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
-  std::erase_if(feeds_, [](const auto& one) { return one.second.expired(); });
-  std::weak_ptr<WatchFeed>& kept = feeds_[group];
-  auto feed = kept.lock();
+  auto feed = feeds_.find(group);
   if (!feed || !feed->failure().empty()) {
     if (feed) feed->unsubscribe();
     feed = std::make_shared<WatchFeed>(groups_, group, wake_, detail_);
-    kept = feed;
+    feeds_.set(group, feed);
   }
   return feed;
 }

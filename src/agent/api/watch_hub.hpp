@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -12,6 +11,7 @@
 #include "agent/api/watch_feed.hpp"
 #include "http/server.hpp"
 #include "rollcall/groups.hpp"
+#include "runtime/agreement/weak_map.hpp"
 
 namespace rollcall::agent {
 
@@ -43,7 +43,7 @@ class WatchHub {
   Groups& groups_;
   std::function<void()> wake_;
   ViewDetail detail_;
-  std::map<std::string, std::weak_ptr<WatchFeed>, std::less<>> feeds_;
+  runtime::WeakMap<WatchFeed> feeds_;
 };
 
 }  // namespace rollcall::agent

@@ -29,7 +29,7 @@ class WatchTest : public testing::Test {
   std::vector<std::string> read(const Watcher& watcher) {
     std::string text;
     http::StreamState state = http::StreamState::more;
-    while (state == http::StreamState::more) {
+    while (state == http::StreamState::more || state == http::StreamState::within_frame) {
       std::string piece;
       state = watcher->stream->fill(piece, /*bytes=*/64);
       text += piece;
@@ -96,7 +96,9 @@ TEST_F(WatchTest, AReaderFromAnAgentThatIsAheadWaitsForThisOne) {
   add(2);
   const auto answer = watch({{"since", "9"}});
 
-  EXPECT_THAT(groups().asked, ElementsAre("get web", "get web linearizable"));
+  // It compares the numbers first, and reads the members only for the reset.
+  EXPECT_THAT(groups().asked,
+              ElementsAre("get web", "get web linearizable", "get web linearizable"));
   EXPECT_THAT(read(answer), ElementsAre("reset 2"));
 
   groups().read_error = Error{ErrorCode::no_quorum, "nobody decides", {}};

@@ -169,15 +169,8 @@ void write_limits(MetricsText& out, const MetricsSample& sample) {
 
 void write_groups(MetricsText& out, const MetricsSample& sample) {
   if (!sample.groups) return;
-  std::size_t groups = 0;
-  std::size_t members = 0;
-  for (const View& view : *sample.groups) {
-    if (view.group == "cluster") continue;
-    ++groups;
-    members += view.members.size();
-  }
-  out.gauge("groups", "Named groups, without the cluster's own.", number(groups));
-  out.gauge("group_members", "Members of all named groups.", number(members));
+  out.gauge("groups", "Named groups, without the cluster's own.", number(sample.groups->groups));
+  out.gauge("group_members", "Members of all named groups.", number(sample.groups->members));
 }
 
 int health_number(Health health) {

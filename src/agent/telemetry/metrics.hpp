@@ -16,6 +16,7 @@
 #include "rollcall/agent.hpp"
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/event_type.hpp"
+#include "runtime/embedding/group_reader.hpp"
 
 namespace rollcall::agent {
 
@@ -59,7 +60,7 @@ struct MetricsSample {
   Status status;
   MemberList members;
   std::optional<AgreementStatus> agreement;
-  std::optional<std::vector<View>> groups;
+  std::optional<runtime::GroupTotals> groups;
   Metrics::Numbers numbers;
   bool is_ready = false;
   bool is_serving = false;

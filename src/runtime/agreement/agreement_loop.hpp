@@ -37,6 +37,7 @@
 #include "runtime/agreement/groups_board.hpp"
 #include "runtime/agreement/lease_witness.hpp"
 #include "runtime/agreement/log_engine.hpp"
+#include "runtime/agreement/shared_copies.hpp"
 #include "runtime/network/agreement_stream.hpp"
 #include "runtime/network/peer_links.hpp"
 #include "runtime/network/resolver.hpp"
@@ -147,6 +148,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
   /// Where other members reach this one; empty until the node loop has said so.
   [[nodiscard]] std::string own_address() const;
+  [[nodiscard]] SharedCopies& copies() { return copies_; }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// Waits up to an hour for a majority. If this fails, the lease runs out.
   void end_lease(const registry::MemberName& holder);
@@ -275,6 +277,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Resolver resolver_;
   ClientChecks checks_;
   LeaseWitness witness_;
+  SharedCopies copies_;
   std::unique_ptr<LogEngine> engine_;
   AgreementSetup setup_;
   OpenEngine open_engine_;

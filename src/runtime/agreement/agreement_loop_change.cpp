@@ -104,6 +104,7 @@ void AgreementLoop::forget_log() {
   noted_ = 0;
   checks_.end_all();
   witness_.forget_all();
+  copies_.outdate_all();
   setup_.config.session = {.high = random_seed(), .low = random_seed()};
   agreement_ = consensus::Agreement(setup_.config, current_instant());
   front_ = member::AgreementFront(agreement_, self_);

@@ -87,6 +87,7 @@ void AgreementLoop::publish(Instant now) {
     std::vector<std::string> missed = member::missed_voters(current, peers_);
     if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
   }
+  copies_.drop_unused(now);
   witness_.forget_ended(registry());
   if (front_.is_open()) witness_.on_log(current.log);
   const consensus::LogId log = current.log;

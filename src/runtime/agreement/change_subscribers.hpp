@@ -6,9 +6,9 @@
 #include <mutex>
 #include <string>
 
-#include "base/weak_map.hpp"
 #include "io/system/callback_slot.hpp"
 #include "rollcall/groups.hpp"
+#include "runtime/agreement/weak_map.hpp"
 
 namespace rollcall::runtime {
 

@@ -7,6 +7,7 @@
 
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_impl.hpp"
+#include "runtime/embedding/groups_requests.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {
@@ -29,98 +30,23 @@ void run_slices(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
 
 // --- One group -------------------------------------------------------------------------------
 
+/// Holds the members' records, so that the group may change while they are decoded.
 struct GroupCopy {
-  std::string name;
   Groups::Callback<Group> done;
-  std::vector<std::uint64_t> standings = {};  // of the members copied so far, ascending
-  std::vector<GroupMember> members = {};
-  bool has_begun = false;
-  std::uint64_t number = 0;  // of the view at the first slice
+  Group result;
+  std::vector<registry::Member> members = {};
 
   /// True: it has answered.
-  bool step(AgreementLoop& loop);
-
- private:
-  void begin(const registry::Group& group);
-  bool catch_up(const registry::Registry& registry);
-  void undo(std::uint64_t standing);
-  void replace(const registry::Member& member, const registry::Registry& registry);
-  void answer(const registry::Group& group);
-};
-
-void GroupCopy::begin(const registry::Group& group) {
-  has_begun = true;
-  number = group.number();
-  standings.clear();
-  members.clear();
-  standings.reserve(group.size());
-  members.reserve(group.size());
-}
-
-bool GroupCopy::step(AgreementLoop& loop) {
-  const registry::Registry& registry = loop.registry();
-  const registry::Group* const group = registry.find(name);
-  if (group == nullptr) {
-    done(std::unexpected(unknown_group(name)));
+  bool step(AgreementLoop& loop) {
+    const std::size_t end = std::min(members.size(), result.members.size() + copy_slice_max);
+    for (std::size_t i = result.members.size(); i < end; ++i) {
+      result.members.push_back(to_public(members[i], result.view.group, loop.registry()));
+    }
+    if (end < members.size()) return false;
+    done(std::move(result));
     return true;
   }
-  if (!has_begun) begin(*group);
-  auto at =
-      standings.empty() ? group->members().begin() : group->members().upper_bound(standings.back());
-  for (std::size_t i = 0; i < copy_slice_max && at != group->members().end(); ++i, ++at) {
-    standings.push_back(at->first);
-    members.push_back(to_public(at->second, name, registry));
-  }
-  if (at != group->members().end()) return false;
-  if (!catch_up(registry)) {
-    has_begun = false;  // too much has changed to tell: anew
-    return false;
-  }
-  answer(*group);
-  return true;
-}
-
-/// Puts right what had been copied before it changed. Who has joined since is at the end, and was
-/// copied last.
-bool GroupCopy::catch_up(const registry::Registry& registry) {
-  const auto deltas = registry.deltas_since(name, number);
-  if (!deltas) return false;
-  for (const registry::ViewDelta& delta : *deltas) {
-    if (delta.promoted != 0) return false;
-    for (const registry::Departure& one : delta.left) undo(one.standing);
-    for (const registry::Member& one : delta.updated) replace(one, registry);
-  }
-  return true;
-}
-
-void GroupCopy::undo(std::uint64_t standing) {
-  const auto at = std::ranges::lower_bound(standings, standing);
-  if (at == standings.end() || *at != standing) return;
-  members.erase(members.begin() + (at - standings.begin()));
-  standings.erase(at);
-}
-
-void GroupCopy::replace(const registry::Member& member, const registry::Registry& registry) {
-  const auto at = std::ranges::lower_bound(standings, member.standing);
-  if (at == standings.end() || *at != member.standing) return;
-  members[static_cast<std::size_t>(at - standings.begin())] = to_public(member, name, registry);
-}
-
-void GroupCopy::answer(const registry::Group& group) {
-  Group result;
-  result.view = {.group = name,
-                 .number = group.number(),
-                 .leader = {},
-                 .members = {},
-                 .cause = std::string(to_text(group.cause())),
-                 .term = group.term(),
-                 .index = group.index()};
-  result.view.members.reserve(members.size());
-  for (const GroupMember& one : members) result.view.members.push_back(one.spec.id);
-  if (!members.empty()) result.view.leader = members.front().spec.id;
-  result.members = std::move(members);
-  done(std::move(result));
-}
+};
 
 // --- All groups ------------------------------------------------------------------------------
 
@@ -137,6 +63,22 @@ struct ViewsCopy {
     }
     if (at != groups.end()) return false;
     done(std::move(views));
+    return true;
+  }
+};
+
+struct SummariesCopy {
+  Groups::Callback<std::vector<GroupSummary>> done;
+  std::vector<GroupSummary> list = {};
+
+  bool step(AgreementLoop& loop) {
+    const auto& groups = loop.registry().groups();
+    auto at = list.empty() ? groups.begin() : groups.upper_bound(list.back().name);
+    for (std::size_t copied = 0; copied < copy_slice_max && at != groups.end(); ++at, ++copied) {
+      list.push_back(summary_of(at->second));
+    }
+    if (at != groups.end()) return false;
+    done(std::move(list));
     return true;
   }
 };
@@ -209,8 +151,41 @@ struct ChangesCopy {
 
 }  // namespace
 
-void copy_group(AgreementLoop& loop, const std::string& group, Groups::Callback<Group> done) {
-  run_slices(loop, std::make_shared<GroupCopy>(GroupCopy{.name = group, .done = std::move(done)}));
+GroupSummary summary_of(const registry::Group& group) {
+  GroupSummary summary{.name = group.name(), .view = group.number(), .size = group.size()};
+  if (const registry::Member* const leader = group.leader()) {
+    summary.leader = leader->spec.id();
+    summary.leader_address = leader->spec.address();
+  }
+  return summary;
+}
+
+std::optional<Duration> age_of_read(const AgreementLoop& loop, Consistency consistency) {
+  return consistency == Consistency::linearizable ? Duration::zero() : loop.stale_for();
+}
+
+Error missing_group(const AgreementLoop& loop, const std::string& group) {
+  if (loop.read_gate().is_open()) return unknown_group(group);
+  Error error = closed_gate_error(loop);
+  error.message.insert(0, "the stored copy lacks this group, which may exist: ");
+  return error;
+}
+
+void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
+                Groups::Callback<Group> done) {
+  const registry::Group* const found = loop.registry().find(group);
+  if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
+  const auto copy = std::make_shared<GroupCopy>(GroupCopy{
+      .done = std::move(done),
+      .result = {.view = to_public(found->view()), .stale_for = age_of_read(loop, consistency)}});
+  copy->result.members.reserve(found->size());
+  copy->members.reserve(found->size());
+  for (const auto& [standing, member] : found->members()) copy->members.push_back(member);
+  run_slices(loop, copy);
+}
+
+void copy_summaries(AgreementLoop& loop, Groups::Callback<std::vector<GroupSummary>> done) {
+  run_slices(loop, std::make_shared<SummariesCopy>(SummariesCopy{.done = std::move(done)}));
 }
 
 void copy_views(AgreementLoop& loop, Groups::Callback<std::vector<View>> done) {

@@ -10,6 +10,7 @@
 
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
+#include "runtime/embedding/group_reader.hpp"
 
 /// Answers that are copies of a large part of the registry, put together in slices between which
 /// the agreement has its turns.
@@ -20,9 +21,17 @@ namespace rollcall::runtime {
 
 inline constexpr std::size_t copy_slice_max = 2048;
 
-/// The group as it is when the last slice is copied; what changed since the first is put right.
-void copy_group(AgreementLoop& loop, const std::string& group, Groups::Callback<Group> done);
+GroupSummary summary_of(const registry::Group& group);
+/// For Group::stale_for.
+std::optional<Duration> age_of_read(const AgreementLoop& loop, Consistency consistency);
+/// A group that a stored copy lacks may only not have come yet.
+Error missing_group(const AgreementLoop& loop, const std::string& group);
+
+/// The group as it is at the call.
+void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
+                Groups::Callback<Group> done);
 /// Each group as it is in its slice.
+void copy_summaries(AgreementLoop& loop, Groups::Callback<std::vector<GroupSummary>> done);
 void copy_views(AgreementLoop& loop, Groups::Callback<std::vector<View>> done);
 void copy_changes(AgreementLoop& loop, const std::string& group, std::uint64_t after,
                   Groups::Callback<std::vector<std::shared_ptr<const ViewChange>>> done);

@@ -19,8 +19,7 @@ namespace rollcall::runtime {
 /// Implements Groups on an agreement loop.
 ///
 /// Invalid requests are refused before anything is proposed. Large answers are assembled in slices,
-/// so that reading a group of a hundred thousand members does not block other callers; they reflect
-/// the state at their last slice.
+/// so that reading a group of a hundred thousand members does not block other callers.
 ///
 /// Threads: any. The loop must live as long as this; callbacks need only the loop.
 class GroupsImpl final : public Groups {
@@ -66,6 +65,7 @@ class GroupsImpl final : public Groups {
   using Groups::join;
   using Groups::leave;
 
+  [[nodiscard]] const std::shared_ptr<AgreementLoop>& shared_loop() const { return loop_; }
   [[nodiscard]] bool may_wait() const { return may_wait_(); }
 
   // For elections; see lease_service.hpp.

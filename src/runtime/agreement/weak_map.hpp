@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace rollcall {
+namespace rollcall::runtime {
 
 /// Finds objects by name for as long as others own them. The names of ended ones are swept when
 /// the map has doubled, so that adding one costs the same however many there are.
@@ -49,4 +49,4 @@ class WeakMap {
   std::size_t swept_size_ = 0;
 };
 
-}  // namespace rollcall
+}  // namespace rollcall::runtime

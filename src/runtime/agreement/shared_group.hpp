@@ -1,0 +1,42 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <utility>
+
+#include "rollcall/groups.hpp"
+
+namespace rollcall::runtime {
+
+/// One view of a group, which all its readers share together with the texts made of it.
+///
+/// Threads: any.
+class SharedGroup {
+ public:
+  using Ptr = std::shared_ptr<const SharedGroup>;
+  using Text = std::shared_ptr<const std::string>;
+
+  explicit SharedGroup(Group group) : group_(std::move(group)) {}
+
+  [[nodiscard]] const Group& group() const { return group_; }
+  /// Calls `write` only for the first reader that asks for this form.
+  [[nodiscard]] Text text(const std::string& form,
+                          const std::function<std::string(const Group&)>& write) const {
+    const std::lock_guard lock(mutex_);
+    Text& kept = texts_[form];
+    if (!kept) kept = std::make_shared<const std::string>(write(group_));
+    return kept;
+  }
+
+ private:
+  Group group_;
+  mutable std::mutex mutex_;
+  mutable std::map<std::string, Text> texts_;
+};
+
+}  // namespace rollcall::runtime

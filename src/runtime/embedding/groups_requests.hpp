@@ -1,0 +1,146 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "io/system/always_answered.hpp"
+#include "runtime/agreement/agreement_loop.hpp"
+#include "runtime/agreement/groups_conversion.hpp"
+#include "schema/errors.hpp"
+
+/// How a request gets to the agreement's thread, and what it waits for there.
+namespace rollcall::runtime {
+
+inline Error refusal_error(AgreementLoop::Refusal refusal) {
+  switch (refusal) {
+    case AgreementLoop::Refusal::closed:
+      break;
+    case AgreementLoop::Refusal::frozen:
+      return {ErrorCode::frozen,
+              "this member is frozen on purpose, and does nothing until that ends; set other "
+              "faults, or none, to end it",
+              {}};
+    case AgreementLoop::Refusal::overloaded:
+      return to_error(consensus::RequestFailure::overloaded, {});
+  }
+  return closed_error();
+}
+
+inline Error failure_error(AgreementLoop& loop, consensus::RequestFailure failure) {
+  if (loop.is_stopped()) return closed_error();
+  return to_error(failure, loop.trouble());
+}
+
+inline Error failed_read_error(AgreementLoop& loop, consensus::RequestFailure failure) {
+  Error error = failure_error(loop, failure);
+  if (error.code != ErrorCode::no_quorum && error.code != ErrorCode::timeout) return error;
+  error.message = "no majority of voters has confirmed this read in time";
+  if (const consensus::Reason trouble = loop.trouble()) error.message += ": " + to_text(trouble);
+  return error;
+}
+
+/// The whole history is about a hundred pages, and each takes a round trip.
+inline constexpr Duration recall_timeout = std::chrono::seconds(20);
+
+inline Error failed_recall_error(const AgreementLoop& loop) {
+  if (loop.is_stopped()) return closed_error();
+  return {ErrorCode::no_quorum,
+          "only the voters keep changes as old as these, and none has sent them in time; try "
+          "again, or start from the group's current state"};
+}
+
+/// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
+template <class Done, class Work>
+void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
+  const auto shared = std::make_shared<Done>(always_answered(std::move(done)));
+  const auto refusal = loop->post(
+      [&loop = *loop, shared, work = std::move(work)](AgreementLoop::Standing standing) mutable {
+        if (standing == AgreementLoop::Standing::closed) {
+          return (*shared)(std::unexpected(closed_error()));
+        }
+        work(loop, std::move(*shared));
+      });
+  if (refusal) (*shared)(std::unexpected(refusal_error(*refusal)));
+}
+
+/// On the agreement's thread: runs work(loop, done) when what is here is up to date.
+template <class Done, class Work>
+void after_read(AgreementLoop& loop, Duration timeout, Done done, Work work) {
+  loop.read(timeout, [&loop, done = std::move(done), work = std::move(work)](
+                         std::expected<void, consensus::RequestFailure> result) {
+    if (!result) return done(std::unexpected(failed_read_error(loop, result.error())));
+    work(loop, done);
+  });
+}
+
+inline Error closed_gate_error(const AgreementLoop& loop) {
+  if (loop.is_stopped()) return closed_error();
+  const std::string trouble = to_text(loop.trouble());
+  if (loop.read_gate().has_caught_up() && !trouble.empty()) return {ErrorCode::no_quorum, trouble};
+  return {ErrorCode::no_quorum, "this member has not caught up with the replicated log yet" +
+                                    (trouble.empty() ? "" : ": " + trouble)};
+}
+
+/// On the agreement's thread: runs work(loop, done) when the copy may be shown.
+template <class Done, class Work>
+void through_gate(AgreementLoop& loop, Duration timeout, Done done, Work work) {
+  auto answer = [&loop, done = std::move(done), work = std::move(work)](const auto&...) {
+    if (loop.is_stopped() || !loop.read_gate().is_open()) {
+      return done(std::unexpected(closed_gate_error(loop)));
+    }
+    work(loop, done);
+  };
+  if (!loop.read_gate().should_wait(timeout)) return answer();
+  loop.read(std::min(timeout, member::ReadGate::wait_max), std::move(answer));
+}
+
+/// Like run(), when this member has the writes that it has put off.
+template <class Done, class Work>
+void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
+  run(loop, std::move(done), [work = std::move(work)](AgreementLoop& here, auto answer) mutable {
+    here.when_caught_up([&here, answer = std::move(answer), work = std::move(work)]() mutable {
+      if (here.is_stopped()) return answer(std::unexpected(closed_error()));
+      work(here, std::move(answer));
+    });
+  });
+}
+
+/// Even a member that takes writes in batches has the latest view of the cluster.
+enum class Subject : std::uint8_t { clients, cluster };
+
+inline Subject subject_of(std::string_view group) {
+  return group == registry::cluster_group ? Subject::cluster : Subject::clients;
+}
+
+inline void attend_soon(AgreementLoop& loop) {
+  loop.post([&loop](AgreementLoop::Standing standing) {
+    if (standing == AgreementLoop::Standing::open) loop.when_caught_up([] {});
+  });
+}
+
+/// Runs work(loop, done) when what is here is as new as was asked for.
+template <class Done, class Work>
+void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistency, Duration timeout,
+              Done done, Work work, Subject subject = Subject::clients) {
+  auto read = [consistency, timeout, work = std::move(work)](AgreementLoop& here,
+                                                             Done answer) mutable {
+    switch (consistency) {
+      case Consistency::local:
+        return through_gate(here, timeout, std::move(answer), std::move(work));
+      case Consistency::linearizable:
+        return after_read(here, timeout, std::move(answer), std::move(work));
+      case Consistency::stored:
+        return work(here, std::move(answer));
+    }
+  };
+  if (subject == Subject::cluster || consistency == Consistency::linearizable) {
+    return run(loop, std::move(done), std::move(read));
+  }
+  run_caught_up(loop, std::move(done), std::move(read));
+}
+
+}  // namespace rollcall::runtime
