@@ -88,7 +88,7 @@ void AgreementLoop::publish(Instant now) {
     if (!missed.empty()) hooks_.command(core::LookForCommand{std::move(missed)});
   }
   copies_.drop_unused(now);
-  witness_.forget_ended(registry());
+  witness_.forget_ended(registry(), now);
   if (front_.is_open()) witness_.on_log(current.log);
   const consensus::LogId log = current.log;
   board_.set_status(std::move(current), now);

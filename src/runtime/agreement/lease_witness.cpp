@@ -69,10 +69,15 @@ void LeaseWitness::on_log(const consensus::LogId& log) {
   for (const registry::MemberName& holder : note_.take_earlier(log)) on_ended_(holder);
 }
 
-void LeaseWitness::forget_ended(const registry::Registry& registry) {
+void LeaseWitness::forget_ended(const registry::Registry& registry, Instant now) {
+  constexpr Duration pause_per_lease = std::chrono::microseconds(500);
+  constexpr Duration pause_max = std::chrono::seconds(10);
+  if (now < sweep_at_) return;
   tethers_.forget_ended(registry);
   std::erase_if(watches_, [&](const auto& one) { return registry.has_ended(one.first); });
   std::erase_if(own_, [&](const auto& one) { return registry.has_ended(one); });
+  const std::size_t leases = watches_.size() + own_.size() + tethers_.lease_count();
+  sweep_at_ = now + std::min<Duration>(pause_per_lease * leases, pause_max);
 }
 
 void LeaseWitness::forget_all() {

@@ -39,7 +39,8 @@ class LeaseWitness {
   [[nodiscard]] TetherWitness& tethers() { return tethers_; }
   /// This member is up to date with that log.
   void on_log(const consensus::LogId& log);
-  void forget_ended(const registry::Registry& registry);
+  /// This goes through all leases, so the more there are, the more calls do nothing.
+  void forget_ended(const registry::Registry& registry, Instant now);
   void forget_all();
   void stop();
 
@@ -55,6 +56,7 @@ class LeaseWitness {
   OnEnded on_ended_;
   TetherWitness tethers_;
   consensus::LogId log_;
+  Instant sweep_at_{};
   OwnLeases::Holders own_;
   std::map<registry::MemberName, Watch> watches_;
 };

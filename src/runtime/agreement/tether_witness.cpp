@@ -103,6 +103,12 @@ void TetherWitness::on_work_ended(const ProcessPtr& process) {
   process->descriptors.clear();
 }
 
+std::size_t TetherWitness::lease_count() const {
+  std::size_t count = 0;
+  for (const auto& [id, process] : processes_) count += process->holders.size();
+  return count;
+}
+
 void TetherWitness::forget_ended(const registry::Registry& registry) {
   for (const auto& [id, process] : processes_) {
     std::erase_if(process->holders, [&](const auto& holder) { return registry.has_ended(holder); });

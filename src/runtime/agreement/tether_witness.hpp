@@ -41,6 +41,7 @@ class TetherWitness {
   bool watch(const registry::MemberName& holder, const std::string& id);
   /// Also forgets the processes that have had no lease for a while.
   void forget_ended(const registry::Registry& registry);
+  [[nodiscard]] std::size_t lease_count() const;
   void forget_all() { processes_.clear(); }
 
  private:
