@@ -2,11 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "registry/sessions.hpp"
 
+#include <algorithm>
+
 #include "base/check.hpp"
 #include "registry/limits.hpp"
 
 namespace rollcall::registry {
 namespace {
+
+auto first_result_from(Sessions::Session& session, std::uint64_t sequence) {
+  return std::ranges::lower_bound(session.results, sequence, {},
+                                  &std::pair<std::uint64_t, Result>::first);
+}
 
 Sessions::Ruling answer(Status status) {
   Sessions::Ruling ruling;
@@ -64,8 +71,8 @@ Sessions::Ruling Sessions::admit(const RequestId& request, std::uint64_t index) 
   touch(request.client, session, index);
   forget_answered(session, request.answered_below);
   if (request.sequence < session.answered_below) return answer(Status::already_answered);
-  const auto known = session.results.find(request.sequence);
-  if (known != session.results.end()) {
+  const auto known = first_result_from(session, request.sequence);
+  if (known != session.results.end() && known->first == request.sequence) {
     return {.kind = Ruling::Kind::answer, .result = known->second};
   }
   if (session.results.size() >= session_results_max) return answer(Status::too_many_requests);
@@ -77,24 +84,31 @@ void Sessions::record(const RequestId& request, Result result) {
   if (request.client.is_nobody()) return;
   const auto at = sessions_.find(request.client);
   ROLLCALL_CHECK(at != sessions_.end());
-  const bool is_new = at->second.results.emplace(request.sequence, std::move(result)).second;
-  ROLLCALL_CHECK(is_new);
+  const auto next = first_result_from(at->second, request.sequence);
+  ROLLCALL_CHECK(next == at->second.results.end() || next->first != request.sequence);
+  at->second.results.emplace(next, request.sequence, std::move(result));
   ++results_;
   ROLLCALL_CHECK(results_ <= results_max && sessions_.size() <= sessions_max);
 }
 
 void Sessions::touch(const LifeId& client, Session& session, std::uint64_t index) {
-  by_use_.erase({session.used, client});
-  session.used = index;
-  by_use_.emplace(index, client);
+  auto place = by_use_.extract({std::exchange(session.used, index), client});
+  if (place) {
+    place.value().first = index;
+    by_use_.insert(by_use_.end(), std::move(place));
+  } else {
+    by_use_.emplace(index, client);
+  }
 }
 
 void Sessions::forget_answered(Session& session, std::uint64_t answered_below) {
   if (answered_below <= session.answered_below) return;
   session.answered_below = answered_below;
-  const auto end = session.results.lower_bound(answered_below);
+  const auto end = first_result_from(session, answered_below);
+  const bool is_oversized = session.results.size() < session.results.capacity() / 8;
   results_ -= static_cast<std::size_t>(std::distance(session.results.begin(), end));
   session.results.erase(session.results.begin(), end);
+  if (is_oversized) session.results.shrink_to_fit();
 }
 
 /// Before one more result: whoever was used longest ago makes room, but never the one that asks.

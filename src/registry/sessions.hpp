@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/ids.hpp"
 #include "registry/commands.hpp"
@@ -67,9 +68,9 @@ class Sessions {
   void record(const RequestId& request, Result result);
 
   struct Session {
-    std::uint64_t used = 0;                   // the index of its latest request
-    std::uint64_t answered_below = 1;         //
-    std::map<std::uint64_t, Result> results;  // by sequence
+    std::uint64_t used = 0;                                 // the index of its latest request
+    std::uint64_t answered_below = 1;                       //
+    std::vector<std::pair<std::uint64_t, Result>> results;  // by sequence
 
     auto operator<=>(const Session&) const = default;
   };

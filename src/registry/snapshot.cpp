@@ -227,7 +227,7 @@ struct Registry::SnapshotReader {
       const auto sequence = in.word<std::uint64_t>();
       in.require(sequence > latest);
       latest = sequence;
-      session.results.emplace_hint(session.results.end(), sequence, read_result(in));
+      session.results.emplace_back(sequence, read_result(in));
     }
     if (is_mutant(Mutant::sessions_lost_in_snapshot)) return;
     in.require(in.is_good() && registry.sessions_.restore(client, std::move(session)));

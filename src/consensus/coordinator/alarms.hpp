@@ -3,11 +3,10 @@
 #pragma once
 
 #include <cstddef>
-#include <map>
 #include <optional>
-#include <set>
 #include <utility>
 
+#include "base/recycling.hpp"
 #include "base/time.hpp"
 
 namespace rollcall::consensus {
@@ -47,8 +46,8 @@ class Alarms {
   [[nodiscard]] std::size_t size() const { return at_.size(); }
 
  private:
-  std::map<Key, Instant> at_;
-  std::set<std::pair<Instant, Key>> order_;
+  RecyclingMap<Key, Instant> at_;
+  RecyclingSet<std::pair<Instant, Key>> order_;
 };
 
 }  // namespace rollcall::consensus

@@ -6,11 +6,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <expected>
-#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "base/recycling.hpp"
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
 #include "consensus/coordinator/alarms.hpp"
@@ -88,7 +88,7 @@ class Heartbeats {
   Duration silence_;
   Number last_number_;
   std::uint64_t last_attempt_;
-  std::map<Number, Open> open_;
+  RecyclingMap<Number, Open> open_;
   Alarms<Number> ends_;
   Alarms<Number> retries_;
   std::vector<Noted> gathering_;

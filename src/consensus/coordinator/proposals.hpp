@@ -4,10 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 
 #include "base/bytes.hpp"
+#include "base/recycling.hpp"
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
 #include "consensus/coordinator/alarms.hpp"
@@ -72,8 +72,8 @@ class Proposals {
   Duration silence_;
   std::uint64_t last_id_ = 0;
   Attempt last_attempt_;
-  std::map<Id, Item> items_;
-  std::map<Attempt, Id> attempts_;
+  RecyclingMap<Id, Item> items_;
+  RecyclingMap<Attempt, Id> attempts_;
   Alarms<Id> alarms_;
 };
 

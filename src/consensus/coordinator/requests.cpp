@@ -128,14 +128,14 @@ void Requests::begin(Waiting waiting, const Moment& moment) {
   const auto removal = removal_of(waiting.action);
   command.action = std::move(waiting.action);
   command.is_wide = waiting.is_wide;
-  ByteVector bytes = registry::encode(command);
-  if (!registry::is_small_enough(bytes)) {
+  registry::encode(command, encoded_);
+  if (!registry::is_small_enough(encoded_)) {
     return answer(waiting.token, std::unexpected(RequestFailure::too_large), moment);
   }
   const Key key{session_, ++last_sequence_};
   open_alarms_.set(key, waiting.until);
   open_.emplace(key, Open{.token = waiting.token,
-                          .proposal = proposals_.add(std::move(bytes), moment),
+                          .proposal = proposals_.add(encoded_, moment),
                           .until = waiting.until,
                           .removal = removal});
   if (is_mutant(Mutant::proposal_is_answer)) {
@@ -153,7 +153,7 @@ std::uint64_t Requests::lowest_open() const {
   return at->first.second;
 }
 
-Requests::Open Requests::take(std::map<Key, Open>::iterator at) {
+Requests::Open Requests::take(RecyclingMap<Key, Open>::iterator at) {
   Open open = std::move(at->second);
   proposals_.remove(open.proposal);
   open_alarms_.remove(at->first);

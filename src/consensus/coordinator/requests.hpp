@@ -4,10 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 
+#include "base/recycling.hpp"
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
 #include "consensus/coordinator/alarms.hpp"
@@ -79,7 +79,7 @@ class Requests {
   void begin(Waiting waiting, const Moment& moment);
   [[nodiscard]] std::uint64_t lowest_open() const;
   /// Takes an open request out, whatever became of it.
-  Open take(std::map<Key, Open>::iterator at);
+  Open take(RecyclingMap<Key, Open>::iterator at);
   bool was_asked_again(const Open& open, const registry::Result& result, const Moment& moment);
 
   std::size_t open_max_;
@@ -90,10 +90,11 @@ class Requests {
   std::uint64_t last_sequence_ = 0;
   bool is_established_ = false;  // the registry has had this session
   std::uint64_t last_waiting_ = 0;
+  ByteVector encoded_;  // only to reuse its memory
   Proposals proposals_;
-  std::map<Key, Open> open_;
+  RecyclingMap<Key, Open> open_;
   Alarms<Key> open_alarms_;
-  std::map<std::uint64_t, Waiting> waiting_;
+  RecyclingMap<std::uint64_t, Waiting> waiting_;
   Alarms<std::uint64_t> waiting_alarms_;
 };
 

@@ -15,20 +15,20 @@ namespace rollcall::runtime {
 /// Shields the callback of a request. If an exception destroys the request before it is answered,
 /// the callback gets `closed`, so that no caller waits for ever.
 template <class Result>
-std::function<void(Result)> always_answered(std::function<void(Result)> done) {
+auto always_answered(std::function<void(Result)> done) {
   struct Pending {
     ~Pending() {
-      if (!is_answered) call_shielded([this] { callback(std::unexpected(closed_error())); });
+      if (is_answered || !callback) return;
+      call_shielded([this] { callback(std::unexpected(closed_error())); });
     }
     std::function<void(Result)> callback;
     bool is_answered = false;
   };
-  if (!done) return [](const Result&) {};
   auto pending = std::make_shared<Pending>();
   pending->callback = std::move(done);
   return [pending = std::move(pending)](Result result) {
     pending->is_answered = true;
-    call_shielded(pending->callback, std::forward<Result>(result));
+    if (pending->callback) call_shielded(pending->callback, std::forward<Result>(result));
   };
 }
 

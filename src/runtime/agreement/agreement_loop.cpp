@@ -120,7 +120,9 @@ void AgreementLoop::refuse_all() {
       if (done) done(std::unexpected(consensus::RequestFailure::no_leader));
     }
   };
-  refuse(results_);
+  for (const auto& [token, write] : std::exchange(results_, {})) {
+    if (write.done) write.done(std::unexpected(consensus::RequestFailure::no_leader));
+  }
   refuse(reads_);
   refuse(heartbeats_);
   for (const auto& call : std::exchange(catching_up_, {})) call();
@@ -257,7 +259,7 @@ void AgreementLoop::take_turn() {
   if (wants_turn_) want_turn();
   if (!news_.empty()) hooks_.tell(std::exchange(news_, {}));
   // Last of all, for they are others' and may do anything.
-  for (auto& call : std::exchange(calls_, {})) call();
+  for (auto& call : std::exchange(calls_, {})) std::visit([](auto& one) { one(); }, call);
   if (catching_up_.empty() || engine_->is_catching_up()) return;
   for (const auto& call : std::exchange(catching_up_, {})) call();
 }
@@ -269,6 +271,10 @@ void AgreementLoop::take_round() {
   for (consensus::AgreementEffect& effect : effects) {
     std::visit([this](auto& one) { perform(one); }, effect);
   }
+  // The next round reuses the memory, unless a burst has made it large.
+  constexpr std::size_t kept_effects_max = 512;
+  effects.clear();
+  if (effects_.empty() && effects.capacity() <= kept_effects_max) effects_ = std::move(effects);
   wants_turn_ = false;
   if (!is_between_logs_) engine_->take_turn();
 }
@@ -348,18 +354,9 @@ std::string AgreementLoop::own_address() const {
 
 // --- Requests --------------------------------------------------------------------------------
 
-/// Notes how long it took until the request was committed.
-AgreementLoop::OnResult AgreementLoop::timed(OnResult done) {
-  return [this, begun = current_instant(), done = std::move(done)](
-             std::expected<registry::Result, consensus::RequestFailure> result) {
-    if (result) board_.add_write(current_instant() - begun);
-    done(std::move(result));
-  };
-}
-
 void AgreementLoop::submit(registry::Join join, Duration timeout, OnResult done) {
   const consensus::RequestToken token = front_.next_token();
-  results_.emplace(token, timed(std::move(done)));
+  results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) {
     agreement_.submit(token, std::move(join), until(timeout, now), now, effects_);
   });
@@ -367,7 +364,7 @@ void AgreementLoop::submit(registry::Join join, Duration timeout, OnResult done)
 
 void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult done) {
   const consensus::RequestToken token = front_.next_token();
-  results_.emplace(token, timed(std::move(done)));
+  results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) {
     agreement_.submit(token, std::move(leave), until(timeout, now), now, effects_);
   });
@@ -375,7 +372,7 @@ void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult don
 
 void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, OnResult done) {
   const consensus::RequestToken token = front_.next_token();
-  results_.emplace(token, timed(std::move(done)));
+  results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) { front_.remove(token, removal, until(timeout, now), now, effects_); });
 }
 
@@ -388,7 +385,7 @@ void AgreementLoop::end_lease(const registry::MemberName& holder) {
 
 void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnResult done) {
   const consensus::RequestToken token = front_.next_token();
-  results_.emplace(token, timed(std::move(done)));
+  results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) {
     agreement_.submit_leader(token, name, until(timeout, now), now, effects_);
   });

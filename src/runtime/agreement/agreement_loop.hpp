@@ -6,21 +6,21 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <expected>
 #include <filesystem>
 #include <functional>
-#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "base/recycling.hpp"
 #include "consensus/coordinator/agreement.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/fail_stop.hpp"
@@ -173,7 +173,18 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
 
  private:
-  OnResult timed(OnResult done);
+  struct Write {
+    OnResult done;
+    Instant begun = current_instant();
+  };
+  /// As a std::function, it would cost each write an allocation.
+  struct WriteAnswer {
+    OnResult done;
+    std::expected<registry::Result, consensus::RequestFailure> result;
+
+    void operator()() { done(std::move(result)); }
+  };
+
   /// Shared with the thread.
   struct Room {
     boost::asio::io_context io{1};
@@ -182,7 +193,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
     FailStop fail_stop;
   };
   template <class Answer>
-  using Waiting = std::map<consensus::RequestToken, Answer>;
+  using Waiting = RecyclingMap<consensus::RequestToken, Answer>;
 
   // LogHost
   void want_turn() override;
@@ -288,11 +299,11 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   bool wants_turn_ = false;  // something is left to do
   bool has_turn_ = false;    // it will be done in a turn that is posted, or under way
 
-  Waiting<OnResult> results_;
+  Waiting<Write> results_;
   Waiting<OnRead> reads_;
   Waiting<OnHeartbeat> heartbeats_;
   /// Of users, in order; made at the end of a turn.
-  std::deque<std::function<void()>> calls_;
+  std::vector<std::variant<std::function<void()>, WriteAnswer>> calls_;
   std::vector<std::function<void()>> catching_up_;
   std::vector<AgreementNews> news_;
   std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;

@@ -89,9 +89,9 @@ void AgreementLoop::put_aside(const consensus::Ended& ended,
 }
 
 void AgreementLoop::forget_log() {
-  for (auto& [token, done] : std::exchange(results_, {})) {
+  for (auto& [token, write] : std::exchange(results_, {})) {
     calls_.emplace_back(
-        [call = std::move(done)] { call(std::unexpected(consensus::RequestFailure::timeout)); });
+        WriteAnswer{std::move(write.done), std::unexpected(consensus::RequestFailure::timeout)});
   }
   const auto why = consensus::RequestFailure::no_leader;
   for (auto& [token, done] : std::exchange(reads_, {})) {

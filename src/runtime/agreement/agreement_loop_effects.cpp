@@ -131,7 +131,11 @@ void AgreementLoop::answer(Waiting<Answer>& waiting, consensus::RequestToken tok
 }
 
 void AgreementLoop::perform(consensus::Answered& effect) {
-  answer(results_, effect.token, std::move(effect.result));
+  const auto at = results_.find(effect.token);
+  if (at == results_.end()) return;
+  if (effect.result) board_.add_write(current_instant() - at->second.begun);
+  calls_.emplace_back(WriteAnswer{std::move(at->second.done), std::move(effect.result)});
+  results_.erase(at);
 }
 
 void AgreementLoop::perform(consensus::ReadAnswered& effect) {

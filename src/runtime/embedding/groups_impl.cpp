@@ -67,8 +67,9 @@ namespace {
 using consensus::RequestFailure;
 
 /// What the answer to a write becomes for its asker.
+template <class Done>
 AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::string id,
-                                   Groups::Callback<GroupOutcome> done) {
+                                   Done done) {
   return [&loop, group = std::move(group), id = std::move(id),
           done = std::move(done)](std::expected<registry::Result, RequestFailure> result) {
     if (!result) return done(std::unexpected(failure_error(loop, result.error())));
@@ -77,8 +78,8 @@ AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::
       const registry::Group* const found = loop.registry().find(outcome->group);
       const registry::Member* const leader = found == nullptr ? nullptr : found->leader();
       outcome->leads = leader != nullptr && leader->spec.id() == id;
-      if (outcome->changed &&
-          loop.registry().find_member({outcome->group, id, outcome->view}) != nullptr) {
+      const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
+      if (outcome->changed && member != nullptr && member->since == outcome->view) {
         outcome->incarnation = outcome->view;
       }
     }
@@ -114,9 +115,12 @@ std::expected<GroupOutcome, Error> after_heartbeat(
 
 void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, Timeout timeout,
                       Callback<GroupOutcome> done) {
-  GroupMemberSpec spec = member;
-  if (spec.ends_with_member) spec.meta[std::string(ends_with_meta_key)] = loop_->self();
-  auto join = checked_join(group, spec);
+  const auto tied_to_self = [this](GroupMemberSpec spec) {
+    spec.meta[std::string(ends_with_meta_key)] = loop_->self();
+    return spec;
+  };
+  auto join = member.ends_with_member ? checked_join(group, tied_to_self(member))
+                                      : checked_join(group, member);
   if (!join) return done(std::unexpected(std::move(join).error()));
   run(loop_, std::move(done),
       [join = std::move(*join), timeout](AgreementLoop& loop, auto answer) mutable {
@@ -181,12 +185,13 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
         "process", "found '" + shown(holder.process) + "'; allowed: " +
                        std::string(member::process_name_rule) + ", together with an incarnation")));
   }
-  run_caught_up(loop_, std::move(done), [holder, timeout](AgreementLoop& loop, auto answer) {
-    loop.heartbeat({holder.group, holder.id, holder.incarnation}, timeout,
-                   [&loop, holder, answer = std::move(answer)](const auto& result) {
-                     answer(after_heartbeat(loop, holder, result));
-                   });
-  });
+  run_caught_up(
+      loop_, std::move(done), [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
+        registry::MemberName name{holder.group, holder.id, holder.incarnation};
+        loop.heartbeat(std::move(name), timeout,
+                       [&loop, holder = std::move(holder), answer = std::move(answer)](
+                           const auto& result) { answer(after_heartbeat(loop, holder, result)); });
+      });
 }
 
 void GroupsImpl::add_witness(const std::string& id,

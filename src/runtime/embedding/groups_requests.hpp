@@ -56,15 +56,15 @@ inline Error failed_recall_error(const AgreementLoop& loop) {
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
 template <class Done, class Work>
 void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
-  const auto shared = std::make_shared<Done>(always_answered(std::move(done)));
+  auto answer = always_answered(std::move(done));
   const auto refusal = loop->post(
-      [&loop = *loop, shared, work = std::move(work)](AgreementLoop::Standing standing) mutable {
+      [&loop = *loop, answer, work = std::move(work)](AgreementLoop::Standing standing) mutable {
         if (standing == AgreementLoop::Standing::closed) {
-          return (*shared)(std::unexpected(closed_error()));
+          return answer(std::unexpected(closed_error()));
         }
-        work(loop, std::move(*shared));
+        work(loop, std::move(answer));
       });
-  if (refusal) (*shared)(std::unexpected(refusal_error(*refusal)));
+  if (refusal) answer(std::unexpected(refusal_error(*refusal)));
 }
 
 /// On the agreement's thread: runs work(loop, done) when what is here is up to date.
