@@ -143,6 +143,8 @@ struct Timing {
   static constexpr Duration retry_max = Millis(200);
   /// A detour ends with a direct frame, or this long after the last sign that it is needed.
   static constexpr Duration detour_lifetime = Seconds(30);
+  /// With many leases, the leader confirms renewals at most this often, so that they share rounds.
+  static constexpr Duration renewal_gathering = Millis(5);
   /// A new leader first notes the leases that nobody has renewed after this time in office.
   static constexpr Duration lease_note_interval = Seconds(1);
 

@@ -3,6 +3,7 @@
 #include "registry/lease_keeper.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "base/check.hpp"
@@ -13,6 +14,7 @@ namespace rollcall::registry {
 void LeaseKeeper::on_leading(const Registry& registry, Instant now, const LeaseNote& inherited) {
   on_following();
   is_leading_ = true;
+  leases_.reserve(registry.member_count());
   credit_left_ = credit_max;
   credited_at_ = now;
   for (const auto& [name, group] : registry.groups()) {
@@ -21,8 +23,8 @@ void LeaseKeeper::on_leading(const Registry& registry, Instant now, const LeaseN
       const auto noted = inherited.find(member.granted);
       Duration left = noted == inherited.end() ? ttl : std::min(ttl, noted->second);
       if (is_mutant(Mutant::whole_lease_not_given)) left = ttl / 4;
-      grant(name, member, now - (ttl - left));
-      if (Lease* const lease = find(name, member.spec.id())) silent_[member.granted] = lease;
+      Lease* const lease = grant(name, member, now - (ttl - left));
+      if (lease != nullptr) silent_[member.granted] = lease;
     }
   }
 }
@@ -32,8 +34,7 @@ void LeaseKeeper::on_following() {
   silent_.clear();
   withdrawals_.clear();
   due_.clear();
-  groups_.clear();
-  size_ = 0;
+  leases_.clear();
   credit_ = {};
 }
 
@@ -52,16 +53,14 @@ void LeaseKeeper::on_applied(const Applied& applied, const Registry& registry, I
 
 Heartbeat LeaseKeeper::on_heartbeat(std::string_view group, std::string_view id, Instant now) {
   if (!is_leading_) return Heartbeat::not_leading;
-  const auto leases = groups_.find(group);
-  if (leases == groups_.end()) return Heartbeat::no_such_lease;
-  const auto at = leases->second.find(id);
-  if (at == leases->second.end()) return Heartbeat::no_such_lease;
-  if (at->second.is_expiring) return Heartbeat::expiring;
-  at->second.was_restarted = false;
-  schedule(leases->first, at->first, at->second, now);
-  const std::uint64_t granted = at->second.granted;
+  Lease* const lease = find(group, id);
+  if (lease == nullptr) return Heartbeat::no_such_lease;
+  if (lease->is_expiring) return Heartbeat::expiring;
+  lease->was_restarted = false;
+  schedule(*lease, now);
+  const std::uint64_t granted = lease->granted;
   silent_.erase(granted);
-  if (std::exchange(at->second.is_noted, false)) withdrawals_[granted] = {};
+  if (std::exchange(lease->is_noted, false)) withdrawals_[granted] = {};
   return withdrawals_.contains(granted) ? Heartbeat::not_leading : Heartbeat::renewed;
 }
 
@@ -87,11 +86,8 @@ void LeaseKeeper::on_paused(Duration pause, Instant now) {
 }
 
 void LeaseKeeper::begin_anew(Instant now) {
-  for (auto& [group, leases] : groups_) {
-    for (auto& [id, lease] : leases) {
-      if (lease.is_expiring || std::exchange(lease.was_restarted, true)) continue;
-      schedule(group, id, lease, now);
-    }
+  for (const auto& [key, lease] : leases_) {
+    if (!lease->is_expiring && !std::exchange(lease->was_restarted, true)) schedule(*lease, now);
   }
 }
 
@@ -111,72 +107,71 @@ std::optional<Evict> LeaseKeeper::on_deadline(Instant now) {
   if (next_deadline() > now) return std::nullopt;
   Evict evict;
   while (next_deadline() <= now && evict.leases.size() < evictions_max) {
-    const Due due = *due_.begin();
+    Lease& lease = **due_.begin();
     due_.erase(due_.begin());
-    Lease* const lease = find(due.group, due.id);
-    ROLLCALL_CHECK(lease != nullptr && !lease->is_expiring && lease->deadline == due.deadline);
-    lease->is_expiring = true;
-    evict.leases.push_back(
-        {.group = std::string(due.group), .id = std::string(due.id), .granted = lease->granted});
+    lease.is_expiring = true;
+    evict.leases.push_back({.group = lease.group, .id = lease.id, .granted = lease.granted});
   }
   return evict;
 }
 
 void LeaseKeeper::on_evict_failed(const Evict& evict, Instant now) {
   for (const LeaseName& name : evict.leases) {
-    const auto leases = groups_.find(name.group);
-    if (leases == groups_.end()) continue;
-    const auto at = leases->second.find(name.id);
-    if (at == leases->second.end() || at->second.granted != name.granted) continue;
-    if (at->second.is_expiring) schedule(leases->first, at->first, at->second, now);
+    Lease* const lease = find(name.group, name.id);
+    if (lease != nullptr && lease->granted == name.granted && lease->is_expiring) {
+      schedule(*lease, now);
+    }
   }
 }
 
 Instant LeaseKeeper::next_deadline() const {
-  return due_.empty() ? never : due_.begin()->deadline + credit_;
+  return due_.empty() ? never : (*due_.begin())->deadline + credit_;
 }
 
-void LeaseKeeper::grant(std::string_view group, const Member& member, Instant now) {
+LeaseKeeper::Lease* LeaseKeeper::grant(std::string_view group, const Member& member, Instant now) {
+  const std::string_view id = member.spec.id();
   if (member.spec.ttl() == Duration::zero()) {
-    drop(group, member.spec.id());
-    return;
+    drop(group, id);
+    return nullptr;
   }
-  const auto leases = groups_.try_emplace(std::string(group)).first;
-  const auto [at, is_new] = leases->second.try_emplace(std::string(member.spec.id()));
-  if (is_new) ++size_;
-  if (!is_new && !at->second.is_expiring) {
-    due_.erase({at->second.deadline, leases->first, at->first});
+  Lease* lease = find(group, id);
+  if (lease == nullptr) {
+    auto added = std::make_unique<Lease>(Lease{.group = std::string(group), .id = std::string(id)});
+    lease = added.get();
+    leases_.emplace(Key(lease->group, lease->id), std::move(added));
+  } else {
+    silent_.erase(lease->granted);
   }
-  silent_.erase(at->second.granted);
-  at->second = {.ttl = member.spec.ttl(), .granted = member.granted, .is_expiring = true};
-  schedule(leases->first, at->first, at->second, now);
+  lease->ttl = member.spec.ttl();
+  lease->granted = member.granted;
+  lease->is_noted = lease->was_restarted = false;
+  schedule(*lease, now);
+  return lease;
 }
 
 void LeaseKeeper::drop(std::string_view group, std::string_view id) {
-  const auto leases = groups_.find(group);
-  if (leases == groups_.end()) return;
-  const auto at = leases->second.find(id);
-  if (at == leases->second.end()) return;
-  if (!at->second.is_expiring) due_.erase({at->second.deadline, leases->first, at->first});
-  silent_.erase(at->second.granted);
-  leases->second.erase(at);
-  --size_;
-  if (leases->second.empty()) groups_.erase(leases);
+  const auto at = leases_.find({group, id});
+  if (at == leases_.end()) return;
+  if (!at->second->is_expiring) due_.erase(at->second->place);
+  silent_.erase(at->second->granted);
+  leases_.erase(at);
 }
 
-/// The names must be the keys in the maps: they outlive the call.
-void LeaseKeeper::schedule(std::string_view group, std::string_view id, Lease& lease, Instant now) {
-  if (!lease.is_expiring) due_.erase({lease.deadline, group, id});
+/// Most leases have the same ttl, so a renewed one usually ends last.
+void LeaseKeeper::schedule(Lease& lease, Instant now) {
+  auto node = lease.is_expiring ? Schedule::node_type() : due_.extract(lease.place);
   lease.is_expiring = false;
   lease.deadline = now - credit_ + lease.ttl;
-  due_.insert({lease.deadline, group, id});
+  lease.place = node ? due_.insert(due_.end(), std::move(node)) : due_.insert(due_.end(), &lease);
+}
+
+bool LeaseKeeper::EndsSooner::operator()(const Lease* a, const Lease* b) const {
+  return std::tie(a->deadline, a->group, a->id) < std::tie(b->deadline, b->group, b->id);
 }
 
 LeaseKeeper::Lease* LeaseKeeper::find(std::string_view group, std::string_view id) {
-  const auto leases = groups_.find(group);
-  if (leases == groups_.end()) return nullptr;
-  const auto at = leases->second.find(id);
-  return at == leases->second.end() ? nullptr : &at->second;
+  const auto at = leases_.find({group, id});
+  return at == leases_.end() ? nullptr : at->second.get();
 }
 
 }  // namespace rollcall::registry

@@ -6,10 +6,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 #include <utility>
 #include <vector>
 
@@ -62,7 +64,7 @@ class LeaseKeeper {
   static constexpr Duration credit_max = std::chrono::seconds(10);
 
   LeaseKeeper() = default;
-  // Its deadlines view the keys of its own maps.
+  // Its deadlines point into its own leases.
   LeaseKeeper(const LeaseKeeper&) = delete;
   LeaseKeeper& operator=(const LeaseKeeper&) = delete;
 
@@ -89,43 +91,51 @@ class LeaseKeeper {
 
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] bool is_leading() const { return is_leading_; }
-  [[nodiscard]] std::size_t size() const { return size_; }
+  [[nodiscard]] std::size_t size() const { return leases_.size(); }
 
  private:
+  struct Lease;
+  struct EndsSooner {
+    bool operator()(const Lease* a, const Lease* b) const;
+  };
+  using Schedule = std::set<Lease*, EndsSooner>;
   struct Lease {
+    std::string group;
+    std::string id;
     Duration ttl{};
     Instant deadline{};  // less credit_, as all of them
     std::uint64_t granted = 0;
-    bool is_expiring = false;
+    Schedule::iterator place = {};  // unless it is expiring
+    bool is_expiring = true;
     bool is_noted = false;
     bool was_restarted = false;  // after a pause, and not renewed since
   };
-  /// Of one group, by id; the addresses of the keys stay.
-  using Leases = std::map<std::string, Lease, std::less<>>;
-  struct Due {
-    Instant deadline{};
-    std::string_view group;
-    std::string_view id;
-
-    auto operator<=>(const Due&) const = default;
+  /// Group and id. They point into the lease.
+  using Key = std::pair<std::string_view, std::string_view>;
+  struct KeyHash {
+    std::size_t operator()(const Key& key) const {
+      const std::hash<std::string_view> hash;
+      return hash_combine(hash(key.first), hash(key.second));
+    }
   };
 
   void begin_anew(Instant now);
   void extend_all(Duration time, Instant now);
-  void grant(std::string_view group, const Member& member, Instant now);
+  /// Null if the member has no lease.
+  Lease* grant(std::string_view group, const Member& member, Instant now);
   void drop(std::string_view group, std::string_view id);
-  void schedule(std::string_view group, std::string_view id, Lease& lease, Instant now);
+  void schedule(Lease& lease, Instant now);
   Lease* find(std::string_view group, std::string_view id);
 
   bool is_leading_ = false;
-  std::map<std::string, Leases, std::less<>> groups_;
-  std::set<Due> due_;                       // those that are not expiring
+  std::unordered_map<Key, std::unique_ptr<Lease>, KeyHash>
+      leases_;  // no result depends on its order
+  Schedule due_;
   std::map<std::uint64_t, Lease*> silent_;  // from before this term, and not renewed since
   LeaseNote withdrawals_;
   Duration credit_{};  // of all leases since it leads
   Duration credit_left_{};
   Instant credited_at_{};
-  std::size_t size_ = 0;
 };
 
 }  // namespace rollcall::registry

@@ -126,7 +126,12 @@ void Heartbeats::on_reply(const RenewReply& reply, const Moment& moment) {
 }
 
 void Heartbeats::confirm(const Moment& moment) {
-  if (!confirming_.empty() || gathering_.empty()) return;
+  if (!is_gathering() || moment.now < confirm_from_) return;
+  // A lone client that renews one lease after another is not held up.
+  constexpr std::size_t many_members = 5000;
+  if (gathering_.size() > 1 && moment.registry.member_count() >= many_members) {
+    confirm_from_ = moment.now + Timing::renewal_gathering;
+  }
   std::swap(confirming_, gathering_);
   read_retry_ = {};
   ask(moment);
@@ -202,11 +207,12 @@ void Heartbeats::on_deadline(registry::LeaseKeeper& keeper, const Moment& moment
     try_one(*number, open_.at(*number), keeper, moment);
   }
   if (read_again_ <= moment.now) ask(moment);
+  confirm(moment);
 }
 
 void Heartbeats::check_invariants() const {
   ROLLCALL_CHECK(open_.size() <= count_max_);
-  ROLLCALL_CHECK(gathering_.empty() || !confirming_.empty());
+  ROLLCALL_CHECK(!is_gathering() || confirm_from_ != Instant::min());
   // Whoever waits for a confirmation waits for a read, or for when it is asked again.
   ROLLCALL_CHECK(confirming_.empty() == (!read_ && read_again_ == never));
 }

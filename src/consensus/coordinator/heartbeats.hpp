@@ -52,7 +52,8 @@ class Heartbeats {
   void on_deadline(registry::LeaseKeeper& keeper, const Moment& moment);
 
   [[nodiscard]] Instant next_deadline() const {
-    return std::min({ends_.next(), retries_.next(), read_again_});
+    return std::min(
+        {ends_.next(), retries_.next(), read_again_, is_gathering() ? confirm_from_ : never});
   }
   void check_invariants() const;
 
@@ -76,6 +77,7 @@ class Heartbeats {
   void finish(Number number, std::expected<registry::Heartbeat, RequestFailure> result,
               const Moment& moment);
   void retry_later(Number number, const Moment& moment);
+  [[nodiscard]] bool is_gathering() const { return confirming_.empty() && !gathering_.empty(); }
   void confirm(const Moment& moment);
   void ask(const Moment& moment);
   void answer(Noted noted, const Moment& moment);
@@ -96,6 +98,7 @@ class Heartbeats {
   std::optional<ReadToken> read_;
   Instant read_again_ = never;
   Duration read_retry_{};
+  Instant confirm_from_ = Instant::min();
 };
 
 }  // namespace rollcall::consensus
