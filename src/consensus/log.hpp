@@ -210,6 +210,8 @@ struct Peer {
   bool lacks_seeds = false;
   /// Only of this member itself: many are joining, and its list may lack some for a while.
   bool awaits_members = false;
+  /// Roughly, and only of members that store a log. Zero: near, or not known.
+  Duration round_trip{};
   std::string zone;     // of its tag "zone"
   std::string address;  // "host:port"
 

@@ -112,6 +112,10 @@ struct Timing {
   static constexpr Duration first_hedge_max = Millis(750);
   static constexpr Duration hedge_gap_min = Millis(250);
   static constexpr Duration hedge_gap_per_member = Millis(2);
+  /// A follower that had to leave its preferred voter tries it again after this time.
+  static constexpr Duration source_return_time = Seconds(120);
+  /// A voter counts as far if its round trip is this much longer than twice the shortest.
+  static constexpr Duration near_margin = Millis(10);
   /// After a request, a follower takes every write at once for this long.
   static constexpr Duration attention_time = Seconds(15);
   /// A follower without users takes writes in batches while they come more often than this.

@@ -37,8 +37,9 @@ class FetchPace {
     if (now >= catch_up_until_) catch_up_until_ = never;
   }
 
+  [[nodiscard]] bool is_attended(Instant now) const { return now < attended_until_; }
   [[nodiscard]] bool wants_batches(Instant now) const {
-    return now >= attended_until_ && busy_until_ > now + burst;
+    return !is_attended(now) && busy_until_ > now + burst;
   }
   [[nodiscard]] bool is_catching_up() const { return catch_up_until_ != never; }
   [[nodiscard]] Instant next_deadline() const { return catch_up_until_; }

@@ -60,7 +60,11 @@ void Fetcher::tick() {
     fail_source();
   }
   if (send_at_ != never && context_.now < send_at_) return;
-  if (source_.empty()) source_ = choose_source();
+  if (source_.empty()) {
+    source_ = choose_source();
+  } else {
+    move_to_preferred();
+  }
   if (!source_.empty()) return send_fetch();
   lacks_source_ = true;
   send_at_ = context_.now + Timing::fetch_retry_max;
@@ -158,7 +162,33 @@ std::vector<const Peer*> Fetcher::voter_sources() const {
     const Peer* const peer = context_.peer(name);
     if (peer != nullptr && is_source(*peer)) voters.push_back(peer);
   }
-  return in_order_of(context_.config.self, std::move(voters));
+  voters = in_order_of(context_.config.self, std::move(voters));
+  Duration shortest = Duration::max();
+  for (const Peer* const voter : voters) shortest = std::min(shortest, voter->round_trip);
+  const Peer* const self = context_.peer(context_.config.self);
+  std::ranges::stable_sort(voters, {}, [&](const Peer* voter) {
+    const bool is_in_zone = self != nullptr && !self->zone.empty() && voter->zone == self->zone;
+    return std::pair(voter->round_trip > 2 * shortest + Timing::near_margin, !is_in_zone);
+  });
+  return voters;
+}
+
+/// Otherwise all who came while there was one voter would stay with it. The new source must answer
+/// at once, or the others are asked.
+void Fetcher::move_to_preferred() {
+  if (!is_level_ || has_turned_ || pace_.is_catching_up() || log_.is_member()) return;
+  if (context_.now < compare_at_) return;
+  compare_at_ = context_.now + Timing::fetch_patience;
+  const auto voters = voter_sources();
+  if (voters.empty()) return;
+  const bool is_new = std::exchange(preferred_, voters.front()->name) != voters.front()->name;
+  // The path to it may still be cut, and users would notice the attempt.
+  const bool may_return = context_.now >= return_at_ && !pace_.is_attended(context_.now);
+  if (!is_new && source_ != preferred_ && !may_return) return;
+  return_at_ = context_.now + Timing::source_return_time;
+  if (source_ == preferred_) return;
+  source_ = preferred_;
+  has_moved_ = needs_prompt_reply_ = true;
 }
 
 /// Only among the voters, and without a back-off: while all are stale, one still holds a fetch.
@@ -174,16 +204,18 @@ void Fetcher::await_reply() {
   timeout_at_ = context_.now + Timing::fetch_patience + Timing::fetch_timeout;
   awaits_since_ = context_.now;
   hedges_ = 0;
-  const Duration held = has_turned_ || pace_.is_catching_up() ? Duration() : Timing::fetch_patience;
+  const Duration held = has_turned_ ? Duration() : Timing::fetch_patience;
   const Duration wait =
       std::min(held + hedge_gap(context_.peers), Timing::fetch_patience + Timing::first_hedge_max);
-  hedge_at_ = is_level_ ? context_.now + wait : never;
+  // Few members are in these cases at a time, so they need not spare slow voters.
+  const bool is_urgent = std::exchange(has_moved_, false) || pace_.is_catching_up();
+  hedge_at_ = is_level_ ? context_.now + (is_urgent ? Timing::hedge_gap_min : wait) : never;
   send_at_ = never;
 }
 
 void Fetcher::send_fetch() {
   const Peer* const source = context_.peer(source_);
-  const bool must_not_wait = std::exchange(was_overdue_, false) || pace_.is_catching_up();
+  const bool must_not_wait = std::exchange(needs_prompt_reply_, false) || pace_.is_catching_up();
   const bool may_rest = is_level_ && !must_not_wait && source != nullptr;
   const bool is_paced = may_rest && source->applies_version_4 && !log_.is_member() &&
                         pace_.wants_batches(context_.now);
@@ -229,8 +261,9 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
     return;
   }
   // An overdue reply may have waited in a queue, while this process was paused or cut off.
-  was_overdue_ = context_.now - awaits_since_ > Timing::fetch_overdue;
-  const bool stands = !was_overdue_ && from == source_ && stands_after_ &&
+  const bool is_overdue = context_.now - awaits_since_ > Timing::fetch_overdue;
+  needs_prompt_reply_ = is_overdue;
+  const bool stands = !is_overdue && from == source_ && stands_after_ &&
                       has_no_news(reply, *stands_after_) &&
                       context_.now + Timing::fetch_timeout < sent_at_ + Timing::standing_fetch_time;
   timeout_at_ = never;
@@ -242,7 +275,7 @@ void Fetcher::on_reply(const std::string& from, FetchReply& reply) {
     if (!log_.accepts(reply.log)) return fail_source();
   }
   has_turned_ = is_from_stale_source(reply);
-  leader_.on_fetch_reply(reply, was_overdue_ ? awaits_since_ : context_.now);
+  leader_.on_fetch_reply(reply, is_overdue ? awaits_since_ : context_.now);
   std::visit([this](auto& what) { on_fetched(what); }, reply.what);
   if (has_turned_) take_next_source();
   if (stands) await_reply();

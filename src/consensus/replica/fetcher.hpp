@@ -8,7 +8,8 @@
 namespace rollcall::consensus {
 
 /// Follows the log without a vote: one fetch at a time from one voter, which replies when it has
-/// something. Each member orders the voters by a hash with its own name, so they share the work.
+/// something. Each member prefers near voters, and among those goes by a hash with its own name,
+/// so they share the work.
 /// It leaves a voter that answers but is itself not up to date.
 ///
 /// Source: KIP-595, "A Raft protocol for the metadata quorum", 2020: followers fetch.
@@ -41,6 +42,7 @@ class Fetcher {
   [[nodiscard]] std::string choose_source() const;
   [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
   void take_next_source();
+  void move_to_preferred();
   void stop();
   void fail_source();
   void send_fetch();
@@ -57,15 +59,19 @@ class Fetcher {
   LeaderTracker& leader_;
   const LogMerge& merge_;
   FetchPace pace_;
+  std::string preferred_;   // the first of voter_sources() when they were last compared
+  bool has_moved_ = false;  // to preferred_, and has not asked it yet
+  Instant compare_at_{};
+  Instant return_at_{};
   Instant hedge_at_ = never;  // when another voter is asked too, while the source is silent
   std::size_t hedges_ = 0;    // of the open fetch
   bool is_level_ = false;     // the latest reply left nothing to fetch
   bool has_turned_ = false;   // that reply was stale, and the new source has not been heard yet
   std::string source_;        // the member asked; empty: to be chosen, and no fetch is under way
   std::uint64_t token_;       // of the latest fetch; replies to others are late
-  bool was_overdue_ = false;  // the latest reply was, so the next one must not be held
-  Instant awaits_since_{};    // the latest fetch, or the latest reply to one that stands
-  Instant sent_at_{};         // of the latest fetch
+  bool needs_prompt_reply_ = false;  // the next fetch must not be held
+  Instant awaits_since_{};           // the latest fetch, or the latest reply to one that stands
+  Instant sent_at_{};                // of the latest fetch
   std::optional<raft::Index> stands_after_;  // what the latest fetch asked, if it stands
   Instant timeout_at_ = never;               // never unless a fetch is under way
   Instant send_at_ = never;                  // never while a fetch is under way, or none is needed
