@@ -86,15 +86,15 @@ void AnswerInbox::post_drain() {
 }
 
 void AnswerInbox::drain() {
-  std::vector<Answer> answers;
   bool wake = false;
   {
     const std::lock_guard lock(mutex_);
     is_posted_ = false;
-    answers.swap(answers_);
+    draining_.swap(answers_);
     wake = std::exchange(wake_streams_, false);
   }
-  for (Answer& answer : answers) sink_.on_answer(std::move(answer));
+  for (Answer& answer : draining_) sink_.on_answer(std::move(answer));
+  draining_.clear();
   if (wake) sink_.on_wake_streams();
 }
 

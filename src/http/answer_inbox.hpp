@@ -66,6 +66,8 @@ class AnswerInbox {
   bool has_streams_ = false;
   bool wake_streams_ = false;
   std::vector<Answer> answers_;
+  /// Only the server's thread uses it. The two lists take turns, and so keep their memory.
+  std::vector<Answer> draining_;
 };
 
 /// The right to answer one request of one connection.

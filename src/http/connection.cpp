@@ -8,6 +8,7 @@
 #include <exception>
 #include <utility>
 
+#include <boost/asio/bind_allocator.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/error.hpp>
 #include <poll.h>
@@ -36,10 +37,6 @@ constexpr std::string_view continue_line = "HTTP/1.1 100 Continue\r\n\r\n";
 
 SteadyTime now() {
   return std::chrono::steady_clock::now();
-}
-
-std::string_view view(boost::beast::string_view text) {
-  return {text.data(), text.size()};
 }
 
 /// Whether the first line ends in a way that the parser takes for a part of the version.
@@ -114,6 +111,7 @@ void Connection::greet(std::shared_ptr<runtime::TlsContext> tls) {
 
 void Connection::shake_hands(std::shared_ptr<runtime::TlsContext> tls) {
   stream_ = runtime::make_tls_stream(socket_, std::move(tls));
+  is_tls_ = true;
   stream_->shake_hands({}, [self = shared_from_this()](const ErrorCode& error, std::size_t) {
     if (self->state_ != State::greeting) return;
     // The alert that says why must arrive.
@@ -125,10 +123,7 @@ void Connection::shake_hands(std::shared_ptr<runtime::TlsContext> tls) {
 // --- Reading ------------------------------------------------------------------------------------
 
 void Connection::begin_request() {
-  parser_.emplace();
-  parser_->eager(true);
-  parser_->header_limit(static_cast<std::uint32_t>(host_.limits().header_bytes_max));
-  parser_->body_limit(host_.limits().body_bytes_max);
+  parser_.emplace(request_, host_.limits());
   continue_sent_ = false;
   if (buffer_.size() == 0) {
     enter(State::idle, now() + host_.limits().idle_max);
@@ -140,10 +135,14 @@ void Connection::begin_request() {
 
 void Connection::read() {
   if (listener_ != Listener::tcp) return read_with_descriptors();
-  stream_->read_some(buffer_.prepare(read_bytes),
-                     [self = shared_from_this()](const ErrorCode& error, std::size_t bytes) {
-                       self->on_read(error, bytes);
-                     });
+  auto done = [self = shared_from_this()](const ErrorCode& error, std::size_t bytes) {
+    self->on_read(error, bytes);
+  };
+  if (is_tls_) return stream_->read_some(buffer_.prepare(read_bytes), std::move(done));
+  read_memory_.release();
+  socket_.async_read_some(
+      buffer_.prepare(read_bytes),
+      asio::bind_allocator(std::pmr::polymorphic_allocator<>(&read_memory_), std::move(done)));
 }
 
 void Connection::read_with_descriptors() {
@@ -168,7 +167,8 @@ void Connection::on_read(const ErrorCode& error, std::size_t bytes) {
   buffer_.commit(bytes);
   has_spoken_ = true;
   moved_ = now();
-  if (state_ == State::idle) enter(State::reading, now() + host_.limits().request_read_max);
+  if (state_ == State::idle) deadline_ = moved_ + host_.limits().request_read_max;
+  state_ = State::reading;
   parse();
 }
 
@@ -194,11 +194,11 @@ void Connection::parse() {
 /// Source: RFC 9110, section 10.1.1.
 bool Connection::send_continue() {
   if (!parser_->is_header_done() || continue_sent_) return false;
-  if (parser_->get().version() < 11) return false;
-  const auto expect = parser_->get().find(beast_http::field::expect);
-  if (expect == parser_->get().end()) return false;
+  if (parser_->is_http_1_0()) return false;
+  const auto expect = request_.header("Expect");
+  if (!expect) return false;
   continue_sent_ = true;
-  if (!equals_ignoring_case(view(expect->value()), "100-continue")) {
+  if (!equals_ignoring_case(*expect, "100-continue")) {
     refuse({.status = 417,
             .code = "expectation-failed",
             .message = "the only expectation understood is 100-continue",
@@ -216,14 +216,13 @@ bool Connection::send_continue() {
 
 /// What is wrong with a request that has the form of one.
 std::optional<Problem> Connection::objection() const {
-  const auto& message = parser_->get();
-  const auto hosts = message.count(beast_http::field::host);
-  if (hosts > 1 || (hosts == 0 && message.version() >= 11)) {
+  const auto hosts = parser_->host_count();
+  if (hosts > 1 || (hosts == 0 && !parser_->is_http_1_0())) {
     Problem problem = malformed("a request needs exactly one Host header");
     problem.field = "Host";
     return problem;
   }
-  if (message.count(beast_http::field::transfer_encoding) > 0 && !parser_->chunked()) {
+  if (request_.header("Transfer-Encoding") && !parser_->chunked()) {
     return Problem{.status = 501,
                    .code = "unsupported-transfer-encoding",
                    .message = "the only transfer encoding understood is chunked",
@@ -234,37 +233,32 @@ std::optional<Problem> Connection::objection() const {
 
 /// How the answer to the request in the parser has to be, be it a refusal.
 void Connection::note_manner() {
-  const auto& message = parser_->get();
-  keep_alive_ = message.keep_alive() && !finishing_;
-  is_head_ = message.method() == beast_http::verb::head;
-  is_http_1_0_ = message.version() == 10;
+  keep_alive_ = parser_->wants_keep_alive() && !finishing_;
+  is_head_ = std::string_view(request_.method) == "HEAD";
+  is_http_1_0_ = parser_->is_http_1_0();
 }
 
 void Connection::dispatch() {
   if (auto problem = objection()) return refuse(*problem);
   note_manner();
-  auto message = parser_->release();
-  auto target = parse_target(view(message.target()));
+  auto target = parse_target(request_.raw_path);
   if (!target) {
     return refuse(
         malformed("the request target is neither a path nor an http URL, or a % in it "
                   "is not followed by two hexadecimal digits"));
   }
-  Request request;
-  request.method = view(message.method_string());
-  request.raw_path = std::move(target->raw_path);
-  request.query = std::move(target->query);
-  for (const auto& field : message) {
-    request.headers.emplace_back(view(field.name_string()), view(field.value()));
-  }
-  request.body = std::move(message.body());
-  request.is_abandoned = request.method == "POST" && has_hung_up(socket_.native_handle());
-  request.listener = listener_;
+  request_.raw_path = target->raw_path;
+  request_.query = std::move(target->query);
+  request_.is_abandoned =
+      std::string_view(request_.method) == "POST" && has_hung_up(socket_.native_handle());
+  request_.listener = listener_;
   if (!descriptors_.empty()) {
-    request.descriptors = std::make_shared<decltype(descriptors_)>(std::exchange(descriptors_, {}));
+    request_.descriptors =
+        std::make_shared<decltype(descriptors_)>(std::exchange(descriptors_, {}));
   }
   enter(State::handling, SteadyTime::max());
-  host_.on_request(id_, std::move(request));
+  host_.on_request(id_, request_);
+  recycle(request_);
 }
 
 // --- Answering ----------------------------------------------------------------------------------
@@ -308,21 +302,37 @@ void Connection::write_head(const Response& response) {
 }
 
 void Connection::write(const Response& response) {
-  enter(State::writing, now() + host_.limits().response_write_max);
   keep_alive_ = keep_alive_ && !finishing_;
-  body_ = response.body;
+  std::string_view body = response.body ? std::string_view(*response.body) : std::string_view();
   write_head(response);
   // The length of 304 would be that of the answer that the client has.
   if (response.status != 304) {
-    const std::size_t length = body_ ? body_->size() : 0;
-    head_.append("\r\nContent-Length: ").append(std::to_string(length));
+    head_.append("\r\nContent-Length: ").append(std::to_string(body.size()));
   }
   head_.append("\r\n\r\n");
-  const asio::const_buffer body = body_ && !is_head_ ? asio::buffer(*body_) : asio::const_buffer();
-  stream_->write_all({asio::buffer(head_), body},
+  if (is_head_) body = {};
+  const std::size_t sent = send_at_once(body);
+  if (sent == head_.size() + body.size()) return begin_request();
+  enter(State::writing, now() + host_.limits().response_write_max);
+  body_ = response.body;
+  body.remove_prefix(sent - std::min(sent, head_.size()));
+  stream_->write_all({asio::buffer(head_) + sent, asio::buffer(body)},
                      [self = shared_from_this()](const ErrorCode& error, std::size_t) {
                        self->on_written(error);
                      });
+}
+
+/// Returns how much of the head and the body the kernel took, which is nearly always all of them.
+/// With a pipelined request it sends nothing: that one must not begin within this one's handler.
+std::size_t Connection::send_at_once(std::string_view body) {
+  if (is_tls_ || !keep_alive_ || buffer_.size() > 0) return 0;
+  std::array<iovec, 2> parts{
+      {{head_.data(), head_.size()}, {const_cast<char*>(body.data()), body.size()}}};
+  msghdr message{};
+  message.msg_iov = parts.data();
+  message.msg_iovlen = parts.size();
+  const ssize_t sent = ::sendmsg(socket_.native_handle(), &message, MSG_DONTWAIT | MSG_NOSIGNAL);
+  return sent < 0 ? 0 : static_cast<std::size_t>(sent);
 }
 
 void Connection::on_written(const ErrorCode& error) {

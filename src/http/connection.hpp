@@ -6,17 +6,17 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <memory_resource>
 #include <optional>
 #include <string>
 
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/http/parser.hpp>
-#include <boost/beast/http/string_body.hpp>
 
 #include "http/event_stream.hpp"
 #include "http/late_answer.hpp"
 #include "http/message.hpp"
+#include "http/request_parser.hpp"
 #include "http/server.hpp"
 #include "io/tls/byte_stream.hpp"
 
@@ -31,7 +31,7 @@ class Connection;
 /// What a connection needs of the server that it belongs to, and which outlives it.
 class ConnectionHost {
  public:
-  virtual void on_request(ConnectionId id, Request&& request) = 0;
+  virtual void on_request(ConnectionId id, const Request& request) = 0;
   /// The last call for this connection; the host may let go of it.
   virtual void on_closed(const Connection& connection) = 0;
   /// A late answer has been given, or is not wanted any more.
@@ -93,7 +93,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
     lingering,
     closed
   };
-  using Parser = boost::beast::http::request_parser<boost::beast::http::string_body>;
 
   void enter(State state, SteadyTime deadline);
   void greet(std::shared_ptr<runtime::TlsContext> tls);
@@ -114,6 +113,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void refuse(const Problem& problem);
   void write(const Response& response);
   void write_head(const Response& response);
+  [[nodiscard]] std::size_t send_at_once(std::string_view body);
   void on_written(const ErrorCode& error);
 
   void look(LateAnswer::Time time);
@@ -134,6 +134,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   ConnectionId id_{};
   Socket socket_;
   std::unique_ptr<runtime::ByteStream> stream_;
+  bool is_tls_ = false;
   ConnectionHost& host_;
   Listener listener_;
   std::vector<runtime::UniqueFd> descriptors_;  // of the request being read
@@ -145,7 +146,11 @@ class Connection : public std::enable_shared_from_this<Connection> {
   SteadyTime deadline_ = SteadyTime::max();
 
   boost::beast::flat_buffer buffer_;
-  std::optional<Parser> parser_;
+  /// For Asio's record of the pending read. Asio's own cache has two for all connections.
+  std::array<std::byte, 320> read_operation_{};
+  std::pmr::monotonic_buffer_resource read_memory_{read_operation_.data(), read_operation_.size()};
+  Request request_;
+  std::optional<RequestParser> parser_;
   bool continue_sent_ = false;
   bool has_spoken_ = false;
 

@@ -40,7 +40,7 @@ std::string_view foreign_header(const Request& request) {
 
 }  // namespace
 
-Guard::Guard(std::string_view bound_address) {
+Guard::Guard(std::string_view bound_address) : bound_address_(bound_address) {
   if (const auto bound = parse_host_port(bound_address, http_port)) {
     bound_host_ = bound->host;
     is_loopback_ = is_loopback(bound->host);
@@ -48,6 +48,7 @@ Guard::Guard(std::string_view bound_address) {
 }
 
 bool Guard::is_own_host(std::string_view host_header) const {
+  if (host_header == bound_address_) return true;
   const auto host = parse_host_port(host_header, http_port);
   if (!host) return false;
   return host->host == bound_host_ || is_local_name(host->host) || is_loopback(host->host);

@@ -33,6 +33,7 @@ class Guard {
  private:
   [[nodiscard]] bool is_own_host(std::string_view host_header) const;
 
+  std::string bound_address_;
   std::string bound_host_;
   bool is_loopback_ = false;
 };

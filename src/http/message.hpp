@@ -51,7 +51,7 @@ inline constexpr std::string_view json_type = "application/json";
 /// An answer. The body is shared, so that one that many ask for is kept once.
 struct Response {
   unsigned status = 200;
-  std::string content_type{json_type};
+  std::string_view content_type = json_type;  // a constant
   std::shared_ptr<const std::string> body;
   Pairs headers;
 };

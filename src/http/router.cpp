@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include <boost/container/small_vector.hpp>
+
 #include "base/phrases.hpp"
 #include "base/suggest.hpp"
 #include "http/gated_stream.hpp"
@@ -15,12 +17,14 @@
 namespace rollcall::http {
 namespace {
 
-std::vector<std::string> split_path(std::string_view path) {
-  std::vector<std::string> segments;
+using Segments = boost::container::small_vector<std::string_view, 8>;
+
+Segments split_path(std::string_view path) {
+  Segments segments;
   while (!path.empty()) {
     path.remove_prefix(1);  // the '/'
     const std::size_t end = std::min(path.find('/'), path.size());
-    segments.emplace_back(path.substr(0, end));
+    segments.push_back(path.substr(0, end));
     path.remove_prefix(end);
   }
   return segments;
@@ -30,21 +34,18 @@ bool is_placeholder(const std::string& segment) {
   return segment.starts_with('{');
 }
 
-/// The values of the placeholders, if the path has the form of the pattern.
-std::optional<PathValues> match_segments(const std::vector<std::string>& pattern,
-                                         const std::vector<std::string>& path) {
-  if (pattern.size() != path.size()) return std::nullopt;
-  PathValues values;
+bool matches_segment(const std::string& pattern, std::string_view segment) {
+  return !segment.empty() && (is_placeholder(pattern) || pattern == segment);
+}
+
+/// Assigns to the strings that are there, which keep their memory.
+void copy_values(const std::vector<std::string>& pattern, const Segments& path,
+                 PathValues& values) {
+  values.resize(static_cast<std::size_t>(std::ranges::count_if(pattern, is_placeholder)));
+  auto value = values.begin();
   for (std::size_t at = 0; at < path.size(); ++at) {
-    auto decoded = percent_decode(path[at], Plus::literal);
-    if (!decoded || decoded->empty()) return std::nullopt;
-    if (is_placeholder(pattern[at])) {
-      values.push_back(std::move(*decoded));
-    } else if (*decoded != pattern[at]) {
-      return std::nullopt;
-    }
+    if (is_placeholder(pattern[at])) *value++ = path[at];
   }
-  return values;
 }
 
 Response unknown_path(const Request& request) {
@@ -58,7 +59,8 @@ Response unknown_path(const Request& request) {
 }  // namespace
 
 Router::Pattern& Router::pattern_of(std::string_view text) {
-  auto segments = split_path(text);
+  const Segments parts = split_path(text);
+  std::vector<std::string> segments(parts.begin(), parts.end());
   const auto found = std::ranges::find(patterns_, segments, &Pattern::segments);
   if (found != patterns_.end()) return *found;
   return patterns_.emplace_back(Pattern{std::move(segments), {}});
@@ -66,6 +68,7 @@ Router::Pattern& Router::pattern_of(std::string_view text) {
 
 void Router::add(Route route) {
   if (route.method != "GET") route.access = Access::changes;
+  if (route.method == "GET") route.streams = true;
   if (!route.right) route.right = route.access == Access::changes ? Right::operate : Right::read;
   Actions& actions =
       route.pattern.contains('{') ? pattern_of(route.pattern).actions : fixed_[route.pattern];
@@ -84,16 +87,26 @@ std::vector<std::reference_wrapper<const Route>> Router::routes() const {
   return list;
 }
 
-Router::Match Router::find(const std::string& raw_path) const {
-  const auto fixed = fixed_.find(raw_path);
-  if (fixed != fixed_.end()) return {.actions = &fixed->second, .values = {}};
-  const auto path = split_path(raw_path);
-  for (const Pattern& pattern : patterns_) {
-    if (auto values = match_segments(pattern.segments, path)) {
-      return {.actions = &pattern.actions, .values = std::move(*values)};
+const Router::Actions* Router::find(const std::string& raw_path, PathValues& values) const {
+  if (const auto fixed = fixed_.find(raw_path); fixed != fixed_.end()) {
+    values.clear();
+    return &fixed->second;
+  }
+  Segments path = split_path(raw_path);
+  std::vector<std::string> decoded;
+  if (raw_path.contains('%')) {
+    decoded.reserve(path.size());
+    for (std::string_view& segment : path) {
+      // With a broken escape it is empty, and matches nothing.
+      segment = decoded.emplace_back(percent_decode(segment, Plus::literal).value_or(""));
     }
   }
-  return {};
+  for (const Pattern& pattern : patterns_) {
+    if (!std::ranges::equal(pattern.segments, path, matches_segment)) continue;
+    copy_values(pattern.segments, path, values);
+    return &pattern.actions;
+  }
+  return nullptr;
 }
 
 namespace {
@@ -159,12 +172,13 @@ void Router::handle(const Request& request, const Responder& responder) const {
   if (const auto problem = guard_.objection(request, Access::reads)) {
     return responder.respond(error_response(*problem));
   }
-  const Match match = find(request.raw_path);
-  if (match.actions == nullptr) return responder.respond(unknown_path(request));
+  static thread_local PathValues values;
+  const Actions* const actions = find(request.raw_path, values);
+  if (actions == nullptr) return responder.respond(unknown_path(request));
   const bool is_head = request.method == "HEAD";
-  const auto action = match.actions->find(is_head ? std::string_view("GET") : request.method);
-  if (action == match.actions->end()) {
-    return responder.respond(wrong_method(request, *match.actions));
+  const auto action = actions->find(is_head ? std::string_view("GET") : request.method);
+  if (action == actions->end()) {
+    return responder.respond(wrong_method(request, *actions));
   }
   const Route& route = action->second;
   if (request.listener == Listener::abstract_socket && !route.serves_abstract_socket) {
@@ -187,12 +201,13 @@ void Router::handle(const Request& request, const Responder& responder) const {
   if (const auto problem = slip_in_query(request.query, route.heeded)) {
     return responder.respond(error_response(*problem));
   }
-  if (!gate_) return route.handler(request, match.values, responder);
-  const auto recheck = [this, needed = *route.right, method = request.method,
-                        headers = request.headers] {
-    return gate_({.method = method, .headers = headers}, needed);
+  if (!route.streams) return route.handler(request, values, responder.without_streams());
+  if (!gate_) return route.handler(request, values, responder);
+  auto recheck = [this, needed = *route.right,
+                  shown = Request{.method = request.method, .headers = request.headers}] {
+    return gate_(shown, needed);
   };
-  route.handler(request, match.values, with_recheck(responder, recheck));
+  route.handler(request, values, with_recheck(responder, std::move(recheck)));
 }
 
 }  // namespace rollcall::http

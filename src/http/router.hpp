@@ -43,12 +43,15 @@ struct Route {
   /// is refused, for it was meant to narrow the answer.
   std::vector<std::string_view> heeded = {};
   bool serves_abstract_socket = false;
+  /// Whether the handler may call Responder::stream() or wait(); that of a GET always may. The
+  /// router then copies the request's headers, to ask the gate again.
+  bool streams = false;
 };
 
 /// Finds the handler of a request by path and method, and refuses the rest with a reason.
 ///
 /// Order:   a path without braces wins over one with.
-/// Threads: add() before the first handle(); handle() by any, it changes nothing.
+/// Threads: add() before the first handle(); handle() by any, but not from within a handler.
 class Router {
  public:
   explicit Router(Guard guard) : guard_(std::move(guard)) {}
@@ -80,12 +83,9 @@ class Router {
     std::vector<std::string> segments;
     Actions actions;
   };
-  struct Match {
-    const Actions* actions = nullptr;
-    PathValues values;
-  };
 
-  [[nodiscard]] Match find(const std::string& raw_path) const;
+  /// Null if no route has that path. Writes over `values`.
+  [[nodiscard]] const Actions* find(const std::string& raw_path, PathValues& values) const;
   Pattern& pattern_of(std::string_view text);
 
   Guard guard_;

@@ -113,6 +113,17 @@ TEST_F(RouterTest, EndsAStreamWhoseReaderMayNotReadItAnyMore) {
   EXPECT_THAT(last, HasSubstr(R"("reason":"not-allowed")"));
 }
 
+TEST_F(RouterTest, LetsAChangeStreamOnlyIfItsRouteSaysSo) {
+  const auto talk = [](const Request&, const PathValues&, const Responder& responder) {
+    responder.stream(std::make_unique<TalkingSource>());
+  };
+  router_.add({.method = "POST", .pattern = "/declared", .handler = talk, .streams = true});
+  router_.add({.method = "POST", .pattern = "/undeclared", .handler = talk});
+
+  EXPECT_NE(ask("POST", "/declared")->stream, nullptr);
+  EXPECT_EQ(ask("POST", "/undeclared")->status, 500U);
+}
+
 TEST_F(RouterTest, SaysThatAPathIsUnknown) {
   for (const auto* const path : {"/", "/thing", "/things/", "/things/a/b", "//things", "/THINGS"}) {
     const auto answer = ask("GET", path);

@@ -48,7 +48,26 @@ std::chrono::milliseconds tick_interval(const Limits& limits) {
   return std::clamp<std::chrono::milliseconds>(shortest / 4, tick_min, tick_max);
 }
 
+Response unexpected_stream() {
+  return error_response(
+      {.status = 500, .code = "internal-error", .message = "this route is not declared to stream"});
+}
+
 }  // namespace
+
+void Responder::stream(std::unique_ptr<StreamSource> source) const {
+  may_stream_ ? ticket_->stream(std::move(source)) : respond(unexpected_stream());
+}
+
+void Responder::wait(WaitingAnswer answer) const {
+  may_stream_ ? ticket_->wait(std::move(answer)) : respond(unexpected_stream());
+}
+
+Responder Responder::without_streams() const {
+  Responder copy = *this;
+  copy.may_stream_ = false;
+  return copy;
+}
 
 // --- Server -------------------------------------------------------------------------------------
 
@@ -91,7 +110,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void close_all();
   void end_if_done();
 
-  void on_request(ConnectionId id, Request&& request) override;
+  void on_request(ConnectionId id, const Request& request) override;
   void on_closed(const Connection& connection) override;
   [[nodiscard]] const Limits& limits() const override { return limits_; }
   void on_answer(Answer answer) override;
@@ -292,11 +311,11 @@ void Server::Core::for_each_connection(Visit visit) {
   }
 }
 
-void Server::Core::on_request(ConnectionId id, Request&& request) {
+void Server::Core::on_request(ConnectionId id, const Request& request) {
   const Responder responder(make_ticket(inbox_, id));
   // Whatever a handler throws is our own mistake; it may cost this answer, not the process.
   try {
-    handler_(std::move(request), responder);
+    handler_(request, responder);
   } catch (const std::exception&) {
     return;  // the ticket, unless already answered, says so to the client
   }

@@ -79,16 +79,21 @@ class Responder {
 
   void respond(Response response) const { ticket_->respond(std::move(response)); }
   /// Begins a text/event-stream that the source feeds until it ends or the reader goes.
-  void stream(std::unique_ptr<StreamSource> source) const { ticket_->stream(std::move(source)); }
+  void stream(std::unique_ptr<StreamSource> source) const;
   /// Answers when there is something to tell, at the latest when the time is over.
-  void wait(WaitingAnswer answer) const { ticket_->wait(std::move(answer)); }
+  void wait(WaitingAnswer answer) const;
+
+  /// A copy whose stream() and wait() answer 500.
+  [[nodiscard]] Responder without_streams() const;
 
  private:
   std::shared_ptr<Ticket> ticket_;
+  bool may_stream_ = true;
 };
 
-/// Runs on the server's thread and must not block it: what takes time answers later.
-using Handler = std::function<void(Request&&, const Responder&)>;
+/// Runs on the server's thread and must not block it: what takes time answers later. The
+/// request is valid until the handler returns.
+using Handler = std::function<void(const Request&, const Responder&)>;
 
 /// An HTTP/1.1 server on one address, with one thread of its own.
 ///

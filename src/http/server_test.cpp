@@ -34,16 +34,20 @@ class ServerTest : public testing::Test {
     auto bound = Server::bind("127.0.0.1:0", limits);
     ASSERT_TRUE(bound.has_value()) << bound.error().message;
     server_ = std::move(*bound);
-    server_->start([this](Request&& request, const Responder& responder) {
-      handle(std::move(request), responder);
-    });
+    server_->start(
+        [this](const Request& request, const Responder& responder) { handle(request, responder); });
   }
 
-  void handle(Request&& request, const Responder& responder) {
+  void handle(const Request& request, const Responder& responder) {
     if (request.raw_path == "/throws") throw std::runtime_error("a mistake");
     if (request.raw_path == "/never") return;
     if (request.raw_path == "/keep") return keep(responder);
     if (request.raw_path == "/events") return responder.stream(make_source_());
+    if (request.raw_path == "/all") {
+      return responder.respond(json_response(
+          200,
+          testing::PrintToString(std::tuple(request.query, request.headers, request.body)) + "."));
+    }
     if (request.raw_path == "/same") {
       return responder.respond(
           {.status = 304, .body = nullptr, .headers = {{"Cache-Control", "no-cache"}}});
@@ -101,8 +105,8 @@ TEST_F(ServerTest, GivesTheHandlerTheDecodedQueryTheHeadersAndThePeer) {
   auto bound = Server::bind("127.0.0.1:0", {});
   ASSERT_TRUE(bound.has_value());
   Request seen;
-  (*bound)->start([&seen](Request&& request, const Responder& responder) {
-    seen = std::move(request);
+  (*bound)->start([&seen](const Request& request, const Responder& responder) {
+    seen = request;
     responder.respond(json_response(200, ""));
   });
 
@@ -126,6 +130,31 @@ TEST_F(ServerTest, KeepsAConnectionForTheNextRequest) {
   EXPECT_EQ(socket.read_answer().body, "GET /1 ");
   socket.send("GET /2 HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_EQ(socket.read_answer().body, "GET /2 ");
+}
+
+TEST_F(ServerTest, ShowsAHandlerNothingOfThePreviousRequest) {
+  start();
+
+  const std::string answers = exchange(
+      "PUT /all?a=1 HTTP/1.1\r\nHost: a\r\nContent-Length: 4\r\nAuthorization: secret\r\n\r\nbody"
+      "GET /all HTTP/1.1\r\nConnection: close\r\nHost: b\r\n\r\n");
+
+  EXPECT_THAT(answers, HasSubstr("secret"));
+  EXPECT_THAT(answers,
+              testing::EndsWith(R"(({}, { ("Connection", "close"), ("Host", "b") }, "").)"));
+}
+
+TEST_F(ServerTest, SendsTheRestOfAnAnswerThatTheKernelTakesInParts) {
+  start({.send_buffer_bytes = 4096});
+  std::string body;
+  while (body.size() < 300'000) body += std::to_string(body.size());
+  RawSocket socket = connect();
+  socket.send("GET /keep HTTP/1.1\r\nHost: a\r\n\r\n");
+
+  take_kept().respond(json_response(200, body));
+  socket.send("GET /next HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n");
+
+  EXPECT_TRUE(socket.read_to_end().contains("\r\n\r\n" + body + "HTTP/1.1 200"));
 }
 
 TEST_F(ServerTest, AnswersPipelinedRequestsInTheirOrder) {
@@ -431,7 +460,7 @@ TEST_F(ServerTest, ClosesAReaderThatDoesNotTakeItsAnswer) {
   limits.send_buffer_bytes = 4096;
   auto bound = Server::bind("127.0.0.1:0", limits);
   ASSERT_TRUE(bound.has_value());
-  (*bound)->start([](Request&&, const Responder& responder) {
+  (*bound)->start([](const Request&, const Responder& responder) {
     responder.respond(json_response(200, std::string(16U << 20U, 'x')));
   });
   RawSocket socket((*bound)->address());

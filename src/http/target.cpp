@@ -74,9 +74,7 @@ std::optional<Target> parse_target(std::string_view target) {
   const std::size_t path_end = std::min(target.find('?'), target.size());
   auto query = parse_query(target.substr(std::min(path_end + 1, target.size())));
   if (!query) return std::nullopt;
-  std::string path(target.substr(0, path_end));
-  if (path.empty()) path = std::string(1, '/');
-  return Target{std::move(path), std::move(*query)};
+  return Target{path_end == 0 ? "/" : target.substr(0, path_end), std::move(*query)};
 }
 
 }  // namespace rollcall::http

@@ -13,7 +13,7 @@ namespace rollcall::http {
 
 /// A request target in its two parts, the path still encoded.
 struct Target {
-  std::string raw_path;
+  std::string_view raw_path;  // lives as long as the text that was parsed
   Pairs query;
 };
 

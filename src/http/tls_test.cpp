@@ -43,7 +43,7 @@ class HttpTlsTest : public testing::Test {
     ASSERT_TRUE(bound.has_value()) << bound.error().message;
     server_ = std::move(*bound);
     show(authority_.sign("server"), client_authority);
-    server_->start([](Request&& request, const Responder& responder) {
+    server_->start([](const Request& request, const Responder& responder) {
       if (request.raw_path == "/events") return responder.stream(std::make_unique<ThreeEvents>());
       if (request.raw_path == "/long") {
         return responder.respond(json_response(200, std::string(1'000'000, 'x')));
@@ -117,8 +117,9 @@ TEST_F(HttpTlsTest, TellsWhoSpeaksPlainHttpWhatToWrite) {
 TEST_F(HttpTlsTest, TheClientSaysThatAServerSpeaksPlainHttp) {
   const auto plain = Server::bind("127.0.0.1:0", {});
   ASSERT_TRUE(plain.has_value());
-  (*plain)->start(
-      [](Request&&, const Responder& responder) { responder.respond(json_response(200, "{}")); });
+  (*plain)->start([](const Request&, const Responder& responder) {
+    responder.respond(json_response(200, "{}"));
+  });
 
   error_of(*parse_server("https://" + (*plain)->address()), ClientErrorCode::not_tls);
 }

@@ -45,7 +45,7 @@ class Host final : public ConnectionHost {
     connection_->start(nullptr, std::nullopt);
   }
 
-  void on_request(ConnectionId id, Request&& request) override {
+  void on_request(ConnectionId id, const Request& request) override {
     check(request);
     ROLLCALL_CHECK(id == ConnectionId{1} && connection_ != nullptr);
     is_head_.push_back(request.method == "HEAD");

@@ -23,7 +23,7 @@ void fuzz_target(std::string_view text) {
   if (!target) return;
   ROLLCALL_CHECK(target->raw_path.starts_with('/'));
   ROLLCALL_CHECK(!target->raw_path.contains('?'));
-  std::string again = target->raw_path;
+  std::string again(target->raw_path);
   char separator = '?';
   for (const auto& [key, value] : target->query) {
     again += separator + percent_encoded(key) + "=" + percent_encoded(value);

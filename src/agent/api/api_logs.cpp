@@ -133,9 +133,10 @@ void add_log_routes(Routes& routes) {
               .parameters = {"pattern", "literal", "ignore_case", "count", "numbers", "max",
                              "since", "until", "file", "member", "tag", "service", "timeout"},
               .repeatable = {"file", "member", "tag"}});
-  routes.add(
-      api::generate_logs, post_log_order,
-      {.parameters = {"member", "tag", "service", "timeout"}, .repeatable = {"member", "tag"}});
+  routes.add(api::generate_logs, post_log_order,
+             {.parameters = {"member", "tag", "service", "timeout"},
+              .repeatable = {"member", "tag"},
+              .streams = true});
 }
 
 }  // namespace rollcall::agent

@@ -104,7 +104,8 @@ void add_query_routes(Routes& routes) {
   routes.add(api::send_query, post_query,
              {.right = http::Right::write,
               .parameters = {"member", "tag", "service", "timeout", "follow"},
-              .repeatable = {"member", "tag"}});
+              .repeatable = {"member", "tag"},
+              .streams = true});
 }
 
 }  // namespace rollcall::agent

@@ -144,7 +144,7 @@ void get_readiness(Call& call) {
 }
 
 http::Response metrics_answer(const MetricsSample& sample) {
-  return {.content_type = std::string(MetricsText::content_type),
+  return {.content_type = MetricsText::content_type,
           .body = std::make_shared<const std::string>(metrics_page(sample))};
 }
 
