@@ -155,10 +155,8 @@ std::optional<http::Response> SignIn::objection(const http::Request& request, Ri
                                                 Clock::time_point now) {
   forget_revoked(now);
   if (needed == Right::open) return std::nullopt;
-  const std::string_view session = shown_session(request);
-  if (session.empty() || TokenGate::shows_token(request)) {
-    return tokens_.objection(request, needed, now);
-  }
+  const std::string_view session = TokenGate::shows_token(request) ? "" : shown_session(request);
+  if (session.empty()) return tokens_.objection(request, needed, now);
   const auto right = tokens_.right_of(sessions_.token_hash_of(session, now), now);
   if (!right) {
     return refusal(401, "session-unknown", "this session has ended; sign in again", "Cookie");

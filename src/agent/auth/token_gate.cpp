@@ -42,6 +42,14 @@ std::string_view shown_token(const http::Request& request) {
   return is_bearer ? value.substr(scheme.size()) : std::string_view();
 }
 
+/// Takes the same time wherever they differ.
+bool is_same_secret(std::string_view a, std::string_view b) {
+  if (a.size() != b.size()) return false;
+  volatile int difference = 0;
+  for (std::size_t i = 0; i < a.size(); ++i) difference = difference | (a[i] ^ b[i]);
+  return difference == 0;
+}
+
 }  // namespace
 
 std::expected<TokenRights, std::string> parse_tokens(std::string_view text) {
@@ -98,6 +106,7 @@ void TokenGate::look(Clock::time_point now) {
   auto rights = read_token_file(path_);
   if (rights) {
     rights_ = std::move(*rights);
+    verified_.clear();
     ++generation_;
   } else if (was_there || found) {
     complain_(rights.error() + "; the previous tokens stay valid");
@@ -128,7 +137,16 @@ std::optional<Right> TokenGate::right_of(std::string_view token_hash, Clock::tim
 std::optional<Right> TokenGate::right_of_request(const http::Request& request,
                                                  Clock::time_point now) {
   const std::string_view token = shown_token(request);
-  return token.empty() ? std::nullopt : right_of(seal::token_hash(token), now);
+  if (token.empty()) return std::nullopt;
+  if (now - looked_ >= look_interval) look(now);
+  const std::size_t key = std::hash<std::string_view>()(token);
+  const auto known = verified_.find(key);
+  if (known != verified_.end() && is_same_secret(known->second.token, token)) {
+    return known->second.right;
+  }
+  const auto right = right_of(seal::token_hash(token), now);
+  if (right) verified_[key] = {std::string(token), *right};
+  return right;
 }
 
 std::optional<http::Response> TokenGate::objection_to_role(Right role, Right needed) {

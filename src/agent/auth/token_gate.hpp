@@ -10,6 +10,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include "agent/auth/file_version.hpp"
 #include "http/router.hpp"
@@ -55,11 +56,18 @@ class TokenGate {
   static std::string_view role_text(http::Right role);
 
  private:
+  struct Verified {
+    std::string token;
+    http::Right right{};
+  };
+
   void look(Clock::time_point now);
 
   std::string path_;
   Complain complain_;
   TokenRights rights_;
+  /// Those of rights_ that clients have shown, by std::hash, so that each costs one SHA-256.
+  std::unordered_map<std::size_t, Verified> verified_;
   std::uint64_t generation_ = 0;
   std::optional<FileVersion> version_;
   Clock::time_point looked_{};

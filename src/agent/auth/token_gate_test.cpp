@@ -77,6 +77,18 @@ TEST_F(TokenGateTest, FollowsTheFileAndKeepsTheTokensWhileItIsWrong) {
   EXPECT_THAT(complaints_.front(), Not(HasSubstr(operator_token.substr(0, 16))));
 }
 
+TEST_F(TokenGateTest, RevokesAndDemotesTokensThatAreInUse) {
+  TokenGate gate(path(), [](const std::string&) {}, now_);
+  ASSERT_EQ(status(gate, "Bearer " + reader_, Right::read), 0U);
+  ASSERT_EQ(status(gate, "Bearer " + writer_, Right::write), 0U);
+
+  write(line("read", writer_));
+  let_it_look();
+
+  EXPECT_EQ(status(gate, "Bearer " + reader_, Right::read), 401U);
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 403U);
+}
+
 TEST(Tokens, AreAsRandomAsKeysAndKnownByTheirBeginning) {
   EXPECT_EQ(seal::new_token().size(), 9 + 43U);
   EXPECT_TRUE(seal::new_token().starts_with("rollcall_"));
