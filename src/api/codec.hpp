@@ -226,6 +226,7 @@ struct Codec<std::vector<T>> {
   static void read(const Reader& in, std::vector<T>& values, const Field& field) {
     if (!in.is_list()) return in.refuse(field, "a list");
     values.clear();
+    values.reserve(in.count());
     in.for_each([&](const Reader& one) {
       Codec<T>::read(Described<T> ? one : one.named_as(in), values.emplace_back(), element_field);
     });

@@ -220,11 +220,17 @@ T answer_or_default(std::string_view text) {
 
 /// Reads a parsed document; `value` provides the defaults. Errors: the first thing that is wrong.
 template <class T>
-std::expected<T, FieldProblem> from_json(const Reader::Json& json, Source source, T value = {}) {
+std::expected<T, FieldProblem> from_json(JsonView json, Source source, T value = {}) {
   std::optional<FieldProblem> problem;
   Codec<T>::read(Reader(json, source, problem), value, element_field);
   if (problem) return std::unexpected(*std::move(problem));
   return value;
+}
+
+template <class T>
+std::expected<T, FieldProblem> from_json(const Reader::Json& tree, Source source, T value = {}) {
+  const std::vector<JsonNode> nodes = flatten(tree);
+  return from_json(JsonView(nodes.data()), source, std::move(value));
 }
 
 }  // namespace rollcall::api

@@ -46,6 +46,12 @@ std::string path_of_field(const std::string& object, std::string_view name) {
   return std::string(object) + (object.empty() ? "" : ".") + shown(name);
 }
 
+template <class T>
+std::optional<T> scalar_in(JsonView json) {
+  const T* const value = json.as<T>();
+  return value != nullptr ? std::optional(*value) : std::nullopt;
+}
+
 }  // namespace
 
 bool Reader::parse(std::string_view text, const Visit& visit) {
@@ -53,28 +59,17 @@ bool Reader::parse(std::string_view text, const Visit& visit) {
   const Json json = Json::parse(text, nullptr, /*allow_exceptions=*/false);
   if (json.is_discarded()) return false;
   std::optional<FieldProblem> ignored;
-  visit(Reader(json, Source::answer, ignored));
+  const std::vector<JsonNode> nodes = flatten(json);
+  visit(Reader(JsonView(nodes.data()), Source::answer, ignored));
   return true;
 }
 
-bool Reader::is_null() const {
-  return json_->is_null();
-}
-
-bool Reader::is_list() const {
-  return json_->is_array();
-}
-
-bool Reader::is_object() const {
-  return json_->is_object();
-}
-
 std::optional<bool> Reader::boolean() const {
-  return json_->is_boolean() ? std::optional(json_->get<bool>()) : std::nullopt;
+  return scalar_in<bool>(json_);
 }
 
 std::optional<std::uint64_t> Reader::whole_number() const {
-  if (json_->is_number_unsigned()) return json_->get<std::uint64_t>();
+  if (const auto* whole = json_.as<std::uint64_t>()) return *whole;
   const auto digits = text();
   if (source_ != Source::configuration || !digits) return std::nullopt;
   std::uint64_t value = 0;
@@ -84,41 +79,45 @@ std::optional<std::uint64_t> Reader::whole_number() const {
 }
 
 std::optional<std::int64_t> Reader::integer() const {
-  return json_->is_number_integer() ? std::optional(json_->get<std::int64_t>()) : std::nullopt;
+  if (const auto* whole = json_.as<std::uint64_t>()) return static_cast<std::int64_t>(*whole);
+  return scalar_in<std::int64_t>(json_);
 }
 
 std::optional<double> Reader::number() const {
-  return json_->is_number() ? std::optional(json_->get<double>()) : std::nullopt;
+  if (const auto* whole = json_.as<std::uint64_t>()) return static_cast<double>(*whole);
+  if (const auto* whole = json_.as<std::int64_t>()) return static_cast<double>(*whole);
+  return scalar_in<double>(json_);
 }
 
 std::optional<std::string_view> Reader::text() const {
-  if (!json_->is_string()) return std::nullopt;
-  return json_->get_ref<const std::string&>();
-}
-
-std::string Reader::dump() const {
-  return json_->dump(-1, ' ', false, Json::error_handler_t::replace);
+  return scalar_in<std::string_view>(json_);
 }
 
 std::optional<Reader> Reader::find(const Field& field) const {
-  const auto by_name = json_->find(field.name);
-  const auto by_alias = field.alias.empty() ? json_->end() : json_->find(field.alias);
-  if (by_alias != json_->end() && !by_alias->is_null()) {
-    if (by_name != json_->end() && !by_name->is_null()) {
+  const auto by_name = json_.find(field.name);
+  const auto by_alias = field.alias.empty() ? std::nullopt : json_.find(field.alias);
+  if (by_alias && !by_alias->is_null()) {
+    if (by_name && !by_name->is_null()) {
       report(path_of_field(path(), field.alias), "both " + std::string(field.name) + " and " +
                                                      std::string(field.alias) +
                                                      " are given; allowed: one of them");
     }
     return child(*by_alias, field.alias);
   }
-  if (by_name == json_->end()) return std::nullopt;
+  if (!by_name) return std::nullopt;
   return child(*by_name, field.name);
+}
+
+std::size_t Reader::count() const {
+  std::size_t elements = 0;
+  for (auto one = json_.begin(); one != json_.end(); ++one) ++elements;
+  return elements;
 }
 
 void Reader::for_each(const Visit& visit) const {
   std::size_t index = 0;
-  for (auto one = json_->begin(); one != json_->end(); ++one, ++index) {
-    visit(is_object() ? child(*one, one.key()) : child(*one, {}, index));
+  for (const JsonView one : json_) {
+    visit(is_object() ? child(one, one.name()) : child(one, {}, index++));
   }
 }
 
@@ -166,8 +165,7 @@ void Reader::refuse_unknown(std::span<const Field> fields) const {
   });
 }
 
-Reader Reader::child(const Json& json, std::string_view name,
-                     std::optional<std::size_t> index) const {
+Reader Reader::child(JsonView json, std::string_view name, std::optional<std::size_t> index) const {
   Reader reader(json, source_, *problem_);
   reader.parent_ = this;
   reader.name_ = name;

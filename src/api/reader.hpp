@@ -13,6 +13,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "api/describe.hpp"
+#include "api/json_view.hpp"
 #include "rollcall/error.hpp"
 
 namespace rollcall::api {
@@ -34,28 +35,30 @@ class Reader {
   using Json = nlohmann::ordered_json;
   using Visit = std::function<void(const Reader&)>;
 
-  /// Both references must outlive the reader.
-  Reader(const Json& json, Source source, std::optional<FieldProblem>& problem)
-      : json_(&json),
+  /// The document and the problem must outlive the reader.
+  Reader(JsonView json, Source source, std::optional<FieldProblem>& problem)
+      : json_(json),
         source_(source),
         problem_(&problem) {}
 
   /// Visits the root of an answer. False if the text is not JSON, or nests deeper than any answer.
   static bool parse(std::string_view text, const Visit& visit);
 
-  [[nodiscard]] bool is_null() const;
-  [[nodiscard]] bool is_list() const;
-  [[nodiscard]] bool is_object() const;
+  [[nodiscard]] bool is_null() const { return json_.is_null(); }
+  [[nodiscard]] bool is_list() const { return json_.is_list(); }
+  [[nodiscard]] bool is_object() const { return json_.is_object(); }
   // Each is empty if the value is of another type.
   [[nodiscard]] std::optional<bool> boolean() const;
   [[nodiscard]] std::optional<std::uint64_t> whole_number() const;
   [[nodiscard]] std::optional<std::int64_t> integer() const;
   [[nodiscard]] std::optional<double> number() const;
   [[nodiscard]] std::optional<std::string_view> text() const;
-  [[nodiscard]] std::string dump() const;
+  [[nodiscard]] std::string dump() const { return json_.dump(); }
 
   /// The field of an object, by its name or alias.
   [[nodiscard]] std::optional<Reader> find(const Field& field) const;
+  /// How many values for_each() visits.
+  [[nodiscard]] std::size_t count() const;
   /// Visits the elements of a list, or the values of an object.
   void for_each(const Visit& visit) const;
   /// The same value, whose errors have the path of its list.
@@ -71,13 +74,13 @@ class Reader {
   void check_object(std::span<const Field> fields) const;
 
  private:
-  [[nodiscard]] Reader child(const Json& json, std::string_view name,
+  [[nodiscard]] Reader child(JsonView json, std::string_view name,
                              std::optional<std::size_t> index = {}) const;
   [[nodiscard]] std::string path() const;
   void report(std::string path, std::string message) const;
   void refuse_unknown(std::span<const Field> fields) const;
 
-  const Json* json_;
+  JsonView json_;
   Source source_;
   std::optional<FieldProblem>* problem_;
   const Reader* parent_ = nullptr;

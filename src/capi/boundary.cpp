@@ -45,7 +45,8 @@ void read_details(const char* details, const api::Reader::Visit& read) {
   }
   const auto json = api::Reader::Json::parse(text);
   std::optional<FieldProblem> problem;
-  read(api::Reader(json, api::Source::request, problem));
+  const auto nodes = api::flatten(json);
+  read(api::Reader(api::JsonView(nodes.data()), api::Source::request, problem));
   if (problem) throw Refusal(invalid_option(problem->field, problem->message));
 }
 

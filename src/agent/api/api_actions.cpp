@@ -5,7 +5,6 @@
 #include <utility>
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include "agent/api/call.hpp"
 #include "api/types/members.hpp"

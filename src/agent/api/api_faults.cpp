@@ -3,8 +3,6 @@
 #include <chrono>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "agent/api/call.hpp"
 #include "api/types/faults.hpp"
 

@@ -84,10 +84,11 @@ GroupMemberSpec member_in(Call& call, const std::string& id) {
   return spec;
 }
 
-http::Response outcome_answer(const GroupOutcome& outcome, const Asked& asked,
+http::Response outcome_answer(const GroupOutcome& outcome, Asked asked,
                               std::optional<bool> leads = {}) {
-  return json_answer(api::GroupChange{.group = outcome.group.empty() ? asked.group : outcome.group,
-                                      .id = asked.id,
+  if (!outcome.group.empty()) asked.group = outcome.group;
+  return json_answer(api::GroupChange{.group = std::move(asked.group),
+                                      .id = std::move(asked.id),
                                       .view = outcome.view,
                                       .changed = outcome.changed,
                                       .leads = leads,
@@ -106,13 +107,17 @@ http::Response member_failure(const Error& error, const Asked& asked,
 }
 
 void put_member(Groups& groups, Call& call) {
-  const Asked asked = asked_in(call);
+  Asked asked = asked_in(call);
   expect_clients(call, asked);
   const GroupMemberSpec spec = member_in(call, asked.id);
   if (call.is_refused) return;
-  groups.join(asked.group, spec, asked.timeout, call.then([asked](const GroupOutcome& outcome) {
-    return outcome_answer(outcome, asked, outcome.leads);
-  }));
+  const Groups::Timeout timeout = asked.timeout;
+  auto answer = [responder = call.responder,
+                 asked = std::move(asked)](const Outcome& done) mutable {
+    responder.respond(done ? outcome_answer(*done, std::move(asked), done->leads)
+                           : failure_response(done.error()));
+  };
+  groups.join(call.path.front(), spec, timeout, std::move(answer));
 }
 
 /// ?cause=left|removed: by its own word, or by an operator's. With an incarnation,
@@ -131,13 +136,15 @@ void delete_member(Groups& groups, Call& call) {
       return call.respond(*refused);
     }
   }
-  const auto answer = [responder = call.responder, asked](const Outcome& done) {
+  auto answer = [responder = call.responder, asked = asked](const Outcome& done) {
     responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));
   };
-  if (is_removal) return groups.remove(asked.group, asked.id, asked.timeout, answer);
-  if (holder.incarnation == 0) return groups.leave(asked.group, asked.id, asked.timeout, answer);
+  if (is_removal) return groups.remove(asked.group, asked.id, asked.timeout, std::move(answer));
+  if (holder.incarnation == 0) {
+    return groups.leave(asked.group, asked.id, asked.timeout, std::move(answer));
+  }
   groups.release(holder, has_ended ? ReleaseCause::expired : ReleaseCause::left, asked.timeout,
-                 answer);
+                 std::move(answer));
 }
 
 void post_heartbeat(Groups& groups, Call& call) {
@@ -146,8 +153,8 @@ void post_heartbeat(Groups& groups, Call& call) {
   call.expect_no_body();
   const LeaseHolder holder = holder_in(call, asked);
   if (call.is_refused) return;
-  const auto answer = [responder = call.responder, asked,
-                       is_named = holder.incarnation != 0](const Outcome& done) {
+  auto answer = [responder = call.responder, asked = asked,
+                 is_named = holder.incarnation != 0](const Outcome& done) {
     if (!done) {
       return responder.respond(member_failure(done.error(), asked, "; it must join again"));
     }
@@ -155,7 +162,7 @@ void post_heartbeat(Groups& groups, Call& call) {
     if (is_named) renewed.standing = {done->view, done->leads, done->is_watched};
     responder.respond(json_answer(renewed));
   };
-  groups.renew(holder, asked.timeout, answer);
+  groups.renew(holder, asked.timeout, std::move(answer));
 }
 
 // --- Reading ------------------------------------------------------------------------------------

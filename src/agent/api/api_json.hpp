@@ -42,7 +42,12 @@ http::Problem not_allowed(std::string message);
 /// Ended by a line break, as all bodies are.
 template <class T>
 http::Response json_answer(const T& value, unsigned status = 200) {
-  return http::json_response(status, api::to_json(value) + "\n");
+  constexpr std::size_t usual_bytes = 240;
+  std::string body;
+  body.reserve(usual_bytes);
+  api::Codec<T>::write(body, value, api::element_field);
+  body += '\n';
+  return http::json_response(status, std::move(body));
 }
 
 using api::to_api;

@@ -4,8 +4,6 @@
 #include <ranges>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "agent/api/call.hpp"
 #include "api/types/keys.hpp"
 

@@ -1,12 +1,11 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <bitset>
 #include <deque>
 #include <memory>
 #include <mutex>
 #include <utility>
-
-#include <nlohmann/json.hpp>
 
 #include "agent/api/call.hpp"
 #include "agent/auth/sign_in.hpp"
@@ -40,7 +39,7 @@ class WitnessOffers {
   std::deque<std::string> open_;
 };
 
-lease::Call checked_call(Call& call, api::LeaseCall given, std::size_t place) {
+void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place) {
   using election::Action;
   const auto field = [place](const char* name) {
     return "calls[" + std::to_string(place) + "]." + name;
@@ -60,14 +59,17 @@ lease::Call checked_call(Call& call, api::LeaseCall given, std::size_t place) {
   if (given.action == Action::join && call.request.is_abandoned) {
     call.refuse(not_allowed("a join needs a connection that stays open until the answer"));
   }
-  lease::Call checked{.request = {given.action, given.incarnation},
-                      .group = std::move(given.group),
-                      .member = std::move(given.member).value_or(GroupMemberSpec()),
-                      .claim = std::move(given.claim),
-                      .wants_witness = given.watch};
-  checked.member.id = std::move(given.id);
-  call.expect_no_command(checked.member.check);
-  return checked;
+  if (given.member) call.expect_no_command(given.member->check);
+}
+
+void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
+  lease::Call& added = batch.calls.emplace_back();
+  added.request = {given.action, given.incarnation};
+  added.group = std::move(given.group);
+  if (given.member) added.member = *std::move(given.member);
+  added.member.id = std::move(given.id);
+  added.claim = std::move(given.claim);
+  added.wants_witness = given.watch;
 }
 
 api::LeaseAnswer shown_answer(const election::Answer& answer) {
@@ -86,15 +88,19 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
                       "at most " + std::to_string(api::LeaseCalls::calls_max));
   }
   lease::Batch batch{.timeout = call.timeout()};
-  std::vector<bool> wants_witness;
+  if (call.is_refused) return;
+  batch.calls.reserve(given.calls.size());
+  std::bitset<api::LeaseCalls::calls_max> wants_witness;
   for (api::LeaseCall& one : given.calls) {
-    wants_witness.push_back(one.watch);
-    batch.calls.push_back(checked_call(call, std::move(one), batch.calls.size()));
+    check_lease_call(call, one, batch.calls.size());
+    wants_witness[batch.calls.size()] = one.watch;
+    add_to_batch(batch, std::move(one));
   }
   if (call.is_refused) return;
-  const auto answer = [offers, wants_witness, responder = call.responder,
-                       socket = call.context.witness_socket](const lease::Answers& answers) {
+  auto answer = [offers, wants_witness, responder = call.responder,
+                 socket = call.context.witness_socket](const lease::Answers& answers) {
     api::LeaseAnswers shown;
+    shown.answers.reserve(answers.size());
     for (std::size_t i = 0; i < answers.size(); ++i) {
       shown.answers.push_back(shown_answer(answers[i]));
       const bool is_member = answers[i] && answers[i]->incarnation != 0;
@@ -104,7 +110,7 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     }
     responder.respond(json_answer(shown));
   };
-  runtime::serve_leases(*groups, batch, {.witness = given.witness}, answer);
+  runtime::serve_leases(*groups, batch, {.witness = given.witness}, std::move(answer));
 }
 
 void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {

@@ -9,8 +9,6 @@
 #include <string>
 #include <utility>
 
-#include <nlohmann/json.hpp>
-
 #include "agent/api/call.hpp"
 #include "agent/api/service_lookup.hpp"
 #include "agent/api/service_watch.hpp"
@@ -80,7 +78,7 @@ RegisterService read_service(Call& call, const std::string& id) {
   }
   // To change the port of one that reports its own health says nothing of that.
   return {.service = service,
-          .keeps_health = !body.contains("health") && !discovery::has_check(service)};
+          .keeps_health = !body.find("health") && !discovery::has_check(service)};
 }
 
 void put_service(Call& call) {

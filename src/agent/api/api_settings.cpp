@@ -166,7 +166,7 @@ void read_protocol_field(const std::string& field, const Json& value, const std:
 
 void put_protocol(Call& call) {
   const std::string profile = profile_of(*call.context.config());
-  const Json json = call.object("detector, suspicion or suspicion_time");
+  const Json json = call.object_tree("detector, suspicion or suspicion_time");
   if (call.is_refused) return;
   ProtocolBody body;
   for (const auto& [field, value] : json.items()) read_protocol_field(field, value, profile, body);
@@ -192,7 +192,7 @@ void get_protocol(Call& call) {
 // --- PATCH /v1/config ---------------------------------------------------------------------------
 
 void patch_config(Call& call) {
-  const Json json = call.object("keys of the cluster's settings");
+  const Json json = call.object_tree("keys of the cluster's settings");
   if (call.is_refused) return;
   ChangeReader reader;
   for (const auto& [key, value] : json.items()) reader.read(key, value);

@@ -11,6 +11,16 @@
 #include "base/text.hpp"
 
 namespace rollcall::agent {
+namespace {
+
+nlohmann::ordered_json body_tree(Call& call, std::string_view wanted) {
+  auto body = json_in(call.request.body, wanted);
+  if (body) return *std::move(body);
+  call.refuse(body.error());
+  return nullptr;
+}
+
+}  // namespace
 
 void Call::respond(http::Response response) const {
   if (!is_refused) responder.respond(std::move(response));
@@ -94,24 +104,27 @@ std::uint64_t Call::number(std::string_view field, std::string_view text,
   return value;
 }
 
-nlohmann::ordered_json Call::json(std::string_view wanted) {
-  auto body = json_in(request.body, wanted);
-  if (body) return *std::move(body);
-  refuse(body.error());
-  return nullptr;
+api::JsonView Call::json(std::string_view wanted) {
+  const auto body = parsed.parse_in_place(request.body);
+  return body ? *body : parsed.adopt(body_tree(*this, wanted));
 }
 
-nlohmann::ordered_json Call::object(std::string_view meant) {
+api::JsonView Call::object(std::string_view meant) {
+  const auto body = parsed.parse_in_place(request.body);
+  return body && body->is_object() ? *body : parsed.adopt(object_tree(meant));
+}
+
+nlohmann::ordered_json Call::object_tree(std::string_view meant) {
   const std::string wanted = fmt::format("send a JSON object with {}", meant);
   if (request.body.empty()) refuse(invalid_value("there is no body; " + wanted));
-  nlohmann::ordered_json body = json(wanted);
+  nlohmann::ordered_json body = body_tree(*this, wanted);
   if (!body.is_object()) refuse(invalid_value("the body is not a JSON object; " + wanted));
   return body;
 }
 
 void Call::expect_no_body() {
   if (request.body.empty()) return;
-  const nlohmann::ordered_json body = json("this path takes no body");
+  const api::JsonView body = json("this path takes no body");
   if (body.is_object() && body.empty()) return;
   refuse(invalid_value("this path takes no body; allowed: nothing, or {}"));
 }

@@ -14,6 +14,7 @@
 
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
+#include "agent/api/json_body.hpp"
 #include "api/operations.hpp"
 #include "http/router.hpp"
 
@@ -31,6 +32,7 @@ struct Call {
   const http::PathValues& path;
   const http::Responder& responder;
   bool is_refused = false;
+  JsonBody parsed = {};
 
   // None of these answers a call that was refused before.
   void respond(http::Response response) const;
@@ -72,15 +74,16 @@ struct Call {
   std::uint64_t number(std::string_view field, std::string_view text, std::string_view allowed);
 
   /// The body, as json_in() parses it.
-  nlohmann::ordered_json json(std::string_view wanted);
+  api::JsonView json(std::string_view wanted);
   /// A body that must be a JSON object. `meant` says what should be in it.
-  nlohmann::ordered_json object(std::string_view meant);
+  api::JsonView object(std::string_view meant);
+  /// Likewise, for a body that is not of a described type.
+  nlohmann::ordered_json object_tree(std::string_view meant);
   /// Refuses any body but an empty object.
   void expect_no_body();
   /// A parsed body as a described type; `defaults` has the values of absent fields.
   template <class T>
-  T read(const nlohmann::ordered_json& body, T defaults = {},
-         api::Source source = api::Source::request) {
+  T read(api::JsonView body, T defaults = {}, api::Source source = api::Source::request) {
     auto value = api::from_json(body, source, std::move(defaults));
     if (value) return *std::move(value);
     refuse(invalid_value(value.error().message, value.error().field));

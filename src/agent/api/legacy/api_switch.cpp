@@ -49,7 +49,7 @@ Duration required_time(Call& call, const std::string& text) {
 
 /// {"protocol","suspicion","suspicion_time"}, all of them.
 SettingsChange read_switch_body(Call& call) {
-  const Json body = call.object("protocol, suspicion and suspicion_time");
+  const Json body = call.object_tree("protocol, suspicion and suspicion_time");
   const auto is_first = [&](const char* field, std::string_view first, std::string_view second) {
     const std::string word = text_in(body, field);
     if (word != first && word != second) {
