@@ -32,10 +32,12 @@ def number(value: float) -> str:
     return f"{value:.3g}" if value < 999.5 else f"{value:,.0f}"
 
 
-def with_unit(value: float, unit: str) -> str:
+def with_unit(value: float | str, unit: str) -> str:
+    if isinstance(value, str):
+        return value
     if unit == "s" and value < 1:
         return f"{number(value * 1000)} ms"
-    return f"{number(value)} {unit}" if unit in ("s", "ms", "µs", "MB") else number(value)
+    return f"{number(value)} {unit}" if unit in ("s", "ms", "µs", "kB", "MB") else number(value)
 
 
 def find(lines: list[Line], key: str) -> Line:

@@ -1,8 +1,12 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Three processes of etcd on loopback, as Debian has it, with its defaults and TLS between them."""
+"""Three processes of etcd on loopback, with its defaults and TLS between them.
+
+The variable ETCD names another program than the one on the PATH.
+"""
 import http.client
 import json
+import os
 import pathlib
 import shutil
 import tempfile
@@ -11,6 +15,7 @@ from typing import Self
 import processes
 
 LOOPBACK = "127.0.0.1"
+PROGRAM = os.environ.get("ETCD", "etcd")
 
 
 class Cluster:
@@ -23,7 +28,7 @@ class Cluster:
             client = f"http://{LOOPBACK}:{base_port + 2 * i}"
             peer = f"https://{LOOPBACK}:{base_port + 2 * i + 1}"
             self.processes.append(processes.Process(
-                ["etcd", "--name", f"e{i}", "--data-dir", str(self.directory / f"e{i}"),
+                [PROGRAM, "--name", f"e{i}", "--data-dir", str(self.directory / f"e{i}"),
                  "--listen-client-urls", client, "--advertise-client-urls", client,
                  "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer,
                  "--initial-cluster", peers, "--initial-cluster-state", "new",

@@ -6,8 +6,10 @@
 figures.py [--binary build/release/rollcall] [--seconds N] [--repetitions N] FIGURE…
 
 joins     clients that join groups over HTTP as fast as they are answered: 1, 64 and 256 at once, at
-          the member that leads; then the same number of puts of the same bytes into etcd through
-          its HTTP gateway, and over gRPC. All on the same disk, with fsync
+          the member that leads; in turn with puts of the same bytes into etcd ($ETCD), through its
+          HTTP gateway and over gRPC, and into ZooKeeper. All on the same disk, with fsync.
+          --clients N measures one of these numbers
+versions  of the peers
 changes   CPU time of three voters for a change of a member, in a group of 10 and of 10,000
 failover  SIGKILL of the member that leads, until the next write is committed, with the defaults
 watch     1,000 watchers of a group at one member: from the sending of a join until the last of them
@@ -23,6 +25,7 @@ import http.client
 import json
 import pathlib
 import random
+import re
 import selectors
 import socket
 import statistics
@@ -33,7 +36,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "bench" / "scale"))
+sys.path[:0] = [str(ROOT / "bench/scale"), str(ROOT / "tests/programs")]
 
 # Imported only here, for the line above is what lets Python find them.
 import agents  # noqa: E402
@@ -41,14 +44,17 @@ import etcd  # noqa: E402
 import processes  # noqa: E402
 import production  # noqa: E402
 import wire  # noqa: E402
+import writers  # noqa: E402
+import zookeeper  # noqa: E402
 
 SCRIPT = pathlib.Path(__file__).with_name("requests.lua")
+PEER_CLIENT = ROOT / "build/bench/writes_bench"
 CLIENTS = (1, 64, 256)
 WATCHERS = 1000
 MEMBERS, GROUPS = 100_000, 1000
 
 
-def emit(figure: str, subject: str, unit: str, value: float, arguments: argparse.Namespace,
+def emit(figure: str, subject: str, unit: str, value: float | str, arguments: argparse.Namespace,
          **more: Any) -> None:
     command = (f"bench/agreement/figures.py --seconds {arguments.seconds:g} "
                f"--repetitions {arguments.repetitions} {arguments.invoked}")
@@ -94,33 +100,72 @@ def load(port: int, clients: int, kind: str, prefix: str, seconds: float,
     raise processes.GaveUp(f"wrk said nothing: {done.stdout}{done.stderr}")
 
 
-def load_by_grpc(port: int, clients: int, prefix: str, seconds: float) -> agents.Json:
+def load_peer(port: int, clients: int, system: str, prefix: str, seconds: float) -> agents.Json:
     result: agents.Json = json.loads(subprocess.check_output(
-        [ROOT / "build/bench/etcd_bench", f"-port={port}", f"-clients={clients}",
+        [PEER_CLIENT, f"-system={system}", f"-port={port}", f"-clients={clients}",
          f"-prefix={prefix}", f"-duration={seconds}s"]))
     return result
 
 
+Round = tuple[float, float, float]  # writes a second, p99 in ms, the servers' µs for a write
+
+
+def timed_round(servers: Sequence[processes.Process], run: Callable[[str, float], agents.Json],
+                seconds: float) -> Round:
+    run("warm", 1)
+    before = sum(server.cpu_seconds() for server in servers)
+    done = run("timed", seconds)
+    cpu = sum(server.cpu_seconds() for server in servers) - before
+    return done["requests"] / done["seconds"], done["p99_ms"], cpu / done["requests"] * 1e6
+
+
+def rollcall_round(binary: pathlib.Path, clients: int, seconds: float) -> Round:
+    with Voters(binary) as cluster:
+        cluster.form()
+        return timed_round(cluster.running, functools.partial(
+            load, cluster.leader().http_port, clients, "rollcall", token=cluster.token), seconds)
+
+
+def etcd_round(run: Callable[..., agents.Json], clients: int, seconds: float) -> Round:
+    with etcd.Cluster() as peer:
+        port = processes.wait_until("etcd to have a leader", peer.leader_port)
+        return timed_round(peer.processes, functools.partial(run, port, clients, "etcd"), seconds)
+
+
+def zookeeper_round(servers: Sequence[processes.Process], clients: int, seconds: float) -> Round:
+    port = processes.wait_until("ZooKeeper to have a leader", zookeeper.leader_port, step=0.2)
+    subprocess.run([PEER_CLIENT, "-reset", f"-port={port}"], check=True)
+    return timed_round(servers, functools.partial(load_peer, port, clients, "zookeeper"), seconds)
+
+
 def joins(arguments: argparse.Namespace) -> None:
-    def measure(subject: str, clients: int, run: Callable[[str, float], agents.Json]) -> None:
-        run("warm", 1)
-        rounds = [run(f"r{i}", arguments.seconds) for i in range(arguments.repetitions)]
-        rates = [one["requests"] / one["seconds"] for one in rounds]
-        emit(f"joins-{clients}", subject, "/s", statistics.median(rates), arguments)
-        emit(f"joins-{clients}-p99", subject, "ms",
-             statistics.median(one["p99_ms"] for one in rounds), arguments)
-    for clients in CLIENTS:
-        with Voters(arguments.binary) as cluster:
-            cluster.form()
-            port = cluster.leader().http_port
-            measure("rollcall", clients,
-                    functools.partial(load, port, clients, "rollcall", token=cluster.token))
-        with etcd.Cluster() as peer:
-            port = processes.wait_until("etcd to have a leader", peer.leader_port)
-            measure("etcd", clients, functools.partial(load, port, clients, "etcd"))
-        with etcd.Cluster() as peer:
-            port = processes.wait_until("etcd to have a leader", peer.leader_port)
-            measure("etcd-grpc", clients, functools.partial(load_by_grpc, port, clients))
+    """Each round begins with an empty store. The JVMs stay, because they need long to warm up."""
+    with zookeeper.cluster() as servers:
+        for _ in range(arguments.repetitions):
+            zookeeper_round(servers, 64, 7 * arguments.seconds)
+        subjects = {"rollcall": functools.partial(rollcall_round, arguments.binary),
+                    "etcd": functools.partial(etcd_round, load),
+                    "etcd-grpc": functools.partial(etcd_round, load_peer),
+                    "zookeeper": functools.partial(zookeeper_round, servers)}
+        for clients in arguments.clients or CLIENTS:
+            turns = [[run(clients, arguments.seconds) for run in subjects.values()]
+                     for _ in range(arguments.repetitions)]
+            for subject, rounds in zip(subjects, zip(*turns)):
+                rate, p99, cpu = (statistics.median(samples) for samples in zip(*rounds))
+                emit(f"joins-{clients}", subject, "/s", rate, arguments)
+                emit(f"joins-{clients}-p99", subject, "ms", p99, arguments)
+                emit(f"joins-{clients}-cpu", subject, "µs", cpu, arguments)
+
+
+def versions(arguments: argparse.Namespace) -> None:
+    package = ["dpkg-query", "--show", "--showformat=${Version}"]
+    commands = {"etcd": [etcd.PROGRAM, "--version"], "zookeeper": [*package, "zookeeper"],
+                "kazoo": [*package, "python3-kazoo"], "serf": [*package, "serf"],
+                "memberlist": [*package, "golang-github-hashicorp-memberlist-dev"]}
+    for subject, command in commands.items():
+        said = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False).stdout
+        if version := re.search(r"\d+(\.\d+)+", said):
+            emit("version", subject, "", version[0], arguments)
 
 
 def changes(arguments: argparse.Namespace) -> None:
@@ -233,12 +278,13 @@ def watch(arguments: argparse.Namespace) -> None:
              join_alone=statistics.median(alone))
 
 
-def fill(port: int, token: str) -> None:
-    """MEMBERS joins, in GROUPS groups, over a few connections at once."""
-    done = subprocess.run([sys.executable, str(pathlib.Path(__file__).with_name("fill.py")),
-                           str(port), str(MEMBERS), str(GROUPS), token], check=False)
-    if done.returncode != 0:
-        raise processes.GaveUp("the registry could not be filled")
+def fill(address: str, token: str) -> None:
+    """MEMBERS joins, in GROUPS groups."""
+    with writers.Pool(address, token, 64) as pool:
+        pool.run(("PUT", f"/v1/groups/service-{number % GROUPS}/members/client-{number}",
+                  json.dumps({"address": f"10.0.{number // 250 % 250}.{number % 250}:8080",
+                              "meta": {"zone": f"z{number % 3}", "version": "1.4.2"}}))
+                 for number in range(MEMBERS))
 
 
 def count_members(agent: agents.Agent) -> int:
@@ -263,7 +309,7 @@ def settled_memory(cluster: Voters) -> int:
 def registry(arguments: argparse.Namespace) -> None:
     with Voters(arguments.binary) as cluster:
         cluster.form()
-        fill(cluster.leader().http_port, cluster.token)
+        fill(cluster.leader().http_address, cluster.token)
         for agent in cluster.agents:
             processes.wait_until(f"{agent.name} to have all",
                                  lambda: count_members(agent) == MEMBERS, step=0.2)
@@ -320,13 +366,15 @@ def cut(arguments: argparse.Namespace) -> None:
 
 FIGURES: dict[str, Callable[[argparse.Namespace], None]] = {
     "joins": joins, "failover": failover, "watch": watch, "registry": registry, "cut": cut,
-    "changes": changes, "view": functools.partial(removals, figure="view", size=5, count=1)}
+    "changes": changes, "versions": versions,
+    "view": functools.partial(removals, figure="view", size=5, count=1)}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser()
     parser.add_argument("--binary", default=ROOT / "build/release/rollcall", type=pathlib.Path)
-    parser.add_argument("--seconds", type=float, default=10.0)
+    parser.add_argument("--seconds", type=float, default=3.0)
+    parser.add_argument("--clients", type=int, action="append")
     parser.add_argument("--repetitions", type=int, default=5)
     parser.add_argument("figures", nargs="+", choices=sorted(FIGURES))
     arguments = parser.parse_args()
@@ -340,5 +388,5 @@ if __name__ == "__main__":
     wire.isolate()
     try:
         main()
-    except processes.GaveUp as problem:
+    except (processes.GaveUp, writers.Refused) as problem:
         sys.exit(f"bench/agreement/figures.py: {problem}")

@@ -73,7 +73,8 @@ def of_etcd() -> float:
 
 def of_zookeeper() -> float:
     with Rig() as rig:
-        zookeeper.start(rig)
+        for words in zookeeper.configure(rig.directory):
+            rig.run(*words)
         return chain("ZooKeeper", lambda number: rig.run(
             sys.executable, "-c", KAZOO, zookeeper.ADDRESSES[number % 3]), 3, 1)
 

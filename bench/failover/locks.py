@@ -105,7 +105,7 @@ def measure(is_quick: bool) -> None:
         ours, with_ids = (Subject(kind, [machine.agent for machine in machines],
                                   [machine.run(*CONTENDER, kind) for machine in machines])
                           for kind in ("rollcall", "ids"))
-        kazoo = Subject("kazoo", zookeeper.start(rig),
+        kazoo = Subject("kazoo", [rig.run(*words) for words in zookeeper.configure(rig.directory)],
                         [rig.run(*CONTENDER, "kazoo", address) for address in zookeeper.ADDRESSES])
         subjects = [ours, kazoo, with_ids]
         for subject in subjects:

@@ -36,6 +36,7 @@ class Agent:
         self.address = f"{LOOPBACK}:{port}"
         self.port = port
         self.http_port = http_port
+        self.http_address = f"{LOOPBACK}:{http_port}"
         data = directory / self.name
         data.mkdir(exist_ok=True)
         data.chmod(0o777)

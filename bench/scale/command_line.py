@@ -20,8 +20,8 @@ def emit(figure: str, subject: str, unit: str, value: float, arguments: argparse
          **more: Any) -> None:
     """One JSON line, with the command that measures it again."""
     script = pathlib.Path(sys.argv[0]).resolve().relative_to(ROOT)
-    command = (f"{script} --members {arguments.members} --repetitions {arguments.repetitions} "
-               f"{arguments.invoked}")
+    options = [word for word in sys.argv[1:] if word not in arguments.figures]
+    command = " ".join([str(script), *options, arguments.invoked])
     print(json.dumps({"figure": figure, "subject": subject, "members": arguments.members,
                       "unit": unit, "value": round(value, 6), "command": command, **more}),
           flush=True)
@@ -33,14 +33,16 @@ def emit_samples(figure: str, samples: Sequence[float], arguments: argparse.Name
          samples=[round(sample, 4) for sample in samples])
 
 
-def run(description: str | None, figures: Mapping[str, Figure]) -> None:
+def run(description: str | None, figures: Mapping[str, Figure], **defaults: object) -> None:
     """Measures the figures named on the command line, and ends at the first that gives up."""
     parser = argparse.ArgumentParser(description=description,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--binary", default=ROOT / "build/release/rollcall", type=pathlib.Path)
     parser.add_argument("--members", default=100, type=int)
     parser.add_argument("--repetitions", default=5, type=int)
-    parser.add_argument("--seconds", default=300.0, type=float, help="length of the figure 'loss'")
+    parser.add_argument("--seconds", default=300.0, type=float, help="where a figure has a length")
+    parser.add_argument("--size", type=int, help="where a figure has a SIZE")
+    parser.set_defaults(**defaults)
     parser.add_argument("figures", nargs="+", choices=figures, metavar="FIGURE")
     arguments = parser.parse_args()
     arguments.binary = arguments.binary.resolve()

@@ -79,10 +79,15 @@ class Process:
             sizes[name] = int(size) * 1024
         return sizes["Anonymous:"], sizes["Pss:"]
 
+    def peak_memory(self) -> int:
+        """The most resident bytes since the previous call."""
+        status = pathlib.Path(f"/proc/{self.id}/status").read_text()
+        pathlib.Path(f"/proc/{self.id}/clear_refs").write_text("5")
+        return int(status.partition("VmHWM:")[2].split()[0]) * 1024
+
     def cpu_seconds(self) -> float:
         """Time on a processor so far, of all threads, to the nanosecond."""
-        tasks = pathlib.Path(f"/proc/{self.id}/task").iterdir()
-        return sum(int((task / "schedstat").read_text().split()[0]) for task in tasks) / 1e9
+        return time.clock_gettime(~self.id << 3 | 2)  # as clock_getcpuclockid(3) makes it
 
 
 def kill_all(processes: Sequence[Process]) -> None:

@@ -1,8 +1,10 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """A network namespace of the benchmark's own, and what is sent in it."""
+import collections
 import os
 import pathlib
+import re
 import resource
 import subprocess
 import sys
@@ -21,6 +23,20 @@ def isolate() -> None:
     subprocess.run(["ip", "link", "set", "lo", "mtu", "1500", "up"], check=True)
     _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
+
+
+def received_over_tcp() -> collections.Counter[tuple[int, int]]:
+    """Bytes so far on the open connections, by the pids of the receiver and the sender."""
+    table = subprocess.check_output(["ss", "-HOtinp", "state", "established"], text=True)
+    ends = {}
+    for here, there, pid, rest in re.findall(r"(\S+) +(\S+) +users:\S*?pid=(\d+)(.*)", table):
+        size = re.search(r"bytes_received:(\d+)", rest)
+        ends[here, there] = int(pid), int(size[1]) if size else 0
+    received: collections.Counter[tuple[int, int]] = collections.Counter()
+    for (here, there), (pid, count) in ends.items():
+        if (there, here) in ends:
+            received[pid, ends[there, here][0]] += count
+    return received
 
 
 def sent() -> tuple[int, int]:
