@@ -14,7 +14,9 @@ class Crowd : public LogScript {
       : LogScript({.seed = seed,
                    .voter_replace_after = 30s,
                    .voter_age_min = 5min,
-                   .snapshot_entries = 16'384}) {
+                   .snapshot_entries = 16'384,
+                   .trailing_entries = 16'384,
+                   .history_page_bytes = consensus::AgreementConfig().history_page_bytes}) {
     world.world().observe([this](const Observation& seen) {
       if (seen.event.kind == EventType::member_failed) failed.insert(seen.event.name);
     });

@@ -62,6 +62,27 @@ TEST_F(RaftStoreTest, KeepsTermVoteAndEntriesOfAnyLength) {
   EXPECT_EQ(kept.entries, entries);
 }
 
+TEST_F(RaftStoreTest, KeepsThePagesOfTheLatestChanges) {
+  {
+    auto store = ready_store(path());
+    ASSERT_TRUE(store);
+    for (std::uint64_t upto = 4096; upto <= 4096UL * 40; upto += 4096) {
+      const SharedBytes deltas(as_bytes(std::to_string(upto)));
+      ASSERT_TRUE(write_one(*store, registry::HistoryPage{upto - 4096, upto, 4096, deltas}));
+    }
+  }
+  auto store = ready_store(path());
+  ASSERT_TRUE(store);
+  const auto page_with = [&store](std::uint64_t index) {
+    return std::string(as_text(store->read_history(index).value()));
+  };
+
+  EXPECT_EQ(page_with(163'841), "");
+  EXPECT_EQ(page_with(163'840), "163840");
+  EXPECT_EQ(page_with(163'841 - registry::history_views_max), "102400");
+  EXPECT_EQ(page_with(60'000), "");
+}
+
 TEST_F(RaftStoreTest, ReplacesASuffixInOneCommit) {
   {
     auto store = ready_store(path());

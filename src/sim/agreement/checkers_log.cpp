@@ -118,7 +118,10 @@ void Checkers::compare(Run run, Given& given) {
   const registry::Registry& registry = world_->log(run.member)->registry();
   if (registry.index() != reference_->index() || registry.index() < given.compared + every) return;
   given.compared = registry.index();
-  if (registry.snapshot() != reference_->snapshot()) {
+  // Every member must have a page of history, and may have more.
+  const std::size_t history =
+      std::max(options_.history_page_bytes, registry.history().encoded().size());
+  if (registry.snapshot() != reference_->snapshot(history)) {
     object("views", name(run) + " has another registry at index " +
                         std::to_string(registry.index()) + " than follows from the log");
   }

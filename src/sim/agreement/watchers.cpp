@@ -33,8 +33,8 @@ void Watchers::open(Watcher& watcher, Run run, Consistency consistency) {
   const WatchStart start =
       start_of_watch(watcher.is_library ? watcher.cursor.since() : watcher.last, copy);
   if (start == WatchStart::confirm) return confirm(watcher, run);
+  if (start == WatchStart::changes) return recall(watcher, run);
   watcher.at = run;
-  if (start == WatchStart::changes) return resume(watcher);
   if (start != WatchStart::nothing) show_whole(watcher, group);
 }
 
@@ -44,6 +44,17 @@ void Watchers::confirm(Watcher& watcher, Run run) {
     watcher.opening_at.reset();
     if (result) open(watcher, run, Consistency::linearizable);
   });
+}
+
+void Watchers::recall(Watcher& watcher, Run run) {
+  watcher.opening_at = run;
+  const auto done = [this, &watcher, run](const auto& result) {
+    watcher.opening_at.reset();
+    if (!result) return;
+    watcher.at = run;
+    resume(watcher);
+  };
+  world_.log(run.member)->recall(watcher.group, watcher.last, std::chrono::seconds(5), done);
 }
 
 void Watchers::show_whole(Watcher& watcher, const registry::Group* group) {
@@ -59,8 +70,9 @@ void Watchers::show_whole(Watcher& watcher, const registry::Group* group) {
 }
 
 void Watchers::resume(Watcher& watcher) {
-  const registry::Registry& registry = world_.log(watcher.at->member)->registry();
-  const auto deltas = registry.deltas_since(watcher.group, watcher.last);
+  const LogProcess& log = *world_.log(watcher.at->member);
+  const registry::Registry& registry = log.registry();
+  const auto deltas = registry.deltas_since(watcher.group, watcher.last, SIZE_MAX, log.recalled());
   if (deltas) {
     for (const registry::ViewDelta& delta : *deltas) show(watcher, delta);
   } else if (deltas.error() == registry::WatchError::too_old) {

@@ -51,7 +51,7 @@ class Watchers final : public Observer {
     bool is_library = false;
     WatchCursor cursor = {};
     std::optional<Run> at = {};
-    /// The member whose linearizable read it waits for.
+    /// The member whose linearizable read or old history it waits for.
     std::optional<Run> opening_at = {};
     std::uint64_t last = 0;
   };
@@ -59,6 +59,7 @@ class Watchers final : public Observer {
   void come_and_go();
   void open(Watcher& watcher, Run run, Consistency consistency);
   void confirm(Watcher& watcher, Run run);
+  void recall(Watcher& watcher, Run run);
   void show_whole(Watcher& watcher, const registry::Group* group);
   void resume(Watcher& watcher);
   void show(Watcher& watcher, const registry::ViewDelta& delta);

@@ -226,7 +226,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   config.raft.snapshot_entries = options_.snapshot_entries;
   config.raft.trailing_entries = options_.trailing_entries;
   // Tiny limits exercise the code that splits things, but far members could never catch up.
-  if (options_.distance == Duration::zero()) {
+  if (options_.distance == Duration::zero() && !options_.has_real_limits) {
     config.raft.chunk_bytes = 700;
     config.raft.append_entries_max = 8;
     config.raft.append_window = 4;
@@ -255,6 +255,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   setup.agreement.self = name(member);
   setup.agreement.avoids_leading = own.options.never_votes;
   setup.agreement.cluster = cluster_;
+  setup.agreement.history_page_bytes = options_.history_page_bytes;
   setup.agreement.session = prng_.life_id();
   setup.votes_from_memory = !own.options.has_directory;
   return setup;

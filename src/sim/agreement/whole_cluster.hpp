@@ -47,6 +47,7 @@ struct WholeOptions {
   /// Small, so that snapshots and pieces of them happen all the time.
   std::uint64_t snapshot_entries = 40;
   std::uint64_t trailing_entries = 10;
+  std::size_t history_page_bytes = 2000;
   /// How much faster or slower a member's clock goes, at most.
   std::int64_t drift_ppm_max = 0;
   Duration delay_max = std::chrono::milliseconds(1);
@@ -61,6 +62,8 @@ struct WholeOptions {
   Duration distance{};
   /// All join through the first member, as batches require.
   bool has_one_seed = false;
+  /// Messages of the log are as large as in an agent.
+  bool has_real_limits = false;
   /// As in WorldOptions.
   std::ostream* transcript = nullptr;
 };
