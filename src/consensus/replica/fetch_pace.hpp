@@ -33,8 +33,11 @@ class FetchPace {
     is_behind_ = false;
     catch_up_until_ = never;
   }
-  void tick(Instant now) {
-    if (now >= catch_up_until_) catch_up_until_ = never;
+  /// Returns true once, if readers have waited in vain.
+  bool take_timeout(Instant now) {
+    if (now < catch_up_until_) return false;
+    catch_up_until_ = never;
+    return true;
   }
 
   [[nodiscard]] bool is_attended(Instant now) const { return now < attended_until_; }

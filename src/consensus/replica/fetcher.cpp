@@ -52,7 +52,7 @@ bool Fetcher::attend(Instant now) {
 }
 
 void Fetcher::tick() {
-  pace_.tick(context_.now);
+  if (pace_.take_timeout(context_.now)) leader_.on_catch_up_failed();
   if (context_.now < needed_from()) return stop();
   if (timeout_at_ != never) {
     if (context_.now >= hedge_at_) send_hedge();

@@ -30,6 +30,7 @@ class Fetcher {
   /// As in Replica.
   bool attend(Instant now);
   [[nodiscard]] bool is_catching_up() const { return pace_.is_catching_up(); }
+  [[nodiscard]] const std::string& source() const { return source_; }
   void tick();
   void check_invariants() const;
   [[nodiscard]] Instant next_deadline() const;

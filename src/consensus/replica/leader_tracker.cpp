@@ -119,7 +119,7 @@ Duration LeaderTracker::stale_for(Instant now) const {
   // Applying takes a moment, and a voter holds a fetch while there is nothing new.
   const bool is_usual = log_.participates()
                             ? log_.hears_leader() && since <= config.timing.contact_window()
-                            : since <= Timing::fetch_overdue;
+                            : since <= Timing::fetch_overdue && !lacks_writes_;
   return is_usual ? Duration::zero() : since;
 }
 

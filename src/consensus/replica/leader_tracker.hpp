@@ -33,6 +33,9 @@ class LeaderTracker {
   [[nodiscard]] Instant proof_due() const;
   void on_proof(Instant asked_at);
   [[nodiscard]] bool has_doubts() const { return doubts_since_.has_value(); }
+  /// The member has put writes off and cannot get them, so it is stale until a voter says
+  /// otherwise.
+  void on_catch_up_failed() { lacks_writes_ = true; }
   void expire_hint() { hint_.expires = {}; }
   /// Nothing if published() is still true.
   [[nodiscard]] std::optional<Leadership> change() const;
@@ -60,7 +63,10 @@ class LeaderTracker {
 
   [[nodiscard]] bool is_core_current() const;
   void track_freshness();
-  void note_fresh(Instant at) { fresh_at_ = std::max(at, fresh_at_.value_or(at)); }
+  void note_fresh(Instant at) {
+    lacks_writes_ = false;
+    fresh_at_ = std::max(at, fresh_at_.value_or(at));
+  }
 
   ReplicaContext& context_;
   const LocalLog& log_;
@@ -68,6 +74,7 @@ class LeaderTracker {
   Instant vouched_at_{};                 // the latest Raft::vouched_at()
   std::optional<Instant> doubts_since_;  // set from the end of a long silence until a proof
   Hint hint_;
+  bool lacks_writes_ = false;
   Leadership published_;                      // the latest Leadership event
   std::optional<Instant> published_lost_at_;  // set while that event names no leader
   std::optional<Instant> core_lost_at_;       // set while the core has no leader

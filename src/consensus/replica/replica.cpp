@@ -310,6 +310,10 @@ bool Replica::is_stopping() const {
 bool Replica::gossips_all_clear() const {
   return state_->autopilot.gossips_all_clear();
 }
+const std::string& Replica::source() const {
+  return state_->fetcher.source();
+}
+
 const ReplicaConfig& Replica::config() const {
   return state_->context.config;
 }

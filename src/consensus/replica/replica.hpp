@@ -189,6 +189,8 @@ class Replica {
   [[nodiscard]] bool is_stopping() const;
   [[nodiscard]] bool has_seen_fork() const;
   [[nodiscard]] bool gossips_all_clear() const;
+  /// The member that it fetches from; empty if none.
+  [[nodiscard]] const std::string& source() const;
   [[nodiscard]] const ReplicaConfig& config() const;
   [[nodiscard]] const LogId& log() const;
   /// What others may hear of it: not yet a log that a crash would take back.

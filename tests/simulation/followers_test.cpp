@@ -1,0 +1,128 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <gtest/gtest.h>
+
+#include "log_script_test.hpp"
+
+namespace rollcall::sim::agreement {
+namespace {
+
+/// Followers that came while there was one voter, and that nobody has used since.
+class IdleFollowers : public testing::Test, public LogScript {
+ protected:
+  static constexpr std::size_t followers = 30;
+
+  explicit IdleFollowers(Duration distance = {})
+      : LogScript({.snapshot_entries = 2048,
+                   .trailing_entries = 16'384,
+                   .distance = distance,
+                   .has_real_limits = true}) {}
+
+  void SetUp() override {
+    start({.begins_alone = true});
+    for (std::size_t i = 0; i < followers; ++i) start({.never_votes = true});
+    ASSERT_TRUE(converges());
+    start();
+    start();
+    ASSERT_TRUE(gets_voters({0, followers + 1, followers + 2}));
+    world.run_for(60s);
+  }
+
+  void write_twenty_a_second(int count) {
+    for (int i = 0; i < count; ++i) {
+      const Instant next = world.now() + 50ms;
+      ASSERT_TRUE(write(0));
+      world.run_for(next - world.now());
+    }
+  }
+  [[nodiscard]] std::uint64_t lag_of(std::size_t member) const {
+    return status(0).applied - status(member).applied;
+  }
+  /// Returns when the follower lacks some writes.
+  void leave_behind(std::size_t member) {
+    write_twenty_a_second(40);
+    for (int i = 0; i < 20 && lag_of(member) != 2; ++i) write_twenty_a_second(1);
+    ASSERT_EQ(lag_of(member), 2U);
+  }
+  [[nodiscard]] std::size_t source_of(std::size_t member) const {
+    return world.find(world.log(member)->replica().source()).value();
+  }
+};
+
+TEST_F(IdleFollowers, PayLessThanHalfAPacketForAWrite) {
+  write_twenty_a_second(40);
+  const auto before = world.world().fabric().cost().packets;
+  write_twenty_a_second(200);
+  // This includes what the voters send each other.
+  EXPECT_LE(world.world().fabric().cost().packets - before, 200 * world.size() / 2);
+  for (std::size_t member = 1; member <= followers; ++member) EXPECT_TRUE(is_ready(member));
+  EXPECT_TRUE(converges(1100ms));
+}
+
+TEST_F(IdleFollowers, GetRareWritesAtOnce) {
+  for (int i = 0; i < 40; ++i) {
+    ASSERT_TRUE(write(0));
+    ASSERT_TRUE(converges(20ms));
+    world.run_for(600ms);
+  }
+}
+
+TEST_F(IdleFollowers, CatchUpForAReaderAndThenStayFresh) {
+  leave_behind(1);
+  world.log(1)->attend();
+  ASSERT_TRUE(soon([this] { return !world.log(1)->replica().is_catching_up(); }, 10ms));
+  for (int i = 0; i < 100; ++i) {
+    ASSERT_EQ(lag_of(1), 0U);
+    write_twenty_a_second(1);
+  }
+}
+
+TEST_F(IdleFollowers, CatchUpFromAnotherVoterIfTheirsIsSilent) {
+  leave_behind(1);
+  world.cut(source_of(1), 1);
+  world.log(1)->attend();
+  ASSERT_TRUE(soon([this] { return !world.log(1)->replica().is_catching_up(); }, 300ms));
+  EXPECT_EQ(lag_of(1), 0U);
+}
+
+TEST_F(IdleFollowers, KeepAReaderWaitingForASecondAtMost) {
+  leave_behind(1);
+  world.partition({1});
+  world.log(1)->attend();
+  EXPECT_TRUE(soon([this] { return !world.log(1)->replica().is_catching_up(); }, 1010ms));
+  EXPECT_GT(status(1).stale_for, 0s);
+}
+
+TEST_F(IdleFollowers, WriteWithoutDelay) {
+  leave_behind(1);
+  EXPECT_TRUE(write(1, 1, 30ms));
+}
+
+TEST_F(IdleFollowers, GetViewsOfTheClusterAtOnce) {
+  leave_behind(1);
+  const std::uint64_t view = world.log(0)->registry().cluster().number();
+  world.crash(2);
+  ASSERT_TRUE(soon([&] { return world.log(0)->registry().cluster().number() > view; }));
+  EXPECT_TRUE(converges(20ms));
+}
+
+TEST_F(IdleFollowers, SpreadOverTheVoters) {
+  std::map<std::size_t, std::size_t> served;
+  for (std::size_t member = 1; member <= followers; ++member) ++served[source_of(member)];
+  for (const std::size_t voter : voters()) EXPECT_GE(served[voter], followers / 6);
+}
+
+class DistantFollowers : public IdleFollowers {
+ protected:
+  DistantFollowers() : IdleFollowers(30ms) {}
+};
+
+TEST_F(DistantFollowers, FetchFromTheVoterAtTheirSite) {
+  world.run_for(60s);
+  for (std::size_t member = 1; member <= followers; ++member) {
+    EXPECT_EQ(source_of(member) % 3, member % 3) << member;
+  }
+}
+
+}  // namespace
+}  // namespace rollcall::sim::agreement
