@@ -188,6 +188,7 @@ endfunction()
 
 if(ROLLCALL_TESTS)
   rollcall_program_test(allocations process-library ${ROLLCALL_PROCESS_SECONDS_MAX})
+  rollcall_program_test(aged process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(children process-library ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(client process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(commit system ${ROLLCALL_PROCESS_SECONDS_MAX})

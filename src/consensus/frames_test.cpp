@@ -102,6 +102,9 @@ std::vector<std::pair<std::string, Frame>> samples() {
        CutReport{.failed = {{.name = "n3", .life = {.boot = 2, .id = {.high = 3, .low = 4}}}}}},
       {"check-failed", CheckFailed{.lease = {.group = "web", .id = "w1", .granted = 10}}},
       {"relay", Relay{.member = "n3", .is_passed_on = true, .frame = bytes_of("frame")}},
+      {"history-request", HistoryRequest{.log = {0x11, 0x22}, .token = 5, .upto = 9}},
+      {"history-reply", HistoryReply{.token = 5, .deltas = bytes_of("page")}},
+      {"paced-fetch", Fetch{.log = {0x11, 0x22}, .token = 7, .snapshot = {}, .is_paced = true}},
   };
 }
 
@@ -136,6 +139,9 @@ TEST(FramesGolden, EveryKind) {
       "0c0100" + std::string("02006e33") + "0200000000000000" + "03000000000000000400000000000000",
       "0d030077656202007731" + std::string("0a00000000000000"),
       "1102006e330105000000" + hex(bytes_of("frame")),
+      "14" + log_hex + "05000000000000000900000000000000",
+      "15050000000000000004000000" + hex(bytes_of("page")),
+      "16" + log_hex + "07" + std::string(86, '0'),
   };
   const auto all = samples();
   ASSERT_EQ(all.size(), expected.size());

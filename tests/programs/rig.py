@@ -136,5 +136,6 @@ class Rig(contextlib.ExitStack):
         for machine in machines:
             machine.client()
         self._machines += machines
-        eventually(lambda: len(first.ask("GET", "/v1/status")[1]["agreement"]["voters"]) == size)
+        voters = min(size, 3)
+        eventually(lambda: len(first.ask("GET", "/v1/status")[1]["agreement"]["voters"]) == voters)
         return machines
