@@ -173,6 +173,7 @@ Frame read_fetch(Reader& in, bool is_paced) {
 
 void write(Writer& out, const FetchedEntries& fetched) {
   ROLLCALL_CHECK(fetched.entries.size() <= raft::Config::entries_max);
+  out.reserve_for(fetched.entries);
   out.choice(Fetched::entries);
   out.index(fetched.upto);
   out.index(fetched.applied);
@@ -464,6 +465,8 @@ std::optional<Frame> read(Kind kind, Reader& in) {
 }  // namespace
 
 void encode_frame(const Frame& frame, ByteVector& out) {
+  constexpr std::size_t short_frame_bytes = 128;
+  out.reserve(short_frame_bytes);
   Writer writer(out);
   std::visit([&](const auto& concrete) { write(writer, concrete); }, frame);
 }

@@ -57,6 +57,7 @@ Message read_vote_reply(Reader& in) {
 
 void write(Writer& out, const Append& message) {
   ROLLCALL_CHECK(message.entries.size() <= Config::entries_max);
+  out.reserve_for(message.entries);
   out.choice(Kind::append);
   out.term(message.term);
   out.position(message.previous);

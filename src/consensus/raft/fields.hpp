@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <bit>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 #include "base/byte_cursor.hpp"
 #include "consensus/raft/codec.hpp"
@@ -29,6 +31,13 @@ class Writer : public ByteWriter<std::endian::little> {
     term(position.term);
   }
   void voter(VoterId voter) { word(number(voter)); }
+  /// Makes room for a message with these entries, and keeps the growth of the buffer geometric.
+  void reserve_for(std::span<const Entry> entries) {
+    if (entries.empty()) return;
+    std::size_t needed = out().size() + (2 * size_of({}));
+    for (const Entry& entry : entries) needed += size_of(entry);
+    if (needed > out().capacity()) out().reserve(std::max(needed, 2 * out().capacity()));
+  }
   /// A 32-bit size, then the bytes.
   void payload(Bytes payload) {
     ROLLCALL_CHECK(payload.size() <= Config::payload_bytes_max);

@@ -147,8 +147,10 @@ void Raft::State::pump(VoterId to, Progress& peer) {
     case Progress::Mode::replicate:
       break;
   }
-  while (peer.next <= log.last().index && peer.in_flight.size() < config.append_window &&
-         log.term_at(previous(peer.next))) {
+  // While both disks are busy, new entries gather. They go when either has finished.
+  const bool gathers = store_ && peer.next > store_->last && !peer.in_flight.empty();
+  while (!gathers && peer.next <= log.last().index &&
+         peer.in_flight.size() < config.append_window && log.term_at(previous(peer.next))) {
     send_append(to, peer);
   }
   // Nothing follows that would carry the news.

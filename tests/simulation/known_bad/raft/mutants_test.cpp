@@ -54,7 +54,7 @@ constexpr KnownBad known_bad[] = {
     {Mutant::counts_old_answers, "late_answer", "leader completeness"},
     {Mutant::changes_at_once, "two_leaders_change", "leader completeness"},
     {Mutant::changes_side_by_side, "two_changes", "leader completeness"},
-    {Mutant::forgets_rolled_back, "random_history", "internal check"},
+    {Mutant::forgets_rolled_back, "random_history", "snapshots"},
     {Mutant::reads_unconfirmed, "sleeping_leader", "reads"},
     {Mutant::reads_before_own_term, "read_after_restart", "reads"},
     {Mutant::reads_on_old_confirmation, "sleeping_leader", "reads"},
