@@ -166,9 +166,10 @@ std::expected<Database, Error> Database::open(const std::filesystem::path& path,
   if (auto whole = check_wal(path, advice); !whole) return std::unexpected(whole.error());
   Database database(path, advice);
   sqlite3* raw = nullptr;
-  const int code =
-      sqlite3_open_v2(path.c_str(), &raw,
-                      SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_EXRESCODE, nullptr);
+  const int code = sqlite3_open_v2(
+      path.c_str(), &raw,
+      SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE | SQLITE_OPEN_EXRESCODE | SQLITE_OPEN_NOMUTEX,
+      nullptr);
   database.database_.reset(raw);
   if (code != SQLITE_OK) return database.last_error();
   sqlite3_wal_hook(raw, after_commit, database.wal_frames_max_.get());
@@ -211,7 +212,8 @@ Database::Done Database::query(std::string_view sql, Values values, const OnRow&
   return query(*statement, values, on_row);
 }
 
-Database::Done Database::query(const Statement& statement, Values values, const OnRow& on_row) {
+Database::Done Database::execute(const Statement& statement, std::span<const Value> values,
+                                 const OnRow& on_row) {
   int place = 0;
   for (const auto& value : values) {
     std::visit([&](auto one) { bind_value(statement.get(), ++place, one); }, value);

@@ -63,7 +63,8 @@ class Database {
 
   using Done = std::expected<void, Error>;
   /// For the parameters of a statement, in their order.
-  using Values = std::initializer_list<std::variant<std::string_view, std::uint64_t, Bytes>>;
+  using Value = std::variant<std::string_view, std::uint64_t, Bytes>;
+  using Values = std::initializer_list<Value>;
   /// An error ends the query, and is its result.
   using OnRow = std::function<Done(const DatabaseRow&)>;
 
@@ -87,7 +88,10 @@ class Database {
   Done query(std::string_view sql, Values values, const OnRow& on_row = {});
   /// For a statement that is used often.
   std::expected<Statement, Error> prepare(std::string_view sql);
-  Done query(const Statement& statement, Values values, const OnRow& on_row = {});
+  Done query(const Statement& statement, Values values, const OnRow& on_row = {}) {
+    return execute(statement, values, on_row);
+  }
+  Done execute(const Statement& statement, std::span<const Value> values, const OnRow& on_row = {});
 
   /// Each of our files has a table `fact` of keys and values. Nothing: the key is not there.
   std::expected<std::optional<std::string>, Error> fact(std::string_view key);

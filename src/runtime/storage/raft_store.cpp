@@ -102,15 +102,34 @@ RaftStore::Done RaftStore::cut(raft::Index from) {
   return database_.query(statements_.cut_entries, {raft::number(from)});
 }
 
-RaftStore::Done RaftStore::append(const std::vector<raft::Entry>& entries) {
-  for (const raft::Entry& entry : entries) {
-    ROLLCALL_CHECK(entry.index == raft::next(now_.last));
+/// A statement costs more than a row, so it takes several rows at a time.
+RaftStore::Done RaftStore::append(std::span<const raft::Entry> entries) {
+  constexpr std::size_t rows_at_once = 8;
+  constexpr std::size_t columns = 5;
+  if (entries.size() >= rows_at_once && !statements_.add_entries) {
+    // OR FAIL needs no journal for the statement; write() rolls back after any error.
+    std::string sql = "INSERT OR FAIL INTO entry VALUES (?, ?, ?, ?, ?)";
+    for (std::size_t row = 1; row < rows_at_once; ++row) sql += ", (?, ?, ?, ?, ?)";
+    auto prepared = database_.prepare(sql);
+    if (!prepared) return std::unexpected(prepared.error());
+    statements_.add_entries = std::move(*prepared);
+  }
+  std::vector<Database::Value> values;
+  values.reserve(rows_at_once * columns);
+  while (!entries.empty()) {
+    const std::size_t rows = entries.size() >= rows_at_once ? rows_at_once : 1;
+    values.clear();
+    for (const raft::Entry& entry : entries.first(rows)) {
+      ROLLCALL_CHECK(entry.index == raft::next(now_.last));
+      now_.last = entry.index;
+      values.insert(values.end(), {raft::number(entry.index), raft::number(entry.term),
+                                   static_cast<std::uint64_t>(entry.kind), Bytes(entry.payload),
+                                   entry_hash(entry)});
+    }
     Done done =
-        database_.query(statements_.add_entry, {raft::number(entry.index), raft::number(entry.term),
-                                                static_cast<std::uint64_t>(entry.kind),
-                                                Bytes(entry.payload), entry_hash(entry)});
+        database_.execute(rows == 1 ? statements_.add_entry : statements_.add_entries, values);
     if (!done) return done;
-    now_.last = entry.index;
+    entries = entries.subspan(rows);
   }
   return {};
 }

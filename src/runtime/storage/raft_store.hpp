@@ -37,7 +37,7 @@ namespace rollcall::runtime {
 class RaftStore {
  public:
   static constexpr const char* file_name = "raft.db";
-  static constexpr int sweep_rows_max = 64;
+  static constexpr int sweep_rows_max = 512;
   static constexpr int sweep_pieces_max = 4;
   static constexpr std::uint64_t snapshot_bytes_max = std::uint64_t{1} << 32U;
 
@@ -101,6 +101,7 @@ class RaftStore {
     Database::Statement commit;
     Database::Statement write_row;
     Database::Statement add_entry;
+    Database::Statement add_entries;  // prepared at its first use
     Database::Statement cut_entries;
     Database::Statement add_snapshot;
     Database::Statement add_piece;
@@ -157,7 +158,7 @@ class RaftStore {
   void keep(const raft::HardState& hard);
   Done install(const raft::SnapshotMeta& meta);
   Done cut(raft::Index from);
-  Done append(const std::vector<raft::Entry>& entries);
+  Done append(std::span<const raft::Entry> entries);
   Done add_piece(Pieces& pieces, raft::Position last, std::uint64_t offset, Bytes data);
   Done make_current(Pieces& pieces, const raft::SnapshotMeta& meta);
   Done write_row();

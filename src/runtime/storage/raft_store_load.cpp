@@ -28,6 +28,8 @@ constexpr std::string_view raft_format_without_notes = "1";
 constexpr int raft_wal_frames_max = 256;
 constexpr const char* tuning =
     "PRAGMA cache_size = -1024;"
+    "PRAGMA secure_delete = FAST;"  // or each freed page would be written once more
+
     "PRAGMA journal_size_limit = 4194304;";
 
 /// A transaction that settle() ends.
@@ -127,8 +129,8 @@ RaftStore::Done RaftStore::prepare(const Owner& owner) {
       {&statements_.add_snapshot, "INSERT OR REPLACE INTO snapshot VALUES (1, ?, ?, ?, ?, ?, ?)"},
       {&statements_.add_piece, "INSERT INTO piece VALUES (?, ?, ?)"},
       {&statements_.sweep_entries,
-       "DELETE FROM entry WHERE place IN"
-       " (SELECT place FROM entry WHERE place < ? ORDER BY place LIMIT ?)"},
+       "DELETE FROM entry WHERE place < coalesce("
+       "(SELECT place FROM entry WHERE place < ?1 ORDER BY place LIMIT 1 OFFSET ?2), ?1)"},
       {&statements_.sweep_pieces,
        "DELETE FROM piece WHERE key IN (SELECT key FROM piece WHERE key >> 32 NOT IN (?, ?, ?)"
        " ORDER BY key LIMIT ?)"},
