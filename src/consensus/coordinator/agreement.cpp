@@ -95,7 +95,7 @@ void Agreement::State::update_archive(const Moment& moment) {
 }
 
 void Agreement::State::on_status(const LogStatus& status, AgreementEffects& effects) {
-  if (status.engine == "raft" && archive_.set_voters(status.log, status.voters)) {
+  if (status.engine == "raft" && archive_.on_status(status)) {
     update_archive(at(effects));
   }
 }

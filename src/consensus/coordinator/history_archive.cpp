@@ -17,10 +17,14 @@ bool fits_a_frame(const registry::HistoryPage& page) {
 
 }  // namespace
 
-bool HistoryArchive::set_voters(const LogId& log, const std::vector<std::string>& voters) {
-  if (log == sources_.log && voters == voters_) return false;
-  sources_.log = log;
-  voters_ = voters;
+bool HistoryArchive::on_status(const LogStatus& status) {
+  const bool is_learner = status.role == "learner";
+  if (status.log == sources_.log && status.voters == voters_ && is_learner == is_learner_) {
+    return false;
+  }
+  sources_.log = status.log;
+  is_learner_ = is_learner;
+  if (status.voters != voters_) former_voters_ = std::exchange(voters_, status.voters);
   return true;
 }
 
@@ -37,17 +41,21 @@ void HistoryArchive::on_picture(const ClusterPicture& picture, const Moment& mom
   std::ranges::sort(sources_.voters, {}, [this](const std::string& name) {
     return name == sources_.self ? 0 : hash_bytes(name, hash_bytes(sources_.self));
   });
+  for (const std::string& name : former_voters_) {
+    const Peer* const peer = picture.peer(name);
+    const bool can_serve = peer != nullptr && peer->applies_version_4 && peer->is_live();
+    if (can_serve && std::ranges::count(voters_, name) == 0) sources_.voters.push_back(name);
+  }
   may_shorten_ = has_archives_ && picture.allows_version_4();
-  const bool is_voter = std::ranges::count(voters_, sources_.self) > 0;
-  if (std::exchange(is_voter_, is_voter) != is_voter) restart_backfill(moment);
+  const bool stores = is_learner_ || std::ranges::count(voters_, sources_.self) > 0;
+  if (std::exchange(stores_, stores) != stores) restart_backfill(moment);
 }
 
 void HistoryArchive::shorten(registry::History& history, const Moment& moment) {
   if (!may_shorten_) return;
   while (auto page = history.take_oldest(page_bytes_)) {
     recall_.on_archived(*page);
-    if (is_voter_ && fits_a_frame(*page))
-      moment.effects.emplace_back(StoreHistory{std::move(*page)});
+    if (stores_ && fits_a_frame(*page)) moment.effects.emplace_back(StoreHistory{std::move(*page)});
   }
 }
 
@@ -98,7 +106,7 @@ void HistoryArchive::on_reply(const std::string& from, const HistoryReply& reply
 void HistoryArchive::restart_backfill(const Moment& moment) {
   backfill_.reset();
   backfill_again_ = never;
-  if (!is_voter_ || !may_have_older(moment)) return;
+  if (!stores_ || !may_have_older(moment)) return;
   backfill_.emplace(moment.registry.history().begins_after());
   advance_backfill(moment);
 }
@@ -107,7 +115,9 @@ void HistoryArchive::advance_backfill(const Moment& moment) {
   if (!backfill_ || (backfill_again_ != never && moment.now < backfill_again_)) return;
   backfill_again_ = never;
   if (backfill_->advance(sources_, moment)) return;
-  if (backfill_->is_complete() || backfill_->denials() >= voters_.size()) return backfill_.reset();
+  if (backfill_->is_complete() ||
+      backfill_->denials() >= std::max(voters_.size(), sources_.voters.size()))
+    return backfill_.reset();
   backfill_->forgive();
   backfill_again_ = moment.now + Timing::history_retry;
 }

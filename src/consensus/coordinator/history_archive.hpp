@@ -24,7 +24,7 @@ class HistoryArchive {
         sources_{.self = config.self, .last_token = first_number(config)} {}
 
   /// Returns true if that is news. Then on_picture() must follow.
-  bool set_voters(const LogId& log, const std::vector<std::string>& voters);
+  bool on_status(const LogStatus& status);
   void on_picture(const ClusterPicture& picture, const Moment& moment);
   /// After each change of the history or the picture.
   void shorten(registry::History& history, const Moment& moment);
@@ -52,7 +52,9 @@ class HistoryArchive {
   std::size_t page_bytes_;
   HistorySources sources_;
   std::vector<std::string> voters_;
-  bool is_voter_ = false;
+  std::vector<std::string> former_voters_;  // their heirs may still need their pages
+  bool is_learner_ = false;
+  bool stores_ = false;  // as a voter or a learner
   bool may_shorten_ = false;
   bool has_archives_ = false;  // some voter may have pages, even if it is down
   HistoryRecall recall_;

@@ -17,13 +17,15 @@ bool HistoryWalk::advance(HistorySources& sources, const Moment& moment) {
     silent_.insert(asked_);
     timeout_at_ = never;
   }
-  const auto next = std::ranges::find_if(sources.voters, [this](const std::string& voter) {
-    return !lacking_.contains(voter) && !silent_.contains(voter);
-  });
-  if (is_complete() || next == sources.voters.end()) return false;
+  constexpr int tries_max = 2;
+  const auto tries = [this](const std::string& voter) {
+    return lacking_.contains(voter) ? tries_max : static_cast<int>(silent_.count(voter));
+  };
+  const auto next = std::ranges::min_element(sources.voters, {}, tries);
+  if (is_complete() || next == sources.voters.end() || tries(*next) >= tries_max) return false;
   asked_ = *next;
   token_ = ++sources.last_token;
-  timeout_at_ = moment.now + Timing::history_timeout;
+  timeout_at_ = moment.now + Timing::history_timeout * (1 + tries(asked_));
   if (asked_ == sources.self) {
     moment.effects.emplace_back(LoadHistory{.asker = asked_, .token = token_, .upto = upto_});
   } else {
@@ -41,6 +43,7 @@ std::optional<registry::History> HistoryWalk::on_reply(const HistoryReply& reply
     return std::nullopt;
   }
   lacking_.clear();
+  silent_.erase(asked_);
   upto_ = page->begins_after();
   views_ += page->size();
   bytes_ += page->encoded().size();

@@ -22,7 +22,7 @@ struct HistorySources {
 };
 
 /// Reads the history from the voters, one page at a time, from new to old. If a voter lacks a page
-/// or is silent, the next one is asked.
+/// or is silent, the next one is asked. Silent ones get a second, longer try.
 class HistoryWalk {
  public:
   /// The first page ends at the log index `upto`.
@@ -50,7 +50,7 @@ class HistoryWalk {
   std::uint64_t token_ = 0;
   Instant timeout_at_ = never;  // never unless a request is under way
   std::set<std::string> lacking_;
-  std::set<std::string> silent_;
+  std::multiset<std::string> silent_;  // once for each timeout in a row
 };
 
 }  // namespace rollcall::consensus

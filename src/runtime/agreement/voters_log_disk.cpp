@@ -208,6 +208,9 @@ void VotersLogDisk::read_on(const raft::SnapshotMeta& snapshot,
 }
 
 void VotersLogDisk::read_history(std::uint64_t upto, const LogEngine::OnHistory& done) {
+  for (const registry::HistoryPage& page : refused_pages_) {
+    if (page.has(upto)) return on_io(done)(page.deltas);
+  }
   for (const UnderWay& write : under_way_) {
     const auto* const page = std::get_if<registry::HistoryPage>(&write.purpose);
     if (page != nullptr && page->has(upto)) return on_io(done)(page->deltas);

@@ -300,11 +300,14 @@ void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout 
       subject_of(group));
 }
 
-void GroupsImpl::read_position(const registry::MemberName& name, const std::string& claim,
+void GroupsImpl::read_position(const registry::MemberName& asker, const std::string& claim,
                                Timeout timeout, Callback<election::Position> done) {
-  const auto locate = [name, claim, timeout](AgreementLoop& loop, const auto& answer) {
-    const registry::Member* const member = loop.registry().find_member(name);
+  const auto locate = [name = registry::MemberName{asker.group, asker.id},
+                       is_holder = asker.incarnation != 0, claim,
+                       timeout](AgreementLoop& loop, const auto& answer) {
     if (claim.empty()) return answer(election::position_in(loop.registry(), name));
+    // A holder knows its own join, and renewals wait for its read. So it fetches no history.
+    const registry::Member* const member = is_holder ? nullptr : loop.registry().find_member(name);
     const std::uint64_t before = member == nullptr ? UINT64_MAX : member->since - 1;
     // Without the change that created the member, its creator is unknown.
     loop.recall(name.group, before, timeout / 2, [&loop, name, claim, answer](const auto&) {
@@ -340,6 +343,8 @@ void GroupsImpl::changes(const std::string& group, std::uint64_t after,
         loop.recall(group, after, recall_timeout,
                     [&loop, group, after, answer](const auto& recalled) {
                       if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
+                      if (!loop.read_gate().is_open())
+                        return answer(std::unexpected(closed_gate_error(loop)));
                       copy_changes(loop, group, after, answer);
                     });
       },

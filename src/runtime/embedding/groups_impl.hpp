@@ -70,7 +70,7 @@ class GroupsImpl final : public Groups {
 
   // For elections; see lease_service.hpp.
   [[nodiscard]] AgreementLoop& loop() const { return *loop_; }
-  void read_position(const registry::MemberName& name, const std::string& claim, Timeout timeout,
+  void read_position(const registry::MemberName& asker, const std::string& claim, Timeout timeout,
                      Callback<election::Position> done);
   void add_witness(const std::string& id, std::shared_ptr<std::vector<UniqueFd>> descriptors,
                    Callback<void> done);

@@ -52,7 +52,7 @@ class ServedCall {
 
   void read(const OnPosition& done) const {
     if (member_) {
-      return member_->read_position({holder_.group, holder_.id}, call_.claim, timeout_, done);
+      return member_->read_position(name(), call_.claim, timeout_, done);
     }
     groups_.get(call_.group, Consistency::linearizable, timeout_,
                 [done, id = holder_.id](const auto& group) { done(lease::after_read(group, id)); });
