@@ -57,6 +57,21 @@ std::expected<Fact, DecodeError> FactReader::next() {
   return fact;
 }
 
+Fact take_valid_fact(Bytes& list) {
+  FieldReader in(list);
+  Fact fact;
+  fact.version = in.u64();
+  fact.key = in.text(in.u8());
+  if (in.u8() == fact_with_value) fact.value = in.text(in.u16());
+  list = in.rest();
+  return fact;
+}
+
+Bytes valid_facts_from(std::string_view key, Bytes list) {
+  for (Bytes rest = list; !rest.empty() && take_valid_fact(rest).key < key;) list = rest;
+  return list;
+}
+
 bool are_valid(const Facts& facts) {
   if (facts.owner.is_nobody() || facts.upto == 0 || facts.since > facts.upto) return false;
   if (facts.list.size() > facts_bytes_max) return false;

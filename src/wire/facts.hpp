@@ -45,6 +45,11 @@ class FactReader {
   std::string_view previous_key_;
 };
 
+/// Removes the first fact from a list that FactReader has accepted, and checks nothing again.
+Fact take_valid_fact(Bytes& list);
+/// The rest of such a list from the first key that is not below this one.
+Bytes valid_facts_from(std::string_view key, Bytes list);
+
 /// Whether the list is well formed, and says what `since` and `upto` promise.
 bool are_valid(const Facts& facts);
 

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/check.hpp"
 #include "core/mutants.hpp"
 
 namespace rollcall::core {
@@ -16,7 +15,7 @@ namespace {
 /// Reads facts that are known to be valid, with a look at the next.
 class ListReader {
  public:
-  explicit ListReader(Bytes list) : in_(list) { step(); }
+  explicit ListReader(Bytes list) : left_(list) { step(); }
 
   [[nodiscard]] const wire::Fact* next() const { return next_ ? &*next_ : nullptr; }
   wire::Fact take() {
@@ -28,13 +27,10 @@ class ListReader {
  private:
   void step() {
     next_.reset();
-    if (in_.at_end()) return;
-    const auto fact = in_.next();
-    ROLLCALL_CHECK(fact.has_value());
-    next_ = *fact;
+    if (!left_.empty()) next_ = wire::take_valid_fact(left_);
   }
 
-  wire::FactReader in_;
+  Bytes left_;
   std::optional<wire::Fact> next_;
 };
 
@@ -47,28 +43,6 @@ ByteVector without_deletions_upto(std::uint64_t version, Bytes list) {
   return kept;
 }
 
-/// What both say; where they differ, what has changed. The runs between changes are copied whole.
-ByteVector merged(Bytes old, Bytes changes) {
-  ByteVector list;
-  list.reserve(old.size() + changes.size());
-  ListReader known(old);
-  for (ListReader changed(changes); changed.next() != nullptr;) {
-    const wire::Fact fact = changed.take();
-    std::size_t run = 0;
-    while (known.next() != nullptr && known.next()->key < fact.key) {
-      run += wire::encoded_bytes(known.take());
-    }
-    list.insert(list.end(), old.begin(), old.first(run).end());
-    if (known.next() != nullptr && known.next()->key == fact.key) {
-      run += wire::encoded_bytes(known.take());
-    }
-    old = old.subspan(run);
-    wire::append_fact(fact, list);
-  }
-  list.insert(list.end(), old.begin(), old.end());
-  return list;
-}
-
 bool has_deletion(Bytes list) {
   for (ListReader facts(list); facts.next() != nullptr;) {
     if (!facts.take().value) return true;
@@ -77,6 +51,30 @@ bool has_deletion(Bytes list) {
 }
 
 }  // namespace
+
+/// The runs between the changes are copied whole.
+FactList::Merged FactList::merged(Bytes changes) const {
+  Merged result;
+  ByteVector& list = result.list;
+  Bytes old = list_;
+  list.reserve(old.size() + changes.size());
+  for (bool is_first = true; !changes.empty(); is_first = false) {
+    const wire::Fact fact = wire::take_valid_fact(changes);
+    Bytes rest = wire::valid_facts_from(fact.key, old);
+    list.insert(list.end(), old.begin(), old.first(old.size() - rest.size()).end());
+    old = rest;
+    if (!rest.empty() && wire::take_valid_fact(rest).key == fact.key) old = rest;
+    result.only_change_at = is_first ? static_cast<std::uint32_t>(list.size()) : nowhere;
+    wire::append_fact(fact, list);
+  }
+  list.insert(list.end(), old.begin(), old.end());
+  return result;
+}
+
+void FactList::assign(Merged merged) {
+  list_ = std::move(merged.list);
+  latest_at_ = merged.only_change_at;
+}
 
 std::optional<std::string_view> FactList::find(std::string_view key) const {
   for (ListReader facts(list_); facts.next() != nullptr;) {
@@ -118,7 +116,7 @@ bool FactList::set(const FactMap& facts) {
   while (wanted != facts.end()) add_wanted();
   if (upto == upto_) return false;
   upto_ = upto;
-  list_ = std::move(list);
+  assign({std::move(list)});
   forget_old_deletions();
   return true;
 }
@@ -126,7 +124,7 @@ bool FactList::set(const FactMap& facts) {
 void FactList::change(const FactChanges& changes) {
   ByteVector list;
   for (const auto& [key, value] : changes) wire::append_fact({++upto_, key, value}, list);
-  list_ = merged(list_, list);
+  assign(merged(list));
   if (has_deletion(list) || list_.size() > wire::facts_bytes_max) forget_old_deletions();
 }
 
@@ -143,21 +141,17 @@ bool FactList::is_lacking(const wire::Facts& told, std::uint64_t upto) {
 FactList::Outcome FactList::take(const wire::Facts& told, std::size_t room) {
   if (told.upto <= upto_) return Outcome::known;
   if (is_lacking(told, upto_)) return Outcome::lacking;
-  std::uint64_t forgotten = forgotten_;
-  ByteVector list(told.list.begin(), told.list.end());
-  if (told.since == 0) {
+  std::uint64_t forgotten = told.since == 0 ? told.upto : forgotten_;
+  Merged next =
+      told.since == 0 ? Merged{ByteVector(told.list.begin(), told.list.end())} : merged(told.list);
+  if (next.list.size() > room) {
     forgotten = told.upto;
-  } else {
-    list = merged(list_, told.list);
+    next = {without_deletions_upto(forgotten, next.list)};
   }
-  if (list.size() > room) {
-    forgotten = told.upto;
-    list = without_deletions_upto(forgotten, list);
-  }
-  if (list.size() > room) return Outcome::too_long;
+  if (next.list.size() > room) return Outcome::too_long;
   upto_ = told.upto;
   forgotten_ = forgotten;
-  list_ = std::move(list);
+  assign(std::move(next));
   is_urgent_ = told.is_urgent;
   if (has_deletion(told.list)) forget_old_deletions();
   return Outcome::taken;
@@ -173,7 +167,7 @@ void FactList::forget_old_deletions() {
   if (deletions.size() <= deletions_kept && !is_too_long) return;
   std::ranges::sort(deletions, std::greater());
   forgotten_ = is_too_long ? upto_ : std::max(forgotten_, deletions[deletions_kept]);
-  list_ = without_deletions_upto(forgotten_, list_);
+  assign({without_deletions_upto(forgotten_, list_)});
 }
 
 wire::Facts FactList::changes(const LifeId& owner, std::uint64_t since, ByteVector& buffer) const {
@@ -181,10 +175,12 @@ wire::Facts FactList::changes(const LifeId& owner, std::uint64_t since, ByteVect
   if (since >= upto_) return told;
   told.since = since < forgotten_ ? 0 : since;
   buffer.clear();
-  for (ListReader facts(list_); facts.next() != nullptr;) {
-    const wire::Fact fact = facts.take();
+  const bool is_latest_only = told.since != 0 && told.since == upto_ - 1 && latest_at_ != nowhere;
+  for (Bytes left = Bytes(list_).subspan(is_latest_only ? latest_at_ : 0); !left.empty();) {
+    const wire::Fact fact = wire::take_valid_fact(left);
     const bool is_told = told.since == 0 ? fact.value.has_value() : fact.version > told.since;
     if (is_told) wire::append_fact(fact, buffer);
+    if (is_latest_only) break;
   }
   told.list = buffer;
   return told;

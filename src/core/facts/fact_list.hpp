@@ -71,10 +71,21 @@ class FactList {
   [[nodiscard]] wire::Facts version(const LifeId& owner) const;
 
  private:
+  static constexpr std::uint32_t nowhere = UINT32_MAX;
+
+  struct Merged {
+    ByteVector list;
+    std::uint32_t only_change_at = nowhere;
+  };
+
+  [[nodiscard]] Merged merged(Bytes changes) const;
+  void assign(Merged merged);
   void forget_old_deletions();
 
   std::uint8_t topic_;
   bool is_urgent_;
+  /// Where the latest change is in the list, if it came alone. Most readers lack only that one.
+  std::uint32_t latest_at_ = nowhere;
   std::uint64_t upto_ = 0;
   /// Some deletions up to this version may be forgotten.
   std::uint64_t forgotten_ = 0;

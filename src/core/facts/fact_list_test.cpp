@@ -129,5 +129,26 @@ RC_GTEST_PROP(FactListProperty, ACopyIsAlwaysSomethingThatItsOwnerSaid, ()) {
   }
 }
 
+TEST(FactListChanges, ReachACopyThroughAnotherOneByOne) {
+  Prng prng(60);
+  FactList owner(3, true);
+  FactList relay = owner;
+  FactList copy = owner;
+  ByteVector buffer;
+  for (int step = 0; step < 2000; ++step) {
+    FactChanges changes;
+    for (auto left = 1 + prng.below(2); left > 0; --left) {
+      auto& value = changes[std::to_string(prng.below(120))];
+      if (prng.chance(0.6)) value = std::string(prng.below(20), 'x');
+    }
+    owner.change(changes);
+    relay.take(owner.changes({1, 2}, relay.upto(), buffer), wire::facts_bytes_max);
+    copy.take(relay.changes({1, 2}, copy.upto(), buffer), wire::facts_bytes_max);
+
+    for (const auto& [key, value] : changes) ASSERT_EQ(copy.find(key), value) << step;
+    ASSERT_EQ(copy.map(), owner.map()) << step;
+  }
+}
+
 }  // namespace
 }  // namespace rollcall::core

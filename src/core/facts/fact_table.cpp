@@ -72,6 +72,7 @@ void FactTable::put(Slot slot, const LifeId& owner, FactList list) {
     *known = std::move(list);
   } else {
     own.digest += digest_of_list(owner, list);
+    own.lists.reserve(own.lists.size() + 1);  // there are few topics, and many members
     own.lists.push_back(std::move(list));
   }
   digest_ += own.digest;
