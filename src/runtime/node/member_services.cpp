@@ -72,18 +72,31 @@ struct MemberServices::Spare {
   std::shared_ptr<const ServiceVersion> version;
 };
 
+MemberServices::MemberServices(const Position& position, const std::vector<Service>& services)
+    : position_(position) {
+  if (services.empty()) return;
+  for (const Service& one : services) {
+    services_.emplace(one.id, std::make_shared<const Service>(one));
+  }
+  version_ = std::make_shared<const ServiceVersion>(
+      ServiceVersion{.before = nullptr, .changes = {services_.begin(), services_.end()}});
+}
+
+bool MemberServices::is_redundant() const {
+  return services_.size() < spare_services_min && !services_.contains(member::whole_member_id);
+}
+
 void MemberServices::follow(const Source& source) {
   const std::uint64_t upto = source.facts == nullptr ? 0 : source.facts->upto();
-  const bool goes_on = source.life == source_.life &&
-                       source.is_unreachable == source_.is_unreachable && upto >= upto_;
-  if (goes_on && upto == upto_) return;
+  const bool goes_on = source.life == position_.life &&
+                       source.is_unreachable == position_.is_unreachable && upto >= position_.upto;
+  if (goes_on && upto == position_.upto) return;
   ByteVector buffer;
   wire::Facts told{};
   if (source.facts != nullptr) {
-    told = source.facts->changes(source.life, goes_on ? upto_ : 0, buffer);
+    told = source.facts->changes(source.life, goes_on ? position_.upto : 0, buffer);
   }
-  source_ = source;
-  upto_ = upto;
+  position_ = {.life = source.life, .upto = upto, .is_unreachable = source.is_unreachable};
 
   ServiceVersion next{
       .before = version_, .depth = version_ ? version_->depth + 1 : 0, .changes = {}};

@@ -36,6 +36,21 @@ class MemberServices {
     std::vector<ServiceEvent> events = {};
   };
 
+  /// How far the facts have been followed.
+  struct Position {
+    LifeId life = {};
+    std::uint64_t upto = 0;
+    bool is_unreachable = false;
+  };
+
+  MemberServices() = default;
+  /// Continues for one that was dropped as redundant.
+  MemberServices(const Position& position, const std::vector<Service>& services);
+
+  /// Whether position() and the latest snapshot hold all that is worth keeping.
+  [[nodiscard]] bool is_redundant() const;
+  [[nodiscard]] const Position& position() const { return position_; }
+
   void follow(const Source& source);
   [[nodiscard]] News take_news() { return std::exchange(news_, {}); }
 
@@ -50,8 +65,7 @@ class MemberServices {
 
   void change(const std::string& id, std::optional<Service> service, ServiceVersion& next);
 
-  Source source_;  // its pointers are stale
-  std::uint64_t upto_ = 0;
+  Position position_;
   std::map<std::string, std::shared_ptr<const Service>, std::less<>> services_;
   std::shared_ptr<const ServiceVersion> version_;
   News news_;

@@ -94,10 +94,20 @@ MemberServices* MemberSnapshots::services(const core::MemberTable& table, core::
     source.facts = &legacy->services;
     source.life = legacy->life;
   }
-  if (source.facts == nullptr && !services_.contains(record.name)) return nullptr;
-  MemberServices& offered = services_[record.name];
-  offered.follow(source);
-  return &offered;
+  auto offered = services_.find(record.name);
+  if (offered == services_.end()) {
+    const std::size_t index = core::index_of(slot);
+    const Member* const last = index < entries_.size() ? entries_[index].member.get() : nullptr;
+    if (last != nullptr && last->name == record.name && !last->services.empty()) {
+      offered = services_.try_emplace(record.name, entries_[index].services, last->services).first;
+    } else if (source.facts != nullptr) {
+      offered = services_.try_emplace(record.name).first;
+    } else {
+      return nullptr;
+    }
+  }
+  offered->second.follow(source);
+  return &offered->second;
 }
 
 Member MemberSnapshots::make(const core::MemberTable& table, core::Slot slot,
@@ -124,8 +134,11 @@ void MemberSnapshots::update(const core::MemberTable& table, std::span<const cor
     MemberServices* const offered = services(table, slot);
     entry.member = offered != nullptr ? offered->snapshot(std::move(member))
                                       : std::make_shared<const Member>(std::move(member));
-    if (offered != nullptr) static_cast<void>(offered->take_news());  // no event has wanted them
     entry.since = record.since;
+    if (offered == nullptr) continue;
+    static_cast<void>(offered->take_news());  // no event has wanted them
+    entry.services = offered->position();
+    if (!keeps_versions_ && offered->is_redundant()) services_.erase(record.name);
   }
   sort_in_added(sorted);
 }

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <span>
 #include <string>
-#include <unordered_map>
 #include <vector>
 
 #include "core/effects.hpp"
@@ -47,6 +47,9 @@ class MemberSnapshots {
         long_suspects_(long_suspects),
         restarting_(restarting) {}
 
+  /// For events that list services: they share each member's versions, so none may be dropped.
+  void keep_service_versions() { keeps_versions_ = true; }
+
   /// Takes over the records in the given slots.
   void update(const core::MemberTable& table, std::span<const core::Slot> changed, Clocks clocks);
 
@@ -60,7 +63,7 @@ class MemberSnapshots {
   /// longer has, what was last known.
   [[nodiscard]] Member describe(const core::Publish& event, const core::MemberTable& table,
                                 Clocks clocks);
-  /// Its services, which describe() leaves out. Null if it never had any.
+  /// Its services, which describe() leaves out. Null if there are none to follow.
   MemberServices* services(const core::MemberTable& table, core::Slot slot);
   /// Whether readers would see a difference from what the last update() gave them.
   [[nodiscard]] bool is_news(const Member& member) const;
@@ -69,6 +72,7 @@ class MemberSnapshots {
   struct Entry {
     std::shared_ptr<const Member> member;
     Instant since{};
+    MemberServices::Position services;
   };
 
   [[nodiscard]] std::shared_ptr<const Member> find(std::string_view name) const;
@@ -85,9 +89,10 @@ class MemberSnapshots {
   const member::Services& own_services_;
   const std::set<core::Slot>* long_suspects_;
   const std::set<core::Slot>* restarting_;
-  std::unordered_map<std::string, MemberServices> services_;  // by member
-  std::vector<Entry> entries_;                                // by slot
-  std::vector<core::Slot> order_;                             // the slots in use, by name
+  bool keeps_versions_ = false;
+  std::map<std::string, MemberServices> services_;  // by member, unless its entry says all
+  std::vector<Entry> entries_;                      // by slot
+  std::vector<core::Slot> order_;                   // the slots in use, by name
 };
 
 /// Whether the difference is one that readers are told as member-update, services aside.

@@ -183,5 +183,30 @@ TEST_F(MemberSnapshotsTest, DescribesAForgottenMemberAsItWasLastSeen) {
   EXPECT_EQ(snapshots_.describe(reaped, table_, clocks_).state, MemberState::left);
 }
 
+TEST_F(MemberSnapshotsTest, KeepsAFewServicesOnlyInTheMemberAndStillFindsWhatChanges) {
+  const core::Slot slot = table_.put(record("a"_host));
+  core::FactList facts(std::to_underlying(core::Topic::services), true);
+  const auto offer = [&](const std::string& id, Health health) {
+    facts.change({{id, member::encode_service({.id = id, .name = id, .health = health})}});
+    table_.put_facts(slot, facts);
+  };
+  const auto news = [&] {
+    return summary_of(snapshots_.services(table_, slot)->take_news().events);
+  };
+  offer("db", Health::passing);
+  offer("web", Health::passing);
+  const std::weak_ptr second_copy = snapshots_.services(table_, slot)->version();
+  update();
+  EXPECT_TRUE(second_copy.expired());
+
+  offer("web", Health::critical);
+  EXPECT_EQ(news(), "service web is critical");
+  update();
+  EXPECT_EQ(snapshots_.list().find("a"_host)->services.size(), 2U);
+
+  table_.put(record("a"_host, 2));
+  EXPECT_EQ(news(), "service db is deregistered; web is deregistered");
+}
+
 }  // namespace
 }  // namespace rollcall::runtime

@@ -16,7 +16,9 @@ Publisher::Publisher(member::LocalMember& local, std::shared_ptr<NoticeBoard> bo
     : local_(local),
       board_(std::move(board)),
       snapshots_(local.node().config().name, local.services(), &local.long_suspects(),
-                 &local.restarting()) {}
+                 &local.restarting()) {
+  if (board_->events_list_services()) snapshots_.keep_service_versions();
+}
 
 void Publisher::add(const core::Publish& news) {
   constexpr std::size_t service_events_max = 64;
