@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -14,7 +15,7 @@
 #include "io/system/callback_slot.hpp"
 #include "rollcall/agent.hpp"
 #include "rollcall/event.hpp"
-#include "runtime/node/service_version.hpp"
+#include "runtime/node/packed_event.hpp"
 
 namespace rollcall::runtime {
 
@@ -34,7 +35,7 @@ std::size_t memory_of_tags(const Tags& tags);
 /// Order:   indexes start at 1 and have no gap.
 /// Limits:  the kept_max newest events, in bytes_per_event each on average or bytes_min in
 ///          all; older ones are forgotten.
-/// Threads: any; nothing waits longer than it takes to copy pointers. Wakers run on the thread
+/// Threads: any; no reader waits longer than it takes to copy pointers. Wakers run on the thread
 ///          that appends.
 class EventLog {
  public:
@@ -60,12 +61,22 @@ class EventLog {
   }
 
  private:
+  struct Kept {
+    PackedEvent event;
+    std::size_t bytes = 0;
+  };
+
+  [[nodiscard]] std::shared_ptr<const Event> read(const Kept& kept, std::uint64_t index) const;
   void keep(std::vector<NewEvent> events);
 
   std::size_t kept_max_;
+  std::mutex append_mutex_;  // guards last_view_, and is taken before mutex_
+  std::shared_ptr<const PackedView> last_view_;
   mutable std::mutex mutex_;
   std::uint64_t newest_ = 0;
-  std::deque<std::shared_ptr<const NewEvent>> events_;
+  std::deque<std::shared_ptr<const Kept>> events_;
+  /// By index modulo the size. Readers share an unpacked event while one of them holds it.
+  mutable std::array<std::weak_ptr<const Event>, 64> in_use_;
   std::size_t bytes_ = 0;
   Subscribers<> wakers_;
 };

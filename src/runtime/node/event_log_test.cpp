@@ -32,6 +32,16 @@ TEST(EventLogTest, NumbersFromOneWithoutAGap) {
   EXPECT_TRUE(log.since(99, 100).events.empty());
 }
 
+TEST(EventLogTest, ReadersShareAnEventWhileOneHoldsIt) {
+  EventLog log(100);
+  log.append(events(100));
+
+  const EventBatch held = log.since(90, 100);
+
+  EXPECT_EQ(log.since(90, 100).events, held.events);
+  EXPECT_EQ(indexes(log.since(90 - 64, 1)), (std::vector<std::uint64_t>{27}));
+}
+
 TEST(EventLogTest, GivesNoMoreThanAskedFor) {
   EventLog log(10);
   log.append(events(5));
