@@ -119,7 +119,7 @@ class Cluster {
 
  private:
   void gossip() {
-    consensus::Peers peers;
+    std::vector<consensus::Peer> peers;
     for (const auto& member : members_) {
       member->on_thread([&] { peers.push_back(member->party().as_peer()); });
     }

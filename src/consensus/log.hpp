@@ -3,8 +3,11 @@
 #pragma once
 
 #include <cstdint>
+#include <initializer_list>
+#include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -220,7 +223,52 @@ struct Peer {
 
   bool operator==(const Peer&) const = default;
 };
-/// Everybody known, by name; self included.
-using Peers = std::vector<Peer>;
+
+/// Everybody known, by name; self included. Copies share the list, and lists share their peers.
+///
+/// Threads: immutable, so any.
+class Peers {
+ public:
+  using Shared = std::vector<std::shared_ptr<const Peer>>;
+
+  class Iterator {
+   public:
+    using value_type = Peer;
+    using difference_type = std::ptrdiff_t;
+
+    Iterator() = default;
+    explicit Iterator(Shared::const_iterator at) : at_(at) {}
+    const Peer& operator*() const { return **at_; }
+    const Peer* operator->() const { return at_->get(); }
+    Iterator& operator++() {
+      ++at_;
+      return *this;
+    }
+    Iterator operator++(int) { return Iterator(at_++); }
+    bool operator==(const Iterator&) const = default;
+
+   private:
+    Shared::const_iterator at_;
+  };
+
+  Peers() = default;
+  /// Copies and sorts them.
+  Peers(const std::vector<Peer>& peers);  // NOLINT(google-explicit-constructor): the same value
+  Peers(std::initializer_list<Peer> peers) : Peers(std::vector(peers)) {}
+  static Peers from_sorted(Shared peers);
+
+  [[nodiscard]] const Shared& shared() const;
+  [[nodiscard]] Iterator begin() const { return Iterator(shared().begin()); }
+  [[nodiscard]] Iterator end() const { return Iterator(shared().end()); }
+  [[nodiscard]] std::size_t size() const { return shared().size(); }
+  [[nodiscard]] bool empty() const { return shared().empty(); }
+  /// Null if there is none. Valid as long as this list.
+  [[nodiscard]] const Peer* find(std::string_view name) const;
+  /// A list in which this peer replaces the one of its name.
+  [[nodiscard]] Peers with(const Peer& peer) const;
+
+ private:
+  std::shared_ptr<const Shared> peers_;
+};
 
 }  // namespace rollcall::consensus

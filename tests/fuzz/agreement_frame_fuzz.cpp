@@ -27,7 +27,7 @@ ReplicaConfig config(std::uint64_t voter) {
 }
 
 Peers peers() {
-  Peers peers(2);
+  std::vector<Peer> peers(2);
   peers[0].name = "a";
   peers[1].name = "b";
   peers[1].voter = 2;

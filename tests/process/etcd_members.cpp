@@ -84,7 +84,7 @@ void EtcdMembers::end(EtcdMember& member) {
 }
 
 void EtcdMembers::tell_peers(consensus::Peer::State of_the_gone) {
-  consensus::Peers peers;
+  std::vector<consensus::Peer> peers;
   for (const auto& [name, member] : members) {
     peers.push_back({.name = name,
                      .life = {.boot = 1, .id = {1, 1}},

@@ -93,7 +93,8 @@ TEST(AgreementClusterTest, MakesOneViewOfTenOfAHundredThatDieTogether) {
   for (std::size_t i = 40; i < 50; ++i) {
     expected += " -" + label_of(AgreementWorld::name(i));
     world.kill(AgreementWorld::name(i));
-    Peers all;
+    std::vector<Peer> all;
+    all.reserve(world.peers.size());
     for (const auto& [name, peer] : world.peers) all.push_back(peer);
     std::vector<std::string> names;
     names.reserve(world.hosts.size());
@@ -146,7 +147,8 @@ TEST(AgreementClusterTest, RemovesNobodyForALinkThatWorksOneWayOnly) {
   for (const std::size_t members : {4U, 5U, 10U, 100U}) {
     AgreementWorld world({.members = members});
     form(world);
-    Peers seen;
+    std::vector<Peer> seen;
+    seen.reserve(world.peers.size());
     for (const auto& [name, peer] : world.peers) seen.push_back(peer);
     seen[3].state = Peer::State::failed;
     world.tell("m02"_host, seen);
@@ -158,9 +160,10 @@ TEST(AgreementClusterTest, RemovesNobodyForALinkThatWorksOneWayOnly) {
 TEST(AgreementClusterTest, ForgetsReportsThatAreTakenBack) {
   AgreementWorld world({.members = 5});
   form(world);
-  Peers all;
+  std::vector<Peer> all;
+  all.reserve(world.peers.size());
   for (const auto& [name, peer] : world.peers) all.push_back(peer);
-  Peers seen = all;
+  std::vector<Peer> seen = all;
   seen[4].state = Peer::State::failed;
   world.tell("m01"_host, seen);
   world.tell("m02"_host, seen);

@@ -186,7 +186,7 @@ TEST_P(SoakTest, EndsWithTheViewOfThoseWhoAreThere) {
   cluster.lead("m00"_host);
   cluster.run(1s);
   const auto tell = [&](const std::string& name, const std::string& wrong) {
-    Peers all;
+    std::vector<Peer> all;
     for (const auto& [id, peer] : cluster.peers) {
       all.push_back(peer);
       if (id == wrong && id != name) all.back().state = Peer::State::failed;

@@ -107,7 +107,8 @@ class AgreementWorld {
     flush(name);
   }
   void tell_peers() {
-    Peers all;
+    std::vector<Peer> all;
+    all.reserve(peers.size());
     for (const auto& [name, peer] : peers) all.push_back(peer);
     for (auto& [name, host] : hosts) tell(name, all);
   }

@@ -100,7 +100,7 @@ void ClusterKeeper::on_picture(const ClusterPicture& picture, const Moment& mome
 
 void ClusterKeeper::hear(const ClusterPicture& picture, Instant now) {
   heard_ = now;
-  for (const std::string& name : picture.alive()) cut_.on_heard(name, now);
+  for (const std::string_view name : picture.alive()) cut_.on_heard(name, now);
   for (const ClusterPicture::Named& one : picture.failed()) cut_.on_silent(one.name);
 }
 

@@ -44,7 +44,7 @@ class ClusterPicture {
   [[nodiscard]] const std::vector<Named>& failed() const { return failed_; }
   [[nodiscard]] const std::vector<Named>& left() const { return left_; }
   /// In the view, and alive as far as this member knows. Names' hashes in the same order.
-  [[nodiscard]] const std::vector<std::string>& alive() const { return alive_; }
+  [[nodiscard]] const std::vector<std::string_view>& alive() const { return alive_; }
   [[nodiscard]] const std::vector<std::uint64_t>& alive_hashes() const { return alive_hashes_; }
   /// Alive or suspect, and not in the view with this life, address and zone.
   [[nodiscard]] const std::vector<registry::MemberSpec>& joining() const { return joining_; }
@@ -68,33 +68,24 @@ class ClusterPicture {
   void check_invariants() const;
 
  private:
-  struct InView {
-    std::string name;
-    Life life;
-    std::string address;
-    std::string zone;
-  };
-  struct Known {
-    Peer peer;
-    bool is_allowed = false;
-  };
+  /// Only its name, life, address and zone count. It is the detector's own Peer while they agree.
+  using InView = std::shared_ptr<const Peer>;
 
-  static Known known(const Peer& peer);
   void compare(Instant now);
-  void compare_both(const InView& member, const Known& known, Instant now);
-  void on_absent(const InView& member, Instant now);
-  void join_or_say_why_not(const Known& known);
+  void compare_both(const Peer& member, const Peer& known, Instant now);
+  void on_absent(const Peer& member, Instant now);
+  void join_or_say_why_not(const Peer& known);
 
   std::string self_;
   Duration absent_after_;
-  std::vector<Known> peers_;  // by name
+  Peers peers_;
   std::vector<InView> view_;  // by name
   std::map<std::string, Instant> absent_since_;
   Instant next_absent_ = never;
 
   std::vector<Named> failed_;
   std::vector<Named> left_;
-  std::vector<std::string> alive_;
+  std::vector<std::string_view> alive_;  // into view_
   std::vector<std::uint64_t> alive_hashes_;
   std::vector<registry::MemberSpec> joining_;
   std::optional<Life> own_life_;

@@ -32,7 +32,7 @@ class LeaderChoiceTest : public testing::Test {
   }
   [[nodiscard]] std::string chosen() const { return leader_after({}, cluster_, picture()); }
 
-  Peers peers_;
+  std::vector<Peer> peers_;
   registry::Group cluster_{"cluster", 0};
 };
 

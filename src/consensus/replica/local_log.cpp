@@ -68,7 +68,10 @@ void LocalLog::on_raft_frame(const std::string& from, RaftFrame& frame) {
   if (id_.is_nobody()) adopt(frame.log);
   if (!accepts(frame.log)) return;
   const bool has_room = names_.size() <= context_.peers.size() + forgotten_kept_max;
-  if (has_room) names_.try_emplace(frame.from, from);
+  if (has_room && !names_.contains(frame.from)) {
+    const Peer* const listed = listed_with(frame.from);
+    names_.emplace(frame.from, listed != nullptr ? listed->name : from);
+  }
   input(&raft::Raft::on_message, frame.from, std::move(frame.message));
   if (!leads() && raft_->leader() == frame.from) set_all_clear(frame.is_all_clear);
 }
@@ -119,7 +122,10 @@ void LocalLog::on_peers(const std::optional<Life>& leader_before) {
   for (const Peer& one : context_.peers) {
     if (!one.log.is_nobody()) holders_.push_back(&one);
     if (one.voter == 0 || one.state == Peer::State::left) continue;
-    std::string& name = names_[raft::VoterId{one.voter}];
+    const raft::VoterId id{one.voter};
+    const bool is_involved = !one.log.is_nobody() || (raft_ && raft_->membership().is_member(id));
+    if (!is_involved && !names_.contains(id)) continue;
+    std::string& name = names_[id];
     if (name == one.name) continue;
     // Of two members that claim an id, the one that is alive keeps it.
     const Peer* known = context_.peer(name);
@@ -141,9 +147,20 @@ std::optional<Life> LocalLog::leader_life() const {
   return leader != nullptr && leader->is_live() ? std::optional(leader->life) : std::nullopt;
 }
 
+const Peer* LocalLog::listed_with(raft::VoterId id) const {
+  if (id == raft::VoterId::nobody) return nullptr;
+  const Peer* found = nullptr;
+  for (const Peer& one : context_.peers) {
+    if (raft::VoterId{one.voter} != id || one.state == Peer::State::left) continue;
+    if (found == nullptr || one.state == Peer::State::alive) found = &one;
+  }
+  return found;
+}
+
 std::string_view LocalLog::name_of(raft::VoterId id) const {
   if (id == context_.config.raft.self && raft_) return context_.config.self;
   if (const auto found = names_.find(id); found != names_.end()) return found->second;
+  if (const Peer* const listed = listed_with(id)) return listed->name;
   if (!raft_) return {};
   const auto& logged = raft_->membership().names;
   const auto found = logged.find(id);

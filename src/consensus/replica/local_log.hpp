@@ -140,6 +140,8 @@ class LocalLog {
   void perform(raft::TransferFailed&) { listener_.on_transfer_failed(); }
   void perform(raft::Removed&) { is_removed_ = true; }
   [[nodiscard]] std::string_view route_to(raft::VoterId id);
+  /// Scans the peers, for an id that is not in names_ yet.
+  [[nodiscard]] const Peer* listed_with(raft::VoterId id) const;
 
   ReplicaContext& context_;
   Listener& listener_;
@@ -162,7 +164,7 @@ class LocalLog {
   raft::Index term_start_{};           // the no-op that began led_term_
   raft::Index membership_at_{};        // the latest membership entry that was appended
   std::vector<const Peer*> holders_;   // the few of the context's peers that advertise a log
-  std::map<raft::VoterId, std::string> names_;  // learned from the member list and from frames
+  std::map<raft::VoterId, std::string> names_;  // of those that hold a log or sent Raft frames
 };
 
 }  // namespace rollcall::consensus

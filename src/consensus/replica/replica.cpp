@@ -198,9 +198,6 @@ void Replica::on_peers(const Peers& peers, Instant now, ReplicaEffects& effects)
   state_->input(now, effects, [&] {
     const std::optional<Life> leader_before = state_->log.leader_life();
     state_->context.peers = peers;
-    if (!std::ranges::is_sorted(peers, {}, &Peer::name)) {
-      std::ranges::sort(state_->context.peers, {}, &Peer::name);
-    }
     state_->log.on_peers(leader_before);
     state_->alarm.on_peers();
     state_->autopilot.on_peers();

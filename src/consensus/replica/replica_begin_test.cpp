@@ -24,7 +24,7 @@ ReplicaConfig introducer() {
   config.begins_alone = true;
   return config;
 }
-const Peers blank_peers = {
+const std::vector<Peer> blank_peers = {
     {.name = "a"_host, .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}},
     {.name = "b"_host, .life = {}, .voter = 2, .log = {}, .zone = {}, .address = {}}};
 
@@ -90,7 +90,7 @@ TEST(ReplicaBeginTest, NobodyBeginsALogBesideOneThatOthersFollow) {
   Instant now{};
   Replica replica = std::move(*Replica::create(introducer(), {}, now));
   ReplicaEffects effects;
-  Peers peers = blank_peers;
+  std::vector<Peer> peers = blank_peers;
   peers[0].knows_a_log = true;
   run(replica, peers, now, effects);
   EXPECT_TRUE(replica.log().is_nobody());
@@ -105,7 +105,8 @@ TEST(ReplicaBeginTest, WhoHasLeftAndComesBackLeavesNoMore) {
   const Instant now{};
   Replica replica = std::move(*Replica::create(config, {}, now));
   ReplicaEffects effects;
-  Peers peers = {{.name = "a"_host, .life = {1, {1, 1}}, .voter = 1, .log = {}, .zone = {}}};
+  std::vector<Peer> peers = {
+      {.name = "a"_host, .life = {1, {1, 1}}, .voter = 1, .log = {}, .zone = {}}};
   replica.on_peers(peers, now, effects);
   replica.prepare_to_leave(now, effects);
   EXPECT_TRUE(replica.has_handed_over());
@@ -125,7 +126,7 @@ TEST(ReplicaBeginTest, WhoWasStoppedWhileItBeganBeginsTheSameLogAgain) {
   config.begins_alone = true;
   config.seed = 3;
   const Instant now{};
-  const Peers peers = {
+  const std::vector<Peer> peers = {
       {.name = "a"_host, .life = {}, .voter = 1, .log = {}, .zone = {}, .address = {}}};
   Replica first = std::move(*Replica::create(config, {}, now));
   ReplicaEffects effects;

@@ -42,10 +42,7 @@ struct ReplicaContext {
     const auto since = std::chrono::duration_cast<std::chrono::seconds>(now - clock_read_at);
     return clock_seconds + static_cast<std::uint64_t>(std::max<std::int64_t>(since.count(), 0));
   }
-  [[nodiscard]] const Peer* peer(std::string_view name) const {
-    const auto found = std::ranges::lower_bound(peers, name, {}, &Peer::name);
-    return found == peers.end() || found->name != name ? nullptr : &*found;
-  }
+  [[nodiscard]] const Peer* peer(std::string_view name) const { return peers.find(name); }
   /// A member that has ended may come back as an older version.
   [[nodiscard]] bool reads_all_clear(std::string_view name) const {
     const Peer* const found = peer(name);

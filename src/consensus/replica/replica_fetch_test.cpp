@@ -34,7 +34,7 @@ class Driven {
     config.begins_alone = voter != 0;
     config.fetches_held_max = held_max;
     replica_.emplace(std::move(*Replica::create(config, {}, now)));
-    Peers peers(3);
+    std::vector<Peer> peers(3);
     for (std::size_t i = 0; i < peers.size(); ++i) {
       peers[i].name = host_lettered(i);
       if (i > 0 && voter == 0) peers[i].voter = i + 1;

@@ -68,13 +68,13 @@ class Chooser {
 
 void VoterKeeper::on_peers(const Peers& peers, Instant now) {
   peers_.clear();
-  ids_.clear();
+  listed_ = peers;
   for (const Peer& peer : peers) {
     if (peer.voter == 0) continue;
-    if (peer.is_live()) ids_.emplace(peer.name, VoterId{peer.voter});
     // Of two with one id, one is a copy of the other's directory, or its own past.
-    const auto [known, fresh] = peers_.try_emplace(VoterId{peer.voter}, peer);
-    if (!fresh && !known->second.is_live()) known->second = peer;
+    const VoterId id{peer.voter};
+    if (const Peer* const known = find(id); known != nullptr && !known->is_live()) peers_.erase(id);
+    peers_.emplace(id, peer);
   }
   note_ages(peers, now);
 }
@@ -104,8 +104,8 @@ std::size_t VoterKeeper::wanted(const raft::Membership& membership) const {
 bool VoterKeeper::has_lost_disk(VoterId id, const raft::Membership& membership) const {
   const auto name = membership.names.find(id);
   if (name == membership.names.end() || find(id) != nullptr) return false;
-  const auto now = ids_.find(name->second);
-  return now != ids_.end() && now->second != id;
+  const Peer* const now = listed_.find(name->second);
+  return now != nullptr && now->is_live() && now->voter != 0;
 }
 
 const Peer* VoterKeeper::find(VoterId id) const {

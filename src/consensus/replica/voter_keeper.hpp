@@ -163,11 +163,11 @@ class VoterKeeper {
   };
 
   VoterKeeperConfig config_;
-  std::map<raft::VoterId, FailedTrial> failed_trials_;     // of live members without a vote
-  std::map<raft::VoterId, Peer> peers_;                    // with a voter's id
-  std::map<std::string, raft::VoterId, std::less<>> ids_;  // by name, of those who live
-  std::vector<Age> ages_;                                  // by id
-  std::map<raft::VoterId, Instant> missing_since_;         // of the membership, and nobody's
+  std::map<raft::VoterId, FailedTrial> failed_trials_;  // of live members without a vote
+  Peers listed_;
+  std::map<raft::VoterId, const Peer&> peers_;      // those of listed_ with a voter's id
+  std::vector<Age> ages_;                           // by id
+  std::map<raft::VoterId, Instant> missing_since_;  // of the membership, and nobody's
 };
 
 }  // namespace rollcall::consensus

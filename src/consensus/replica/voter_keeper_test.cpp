@@ -67,7 +67,7 @@ class Cluster {
     tell();
   }
 
-  Peers peers;
+  std::vector<Peer> peers;
   raft::Membership membership;
   std::vector<raft::PeerStatus> progress;
   Instant now{};

@@ -49,6 +49,11 @@ consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {
   return peer;
 }
 
+bool differs_beyond_knowing_a_log(consensus::Peer before, const consensus::Peer& after) {
+  before.knows_a_log = after.knows_a_log;
+  return before != after;
+}
+
 }  // namespace
 
 bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Slot> changed,
@@ -57,11 +62,17 @@ bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Sl
   for (const core::Slot slot : changed) {
     if (!table.is_used(slot)) continue;
     consensus::Peer peer = to_peer(table, slot);
-    names_[core::index_of(slot)] = peer.name;
-    const auto [at, is_new] = peers_.try_emplace(peer.name, peer);
-    if (knows_log) at->second.knows_a_log = peer.knows_a_log;
-    is_news = is_news || is_new || at->second != peer;
-    at->second = std::move(peer);
+    std::shared_ptr<const consensus::Peer>& known = by_slot_[core::index_of(slot)];
+    if (!known) {
+      const auto name = [this](core::Slot one) -> const std::string& {
+        return by_slot_[core::index_of(one)]->name;
+      };
+      order_.insert(std::ranges::lower_bound(order_, peer.name, {}, name), slot);
+    } else if (*known == peer) {
+      continue;
+    }
+    is_news = is_news || !known || !knows_log || differs_beyond_knowing_a_log(*known, peer);
+    known = std::make_shared<const consensus::Peer>(std::move(peer));
   }
   return is_news;
 }
@@ -71,26 +82,28 @@ bool AgentPeers::forget_gone(const core::MemberTable& table, std::span<const cor
   bool is_any_gone = false;
   for (const core::Slot slot : changed) {
     const std::size_t index = core::index_of(slot);
-    if (index >= names_.size()) names_.resize(index + 1);
-    std::string& name = names_[index];
-    if (name.empty() || (table.is_used(slot) && table.at(slot).name == name)) continue;
-    peers_.erase(name);
-    name.clear();
+    if (index >= by_slot_.size()) by_slot_.resize(index + 1);
+    std::shared_ptr<const consensus::Peer>& known = by_slot_[index];
+    if (!known || (table.is_used(slot) && table.at(slot).name == known->name)) continue;
+    known.reset();
     is_any_gone = true;
+  }
+  if (is_any_gone) {
+    std::erase_if(order_, [this](core::Slot slot) { return !by_slot_[core::index_of(slot)]; });
   }
   return is_any_gone;
 }
 
 bool AgentPeers::has_live_log() const {
   return std::ranges::any_of(
-      peers_, [](const auto& one) { return one.second.is_live() && !one.second.log.is_nobody(); });
+      by_slot_, [](const auto& one) { return one && one->is_live() && !one->log.is_nobody(); });
 }
 
 consensus::Peers AgentPeers::list() const {
-  consensus::Peers list;
-  list.reserve(peers_.size());
-  for (const auto& [name, peer] : peers_) list.push_back(peer);
-  return list;
+  consensus::Peers::Shared list;
+  list.reserve(order_.size());
+  for (const core::Slot slot : order_) list.push_back(by_slot_[core::index_of(slot)]);
+  return consensus::Peers::from_sorted(std::move(list));
 }
 
 }  // namespace rollcall::member

@@ -2,9 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <map>
 #include <span>
-#include <string>
 #include <vector>
 
 #include "consensus/log.hpp"
@@ -14,7 +12,7 @@ namespace rollcall::member {
 
 /// What the agreement must know of every member, taken from the core's records.
 ///
-/// Limits:  O(changed) a round; the list is copied only when something in it has changed, for most
+/// Limits:  O(changed) a round; pointers are copied only when something in it has changed, for most
 ///          changes of a record (round trips, incarnations) are none of its matter.
 /// Threads: none.
 class AgentPeers {
@@ -30,8 +28,8 @@ class AgentPeers {
  private:
   bool forget_gone(const core::MemberTable& table, std::span<const core::Slot> changed);
 
-  std::map<std::string, consensus::Peer> peers_;
-  std::vector<std::string> names_;  // by slot; empty: nobody
+  consensus::Peers::Shared by_slot_;  // null: nobody
+  std::vector<core::Slot> order_;     // those that are not null, by name
 };
 
 }  // namespace rollcall::member

@@ -92,8 +92,8 @@ TEST_F(AgentPeersTest, ListsEverybodyByName) {
   EXPECT_TRUE(update());
 
   EXPECT_EQ(names(), "<a> <b> <c> "_named);
-  EXPECT_EQ(peers_.list()[0].state, consensus::Peer::State::failed);
-  EXPECT_EQ(peers_.list()[2].address, "10.0.0.1:7420");
+  EXPECT_EQ(peers_.list().shared()[0]->state, consensus::Peer::State::failed);
+  EXPECT_EQ(peers_.list().shared()[2]->address, "10.0.0.1:7420");
 }
 
 TEST_F(AgentPeersTest, ReadsZoneAndStandingFromTheTags) {
@@ -102,7 +102,7 @@ TEST_F(AgentPeersTest, ReadsZoneAndStandingFromTheTags) {
 
   update();
 
-  const consensus::Peer peer = peers_.list().front();
+  const consensus::Peer peer = *peers_.list().begin();
   EXPECT_EQ(peer.zone, "north");
   EXPECT_EQ((Advertisement{.voter = peer.voter, .log = peer.log, .expects = peer.expects}), vote);
 }
@@ -140,6 +140,20 @@ TEST_F(AgentPeersTest, ATenantOfAnotherNameTakesTheSlotOver) {
 
   EXPECT_TRUE(update());
   EXPECT_EQ(names(), "<z> "_named);
+}
+
+TEST_F(AgentPeersTest, ListsShareThePeersThatDidNotChange) {
+  put("a"_host);
+  put("b"_host);
+  update();
+  const consensus::Peers before = peers_.list();
+
+  put("b"_host, {}, core::State::failed);
+  update();
+
+  EXPECT_EQ(peers_.list().find("a"_host), before.find("a"_host));
+  EXPECT_TRUE(before.find("b"_host)->is_live());
+  EXPECT_FALSE(peers_.list().find("b"_host)->is_live());
 }
 
 }  // namespace

@@ -24,29 +24,25 @@ bool is_relayed_reply(const consensus::Frame& frame) {
 }  // namespace
 
 void Detour::on_peers(const consensus::Peers& peers) {
-  auto before = std::exchange(paths_, {});
-  for (const consensus::Peer& peer : peers) {
-    if (!peer.relays || !peer.is_live() || peer.name == self_) continue;
-    if (auto known = before.extract(peer.name)) {
-      paths_.insert(paths_.end(), std::move(known));
-    } else {
-      paths_.try_emplace(paths_.end(), peer.name);
-    }
-  }
+  peers_ = peers;
+  std::erase_if(paths_, [this](const auto& one) { return !relays(one.first); });
+}
+
+bool Detour::relays(const std::string& name) const {
+  const consensus::Peer* const peer = peers_.find(name);
+  return peer != nullptr && peer->relays && peer->is_live() && name != self_;
 }
 
 void Detour::on_unreachable(const std::string& peer, Instant now) {
   if (is_mutant(Mutant::takes_no_detour)) return;
-  if (const auto path = paths_.find(peer); path != paths_.end()) {
-    path->second.cut_until = now + consensus::Timing::detour_lifetime;
-  }
+  if (relays(peer)) paths_[peer].cut_until = now + consensus::Timing::detour_lifetime;
 }
 
 Detour::Verdict Detour::on_frame(const std::string& from, consensus::Frame frame, Instant now) {
   if (auto* const relay = std::get_if<consensus::Relay>(&frame)) {
     return on_relay(from, std::move(*relay), now);
   }
-  if (const auto path = paths_.find(from); path != paths_.end()) path->second = {};
+  paths_.erase(from);
   const auto* const reply = std::get_if<consensus::FetchReply>(&frame);
   if (reply != nullptr && reply->stale_ms == 0 &&
       std::holds_alternative<consensus::FetchedEntries>(reply->what)) {
@@ -56,21 +52,21 @@ Detour::Verdict Detour::on_frame(const std::string& from, consensus::Frame frame
 }
 
 Detour::Verdict Detour::on_relay(const std::string& from, consensus::Relay relay, Instant now) {
-  const auto path = paths_.find(relay.member);
   auto frame = consensus::decode_frame(relay.frame);
-  if (path == paths_.end() || !frame) return {};
+  if (!relays(relay.member) || !frame) return {};
   const bool is_request = is_relayed_request(*frame);
   if (!is_request && !is_relayed_reply(*frame)) return {};
   if (!relay.is_passed_on) {
     return consensus::SendFrame{
-        path->first,
+        relay.member,
         consensus::Relay{.member = from, .is_passed_on = true, .frame = std::move(relay.frame)}};
   }
   if (!is_request && from != source_) return {};
   if (is_request) {
-    path->second = {.cut_until = now + consensus::Timing::detour_lifetime, .asks_through = from};
+    paths_[relay.member] = {.cut_until = now + consensus::Timing::detour_lifetime,
+                            .asks_through = from};
   }
-  return Arrived{path->first, std::move(*frame)};
+  return Arrived{relay.member, std::move(*frame)};
 }
 
 std::optional<consensus::SendFrame> Detour::copy_of(const std::string& to,
@@ -81,7 +77,7 @@ std::optional<consensus::SendFrame> Detour::copy_of(const std::string& to,
   const auto path = paths_.find(to);
   if (path == paths_.end() || now >= path->second.cut_until) return std::nullopt;
   const std::string& through = is_request ? source_ : path->second.asks_through;
-  if (through == to || !paths_.contains(through)) return std::nullopt;
+  if (through == to || !relays(through)) return std::nullopt;
   consensus::Relay relay{.member = to, .frame = {}};
   consensus::encode_frame(frame, relay.frame);
   return consensus::SendFrame{through, std::move(relay)};

@@ -18,7 +18,7 @@ namespace rollcall::member {
 /// Only frames whose sender does not matter are relayed, and their replies. So no member can vote,
 /// or report a failure, in another's name.
 ///
-/// Limits:  one hop; one entry for each member.
+/// Limits:  one hop; at most one entry for each member.
 /// Threads: none; the caller serialises calls.
 class Detour {
  public:
@@ -45,10 +45,13 @@ class Detour {
     std::string asks_through;  // the relay of that member's latest request
   };
 
+  /// Whether it is another live member that knows Relay.
+  [[nodiscard]] bool relays(const std::string& name) const;
   [[nodiscard]] Verdict on_relay(const std::string& from, consensus::Relay relay, Instant now);
 
   std::string self_;
-  std::map<std::string, Path> paths_;  // to the other live members that know Relay
+  consensus::Peers peers_;
+  std::map<std::string, Path> paths_;  // those that were cut, to members that relay
   std::string source_;                 // the latest voter that gave the log and was up to date
 };
 

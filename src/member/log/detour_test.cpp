@@ -30,7 +30,7 @@ class DetourTest : public testing::Test {
   std::string leader_ = sample::host_name(1);
   std::string source_ = sample::host_name(2);
   Instant now_{};
-  consensus::Peers peers_;
+  std::vector<consensus::Peer> peers_;
   Detour detour_{sample::host_name(0)};
 };
 

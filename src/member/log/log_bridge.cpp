@@ -127,10 +127,12 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
   due_ = never;
   are_peers_new_ = false;
   consensus::Peers peers = peers_.list();
-  for (consensus::Peer& peer : peers) {
-    peer.is_cut_off = is_cut_off && peer.name == node.config().name;
-    peer.lacks_seeds = lacks_seeds && peer.name == node.config().name;
-    peer.awaits_members = has_batches && peer.name == node.config().name;
+  if (const consensus::Peer* const listed = peers.find(node.config().name)) {
+    consensus::Peer self = *listed;
+    self.is_cut_off = is_cut_off;
+    self.lacks_seeds = lacks_seeds;
+    self.awaits_members = has_batches;
+    peers = peers.with(self);
   }
   context_.add(PublishPeers{std::move(peers)});
 }

@@ -43,7 +43,8 @@ class VotersLogTest : public testing::Test {
 
   /// Tells everybody of everybody, as the failure detector would.
   void gossip() {
-    consensus::Peers peers;
+    std::vector<consensus::Peer> peers;
+    peers.reserve(setups_.size());
     for (const auto& [name, party] : parties_) peers.push_back(party->as_peer());
     for (const auto& [name, setup] : setups_) {
       if (parties_.contains(name)) continue;
@@ -137,7 +138,7 @@ class VotersLogTest : public testing::Test {
   boost::asio::io_context io_;
   std::map<std::string, std::unique_ptr<LogParty>> parties_;
   std::map<std::string, LogParty::Setup> setups_;
-  consensus::Peers told_;
+  std::vector<consensus::Peer> told_;
   std::uint64_t token_ = 0;
   std::uint64_t seed_ = 0;
 };

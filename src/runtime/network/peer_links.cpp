@@ -3,6 +3,7 @@
 #include "runtime/network/peer_links.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -67,35 +68,24 @@ PeerLinks::~PeerLinks() {
 // --- Who is there ----------------------------------------------------------------------------
 
 void PeerLinks::on_peers(const consensus::Peers& peers) {
-  auto at = known_.begin();
-  for (const consensus::Peer& peer : peers) {
-    while (at != known_.end() && at->first < peer.name) at = known_.erase(at);
-    if (at == known_.end() || at->first != peer.name) {
-      at = known_.emplace_hint(at, peer.name, Known());
-    }
-    Known known{.text = peer.address,
-                .address = at->second.address,
-                .life = peer.life,
-                .is_alive = peer.state == consensus::Peer::State::alive};
-    if (known.text != at->second.text) known.address = parse_address(peer.address);
-    if (known != at->second) {
-      at->second = std::move(known);
-      on_known(peer.name);
-    }
-    ++at;
+  const consensus::Peers before = std::exchange(known_, peers);
+  const auto reach = [](const consensus::Peer& one) {
+    return std::tuple(one.address, one.life, one.state == consensus::Peer::State::alive);
+  };
+  for (auto& [name, peer] : peers_) {
+    if (!peer.is_resting) continue;
+    const consensus::Peer* const was = before.find(name);
+    const consensus::Peer* const is = known_.find(name);
+    if (is != nullptr && (was == nullptr || reach(*was) != reach(*is))) end_backoff(peer);
   }
-  known_.erase(at, known_.end());
 }
 
 /// What was in vain before may be no longer.
-void PeerLinks::on_known(const std::string& name) {
-  const auto found = peers_.find(name);
-  if (found == peers_.end() || !found->second.is_resting) return;
-  Peer& peer = found->second;
+void PeerLinks::end_backoff(Peer& peer) {
   peer.failures = 0;
   peer.again.cancel();
   peer.is_resting = false;
-  asio::post(io_, [this, name, alive = alive_] {
+  asio::post(io_, [this, name = peer.name, alive = alive_] {
     if (*alive) pump(name);
   });
 }
@@ -105,8 +95,9 @@ PeerLinks::Peer& PeerLinks::peer_of(const std::string& name) {
 }
 
 std::optional<Address> PeerLinks::address_of(const Peer& peer) const {
-  const auto known = known_.find(peer.name);
-  return known != known_.end() && known->second.address ? known->second.address : peer.seen_at;
+  const consensus::Peer* const known = known_.find(peer.name);
+  const auto listed = known != nullptr ? parse_address(known->address) : std::nullopt;
+  return listed ? listed : peer.seen_at;
 }
 
 // --- Sending ---------------------------------------------------------------------------------

@@ -118,14 +118,6 @@ class PeerLinks {
  private:
   class Link;
   struct Peer;
-  /// What on_peers() told of a member.
-  struct Known {
-    std::string text;  // of the address
-    std::optional<Address> address;
-    Life life;
-    bool is_alive = false;
-    bool operator==(const Known&) const = default;
-  };
   struct KeptOpen {
     Address peer;
     UniqueFd socket;
@@ -133,7 +125,7 @@ class PeerLinks {
 
   Peer& peer_of(const std::string& name);
   [[nodiscard]] std::optional<Address> address_of(const Peer& peer) const;
-  void on_known(const std::string& name);
+  void end_backoff(Peer& peer);
   [[nodiscard]] static bool enqueue(Peer& peer, const consensus::Frame& frame);
   void pump(Peer& peer);
   void pump(const std::string& name);
@@ -162,7 +154,7 @@ class PeerLinks {
   PeerLinksHost& host_;
   Prng prng_;
   ByteBudget opening_budget_;
-  std::map<std::string, Known> known_;
+  consensus::Peers known_;
   std::map<std::string, Peer> peers_;  // with a link, or something to say
   std::size_t links_ = 0;
   StreamFaults faults_;

@@ -317,11 +317,15 @@ void WholeCluster::give_peers(std::size_t member) {
   std::erase_if(process.accused, [this](const auto& one) { return one.second <= now(); });
   if (process.peers.empty() || !process.log) return;
   consensus::Peers peers = process.peers;
+  for (const auto& [accused, until] : process.accused) {
+    const consensus::Peer* const listed = peers.find(accused);
+    if (listed == nullptr) continue;
+    consensus::Peer failed = *listed;
+    failed.state = LifeState::failed;
+    peers = peers.with(failed);
+  }
   for (std::size_t subject = 0; subject < size(); ++subject) {
-    const auto found = std::ranges::find(peers, name(subject), &consensus::Peer::name);
-    consensus::Peer* const peer = found == peers.end() ? nullptr : &*found;
-    if (peer != nullptr && process.accused.contains(peer->name)) peer->state = LifeState::failed;
-    verdicts_.note(member, subject, peer, process.started, now());
+    verdicts_.note(member, subject, peers.find(name(subject)), process.started, now());
   }
   process.log->on_peers(peers);
 }
