@@ -204,6 +204,10 @@ bool Node::awaits_first_batch() const {
   return state_->awaits_first_batch();
 }
 
+bool Node::is_introducing_itself() const {
+  return state_->is_introducing_itself();
+}
+
 bool Node::has_synced() const {
   return state_->has_synced();
 }

@@ -283,6 +283,8 @@ class Node {
   /// Zero unless so many members join that their records arrive in batches.
   [[nodiscard]] Duration batch_interval() const;
   [[nodiscard]] bool awaits_first_batch() const;
+  /// It has just been welcomed, and tags that are set at this instant are part of its first push.
+  [[nodiscard]] bool is_introducing_itself() const;
   /// In the phase conflict: the tags of the running member that has this node's name.
   [[nodiscard]] Bytes name_holder_tags() const;
 

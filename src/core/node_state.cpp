@@ -188,6 +188,7 @@ void Node::State::on_joined() {
   set_phase(Phase::joined);
   if (batch_client_.is_active()) return;  // its first batch does all of this
   anti_entropy_.settle_in();
+  gossip_.begin_introduction();
   membership_.announce_self();
   facts_.announce_own();
 }

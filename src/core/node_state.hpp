@@ -80,6 +80,7 @@ class Node::State final : private Registrar,
   Joiner& joiner() { return joiner_; }
   SettingsKeeper& settings() { return settings_; }
   [[nodiscard]] bool is_trying_to_join() const { return joiner_.is_trying(); }
+  [[nodiscard]] bool is_introducing_itself() const { return gossip_.is_introducing_itself(); }
   [[nodiscard]] bool awaits_first_batch() const {
     return batch_client_.is_active() && !has_synced();
   }
@@ -137,6 +138,7 @@ class Node::State final : private Registrar,
   void answer(StreamId id, const Other& request, const LifeId& sender);
   void refuse(StreamId id, wire::RefusalCode code, const std::string& detail) const;
   [[nodiscard]] std::string unreachable_at(const Address& from, const Address& told) const;
+  void let_in(StreamId id, wire::Update newcomer);
   void reply_in_the_way(StreamId id, wire::JoinStatus status, const Record& record) const;
   [[nodiscard]] wire::JoinReply welcome_reply(std::uint16_t batch_ms = 0) const;
 

@@ -6,6 +6,7 @@
 #include "core/mutants.hpp"
 #include "core/node_state.hpp"
 #include "wire/stream.hpp"
+#include "wire/tags.hpp"
 
 namespace rollcall::core {
 
@@ -122,12 +123,22 @@ void Node::State::answer(StreamId id, const wire::JoinRequest& request, const Li
     return refuse(id, wire::RefusalCode::unproven,
                   "your claim to be '" + std::string(request.self.name) + "' was rejected: " + why);
   }
-  wire::Update newcomer = request.self;
+  let_in(id, request.self);
+}
+
+void Node::State::let_in(StreamId id, wire::Update newcomer) {
+  const auto earlier = context.table.find(newcomer.name);
+  // The end of a life that still counts as live is urgent.
+  const bool introduces_itself = gossip_.uses_introductions() &&
+                                 newcomer.state == wire::State::alive &&
+                                 !wire::find_tag(newcomer.tags, transport_tag) &&
+                                 (!earlier || is_final(context.table.at(*earlier).state));
   newcomer.age = wire::Age::news;
   // A member of another cluster with this name is not learned, and sees that from the reply.
   const bool is_unknown = !context.table.find(newcomer.life.id);
-  learn(newcomer, Provenance::datagram);
+  learn(newcomer, introduces_itself ? Provenance::join : Provenance::datagram);
   const auto slot = context.table.find(newcomer.life.id);
+  if (introduces_itself && slot) gossip_.await_introduction(*slot);
   if (is_unknown && slot && !batch_client_.is_active()) batch_server_.on_newcomer(*slot);
   const std::uint16_t batch_ms = batch_server_.on_welcome(id, newcomer.life.id);
   context.reply(id, welcome_reply(batch_ms),

@@ -81,7 +81,30 @@ TEST_F(Costs, OfAMemberWhenOneJoins) {
   crowd_.join(1);
   crowd_.world.run_for(2s);
   EXPECT_TRUE(crowd_.agrees(2ms));
-  expect_each_of(50, {46, 12'000, 0.12});
+  expect_each_of(50, {22, 6500, 0.12});
+}
+
+TEST_F(Costs, OfAMemberBeyondIdlingWhenOneJoinsAHundred) {
+  constexpr int joins = 3;
+  ASSERT_TRUE(crowd_.write(0, 1));  // so newcomers also take the cluster's lineage
+  grow_to(100, 60s);
+  crowd_.world.run_for(joins * 20s);
+  Cost idle;
+  add_spent(idle);
+  before_ = total();
+
+  for (int i = 0; i < joins; ++i) {
+    crowd_.join(1);
+    crowd_.world.run_for(250ms);
+    EXPECT_TRUE(crowd_.meets(2ms));
+    EXPECT_TRUE(crowd_.agrees(2ms));
+    crowd_.world.run_for(20s - 250ms);  // until its coordinates have spread too
+  }
+
+  // On average, two more members were idling.
+  before_.packets += idle.packets * 102 / 100;
+  before_.bytes += idle.bytes * 102 / 100;
+  expect_each_of(joins * 101, {14, 6400, 1.2});
 }
 
 TEST_F(Costs, OfAMemberWhenOneCrashes) {

@@ -33,6 +33,21 @@ TEST_P(Joining, SucceedsUnderLoss) {
   EXPECT_EQ(failures(), 0U);
 }
 
+TEST_P(Joining, TheSeedIntroducesANewcomerWhoseOwnPushIsLost) {
+  make({.size = 21});
+  const HostId newcomer{20};
+  world().start(HostId{0});
+  for (const HostId host : range(1, 20)) world().start(host, {cluster_->seed()});
+  world().run_for(10s);
+  for (const HostId host : range(1, 20)) world().cut(newcomer, host);
+  const auto lists_it = [&](HostId host) { return world().node(host).members().size() == 21; };
+
+  world().start(newcomer, {cluster_->seed()});
+  world().run_for(80ms);
+
+  EXPECT_TRUE(std::ranges::all_of(range(0, 20), lists_it));
+}
+
 TEST_P(Joining, LoneMemberFindsTheClusterWhenASeedAppears) {
   make({.size = 3});
   world().start(HostId{1}, {cluster_->seed()});

@@ -78,7 +78,8 @@ class Laboratory {
   }
 
   void measure_traffic(Measured& measured) {
-    constexpr Duration span = 60s;
+    // Under light loss, few events decide the traffic, and one minute varies by 3 %.
+    const Duration span = case_.loss > 0 && case_.loss <= 0.1 ? 180s : 60s;
     constexpr double header_bytes = 28;
     const auto total = [&](std::uint64_t core::Counters::* counter) {
       double sum = 0;

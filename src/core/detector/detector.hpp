@@ -15,7 +15,7 @@ namespace rollcall::core {
 enum class Provenance : std::uint8_t {
   own,       // this node's own observation
   datagram,  // told by a member just now
-  join,      // part of the state given to a joiner
+  join,      // exchanged in a join, and not passed on
   sync       // found by anti-entropy
 };
 

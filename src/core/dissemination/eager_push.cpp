@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "core/dissemination/push_targets.hpp"
@@ -12,8 +13,23 @@ namespace rollcall::core {
 
 void EagerPush::add(Slot slot, wire::Age age, std::optional<LifeId> witness) {
   if (pending_.empty()) backlog_ = backlog_min;
-  pending_.push_back({slot, context_.table.at(slot).life.id, age, witness});
+  const News news{slot, context_.table.at(slot).life.id, age, witness};
+  const auto subject = [](const News& one) { return std::tie(one.life, one.age, one.witness); };
+  if (!pending_.empty() && subject(pending_.back()) == subject(news)) return;
+  pending_.push_back(news);
   if (pending_.size() >= backlog_) drop_repeats();
+}
+
+void EagerPush::postpone() {
+  not_before_ = context_.now + std::chrono::microseconds(1);
+  last_flush_ = context_.now - spacing_max;  // a newcomer's earlier pushes went to nobody
+}
+
+bool EagerPush::carry_facts(Slot slot) {
+  const Record& record = context_.table.at(slot);
+  if (pending_.empty() || pending_.back().life != record.life.id) return false;
+  pending_.back().has_facts = true;
+  return true;
 }
 
 /// News is composed from the record as it is when it is sent, so a repeat would say the same. With
@@ -50,16 +66,15 @@ std::vector<Slot> ring_neighbours(const Context& context) {
 }
 
 void EagerPush::flush_if_due() {
-  if (pending_.empty() || context_.now < last_flush_ + push_spacing(context_)) return;
+  if (context_.now < next_deadline()) return;
   last_flush_ = context_.now;
   // A member needs no news of itself; accusations reach it by tell_subjects().
   const std::optional<Slot> only_about =
       pending_.size() == 1 ? std::optional(pending_.front().slot) : std::nullopt;
   tell_subjects();
-  pack();
-  if (packed_.empty()) return;
   const std::vector<Slot> targets =
       push_targets(context_, [&](Slot slot) { return slot != only_about; });
+  pack(targets);
   for (const Slot target : targets) {
     for (const Slice payload : packed_) context_.send(context_.table.at(target).address, payload);
   }
@@ -77,15 +92,21 @@ void EagerPush::tell_subjects() {
   }
 }
 
-void EagerPush::pack() {
+void EagerPush::pack(const std::vector<Slot>& targets) {
+  const bool all_read_facts =
+      std::ranges::all_of(targets, [this](Slot slot) { return context_.tells_facts(slot); });
   packed_.clear();
   wire::DatagramWriter writer(context_.envelope());
   std::size_t taken = 0;
   while (taken < pending_.size() && packed_.size() < datagrams_max) {
     writer.begin(context_.envelope());
     while (taken < pending_.size()) {
-      const auto update = compose(pending_[taken]);
+      const News& news = pending_[taken];
+      const auto update = compose(news);
       if (update && !writer.add(*update)) break;
+      if (update && news.has_facts) {
+        facts_.push_with_record(news.slot, all_read_facts ? &writer : nullptr);
+      }
       ++taken;
     }
     if (!writer.empty()) packed_.push_back(context_.effects->keep(writer.bytes()));

@@ -2,11 +2,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <vector>
 
 #include "core/context.hpp"
 #include "core/dissemination/update_queue.hpp"
+#include "core/facts/fact_spread.hpp"
 
 namespace rollcall::core {
 
@@ -27,7 +29,7 @@ namespace rollcall::core {
 ///         "Gossip versus Deterministically Constrained Flooding", DISC 2000, for the ring.
 class EagerPush {
  public:
-  explicit EagerPush(Context& context) : context_(context) {}
+  EagerPush(Context& context, FactSpread& facts) : context_(context), facts_(facts) {}
 
   /// The shortest time between two flushes; on a machine that is late by more than that, as much
   /// more as it is late: news then waits anyway, and shares datagrams instead of making the load
@@ -39,13 +41,18 @@ class EagerPush {
 
   /// A witness replaces the record's own.
   void add(Slot slot, wire::Age age, std::optional<LifeId> witness);
+  /// If the latest update that waits is of this member, its urgent facts share that datagram.
+  [[nodiscard]] bool carry_facts(Slot slot);
+  /// The next flush comes right after this instant, whatever the spacing.
+  void postpone();
+  [[nodiscard]] bool is_postponed() const { return context_.now < not_before_; }
   void clear() { pending_.clear(); }
   [[nodiscard]] std::size_t size() const { return pending_.size(); }
 
   /// Sends what waits, if the spacing allows. Call at the end of every input.
   void flush_if_due();
   [[nodiscard]] Instant next_deadline() const {
-    return pending_.empty() ? never : last_flush_ + push_spacing(context_);
+    return pending_.empty() ? never : std::max(not_before_, last_flush_ + push_spacing(context_));
   }
 
  private:
@@ -55,20 +62,23 @@ class EagerPush {
     wire::Age age{};
     std::optional<LifeId> witness;
 
+    bool has_facts = false;
     auto operator<=>(const News&) const = default;
   };
   static constexpr std::size_t backlog_min = 32;
 
   [[nodiscard]] std::optional<wire::Update> compose(const News& news) const;
   void drop_repeats();
-  void pack();
+  void pack(const std::vector<Slot>& targets);
   void tell_subjects();
 
   Context& context_;
+  FactSpread& facts_;
   std::vector<News> pending_;
   std::size_t backlog_ = backlog_min;  // so many waiting are looked through for repeats
   std::vector<Slice> packed_;
   Instant last_flush_{};
+  Instant not_before_{};
 };
 
 }  // namespace rollcall::core

@@ -22,7 +22,7 @@ Config pushing_config() {
 /// One member among forty, and whom it tells.
 class EagerPushTest : public testing::Test {
  protected:
-  EagerPushTest() : context_(pushing_config(), 1, Instant(1h)), push_(context_) {
+  EagerPushTest() : context_(pushing_config(), 1, Instant(1h)), push_(context_, facts_) {
     context_.effects = &effects_;
     context_.set_self(add("self", 7000));
     for (std::uint16_t port = 7001; port < 7040; ++port) add(sample::host_name(port), port);
@@ -54,6 +54,7 @@ class EagerPushTest : public testing::Test {
 
   Effects effects_;
   Context context_;
+  FactSpread facts_{context_};
   EagerPush push_;
 };
 
@@ -72,6 +73,12 @@ TEST_F(EagerPushTest, KeepsNoPileOfTheSameNews) {
 
   EXPECT_LT(push_.size(), 32U);
   EXPECT_GE(push_.size(), 2U) << "other news stays";
+}
+
+TEST_F(EagerPushTest, KeepsNoPileOfNewsThatTakeTurns) {
+  for (std::size_t i = 0; i < 1000; ++i) push_.add(on_ring(7 + (i % 2)), wire::Age::news, {});
+
+  EXPECT_LT(push_.size(), 32U);
 }
 
 TEST_F(EagerPushTest, TellsAsManyAsTheFanoutAndEachOnce) {

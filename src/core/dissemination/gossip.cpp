@@ -12,6 +12,7 @@ namespace rollcall::core {
 
 void Gossip::announce(Slot slot, wire::Age age, std::optional<LifeId> witness) {
   if (is_mutant(Mutant::news_not_spread)) return;
+  stop_awaiting(slot);
   if (journal_) journal_->note(slot);
   queue_.add(slot, age, witness);
   if (context_.config.profile == Profile::rollcall) push_.add(slot, age, witness);
@@ -22,6 +23,35 @@ void Gossip::mention(Slot slot) {
   if (journal_) journal_->note(slot);
   queue_.add(slot, wire::Age::history);
   schedule_tick();
+}
+
+void Gossip::on_heard(Slot slot, const LifeId& witness) {
+  if (stop_awaiting(slot)) return announce(slot, wire::Age::news);
+  queue_.on_heard(slot, witness);
+}
+
+bool Gossip::uses_introductions() const {
+  return context_.config.profile == Profile::rollcall && !journal_ &&
+         !context_.routes.prefers_links() && context_.others() > push_fanout(context_);
+}
+
+void Gossip::await_introduction(Slot slot) {
+  newcomers_.push_back({context_.table.at(slot).life.id, context_.now + introduction_timeout});
+}
+
+bool Gossip::stop_awaiting(Slot slot) {
+  const auto is_it = [&](const Newcomer& one) {
+    return one.life == context_.table.at(slot).life.id;
+  };
+  return std::erase_if(newcomers_, is_it) > 0;
+}
+
+void Gossip::announce_overdue() {
+  while (!newcomers_.empty() && newcomers_.front().due <= context_.now) {
+    const auto slot = context_.table.find(newcomers_.front().life);
+    newcomers_.erase(newcomers_.begin());
+    if (slot && context_.table.at(*slot).state == State::alive) announce(*slot, wire::Age::news);
+  }
 }
 
 void Gossip::announce_settings() {
@@ -36,13 +66,25 @@ void Gossip::announce_facts(Slot slot, std::uint8_t topic, std::uint64_t since, 
     if (is_of_newcomer || !rules_of(Topic{topic}).is_urgent) return;
   }
   if (Topic{topic} == Topic::coordinates && !context_.gossips_coordinates()) return;
-  facts_.add(slot, topic, since, age);
+  const bool is_carried = age == wire::Age::news && push_.carry_facts(slot);
+  facts_.add(slot, topic, since, is_carried ? wire::Age::history : age);
+  if (context_.is_self(slot) && !is_carried && is_sent_to_all(topic)) facts_.send_to_all(topic);
   schedule_tick();
+}
+
+bool Gossip::is_sent_to_all(std::uint8_t topic) const {
+  return Topic{topic} == Topic::coordinates && context_.config.profile == Profile::rollcall &&
+         !context_.routes.prefers_links();
+}
+
+void Gossip::on_told_by_owner(Slot slot, std::uint8_t topic) {
+  if (is_sent_to_all(topic)) facts_.only_piggyback(slot, topic);
 }
 
 ChangeJournal& Gossip::begin_batches() {
   journal_ = std::make_unique<ChangeJournal>(context_);
   // The server hears of these from their owners.
+  newcomers_.clear();
   for (const Slot slot : context_.table.live()) {
     if (context_.table.at(slot).state == State::alive) queue_.remove(slot);
   }
@@ -72,6 +114,7 @@ bool Gossip::defer(Slot slot) {
 void Gossip::clear() {
   queue_.clear();
   push_.clear();
+  newcomers_.clear();
   facts_.clear();
   next_tick_ = never;
 }
@@ -90,10 +133,11 @@ void Gossip::schedule_tick() {
 }
 
 void Gossip::on_deadline() {
+  announce_overdue();
   if (context_.now < next_tick_) return;
   next_tick_ = never;
   last_tick_ = context_.now;
-  if (queue_.empty() && facts_.empty()) return;
+  if (queue_.empty() && !facts_.wants_ticks()) return;
   const std::size_t fanout =
       context_.config.profile == Profile::swim && context_.config.gossip_fanout != 0
           ? context_.config.gossip_fanout
@@ -113,7 +157,7 @@ void Gossip::on_deadline() {
     facts_.fill(writer, target);
     if (!writer.empty()) context_.send(context_.table.at(target).address, writer);
   }
-  if (!queue_.empty() || !facts_.empty()) schedule_tick();
+  if (!queue_.empty() || facts_.wants_ticks()) schedule_tick();
 }
 
 }  // namespace rollcall::core

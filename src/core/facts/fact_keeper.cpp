@@ -141,6 +141,7 @@ void FactKeeper::learn(const wire::Facts& told, std::optional<Slot> teller,
     return;
   }
   take(*slot, told, age);
+  if (teller == slot) gossip_.on_told_by_owner(*slot, told.topic);
 }
 
 void FactKeeper::take(Slot slot, const wire::Facts& told, std::optional<wire::Age> age) {

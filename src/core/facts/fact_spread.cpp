@@ -24,6 +24,46 @@ void FactSpread::add(Slot slot, std::uint8_t topic, std::uint64_t since, wire::A
   if (is_pushed) push(subject);
 }
 
+void FactSpread::push_with_record(Slot slot, wire::DatagramWriter* writer) {
+  for (auto at = entries_.lower_bound({slot, 0}); at != entries_.end() && at->first.slot == slot;
+       ++at) {
+    const auto& [subject, entry] = *at;
+    if (!context_.is_live_still(slot, entry.owner)) continue;
+    const FactList* const list = context_.table.facts().find(slot, subject.topic);
+    if (list == nullptr || !list->is_urgent()) continue;
+    const wire::Facts told = list->changes(entry.owner, entry.since, list_);
+    if (writer != nullptr && told.list.size() <= writer->facts_room() && writer->add(told)) {
+      std::erase(urgent_, subject);
+    } else {
+      push(subject);
+    }
+  }
+}
+
+void FactSpread::send_to_all(std::uint8_t topic) {
+  const auto entry = entries_.find({context_.self, topic});
+  if (entry == entries_.end()) return;
+  entry->second.since = 0;  // or all that lack an earlier change would ask this member for it
+  wire::DatagramWriter writer(context_.envelope());
+  std::size_t bytes = 0;
+  if (put(entry->second, writer.facts_room(), writer, bytes) != Fit::fits) return;
+  const Slice payload = context_.effects->keep(writer.bytes());
+  for (const Slot slot : context_.table.live()) {
+    if (context_.is_self(slot) || !context_.tells_facts(slot)) continue;
+    const Address& address = context_.table.at(slot).address;
+    if (context_.routes.configured_for(address) == Transport::udp) context_.send(address, payload);
+  }
+}
+
+void FactSpread::only_piggyback(Slot slot, std::uint8_t topic) {
+  const auto entry = entries_.find({slot, topic});
+  if (entry != entries_.end()) entry->second.wants_ticks = false;
+}
+
+bool FactSpread::wants_ticks() const {
+  return std::ranges::any_of(entries_, [](const auto& one) { return one.second.wants_ticks; });
+}
+
 void FactSpread::add_settings() {
   if (is_mutant(Mutant::settings_not_spread)) return;
   const Subject subject{cluster_slot, 0};

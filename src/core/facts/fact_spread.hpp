@@ -38,6 +38,13 @@ class FactSpread {
   /// The member's facts under the topic have changed. Other members probably have everything up to
   /// `since`. Only news is pushed; what was found by comparison just travels along.
   void add(Slot slot, std::uint8_t topic, std::uint64_t since, wire::Age age);
+  /// Adds the member's queued urgent facts to the datagram that pushes its record. Those that do
+  /// not fit, or all if there is no writer, get a push of their own.
+  void push_with_record(Slot slot, wire::DatagramWriter* writer);
+  /// Sends this member's queued facts under the topic to every member that it reaches by UDP.
+  void send_to_all(std::uint8_t topic);
+  /// Nearly all members have these facts, so no datagram is sent just for them.
+  void only_piggyback(Slot slot, std::uint8_t topic);
   /// The cluster's settings have changed.
   void add_settings();
   /// Another member sent the same.
@@ -56,6 +63,8 @@ class FactSpread {
     return !entries_.empty() && (has_settings() || context_.tells_facts(receiver));
   }
   [[nodiscard]] bool has_settings() const { return entries_.contains({cluster_slot, 0}); }
+  /// Whether anything is worth datagrams of its own every gossip interval.
+  [[nodiscard]] bool wants_ticks() const;
   [[nodiscard]] bool empty() const { return entries_.empty(); }
   [[nodiscard]] std::size_t size() const { return entries_.size(); }
 
@@ -85,6 +94,7 @@ class FactSpread {
     Key key;
     LifeId owner;
     std::uint64_t since = 0;
+    bool wants_ticks = true;
   };
 
   enum class Fit : std::uint8_t {

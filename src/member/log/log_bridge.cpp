@@ -41,14 +41,16 @@ void LogBridge::advertise(const Advertisement& advertisement) {
   context_.set_system_tag(advertisement_tag, advertisement_text(told));
 }
 
-/// A newcomer among many says that it knows a log as soon as it sees a member that has one.
+/// A newcomer says that it knows a log as soon as it sees a member that has one.
 /// Otherwise its record would travel to all a second time. It takes that back if all those end
 /// before it follows the log.
 void LogBridge::anticipate_log() {
-  if (!advertised_ || knows_log_ || may_create_log_) return;
-  if (!anticipates_log_ && !context_.node().awaits_first_batch()) return;
+  const core::Node& node = context_.node();
+  const bool is_new = node.is_introducing_itself() ||
+                      (advertised_ && !may_create_log_ && node.awaits_first_batch());
+  if (knows_log_ || (!anticipates_log_ && !is_new)) return;
   const bool exists = peers_.has_live_log();
-  if (std::exchange(anticipates_log_, exists) != exists) advertise(*advertised_);
+  if (std::exchange(anticipates_log_, exists) != exists && advertised_) advertise(*advertised_);
 }
 
 void LogBridge::set_tags(CommandId id, Tags tags) {
