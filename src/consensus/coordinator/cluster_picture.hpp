@@ -57,9 +57,7 @@ class ClusterPicture {
       bool Peer::* applies = &Peer::applies_version_3) const;
 
   /// Whether no member is outdated for version 4.
-  [[nodiscard]] bool allows_version_4() const {
-    return outdated_member(&Peer::applies_version_4).empty();
-  }
+  [[nodiscard]] bool allows_version_4() const { return allows_version_4_; }
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }
   /// Sentences that name the members whose details keep them out of the view; empty if there are
@@ -90,6 +88,7 @@ class ClusterPicture {
   std::vector<registry::MemberSpec> joining_;
   std::optional<Life> own_life_;
   std::string trouble_;
+  bool allows_version_4_ = false;
 };
 
 }  // namespace rollcall::consensus
