@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/facts/tags.hpp"
+#include "member/coordinates/surveyor.hpp"
 #include "member/log/system_tags.hpp"
 #include "wire/tags.hpp"
 
@@ -54,6 +55,14 @@ bool differs_beyond_knowing_a_log(consensus::Peer before, const consensus::Peer&
   return before != after;
 }
 
+/// In a large cluster, most members have never probed each other. Zero if nothing is known.
+Duration round_trip_to(const core::MemberTable& table, core::Slot self, core::Slot other) {
+  if (table.at(other).rtt > Duration::zero()) return table.at(other).rtt;
+  const auto here = coordinates_of(table, self);
+  const auto there = coordinates_of(table, other);
+  return here && there ? estimated_rtt(*here, *there) : Duration::zero();
+}
+
 }  // namespace
 
 bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Slot> changed,
@@ -63,6 +72,7 @@ bool AgentPeers::update(const core::MemberTable& table, std::span<const core::Sl
     if (!table.is_used(slot)) continue;
     consensus::Peer peer = to_peer(table, slot);
     std::shared_ptr<const consensus::Peer>& known = by_slot_[core::index_of(slot)];
+    if (known) peer.round_trip = known->round_trip;
     if (!known) {
       const auto name = [this](core::Slot one) -> const std::string& {
         return by_slot_[core::index_of(one)]->name;
@@ -92,6 +102,23 @@ bool AgentPeers::forget_gone(const core::MemberTable& table, std::span<const cor
     std::erase_if(order_, [this](core::Slot slot) { return !by_slot_[core::index_of(slot)]; });
   }
   return is_any_gone;
+}
+
+bool AgentPeers::measure(const core::MemberTable& table, core::Slot self) {
+  bool is_news = false;
+  for (const core::Slot slot : order_) {
+    std::shared_ptr<const consensus::Peer>& known = by_slot_[core::index_of(slot)];
+    if (known->log.is_nobody() || !known->is_live()) continue;
+    const Duration measured = round_trip_to(table, self, slot);
+    const Duration tolerance =
+        consensus::Timing::near_margin + (std::min(measured, known->round_trip) / 2);
+    if (std::chrono::abs(measured - known->round_trip) <= tolerance) continue;
+    auto updated = std::make_shared<consensus::Peer>(*known);
+    updated->round_trip = measured;
+    known = std::move(updated);
+    is_news = true;
+  }
+  return is_news;
 }
 
 bool AgentPeers::has_live_log() const {

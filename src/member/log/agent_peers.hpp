@@ -21,6 +21,8 @@ class AgentPeers {
   /// With `knows_log`, it is no news that another member has found the log too.
   bool update(const core::MemberTable& table, std::span<const core::Slot> changed,
               bool knows_log = false);
+  /// Updates the round trips to the members that store a log; true if one has clearly changed.
+  bool measure(const core::MemberTable& table, core::Slot self);
   [[nodiscard]] consensus::Peers list() const;
   /// Whether a live member stores a log.
   [[nodiscard]] bool has_live_log() const;

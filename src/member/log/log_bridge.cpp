@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/prng.hpp"
+#include "member/coordinates/surveyor.hpp"
 
 namespace rollcall::member {
 
@@ -72,6 +73,15 @@ void LogBridge::follow_batches(bool has_batches) {
   are_peers_new_ = true;
 }
 
+/// It has no deadline of its own, because it is never urgent.
+void LogBridge::measure_distances() {
+  if (context_.now < measure_at_ || has_batches_) return;
+  const core::MemberTable& members = context_.members();
+  measure_at_ = context_.now + Surveyor::rest(members.live_count());
+  const auto self = members.find(context_.node().life().id);
+  if (self && peers_.measure(members, *self)) are_peers_new_ = true;
+}
+
 void LogBridge::note_changes(std::span<const core::Slot> changed) {
   const core::MemberTable& members = context_.members();
   are_peers_new_ = true;
@@ -93,6 +103,7 @@ void LogBridge::after_input(std::span<const core::Slot> changed) {
     anticipate_log();
   }
   follow_batches(has_batches);
+  measure_distances();
   const bool is_cut_off = node.join_trouble().were_most_silent && node.members().live_count() <= 1;
   if (std::exchange(is_cut_off_, is_cut_off) != is_cut_off) are_peers_new_ = true;
   const std::size_t live = node.members().live_count();

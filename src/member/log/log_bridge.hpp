@@ -26,6 +26,7 @@ class LogBridge final : public Extension {
   void advertise(const Advertisement& advertisement);
   void anticipate_log();
   void follow_batches(bool has_batches);
+  void measure_distances();
   void note_changes(std::span<const core::Slot> changed);
   void set_tags(CommandId id, Tags tags);
 
@@ -45,6 +46,7 @@ class LogBridge final : public Extension {
   bool knows_log_ = false;
   bool may_create_log_ = false;
   Instant refresh_at_ = never;
+  Instant measure_at_{};
   // Of the changes that are not published yet.
   bool has_any_ended_ = false;
   Instant first_change_ = never;
