@@ -17,7 +17,7 @@ PURE_WORDS = [
     (r"\b(getenv|getpid|gettimeofday|clock_gettime)\b", "a pure room does not ask the system"),
     (r"\bstd::(thread|jthread|mutex|shared_mutex|atomic\w*)\b", "a pure room has no threads"),
     (r"\bthread_local\b", "a pure room has no threads"),
-    (r"\bshared_ptr\b", "values and unique_ptr only"),
+    (r"\bshared_ptr\b(?!<const )", "only immutable data may be shared"),
 ]
 # In code everywhere.
 CODE_WORDS = [
