@@ -65,9 +65,17 @@ TEST_P(AllClear, OutlastsAnElectionWithoutGossip) {
 }
 
 TEST_P(AllClear, EndsEverywhereAsSoonAsAtTheLeader) {
+  world.disk(voter)->set_hanging(true);
+  ASSERT_TRUE(write(leader));
+  ASSERT_TRUE(soon([&] { return !allows_restart(leader); }, 10s));
+  EXPECT_TRUE(all_refuse_within(10ms));
+}
+
+/// A stream whose acknowledgements are lost breaks, so the leader's word may not arrive.
+TEST_P(AllClear, EndsWithinAContactWindowWhenTheLeaderCannotHearAVoter) {
   world.cut(voter, leader);
   ASSERT_TRUE(soon([&] { return !allows_restart(leader); }, 2s));
-  EXPECT_TRUE(all_refuse_within(10ms));
+  EXPECT_TRUE(all_refuse_within(310ms));
 
   world.mend_network();
   EXPECT_TRUE(all_allow_within(10s));
