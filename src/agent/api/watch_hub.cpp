@@ -150,8 +150,9 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
         return send_changes(since);
       case WatchStart::confirm:
         // No view can match that number, so the libraries need only one linearizable read.
-        if (since != WatchCursor::beyond_all_views)
+        if (since != WatchCursor::beyond_all_views) {
           return compare(since, Consistency::linearizable);
+        }
         break;
       case WatchStart::present:
       case WatchStart::reset:

@@ -319,10 +319,10 @@ void Agreement::on_status(const LogStatus& status, Instant now, AgreementEffects
   state_->on_status(status, effects);
 }
 
-void Agreement::recall(RequestToken token, const std::string& group, std::uint64_t after,
-                       Instant until, Instant now, AgreementEffects& effects) {
+void Agreement::recall(RequestToken token, const ChangesWanted& wanted, Instant until, Instant now,
+                       AgreementEffects& effects) {
   state_->set_now(now);
-  state_->recall(token, group, after, until, effects);
+  state_->recall(token, wanted.group, wanted.after, until, effects);
 }
 
 std::span<const registry::History> Agreement::recalled() const {

@@ -77,6 +77,11 @@ struct Answered {
   RequestToken token{};
   std::expected<registry::Result, RequestFailure> result;
 };
+/// The changes of a group that follow one of its views.
+struct ChangesWanted {
+  std::string group;
+  std::uint64_t after = 0;
+};
 /// The answer to read() or recall(): registry() is now as it must be.
 struct ReadAnswered {
   RequestToken token{};
@@ -182,8 +187,8 @@ class Agreement {
   void read(RequestToken token, Instant until, Instant now, AgreementEffects& effects);
   /// Fetches the changes of a group after a view into recalled(), as far as the voters have them.
   /// It fails if no voter answers. Only for a member that has caught up.
-  void recall(RequestToken token, const std::string& group, std::uint64_t after, Instant until,
-              Instant now, AgreementEffects& effects);
+  void recall(RequestToken token, const ChangesWanted& wanted, Instant until, Instant now,
+              AgreementEffects& effects);
   void heartbeat(RequestToken token, registry::MemberName member, Instant until, Instant now,
                  AgreementEffects& effects);
 

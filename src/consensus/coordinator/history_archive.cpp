@@ -116,8 +116,9 @@ void HistoryArchive::advance_backfill(const Moment& moment) {
   backfill_again_ = never;
   if (backfill_->advance(sources_, moment)) return;
   if (backfill_->is_complete() ||
-      backfill_->denials() >= std::max(voters_.size(), sources_.voters.size()))
+      backfill_->denials() >= std::max(voters_.size(), sources_.voters.size())) {
     return backfill_.reset();
+  }
   backfill_->forgive();
   backfill_again_ = moment.now + Timing::history_retry;
 }

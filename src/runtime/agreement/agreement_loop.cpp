@@ -403,7 +403,7 @@ void AgreementLoop::recall(const std::string& group, std::uint64_t after, Durati
   const consensus::RequestToken token = front_.next_token();
   reads_.emplace(token, std::move(done));
   drive([&](Instant now) {
-    agreement_.recall(token, group, after, until(timeout, now), now, effects_);
+    agreement_.recall(token, {group, after}, until(timeout, now), now, effects_);
   });
 }
 

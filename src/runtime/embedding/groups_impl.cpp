@@ -311,8 +311,9 @@ void GroupsImpl::read_position(const registry::MemberName& asker, const std::str
     const std::uint64_t before = member == nullptr ? UINT64_MAX : member->since - 1;
     // Without the change that created the member, its creator is unknown.
     loop.recall(name.group, before, timeout / 2, [&loop, name, claim, answer](const auto&) {
-      if (loop.is_stopped() || !loop.read_gate().is_open())
+      if (loop.is_stopped() || !loop.read_gate().is_open()) {
         return answer(std::unexpected(closed_gate_error(loop)));
+      }
       election::Position position = election::position_in(loop.registry(), name);
       position.creator = election::creator_in(loop.registry(), name, claim, loop.recalled());
       answer(position);

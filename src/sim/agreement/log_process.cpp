@@ -268,7 +268,7 @@ void LogProcess::read(Duration timeout, Answer<const registry::Registry*> answer
 void LogProcess::recall(const std::string& group, std::uint64_t after, Duration timeout,
                         Answer<const registry::Registry*> answer) {
   ask(reads_, timeout, std::move(answer), [this, group, after](auto token, auto&&... rest) {
-    agreement_.recall(token, group, after, rest...);
+    agreement_.recall(token, {group, after}, rest...);
   });
 }
 
