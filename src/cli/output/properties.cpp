@@ -23,6 +23,15 @@ std::string value_text(const Json& value) {
                            : value.dump(-1, ' ', false, Json::error_handler_t::replace);
 }
 
+/// Shows an element of an array. The use of a limit reads "groups 12 of 250000".
+std::string element_text(const Json& value) {
+  if (!value.contains("name") || !value.contains("used") || !value.contains("limit")) {
+    return value_text(value);
+  }
+  return value_text(value["name"]) + " " + value_text(value["used"]) + " of " +
+         value_text(value["limit"]);
+}
+
 /// Two levels are all that agents send; deeper ones stay JSON.
 void collect(const Json& object, const std::string& prefix, std::vector<Property>& properties) {
   for (const auto& [key, value] : object.items()) {
@@ -32,7 +41,7 @@ void collect(const Json& object, const std::string& prefix, std::vector<Property
       properties.emplace_back(prefix + key, "-");
     } else {
       const std::string text =
-          value.is_array() ? joined(value, ", ", value_text) : value_text(value);
+          value.is_array() ? joined(value, ", ", element_text) : value_text(value);
       properties.emplace_back(prefix + key, text.empty() ? "-" : text);
     }
   }
