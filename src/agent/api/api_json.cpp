@@ -90,6 +90,8 @@ std::expected<Json, http::Problem> json_in(const std::string& body, std::string_
   std::string cause;
   try {
     json = Json::parse(body, keep);
+    // The parser takes a NUL byte for the end.
+    if (body.contains('\0')) cause = json_syntax_cause(body, body.find('\0') + 1);
   } catch (const Json::parse_error& error) {
     cause = json_syntax_cause(body, error.byte);
   } catch (const Json::out_of_range&) {

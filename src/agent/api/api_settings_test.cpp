@@ -203,6 +203,7 @@ TEST_F(ApiSettingsTest, EchoesNoMoreThanIsRead) {
 TEST_F(ApiSettingsTest, RefusesWhatIsNoProtocol) {
   EXPECT_EQ(refusal("PUT", "/v1/protocol", "")["code"], "invalid-value");
   EXPECT_EQ(refusal("PUT", "/v1/protocol", "{")["code"], "malformed-json");
+  EXPECT_EQ(refusal("PUT", "/v1/protocol", std::string("{}\0x", 4))["code"], "malformed-json");
   EXPECT_EQ(refusal("PUT", "/v1/protocol", "[]")["code"], "invalid-value");
   EXPECT_EQ(refusal("PUT", "/v1/protocol", "{}")["field"], "detector");
   EXPECT_EQ(refusal("PUT", "/v1/protocol", R"({"detektor":"gossip"})")["field"], "detektor");
