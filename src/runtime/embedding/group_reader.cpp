@@ -85,13 +85,13 @@ void GroupReader::summary(const std::string& group,
     if (found == nullptr) return answer(std::unexpected(missing_group(here, group)));
     answer(summary_of(*found));
   };
-  run_read(loop, consistency_, timeout_, done, look, subject_of(group));
+  run_read(loop, {consistency_, timeout_, subject_of(group)}, done, look);
 }
 
 void GroupReader::summaries(const Groups::Callback<std::vector<GroupSummary>>& done) const {
   const auto loop = loop_behind(groups_);
   if (!loop) return groups_.list(consistency_, timeout_, converted(done, summarise_views));
-  run_read(loop, consistency_, timeout_, done, copy_summaries);
+  run_read(loop, {consistency_, timeout_}, done, copy_summaries);
 }
 
 void GroupReader::totals(const Groups::Callback<GroupTotals>& done) const {
@@ -101,7 +101,7 @@ void GroupReader::totals(const Groups::Callback<GroupTotals>& done) const {
     const registry::Usage used = here.registry().usage();
     answer(GroupTotals{used.groups - 1, used.members - used.cluster_members});
   };
-  run_read(loop, consistency_, timeout_, done, count, Subject::cluster);
+  run_read(loop, {consistency_, timeout_, Subject::cluster}, done, count);
 }
 
 void GroupReader::whole(const std::string& group,
@@ -111,7 +111,7 @@ void GroupReader::whole(const std::string& group,
   const auto look = [group, consistency = consistency_](AgreementLoop& here, const auto& answer) {
     read_shared(here, group, consistency, answer);
   };
-  run_read(loop, consistency_, timeout_, done, look, subject_of(group));
+  run_read(loop, {consistency_, timeout_, subject_of(group)}, done, look);
 }
 
 }  // namespace rollcall::runtime

@@ -221,7 +221,7 @@ void GroupsImpl::set_leader(const std::string& name, Timeout timeout, Callback<v
                                     outcome ? answer({}) : answer(std::unexpected(outcome.error()));
                                   }));
   };
-  run_read(loop_, Consistency::linearizable, timeout, std::move(done), submit);
+  run_read(loop_, {Consistency::linearizable, timeout}, std::move(done), submit);
 }
 
 void GroupsImpl::bootstrap(Timeout timeout, Callback<void> done) {
@@ -265,7 +265,7 @@ void GroupsImpl::backup(Timeout timeout, Callback<std::string> done) {
               "an etcd cluster keeps what is agreed; 'etcdctl snapshot save' saves it",
               {}}));
   }
-  run_read(loop_, Consistency::linearizable, timeout, std::move(done),
+  run_read(loop_, {Consistency::linearizable, timeout}, std::move(done),
            [](AgreementLoop& loop, const auto& answer) {
              answer(loop.backup(Consistency::linearizable));
            });
@@ -286,18 +286,16 @@ void GroupsImpl::backup_local(Callback<std::string> done) {
 // --- Reads -----------------------------------------------------------------------------------
 
 void GroupsImpl::list(Consistency consistency, Timeout timeout, Callback<std::vector<View>> done) {
-  run_read(loop_, consistency, timeout, std::move(done),
+  run_read(loop_, {consistency, timeout}, std::move(done),
            [](AgreementLoop& loop, auto answer) { copy_views(loop, std::move(answer)); });
 }
 
 void GroupsImpl::get(const std::string& group, Consistency consistency, Timeout timeout,
                      Callback<Group> done) {
-  run_read(
-      loop_, consistency, timeout, std::move(done),
-      [group, consistency](AgreementLoop& loop, auto answer) {
-        copy_group(loop, group, consistency, std::move(answer));
-      },
-      subject_of(group));
+  run_read(loop_, {consistency, timeout, subject_of(group)}, std::move(done),
+           [group, consistency](AgreementLoop& loop, auto answer) {
+             copy_group(loop, group, consistency, std::move(answer));
+           });
 }
 
 void GroupsImpl::read_position(const registry::MemberName& asker, const std::string& claim,
@@ -319,7 +317,7 @@ void GroupsImpl::read_position(const registry::MemberName& asker, const std::str
       answer(position);
     });
   };
-  run_read(loop_, Consistency::linearizable, timeout, std::move(done), locate);
+  run_read(loop_, {Consistency::linearizable, timeout}, std::move(done), locate);
 }
 
 void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
@@ -333,23 +331,22 @@ void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
     }
     answer(std::move(views));
   };
-  run_read(loop_, Consistency::local, default_timeout, std::move(done), copy, Subject::cluster);
+  run_read(loop_, {Consistency::local, default_timeout, Subject::cluster}, std::move(done), copy);
 }
 
 void GroupsImpl::changes(const std::string& group, std::uint64_t after,
                          Callback<std::vector<std::shared_ptr<const ViewChange>>> done) {
-  run_read(
-      loop_, Consistency::local, default_timeout, std::move(done),
-      [group, after](AgreementLoop& loop, const auto& answer) {
-        loop.recall(group, after, recall_timeout,
-                    [&loop, group, after, answer](const auto& recalled) {
-                      if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
-                      if (!loop.read_gate().is_open())
-                        return answer(std::unexpected(closed_gate_error(loop)));
-                      copy_changes(loop, group, after, answer);
-                    });
-      },
-      subject_of(group));
+  run_read(loop_, {Consistency::local, default_timeout, subject_of(group)}, std::move(done),
+           [group, after](AgreementLoop& loop, const auto& answer) {
+             loop.recall(group, after, recall_timeout,
+                         [&loop, group, after, answer](const auto& recalled) {
+                           if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
+                           if (!loop.read_gate().is_open()) {
+                             return answer(std::unexpected(closed_gate_error(loop)));
+                           }
+                           copy_changes(loop, group, after, answer);
+                         });
+           });
 }
 
 std::expected<ClusterLeader, Error> GroupsImpl::leader() const {

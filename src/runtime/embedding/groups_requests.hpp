@@ -122,12 +122,18 @@ inline void attend_soon(AgreementLoop& loop) {
   });
 }
 
+struct ReadTerms {
+  Consistency consistency;
+  Duration timeout;
+  Subject subject = Subject::clients;
+};
+
 /// Runs work(loop, done) when what is here is as new as was asked for.
 template <class Done, class Work>
-void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistency, Duration timeout,
-              Done done, Work work, Subject subject = Subject::clients) {
-  auto read = [consistency, timeout, work = std::move(work)](AgreementLoop& here,
-                                                             Done answer) mutable {
+void run_read(const std::shared_ptr<AgreementLoop>& loop, const ReadTerms& terms, Done done,
+              Work work) {
+  auto read = [consistency = terms.consistency, timeout = terms.timeout, work = std::move(work)](
+                  AgreementLoop& here, Done answer) mutable {
     switch (consistency) {
       case Consistency::local:
         return through_gate(here, timeout, std::move(answer), std::move(work));
@@ -137,7 +143,7 @@ void run_read(const std::shared_ptr<AgreementLoop>& loop, Consistency consistenc
         return work(here, std::move(answer));
     }
   };
-  if (subject == Subject::cluster || consistency == Consistency::linearizable) {
+  if (terms.subject == Subject::cluster || terms.consistency == Consistency::linearizable) {
     return run(loop, std::move(done), std::move(read));
   }
   run_caught_up(loop, std::move(done), std::move(read));
