@@ -12,7 +12,8 @@ class CostMeter {
   explicit CostMeter(std::uint64_t seed = 1) : crowd_(seed) {}
 
   void add_crash(Cost& sum) {
-    grow_to(50);
+    // Coordinates that still spread would ride on the news of the crash.
+    grow_to(50, 90s);
     std::size_t follower = 49;
     while (crowd_.voters().contains(follower)) --follower;
     crowd_.world.crash(follower);
@@ -113,7 +114,7 @@ TEST_F(Costs, OfAMemberWhenOneCrashes) {
   constexpr std::uint64_t seeds = 10;
   Cost sum;
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) CostMeter(seed).add_crash(sum);
-  expect_within(sum, 50 * seeds, {16, 2350, 0.07});
+  expect_within(sum, 50 * seeds, {16, 2300, 0.07});
 }
 
 TEST_F(Costs, OfAnIdleSecondAmongFifty) {
