@@ -17,20 +17,42 @@ void LeaseKeeper::on_leading(const Registry& registry, Instant now, const LeaseN
   leases_.reserve(registry.member_count());
   credit_left_ = credit_max;
   credited_at_ = now;
-  for (const auto& [name, group] : registry.groups()) {
-    for (const auto& [standing, member] : group.members()) {
-      const Duration ttl = member.spec.ttl();
-      const auto noted = inherited.find(member.granted);
-      Duration left = noted == inherited.end() ? ttl : std::min(ttl, noted->second);
-      if (is_mutant(Mutant::whole_lease_not_given)) left = ttl / 4;
-      Lease* const lease = grant(name, member, now - (ttl - left));
-      if (lease != nullptr) silent_[member.granted] = lease;
+  takeover_ = Takeover{.registry = &registry, .inherited = inherited};
+  continue_takeover(now);
+}
+
+void LeaseKeeper::continue_takeover(Instant now) {
+  const auto& groups = takeover_->registry->groups();
+  std::size_t steps = 0;
+  for (auto at = groups.lower_bound(takeover_->group); at != groups.end(); ++at) {
+    const auto& [name, group] = *at;
+    const std::uint64_t first = name == takeover_->group ? takeover_->standing : 0;
+    for (auto one = group.members().lower_bound(first); one != group.members().end(); ++one) {
+      if (steps++ == takeover_step) {
+        takeover_->group = name;
+        takeover_->standing = one->first;
+        takeover_->due = now + takeover_interval;
+        return;
+      }
+      take_over(name, one->second, now);
     }
   }
+  takeover_.reset();
+}
+
+void LeaseKeeper::take_over(std::string_view group, const Member& member, Instant now) {
+  if (find(group, member.spec.id()) != nullptr) return;
+  const Duration ttl = member.spec.ttl();
+  const auto noted = takeover_->inherited.find(member.granted);
+  Duration left = noted == takeover_->inherited.end() ? ttl : std::min(ttl, noted->second);
+  if (is_mutant(Mutant::whole_lease_not_given)) left = ttl / 4;
+  Lease* const lease = grant(group, member, now - (ttl - left));
+  if (lease != nullptr) silent_[member.granted] = lease;
 }
 
 void LeaseKeeper::on_following() {
   is_leading_ = false;
+  takeover_.reset();
   silent_.clear();
   withdrawals_.clear();
   due_.clear();
@@ -53,6 +75,9 @@ void LeaseKeeper::on_applied(const Applied& applied, const Registry& registry, I
 
 Heartbeat LeaseKeeper::on_heartbeat(std::string_view group, std::string_view id, Instant now) {
   if (!is_leading_) return Heartbeat::not_leading;
+  if (const Group* const found = takeover_ ? takeover_->registry->find(group) : nullptr) {
+    if (const Member* const member = found->find(id)) take_over(group, *member, now);
+  }
   Lease* const lease = find(group, id);
   if (lease == nullptr) return Heartbeat::no_such_lease;
   if (lease->is_expiring) return Heartbeat::expiring;
@@ -101,12 +126,13 @@ void LeaseKeeper::extend_all(Duration time, Instant now) {
 }
 
 std::optional<Evict> LeaseKeeper::on_deadline(Instant now) {
-  if (next_deadline() > now) return std::nullopt;
-  const Duration lateness = now - next_deadline();
+  if (takeover_ && takeover_->due <= now) continue_takeover(now);
+  if (next_expiry() > now) return std::nullopt;
+  const Duration lateness = now - next_expiry();
   if (lateness > lateness_min) on_paused(lateness, now);
-  if (next_deadline() > now) return std::nullopt;
+  if (next_expiry() > now) return std::nullopt;
   Evict evict;
-  while (next_deadline() <= now && evict.leases.size() < evictions_max) {
+  while (next_expiry() <= now && evict.leases.size() < evictions_max) {
     Lease& lease = **due_.begin();
     due_.erase(due_.begin());
     lease.is_expiring = true;
@@ -125,6 +151,10 @@ void LeaseKeeper::on_evict_failed(const Evict& evict, Instant now) {
 }
 
 Instant LeaseKeeper::next_deadline() const {
+  return std::min(next_expiry(), takeover_ ? takeover_->due : never);
+}
+
+Instant LeaseKeeper::next_expiry() const {
   return due_.empty() ? never : (*due_.begin())->deadline + credit_;
 }
 

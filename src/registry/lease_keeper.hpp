@@ -52,6 +52,10 @@ class LeaseKeeper {
  public:
   static constexpr std::size_t evictions_max = 1024;
   static constexpr std::size_t noted_max = 16'384;
+  /// A new leader takes over this many members at a time. All at once could keep it from sending
+  /// heartbeats for longer than an election timeout, and its successor likewise.
+  static constexpr std::size_t takeover_step = 2048;
+  static constexpr Duration takeover_interval = std::chrono::milliseconds(1);
   /// Later than this after a deadline, the caller was asleep, and what came meanwhile may be
   /// unread.
   static constexpr Duration lateness_min = std::chrono::milliseconds(50);
@@ -68,6 +72,7 @@ class LeaseKeeper {
   LeaseKeeper(const LeaseKeeper&) = delete;
   LeaseKeeper& operator=(const LeaseKeeper&) = delete;
 
+  /// The registry must stay where it is until on_following().
   void on_leading(const Registry& registry, Instant now, const LeaseNote& inherited = {});
   void on_following();
   void on_applied(const Applied& applied, const Registry& registry, Instant now);
@@ -119,6 +124,18 @@ class LeaseKeeper {
     }
   };
 
+  /// The members from this group and standing on may have leases that are not kept here yet.
+  struct Takeover {
+    const Registry* registry = nullptr;
+    LeaseNote inherited;
+    std::string group = {};
+    std::uint64_t standing = 0;
+    Instant due{};
+  };
+
+  void continue_takeover(Instant now);
+  void take_over(std::string_view group, const Member& member, Instant now);
+  [[nodiscard]] Instant next_expiry() const;
   void begin_anew(Instant now);
   void extend_all(Duration time, Instant now);
   /// Null if the member has no lease.
@@ -128,8 +145,9 @@ class LeaseKeeper {
   Lease* find(std::string_view group, std::string_view id);
 
   bool is_leading_ = false;
-  std::unordered_map<Key, std::unique_ptr<Lease>, KeyHash>
-      leases_;  // no result depends on its order
+  std::optional<Takeover> takeover_;
+  /// No result depends on its order.
+  std::unordered_map<Key, std::unique_ptr<Lease>, KeyHash> leases_;
   Schedule due_;
   std::map<std::uint64_t, Lease*> silent_;  // from before this term, and not renewed since
   LeaseNote withdrawals_;

@@ -62,6 +62,29 @@ TEST(LeaseKeeperTest, EvictsWhoIsSilentForItsTtl) {
   EXPECT_TRUE(leader.holds("c"_id));
 }
 
+TEST(LeaseKeeperTest, TakesOverInStepsAndServesAllHoldersMeanwhile) {
+  constexpr std::size_t count = 2 * LeaseKeeper::takeover_step;
+  Leader leader;
+  for (std::size_t i = 0; i < count; ++i) {
+    leader.apply(
+        Join{"export-" + std::to_string(i % 3), client("worker-" + std::to_string(i), 2s)});
+  }
+  leader.apply(Join{"jobs", client("a"_id, 2s)});
+  const LeaseNote nearly_over{{leader.registry.index(), 10ms}};
+  leader.apply(Join{"jobs", client("b"_id, 2s)});
+
+  leader.keeper.on_leading(leader.registry, leader.now, nearly_over);
+  EXPECT_EQ(leader.keeper.size(), LeaseKeeper::takeover_step);
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "a"_id, leader.now), Heartbeat::renewed);
+  leader.apply(Leave{.group = "jobs", .id = "b"_id, .life = {}});
+  EXPECT_EQ(leader.keeper.on_heartbeat("jobs", "b"_id, leader.now), Heartbeat::no_such_lease);
+
+  EXPECT_EQ(leader.wait(1999ms), "");
+  EXPECT_EQ(leader.keeper.size(), count + 1);
+  leader.wait(5ms);
+  EXPECT_EQ(leader.registry.member_count(), 0U);
+}
+
 TEST(LeaseKeeperTest, RenewsByHeartbeatsAndByJoins) {
   Leader leader;
   leader.apply(Join{"jobs", client("a"_id, 2s)});
