@@ -78,14 +78,6 @@ void write_sessions(Writer& out, const Sessions& sessions) {
   }
 }
 
-void write_reserved_groups(Writer& out, const std::map<std::string, Group, std::less<>>& groups) {
-  const auto is_reserved = [](const auto& group) { return group.second.is_reserved(); };
-  out.count(static_cast<std::size_t>(std::ranges::count_if(groups, is_reserved)));
-  for (const auto& [name, group] : groups) {
-    if (group.is_reserved()) out.text(name);
-  }
-}
-
 void write_removed_lives(Writer& out, const RemovedLives& lives) {
   out.count(lives.all().size());
   for (const auto& [id, removal] : lives.all()) {
@@ -149,7 +141,14 @@ SnapshotImage Registry::image(std::size_t history_bytes) const {
   out.word(index_);
   out.word(forgotten_number_);
   out.count(groups_.size());
-  for (const auto& [name, group] : groups()) write_group(image, group);
+  ByteVector reserved_names;
+  std::size_t reserved_count = 0;
+  for (const auto& [name, group] : groups()) {
+    write_group(image, group);
+    if (!group.is_reserved()) continue;
+    Writer(reserved_names).text(group.name());
+    ++reserved_count;
+  }
   write_history(out, cluster_history_.page_before(index_, SIZE_MAX));
   write_history(out, history_.page_before(index_, history_bytes));
   write_sessions(out, sessions_);
@@ -159,7 +158,8 @@ SnapshotImage Registry::image(std::size_t history_bytes) const {
     out.life_id(log);
     out.flag(is_led);
   }
-  write_reserved_groups(out, groups());
+  out.count(reserved_count);
+  out.bytes(reserved_names);
   return image;
 }
 
