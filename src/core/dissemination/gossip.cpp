@@ -117,9 +117,11 @@ void Gossip::clear() {
   newcomers_.clear();
   facts_.clear();
   next_tick_ = never;
+  awaits_others_ = false;
 }
 
 void Gossip::schedule_tick() {
+  awaits_others_ = false;
   if (next_tick_ != never) return;
   const Duration interval = context_.config.gossip_interval;
   if (context_.config.profile == Profile::rollcall) {
@@ -151,6 +153,8 @@ void Gossip::on_deadline() {
         return !context_.is_self(slot) && is_wanted(slot);
       });
   if (is_for_nobody && !has_updates) return facts_.clear();
+  awaits_others_ = context_.others() == 0;
+  if (awaits_others_) return;
   for (const Slot target : targets) {
     wire::DatagramWriter writer(context_.envelope());
     queue_.fill(writer, facts_.room_wanted(target));

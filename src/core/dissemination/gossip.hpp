@@ -75,6 +75,7 @@ class Gossip {
 
   /// Call at the end of every input.
   void flush() {
+    if (awaits_others_ && context_.others() > 0) schedule_tick();
     push_.flush_if_due();
     facts_.flush_if_due();
   }
@@ -105,6 +106,8 @@ class Gossip {
   std::unique_ptr<ChangeJournal> journal_;
   Instant next_tick_ = never;
   Instant last_tick_{};
+  /// There is news, but nobody to tell it to, so the ticks have stopped.
+  bool awaits_others_ = false;
 };
 
 }  // namespace rollcall::core
