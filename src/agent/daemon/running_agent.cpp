@@ -673,7 +673,12 @@ void RunningAgent::look(Clock::time_point now) {
   const bool is_settled = phase != Phase::starting && phase != Phase::joining &&
                           status.join_stage == JoinStage::none &&
                           (has_arrived || phase == Phase::joined);
-  next_look_ = now + (is_settled ? Clock::duration(look_interval) : look_interval_joining);
+  unsettled_since_ = is_settled ? Clock::time_point::max() : std::min(unsettled_since_, now);
+  // A search for the cluster can last for days, so the looks become rarer.
+  next_look_ =
+      now + (is_settled ? look_interval
+                        : std::clamp<Clock::duration>((now - unsettled_since_) / 2,
+                                                      look_interval_joining, look_interval));
   is_resting_ = has_arrived && is_at_rest(status, agent_.members()) && !certificate_ &&
                 (are_voters_compared_ || agent_.groups() == nullptr);
 }

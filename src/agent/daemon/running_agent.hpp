@@ -151,6 +151,7 @@ class RunningAgent {
   std::array<std::uint64_t, join_stage_count> join_stages_{};
   MainLoop::Clock::time_point next_stats_;
   MainLoop::Clock::time_point next_look_;
+  MainLoop::Clock::time_point unsettled_since_ = MainLoop::Clock::time_point::max();
   mutable std::mutex events_mutex_;
   std::uint64_t logged_ = 0;  // the index of the last event logged
   MainLoop::Clock::time_point last_event_;
