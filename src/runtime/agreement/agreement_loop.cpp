@@ -157,11 +157,15 @@ std::optional<AgreementLoop::Refusal> AgreementLoop::post(Job job) {
 }
 
 void AgreementLoop::run_jobs() {
+  constexpr std::size_t usual_jobs = 32;
   std::vector<Job> jobs;
   {
     const std::lock_guard lock(mutex_);
+    if (!jobs_.empty()) {
+      std::swap(jobs, jobs_);
+      jobs_.reserve(usual_jobs);
+    }
     has_woken_ = false;
-    std::swap(jobs, jobs_);
   }
   if (jobs.empty()) return;
   if (!is_stopped_ && !pacer_.has_published_open()) publish(current_instant());

@@ -111,7 +111,7 @@ void PeerLinks::send(const std::string& to, const consensus::Frame& frame) {
   }
   // The frames of one turn share a write, and the receiver wakes once.
   if (std::exchange(peer.is_pump_posted, true)) return;
-  asio::post(io_, [this, to, alive = alive_] {
+  asio::post(io_, [this, to = to, alive = alive_] {
     if (!*alive) return;
     peer_of(to).is_pump_posted = false;
     pump(to);
