@@ -233,7 +233,14 @@ void MemberTable::set_rtt(Slot slot, Duration rtt) {
   const Duration before = entry.record.rtt;
   entry.record.rtt = rtt;
   // Readers are told of a first measurement and of marked changes, not of every jitter.
-  if (before == Duration::zero() || rtt > before * 2 || rtt < before / 2) mark_changed(slot);
+  if (before == Duration::zero() || rtt > before * 2 || rtt < before / 2) new_rtts_.push_back(slot);
+  constexpr std::size_t members_per_measurement = 64;
+  if (++gathered_rtts_ < size() / members_per_measurement) return;
+  for (const Slot measured : new_rtts_) {
+    if (is_used(measured)) mark_changed(measured);
+  }
+  new_rtts_.clear();
+  gathered_rtts_ = 0;
 }
 
 void MemberTable::erase(Slot slot) {

@@ -55,6 +55,7 @@ class MemberTable {
   Slot put(Record record);
   /// Replaces the known facts of a live member under that topic.
   void put_facts(Slot slot, FactList list);
+  /// In a large table, several measurements count as one change, because readers copy the list.
   void set_rtt(Slot slot, Duration rtt);
   void erase(Slot slot);
 
@@ -152,6 +153,8 @@ class MemberTable {
   std::map<Slot, Legacy> legacies_;
   std::uint64_t version_ = 0;
   std::vector<Slot> changed_;
+  std::vector<Slot> new_rtts_;     // not yet among changed_
+  std::size_t gathered_rtts_ = 0;  // measurements since new_rtts_ was emptied
 };
 
 }  // namespace rollcall::core

@@ -35,6 +35,20 @@ std::string host_name_of(std::uint64_t number) {
                              : sample::host_name(number);
 }
 
+TEST(MemberTableRoundTrips, AreToldAtOnceAmongAHundredAndGatheredAmongAThousand) {
+  for (const auto& [members, gathered] : {std::pair(100U, 1U), std::pair(1000U, 15U)}) {
+    MemberTable table;
+    for (unsigned i = 1; i <= members; ++i) table.put(record_of(host_name_of(i), i));
+    const std::vector<Slot> slots = table.take_changed();
+    for (unsigned i = 0; i < gathered; ++i) {
+      EXPECT_TRUE(table.take_changed().empty());
+      table.set_rtt(slots[i], 2ms);
+      EXPECT_EQ(table.at(slots[i]).rtt, 2ms);
+    }
+    EXPECT_EQ(table.take_changed().size(), gathered);
+  }
+}
+
 /// What the table says must follow from its records, computed from scratch.
 void expect_consistent(const MemberTable& table) {
   std::uint64_t digest = 0;
