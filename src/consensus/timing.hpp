@@ -120,6 +120,7 @@ struct Timing {
   static constexpr Duration attention_time = Seconds(15);
   /// A follower without users takes writes in batches while they come more often than this.
   static constexpr Duration paced_write_gap = Millis(500);
+  static constexpr Duration paced_write_gap_per_member = Millis(5);
   /// A read at such a follower waits at most this long for the writes that it lacks.
   static constexpr Duration catch_up_time = Seconds(1);
   /// How long a follower believes in the leader that a reply named.

@@ -14,10 +14,12 @@ namespace rollcall::consensus {
 /// It paces its fetches only while the log is busy and nobody uses this member.
 class FetchPace {
  public:
-  void on_entries(std::size_t count, Instant now) {
-    const Duration added = Timing::paced_write_gap * static_cast<std::int64_t>(count);
-    busy_until_ =
-        std::min(std::max(busy_until_, now) + added, now + burst + 2 * Timing::fetch_patience);
+  /// A write weighs more in a large cluster, because the voters send it to every member.
+  void on_entries(std::size_t count, std::size_t members, Instant now) {
+    const Duration gap = std::max(Timing::paced_write_gap, Timing::paced_write_gap_per_member *
+                                                               static_cast<std::int64_t>(members));
+    const Duration added = gap * static_cast<std::int64_t>(count);
+    busy_until_ = std::min(std::max(busy_until_, now) + added, now + burst + 4 * gap);
   }
   /// Returns true if the member lacks writes on purpose, and must fetch them now.
   bool attend(Instant now) {
@@ -48,8 +50,8 @@ class FetchPace {
   [[nodiscard]] Instant next_deadline() const { return catch_up_until_; }
 
  private:
-  /// Twenty writes in a row do not make a log busy yet.
-  static constexpr Duration burst = 20 * Timing::paced_write_gap;
+  /// Ten writes in a row do not make the log of a small cluster busy yet.
+  static constexpr Duration burst = 10 * Timing::paced_write_gap;
 
   Instant busy_until_ = Instant::min();
   Instant attended_until_ = Instant::min();

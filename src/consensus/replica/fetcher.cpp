@@ -293,7 +293,7 @@ void Fetcher::on_fetched(FetchedEntries& fetched) {
   const bool has_progress = fetched.upto > log_.delivered();
   log_.mark_delivered(fetched.upto);
   is_level_ = fetched.upto >= fetched.applied;
-  pace_.on_entries(fetched.entries.size(), context_.now);
+  pace_.on_entries(fetched.entries.size(), context_.peers.size(), context_.now);
   if (is_level_ && !has_turned_) pace_.on_level();
   download_.reset();
   failures_ = 0;
