@@ -128,8 +128,15 @@ std::vector<const Peer*> Fetcher::other_sources() const {
     }
   }
   const auto has_log = [](const Peer* peer) { return !peer->log.is_nobody(); };
-  if (std::ranges::any_of(others, has_log)) std::erase_if(others, std::not_fn(has_log));
-  return in_order_of(context_.config.self, std::move(others));
+  if (others.empty() || std::ranges::any_of(others, has_log)) {
+    std::erase_if(others, std::not_fn(has_log));
+    return in_order_of(context_.config.self, std::move(others));
+  }
+  // This is the whole cluster, and all members come here when the voters are slow. Sorting would
+  // add to the overload, so each only begins at another place.
+  const auto first = hash_bytes(context_.config.self) % others.size();
+  std::ranges::rotate(others, others.begin() + static_cast<std::ptrdiff_t>(first));
+  return others;
 }
 
 /// The next one after each failure, first the voters that the last reply named. They get every
