@@ -12,6 +12,10 @@ namespace {
 /// patience.
 constexpr std::int64_t fetch_group = 32;
 
+/// After a stall, all followers are behind at once. If answering them all took longer than they
+/// wait, they would discard the answers and ask again for ever. So each gets a share of this.
+constexpr std::size_t bytes_for_all_followers = 32U << 20U;
+
 }  // namespace
 
 void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
@@ -117,14 +121,16 @@ FetchReply FetchServer::reply_to(const Fetch& fetch) const {
 FetchedEntries FetchServer::entries_after(raft::Index after) const {
   const raft::Raft& raft = *log_.raft();
   FetchedEntries fetched{.entries = {}, .upto = after, .applied = std::max(after, raft.applied())};
+  const std::size_t share =
+      bytes_for_all_followers / std::max<std::size_t>(context_.peers.size(), 1);
+  const std::size_t bytes_max = std::min(context_.config.fetch_bytes_max, share);
   std::size_t bytes = 0;
   for (raft::Index at = raft::next(after); at <= raft.applied(); at = raft::next(at)) {
     const raft::Entry& entry = raft.entry(at);
     const bool is_skipped = is_mutant(Mutant::fetch_skips_entries) && raft::number(at) % 8 == 0;
     if (entry.kind == raft::EntryKind::command && !is_skipped) {
       bytes += size_of(entry);
-      const bool full = bytes > context_.config.fetch_bytes_max ||
-                        fetched.entries.size() >= raft::Config::entries_max;
+      const bool full = bytes > bytes_max || fetched.entries.size() >= raft::Config::entries_max;
       if (full && !fetched.entries.empty()) break;
       fetched.entries.push_back(entry);
     }

@@ -348,6 +348,18 @@ TEST(ReplicaServeTest, AnswersWithNothingWhenThePatienceIsOver) {
   EXPECT_EQ(std::get<FetchedEntries>(reply.what).upto, raft::Index{50});
 }
 
+TEST(ReplicaServeTest, GivesEachOfManyFollowersLessAtATime) {
+  for (const auto& [members, count] : {std::pair{100U, 100U}, {1000U, 32U}}) {
+    Driven voter(1, 8, 0, members);
+    for (int i = 0; i < 100; ++i) voter.propose(1000);
+    voter.sent.clear();
+    voter.hear("x"_host, question(0));
+    const auto fetched = std::get<FetchedEntries>(voter.only<FetchReply>().what);
+    EXPECT_EQ(fetched.entries.size(), count);
+    EXPECT_EQ(fetched.upto == fetched.applied, count == 100);
+  }
+}
+
 TEST(ReplicaServeTest, HoldsNoMoreThanItMay) {
   Driven voter(1, 2);
   for (const std::string& name : {"x"_host, "y"_host, "x"_host, "z"_host}) {
