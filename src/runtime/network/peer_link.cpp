@@ -25,6 +25,8 @@ namespace asio = boost::asio;
 constexpr std::size_t read_bytes_min = std::size_t{4} << 10U;
 /// Buffers larger than this are given back after use.
 constexpr std::size_t kept_bytes_max = std::size_t{256} << 10U;
+/// For buffers that were sent, all peers share this: a voter may have a thousand followers.
+constexpr std::size_t kept_bytes_for_all = 4 * kept_bytes_max;
 
 /// A stream whose other end is gone must make way for a new one long before the system would think
 /// so: while a partition lasts, the system asks at ever longer intervals, and would stay silent for
@@ -231,7 +233,8 @@ void PeerLinks::Link::on_written(const Error& error) {
   if (error) return fail();
   written_ = current_instant();
   writing_.clear();
-  if (writing_.capacity() > kept_bytes_max) free_memory(writing_);
+  const std::size_t share = kept_bytes_for_all / (owner_->peers_.size() + 1);
+  if (writing_.capacity() > std::min(kept_bytes_max, share)) free_memory(writing_);
   owner_->pump(owner_->peer_of(peer_));
 }
 
