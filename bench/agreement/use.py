@@ -81,6 +81,26 @@ class Cluster(figures.Voters):
         return writers.Pool(self.roles()[0][0].http_address, self.token, clients)
 
 
+class LargeCluster(Cluster):
+    """Forms gently, because a thousand agents that join at once can overload two cores for good."""
+
+    seconds_between_joins = 0.004
+
+    def start(self) -> None:
+        super().start()
+        # The first write changes every member's record, so it comes while there is one member.
+        self.agents[0].request("PUT", "/v1/groups/setup/members/first", {"ttl": "1h"})
+        self._probe_with("10s", "5s")
+
+    def form(self) -> None:
+        super().form()
+        self._probe_with("1s", "500ms")  # the defaults
+
+    def _probe_with(self, interval: str, timeout: str) -> None:
+        self.agents[0].request("PATCH", "/v1/config",
+                               {"probe-interval": interval, "probe-timeout": timeout})
+
+
 class Meter:
     """CPU time and packets since it was made."""
 
@@ -245,22 +265,22 @@ def count_allocations(arguments: argparse.Namespace) -> None:
     emit(arguments, "leader", counts[0], "allocations")
 
 
-def unread_writes(arguments: argparse.Namespace, count: int) -> tuple[float, list[int]]:
+def unread_writes(binary: pathlib.Path, count: int, seconds: float) -> tuple[float, list[int]]:
     """Packets for a write, and how many members got most of their bytes from each voter."""
     rate = 20
-    with Cluster(arguments.binary, count) as cluster:
+    with Cluster(binary, count) as cluster:
         cluster.form()
         voters, members = cluster.roles()
-        time.sleep(arguments.seconds)
+        time.sleep(min(30, seconds))
         received: collections.Counter[tuple[int, int]] = collections.Counter()
 
         def write() -> None:
             received.subtract(wire.received_over_tcp())
             with writers.Pool(voters[0].http_address, cluster.token, 1) as pool:
-                pool.run(paced(rate, arguments.seconds))
+                pool.run(paced(rate, seconds))
             time.sleep(2)  # for members that fetch late
             received.update(wire.received_over_tcp())
-        packets = extra_packets(write, arguments.seconds / 3)
+        packets = extra_packets(write, min(15, seconds / 3))
         writes = voters[0].request("GET", "/v1/groups/web")["view"]
         sources = [max(voters, key=lambda voter: received[member.process.id, voter.process.id])
                    for member in members]
@@ -268,15 +288,15 @@ def unread_writes(arguments: argparse.Namespace, count: int) -> tuple[float, lis
 
 
 def bystanders(arguments: argparse.Namespace) -> None:
-    of_voters, _ = unread_writes(arguments, 3)
-    of_all, served = unread_writes(arguments, arguments.members)
+    of_voters, _ = unread_writes(arguments.binary, 3, min(15, arguments.seconds))
+    of_all, served = unread_writes(arguments.binary, arguments.members, arguments.seconds)
     emit(arguments, "packets", (of_all - of_voters) / sum(served), "packets")
     for name, count in zip(("leader", "second", "third"), served):
         emit(arguments, name, count, "members")
 
 
 def busy(arguments: argparse.Namespace) -> None:
-    with Cluster(arguments.binary, arguments.members) as cluster:
+    with LargeCluster(arguments.binary, arguments.members) as cluster:
         cluster.form()
         time.sleep(min(30, arguments.seconds))
         with processes.ahead_of_others(), cluster.pool(100) as pool:

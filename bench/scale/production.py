@@ -20,6 +20,8 @@ EVENT = re.compile(r"^(\S+) \w+ +(member-\w+) member=(\S+)(.*)", re.MULTILINE)
 
 
 class Cluster(agents.Cluster):
+    seconds_between_joins = 0.0
+
     def __init__(self, binary: pathlib.Path, count: int, flags: Sequence[str] = (),
                  prefixes: Mapping[int, Sequence[str]] | None = None) -> None:
         super().__init__(binary, count, flags, prefixes=prefixes)
@@ -60,6 +62,8 @@ class Cluster(agents.Cluster):
             begin = agents.now()
             for connection in sockets:
                 connection.sendall(request)
+                if self.seconds_between_joins:
+                    time.sleep(self.seconds_between_joins)
         with selectors.DefaultSelector() as waiting:
             for connection in sockets:
                 waiting.register(connection, selectors.EVENT_READ, connection)
