@@ -7,6 +7,8 @@
 namespace rollcall::consensus {
 namespace {
 
+using namespace std::chrono_literals;
+
 TEST(FetchPaceTest, BeginsSoonerInALargeClusterButNeverForAMemberInUse) {
   const Instant now(1h);
   for (const auto& [members, burst] :

@@ -11,6 +11,8 @@
 namespace rollcall::core {
 namespace {
 
+using namespace std::chrono_literals;
+
 TEST(GossipTicks, StopWhileAMemberIsAloneAndResumeForTheFirstOther) {
   Config config;
   config.name = sample::host_name(1);

@@ -18,6 +18,8 @@
 namespace rollcall::core {
 namespace {
 
+using namespace std::chrono_literals;
+
 Record record_of(const std::string& name, std::uint64_t life, State state = State::alive) {
   Record record;
   record.name = name;
