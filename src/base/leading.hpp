@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <string_view>
 
 #include "base/time.hpp"
@@ -20,6 +21,12 @@ inline constexpr std::string_view auto_meta_off = "off";
 inline constexpr std::string_view ends_with_meta_key = "rollcall.ends-with";
 /// In the meta of a candidate, but never shown: a random text by which it recognises its own join.
 inline constexpr std::string_view claim_meta_key = "rollcall.claim";
+
+/// Why a command is refused while `outdated` runs an earlier release.
+inline std::string version_5_text(const std::string& outdated) {
+  return "shards, limits and names with '/' or ':' need version 0.3 on all members, and " +
+         outdated + " is older; upgrade it first";
+}
 
 /// Of a lease that the agreed side counts from when it was renewed, and the client from before it
 /// asked for that.

@@ -165,12 +165,17 @@ bool is_utf8(std::string_view text) {
   return true;
 }
 
-bool is_valid_name(std::string_view name) {
+bool is_valid_group_name(std::string_view name) {
   if (name.empty() || name.size() > name_size_max || !is_letter_or_digit(name.front())) {
     return false;
   }
-  return std::ranges::all_of(
-      name, [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-'; });
+  return std::ranges::all_of(name, [](char c) {
+    return is_letter_or_digit(c) || c == '.' || c == '_' || c == '-' || c == '/' || c == ':';
+  });
+}
+
+bool is_valid_name(std::string_view name) {
+  return is_valid_group_name(name) && !name.contains('/') && !name.contains(':');
 }
 
 std::string shell_word(std::string_view text) {

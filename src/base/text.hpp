@@ -24,6 +24,8 @@ std::optional<bool> parse_switch(std::string text, std::string_view on, std::str
 
 /// 1 to 128 bytes of letters, digits, '.', '_', '-'; begins with a letter or digit.
 bool is_valid_name(std::string_view name);
+/// The name of a group or a lock. It may also have '/' and ':', as in "orders/42".
+bool is_valid_group_name(std::string_view name);
 
 /// Whether it is UTF-8, and so can be put into JSON as it is.
 /// Source: RFC 3629, section 4.
@@ -45,6 +47,9 @@ bool is_valid_label(std::string_view text);
 inline constexpr std::string_view label_rule =
     "1 to 63 letters, digits, '-' or '_', beginning with a letter or digit";
 
+/// What is_valid_group_name() allows, for error messages.
+inline constexpr std::string_view group_name_rule =
+    "1 to 128 letters, digits, '.', '_', '-', '/' or ':', beginning with a letter or digit";
 /// What is_valid_name() allows, for error messages.
 inline constexpr std::string_view name_rule =
     "1 to 128 letters, digits, '.', '_' or '-', beginning with a letter or digit";

@@ -200,6 +200,8 @@ struct Peer {
   bool applies_version_3 = false;
   /// It can apply version 4 of the commands, serves old history, and knows paced fetches.
   bool applies_version_4 = false;
+  /// It can apply version 5 of the commands.
+  bool applies_version_5 = false;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;
   /// Its disk refuses writes, so it is the last choice for a vote.

@@ -8,25 +8,39 @@
 #include "base/check.hpp"
 #include "registry/limits.hpp"
 #include "registry/member_codec.hpp"
+#include "registry/rules.hpp"
 
 namespace rollcall::registry {
 namespace {
 
-enum class Kind : std::uint8_t { join, leave, evict, change_cluster, renumber };
+enum class Kind : std::uint8_t {
+  join,
+  leave,
+  evict,
+  change_cluster,
+  renumber,
+  release_shards,
+  set_worker,
+  rebalance
+};
 
 /// The first version that has it.
 constexpr std::uint8_t version_of(Kind kind) {
+  if (kind > Kind::renumber) return 5;
   return kind == Kind::renumber ? 2 : 1;
 }
 
-/// Versions 3 and 4 have further forms of some kinds.
+/// Later versions have further forms of some kinds.
 constexpr bool has_version(Kind kind, std::uint8_t version) {
   if (version == 4) return kind == Kind::join || kind == Kind::change_cluster;
-  return version == version_of(kind) || (version == 3 && kind >= Kind::change_cluster);
+  const bool is_of_cluster = kind == Kind::change_cluster || kind == Kind::renumber;
+  if (version == 5) return !is_of_cluster;
+  return version == version_of(kind) || (version == 3 && is_of_cluster);
 }
 
 constexpr std::size_t lease_bytes_min = 14;
 constexpr std::size_t removal_bytes_min = 28;
+constexpr std::size_t grant_bytes = 12;
 
 bool is_request(const RequestId& request) {
   if (request.client.is_nobody()) return request == RequestId{};
@@ -52,13 +66,14 @@ bool is_each_once(const std::vector<Entry>& entries) {
 
 /// A group that clients may change.
 std::string_view read_group(Reader& in) {
-  const std::string_view group = read_name(in);
+  const std::string_view group = read_group_name(in);
   in.require(group != cluster_group);
   return group;
 }
 
 void write_fields(Writer& out, const Join& join) {
   out.text(join.group);
+  if (needs_version_5(join.group, join.terms)) write(out, join.terms);
   write(out, join.member);
 }
 void write_fields(Writer& out, const Leave& leave) {
@@ -91,10 +106,30 @@ void write_fields(Writer& out, const Renumber& renumber) {
   out.life_id(renumber.log);
   out.flag(renumber.is_led);
 }
+void write_fields(Writer& out, const ReleaseShards& release) {
+  out.text(release.group);
+  out.text(release.id);
+  out.count(release.grants.size());
+  for (const Grant& grant : release.grants) {
+    out.word(grant.shard);
+    out.word(grant.token);
+  }
+}
+void write_fields(Writer& out, const SetWorker& change) {
+  out.text(change.worker.group);
+  out.text(change.worker.id);
+  out.word(change.worker.incarnation);
+  out.choice(change.state);
+}
+void write_fields(Writer& out, const Rebalance& rebalance) {
+  out.text(rebalance.group);
+}
 
-void read_join(Reader& in, Join& join) {
+void read_join(Reader& in, std::uint8_t version, Join& join) {
   join.group = read_group(in);
+  join.terms = version == 5 ? read_terms(in) : Terms();
   read_spec(in, join.member);
+  in.require(!problem_with_terms(join));
 }
 Leave read_leave(Reader& in) {
   Leave leave;
@@ -155,11 +190,33 @@ Renumber read_renumber(Reader& in, std::uint8_t version) {
   return renumber;
 }
 
+ReleaseShards read_release(Reader& in) {
+  ReleaseShards release;
+  release.group = read_group(in);
+  release.id = read_name(in);
+  release.grants.resize(in.count(shards_per_group_max, grant_bytes));
+  for (Grant& grant : release.grants) {
+    grant.shard = in.word<std::uint32_t>();
+    grant.token = in.word<std::uint64_t>();
+  }
+  return release;
+}
+
+SetWorker read_set_worker(Reader& in) {
+  SetWorker change;
+  change.worker.group = read_group(in);
+  change.worker.id = read_name(in);
+  change.worker.incarnation = in.word<std::uint64_t>();
+  change.state = in.choice(WorkerState::condemned);
+  return change;
+}
+
 Kind kind_of(const Command& command) {
   return static_cast<Kind>(command.action.index());
 }
 
 std::uint8_t version_of(const Command& command) {
+  if (needs_version_5(command.action)) return 5;
   if (command.is_wide) return 4;
   const auto* const change = std::get_if<ChangeCluster>(&command.action);
   if (change != nullptr && !change->leader.empty()) return 3;
@@ -178,14 +235,14 @@ RequestId read_request(Reader& in) {
 }
 
 void read_command(Reader& in, std::uint8_t version, Command& command) {
-  const Kind kind = in.choice(Kind::renumber);
+  const Kind kind = in.choice(Kind::rebalance);
   in.require(has_version(kind, version));
   command.request = read_request(in);
   command.is_wide = version == 4;
   switch (kind) {
     case Kind::join:
       if (kind_of(command) != kind) command.action = Join();
-      read_join(in, std::get<Join>(command.action));
+      read_join(in, version, std::get<Join>(command.action));
       break;
     case Kind::leave:
       command.action = read_leave(in);
@@ -199,10 +256,36 @@ void read_command(Reader& in, std::uint8_t version, Command& command) {
     case Kind::renumber:
       command.action = read_renumber(in, version);
       break;
+    case Kind::release_shards:
+      command.action = read_release(in);
+      break;
+    case Kind::set_worker:
+      command.action = read_set_worker(in);
+      break;
+    case Kind::rebalance:
+      command.action = Rebalance{std::string(read_group(in))};
+      break;
   }
+  in.require((version == 5) == needs_version_5(command.action));
 }
 
 }  // namespace
+
+bool needs_version_5(std::string_view group, const Terms& terms) {
+  return !terms.is_plain() || group.contains('/') || group.contains(':');
+}
+
+bool needs_version_5(const Action& action) {
+  if (const auto* const join = std::get_if<Join>(&action)) {
+    return needs_version_5(join->group, join->terms);
+  }
+  if (const auto* const leave = std::get_if<Leave>(&action)) return needs_version_5(leave->group);
+  if (const auto* const evict = std::get_if<Evict>(&action)) {
+    return std::ranges::any_of(evict->leases,
+                               [](const LeaseName& one) { return needs_version_5(one.group); });
+  }
+  return static_cast<Kind>(action.index()) > Kind::renumber;
+}
 
 std::uint64_t renumber_floor(Duration since_1970) {
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(since_1970).count();
@@ -243,7 +326,7 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command) 
 std::optional<RequestId> peek_request(Bytes bytes) {
   Reader in(bytes);
   const auto version = in.word<std::uint8_t>();
-  in.require(has_version(in.choice(Kind::renumber), version));
+  in.require(has_version(in.choice(Kind::rebalance), version));
   const RequestId request = read_request(in);
   if (!in.is_good()) return std::nullopt;
   return request;

@@ -25,7 +25,7 @@ namespace rollcall::registry {
 /// The latest version of the layout, of the limits and of what the commands do. A command carries
 /// the first version that has it. A replica that meets a later one must not guess; see
 /// Registry::apply().
-inline constexpr std::uint8_t command_version = 4;
+inline constexpr std::uint8_t command_version = 5;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
 ///
@@ -44,6 +44,7 @@ struct RequestId {
 struct Join {
   std::string group;
   MemberSpec member;
+  Terms terms = {};
 
   auto operator<=>(const Join&) const = default;
 };
@@ -127,11 +128,46 @@ struct Renumber {
 /// By a clock that stands at this time since 1970.
 std::uint64_t renumber_floor(Duration since_1970);
 
+/// A worker has stopped working on these shards. Grants that it does not have are skipped, so a
+/// release can be repeated.
+struct ReleaseShards {
+  std::string group;
+  std::string id;
+  std::vector<Grant> grants;
+
+  auto operator<=>(const ReleaseShards&) const = default;
+};
+
+/// Drains a worker, or ends that. The leader condemns one with it, which has no effect if the
+/// worker has released all that it was asked for meanwhile.
+struct SetWorker {
+  MemberName worker;
+  WorkerState state = WorkerState::active;
+
+  auto operator<=>(const SetWorker&) const = default;
+};
+
+/// The leader's decision that it is time to ask for ShardTable::next_asks().
+struct Rebalance {
+  std::string group;
+
+  auto operator<=>(const Rebalance&) const = default;
+};
+
+using Action =
+    std::variant<Join, Leave, Evict, ChangeCluster, Renumber, ReleaseShards, SetWorker, Rebalance>;
+
+/// Whether it has to do with shards or a limit, or names a group with '/' or ':'. Members of
+/// earlier releases stop at such a command.
+bool needs_version_5(const Action& action);
+bool needs_version_5(std::string_view group, const Terms& terms = {});
+
 struct Command {
   RequestId request;
-  std::variant<Join, Leave, Evict, ChangeCluster, Renumber> action;
+  Action action;
   /// Version 4 of Join and ChangeCluster, which may use the higher limits. Members of earlier
-  /// releases stop at it, so it is used only after the ordinary command has met a limit.
+  /// releases stop at it, so it is used only after the ordinary command has met a limit. A join
+  /// of version 5 always has the higher limits, and does not set this.
   bool is_wide = false;
 
   auto operator<=>(const Command&) const = default;

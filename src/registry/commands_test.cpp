@@ -149,7 +149,7 @@ ByteVector spoiled(const Command& command, std::string_view from, std::string_vi
 TEST(CommandsTest, NamesWhatAGroupMayBeCalled) {
   EXPECT_FALSE(problem_with_group_name("jobs").has_value());
   EXPECT_FALSE(problem_with_group_name("auto").has_value());
-  EXPECT_EQ(problem_with_group_name("no blanks")->allowed, name_rule);
+  EXPECT_EQ(problem_with_group_name("no blanks")->allowed, group_name_rule);
   EXPECT_NE(problem_with_group_name("cluster")->allowed.find("agents"), std::string_view::npos);
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/check.hpp"
 #include "base/leading.hpp"
+#include "registry/mutants.hpp"
 
 namespace rollcall::registry {
 namespace {
@@ -42,6 +43,31 @@ View Group::view() const {
   return view;
 }
 
+bool Group::is_holder(const Member& member) const {
+  return sharing_ ? member.standing <= sharing_->last_holder : &member == leader();
+}
+
+bool Group::is_condemned(const Member& member) const {
+  return shards() != nullptr &&
+         shards()->workers().at(member.standing).state == WorkerState::condemned;
+}
+
+void Group::set_terms(const Terms& terms) {
+  if (terms.is_plain()) return sharing_.reset();
+  if (!sharing_) sharing_ = std::make_unique<Sharing>();
+  sharing_->terms = terms;
+  if (terms.shards > 0 && !sharing_->shards) {
+    sharing_->shards = std::make_unique<ShardTable>(terms.shards);
+  }
+}
+
+void Group::find_holders() {
+  std::size_t left = sharing_->terms.limit + (is_mutant(SharingMutant::one_more_holder) ? 1 : 0);
+  for (auto at = members_.begin(); at != members_.end() && left > 0; ++at, --left) {
+    sharing_->last_holder = at->first;
+  }
+}
+
 void Group::append(Member member) {
   const std::uint64_t place = member.standing;
   const Member& last = members_.emplace_hint(members_.end(), place, std::move(member))->second;
@@ -58,6 +84,7 @@ void Group::add(Record spec, std::uint64_t index, ViewDelta& draft) {
   Member member{
       .spec = std::move(spec), .since = number_ + 1, .standing = standing, .granted = index};
   draft.joined.push_back(member);
+  if (shards() != nullptr) shards()->add_worker(standing);
   append(std::move(member));
 }
 
@@ -86,6 +113,7 @@ void Group::remove(const Member& member, Cause cause, ViewDelta& draft) {
                         .cause = cause});
   by_id_.erase(member.spec.id());
   members_.erase(standing);
+  if (shards() != nullptr) shards()->remove_worker(standing);
   if (members_.empty()) by_id_ = decltype(by_id_)();
 }
 
@@ -102,7 +130,7 @@ void Group::promote(const Member& member, ViewDelta& draft) {
 }
 
 void Group::commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index) {
-  ROLLCALL_CHECK(!draft.is_empty());
+  ROLLCALL_CHECK(!draft.is_empty() || shards() != nullptr);
   cause_ = draft.joined.empty() ? Cause::updated : Cause::joined;
   for (const Departure& one : draft.left) cause_ = std::max(cause_, one.cause);
   ++number_;
@@ -116,12 +144,18 @@ void Group::commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index) {
   draft.leader = members_.empty() ? std::string_view() : leader()->spec.id();
   if (!members_.empty()) is_reserved_ = leader()->spec.meta(auto_meta_key) == auto_meta_off;
   ROLLCALL_CHECK(by_id_.empty() || members_.size() == by_id_.size());
+  if (!sharing_) return;
+  is_reserved_ = true;
+  find_holders();
+  if (members_.empty()) sharing_->shards.reset();
+  if (shards() != nullptr) shards()->place(number_);
 }
 
 void Group::renumber(std::uint64_t number, std::uint64_t term, std::uint64_t index) {
   ROLLCALL_CHECK(number > number_);
   number_ = number;
   if (members_.empty()) return;
+  if (shards() != nullptr) shards()->renumber(number);
   cause_ = Cause::renumbered;
   term_ = term;
   index_ = index;
@@ -136,6 +170,13 @@ void Group::restore(const Heading& heading) {
   cause_ = heading.cause;
   term_ = heading.term;
   index_ = heading.index;
+}
+
+void Group::restore(const Terms& terms) {
+  set_terms(terms);
+  if (!sharing_) return;
+  find_holders();
+  if (members_.empty()) sharing_->shards.reset();
 }
 
 bool Group::restore(Member member) {

@@ -5,11 +5,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
 
+#include "registry/shard_table.hpp"
 #include "registry/types.hpp"
 
 namespace rollcall::registry {
@@ -45,10 +47,23 @@ class Group {
   /// Null: nobody is there.
   [[nodiscard]] const Member* leader() const;
   /// `auto` does not add members to it, because its leader, or the last one that it had, asked for
-  /// that (base/leading.hpp).
+  /// that (base/leading.hpp), or because its terms are not plain.
   [[nodiscard]] bool is_reserved() const { return is_reserved_; }
   [[nodiscard]] View view() const;
 
+  /// An empty group still has the terms of its last members.
+  [[nodiscard]] Terms terms() const { return sharing_ ? sharing_->terms : Terms(); }
+  /// Whether the member is among the first Terms::limit.
+  [[nodiscard]] bool is_holder(const Member& member) const;
+  /// Null unless the group has shards and members.
+  [[nodiscard]] const ShardTable* shards() const {
+    return sharing_ ? sharing_->shards.get() : nullptr;
+  }
+  [[nodiscard]] ShardTable* shards() { return sharing_ ? sharing_->shards.get() : nullptr; }
+  [[nodiscard]] bool is_condemned(const Member& member) const;
+
+  /// Only the times may change while there are members. Call add() next if there are none.
+  void set_terms(const Terms& terms);
   /// Adds a member at the end of the order, after removing any member with the same id.
   void add(Record spec, std::uint64_t index, ViewDelta& draft);
   /// What is said of a member changes; its standing does not.
@@ -59,7 +74,8 @@ class Group {
 
   /// The member swaps places with the leader. It must be the draft's last change.
   void promote(const Member& member, ViewDelta& draft);
-  /// Makes the draft the next view. Checked: it changes something.
+  /// Makes the draft the next view, and grants the shards that have no owner. Checked: the draft
+  /// changes something, unless the group has shards.
   void commit(ViewDelta& draft, std::uint64_t term, std::uint64_t index);
 
   /// The present members, if there are any, by a view of this number.
@@ -79,9 +95,18 @@ class Group {
   /// False: the standing or the id is taken, or the standing is none that was given.
   bool restore(Member member);
   void restore_reserved() { is_reserved_ = true; }
+  /// After the members. The caller then fills shards().
+  void restore(const Terms& terms);
 
  private:
+  struct Sharing {
+    Terms terms;
+    std::uint64_t last_holder = 0;  // by standing
+    std::unique_ptr<ShardTable> shards;
+  };
+
   void append(Member member);
+  void find_holders();
 
   std::string name_;
   std::uint64_t number_;
@@ -92,6 +117,7 @@ class Group {
   bool is_reserved_ = false;
   std::map<std::uint64_t, Member> members_;
   std::unordered_map<std::string_view, const Member*> by_id_;  // has all members or none
+  std::unique_ptr<Sharing> sharing_;                           // null for plain terms
 };
 
 }  // namespace rollcall::registry

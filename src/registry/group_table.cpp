@@ -27,6 +27,7 @@ Group& GroupTable::add(Group group) {
     empty_.emplace(added.index(), added.name());
   }
   count_size(0, added.size());
+  index_shards(added, 0);
   return added;
 }
 
@@ -35,6 +36,7 @@ void GroupTable::erase(const Group& group) {
   empty_.erase({group.index(), group.name()});
   by_size_.erase({0, group.name()});
   hashed_.erase(group.name());
+  sharded_.erase(group.name());
   groups_.erase(groups_.find(group.name()));
 }
 
@@ -43,6 +45,7 @@ void GroupTable::commit(Group& group, ViewDelta& draft, std::uint64_t term, std:
   empty_.erase({group.index(), group.name()});
   group.commit(draft, term, index);
   count_size(size_before(group, draft), group.size());
+  index_shards(group, size_before(group, draft));
   if (group.name() == cluster_group) return;
   if (group.is_empty()) empty_.emplace_hint(empty_.end(), index, group.name());
   if (is_auto_used_) update_auto(group, draft, was_reserved);
@@ -51,6 +54,19 @@ void GroupTable::commit(Group& group, ViewDelta& draft, std::uint64_t term, std:
 void GroupTable::count_size(std::size_t before, std::size_t after) {
   if (after > 0) ++sizes_[after];
   if (before > 0 && --sizes_[before] == 0) sizes_.erase(before);
+}
+
+/// The number of shards changes only while a group is empty.
+void GroupTable::index_shards(const Group& group, std::size_t size_before) {
+  const std::size_t count = group.terms().shards;
+  if (size_before > 0) shard_count_ -= count;
+  if (!group.is_empty()) shard_count_ += count;
+  if (size_before > 0) return;
+  if (count > 0) {
+    sharded_.insert(group.name());
+  } else {
+    sharded_.erase(group.name());
+  }
 }
 
 const Group* GroupTable::longest_empty() const {

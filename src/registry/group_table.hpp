@@ -39,12 +39,17 @@ class GroupTable {
   [[nodiscard]] std::size_t empty_count() const { return empty_.size(); }
   /// The group of clients that has been empty for longest; null if none is empty.
   [[nodiscard]] const Group* longest_empty() const;
+  /// The groups whose terms have shards, also those without members.
+  [[nodiscard]] const std::set<std::string_view>& sharded() const { return sharded_; }
+  /// Of all groups that have members.
+  [[nodiscard]] std::size_t shard_count() const { return shard_count_; }
   /// The name of the group in which `auto` puts this client.
   [[nodiscard]] std::string choose_for(std::string_view id);
 
  private:
   [[nodiscard]] Group* lookup(std::string_view name) const;
   void count_size(std::size_t before, std::size_t after);
+  void index_shards(const Group& group, std::size_t size_before);
   void offer_to_auto(const Group& group);
   void update_auto(const Group& group, const ViewDelta& delta, bool was_reserved);
 
@@ -53,6 +58,8 @@ class GroupTable {
   // The names in the indexes point into the groups.
   std::unordered_map<std::string_view, Group*> hashed_;         // never iterated
   std::set<std::pair<std::uint64_t, std::string_view>> empty_;  // by the index of the last view
+  std::set<std::string_view> sharded_;
+  std::size_t shard_count_ = 0;
 
   // The groups that `auto` may choose. Most clusters never use it, so its first use fills these.
   bool is_auto_used_ = false;

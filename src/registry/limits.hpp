@@ -36,6 +36,15 @@ inline constexpr Duration check_interval_min = std::chrono::milliseconds(100);
 inline constexpr Duration check_interval_max = std::chrono::hours(1);
 inline constexpr std::uint16_t check_misses_max = 100;
 
+/// Of Terms::limit.
+inline constexpr std::uint32_t holders_max = 4096;
+inline constexpr std::uint32_t shards_per_group_max = 4096;
+inline constexpr std::size_t shards_max = 250'000;  // of all groups that have workers
+inline constexpr std::size_t workers_per_group_max = 10'000;
+inline constexpr Duration hand_over_time_min = std::chrono::milliseconds(100);
+inline constexpr Duration hand_over_time_max = std::chrono::hours(24);
+inline constexpr Duration balance_after_max = std::chrono::hours(1);
+
 /// A command is one entry of the log, and one entry must never hold up the others.
 inline constexpr std::size_t command_bytes_max = 1UL << 20U;
 inline constexpr std::size_t batch_entries_max = 16'384;

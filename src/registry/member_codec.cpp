@@ -58,6 +58,12 @@ void write(Writer& out, const MemberSpec& spec) {
   }
   write_check(out, spec.check);
 }
+void write(Writer& out, const Terms& terms) {
+  out.word(terms.limit);
+  out.word(terms.shards);
+  write(out, terms.hand_over_time);
+  write(out, terms.balance_after);
+}
 void write(Writer& out, const Member& member) {
   out.bytes(member.spec.bytes());
   write_numbers(out, member);
@@ -100,6 +106,20 @@ std::string_view read_name(Reader& in) {
   const std::string_view name = in.text(name_bytes_max);
   in.require(is_valid_name(name));
   return name;
+}
+std::string_view read_group_name(Reader& in) {
+  const std::string_view name = in.text(name_bytes_max);
+  in.require(is_valid_group_name(name));
+  return name;
+}
+Terms read_terms(Reader& in) {
+  Terms terms;
+  terms.limit = in.word<std::uint32_t>();
+  terms.shards = in.word<std::uint32_t>();
+  terms.hand_over_time = read_duration(in);
+  terms.balance_after = read_duration(in);
+  in.require(!problem_with(terms));
+  return terms;
 }
 Check read_check(Reader& in) {
   Check check;
@@ -149,7 +169,7 @@ Departure read_departure(Reader& in) {
 }
 ViewDelta read_delta(Reader& in) {
   ViewDelta delta;
-  delta.group = read_name(in);
+  delta.group = read_group_name(in);
   delta.number = in.word<std::uint64_t>();
   const unsigned cause = in.word<std::uint8_t>();
   delta.cause = static_cast<Cause>(cause & ~promoted_bit);

@@ -22,6 +22,7 @@ inline constexpr std::size_t departure_bytes_min = 36;
 
 void write(Writer& out, Duration duration);
 void write(Writer& out, const MemberSpec& spec);
+void write(Writer& out, const Terms& terms);
 void write(Writer& out, const Member& member);
 /// The fields that follow a member's record.
 void write_numbers(Writer& out, const Member& member);
@@ -32,6 +33,8 @@ void write(Writer& out, const ViewDelta& delta);
 bool ends_with_check(Bytes encoded);
 
 std::string_view read_name(Reader& in);
+std::string_view read_group_name(Reader& in);
+Terms read_terms(Reader& in);
 Check read_check(Reader& in);
 MemberSpec read_spec(Reader& in);
 /// Reuses the memory that `spec` has.

@@ -20,4 +20,12 @@ enum class Mutant : std::uint8_t {
   one_report_cuts,                // a single observer has a live member removed
 };
 
+enum class SharingMutant : std::uint8_t {
+  none,
+  releases_any_token,  // a late release also ends a later grant to the same worker
+  timeout_moves,       // a condemned worker's shards move at once
+  removes_at_once,     // so do those of a worker that an operator removes
+  one_more_holder,     // a semaphore admits one more than its limit
+};
+
 }  // namespace rollcall::registry

@@ -32,6 +32,12 @@ bool is_meant(const Life& meant, const Life& present) {
   return meant.id.is_nobody() || meant == present;
 }
 
+/// Whether a member that goes for this cause has certainly stopped working.
+bool ends_work(Cause cause) {
+  return cause == Cause::left || cause == Cause::expired ||
+         is_mutant(SharingMutant::removes_at_once);
+}
+
 }  // namespace
 
 Registry::Registry(LifeId cluster)
@@ -55,6 +61,7 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
     applied.result = result_of(Status::malformed);
     return applied;
   }
+  has_version_5_ = has_version_5_ || needs_version_5(command_.action);
   Applied applied = run(command_);
   if (!std::holds_alternative<Join>(command_.action)) command_ = {};  // batches can be large
   return applied;
@@ -82,7 +89,9 @@ Result Registry::run(const Join& join, Applied& applied) {
       is_auto ? find_or_make(groups_.choose_for(join.member.id)) : find_or_make(join.group);
   if (group == nullptr) return result_of(Status::too_many_groups);
   ViewDelta draft;
-  Result result = join_group(*group, join.member, draft);
+  const auto refusal = refusal_of(*group, join);
+  if (!refusal) group->set_terms(join.terms);
+  Result result = refusal ? result_of(*refusal) : join_group(*group, join.member, draft);
   if (result.status == Status::unchanged) {
     applied.renewed = {.group = group->name(), .id = join.member.id, .granted = result.granted};
   }
@@ -92,6 +101,25 @@ Result Registry::run(const Join& join, Applied& applied) {
   // A group that was made for a member that was refused is no group.
   if (group->index() == 0) groups_.erase(*group);
   return result;
+}
+
+/// Covers every refusal of a group's first member, so that a refused join never changes the terms.
+std::optional<Status> Registry::refusal_of(const Group& group, const Join& join) const {
+  const Terms terms = group.terms();
+  if (group.is_empty()) {
+    if (member_count_ >= members_max) return Status::too_many_members;
+    if (!may_resize(0, content_bytes(join.member))) return Status::registry_full;
+    if (groups_.shard_count() + join.terms.shards > shards_max) return Status::too_many_shards;
+    return std::nullopt;
+  }
+  if (terms.limit != join.terms.limit || terms.shards != join.terms.shards) {
+    return Status::other_terms;
+  }
+  if (terms.shards == 0) return std::nullopt;
+  // Joining again would renew a condemned lease, or let a second process take over the shards.
+  if (group.find(join.member.id) != nullptr) return Status::id_in_use;
+  if (group.size() >= workers_per_group_max) return Status::group_full;
+  return std::nullopt;
 }
 
 Result Registry::join_group(Group& group, const MemberSpec& spec, ViewDelta& draft) {
@@ -190,6 +218,10 @@ Result Registry::run(const Leave& leave, Applied& applied) {
   if (member == nullptr || !is_meant(leave.life, member->spec.life())) {
     return result_of(Status::no_such_member, group->number());
   }
+  if (ShardTable* const shards = group->shards()) {
+    return commit_shards(*group, shards->set_state(member->standing, WorkerState::condemned),
+                         applied);
+  }
   ViewDelta draft;
   remove(*group, *member, Cause::left, draft);
   commit(*group, draft, applied);
@@ -207,11 +239,14 @@ Result Registry::run(const Evict& evict, Applied& applied) {
       status = group == nullptr ? Status::no_such_group : Status::no_such_member;
     } else if (member->granted != lease.granted && !is_mutant(Mutant::evicts_whoever_is_there)) {
       status = Status::lease_renewed;
+    } else if (group->shards() != nullptr && !ends_work(cause)) {
+      const bool is_new = group->shards()->set_state(member->standing, WorkerState::condemned);
+      if (is_new) drafts.try_emplace(group->name());
     } else {
       remove(*group, *member, cause, drafts[group->name()]);
     }
   }
-  for (auto& [name, draft] : drafts) commit(*groups_.find(name), draft, applied);
+  for (auto& [name, draft] : drafts) make_view(*groups_.find(name), draft, applied);
   const std::uint64_t number = applied.changes.empty() ? 0 : applied.changes.back().number;
   return result_of(applied.changes.empty() ? status : Status::done, number);
 }
@@ -269,6 +304,44 @@ Result Registry::run(const Renumber& renumber, Applied& applied) {
   return result_of(Status::done);
 }
 
+Result Registry::run(const ReleaseShards& release, Applied& applied) {
+  Group* const group = groups_.find(release.group);
+  if (group == nullptr) return result_of(Status::no_such_group);
+  const Member* const member = group->find(release.id);
+  if (member == nullptr) return result_of(Status::no_such_member, group->number());
+  if (group->shards() == nullptr) return result_of(Status::other_terms, group->number());
+  bool has_changed = false;
+  for (const Grant& grant : release.grants) {
+    if (group->shards()->release(member->standing, grant)) has_changed = true;
+  }
+  return commit_shards(*group, has_changed, applied);
+}
+
+Result Registry::run(const SetWorker& change, Applied& applied) {
+  Group* const group = groups_.find(change.worker.group);
+  if (group == nullptr) return result_of(Status::no_such_group);
+  const Member* const member = find_member(change.worker);
+  if (member == nullptr) return result_of(Status::no_such_member, group->number());
+  ShardTable* const shards = group->shards();
+  if (shards == nullptr) return result_of(Status::other_terms, group->number());
+  const bool is_spared =
+      change.state == WorkerState::condemned && shards->workers().at(member->standing).asked == 0;
+  return commit_shards(*group, !is_spared && shards->set_state(member->standing, change.state),
+                       applied);
+}
+
+Result Registry::run(const Rebalance& rebalance, Applied& applied) {
+  Group* const group = groups_.find(rebalance.group);
+  if (group == nullptr) return result_of(Status::no_such_group);
+  return commit_shards(*group, group->shards() != nullptr && group->shards()->rebalance(), applied);
+}
+
+Result Registry::commit_shards(Group& group, bool has_changed, Applied& applied) {
+  ViewDelta draft;
+  if (has_changed) make_view(group, draft, applied);
+  return result_of(has_changed ? Status::done : Status::unchanged, group.number());
+}
+
 Status Registry::join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta& draft) {
   if (removed_lives_.contains(spec.id, spec.life)) return Status::removed_life;
   const Member* const member = cluster.find(spec.id);
@@ -281,7 +354,10 @@ Status Registry::join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta&
 }
 
 void Registry::commit(Group& group, ViewDelta& draft, Applied& applied) {
-  if (draft.is_empty()) return;
+  if (!draft.is_empty()) make_view(group, draft, applied);
+}
+
+void Registry::make_view(Group& group, ViewDelta& draft, Applied& applied) {
   groups_.commit(group, draft, term_, index_);
   history_of(group.name()).append(draft);
   applied.changes.push_back(std::move(draft));
@@ -289,7 +365,8 @@ void Registry::commit(Group& group, ViewDelta& draft, Applied& applied) {
 
 Group* Registry::find_or_make(std::string_view name) {
   if (Group* const group = groups_.find(name)) return group;
-  const bool may_widen = command_.is_wide || groups_.size() > narrow_groups_max;
+  const bool may_widen =
+      command_.is_wide || needs_version_5(command_.action) || groups_.size() > narrow_groups_max;
   const std::size_t limit = may_widen ? groups_max : narrow_groups_max;
   if (groups_.size() >= limit && !forget_an_empty_group()) return nullptr;
   return &groups_.add(Group(std::string(name), forgotten_number_));

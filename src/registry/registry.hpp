@@ -7,6 +7,7 @@
 #include <expected>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -75,6 +76,10 @@ enum class WatchError : std::uint8_t {
 /// the smallest group of clients (the first by name, if several are equal); otherwise to `default`.
 /// The result says which.
 ///
+/// A group may have a limit of holders, or shards (Terms). A worker with shards is removed only
+/// when its lease expires or it names that lease. Any other removal condemns it, because it may
+/// still work.
+///
 /// Order:   apply() in the order of the log; indexes grow (checked), gaps are the log's own
 ///          entries. Errors:  committed bytes are only an error if they come from a later version,
 ///          which must stop this replica before it diverges from the others. A refused command
@@ -106,6 +111,13 @@ class Registry {
   [[nodiscard]] Usage usage() const;
   /// Whether it has more than members of earlier releases can read.
   [[nodiscard]] bool is_wide() const;
+  /// Whether a command of version 5 was ever applied. Members of earlier releases then cannot
+  /// follow.
+  [[nodiscard]] bool has_version_5() const { return has_version_5_; }
+  /// By name, also those without members.
+  [[nodiscard]] const std::set<std::string_view>& sharded_groups() const {
+    return groups_.sharded();
+  }
   /// Whether ordinary commands can add this many members and content_bytes().
   [[nodiscard]] bool has_room(std::size_t members, std::size_t bytes) const;
   [[nodiscard]] std::size_t member_count() const { return member_count_; }
@@ -172,7 +184,12 @@ class Registry {
   Result run(const Evict& evict, Applied& applied);
   Result run(const ChangeCluster& change, Applied& applied);
   Result run(const Renumber& renumber, Applied& applied);
+  Result run(const ReleaseShards& release, Applied& applied);
+  Result run(const SetWorker& change, Applied& applied);
+  Result run(const Rebalance& rebalance, Applied& applied);
 
+  [[nodiscard]] std::optional<Status> refusal_of(const Group& group, const Join& join) const;
+  Result commit_shards(Group& group, bool has_changed, Applied& applied);
   Result join_group(Group& group, const MemberSpec& spec, ViewDelta& draft);
   Result renew(Group& group, const Member& member, const MemberSpec& spec, ViewDelta& draft);
   Status replace_life(Group& group, const Member& member, const MemberSpec& spec, ViewDelta& draft);
@@ -183,7 +200,9 @@ class Registry {
   void insert(Group& group, const MemberSpec& spec, ViewDelta& draft);
   void remove(Group& group, const Member& member, Cause cause, ViewDelta& draft);
   Status join_cluster(Group& cluster, const MemberSpec& spec, ViewDelta& draft);
+  /// Does nothing if the draft is empty.
   void commit(Group& group, ViewDelta& draft, Applied& applied);
+  void make_view(Group& group, ViewDelta& draft, Applied& applied);
 
   Group* find_or_make(std::string_view name);
   [[nodiscard]] bool has_too_many_empty_groups() const;
@@ -202,6 +221,7 @@ class Registry {
   std::size_t content_bytes_ = 0;
   /// The highest number of any group that was forgotten; new ones begin above it.
   std::uint64_t forgotten_number_ = 0;
+  bool has_version_5_ = false;
   History cluster_history_;
   History history_;
   Sessions sessions_;

@@ -33,6 +33,25 @@ View view_of(const ViewDelta& delta, const Ids& ids) {
   return view;
 }
 
+/// Returns their number.
+std::size_t check_shards(const Group& group) {
+  const ShardTable& table = *group.shards();
+  ROLLCALL_CHECK(table.workers().size() == group.size());
+  std::size_t count = table.unowned();
+  for (const auto& [standing, worker] : table.workers()) {
+    std::size_t asked = 0;
+    for (const std::uint32_t number : worker.shards) {
+      const ShardTable::Shard& shard = table.shards().at(number);
+      ROLLCALL_CHECK(shard.owner == standing && shard.token <= group.number());
+      if (shard.is_asked) ++asked;
+    }
+    ROLLCALL_CHECK(group.members().contains(standing) && asked == worker.asked);
+    count += worker.shards.size();
+  }
+  ROLLCALL_CHECK(count == group.terms().shards);
+  return count;
+}
+
 }  // namespace
 
 std::vector<Bytes> Registry::encoded_since(const Group& group, std::uint64_t after,
@@ -90,12 +109,16 @@ void Registry::check_invariants() const {
   std::size_t members = 0;
   std::size_t bytes = 0;
   std::size_t largest = 0;
+  std::size_t shards = 0;
   for (const auto& [name, group] : groups()) {
     ROLLCALL_CHECK(name == group.name());
     ROLLCALL_CHECK(group.index() <= index_ && group.term() <= term_);
     ROLLCALL_CHECK(name == cluster_group || group.number() > 0);
     members += group.size();
     largest = std::max(largest, group.size());
+    ROLLCALL_CHECK((group.shards() != nullptr) == (group.terms().shards > 0 && !group.is_empty()));
+    ROLLCALL_CHECK(groups_.sharded().contains(name) == (group.terms().shards > 0));
+    if (group.shards() != nullptr) shards += check_shards(group);
     for (const auto& [standing, member] : group.members()) {
       bytes += member.spec.content_bytes();
       ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id()) == &member);
@@ -106,6 +129,7 @@ void Registry::check_invariants() const {
   ROLLCALL_CHECK(bytes == content_bytes_ && bytes <= content_bytes_max + cluster_reserve_bytes);
   ROLLCALL_CHECK(groups_.size() <= groups_max && groups().contains(cluster_group));
   ROLLCALL_CHECK(largest == groups_.largest_size());
+  ROLLCALL_CHECK(shards == groups_.shard_count() && shards <= shards_max);
   std::size_t results = 0;
   for (const auto& [client, session] : sessions_.all()) results += session.results.size();
   ROLLCALL_CHECK(results == sessions_.results() && results <= results_max);

@@ -69,13 +69,46 @@ std::optional<SpecProblem> problem_with(const Check& check) {
   return std::nullopt;
 }
 
+std::optional<SpecProblem> problem_with(const Terms& terms) {
+  if (terms.limit < 1 || terms.limit > holders_max) return SpecProblem{"limit", "1 to 4096"};
+  if (terms.shards > shards_per_group_max) return SpecProblem{"shards", "1 to 4096"};
+  if (terms.shards == 0) {
+    if (terms == Terms{.limit = terms.limit}) return std::nullopt;
+    return SpecProblem{"shards", "1 to 4096, if hand_over_time or balance_after is given"};
+  }
+  if (terms.limit != 1) return SpecProblem{"limit", "only 1 in a group with shards"};
+  if (terms.hand_over_time < hand_over_time_min || terms.hand_over_time > hand_over_time_max) {
+    return SpecProblem{"hand_over_time", "100ms to 24h"};
+  }
+  if (terms.balance_after < Duration::zero() || terms.balance_after > balance_after_max) {
+    return SpecProblem{"balance_after", "0 to 1h"};
+  }
+  return std::nullopt;
+}
+
+std::optional<SpecProblem> problem_with_terms(const Join& join) {
+  if (const auto problem = problem_with(join.terms)) return problem;
+  if (join.terms.is_plain()) return std::nullopt;
+  if (join.group == auto_group) {
+    return SpecProblem{"group", "a name other than 'auto', if there is a limit or shards"};
+  }
+  if (join.terms.shards == 0) return std::nullopt;
+  if (join.member.ttl == Duration::zero()) {
+    return SpecProblem{"ttl", "100ms to 24h, because a worker with shards needs a lease"};
+  }
+  if (join.member.check.kind != CheckKind::none) {
+    return SpecProblem{"check", "none for a worker with shards, which may work on after it fails"};
+  }
+  return std::nullopt;
+}
+
 std::optional<SpecProblem> problem_with_id(std::string_view id) {
   if (is_valid_name(id)) return std::nullopt;
   return SpecProblem{"id", name_rule};
 }
 
 std::optional<SpecProblem> problem_with_group_name(std::string_view group) {
-  if (!is_valid_name(group)) return SpecProblem{"group", name_rule};
+  if (!is_valid_group_name(group)) return SpecProblem{"group", group_name_rule};
   if (group == cluster_group) {
     return SpecProblem{"group",
                        "any name except 'cluster', whose members are the agents themselves"};

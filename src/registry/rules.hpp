@@ -5,6 +5,7 @@
 #include <optional>
 #include <string_view>
 
+#include "registry/commands.hpp"
 #include "registry/types.hpp"
 
 /// The rules for the details of members and groups. The decoders apply them; code that builds
@@ -21,6 +22,9 @@ struct SpecProblem {
 std::optional<SpecProblem> problem_with(const MemberSpec& spec);
 /// Of a check alone, which may be none.
 std::optional<SpecProblem> problem_with(const Check& check);
+std::optional<SpecProblem> problem_with(const Terms& terms);
+/// Also whether the terms fit the group's name and the member.
+std::optional<SpecProblem> problem_with_terms(const Join& join);
 std::optional<SpecProblem> problem_with_id(std::string_view id);
 /// Of a group that clients may join or leave: `auto` is one, `cluster` is not.
 std::optional<SpecProblem> problem_with_group_name(std::string_view group);

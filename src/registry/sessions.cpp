@@ -56,6 +56,14 @@ std::string_view to_text(Status status) {
       return "too-many-requests";
     case Status::malformed:
       return "malformed";
+    case Status::other_terms:
+      return "other-terms";
+    case Status::id_in_use:
+      return "id-in-use";
+    case Status::too_many_shards:
+      return "too-many-shards";
+    case Status::needs_upgrade:
+      return "needs-upgrade";
   }
   ROLLCALL_CHECK(false);
 }

@@ -33,6 +33,11 @@ enum class Status : std::uint8_t {
   already_answered,   // the client said that it has this answer
   too_many_requests,  // more than session_results_max of one client in flight
   malformed,          // the bytes in the log are no command
+  // Since version 5.
+  other_terms,      // the group has another limit, or another number of shards
+  id_in_use,        // another worker has the id
+  too_many_shards,  // shards_max
+  needs_upgrade,    // not proposed, because a member could not apply the command
 };
 /// "done", "no-such-group".
 std::string_view to_text(Status status);

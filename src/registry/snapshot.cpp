@@ -4,7 +4,7 @@
 // Layout (big-endian): magic (8 bytes), version (1), cluster (16), term, index, forgotten number
 // (8 each), groups, the history of `cluster`, that of the others, sessions, removed lives, logs
 // that were met, names of reserved groups, and hash_bytes() of all of it (8). Lists have a 32-bit
-// count.
+// count. Since version 5, each group ends with its terms and shards.
 #include <algorithm>
 #include <utility>
 
@@ -20,7 +20,8 @@ namespace {
 constexpr std::string_view magic = "rcregist";
 /// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
 /// Version 4 has the same layout, and goes beyond the limits of version 3.
-constexpr std::uint8_t snapshot_version = 4;
+/// Version 5 adds the terms and shards of groups, and names with '/' and ':'.
+constexpr std::uint8_t snapshot_version = 5;
 constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
 
@@ -36,6 +37,7 @@ constexpr std::size_t group_name_bytes_max = 128;
 
 /// As low as possible, so that members of the release before can read it.
 std::uint8_t version_for(const Registry& registry, const History& of_cluster) {
+  if (registry.has_version_5()) return 5;
   if (registry.is_wide()) return 4;
   return of_cluster.has_promotion() ? 3 : 2;
 }
@@ -53,6 +55,42 @@ void write_group(SnapshotImage& image, const Group& group) {
   for (const auto& [standing, member] : group.members()) {
     image.append(member.spec);
     write_numbers(out, member);
+  }
+}
+
+/// A flag, and unless the terms are plain, the terms. With shards and members, the number of moves,
+/// each member's state and each shard follow.
+void write_sharing(Writer& out, const Group& group) {
+  out.flag(!group.terms().is_plain());
+  if (!group.terms().is_plain()) write(out, group.terms());
+  if (group.shards() == nullptr) return;
+  out.word(group.shards()->moves());
+  for (const auto& [standing, worker] : group.shards()->workers()) out.choice(worker.state);
+  for (const ShardTable::Shard& shard : group.shards()->shards()) {
+    out.word(shard.owner);
+    out.word(shard.token);
+    out.flag(shard.is_asked);
+  }
+}
+
+void read_sharing(Reader& in, Group& group) {
+  if (!in.flag()) return;
+  const Terms terms = read_terms(in);
+  in.require(!terms.is_plain() && group.name() != cluster_group);
+  if (!in.is_good()) return;
+  group.restore(terms);
+  ShardTable* const shards = group.shards();
+  if (shards == nullptr) return;
+  shards->restore_moves(in.word<std::uint64_t>());
+  for (const auto& [standing, member] : group.members()) {
+    shards->add_worker(standing, in.choice(WorkerState::condemned));
+  }
+  for (std::uint32_t number = 0; number < terms.shards && in.is_good(); ++number) {
+    ShardTable::Shard shard;
+    shard.owner = in.word<std::uint64_t>();
+    shard.token = in.word<std::uint64_t>();
+    shard.is_asked = in.flag();
+    in.require(shard.token <= group.number() && shards->restore(number, shard));
   }
 }
 
@@ -89,7 +127,7 @@ void write_removed_lives(Writer& out, const RemovedLives& lives) {
 
 Result read_result(Reader& in) {
   Result result;
-  result.status = in.choice(Status::malformed);
+  result.status = in.choice(Status::too_many_shards);
   result.number = in.word<std::uint64_t>();
   result.granted = in.word<std::uint64_t>();
   result.group = in.text(group_name_bytes_max);
@@ -145,6 +183,7 @@ SnapshotImage Registry::image(std::size_t history_bytes) const {
   std::size_t reserved_count = 0;
   for (const auto& [name, group] : groups()) {
     write_group(image, group);
+    if (has_version_5_) write_sharing(out, group);
     if (!group.is_reserved()) continue;
     Writer(reserved_names).text(group.name());
     ++reserved_count;
@@ -169,7 +208,8 @@ struct Registry::SnapshotReader {
   Reader& in;
 
   void read_group() {
-    const std::string name(read_name(in));
+    const std::string name(read_group_name(in));
+    in.require(registry.has_version_5_ || !needs_version_5(name));
     const auto number = in.word<std::uint64_t>();
     Group group(name, number);
     Group::Heading heading;
@@ -188,6 +228,7 @@ struct Registry::SnapshotReader {
       in.require(group.restore(std::move(member)));
     }
     registry.member_count_ += count;
+    if (registry.has_version_5_) read_sharing(in, group);
     in.require(registry.groups().empty() || registry.groups().rbegin()->first < name);
     const bool is_kept = !group.is_empty() || name == cluster_group;
     if (is_mutant(Mutant::empty_groups_lost_in_snapshot) && !is_kept) return;
@@ -200,6 +241,7 @@ struct Registry::SnapshotReader {
     for (std::size_t i = 0; i < count && in.is_good(); ++i) read_group();
     in.require(registry.member_count_ <= members_max + cluster_reserve_members &&
                registry.content_bytes_ <= content_bytes_max + cluster_reserve_bytes &&
+               registry.groups_.shard_count() <= shards_max &&
                registry.groups().contains(cluster_group));
   }
 
@@ -254,7 +296,7 @@ struct Registry::SnapshotReader {
     const std::size_t count = in.count(groups_max, name_bytes_min);
     std::string last;
     for (std::size_t i = 0; i < count && in.is_good(); ++i) {
-      std::string name(read_name(in));
+      std::string name(read_group_name(in));
       Group* const group = registry.groups_.find(name);
       in.require(group != nullptr && last < name);
       if (group != nullptr) group->restore_reserved();
@@ -263,6 +305,7 @@ struct Registry::SnapshotReader {
   }
 
   void read_all(std::uint8_t version) {
+    registry.has_version_5_ = version >= 5;
     registry.term_ = in.word<std::uint64_t>();
     registry.index_ = in.word<std::uint64_t>();
     registry.forgotten_number_ = in.word<std::uint64_t>();

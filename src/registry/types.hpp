@@ -59,6 +59,38 @@ struct MemberSpec {
   auto operator<=>(const MemberSpec&) const = default;
 };
 
+/// How the members of a group share it. The first member to join sets `limit` and `shards`, and
+/// they last until the group is empty. The latest join sets the two times.
+struct Terms {
+  /// This many members hold the group at once, in the order of joining.
+  std::uint32_t limit = 1;
+  /// Unless this is 0, the members are workers that divide this many shards, and `limit` is 1.
+  std::uint32_t shards = 0;
+  /// A worker that is asked for shards and releases none for this long loses its lease.
+  Duration hand_over_time{};
+  /// Shares are evened out when no worker has joined or left for this long.
+  Duration balance_after{};
+
+  [[nodiscard]] bool is_plain() const { return limit == 1 && shards == 0; }
+
+  auto operator<=>(const Terms&) const = default;
+};
+
+enum class WorkerState : std::uint8_t {
+  active,
+  draining,   // gets no shards, and has been asked for all that it has
+  condemned,  // the same, and its lease is not renewed any more
+};
+
+/// One worker's ownership of one shard.
+struct Grant {
+  std::uint32_t shard = 0;
+  /// The number of the view that granted the shard.
+  std::uint64_t token = 0;
+
+  auto operator<=>(const Grant&) const = default;
+};
+
 /// A MemberSpec as it is encoded in commands and snapshots. It never changes, so the registry, its
 /// snapshots and its readers share the bytes. Texts that it returns live as long as any copy of it.
 class Record {
@@ -98,7 +130,7 @@ struct Member {
 
 /// Why a view followed its predecessor, the gravest last: of a batch, the gravest is the view's.
 enum class Cause : std::uint8_t {
-  updated,       // address, ttl, meta or check of a member changed, or only the leader
+  updated,       // a member's details changed, or only the leader, or only shards
   joined,        //
   rejoined,      // a new life took the place of an old one, at the end of the order
   left,          // by its own word

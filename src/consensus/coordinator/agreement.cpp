@@ -20,11 +20,11 @@ registry::Result refusal(registry::Status status, std::uint64_t number = 0) {
   return result;
 }
 
-Requests::Action removal_action(const registry::LeaseName& lease, registry::Cause cause,
-                                const ClusterPicture& picture) {
+registry::Action removal_action(const registry::LeaseName& lease, registry::Cause cause,
+                                bool by_incarnation) {
   const bool leaves = cause == registry::Cause::left;
   // An older member would give the view another cause.
-  if ((leaves && !picture.outdated_member().empty()) || is_mutant(LeaseMutant::releases_by_id)) {
+  if ((leaves && !by_incarnation) || is_mutant(LeaseMutant::releases_by_id)) {
     return registry::Leave{.group = lease.group, .id = lease.id, .life = {}};
   }
   return leaves ? registry::release_of(lease) : registry::Evict{cause, {lease}};
@@ -60,7 +60,8 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
       keeper_(config),
       checks_(config.self),
       numbers_(config),
-      archive_(config) {
+      archive_(config),
+      shards_(config) {
   ROLLCALL_CHECK(config.observers >= 1);
   ROLLCALL_CHECK(Timing::report_interval < config.cut.report_lifetime);
   ROLLCALL_CHECK(config.propose_again > Duration::zero());
@@ -173,8 +174,22 @@ void Agreement::State::on_check_failed(const registry::LeaseName& lease,
       SendToMember{.to = leadership_.leader, .frame = CheckFailed{.lease = lease}});
 }
 
-void Agreement::State::submit(RequestToken token, Requests::Action action, Instant until,
+/// After the first such command, an outdated member cannot follow the log anyway.
+bool Agreement::State::allows_version_5() const {
+  return registry_.has_version_5() || picture_.outdated_member(&Peer::applies_version_5).empty();
+}
+
+bool Agreement::State::releases_by_incarnation() const {
+  return registry_.has_version_5() || picture_.outdated_member().empty();
+}
+
+void Agreement::State::submit(RequestToken token, registry::Action action, Instant until,
                               AgreementEffects& effects) {
+  if (registry::needs_version_5(action) && !allows_version_5()) {
+    effects.emplace_back(
+        Answered{.token = token, .result = refusal(registry::Status::needs_upgrade)});
+    return;
+  }
   requests_.submit(token, std::move(action), until, at(effects));
 }
 
@@ -192,7 +207,8 @@ void Agreement::State::submit_removal(RequestToken token, const Removal& removal
   }
   if (name.group != registry::cluster_group) {
     const registry::LeaseName lease{name.group, name.id, member->granted};
-    return submit(token, removal_action(lease, removal.cause, picture_), until, effects);
+    return submit(token, removal_action(lease, removal.cause, releases_by_incarnation()), until,
+                  effects);
   }
   registry::ChangeCluster change;
   change.removed.push_back({name.id, member->spec.life(), registry::Cause::removed});
@@ -217,6 +233,7 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
   evictions_.on_deadline(moment);
   numbers_.on_deadline(moment);
   archive_.on_deadline(moment);
+  shards_.on_deadline(moment);
   if (picture_.next_deadline() <= now_) {
     picture_.on_deadline(now_);
     on_picture(moment);
@@ -229,7 +246,7 @@ Instant Agreement::State::next_deadline() const {
   return std::min({requests_.next_deadline(), reads_.next_deadline(), heartbeats_.next_deadline(),
                    evictions_.next_deadline(now_), picture_.next_deadline(),
                    reports_.next_deadline(), keeper_.next_deadline(), numbers_.next_deadline(),
-                   archive_.next_deadline()});
+                   archive_.next_deadline(), shards_.next_deadline()});
 }
 
 std::string Agreement::State::trouble() const {
@@ -279,15 +296,10 @@ void Agreement::on_check_failed(const registry::LeaseName& lease, Instant now,
   state_->on_check_failed(lease, effects);
 }
 
-void Agreement::submit(RequestToken token, registry::Join join, Instant until, Instant now,
+void Agreement::submit(RequestToken token, registry::Action action, Instant until, Instant now,
                        AgreementEffects& effects) {
   state_->set_now(now);
-  state_->submit(token, std::move(join), until, effects);
-}
-void Agreement::submit(RequestToken token, registry::Leave leave, Instant until, Instant now,
-                       AgreementEffects& effects) {
-  state_->set_now(now);
-  state_->submit(token, std::move(leave), until, effects);
+  state_->submit(token, std::move(action), until, effects);
 }
 void Agreement::submit_removal(RequestToken token, const Removal& removal, Instant until,
                                Instant now, AgreementEffects& effects) {
@@ -307,7 +319,7 @@ std::string Agreement::why_not_leader(const std::string& name) const {
 }
 
 bool Agreement::releases_by_incarnation() const {
-  return state_->picture().outdated_member().empty();
+  return state_->releases_by_incarnation();
 }
 
 void Agreement::read(RequestToken token, Instant until, Instant now, AgreementEffects& effects) {
@@ -352,6 +364,16 @@ std::size_t Agreement::groups_max() const {
   const bool is_wide = registry().groups().size() > registry::narrow_groups_max ||
                        state_->picture().allows_version_4();
   return is_wide ? registry::groups_max : registry::narrow_groups_max;
+}
+
+const Peer* Agreement::member_before_version_5() const {
+  const ClusterPicture& picture = state_->picture();
+  const Peer* const peer = picture.peer(picture.outdated_member(&Peer::applies_version_5));
+  return peer != nullptr && peer->takes_part && !peer->applies_version_5 ? peer : nullptr;
+}
+
+Instant Agreement::stuck_since(const std::string& group, std::uint64_t worker) const {
+  return state_->shards().stuck_since(group, worker);
 }
 
 std::size_t Agreement::leases() const {

@@ -169,9 +169,9 @@ class Agreement {
 
   /// Each answered exactly once, at the latest when `until` has come. What no rule allows
   /// (registry/rules.hpp, to be asked before) is answered Status::malformed.
-  void submit(RequestToken token, registry::Join join, Instant until, Instant now,
-              AgreementEffects& effects);
-  void submit(RequestToken token, registry::Leave leave, Instant until, Instant now,
+  /// A command that an outdated member could not apply is answered Status::needs_upgrade.
+  /// read() before the first one, so that this member knows the cluster's view.
+  void submit(RequestToken token, registry::Action action, Instant until, Instant now,
               AgreementEffects& effects);
   /// Only an operator removes from the group `cluster`. Who is not in the registry here is answered
   /// no_such_member: read() before, to be sure. After lease_renewed, ask again.
@@ -201,6 +201,10 @@ class Agreement {
   [[nodiscard]] const Leadership& leadership() const;
   /// The limit that holds for the versions of the present members.
   [[nodiscard]] std::size_t groups_max() const;
+  /// A known member that cannot apply version 5 of the commands, until the next input; or null.
+  [[nodiscard]] const Peer* member_before_version_5() const;
+  /// See ShardKeeper.
+  [[nodiscard]] Instant stuck_since(const std::string& group, std::uint64_t worker) const;
   /// How many leases it watches; 0 while another leads.
   [[nodiscard]] std::size_t leases() const;
   /// When the oldest unanswered write was first proposed; never if there is none.

@@ -35,6 +35,7 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   evictions_.on_applied(*applied, moment);
   evictions_.on_entry(committed);
   checks_.on_applied(*applied, moment);
+  shards_.on_applied(*applied, moment);
   if (applied->is_renumbered) begin_anew(moment);
   if (is_view) on_cluster_view(moment);
   archive_.shorten(registry_.history(), moment);
@@ -42,13 +43,16 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   if (request && request->client.is_nobody()) {
     evictions_.on_committed(committed.command);
     numbers_.on_committed(committed.command);
+    shards_.on_committed(committed.command, moment);
     keeper_.on_committed(committed.command, picture_, moment);
   }
   if (!applied->changes.empty()) effects.emplace_back(Changed{std::move(applied->changes)});
   if (is_view) tell_first_view(moment);
   if (applied->result.status == registry::Status::too_many_groups && picture_.allows_version_4()) {
     auto join = registry::decode_command(committed.command);
-    if (join && !join->is_wide) return requests_.widen(std::move(*join), moment);
+    if (join && !join->is_wide && !registry::needs_version_5(join->action)) {
+      return requests_.widen(std::move(*join), moment);
+    }
   }
   if (request) requests_.on_committed(*request, std::move(applied->result), moment);
 }
@@ -85,6 +89,7 @@ void Agreement::State::on(Restored& restored, AgreementEffects& effects) {
 void Agreement::State::begin_anew(const Moment& moment) {
   if (!is_mutant(Mutant::reset_not_told)) moment.effects.emplace_back(Reset{});
   checks_.on_reset(moment);
+  shards_.restart(moment);
   archive_.on_reset(moment);
   on_cluster_view(moment);
 }
@@ -132,6 +137,8 @@ void Agreement::State::on(const ProposalRefused& refused, AgreementEffects& effe
       return keeper_.on_refused(refused, moment);
     case ProposalOwner::numbers:
       return numbers_.on_refused(refused, moment);
+    case ProposalOwner::shards:
+      return shards_.on_refused(refused, moment);
   }
 }
 
@@ -157,12 +164,14 @@ void Agreement::State::on(Leadership& next, AgreementEffects& effects) {
 void Agreement::State::begin_duties(const Moment& moment) {
   evictions_.on_leading(moment);
   keeper_.on_leading(picture_, moment);
+  shards_.restart(moment);
 }
 
 void Agreement::State::end_duties() {
   evictions_.on_following();
   keeper_.on_following();
   numbers_.on_following();
+  shards_.on_following();
 }
 
 void Agreement::State::on_cluster_view(const Moment& moment) {

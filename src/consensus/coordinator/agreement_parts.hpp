@@ -27,10 +27,10 @@ struct Moment {
 };
 
 /// Which part asked the log: the low bits of a token, so that its answer needs no table.
-enum class ProposalOwner : std::uint8_t { requests, evictions, cluster, numbers };
+enum class ProposalOwner : std::uint8_t { requests, evictions, cluster, numbers, shards };
 enum class ReadOwner : std::uint8_t { reads, heartbeats };
 
-inline constexpr unsigned owner_bits = 2;
+inline constexpr unsigned owner_bits = 3;
 
 /// Where the numbers begin that another member's reply repeats. Replies are sent to a name, so one
 /// that is meant for an earlier process may arrive here. The result leaves room to count.

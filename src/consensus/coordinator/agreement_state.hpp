@@ -18,6 +18,7 @@
 #include "consensus/coordinator/reads.hpp"
 #include "consensus/coordinator/renumbering.hpp"
 #include "consensus/coordinator/requests.hpp"
+#include "consensus/coordinator/shard_keeper.hpp"
 
 namespace rollcall::consensus {
 
@@ -45,7 +46,7 @@ class Agreement::State {
 
   // --- the clients' ---
   void on_check_failed(const registry::LeaseName& lease, AgreementEffects& effects);
-  void submit(RequestToken token, Requests::Action action, Instant until,
+  void submit(RequestToken token, registry::Action action, Instant until,
               AgreementEffects& effects);
   void submit_removal(RequestToken token, const Removal& removal, Instant until,
                       AgreementEffects& effects);
@@ -68,6 +69,9 @@ class Agreement::State {
   [[nodiscard]] std::string trouble() const;
   [[nodiscard]] const ClusterPicture& picture() const { return picture_; }
   [[nodiscard]] const HistoryArchive& archive() const { return archive_; }
+  [[nodiscard]] const ShardKeeper& shards() const { return shards_; }
+  [[nodiscard]] bool allows_version_5() const;
+  [[nodiscard]] bool releases_by_incarnation() const;
   void check_invariants() const;
 
  private:
@@ -117,6 +121,7 @@ class Agreement::State {
   CheckDuty checks_;
   Renumbering numbers_;
   HistoryArchive archive_;
+  ShardKeeper shards_;
 };
 
 }  // namespace rollcall::consensus

@@ -10,15 +10,17 @@
 namespace rollcall::consensus {
 namespace {
 
-bool has_lease(const registry::Registry& registry, const registry::MemberName& holder) {
-  const registry::Member* const member = registry.find_member(holder);
+bool has_lease(const registry::Member* member) {
   return member != nullptr && member->spec.ttl() > Duration::zero();
 }
 
 /// On the leader. The lease of another incarnation is not touched.
 registry::Heartbeat note_heartbeat(const registry::MemberName& holder,
                                    registry::LeaseKeeper& keeper, const Moment& moment) {
-  if (!has_lease(moment.registry, holder)) return registry::Heartbeat::no_such_lease;
+  const registry::Member* const member = moment.registry.find_member(holder);
+  if (!has_lease(member)) return registry::Heartbeat::no_such_lease;
+  if (moment.registry.find(holder.group)->is_condemned(*member))
+    return registry::Heartbeat::expiring;
   return keeper.on_heartbeat(holder.group, holder.id, moment.now);
 }
 
@@ -155,7 +157,7 @@ void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
 void Heartbeats::answer(Noted noted, const Moment& moment) {
   const RenewReply reply{
       .token = noted.token,
-      .outcome = confirmed(noted.outcome, has_lease(moment.registry, noted.holder))};
+      .outcome = confirmed(noted.outcome, has_lease(moment.registry.find_member(noted.holder)))};
   if (noted.member.empty()) return on_reply(reply, moment);
   moment.effects.emplace_back(SendToMember{.to = std::move(noted.member), .frame = reply});
 }

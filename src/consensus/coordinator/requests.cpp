@@ -19,7 +19,8 @@ void answer(RequestToken token, std::expected<registry::Result, RequestFailure> 
 }
 
 bool is_allowed(const registry::Join& join) {
-  return !registry::problem_with_group_name(join.group) && !registry::problem_with(join.member);
+  return !registry::problem_with_group_name(join.group) && !registry::problem_with(join.member) &&
+         !registry::problem_with_terms(join);
 }
 bool is_allowed(const registry::Leave& leave) {
   return !registry::problem_with_group_name(leave.group) && !registry::problem_with_id(leave.id) &&
@@ -33,7 +34,21 @@ bool is_allowed(const registry::ChangeCluster& change) {
   return !change.removed.empty() || !change.leader.empty();
 }
 
+bool is_allowed(const registry::ReleaseShards& release) {
+  return !registry::problem_with_group_name(release.group) &&
+         !registry::problem_with_id(release.id) &&
+         release.grants.size() <= registry::shards_per_group_max;
+}
+bool is_allowed(const registry::SetWorker& change) {
+  return !registry::problem_with_group_name(change.worker.group) &&
+         !registry::problem_with_id(change.worker.id) &&
+         change.state != registry::WorkerState::condemned;
+}
+
 /// The leader's alone.
+bool is_allowed(const registry::Rebalance&) {
+  return false;
+}
 bool is_allowed(const registry::Renumber&) {
   return false;
 }

@@ -32,7 +32,7 @@ namespace rollcall::consensus {
 /// Source:  Ongaro, "Consensus: bridging theory and practice", 2014, section 6.3.
 class Requests {
  public:
-  using Action = decltype(registry::Command::action);
+  using Action = registry::Action;
 
   explicit Requests(const AgreementConfig& config);
 

@@ -34,6 +34,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.relays = vote->relays;
   peer.applies_version_3 = vote->applies_version_3;
   peer.applies_version_4 = vote->applies_version_4;
+  peer.applies_version_5 = vote->applies_version_5;
   peer.avoids_leading = vote->avoids_leading;
 }
 

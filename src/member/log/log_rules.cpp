@@ -58,6 +58,7 @@ Advertisement with_agreement(Advertisement of_log, const consensus::AgreementCon
                              const consensus::LogId& log, const registry::Registry& registry) {
   of_log.applies_version_3 = true;
   of_log.applies_version_4 = true;
+  of_log.applies_version_5 = true;
   of_log.avoids_leading = config.avoids_leading;
   if (registry.groups().size() > 1) of_log.written_log = log;
   return of_log;

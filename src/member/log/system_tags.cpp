@@ -50,6 +50,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.relays) text += 'r';
   if (vote.applies_version_3) text += '3';
   if (vote.applies_version_4) text += '4';
+  if (vote.applies_version_5) text += '5';
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
   if (vote.has_seen_fork) text += 'f';
@@ -81,6 +82,7 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .relays = flags.contains('r'),
                        .applies_version_3 = flags.contains('3'),
                        .applies_version_4 = flags.contains('4'),
+                       .applies_version_5 = flags.contains('5'),
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
                        .has_seen_fork = flags.contains('f')};

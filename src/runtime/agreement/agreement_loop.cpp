@@ -358,19 +358,11 @@ std::string AgreementLoop::own_address() const {
 
 // --- Requests --------------------------------------------------------------------------------
 
-void AgreementLoop::submit(registry::Join join, Duration timeout, OnResult done) {
+void AgreementLoop::submit(registry::Action action, Duration timeout, OnResult done) {
   const consensus::RequestToken token = front_.next_token();
   results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) {
-    agreement_.submit(token, std::move(join), until(timeout, now), now, effects_);
-  });
-}
-
-void AgreementLoop::submit(registry::Leave leave, Duration timeout, OnResult done) {
-  const consensus::RequestToken token = front_.next_token();
-  results_.emplace(token, Write{std::move(done)});
-  drive([&](Instant now) {
-    agreement_.submit(token, std::move(leave), until(timeout, now), now, effects_);
+    agreement_.submit(token, std::move(action), until(timeout, now), now, effects_);
   });
 }
 

@@ -126,8 +126,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
       std::function<void(std::expected<registry::Heartbeat, consensus::RequestFailure>)>;
   /// Each calls back once, later; never after a failure that the end of the loop is the cause of,
   /// which is given as no_leader.
-  void submit(registry::Join join, Duration timeout, OnResult done);
-  void submit(registry::Leave leave, Duration timeout, OnResult done);
+  void submit(registry::Action action, Duration timeout, OnResult done);
   /// Looks for a member that is not known here yet before it says that there is none.
   void remove(const consensus::Removal& removal, Duration timeout, OnResult done);
   void submit_leader(const std::string& name, Duration timeout, OnResult done);
@@ -145,6 +144,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void set_voters(std::uint8_t wanted, Duration timeout, OnRead done);
   /// Creates the Raft log. Calls back with the step at which the request is over, or has run out.
   void found(Instant until, std::function<void(consensus::Founding)> done);
+  [[nodiscard]] const consensus::Agreement& agreement() const { return agreement_; }
   [[nodiscard]] const registry::Registry& registry() const { return agreement_.registry(); }
   /// Where other members reach this one; empty until the node loop has said so.
   [[nodiscard]] std::string own_address() const;

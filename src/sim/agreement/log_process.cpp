@@ -232,16 +232,18 @@ void LogProcess::ask(Waiting<Value>& waiting, Duration timeout, Answer<Value> an
 }
 
 void LogProcess::join(registry::Join join, Duration timeout, Answer<registry::Result> answer) {
-  ask(writes_, timeout, std::move(answer),
-      [this, join = std::move(join)](auto token, auto&&... rest) {
-        agreement_.submit(token, join, rest...);
-      });
+  submit(std::move(join), timeout, std::move(answer));
 }
 
 void LogProcess::leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer) {
+  submit(std::move(leave), timeout, std::move(answer));
+}
+
+void LogProcess::submit(registry::Action action, Duration timeout,
+                        Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
-      [this, leave = std::move(leave)](auto token, auto&&... rest) {
-        agreement_.submit(token, leave, rest...);
+      [this, action = std::move(action)](auto token, auto&&... rest) {
+        agreement_.submit(token, action, rest...);
       });
 }
 

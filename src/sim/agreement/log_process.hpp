@@ -74,6 +74,8 @@ class LogProcess {
 
   void join(registry::Join join, Duration timeout, Answer<registry::Result> answer);
   void leave(registry::Leave leave, Duration timeout, Answer<registry::Result> answer);
+  /// Any command of a client.
+  void submit(registry::Action action, Duration timeout, Answer<registry::Result> answer);
   void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
   void end_lease(const registry::MemberName& holder);
   void read(Duration timeout, Answer<const registry::Registry*> answer);

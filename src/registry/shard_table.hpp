@@ -1,0 +1,77 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include "registry/types.hpp"
+
+namespace rollcall::registry {
+
+/// Which worker owns which shard of one group. Workers are named by their Member::standing.
+///
+/// A shard leaves its owner in two ways only: the owner releases it, or the owner's lease ends.
+/// place() then grants it to the active worker with the fewest shards. That happens in the same
+/// view, so a shard is without an owner only while no worker is active.
+///
+/// Limits: a change costs O(workers), plus O(log workers) for each shard that it touches.
+class ShardTable {
+ public:
+  struct Shard {
+    std::uint64_t owner = 0;  // 0: none
+    /// Of the latest grant, also while there is no owner.
+    std::uint64_t token = 0;
+    /// The owner should release it. An ask is never taken back.
+    bool is_asked = false;
+  };
+  struct Worker {
+    WorkerState state = WorkerState::active;
+    std::set<std::uint32_t> shards;
+    std::size_t asked = 0;
+
+    /// Its share once it has released what it was asked for.
+    [[nodiscard]] std::size_t kept() const { return shards.size() - asked; }
+  };
+
+  explicit ShardTable(std::uint32_t count);
+
+  [[nodiscard]] const std::vector<Shard>& shards() const { return shards_; }
+  [[nodiscard]] const std::map<std::uint64_t, Worker>& workers() const { return workers_; }
+  [[nodiscard]] std::size_t unowned() const { return free_.size(); }
+  /// How often a shard was granted after its first time.
+  [[nodiscard]] std::uint64_t moves() const { return moves_; }
+  /// The shards to ask for next, to even out the shares: at most a tenth of all, and none from a
+  /// worker that has not yet released the last ones.
+  [[nodiscard]] std::vector<std::uint32_t> next_asks() const;
+
+  void add_worker(std::uint64_t worker, WorkerState state = WorkerState::active);
+  void remove_worker(std::uint64_t worker);
+  // These return whether anything has changed.
+  bool release(std::uint64_t worker, const Grant& grant);
+  /// A condemned worker stays condemned.
+  bool set_state(std::uint64_t worker, WorkerState state);
+  bool rebalance();
+  /// Grants all shards that have no owner.
+  void place(std::uint64_t token);
+  /// Gives all shards this token.
+  void renumber(std::uint64_t token);
+
+  /// For a snapshot, after the workers. False if the shard breaks a rule.
+  bool restore(std::uint32_t number, const Shard& shard);
+  void restore_moves(std::uint64_t moves) { moves_ = moves; }
+
+ private:
+  void ask(std::uint32_t number);
+  void take_away(std::uint32_t number);
+
+  std::vector<Shard> shards_;
+  std::map<std::uint64_t, Worker> workers_;
+  std::set<std::uint32_t> free_;
+  std::uint64_t moves_ = 0;
+};
+
+}  // namespace rollcall::registry
