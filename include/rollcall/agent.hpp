@@ -22,8 +22,10 @@
 #include "rollcall/error.hpp"
 #include "rollcall/event.hpp"
 #include "rollcall/faults.hpp"
+#include "rollcall/group_membership.hpp"
 #include "rollcall/groups.hpp"
 #include "rollcall/keys.hpp"
+#include "rollcall/lock.hpp"
 #include "rollcall/lookup.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/options.hpp"
@@ -31,6 +33,7 @@
 #include "rollcall/query.hpp"
 #include "rollcall/service_change.hpp"
 #include "rollcall/settings.hpp"
+#include "rollcall/shards.hpp"
 #include "rollcall/steadiness.hpp"
 #include "rollcall/subscription.hpp"
 
@@ -353,6 +356,17 @@ class Agent {
   /// The agent must outlive the candidate.
   [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,
                                                      Candidate::OnChange on_change = {});
+  /// As in Client. The agent must outlive what they return.
+  [[nodiscard]] std::expected<Lock, Error> lock(const std::string& name,
+                                                const LockOptions& options = {});
+  [[nodiscard]] std::expected<GroupMembership, Error> member_of(
+      const std::string& group, const MembershipOptions& options = {});
+  [[nodiscard]] std::expected<ShardWorker, Error> shards(const std::string& group,
+                                                         const ShardOptions& options = {});
+  [[nodiscard]] std::expected<ShardMap, Error> shard_map(
+      const std::string& group, Consistency consistency = Consistency::local) const;
+  [[nodiscard]] std::expected<Subscription, Error> watch_shards(const std::string& group,
+                                                                OnShardMap callback);
 
   /// Stops without leaving. Later calls return ErrorCode::closed.
   void close();

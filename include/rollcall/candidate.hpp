@@ -23,6 +23,7 @@ namespace rollcall {
 namespace lease {
 class Guard;
 class Scheduler;
+class Seat;
 }  // namespace lease
 
 /// A clock that keeps running while the host sleeps, as leases do; std::chrono::steady_clock stops.
@@ -61,6 +62,17 @@ struct CandidateOptions {
   std::function<void()> on_status = {};
   /// See GroupMemberSpec. A candidate that fails it is removed, even if it still works.
   GroupCheck check = {};
+  /// This many candidates lead at once, in the order of joining: 1 to 4096. All must give the same.
+  std::uint32_t limit = 1;
+
+  // member_of() and shards() set the rest.
+  /// If this is false, leadership() only says that the candidate is in the group.
+  bool needs_turn = true;
+  /// As in ShardOptions; 0 shards for a group without any.
+  std::uint32_t shards = 0;
+  std::chrono::nanoseconds hand_over_time = std::chrono::seconds(30);
+  std::chrono::nanoseconds balance_after = std::chrono::seconds(10);
+  std::chrono::nanoseconds progress_timeout{0};
 };
 
 /// Competes for the leadership of a group of clients: joins the group, renews its lease, waits for
@@ -76,8 +88,8 @@ class Candidate {
  public:
   struct Leadership {
     /// A fencing token: the number of the first view in which this candidate saw itself lead. It is
-    /// higher than that of every earlier leader. Systems that the leader writes to should refuse
-    /// lower tokens.
+    /// higher than that of every leader that had left by then. Systems that the leader writes to
+    /// should refuse lower tokens.
     std::uint64_t token = 0;
     /// The leader must stop acting by this time, unless a later call returns a later one: after it,
     /// another candidate can lead. It lies before the end of the lease, to leave a margin.
@@ -139,6 +151,7 @@ class Candidate {
  private:
   friend class lease::Guard;
   friend class lease::Scheduler;
+  friend class lease::Seat;
   class Impl;
   explicit Candidate(std::shared_ptr<Impl> impl);
   std::shared_ptr<Impl> impl_;

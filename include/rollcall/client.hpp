@@ -14,8 +14,11 @@
 
 #include "rollcall/candidate.hpp"
 #include "rollcall/event.hpp"
+#include "rollcall/group_membership.hpp"
+#include "rollcall/lock.hpp"
 #include "rollcall/lookup.hpp"
 #include "rollcall/member.hpp"
+#include "rollcall/shards.hpp"
 
 namespace rollcall {
 
@@ -95,6 +98,27 @@ class Client {
   std::expected<GroupOutcome, Error> leave_group(const std::string& name, const std::string& id);
   [[nodiscard]] std::expected<Candidate, Error> lead(const CandidateOptions& options,
                                                      Candidate::OnChange on_change = {});
+
+  /// Waits until this process holds the lock, first come first served. A name is as for a group.
+  ///
+  /// Errors: timeout, with the holder in the message; not_allowed, if the lock is in use with
+  /// another
+  ///         limit, or if a member is too old for that name or limit; invalid_option; denied.
+  [[nodiscard]] std::expected<Lock, Error> lock(const std::string& name,
+                                                const LockOptions& options = {});
+  /// Waits until this process is in the group. Errors: as for lock().
+  [[nodiscard]] std::expected<GroupMembership, Error> member_of(
+      const std::string& group, const MembershipOptions& options = {});
+  /// Waits until this process is a worker of the group. Errors: as for lock().
+  [[nodiscard]] std::expected<ShardWorker, Error> shards(const std::string& group,
+                                                         const ShardOptions& options = {});
+  /// Errors: unknown_member, if there is no such group; not_allowed, if it has no shards.
+  [[nodiscard]] std::expected<ShardMap, Error> shard_map(
+      const std::string& group, Consistency consistency = Consistency::local) const;
+  /// The map never goes back. The watch needs a majority to start and to reconnect.
+  [[nodiscard]] std::expected<Subscription, Error> watch_shards(const std::string& group,
+                                                                OnShardMap callback,
+                                                                OnError on_error = {});
 
   /// Ends all waits, watches and renewals. Later calls return ErrorCode::closed. If a candidate
   /// could not leave yet, this and the destructor wait for that, up to the timeout.

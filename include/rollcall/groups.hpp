@@ -40,6 +40,27 @@ struct GroupMemberSpec {
   /// Also removes it when the member that it joins through is declared failed. It may still be
   /// working then, so use this only if storage checks fencing tokens. Adds one key to `meta`.
   bool ends_with_member = false;
+
+  // The group's terms. All of its members must give the same `limit` and `shards`. Reads do not
+  // return these fields.
+  /// This many members lead at once, which makes the group a semaphore: 1 to 4096.
+  std::uint32_t limit = 1;
+  /// Unless this is 0, the members divide this many shards, at most 4096. See ShardOptions, also
+  /// for the two times.
+  std::uint32_t shards = 0;
+  std::chrono::nanoseconds hand_over_time = std::chrono::seconds(30);
+  std::chrono::nanoseconds balance_after = std::chrono::seconds(10);
+};
+
+/// A shard that one worker owns.
+struct HeldShard {
+  std::uint32_t shard = 0;
+  /// A fencing token: higher than that of every earlier owner of this shard.
+  std::uint64_t token = 0;
+  /// The worker should save the shard's state, and release it.
+  bool is_asked = false;
+
+  bool operator==(const HeldShard&) const = default;
 };
 
 struct GroupMember {
@@ -101,12 +122,14 @@ struct GroupOutcome {
   bool changed = false;
   std::string group = {};  // the group that `auto` chose
   std::uint64_t view = 0;
-  /// For a join or a renewal: whether the member now leads its group.
+  /// For a join or a renewal: whether the member now leads its group, or is within its limit.
   bool leads = false;
   /// For a join that added the member: see LeaseHolder. 0 if the id was in the group already.
   std::uint64_t incarnation = 0;
   /// For a renewal: whether the agent watches LeaseHolder::process.
   bool is_watched = false;
+  /// For a renewal in a group with shards: those that the member owns, by number.
+  std::vector<HeldShard> shards = {};
 };
 
 /// One member of a group, from its join to its end. A late request that names it does not touch a

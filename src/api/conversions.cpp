@@ -139,7 +139,8 @@ GroupOutcome from_api(const Renewed& renewed) {
   return {.group = renewed.group,
           .view = standing.view,
           .leads = standing.leads,
-          .is_watched = standing.watched};
+          .is_watched = standing.watched,
+          .shards = standing.shards};
 }
 
 }  // namespace rollcall::api

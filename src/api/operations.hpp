@@ -16,6 +16,7 @@
 #include "api/types/queries.hpp"
 #include "api/types/services.hpp"
 #include "api/types/settings.hpp"
+#include "api/types/shards.hpp"
 #include "api/types/status.hpp"
 
 /// The operations of the HTTP API, with the types of their answers and bodies. The agent's routes
@@ -115,6 +116,21 @@ inline constexpr Operation<GroupChange> leave_group{
     "leaveGroup", "DELETE", "/v1/groups/{group}/members/{id}", "Leave a group"};
 inline constexpr Operation<Renewed> renew_lease{
     "renewLease", "POST", "/v1/groups/{group}/members/{id}/heartbeat", "Renew a lease"};
+inline constexpr Operation<ShardSummaries> list_shards{"listShards", "GET", "/v1/shards",
+                                                       "All groups with shards"};
+inline constexpr Operation<ShardMap> get_shards{"getShards", "GET", "/v1/groups/{group}/shards",
+                                                "Who owns each shard of a group"};
+inline constexpr Operation<Stream<ShardMap>> watch_shards{"watchShards", "GET",
+                                                          "/v1/groups/{group}/shards/watch",
+                                                          "Follow the owners of a group's shards"};
+inline constexpr Operation<GroupChange, ShardRelease> release_shards{
+    "releaseShards", "POST", "/v1/groups/{group}/shards/release", "Give up shards"};
+inline constexpr Operation<GroupChange> drain_worker{"drainWorker", "POST",
+                                                     "/v1/groups/{group}/members/{id}/drain",
+                                                     "Ask a worker for all its shards"};
+inline constexpr Operation<GroupChange> resume_worker{"resumeWorker", "DELETE",
+                                                      "/v1/groups/{group}/members/{id}/drain",
+                                                      "Let a drained worker have shards again"};
 inline constexpr Operation<LeaseAnswers, LeaseCalls> call_leases{
     "callLeases", "POST", "/v1/leases", "Take, renew or release many leases"};
 inline constexpr Operation<Registered> add_witness{"addWitness", "PUT", "/v1/witnesses/{id}",
@@ -177,7 +193,8 @@ inline constexpr std::tuple all_operations{
     resume_service,   drain_member,     resume_member,  send_event,         send_query,
     search_logs,      generate_logs,    list_keys,      change_keys,        remove_key,
     get_faults,       set_faults,       clear_faults,   call_leases,        add_witness,
-    open_watches,     change_watches,   get_openapi};
+    open_watches,     change_watches,   get_openapi,    list_shards,        get_shards,
+    watch_shards,     release_shards,   drain_worker,   resume_worker};
 
 /// One form of an answer or a body.
 struct Content {

@@ -130,4 +130,15 @@ AgentLink::Feed group_feed(const std::string& name, OnGroup callback) {
   return {resume, std::move(on_event), [cursor] { cursor->repeat(); }};
 }
 
+AgentLink::Feed shard_feed(const std::string& group, OnShardMap callback) {
+  const auto resume = [group](const std::stop_token&) {
+    return api::Watch{.type = api::WatchType::shards, .name = group};
+  };
+  auto on_event = [callback = std::move(callback)](const http::StreamEvent& frame) {
+    const auto map = api::from_answer<ShardMap>(frame.data);
+    if (frame.type == "shards" && map) callback(*map);
+  };
+  return {resume, std::move(on_event)};
+}
+
 }  // namespace rollcall::client

@@ -15,5 +15,6 @@ AgentLink::Result<AgentLink::Feed> event_feed(
 AgentLink::Feed service_feed(const std::string& service, OnInstances callback);
 /// The whole group after each view.
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback);
+AgentLink::Feed shard_feed(const std::string& group, OnShardMap callback);
 
 }  // namespace rollcall::client

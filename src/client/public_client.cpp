@@ -12,6 +12,7 @@
 #include "io/system/background.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/forks.hpp"
+#include "lease/turns.hpp"
 #include "rollcall/client.hpp"
 #include "schema/errors.hpp"
 
@@ -244,20 +245,20 @@ std::expected<void, Error> Client::report_service(const std::string& id, Health 
 }
 
 std::expected<Group, Error> Client::group(const std::string& name, Consistency consistency) const {
-  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   return converted(
       impl_->call(api::get_group, client::read_request(name, consistency, impl_->timeout())));
 }
 
 std::expected<Subscription, Error> Client::watch_group(const std::string& name, OnGroup callback,
                                                        OnError on_error) {
-  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   return impl_->watch(client::group_feed(name, std::move(callback)), std::move(on_error));
 }
 
 std::expected<GroupOutcome, Error> Client::join_group(const std::string& name,
                                                       const GroupMemberSpec& member) {
-  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   if (auto error = name_error("id", member.id)) return std::unexpected(*std::move(error));
   return converted(
       impl_->call(api::join_group, client::join_request(name, member, impl_->timeout())));
@@ -265,7 +266,7 @@ std::expected<GroupOutcome, Error> Client::join_group(const std::string& name,
 
 std::expected<GroupOutcome, Error> Client::leave_group(const std::string& name,
                                                        const std::string& id) {
-  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   if (auto error = name_error("id", id)) return std::unexpected(*std::move(error));
   return converted(
       impl_->call(api::leave_group, client::agreed_request({name, id}, impl_->timeout())));
@@ -274,6 +275,36 @@ std::expected<GroupOutcome, Error> Client::leave_group(const std::string& name,
 std::expected<Candidate, Error> Client::lead(const CandidateOptions& options,
                                              Candidate::OnChange on_change) {
   return impl_->with_link([&](auto& link) { return link.lead(options, std::move(on_change)); });
+}
+
+std::expected<Lock, Error> Client::lock(const std::string& name, const LockOptions& options) {
+  return lease::take_lock([this](const auto& given) { return lead(given); }, name, options);
+}
+
+std::expected<GroupMembership, Error> Client::member_of(const std::string& group,
+                                                        const MembershipOptions& options) {
+  return lease::join_as_member([this](const auto& given) { return lead(given); }, group, options);
+}
+
+std::expected<ShardWorker, Error> Client::shards(const std::string& group,
+                                                 const ShardOptions& options) {
+  return lease::join_as_worker([this](const auto& given) { return lead(given); }, group, options);
+}
+
+std::expected<ShardMap, Error> Client::shard_map(const std::string& group,
+                                                 Consistency consistency) const {
+  if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
+  auto answer =
+      impl_->call(api::get_shards, client::read_request(group, consistency, impl_->timeout()));
+  if (!answer) return std::unexpected(answer.error());
+  ShardMap& map = *answer;
+  return std::move(map);
+}
+
+std::expected<Subscription, Error> Client::watch_shards(const std::string& group,
+                                                        OnShardMap callback, OnError on_error) {
+  if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
+  return impl_->watch(client::shard_feed(group, std::move(callback)), std::move(on_error));
 }
 
 }  // namespace rollcall

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/conversions.hpp"
+#include "base/leading.hpp"
 #include "client/lease_requests.hpp"
 #include "io/system/clock.hpp"
 #include "lease/positions.hpp"
@@ -26,7 +27,8 @@ api::LeaseCall shown_call(const lease::Call& call) {
           .incarnation = call.request.incarnation,
           .member = is_join ? std::optional(call.member) : std::nullopt,
           .claim = call.claim,
-          .watch = call.wants_witness};
+          .watch = call.wants_witness,
+          .shards = call.request.shards};
 }
 
 /// An agent that answers that it is stopping, or broken, may still have done the call.
@@ -49,9 +51,18 @@ http::ClientRequest single_request(const lease::Call& call, Duration timeout) {
     case Action::release:
       return encode(api::leave_group, release_request(holder, ReleaseCause::left, timeout));
     case Action::read:
+    case Action::hand_over:
+    case Action::drain:
       break;
   }
   return encode(api::get_group, read_request(call.group, Consistency::linearizable, timeout));
+}
+
+/// An older agent would refuse it with a complaint about a name or a field.
+bool is_beyond_older_agents(const lease::Call& call) {
+  const Action action = call.request.action;
+  return action == Action::hand_over || action == Action::drain || !is_valid_name(call.group) ||
+         call.member.limit != 1 || call.member.shards != 0;
 }
 
 template <class T>
@@ -110,7 +121,10 @@ Duration RemoteLeases::wait_for(const Exchange& exchange) const {
 void RemoteLeases::attempt(const ExchangePtr& exchange) {
   exchange->agent = agents_.current();
   exchange->answers.clear();
-  if (is_older(exchange->agent)) return send_next_singly(exchange);
+  // No answer may come within this call, so a call that needs a newer agent asks it again.
+  if (is_older(exchange->agent) && !is_beyond_older_agents(exchange->batch.calls.front())) {
+    return send_next_singly(exchange);
+  }
   auto request = agreed_request<api::LeaseCalls>({}, exchange->batch.timeout);
   request.body.witness = exchange->witness = witnesses_.at(exchange->agent).id();
   for (const lease::Call& call : exchange->batch.calls) {
@@ -175,7 +189,13 @@ void RemoteLeases::on_offer_taken(const ExchangePtr& exchange) {
 
 void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
   why_unwatched_ = "its agent is older than version 0.3";
-  if (exchange->answers.size() == exchange->batch.calls.size()) {
+  const std::vector<lease::Call>& calls = exchange->batch.calls;
+  lease::Answers& answers = exchange->answers;
+  while (answers.size() < calls.size() && is_beyond_older_agents(calls[answers.size()])) {
+    answers.emplace_back(std::unexpected(
+        Error{ErrorCode::not_allowed, version_5_text("this client's agent"), "group"}));
+  }
+  if (answers.size() == calls.size()) {
     return exchange->done(std::move(exchange->answers));
   }
   lease::Call& call = exchange->batch.calls[exchange->answers.size()];
@@ -197,22 +217,25 @@ void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
                               on_reply);
 }
 
-Subscription RemoteLeases::follow(const std::string& group, OnView on_view) {
+Subscription RemoteLeases::follow(const std::string& group, const std::string& id, OnNews on_news) {
   const auto reader = std::make_shared<Watches::Reader>();
   const auto is_first = std::make_shared<bool>();
-  reader->on_due = [this, group, weak = std::weak_ptr(reader)] {
-    watches_.start(weak.lock(), {.type = api::WatchType::group, .name = group, .brief = true});
+  reader->on_due = [this, group, id, weak = std::weak_ptr(reader)] {
+    watches_.start(weak.lock(), {.type = api::WatchType::group, .name = group, .member = id});
   };
   reader->on_open = [is_first] { *is_first = true; };
-  reader->on_event = [on_view, is_first](const http::StreamEvent& event) {
-    if (std::exchange(*is_first, false) || event.type == "reset") return on_view(nullptr);
+  reader->on_event = [id, on_news, is_first](const http::StreamEvent& event) {
+    const bool was_first = std::exchange(*is_first, false);
+    if (event.type == "position")
+      return on_news(api::answer_or_default<election::Position>(event.data));
+    if (was_first || event.type == "reset") return on_news(election::Position());
     if (event.type != "view") return;
-    const ViewChange change = api::from_api(api::answer_or_default<api::ViewChange>(event.data));
-    on_view(&change);
+    on_news(
+        lease::change_for(id, api::from_api(api::answer_or_default<api::ViewChange>(event.data))));
   };
   // The renewals tell who leads. One at once also shows whether the agent and its witness are gone.
-  reader->on_error = [on_view, is_first](const Error&) {
-    if (!std::exchange(*is_first, true)) on_view(nullptr);
+  reader->on_error = [on_news, is_first](const Error&) {
+    if (!std::exchange(*is_first, true)) on_news(election::Position());
   };
   watches_.add(reader);
   return Subscription(

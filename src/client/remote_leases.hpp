@@ -19,7 +19,7 @@ class RemoteLeases final : public lease::Backend {
   RemoteLeases(Agents& agents, Watches& watches, std::function<void()> on_witness);
 
   void send(lease::Lane lane, lease::Batch batch, lease::OnAnswers done) override;
-  Subscription follow(const std::string& group, OnView on_view) override;
+  Subscription follow(const std::string& group, const std::string& id, OnNews on_news) override;
   [[nodiscard]] std::size_t calls_max() const override;
   [[nodiscard]] std::size_t attempts_max() const override { return agents_.count(); }
   [[nodiscard]] std::string why_unwatched() const override { return why_unwatched_; }

@@ -15,12 +15,15 @@ namespace {
 constexpr Duration watch_backoff_min = std::chrono::milliseconds(10);
 constexpr Duration watch_backoff_max = std::chrono::milliseconds(500);
 /// Of additions and of removals; with the longest names, they still fit into one request.
-constexpr std::size_t watch_changes_max = 200;
+constexpr std::size_t watch_changes_max = 150;
 
 std::string own_target(const api::Watch& watch) {
   Parameters query;
   if (watch.since) query.emplace_back("since", std::to_string(*watch.since));
   if (watch.type == api::WatchType::events) return target_of(api::follow_events.pattern, {}, query);
+  if (watch.type == api::WatchType::shards)
+    return target_of(api::watch_shards.pattern, {&watch.name, 1}, query);
+  if (!watch.member.empty()) query.emplace_back("member", watch.member);
   const bool is_group = watch.type == api::WatchType::group;
   if (is_group) query.emplace_back("wait", "true");
   return target_of(is_group ? api::watch_group.pattern : api::watch_service.pattern,

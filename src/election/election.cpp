@@ -24,7 +24,8 @@ Election::Election(Config config, Instant now)
 
 Instant Election::next_request_at() const {
   const bool is_too_late = final_token_ != 0 && due_at_ >= deadline();
-  const bool is_idle = has_ended_ || ((is_halted_ || is_too_late) && !has_resigned());
+  const bool is_hung = due_at_ > progress_until_;
+  const bool is_idle = has_ended_ || ((is_halted_ || is_too_late || is_hung) && !has_resigned());
   return sent_at_ || is_idle ? never : due_at_;
 }
 
@@ -58,6 +59,7 @@ void Election::on_answer(Action action, const Answer& answer, Instant now) {
     on_renewed(*answer, now);
   } else if (action == Action::release) {
     forget_settled_join();
+    if (answer->view != 0) position_.leader = answer->leader;
     on_released(now);
   } else if (incarnation_ == 0) {
     on_id_checked(*answer, now);
@@ -192,7 +194,9 @@ void Election::confirm(const Position& position, Instant now) {
   forget_settled_join();
   if (is_halted_) return;
   const bool is_ignored = position_.view != 0 && is_mutant(Mutant::ignores_leads);
-  if (position.leads && token_ == 0 && !is_ignored) token_ = position.view;
+  const bool has_turn = position.leads || !config_.needs_turn;
+  if (has_turn && token_ == 0 && !is_ignored) token_ = position.view;
+  if (progress_until_ == never) on_progress(now);
   if (position.view >= position_.view) position_ = position;
   has_tried_ = true;
   error_.reset();
@@ -224,13 +228,21 @@ void Election::report(Error error) {
 
 // --- The stream of views -------------------------------------------------------------------------
 
+void Election::on_position(const Position& position, Instant now) {
+  // After a recovery, only a read can tell whether an entry with a new incarnation is the same.
+  if (position.view == 0 || position.is_renumbered) return renew_soon(now);
+  if (position.view > stream_.latest.view) stream_.latest = position;
+  apply_stream(now);
+}
+
 void Election::on_change(const Change& change, Instant now) {
   if (change.view != stream_.to + 1 || change.has_left) {
     stream_.from = change.has_left ? change.view : change.view - 1;
     stream_.leads_in = 0;
   }
   stream_.to = change.view;
-  const bool is_succeeded = token_ != 0 && change.view > token_ && !change.leads;
+  const bool is_succeeded =
+      config_.needs_turn && token_ != 0 && change.view > token_ && !change.leads;
   if (change.has_left || is_succeeded) stream_.left_in = std::max(stream_.left_in, change.view);
   if (change.leads && stream_.leads_in == 0) stream_.leads_in = change.view;
   apply_stream(now);
@@ -240,7 +252,9 @@ void Election::on_change(const Change& change, Instant now) {
 
 void Election::apply_stream(Instant now) {
   if (incarnation_ == 0 || has_resigned()) return;
-  if (stream_.left_in > incarnation_) {
+  const Position& latest = stream_.latest;
+  const bool is_gone = latest.view > incarnation_ && latest.incarnation != incarnation_;
+  if (is_gone || stream_.left_in > incarnation_) {
     lose_entry(now);
     if (!sent_at_) schedule(Action::read, now);
     return;
@@ -249,6 +263,20 @@ void Election::apply_stream(Instant now) {
   if (token_ == 0 && !is_halted_ && is_unbroken && stream_.leads_in > position_.view) {
     token_ = stream_.leads_in;
   }
+  apply_latest_position();
+}
+
+/// It counts only once an answer has confirmed the lease.
+void Election::apply_latest_position() {
+  const Position& latest = stream_.latest;
+  if (position_.view == 0 || latest.view <= position_.view || latest.incarnation != incarnation_)
+    return;
+  position_ = latest;
+  if (token_ == 0 && !is_halted_ && latest.leads) token_ = latest.view;
+}
+
+void Election::on_progress(Instant now) {
+  if (config_.progress_timeout > Duration::zero()) progress_until_ = now + config_.progress_timeout;
 }
 
 void Election::renew_soon(Instant now) {

@@ -16,7 +16,8 @@ namespace rollcall::election {
 /// until when the candidate may act as the leader. It does no I/O and reads no clock.
 ///
 /// The driver calls send() at next_request_at(), and on_answer() exactly once for each request. The
-/// answers alone are enough to find the leader; on_change() only makes that sooner.
+/// answers alone are enough to find the leader; on_position() and on_change() only make that
+/// sooner.
 ///
 /// A lease is counted from before the request that renewed it was sent. The cluster counts from a
 /// later moment, so the lease always expires here first.
@@ -35,6 +36,10 @@ class Election {
     bool is_id_unique = false;
     /// An attempt to lead has not failed before this many agents have.
     std::size_t agents = 1;
+    /// If this is false, the candidate has a token for as long as it is in the group.
+    bool needs_turn = true;
+    /// Unless this is zero, the candidate neither renews nor joins this long after on_progress().
+    Duration progress_timeout{};
   };
 
   /// For how long a candidate that has resigned tries to remove its entry. This is not the TTL,
@@ -49,10 +54,16 @@ class Election {
   Request send(Instant now);
   void on_answer(Action action, const Answer& answer, Instant now);
 
-  /// A view from the group's stream. Views may be missing, late or repeated.
+  /// A position that is not the answer to one of these requests: from the candidate's stream, or
+  /// after a hand-over. Positions may be missing, late or repeated.
+  void on_position(const Position& position, Instant now);
+  /// A view from the stream of an agent that sends no positions. Views may be missing, late or
+  /// repeated.
   void on_change(const Change& change, Instant now);
   /// Asks for a renewal at once, for example because views were missed.
   void renew_soon(Instant now);
+  /// The program has shown that it does not hang.
+  void on_progress(Instant now);
 
   /// Once the present leadership is lost, the candidate neither renews nor joins again.
   void make_leadership_final(Instant now);
@@ -72,7 +83,7 @@ class Election {
   [[nodiscard]] bool has_resigned() const { return give_up_at_ != never; }
   /// It has resigned, and has nothing left to do.
   [[nodiscard]] bool has_ended() const { return has_ended_; }
-  /// The latest answer that named a view.
+  /// The latest one that named a view.
   [[nodiscard]] const Position& position() const { return position_; }
   [[nodiscard]] bool is_watched() const { return incarnation_ != 0 && is_watched_; }
   /// Why the candidate is not in the group, or why its latest request failed.
@@ -87,6 +98,7 @@ class Election {
     /// The first of those views in which the id leads, and the latest view in which it was gone.
     std::uint64_t leads_in = 0;
     std::uint64_t left_in = 0;
+    Position latest = {};
   };
 
   void on_failure(Action action, const Error& error, Instant now);
@@ -101,6 +113,7 @@ class Election {
   void hold(std::uint64_t incarnation, Instant now);
   void confirm(const Position& position, Instant now);
   void apply_stream(Instant now);
+  void apply_latest_position();
   void lose_entry(Instant now);
   void forget_settled_join();
   void report(Error error);
@@ -114,6 +127,7 @@ class Election {
   Instant due_at_;
   std::optional<Instant> sent_at_;  // of the open request
   bool is_renewal_wanted_ = false;
+  Instant progress_until_ = never;
 
   std::uint64_t incarnation_ = 0;
   std::uint64_t token_ = 0;

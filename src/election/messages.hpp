@@ -5,8 +5,10 @@
 #include <cstdint>
 #include <expected>
 #include <string>
+#include <vector>
 
 #include "rollcall/error.hpp"
+#include "rollcall/groups.hpp"
 
 /// What a candidate asks the cluster, and what it learns.
 namespace rollcall::election {
@@ -15,7 +17,10 @@ enum class Action : std::uint8_t {
   read,  // linearizable
   join,
   renew,
-  release
+  release,
+  // For a worker with shards; see ShardLedger.
+  hand_over,
+  drain
 };
 
 struct Request {
@@ -24,6 +29,8 @@ struct Request {
   std::uint64_t incarnation = 0;
   /// The lease has not run out, so its id names it at an agent that knows no incarnations.
   bool is_unexpired = false;
+  /// For a hand-over: the shards that the worker has released.
+  std::vector<HeldShard> shards = {};
 };
 
 /// Whose join created the entry that has the candidate's id.
@@ -35,6 +42,7 @@ struct Position {
   std::uint64_t view = 0;
   /// Of the entry with this id; 0 if there is none. After a join, 0 unless that join created it.
   std::uint64_t incarnation = 0;
+  /// It is the leader, or within the group's limit.
   bool leads = false;
   /// The id of the leader; empty if there is none, or if the agent does not tell.
   std::string leader = {};
@@ -46,6 +54,10 @@ struct Position {
   std::uint64_t created_view = 0;
   /// After a join or a renewal: the agent watches the candidate's process.
   bool is_watched = false;
+  /// What the entry owns in a group with shards, by number.
+  std::vector<HeldShard> shards = {};
+  /// It gets no more shards.
+  bool is_draining = false;
 };
 
 /// Errors: unknown_member, if the incarnation has ended; timeout, if the outcome is unknown;

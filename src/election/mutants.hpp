@@ -18,4 +18,10 @@ enum class Mutant : std::uint8_t {
   adopts_any_entry,     // an entry with the candidate's id counts as its own
 };
 
+enum class LedgerMutant : std::uint8_t {
+  none,
+  forgets_release,  // a shard counts as held until a position without it comes
+  ignores_lease,    // and also after the lease has run out
+};
+
 }  // namespace rollcall::election

@@ -13,11 +13,26 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
   const registry::Member* const member = registry.find_member(name);
   if (group == nullptr || (member == nullptr && name.incarnation != 0)) return {};
   const registry::Member* const leader = group->leader();
-  return {.view = group->number(),
-          .incarnation = member == nullptr ? 0 : member->since,
-          .leads = member != nullptr && member == leader,
-          .leader = leader == nullptr ? "" : std::string(leader->spec.id()),
-          .is_renumbered = group->cause() == registry::Cause::renumbered};
+  Position position{.view = group->number(),
+                    .incarnation = member == nullptr ? 0 : member->since,
+                    .leads = member != nullptr && group->is_holder(*member),
+                    .leader = leader == nullptr ? "" : std::string(leader->spec.id()),
+                    .is_renumbered = group->cause() == registry::Cause::renumbered};
+  if (member == nullptr || group->shards() == nullptr) return position;
+  const registry::ShardTable::Worker& worker = group->shards()->workers().at(member->standing);
+  position.is_draining = worker.state != registry::WorkerState::active;
+  position.shards.reserve(worker.shards.size());
+  for (const std::uint32_t number : worker.shards) {
+    const registry::ShardTable::Shard& shard = group->shards()->shards()[number];
+    position.shards.push_back({number, shard.token, shard.is_asked});
+  }
+  return position;
+}
+
+bool is_news(const Position& before, const Position& after) {
+  return (before.view == 0) != (after.view == 0) || before.incarnation != after.incarnation ||
+         before.leads != after.leads || before.is_draining != after.is_draining ||
+         before.shards != after.shards;
 }
 
 Creator creator_in(const registry::Registry& registry, const registry::MemberName& name,

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "base/time.hpp"
@@ -43,8 +44,10 @@ inline constexpr std::size_t lane_count = 3;
 /// Threads: the event loop's, also for the callbacks. None of them runs within the call.
 class Backend {
  public:
-  /// Null means that views may have been missed, as at the start of a stream.
-  using OnView = std::function<void(const ViewChange*)>;
+  /// A position with view 0 means that news may have been missed. An older agent sends every view
+  /// of the group in place of positions.
+  using News = std::variant<election::Position, election::Change>;
+  using OnNews = std::function<void(const News&)>;
 
   Backend() = default;
   Backend(const Backend&) = delete;
@@ -53,7 +56,9 @@ class Backend {
 
   /// Replaces the lane's open batch, if there is one.
   virtual void send(Lane lane, Batch batch, OnAnswers done) = 0;
-  [[nodiscard]] virtual Subscription follow(const std::string& group, OnView on_view) = 0;
+  /// Reports what becomes of one id in a group.
+  [[nodiscard]] virtual Subscription follow(const std::string& group, const std::string& id,
+                                            OnNews on_news) = 0;
 
   /// The most calls in a batch.
   [[nodiscard]] virtual std::size_t calls_max() const = 0;

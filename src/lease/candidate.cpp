@@ -47,10 +47,16 @@ std::expected<Candidate, Error> lease::Scheduler::stand(std::shared_ptr<Schedule
   return runtime::or_error([&]() -> std::expected<Candidate, Error> {
     const auto seat = std::make_shared<Seat>(options, std::move(on_change), scheduler->pool_,
                                              scheduler->backend_.attempts_max());
+    // The candidate keeps the scheduler alive for as long as the program can reach the seat.
+    seat->set_waker([&self = *scheduler](const std::shared_ptr<Seat>& own) { self.wake(own); });
     Candidate candidate(runtime::owned_by_this_process(new Candidate::Impl(scheduler, seat)));
     scheduler->loop_.post([&self = *scheduler, seat] { self.add(seat); });
     return candidate;
   });
+}
+
+lease::Seat* lease::Seat::of(const Candidate& candidate) {
+  return candidate.impl_->fork.is_inherited() ? nullptr : candidate.impl_->seat.get();
 }
 
 Candidate::Candidate(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}

@@ -23,6 +23,12 @@ inline election::Answer after_read(const std::expected<Group, Error>& group,
                             .is_renumbered = group->view.cause == "renumbered"};
 }
 
+inline election::Change change_for(const std::string& id, const ViewChange& change) {
+  return {.view = change.view.number,
+          .leads = change.view.leader == id,
+          .has_left = std::ranges::count(change.left, id, &ViewChange::Departure::id) > 0};
+}
+
 inline election::Answer after_write(const std::expected<GroupOutcome, Error>& outcome,
                                     election::Action action) {
   using election::Position;

@@ -13,8 +13,9 @@ namespace {
 
 using election::Election;
 
-/// A leader's group is followed only after about this time, and a group is followed for about as
-/// long after its last candidate. Short turns with a lock then neither open nor close a watch.
+/// A leader is followed only after about this time, so a short turn with a free lock needs no
+/// watch. Watches also end about this late, so that the client's stream stays open between two
+/// turns.
 constexpr Duration review_delay = std::chrono::milliseconds(200);
 /// The loop's timers stop while the host sleeps, but leases do not.
 constexpr Duration sleep_max = std::chrono::seconds(5);
@@ -23,12 +24,13 @@ constexpr std::size_t batch_bytes_max = std::size_t{32} << 10U;
 
 /// An upper bound of a call's size as JSON.
 std::size_t encoded_bytes(const Call& call) {
-  constexpr std::size_t fixed_bytes = 100;
+  constexpr std::size_t fixed_bytes = 200;
   constexpr std::size_t escape_bytes = 6;
+  constexpr std::size_t shard_bytes = 48;
   std::size_t text = call.member.address.size() + call.member.check.target.size();
   for (const auto& [key, value] : call.member.meta) text += key.size() + value.size() + 1;
   return fixed_bytes + call.group.size() + call.member.id.size() + call.claim.size() +
-         escape_bytes * text;
+         escape_bytes * text + shard_bytes * call.request.shards.size();
 }
 
 }  // namespace
@@ -38,7 +40,7 @@ Scheduler::Scheduler(runtime::EventLoop& loop, runtime::CallbackPool& pool, Back
       pool_(pool),
       backend_(backend),
       dispatch_alarm_(loop, [this] { dispatch(); }),
-      review_alarm_(loop, [this] { review_groups(); }) {}
+      review_alarm_(loop, [this] { review_subscriptions(); }) {}
 
 // --- From any thread -----------------------------------------------------------------------------
 
@@ -48,6 +50,10 @@ void Scheduler::resign(const SeatPtr& seat) {
     if (!seat->resign()) return;
     leaving_.insert(seat);
   }
+  wake(seat);
+}
+
+void Scheduler::wake(const SeatPtr& seat) {
   loop_.post([this, seat] {
     update(seat);
     dispatch();
@@ -81,7 +87,6 @@ void Scheduler::await_releases(Duration limit) {
 // --- Seats ---------------------------------------------------------------------------------------
 
 void Scheduler::add(const SeatPtr& seat) {
-  groups_[seat->group()].seats.insert(seat);
   request_timeouts_.insert(seat->request_timeout());
   seats_.try_emplace(seat);
   update(seat, [this](Election& election, Instant) {
@@ -91,11 +96,13 @@ void Scheduler::add(const SeatPtr& seat) {
 }
 
 void Scheduler::remove(const SeatPtr& seat) {
+  if (auto& news = seats_.at(seat).news) {
+    retired_.push_back(*std::move(news));
+    review_alarm_.ring_within(review_delay);
+  }
+  to_follow_.erase(seat);
   seats_.erase(seat);
   request_timeouts_.erase(request_timeouts_.find(seat->request_timeout()));
-  GroupState& group = groups_.at(seat->group());
-  group.seats.erase(seat);
-  if (group.seats.empty()) review_group_later(seat->group());
   const std::lock_guard lock(leaving_mutex_);
   leaving_.erase(seat);
 }
@@ -104,14 +111,18 @@ void Scheduler::update(const SeatPtr& seat, const Input& input) {
   const auto found = seats_.find(seat);
   if (found == seats_.end()) return;
   const Seat::Agenda next = seat->apply(input);
-  const Seat::Agenda before = std::exchange(found->second, next);
+  const Seat::Agenda before = std::exchange(found->second.agenda, next);
   state_of(before.lane).due.erase({before.request_at, seat});
+  state_of(Lane::releases).due.erase({before.hand_over_at, seat});
   leaderships_.erase({before.leads_until, seat});
   if (next.has_ended) return remove(seat);
   if (next.request_at != never) state_of(next.lane).due.emplace(next.request_at, seat);
+  if (next.hand_over_at != never) state_of(Lane::releases).due.emplace(next.hand_over_at, seat);
   if (next.leads_until != never) leaderships_.emplace(next.leads_until, seat);
   if (!next.is_in_group || before.is_in_group) return;
-  next.leads_until == never ? follow(seat->group()) : review_group_later(seat->group());
+  if (next.leads_until == never || seat->has_shards()) return follow(seat);
+  to_follow_.insert(seat);
+  review_alarm_.ring_within(review_delay);
 }
 
 void Scheduler::update_all(const Input& input) {
@@ -192,7 +203,8 @@ void Scheduler::on_answers(Lane lane, const Answers& answers) {
     const election::Action action = state.open[i].second;
     const election::Answer& answer = answers.at(i);
     if (answer && !answer->is_watched) seat->set_why_unwatched(backend_.why_unwatched());
-    update(seat, [&](Election& election, Instant now) { election.on_answer(action, answer, now); });
+    seat->on_answer(action, answer);
+    update(seat);
   }
   const bool has_success = std::ranges::any_of(answers, &election::Answer::has_value);
   state.failures = has_success ? 0 : state.failures + 1;
@@ -206,43 +218,26 @@ void Scheduler::fail_batch(Lane lane, const Error& error) {
   on_answers(lane, Answers(state_of(lane).open.size(), std::unexpected(error)));
 }
 
-// --- Views ---------------------------------------------------------------------------------------
+// --- News ----------------------------------------------------------------------------------------
 
-void Scheduler::follow(const std::string& name) {
-  GroupState& group = groups_.at(name);
-  if (group.views) return;
-  group.views =
-      backend_.follow(name, [this, name](const ViewChange* change) { on_view(name, change); });
+void Scheduler::follow(const SeatPtr& seat) {
+  std::optional<Subscription>& subscription = seats_.at(seat).news;
+  if (subscription) return;
+  const auto on_news = [this, weak = std::weak_ptr(seat)](const Backend::News& news) {
+    update(weak.lock(), [&news](Election& election, Instant now) {
+      if (const auto* const position = std::get_if<election::Position>(&news)) {
+        return election.on_position(*position, now);
+      }
+      election.on_change(std::get<election::Change>(news), now);
+    });
+    dispatch();
+  };
+  subscription = backend_.follow(seat->group(), seat->id(), on_news);
 }
 
-void Scheduler::on_view(const std::string& name, const ViewChange* change) {
-  const auto group = groups_.find(name);
-  if (group == groups_.end()) return;
-  const std::set<SeatPtr>& seats = group->second.seats;
-  for (auto next = seats.begin(); next != seats.end();) {
-    const SeatPtr seat = *next++;
-    if (change == nullptr) {
-      update(seat, &Election::renew_soon);
-    } else if (seat->see(*change)) {
-      update(seat);
-    }
-  }
-  dispatch();
-}
-
-void Scheduler::review_group_later(const std::string& name) {
-  groups_to_review_.insert(name);
-  review_alarm_.ring_within(review_delay);
-}
-
-void Scheduler::review_groups() {
-  for (const std::string& name : std::exchange(groups_to_review_, {})) {
-    if (groups_.at(name).seats.empty()) {
-      groups_.erase(name);
-    } else {
-      follow(name);
-    }
-  }
+void Scheduler::review_subscriptions() {
+  for (const SeatPtr& seat : std::exchange(to_follow_, {})) follow(seat);
+  retired_.clear();
 }
 
 }  // namespace rollcall::lease

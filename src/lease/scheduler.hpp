@@ -15,7 +15,7 @@
 namespace rollcall::lease {
 
 /// Drives all elections of one Client or Agent on an event loop. It sends the requests that are due
-/// in batches, and follows each group once.
+/// in batches, and follows each candidate's position.
 ///
 /// Threads: any. Stop the loop before the scheduler is destroyed.
 class Scheduler {
@@ -28,6 +28,8 @@ class Scheduler {
                                                Candidate::OnChange on_change);
 
   void resign(const std::shared_ptr<Seat>& seat);
+  /// The program has given the seat something to send.
+  void wake(const std::shared_ptr<Seat>& seat);
   /// Renews all leases now, for example to name a new witness.
   void renew_all();
   /// Ends all joins and renewals. Releases go on.
@@ -50,9 +52,9 @@ class Scheduler {
     /// The backend should have answered by then. An exception may have kept it from that.
     Instant overdue_at = never;
   };
-  struct GroupState {
-    std::set<SeatPtr> seats;
-    std::optional<Subscription> views;
+  struct SeatState {
+    Seat::Agenda agenda;
+    std::optional<Subscription> news;
   };
 
   // On the loop's thread.
@@ -64,22 +66,20 @@ class Scheduler {
   void send_batch(Lane lane);
   void on_answers(Lane lane, const Answers& answers);
   void fail_batch(Lane lane, const Error& error);
-  void follow(const std::string& name);
-  void on_view(const std::string& name, const ViewChange* change);
-  void review_group_later(const std::string& name);
-  void review_groups();
+  void follow(const SeatPtr& seat);
+  void review_subscriptions();
   LaneState& state_of(Lane lane) { return lanes_.at(static_cast<std::size_t>(lane)); }
 
   runtime::EventLoop& loop_;
   runtime::CallbackPool& pool_;
   Backend& backend_;
 
-  std::map<SeatPtr, Seat::Agenda> seats_;
+  std::map<SeatPtr, SeatState> seats_;
   std::array<LaneState, lane_count> lanes_;
   Timetable leaderships_;
   std::multiset<Duration> request_timeouts_;
-  std::map<std::string, GroupState> groups_;
-  std::set<std::string> groups_to_review_;
+  std::set<SeatPtr> to_follow_;
+  std::vector<Subscription> retired_;
   std::optional<Error> halted_;
   runtime::Alarm dispatch_alarm_;
   runtime::Alarm review_alarm_;

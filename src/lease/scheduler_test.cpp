@@ -29,7 +29,7 @@ class SchedulerTest : public testing::Test, public Backend {
     }
     loop_.post(std::bind_front(done, answers));
   }
-  Subscription follow(const std::string&, OnView) override { return {}; }
+  Subscription follow(const std::string&, const std::string&, OnNews) override { return {}; }
   [[nodiscard]] std::size_t calls_max() const override { return 256; }
 
   Candidate stand(Candidate::OnChange on_change = {}) {

@@ -31,8 +31,14 @@ std::string unique_id() {
 
 CandidateOptions completed(CandidateOptions options) {
   if (options.id.empty()) options.id = unique_id();
-  options.meta.try_emplace(std::string(auto_meta_key), auto_meta_off);
+  if (options.shards > 0) options.needs_turn = false;
+  if (options.needs_turn) options.meta.try_emplace(std::string(auto_meta_key), auto_meta_off);
   return options;
+}
+
+registry::Terms terms_of(const CandidateOptions& options) {
+  if (options.shards == 0) return {.limit = options.limit};
+  return {options.limit, options.shards, options.hand_over_time, options.balance_after};
 }
 
 Lane lane_of(const election::Election& election) {
@@ -47,7 +53,7 @@ std::atomic<bool> has_warned_of_witness = false;
 
 std::optional<Error> Seat::check(const CandidateOptions& options) {
   if (options.group == registry::auto_group) {
-    return invalid_option("group", "the group to lead must be named; found 'auto'");
+    return invalid_option("group", "the group must be named; found 'auto'");
   }
   if (options.ttl < LeaseTerms::ttl_min || options.ttl > registry::ttl_max) {
     return invalid_option("ttl", "found " + duration_text(options.ttl) + "; allowed: " +
@@ -63,13 +69,19 @@ std::optional<Error> Seat::check(const CandidateOptions& options) {
     return invalid_option("check",
                           "allowed: a target of at most 512 bytes, and no method, headers or body");
   }
+  if (const Duration timeout = options.progress_timeout;
+      timeout != Duration::zero() && (timeout < registry::ttl_min || timeout > registry::ttl_max)) {
+    return invalid_option("progress_timeout",
+                          "found " + duration_text(timeout) + "; allowed: 100ms to 24h, or none");
+  }
   const CandidateOptions whole = completed(options);
-  if (auto error = name_error("group", whole.group)) return error;
+  if (auto error = group_name_error(whole.group)) return error;
   if (auto error = name_error("id", whole.id)) return error;
   registry::MemberSpec spec{.id = whole.id, .address = whole.address, .ttl = whole.ttl};
   for (const auto& [key, value] : whole.meta) spec.meta.push_back({key, value});
   auto problem = registry::problem_with_group_name(whole.group);
   if (!problem) problem = registry::problem_with(spec);
+  if (!problem) problem = registry::problem_with(terms_of(options));
   if (!problem) return std::nullopt;
   return invalid_option(problem->field, "allowed: " + std::string(problem->allowed));
 }
@@ -79,7 +91,9 @@ Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::Cal
     : claim_(options.id.empty() ? "" : random_word()),
       options_(completed(std::move(options))),
       queue_(pool.make_queue()),
-      election_({options_.group, options_.id, options_.ttl, claim_.empty(), agents}, lease_now()),
+      election_({options_.group, options_.id, options_.ttl, claim_.empty(), agents,
+                 options_.needs_turn, options_.progress_timeout},
+                lease_now()),
       callbacks_(new Callbacks{std::move(on_change), std::exchange(options_.on_status, nullptr)}) {
   ::pthread_sigmask(SIG_SETMASK, nullptr, &creator_signals_);
 }
@@ -102,11 +116,12 @@ Candidate::Status Seat::status() const {
 
 Candidate::Status Seat::status_locked() const {
   const bool is_doubtful = election_.incarnation() == 0 && election_.error();
+  const bool is_sole_leader = published_token_ != 0 && options_.needs_turn && options_.limit == 1;
   Candidate::Status status{
       .has_tried = election_.has_tried(),
       .has_left = election_.has_ended() || (election_.has_resigned() && is_doubtful),
       .incarnation = election_.incarnation(),
-      .leader = published_token_ != 0 ? id() : election_.position().leader};
+      .leader = is_sole_leader ? id() : election_.position().leader};
   if (!options_.ends_with_process || status.incarnation == 0 || !status.has_tried) return status;
   if (!election_.is_watched()) {
     status.why_unwatched = why_unwatched_;
@@ -150,6 +165,60 @@ void Seat::await_leaving(Duration limit) {
                     [this] { return status_locked().has_left; });
 }
 
+std::optional<Error> Seat::final_error() const {
+  if (is_resigning_) return Error{ErrorCode::closed, id() + " has left " + group()};
+  const auto& error = election_.error();
+  if (!error || error->code == ErrorCode::closed) return error;
+  const bool is_refusal = error->code == ErrorCode::denied ||
+                          error->code == ErrorCode::not_allowed ||
+                          error->code == ErrorCode::invalid_option;
+  return is_refusal && election_.token(lease_now()) == 0 ? error : std::nullopt;
+}
+
+std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
+  constexpr Duration wait_max = std::chrono::hours(1);
+  std::unique_lock lock(mutex_);
+  for (;;) {
+    const Instant now = lease_now();
+    if (auto error = final_error()) return std::unexpected(*std::move(error));
+    if (const std::uint64_t token = election_.token(now)) {
+      if (options_.leads_once) election_.make_leadership_final(now);
+      return token;
+    }
+    if (now >= until && election_.has_tried()) return 0;
+    changed_.wait_for(lock, now < until ? std::min(until - now, wait_max) : wait_max);
+  }
+}
+
+void Seat::use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use) {
+  std::unique_lock lock(mutex_);
+  const Instant now = lease_now();
+  const auto due = [this] {
+    return std::pair(election_.next_request_at(), ledger_.next_request_at());
+  };
+  const auto before = due();
+  election_.on_progress(now);
+  use(ledger_, now);
+  has_published_events_ = has_published_events_ && ledger_.has_events(now);
+  if (due() == before) return;
+  lock.unlock();
+  wake_(shared_from_this());
+}
+
+bool Seat::has_shard_news() const {
+  if (!has_shards()) return false;
+  const std::lock_guard lock(mutex_);
+  return ledger_.has_events(lease_now()) || final_error();
+}
+
+std::expected<void, Error> Seat::await_shard_events(Instant until) {
+  std::unique_lock lock(mutex_);
+  const auto has_events = [this] { return ledger_.has_events(lease_now()); };
+  changed_.wait_for(lock, until - lease_now(), [&] { return has_events() || final_error(); });
+  if (auto error = final_error(); error && !has_events()) return std::unexpected(*std::move(error));
+  return {};
+}
+
 void Seat::close_callbacks() {
   queue_->close();
   std::shared_ptr<const Callbacks> dropped;  // destroyed after the lock is released
@@ -166,28 +235,26 @@ Seat::Agenda Seat::apply(const std::function<void(election::Election&, Instant)>
   publish(now);
   return {.request_at = election_.next_request_at(),
           .lane = lane_of(election_),
+          .hand_over_at = ledger_.next_request_at(),
           .leads_until = published_token_ == 0 ? never : election_.deadline(),
           .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
           .has_ended = election_.has_ended()};
 }
 
-bool Seat::see(const ViewChange& change) {
-  const bool has_left = std::ranges::count(change.left, id(), &ViewChange::Departure::id) > 0;
-  const bool leads = change.view.leader == id();
+void Seat::on_answer(Action action, const election::Answer& answer) {
   const std::lock_guard lock(mutex_);
-  const Instant now = lease_now();
-  const Instant due = election_.next_request_at();
-  election_.on_change({change.view.number, leads, has_left}, now);
-  if (!has_left && election_.token(now) == published_token_ && election_.next_request_at() == due) {
-    return false;
+  if (action == Action::hand_over || action == Action::drain) {
+    return ledger_.on_answer(answer, lease_now());
   }
-  publish(now);
-  return true;
+  election_.on_answer(action, answer, lease_now());
 }
 
 std::optional<Call> Seat::take_call(Lane lane) {
   const std::lock_guard lock(mutex_);
   const Instant now = lease_now();
+  if (lane == Lane::releases && ledger_.next_request_at() <= now) {
+    return Call{.request = ledger_.send(), .group = group(), .member = {.id = id()}};
+  }
   if (election_.next_request_at() > now || lane_of(election_) != lane) return std::nullopt;
   const Action action = election_.next_action();
   Call call{.group = group(), .member = {.id = id()}};
@@ -197,7 +264,11 @@ std::optional<Call> Seat::take_call(Lane lane) {
                    .ttl = options_.ttl,
                    .meta = options_.meta,
                    .check = options_.check,
-                   .ends_with_member = options_.ends_with_member};
+                   .ends_with_member = options_.ends_with_member,
+                   .limit = options_.limit,
+                   .shards = options_.shards,
+                   .hand_over_time = options_.hand_over_time,
+                   .balance_after = options_.balance_after};
   }
   if (action == Action::join || action == Action::read) call.claim = claim_;
   call.wants_witness =
@@ -211,6 +282,11 @@ void Seat::set_why_unwatched(std::string why) {
   why_unwatched_ = std::move(why);
 }
 
+std::string Seat::loss_text(const std::string& error) const {
+  return id() + (options_.needs_turn ? " has lost the leadership of " : " has lost its lease in ") +
+         group() + ": " + (error.empty() ? "its lease was not renewed in time" : error);
+}
+
 void Seat::publish(Instant now) {
   const std::uint64_t token = election_.token(now);
   if (token != 0 && !leading_) leading_ = tether_.hold_for_leadership();
@@ -218,14 +294,15 @@ void Seat::publish(Instant now) {
   const Instant deadline = token == 0 ? Instant() : election_.deadline();
   Candidate::Status status = status_locked();
   std::string error = election_.error() ? election_.error()->message : "";
-  if (token == before && deadline == published_deadline_ && status == published_status_ &&
-      error == published_error_) {
+  const bool has_events = has_shards() && ledger_.has_events(now);
+  const bool had_events = std::exchange(has_published_events_, has_events);
+  if (token == before && deadline == published_deadline_ && has_events == had_events &&
+      status == published_status_ && error == published_error_) {
     return;
   }
   if (!options_.is_quiet && !election_.has_resigned()) {
     if (before != 0 && token == 0) {
-      warning_ = id() + " has lost the leadership of " + group() + ": " +
-                 (error.empty() ? "its lease was not renewed in time" : error);
+      warning_ = loss_text(error);
     } else if (!status.why_unwatched.empty() && !has_warned_of_witness.exchange(true)) {
       warning_ = "if this process dies, its leases last until their TTL: " + status.why_unwatched;
     }

@@ -8,6 +8,7 @@
 #include <mutex>
 
 #include "election/election.hpp"
+#include "election/shard_ledger.hpp"
 #include "io/system/callback_pool.hpp"
 #include "lease/backend.hpp"
 #include "lease/tether.hpp"
@@ -30,6 +31,8 @@ class Seat : public std::enable_shared_from_this<Seat> {
   struct Agenda {
     Instant request_at = never;
     Lane lane = Lane::claims;
+    /// A request of the ledger, in the lane of releases.
+    Instant hand_over_at = never;
     /// When the leadership ends, unless it is renewed.
     Instant leads_until = never;
     bool is_in_group = false;
@@ -43,10 +46,24 @@ class Seat : public std::enable_shared_from_this<Seat> {
   /// Errors: invalid_option, with the field.
   static std::optional<Error> check(const CandidateOptions& options);
 
+  /// Null in a forked child.
+  static Seat* of(const Candidate& candidate);
+  /// Before the seat is shared. The waker has the event loop look at its agenda again.
+  void set_waker(std::function<void(const std::shared_ptr<Seat>&)> wake) {
+    wake_ = std::move(wake);
+  }
+
+  [[nodiscard]] const CandidateOptions& options() const { return options_; }
+  [[nodiscard]] bool has_shards() const { return options_.shards > 0; }
   [[nodiscard]] const std::string& group() const { return options_.group; }
   [[nodiscard]] const std::string& id() const { return options_.id; }
   [[nodiscard]] Duration request_timeout() const {
     return LeaseTerms{options_.ttl}.request_timeout();
+  }
+  /// A program that waits for events makes progress, so it must use the ledger this often.
+  [[nodiscard]] Duration progress_interval() const {
+    const Duration timeout = options_.progress_timeout;
+    return timeout == Duration::zero() ? std::chrono::hours(1) : timeout / 4;
   }
 
   // For the program.
@@ -60,16 +77,26 @@ class Seat : public std::enable_shared_from_this<Seat> {
   bool end_job();
   /// After resign(): waits until the candidate has left, but not beyond `limit` after resign().
   void await_leaving(Duration limit);
+  /// Waits until the candidate leads, and returns its token. It returns 0 if an attempt is over at
+  /// `until`. Errors: those that waiting does not help against.
+  std::expected<std::uint64_t, Error> await_turn(Instant until);
+  /// Calls `use(ledger, now)`, which counts as progress. Without shards, the ledger is always
+  /// empty.
+  void use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use);
+  /// Whether await_shard_events() would not wait. False without shards.
+  [[nodiscard]] bool has_shard_news() const;
+  /// Waits until the ledger has events or `until` has come. Errors: as for await_turn().
+  std::expected<void, Error> await_shard_events(Instant until);
   /// No callback runs after this returns.
   void close_callbacks();
 
   // For the event loop.
   /// Calls `input(election, now)`, and publishes what has changed.
   Agenda apply(const std::function<void(election::Election&, Instant)>& input);
-  /// Takes a view of the group. False if that has changed nothing, as for most who wait.
-  bool see(const ViewChange& change);
   /// The request that is due in this lane, if there still is one.
   std::optional<Call> take_call(Lane lane);
+  /// Call apply() next.
+  void on_answer(election::Action action, const election::Answer& answer);
   void set_why_unwatched(std::string why);
 
  private:
@@ -80,6 +107,8 @@ class Seat : public std::enable_shared_from_this<Seat> {
 
   // These need the lock.
   [[nodiscard]] Candidate::Status status_locked() const;
+  [[nodiscard]] std::optional<Error> final_error() const;
+  [[nodiscard]] std::string loss_text(const std::string& error) const;
   void publish(Instant now);
 
   void run_callbacks();
@@ -89,10 +118,12 @@ class Seat : public std::enable_shared_from_this<Seat> {
   Tether& tether_ = Tether::of_this_process();
   std::shared_ptr<runtime::CallbackPool::Queue> queue_;
   sigset_t creator_signals_{};
+  std::function<void(const std::shared_ptr<Seat>&)> wake_;
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   election::Election election_;
+  election::ShardLedger ledger_{election_, options_.ttl};
   std::shared_ptr<const Callbacks> callbacks_;
   Tether::Hold leading_;
   std::string why_unwatched_;
@@ -106,6 +137,7 @@ class Seat : public std::enable_shared_from_this<Seat> {
   Candidate::Status published_status_;
   std::string published_error_;
   std::string warning_;
+  bool has_published_events_ = false;
   bool has_new_token_ = false;
   bool is_callback_posted_ = false;
 };

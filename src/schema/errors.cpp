@@ -14,6 +14,12 @@ std::optional<Error> name_error(std::string_view field, std::string_view name) {
   return invalid_option(field, "found '" + shown(name) + "'; allowed: " + std::string(name_rule));
 }
 
+std::optional<Error> group_name_error(std::string_view name) {
+  if (is_valid_group_name(name)) return std::nullopt;
+  return invalid_option("group",
+                        "found '" + shown(name) + "'; allowed: " + std::string(group_name_rule));
+}
+
 std::optional<Error> service_name_error(std::string_view name) {
   if (is_valid_service_name(name)) return std::nullopt;
   return invalid_option("service",

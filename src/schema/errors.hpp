@@ -16,7 +16,8 @@ inline Error invalid_option(std::string_view field, std::string message) {
   return {ErrorCode::invalid_option, std::move(message), std::string(field)};
 }
 
-/// For the name of a group or of one of its members.
+std::optional<Error> group_name_error(std::string_view name);
+/// For the id of a group's member.
 std::optional<Error> name_error(std::string_view field, std::string_view name);
 std::optional<Error> service_name_error(std::string_view name);
 

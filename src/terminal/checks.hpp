@@ -35,9 +35,15 @@ inline auto one_of(std::vector<std::string> words) {
   };
 }
 
-/// A check of a flag's value: a name of a member, a group, a client or a cluster.
+/// A check of a flag's value: a name of a member, a client or a cluster.
 inline std::string check_name(const std::string& name) {
   return is_valid_name(name) ? "" : "'" + name + "' is not a valid name: " + std::string(name_rule);
+}
+
+/// A check of a flag's value: the name of a group.
+inline std::string check_group_name(const std::string& name) {
+  if (is_valid_group_name(name)) return "";
+  return "'" + name + "' is not a valid name: " + std::string(group_name_rule);
 }
 
 /// A check of a flag's value: KEY=VALUE.

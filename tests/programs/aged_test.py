@@ -51,7 +51,7 @@ class AgedTest(unittest.TestCase):
 
         for machine in machines:
             machine.client()
-            events = self.watch(machine, "?since=1&brief=true")
+            events = self.watch(machine, "?since=1")
             self.assertEqual([next(events)["view"] for _ in range(2999)], list(range(2, 3001)))
 
     def test_watchers_of_a_large_group_share_one_copy(self):

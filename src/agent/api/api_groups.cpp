@@ -10,6 +10,7 @@
 
 #include "agent/api/agreement_json.hpp"
 #include "agent/api/call.hpp"
+#include "agent/api/latest_streams.hpp"
 #include "agent/api/watch_hub.hpp"
 #include "base/text.hpp"
 #include "runtime/embedding/group_reader.hpp"
@@ -30,15 +31,8 @@ struct Asked {
   Groups::Timeout timeout{};
 };
 
-/// The name of a group or a member, from the path.
-const std::string& name_in(Call& call, std::size_t place, std::string_view field) {
-  const std::string& name = call.path.at(place);
-  if (!is_valid_name(name)) call.refuse_value(field, name, name_rule);
-  return name;
-}
-
 Asked asked_in(Call& call) {
-  Asked asked{.group = name_in(call, 0, "group"), .id = name_in(call, 1, "id")};
+  Asked asked{.group = call.group_name(), .id = call.member_id()};
   // A condition that is passed over would make "only if nobody is there yet" a plain change.
   for (const char* const header : {"If-Match", "If-None-Match"}) {
     if (!call.request.header(header)) continue;
@@ -159,21 +153,13 @@ void post_heartbeat(Groups& groups, Call& call) {
       return responder.respond(member_failure(done.error(), asked, "; it must join again"));
     }
     api::Renewed renewed{.group = asked.group, .id = asked.id};
-    if (is_named) renewed.standing = {done->view, done->leads, done->is_watched};
+    if (is_named) renewed.standing = {done->view, done->leads, done->is_watched, done->shards};
     responder.respond(json_answer(renewed));
   };
   groups.renew(holder, asked.timeout, std::move(answer));
 }
 
 // --- Reading ------------------------------------------------------------------------------------
-
-Consistency consistency_in(Call& call) {
-  const std::string_view word = call.request.parameter("consistency").value_or("local");
-  if (word == "linearizable") return Consistency::linearizable;
-  if (word == "stored") return Consistency::stored;
-  if (word != "local") call.refuse_value("consistency", word, "local, linearizable or stored");
-  return Consistency::local;
-}
 
 /// A callback that has `show` make the answer on a thread that may take its time.
 template <class Item>
@@ -201,8 +187,8 @@ http::Response group_answer(const runtime::SharedGroup& shared, Consistency cons
 }
 
 void get_group(Groups& groups, Call& call) {
-  const std::string name = name_in(call, 0, "group");
-  const Consistency consistency = consistency_in(call);
+  const std::string name = call.group_name();
+  const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
   const auto answer = [responder = call.responder, name, consistency,
@@ -227,17 +213,21 @@ http::Response groups_answer(const std::vector<runtime::GroupSummary>& groups,
 }
 
 void list_groups(Groups& groups, Call& call) {
-  const Consistency consistency = consistency_in(call);
+  const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
   runtime::GroupReader(groups, consistency, timeout)
       .summaries(show_later(groups, call, groups_answer, consistency));
 }
 
-void watch_group(const std::shared_ptr<WatchHub>& whole, const std::shared_ptr<WatchHub>& brief,
-                 Call& call) {
-  const auto& hub = call.flag("brief") ? brief : whole;
-  const std::string& name = name_in(call, 0, "group");
+void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
+  const std::string& name = call.group_name();
+  if (const auto id = call.request.parameter("member")) {
+    if (!is_valid_name(*id)) call.refuse_value("member", *id, name_rule);
+    if (call.is_refused) return;
+    return call.responder.stream(
+        position_stream(*call.groups(), name, std::string(*id), call.context.wake_streams));
+  }
   const auto since = call.since();
   const auto unknown = call.flag("wait") ? WatchHub::Unknown::awaited : WatchHub::Unknown::refused;
   if (!call.is_refused) hub->watch(name, since, call.responder, unknown);
@@ -331,10 +321,8 @@ void add_group_routes(Routes& routes) {
   routes.add(api::list_groups, with_groups(list_groups),
              {.parameters = {"consistency", "timeout"}});
   routes.add(api::get_group, with_groups(get_group), {.parameters = {"consistency", "timeout"}});
-  const auto brief =
-      std::make_shared<WatchHub>(*agreed, routes.context().wake_streams, ViewDetail::brief);
-  routes.add(api::watch_group, std::bind_front(watch_group, hub, brief),
-             {.heeded = {"since", "wait", "brief"}});
+  routes.add(api::watch_group, std::bind_front(watch_group, hub),
+             {.heeded = {"since", "wait", "member"}});
   routes.add(api::join_group, with_groups(put_member), {.right = write, .parameters = {"timeout"}});
   routes.add(api::post_to_group, with_groups(put_member),
              {.right = write, .parameters = {"timeout"}});

@@ -44,14 +44,15 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
   const auto field = [place](const char* name) {
     return "calls[" + std::to_string(place) + "]." + name;
   };
-  if (!is_valid_name(given.group)) call.refuse_value(field("group"), given.group, name_rule);
+  if (!is_valid_group_name(given.group)) {
+    call.refuse_value(field("group"), given.group, group_name_rule);
+  }
   if (given.group == "auto") call.refuse_value(field("group"), given.group, "the name of a group");
   if (!is_valid_name(given.id)) call.refuse_value(field("id"), given.id, name_rule);
   if (!given.claim.empty() && !is_valid_name(given.claim)) {
     call.refuse_value(field("claim"), given.claim, name_rule);
   }
-  if (given.incarnation == 0 &&
-      (given.action == Action::renew || given.action == Action::release)) {
+  if (given.incarnation == 0 && given.action != Action::read && given.action != Action::join) {
     call.refuse(
         invalid_value("give the incarnation from the answer to the join", field("incarnation")));
   }
@@ -64,7 +65,8 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
 
 void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
   lease::Call& added = batch.calls.emplace_back();
-  added.request = {given.action, given.incarnation};
+  added.request = {
+      .action = given.action, .incarnation = given.incarnation, .shards = std::move(given.shards)};
   added.group = std::move(given.group);
   if (given.member) added.member = *std::move(given.member);
   added.member.id = std::move(given.id);

@@ -80,7 +80,7 @@ class SharedStream final : public http::StreamSource {
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
     http::Request request{.method = "GET"};
     if (watch.type == api::WatchType::group) request.query.emplace_back("wait", "true");
-    if (watch.brief) request.query.emplace_back("brief", "true");
+    if (!watch.member.empty()) request.query.emplace_back("member", watch.member);
     if (watch.since) request.query.emplace_back("since", std::to_string(*watch.since));
     all_->routes.at(watch.type)->handler(request, {watch.name}, http::Responder(ticket));
   }
@@ -171,6 +171,7 @@ void add_watch_routes(Routes& routes, const http::Router& router) {
   for (const http::Route& route : router.routes()) {
     if (route.method != "GET") continue;
     if (route.pattern == api::watch_group.pattern) all->routes[api::WatchType::group] = &route;
+    if (route.pattern == api::watch_shards.pattern) all->routes[api::WatchType::shards] = &route;
     if (route.pattern == api::watch_service.pattern) all->routes[api::WatchType::service] = &route;
     if (route.pattern == api::follow_events.pattern) all->routes[api::WatchType::events] = &route;
   }

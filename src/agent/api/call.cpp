@@ -46,6 +46,26 @@ Groups* Call::groups() {
   return agreed;
 }
 
+const std::string& Call::group_name() {
+  const std::string& name = path.at(0);
+  if (!is_valid_group_name(name)) refuse_value("group", name, group_name_rule);
+  return name;
+}
+
+const std::string& Call::member_id() {
+  const std::string& id = path.at(1);
+  if (!is_valid_name(id)) refuse_value("id", id, name_rule);
+  return id;
+}
+
+Consistency Call::consistency() {
+  const std::string_view word = request.parameter("consistency").value_or("local");
+  if (word == "linearizable") return Consistency::linearizable;
+  if (word == "stored") return Consistency::stored;
+  if (word != "local") refuse_value("consistency", word, "local, linearizable or stored");
+  return Consistency::local;
+}
+
 bool Call::flag(std::string_view name, bool otherwise) {
   return request.parameter(name) ? !chooses(name, "true", "false") : otherwise;
 }

@@ -58,6 +58,13 @@ struct Call {
   /// Null, and refused, if agreement is off.
   Groups* groups();
 
+  /// The first value of the path, as the name of a group.
+  const std::string& group_name();
+  /// The second, as the id of a member of that group.
+  const std::string& member_id();
+  /// ?consistency=, or local.
+  Consistency consistency();
+
   /// A parameter that is true or false.
   bool flag(std::string_view name, bool otherwise = false);
   /// Whether a parameter that has one of two words has the second.
@@ -136,7 +143,8 @@ void add_reference_routes(Routes& routes);
 void add_switch_routes(Routes& routes);
 void add_group_routes(Routes& routes);
 void add_lease_routes(Routes& routes);
-/// After the routes of groups, services and events, which it uses.
+void add_shard_routes(Routes& routes);
+/// After the routes of groups, shards, services and events, which it uses.
 void add_watch_routes(Routes& routes, const http::Router& router);
 /// Describes what the router has by then.
 void add_openapi_route(Routes& routes, const http::Router& router);

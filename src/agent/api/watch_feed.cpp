@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
-#include "api/types/leases.hpp"
 #include "http/event_stream.hpp"
 
 namespace rollcall::agent {
@@ -20,13 +19,8 @@ std::string frame_of(std::string_view event, std::uint64_t number, const std::st
 
 }  // namespace
 
-std::string view_frame(const ViewChange& change, ViewDetail detail) {
-  const View& view = change.view;
-  if (detail == ViewDetail::whole) {
-    return frame_of("view", view.number, api::to_json(to_api(change)));
-  }
-  return frame_of("view", view.number,
-                  api::to_json(api::BriefView{view.number, view.leader, change.left}));
+std::string view_frame(const ViewChange& change) {
+  return frame_of("view", change.view.number, api::to_json(to_api(change)));
 }
 
 std::string first_frame(const Group& group) {
@@ -93,7 +87,7 @@ void WatchFeed::take(const Item& item) {
     for (const Change& change : std::get<CaughtUp>(item).changes) {
       if (change->view.number == last_ + 1) {
         last_ = change->view.number;
-        append({last_, /*is_reset=*/false, view_frame(*change, detail_)});
+        append({last_, /*is_reset=*/false, view_frame(*change)});
       }
     }
   }
@@ -113,7 +107,7 @@ void WatchFeed::take_change(const Change& change) {
     return;
   }
   last_ = number;
-  append({number, /*is_reset=*/false, view_frame(*change, detail_)});
+  append({number, /*is_reset=*/false, view_frame(*change)});
 }
 
 /// Asks for what followed the newest view that there is here.

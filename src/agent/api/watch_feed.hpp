@@ -25,13 +25,8 @@ struct WatchFrame {
   std::string text;
 };
 
-enum class ViewDetail : std::uint8_t {
-  whole,
-  brief  // only what a candidate needs: who leads, and who has left
-};
-
 /// "event: view", with the view and how it differs from the one before.
-std::string view_frame(const ViewChange& change, ViewDetail detail);
+std::string view_frame(const ViewChange& change);
 /// "event: view", with the present view for who knows nothing yet.
 std::string first_frame(const Group& group);
 /// "event: reset", with the whole group.
@@ -52,15 +47,13 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
   static constexpr std::size_t inbox_max = 16'384;
 
   /// `wake` makes the server ask the watchers' streams again.
-  WatchFeed(Groups& groups, std::string group, std::function<void()> wake, ViewDetail detail)
+  WatchFeed(Groups& groups, std::string group, std::function<void()> wake)
       : groups_(groups),
-        detail_(detail),
         group_(std::move(group)),
         wake_(std::move(wake)),
         news_(groups.on_change_of(
             group_, [this](const Change& change) { change ? put(change) : put(Skipped{}); })) {}
 
-  [[nodiscard]] ViewDetail detail() const { return detail_; }
   void unsubscribe() { news_ = {}; }
 
   /// A watcher has got all up to this number.
@@ -99,7 +92,6 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
   void append(WatchFrame frame);
 
   Groups& groups_;
-  ViewDetail detail_;
   std::string group_;
   std::function<void()> wake_;
 

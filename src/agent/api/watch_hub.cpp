@@ -47,7 +47,7 @@ class WatchSource final : public http::StreamSource {
     }
     for (; told_ < beginning_.changes.size(); ++told_) {
       if (out.size() >= bytes) return StreamState::more;
-      out += view_frame(*beginning_.changes[told_], feed_->detail());
+      out += view_frame(*beginning_.changes[told_]);
     }
     free_memory(beginning_.changes);
     feed_->update();
@@ -202,10 +202,9 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   Unknown unknown_;
 };
 
-WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake, ViewDetail detail)
+WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake)
     : groups_(groups),
-      wake_(wake),
-      detail_(detail) {}
+      wake_(wake) {}
 
 /// Feeds may outlive the hub, and must not wake a server that is gone.
 WatchHub::~WatchHub() {
@@ -221,7 +220,7 @@ std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
   auto feed = feeds_.find(group);
   if (!feed || !feed->failure().empty()) {
     if (feed) feed->unsubscribe();
-    feed = std::make_shared<WatchFeed>(groups_, group, wake_, detail_);
+    feed = std::make_shared<WatchFeed>(groups_, group, wake_);
     feeds_.set(group, feed);
   }
   return feed;

@@ -21,8 +21,7 @@ namespace rollcall::agent {
 /// Threads: watch() the server's; the news come on the agreement's own.
 class WatchHub {
  public:
-  WatchHub(Groups& groups, const std::function<void()>& wake,
-           ViewDetail detail = ViewDetail::whole);
+  WatchHub(Groups& groups, const std::function<void()>& wake);
   ~WatchHub();
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
@@ -42,7 +41,6 @@ class WatchHub {
 
   Groups& groups_;
   std::function<void()> wake_;
-  ViewDetail detail_;
   runtime::WeakMap<WatchFeed> feeds_;
 };
 

@@ -18,7 +18,10 @@ BOOST_DESCRIBE_ENUM(Consistency, local, linearizable, stored);
 BOOST_DESCRIBE_STRUCT(View, (), (group, number, leader, members, cause, term, index));
 BOOST_DESCRIBE_STRUCT(ViewChange::Departure, (), (id, cause));
 BOOST_DESCRIBE_STRUCT(ClusterLeader, (), (name, address, view, term));
-BOOST_DESCRIBE_STRUCT(GroupMemberSpec, (), (address, ttl, meta, check, ends_with_member));
+BOOST_DESCRIBE_STRUCT(GroupMemberSpec, (),
+                      (address, ttl, meta, check, ends_with_member, limit, shards, hand_over_time,
+                       balance_after));
+BOOST_DESCRIBE_STRUCT(HeldShard, (), (shard, token, is_asked));
 
 }  // namespace rollcall
 
@@ -36,6 +39,24 @@ template <>
 inline constexpr bool is_sparse<GroupMemberSpec> = true;
 ROLLCALL_API_FIELD(GroupMemberSpec::meta,
                    .allowed = R"(an object whose values are text, as {"role":"db"})");
+
+ROLLCALL_API_FIELD(GroupMemberSpec::limit,
+                   .help = "How many members lead at once; the same for all.", .min = 1,
+                   .max = 4096);
+ROLLCALL_API_FIELD(GroupMemberSpec::shards,
+                   .help = "How many shards the members divide; the same for all.", .min = 1,
+                   .max = 4096);
+ROLLCALL_API_FIELD(
+    GroupMemberSpec::hand_over_time,
+    .help = "A worker that is asked for shards and releases none for this long loses its lease.");
+ROLLCALL_API_FIELD(
+    GroupMemberSpec::balance_after,
+    .help = "Shares are evened out when no worker has joined or left for this long.");
+
+ROLLCALL_API_FIELD(HeldShard::shard, .is_required = true);
+ROLLCALL_API_FIELD(HeldShard::token, .is_required = true);
+ROLLCALL_API_FIELD(HeldShard::is_asked, .name = "asked", .help = "The worker should release it.",
+                   .if_default = Default::omitted);
 
 /// The age of an agent's copy. That of a linearizable read is written as a plain 0.
 struct Staleness {
@@ -148,8 +169,11 @@ struct Standing {
   std::uint64_t view = 0;
   bool leads = false;
   bool watched = false;
+  std::vector<HeldShard> shards = {};
 };
-BOOST_DESCRIBE_STRUCT(Standing, (), (view, leads, watched));
+BOOST_DESCRIBE_STRUCT(Standing, (), (view, leads, watched, shards));
+ROLLCALL_API_FIELD(Standing::shards, .help = "Only if the member owns any.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Standing::watched, .help = "Whether the lease ends with the named process.");
 
 struct Renewed {

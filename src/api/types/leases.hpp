@@ -13,10 +13,11 @@
 
 namespace rollcall::election {
 
-BOOST_DESCRIBE_ENUM(Action, read, join, renew, release);
+BOOST_DESCRIBE_ENUM(Action, read, join, renew, release, hand_over, drain);
 BOOST_DESCRIBE_ENUM(Creator, unknown, self, other);
 BOOST_DESCRIBE_STRUCT(Position, (),
-                      (view, incarnation, leads, leader, creator, is_renumbered, is_watched));
+                      (view, incarnation, leads, leader, creator, is_renumbered, is_watched, shards,
+                       is_draining));
 
 }  // namespace rollcall::election
 
@@ -27,6 +28,7 @@ template <>
 inline constexpr bool is_sparse<election::Position> = true;
 ROLLCALL_API_FIELD(election::Position::is_renumbered, .name = "renumbered");
 ROLLCALL_API_FIELD(election::Position::is_watched, .name = "watched");
+ROLLCALL_API_FIELD(election::Position::is_draining, .name = "draining");
 
 struct LeaseCall {
   election::Action action = {};
@@ -36,14 +38,17 @@ struct LeaseCall {
   std::optional<GroupMemberSpec> member = {};
   std::string claim = {};
   bool watch = false;
+  std::vector<HeldShard> shards = {};
 };
-BOOST_DESCRIBE_STRUCT(LeaseCall, (), (action, group, id, incarnation, member, claim, watch));
+BOOST_DESCRIBE_STRUCT(LeaseCall, (),
+                      (action, group, id, incarnation, member, claim, watch, shards));
 template <>
 inline constexpr bool is_sparse<LeaseCall> = true;
 ROLLCALL_API_FIELD(LeaseCall::action, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::group, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::id, .is_required = true);
-ROLLCALL_API_FIELD(LeaseCall::incarnation, .help = "Required to renew or release.");
+ROLLCALL_API_FIELD(LeaseCall::incarnation, .help = "Required for all but a read and a join.");
+ROLLCALL_API_FIELD(LeaseCall::shards, .help = "What a hand_over releases.");
 ROLLCALL_API_FIELD(LeaseCall::claim,
                    .help = "A random text. A read says whether a join with it created the member.");
 ROLLCALL_API_FIELD(LeaseCall::watch, .help = "End the lease when the witness sees its holder end.");
@@ -82,29 +87,22 @@ BOOST_DESCRIBE_STRUCT(LeaseAnswers, (), (answers, offer));
 ROLLCALL_API_FIELD(LeaseAnswers::offer, .help = "Only if a lease could not be watched.",
                    .if_default = Default::omitted);
 
-enum class WatchType : std::uint8_t { group, service, events };
-BOOST_DESCRIBE_ENUM(WatchType, group, service, events);
+enum class WatchType : std::uint8_t { group, service, events, shards };
+BOOST_DESCRIBE_ENUM(WatchType, group, service, events, shards);
 
 struct Watch {
   std::uint64_t key = 0;
   WatchType type = {};
   std::string name = {};
   std::optional<std::uint64_t> since = {};
-  bool brief = false;
+  std::string member = {};
 };
-BOOST_DESCRIBE_STRUCT(Watch, (), (key, type, name, since, brief));
+BOOST_DESCRIBE_STRUCT(Watch, (), (key, type, name, since, member));
 template <>
 inline constexpr bool is_sparse<Watch> = true;
 ROLLCALL_API_FIELD(Watch::key, .help = "Chosen by the client.", .is_required = true);
 ROLLCALL_API_FIELD(Watch::type, .is_required = true);
-
-/// A view of a brief watch.
-struct BriefView {
-  std::uint64_t view = 0;
-  std::string leader = {};
-  std::vector<rollcall::ViewChange::Departure> left = {};
-};
-BOOST_DESCRIBE_STRUCT(BriefView, (), (view, leader, left));
+ROLLCALL_API_FIELD(Watch::member, .help = "In a group: send only the position of this id.");
 
 struct WatchChanges {
   std::vector<Watch> add = {};

@@ -65,7 +65,7 @@ void add_check_flag(CLI::App& command, ClientOptions& options, const api::Field&
 void add_group_word(CLI::App& command, std::string& group) {
   command.add_option("group", group, "The group's name")
       ->required()
-      ->check(check_name)
+      ->check(check_group_name)
       ->type_name("GROUP");
 }
 

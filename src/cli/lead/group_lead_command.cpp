@@ -70,7 +70,8 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
     return bad_usage("group lead", "--once-for: found '" + options.once_for +
                                        "'; allowed: at least " + duration_text(once_for_min));
   }
-  if (const std::string memory = RunMemory::group_of(plan.place.group); !is_valid_name(memory)) {
+  if (const std::string memory = RunMemory::group_of(plan.place.group);
+      !is_valid_group_name(memory)) {
     return bad_usage("group lead",
                      "--once-for needs a group '" + memory + "', whose name is too long",
                      "give the group a shorter name");

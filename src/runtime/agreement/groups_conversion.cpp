@@ -167,6 +167,20 @@ Error error_of_status(registry::Status status, const std::string& group, const s
       return full("the details of all members together would exceed " +
                   std::to_string(registry::content_bytes_max >> 20U) +
                   " MiB, which is the limit; use less meta, or have some leave");
+    case Status::other_terms:
+      return full("the group '" + group + "' has other terms");
+    case Status::id_in_use:
+      return {ErrorCode::name_in_use,
+              "'" + id + "' is a worker of '" + group +
+                  "' already; renew its lease with a heartbeat, or wait for that lease to end",
+              "id"};
+    case Status::too_many_shards:
+      return full("all groups together would have more than " +
+                  std::to_string(registry::shards_max) + " shards, which is the limit; use fewer");
+    case Status::needs_upgrade:
+      return {ErrorCode::not_ready,
+              "this agent does not know the versions of all members yet; try again",
+              {}};
     case Status::too_many_requests:
       return {
           ErrorCode::overloaded, "too many requests of this agent are in progress; try again", {}};
@@ -184,6 +198,21 @@ Error error_of_status(registry::Status status, const std::string& group, const s
       break;
   }
   return unknown_client(group, id);
+}
+
+Error other_terms_error(const std::string& group, const registry::Terms& terms) {
+  const std::string has = terms.shards > 0
+                              ? std::to_string(terms.shards) + " shards"
+                              : "a limit of " + std::to_string(terms.limit) + " and no shards";
+  return {ErrorCode::not_allowed,
+          "the group '" + group + "' has " + has +
+              "; that can change only when all its members have left",
+          terms.shards > 0 ? "shards" : "limit"};
+}
+
+registry::Terms to_terms(const GroupMemberSpec& member) {
+  if (member.shards == 0) return {.limit = member.limit};
+  return {member.limit, member.shards, member.hand_over_time, member.balance_after};
 }
 
 std::optional<Error> problem_with_answers(const GroupCheck& check) {
@@ -220,12 +249,20 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
         invalid_option(member.check.status != 0 ? "check.status" : "check.successes",
                        "only a check of a service has this field, not one of a client in a group"));
   }
-  registry::Join join{.group = group, .member = to_spec(member)};
+  registry::Join join{.group = group, .member = to_spec(member), .terms = to_terms(member)};
   if (const auto problem = registry::problem_with_group_name(group)) {
     return std::unexpected(problem_error(*problem, join.member, group));
   }
   if (const auto problem = registry::problem_with(join.member)) {
     return std::unexpected(problem_error(*problem, join.member, group));
+  }
+  if (const auto problem = registry::problem_with_terms(join)) {
+    return std::unexpected(problem_error(*problem, join.member, group));
+  }
+  if (member.shards > 0 && member.ends_with_member) {
+    return std::unexpected(
+        invalid_option("ends_with_member",
+                       "not for a worker with shards, which may work on after its agent fails"));
   }
   if (auto error = check_target(join.member.check, member.check.type)) {
     return std::unexpected(std::move(*error));
@@ -354,6 +391,29 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
                       .leads = false};
 }
 
+std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
+                                              const std::string& group, const std::string& id,
+                                              const consensus::Agreement& agreement) {
+  using registry::Status;
+  if (result.status == Status::done) return to_outcome(result, group, id);
+  const registry::Group* const found = agreement.registry().find(group);
+  if (result.status == Status::other_terms && found != nullptr) {
+    return std::unexpected(other_terms_error(group, found->terms()));
+  }
+  if (result.status == Status::group_full && found != nullptr && found->terms().shards > 0) {
+    return std::unexpected(Error{ErrorCode::not_allowed,
+                                 "the group '" + group + "' has " +
+                                     std::to_string(registry::workers_per_group_max) +
+                                     " workers, which is the limit",
+                                 "group"});
+  }
+  const consensus::Peer* const outdated =
+      result.status == Status::needs_upgrade ? agreement.member_before_version_5() : nullptr;
+  if (outdated == nullptr) return to_outcome(result, group, id);
+  return std::unexpected(
+      Error{ErrorCode::not_allowed, version_5_text("the member " + outdated->name), "group"});
+}
+
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
                                                const registry::Registry& registry,
                                                const registry::MemberName& holder) {
@@ -368,6 +428,13 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
   }
   const auto& [group, id, incarnation] = holder;
   const registry::Member* const member = registry.find_member(holder);
+  if (member != nullptr && registry.find(group)->is_condemned(*member)) {
+    return std::unexpected(
+        Error{ErrorCode::unknown_member,
+              "the lease of '" + id + "' in the group '" + group +
+                  "' is running out: it was removed, or did not release its shards in time",
+              "id"});
+  }
   if (member != nullptr && member->spec.ttl() == Duration::zero()) {
     return std::unexpected(
         Error{ErrorCode::not_allowed,

@@ -52,6 +52,10 @@ std::shared_ptr<const ViewChange> to_public(const registry::ViewDelta& delta,
 /// What a committed request did.
 std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
                                               const std::string& group, const std::string& id);
+/// The same, with the details that only the agreement has.
+std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
+                                              const std::string& group, const std::string& id,
+                                              const consensus::Agreement& agreement);
 
 /// The registry reports clients that have no lease to renew.
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,

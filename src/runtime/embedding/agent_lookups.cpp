@@ -1,11 +1,15 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <future>
+
 #include "base/watch_order.hpp"
 #include "io/system/background.hpp"
 #include "io/system/shielded.hpp"
+#include "lease/turns.hpp"
 #include "member/readiness.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/embedding/agent_impl.hpp"
+#include "runtime/embedding/shard_service.hpp"
 #include "runtime/node/instances.hpp"
 #include "schema/errors.hpp"
 
@@ -88,6 +92,47 @@ void report_group(Groups& groups, const std::string& name, const OnGroup& callba
   }
 }
 
+Error must_not_wait() {
+  return {ErrorCode::not_allowed,
+          "this call waits, so it cannot be made on the member's own threads"};
+}
+
+std::expected<ShardMap, Error> await_shard_map(Groups& groups, const std::string& name,
+                                               Consistency consistency,
+                                               runtime::ShardService::IfNone if_none) {
+  const auto answer = std::make_shared<std::promise<std::expected<ShardMap, Error>>>();
+  runtime::ShardService(groups, Groups::default_timeout)
+      .map(name, consistency, if_none, [answer](auto map) { answer->set_value(std::move(map)); });
+  return answer->get_future().get();
+}
+
+void report_shards(Groups& groups, const std::string& name, const OnShardMap& callback,
+                   const std::stop_token& stop) {
+  runtime::Wakeup news;
+  std::atomic<bool> is_due = true;
+  const Subscription waker = groups.on_change_of(name, [&](const auto&) {
+    is_due = true;
+    news.notify();
+  });
+  for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
+    if (!is_due.exchange(false)) continue;
+    const auto map =
+        await_shard_map(groups, name, Consistency::local, runtime::ShardService::IfNone::empty_map);
+    if (map) {
+      runtime::call_shielded(callback, *map);
+    } else {
+      is_due = true;
+    }
+  }
+}
+
+/// `may_wait` is that of the calling thread.
+lease::Stand stand_at(Agent& agent, bool may_wait) {
+  return [&agent, may_wait](const CandidateOptions& options) {
+    return may_wait ? agent.lead(options) : std::unexpected(must_not_wait());
+  };
+}
+
 }  // namespace
 
 std::expected<void, Error> Agent::bootstrap(std::chrono::nanoseconds timeout) {
@@ -144,7 +189,7 @@ std::expected<Subscription, Error> Agent::watch_events(std::optional<std::uint64
 std::expected<Subscription, Error> Agent::watch_group(const std::string& name, OnGroup callback) {
   if (impl_->is_closed()) return std::unexpected(closed_error());
   if (groups() == nullptr) return std::unexpected(without_agreement());
-  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   return runtime::in_background(
       impl_->closing(),
       [loop = impl_->agreement(), name, callback = std::move(callback)](const auto& stop) {
@@ -155,7 +200,7 @@ std::expected<Subscription, Error> Agent::watch_group(const std::string& name, O
 
 std::expected<Group, Error> Agent::group(const std::string& name, Consistency consistency) const {
   if (groups() == nullptr) return std::unexpected(without_agreement());
-  if (auto error = name_error("group", name)) return std::unexpected(*std::move(error));
+  if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   return groups()->get(name, consistency);
 }
 
@@ -177,6 +222,41 @@ std::expected<Candidate, Error> Agent::lead(const CandidateOptions& options,
   if (groups() == nullptr) return std::unexpected(without_agreement());
   impl_->memory_voter_warning().watch(*impl_->groups(), options.group);
   return Candidate::create(*groups(), options, std::move(on_change));
+}
+
+std::expected<Lock, Error> Agent::lock(const std::string& name, const LockOptions& options) {
+  return lease::take_lock(stand_at(*this, impl_->may_wait()), name, options);
+}
+
+std::expected<GroupMembership, Error> Agent::member_of(const std::string& group,
+                                                       const MembershipOptions& options) {
+  return lease::join_as_member(stand_at(*this, impl_->may_wait()), group, options);
+}
+
+std::expected<ShardWorker, Error> Agent::shards(const std::string& group,
+                                                const ShardOptions& options) {
+  return lease::join_as_worker(stand_at(*this, impl_->may_wait()), group, options);
+}
+
+std::expected<ShardMap, Error> Agent::shard_map(const std::string& group,
+                                                Consistency consistency) const {
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
+  if (!impl_->may_wait()) return std::unexpected(must_not_wait());
+  return await_shard_map(*groups(), group, consistency, runtime::ShardService::IfNone::refuse);
+}
+
+std::expected<Subscription, Error> Agent::watch_shards(const std::string& group,
+                                                       OnShardMap callback) {
+  if (impl_->is_closed()) return std::unexpected(closed_error());
+  if (groups() == nullptr) return std::unexpected(without_agreement());
+  if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
+  return runtime::in_background(
+      impl_->closing(),
+      [loop = impl_->agreement(), group, callback = std::move(callback)](const auto& stop) {
+        runtime::GroupsImpl own(loop, [] { return true; });
+        report_shards(own, group, callback, stop);
+      });
 }
 
 }  // namespace rollcall

@@ -73,12 +73,11 @@ AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::
   return [&loop, group = std::move(group), id = std::move(id),
           done = std::move(done)](std::expected<registry::Result, RequestFailure> result) {
     if (!result) return done(std::unexpected(failure_error(loop, result.error())));
-    auto outcome = to_outcome(*result, group, id);
+    auto outcome = to_outcome(*result, group, id, loop.agreement());
     if (outcome) {
       const registry::Group* const found = loop.registry().find(outcome->group);
-      const registry::Member* const leader = found == nullptr ? nullptr : found->leader();
-      outcome->leads = leader != nullptr && leader->spec.id() == id;
       const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
+      outcome->leads = member != nullptr && found->is_holder(*member);
       if (outcome->changed && member != nullptr && member->since == outcome->view) {
         outcome->incarnation = outcome->view;
       }
@@ -104,7 +103,9 @@ std::expected<GroupOutcome, Error> after_heartbeat(
   if (const registry::Member* const member = loop.registry().find_member(name)) {
     const registry::Group& group = *loop.registry().find(holder.group);
     outcome.view = group.number();
-    outcome.leads = group.leader() == member;
+    outcome.leads = group.is_holder(*member);
+    if (group.shards() != nullptr)
+      outcome.shards = election::position_in(loop.registry(), name).shards;
   }
   return outcome;
 }
@@ -129,7 +130,7 @@ void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, T
           if (!tied) return answer(std::unexpected(std::move(tied).error()));
         }
         auto on_result = outcome_of(loop, join.group, join.member.id, std::move(answer));
-        loop.submit(std::move(join), timeout, std::move(on_result));
+        submit_when_known(loop, std::move(join), timeout, std::move(on_result));
       });
 }
 
@@ -139,8 +140,8 @@ void GroupsImpl::leave(const std::string& group, const std::string& id, Timeout 
     return done(std::unexpected(std::move(checked).error()));
   }
   run(loop_, std::move(done), [group, id, timeout](AgreementLoop& loop, auto answer) {
-    loop.submit(registry::Leave{.group = group, .id = id, .life = {}}, timeout,
-                outcome_of(loop, group, id, std::move(answer)));
+    submit_when_known(loop, registry::Leave{.group = group, .id = id, .life = {}}, timeout,
+                      outcome_of(loop, group, id, std::move(answer)));
   });
 }
 

@@ -122,6 +122,21 @@ inline void attend_soon(AgreementLoop& loop) {
   });
 }
 
+/// On the agreement's thread. Whether all members can apply a command of version 5 depends on who
+/// is in the cluster, so the first such command waits for a read.
+inline void submit_when_known(AgreementLoop& loop, registry::Action action, Duration timeout,
+                              AgreementLoop::OnResult done) {
+  if (loop.registry().has_version_5() || !registry::needs_version_5(action)) {
+    return loop.submit(std::move(action), timeout, std::move(done));
+  }
+  loop.read(timeout, [&loop, action = std::move(action), start = current_instant(), timeout,
+                      done = std::move(done)](const auto& read) {
+    if (!read || loop.is_stopped())
+      return done(std::unexpected(consensus::RequestFailure::no_leader));
+    loop.submit(action, timeout - (current_instant() - start), done);
+  });
+}
+
 struct ReadTerms {
   Consistency consistency;
   Duration timeout;

@@ -11,12 +11,36 @@
 #include "lease/positions.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_impl.hpp"
+#include "runtime/embedding/groups_requests.hpp"
+#include "runtime/embedding/shard_service.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::runtime {
 namespace {
 
 using OnPosition = Groups::Callback<election::Position>;
+
+/// A waiter that gives up tells its program who holds the lock.
+election::Position leader_after_release(const AgreementLoop& loop, const std::string& group) {
+  return election::position_in(loop.registry(), {.group = group, .id = {}});
+}
+
+/// Threads: the agreement's.
+struct PositionFollower {
+  void report(const AgreementLoop& loop) {
+    election::Position position;
+    if (!loop.is_stopped() && loop.read_gate().is_open()) {
+      position = election::position_in(loop.registry(), name);
+    }
+    if (reported && !election::is_news(*reported, position)) return;
+    on_news->call(position);
+    reported = std::move(position);
+  }
+
+  registry::MemberName name;
+  std::shared_ptr<CallbackSlot<const lease::Backend::News&>> on_news;
+  std::optional<election::Position> reported = {};
+};
 
 /// One call. `member_` is null for a program's own implementation of Groups, which then gets only
 /// the public functions.
@@ -41,6 +65,12 @@ class ServedCall {
         return groups_.renew(holder_, timeout_, then_locate(done));
       case election::Action::release:
         return release(done);
+      case election::Action::hand_over:
+        return ShardService(groups_, timeout_)
+            .release(holder_.group, holder_.id, call_.request.shards, then_locate(done));
+      case election::Action::drain:
+        return ShardService(groups_, timeout_)
+            .set_state(holder_, ShardMap::WorkerState::draining, then_locate(done));
     }
   }
 
@@ -84,6 +114,8 @@ class ServedCall {
       election::Position position;
       if (here->read_gate().is_open()) position = election::position_in(here->registry(), name);
       if (here->is_stopped()) return done(position);
+      if (action != election::Action::join && action != election::Action::renew)
+        return done(position);
       if (caller.is_self) {
         here->witness().set_own(name, wants_witness);
       } else if (wants_witness) {
@@ -96,7 +128,8 @@ class ServedCall {
   void release(const OnPosition& done) const {
     groups_.release(holder_, ReleaseCause::left, timeout_,
                     [done, here = loop(), name = name()](const auto& outcome) {
-                      if (outcome) return done({});
+                      if (outcome && here == nullptr) return done({});
+                      if (outcome) return done(leader_after_release(*here, name.group));
                       const ErrorCode code = outcome.error().code;
                       // These two come from the agreement's thread.
                       if (here && (code == ErrorCode::no_quorum || code == ErrorCode::timeout)) {
@@ -133,6 +166,31 @@ void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& 
           if (--all->missing == 0) all->done(std::move(all->answers));
         });
   }
+}
+
+Subscription follow_position(Groups& groups, const std::string& group, const std::string& id,
+                             lease::Backend::OnNews on_news) {
+  auto* const member = dynamic_cast<GroupsImpl*>(&groups);
+  if (member == nullptr) {
+    Subscription views = groups.on_change_of(group, [id, on_news](const auto& change) {
+      change ? on_news(lease::change_for(id, *change)) : on_news(election::Position());
+    });
+    on_news(election::Position());
+    return views;
+  }
+  const auto slot = std::make_shared<CallbackSlot<const lease::Backend::News&>>(std::move(on_news));
+  const auto follower = std::make_shared<PositionFollower>(PositionFollower{{group, id}, slot});
+  Subscription views = groups.on_change_of(
+      group, [follower, loop = &member->loop()](const auto&) { follower->report(*loop); });
+  run_caught_up(member->shared_loop(), Groups::Callback<void>([slot](const auto& begun) {
+                  if (!begun) slot->call(election::Position());
+                }),
+                [follower](const AgreementLoop& loop, const auto& answer) {
+                  follower->report(loop);
+                  answer(std::expected<void, Error>());
+                });
+  return Subscription(std::make_shared<std::pair<Subscription, std::shared_ptr<void>>>(
+      std::move(views), end_on_release(slot)));
 }
 
 void add_witness(Groups& groups, const std::string& id,

@@ -27,6 +27,12 @@ struct LeaseCaller {
 void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
                   lease::OnAnswers done);
 
+/// Reports the position of an id in a group: now, and whenever that is election::is_news(). Its
+/// view is 0 while the member cannot tell. A program's own implementation of Groups reports every
+/// view.
+[[nodiscard]] Subscription follow_position(Groups& groups, const std::string& group,
+                                           const std::string& id, lease::Backend::OnNews on_news);
+
 /// See TetherWitness::add().
 void add_witness(Groups& groups, const std::string& id,
                  std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done);

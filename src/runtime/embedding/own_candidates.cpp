@@ -39,12 +39,10 @@ class OwnCandidates final : public lease::Backend {
                           });
   }
 
-  Subscription follow(const std::string& group, OnView on_view) override {
-    Subscription views = groups_.on_change_of(group, [this, on_view](const auto& change) {
-      loop_->post([on_view, change] { on_view(change.get()); });
+  Subscription follow(const std::string& group, const std::string& id, OnNews on_news) override {
+    return runtime::follow_position(groups_, group, id, [this, on_news](const News& news) {
+      loop_->post([on_news, news] { on_news(news); });
     });
-    loop_->post([on_view] { on_view(nullptr); });
-    return views;
   }
 
   [[nodiscard]] std::size_t calls_max() const override { return 256; }

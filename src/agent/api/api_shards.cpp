@@ -1,0 +1,98 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <utility>
+
+#include "agent/api/agreement_json.hpp"
+#include "agent/api/call.hpp"
+#include "agent/api/latest_streams.hpp"
+#include "runtime/embedding/group_reader.hpp"
+#include "runtime/embedding/shard_service.hpp"
+
+/// Groups with shards: their maps, releases and drains. Workers join and renew as any member does.
+namespace rollcall::agent {
+namespace {
+
+using runtime::ShardService;
+
+auto answer_with_change(const Call& call, const std::string& id) {
+  return call.then([id](const GroupOutcome& done) {
+    return json_answer(api::GroupChange{done.group, id, done.view, done.changed});
+  });
+}
+
+void list_shard_groups(Call& call) {
+  Groups* const groups = call.groups();
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  ShardService(*groups, timeout).summaries(call.then([](const auto& summaries) {
+    api::ShardSummaries list{.count = summaries.size()};
+    for (const runtime::ShardSummary& one : summaries) {
+      list.groups.push_back({one.group, one.view, one.count, one.workers, one.condemned,
+                             one.unowned, one.asked, one.stuck_for, one.moves});
+    }
+    return json_answer(list);
+  }));
+}
+
+void get_shard_map(Call& call) {
+  Groups* const groups = call.groups();
+  const std::string& name = call.group_name();
+  const Consistency consistency = call.consistency();
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  const auto answer = [name, to = call.responder, run_later = call.context.run_later](auto map) {
+    if (!map) return to.respond(group_failure(map.error(), name));
+    run_later([to, found = *std::move(map)] { to.respond(json_answer(found)); });
+  };
+  ShardService(*groups, timeout).map(name, consistency, ShardService::IfNone::refuse, answer);
+}
+
+/// The linearizable read keeps a router that reconnects from getting an older map than it had.
+void watch_shard_map(Call& call) {
+  Groups* const groups = call.groups();
+  const std::string& name = call.group_name();
+  if (call.is_refused) return;
+  const auto begin = [groups, name, to = call.responder,
+                      wake = call.context.wake_streams](const auto& group) {
+    if (!group && group.error().code != ErrorCode::unknown_member) {
+      return to.respond(failure_response(group.error()));
+    }
+    to.stream(shard_map_stream(*groups, name, wake));
+  };
+  runtime::GroupReader(*groups, Consistency::linearizable, Groups::default_timeout)
+      .summary(name, begin);
+}
+
+void post_shard_release(Call& call) {
+  Groups* const groups = call.groups();
+  const std::string& name = call.group_name();
+  const auto release = call.read<api::ShardRelease>(call.object("id, shards"));
+  const Groups::Timeout timeout = call.timeout();
+  if (call.is_refused) return;
+  ShardService(*groups, timeout)
+      .release(name, release.id, release.shards, answer_with_change(call, release.id));
+}
+
+void set_worker_state(ShardMap::WorkerState state, Call& call) {
+  Groups* const groups = call.groups();
+  const LeaseHolder worker{.group = call.group_name(), .id = call.member_id()};
+  const Groups::Timeout timeout = call.timeout();
+  call.expect_no_body();
+  if (call.is_refused) return;
+  ShardService(*groups, timeout).set_state(worker, state, answer_with_change(call, worker.id));
+}
+
+}  // namespace
+
+void add_shard_routes(Routes& routes) {
+  using enum ShardMap::WorkerState;
+  const http::Route write{.right = http::Right::write, .parameters = {"timeout"}};
+  routes.add(api::list_shards, list_shard_groups, {.parameters = {"timeout"}});
+  routes.add(api::get_shards, get_shard_map, {.parameters = {"consistency", "timeout"}});
+  routes.add(api::watch_shards, watch_shard_map);
+  routes.add(api::release_shards, post_shard_release, write);
+  routes.add(api::drain_worker, std::bind_front(set_worker_state, draining), write);
+  routes.add(api::resume_worker, std::bind_front(set_worker_state, active), write);
+}
+
+}  // namespace rollcall::agent

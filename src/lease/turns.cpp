@@ -1,0 +1,116 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "lease/turns.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "lease/seat.hpp"
+#include "registry/limits.hpp"
+#include "schema/errors.hpp"
+
+namespace rollcall::lease {
+namespace {
+
+/// Leaves the queue first, because that answer names the present holder.
+Error give_up(Candidate& candidate, Seat& seat) {
+  const std::optional<Error> error = candidate.error();
+  candidate.resign();
+  seat.await_leaving(seat.request_timeout());
+  const CandidateOptions& options = seat.options();
+  const std::string what = (options.needs_turn ? "did not get the lock " : "did not join ") +
+                           options.group + " in time: ";
+  if (error) return {ErrorCode::timeout, what + error->message};
+  const std::string leader = candidate.status().leader;
+  const std::string holder = leader.empty() || leader == options.id ? "another process" : leader;
+  if (options.limit == 1) return {ErrorCode::timeout, what + holder + " holds it"};
+  return {ErrorCode::timeout,
+          what + holder + " and " + std::to_string(options.limit - 1) + " more hold it"};
+}
+
+template <class Result>
+std::expected<Result, Error> after_first_turn(std::expected<Candidate, Error> candidate,
+                                              std::optional<Duration> timeout) {
+  if (!candidate) return std::unexpected(std::move(candidate).error());
+  const auto token = await_turn(*candidate, timeout);
+  if (!token) return std::unexpected(token.error());
+  if constexpr (std::same_as<Result, Lock>) {
+    return Lock(*std::move(candidate), *token);
+  } else {
+    return Result(*std::move(candidate));
+  }
+}
+
+}  // namespace
+
+std::expected<std::uint64_t, Error> await_turn(Candidate& candidate,
+                                               std::optional<Duration> timeout) {
+  Seat* const seat = Seat::of(candidate);
+  if (seat == nullptr) return std::unexpected(forked_error());
+  const Instant now = lease_now();
+  auto token = seat->await_turn(timeout && *timeout < never - now ? now + *timeout : never);
+  if (token == 0U) return std::unexpected(give_up(candidate, *seat));
+  return token;
+}
+
+std::optional<Error> shard_count_error(std::uint64_t count) {
+  if (count >= 1 && count <= registry::shards_per_group_max) return std::nullopt;
+  return invalid_option("count", "found " + std::to_string(count) + "; allowed: 1 to 4096");
+}
+
+std::expected<Lock, Error> take_lock(const Stand& stand, const std::string& name,
+                                     const LockOptions& options) {
+  return after_first_turn<Lock>(stand({.group = name,
+                                       .id = options.id,
+                                       .ttl = options.ttl,
+                                       .ends_with_process = options.ends_with_process,
+                                       .leads_once = true,
+                                       .limit = options.limit}),
+                                options.timeout);
+}
+
+std::expected<GroupMembership, Error> join_as_member(const Stand& stand, const std::string& group,
+                                                     const MembershipOptions& options) {
+  return after_first_turn<GroupMembership>(stand({.group = group,
+                                                  .id = options.id,
+                                                  .address = options.address,
+                                                  .meta = options.meta,
+                                                  .ttl = options.ttl,
+                                                  .ends_with_process = options.ends_with_process,
+                                                  .ends_with_member = options.ends_with_member,
+                                                  .needs_turn = false}),
+                                           options.timeout);
+}
+
+std::expected<ShardWorker, Error> join_as_worker(const Stand& stand, const std::string& group,
+                                                 const ShardOptions& options) {
+  if (auto error = shard_count_error(options.count)) return std::unexpected(*std::move(error));
+  return after_first_turn<ShardWorker>(stand({.group = group,
+                                              .id = options.id,
+                                              .address = options.address,
+                                              .meta = options.meta,
+                                              .ttl = options.ttl,
+                                              .ends_with_process = options.ends_with_process,
+                                              .shards = options.count,
+                                              .hand_over_time = options.hand_over_time,
+                                              .balance_after = options.balance_after,
+                                              .progress_timeout = options.progress_timeout}),
+                                       options.timeout);
+}
+
+}  // namespace rollcall::lease
+
+namespace rollcall {
+
+std::expected<void, Error> Lock::release() {
+  lease::Seat* const seat = lease::Seat::of(candidate_);
+  if (seat == nullptr) return std::unexpected(forked_error());
+  const bool was_held = is_held();
+  candidate_.resign();
+  seat->await_leaving(seat->request_timeout());
+  if (was_held) return {};
+  return std::unexpected(Error{
+      ErrorCode::not_allowed, "this process did not hold the lock " + seat->group() + " any more"});
+}
+
+}  // namespace rollcall
