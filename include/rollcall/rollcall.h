@@ -154,8 +154,8 @@ void rollcall_watch_free(rollcall_watch* watch);
 // --- Leadership --------------------------------------------------------------------------------
 
 /// Joins the group in the background, renews the lease, and joins again if it is lost. `details`
-/// may have address, meta, ttl, ends_with_process, ends_with_member, leads_once and is_quiet, as in
-/// candidate.hpp. If `id` is NULL, a unique one is made.
+/// may have the fields of CandidateOptions in candidate.hpp, such as address, meta, ttl and limit,
+/// but no check. If `id` is NULL, a unique one is made.
 rollcall_error* rollcall_lead(rollcall_handle* handle, const char* group, const char* id,
                               const char* details, rollcall_candidate** out);
 const char* rollcall_candidate_id(const rollcall_candidate* candidate);
@@ -187,7 +187,9 @@ enum {
   /// It has left the group for good.
   ROLLCALL_STATE_LEFT = 0x80,
   /// With leads_once: its leadership is over, perhaps before you have asked for the token.
-  ROLLCALL_STATE_SPENT = 0x100
+  ROLLCALL_STATE_SPENT = 0x100,
+  /// For a worker with shards: rollcall_shards_take() would not wait.
+  ROLLCALL_STATE_SHARD_NEWS = 0x200
 };
 /// Returns the state once it has a bit of `awaited`, or after the timeout or a signal handler.
 uint32_t rollcall_candidate_state(rollcall_candidate* candidate, uint32_t awaited,
@@ -203,6 +205,48 @@ void rollcall_candidate_resign(rollcall_candidate* candidate);
 void rollcall_candidate_close(rollcall_candidate* candidate);
 /// Also closes it.
 void rollcall_candidate_free(rollcall_candidate* candidate);
+
+// --- Locks, membership and shards --------------------------------------------------------------
+
+/// Waits until this process holds the lock. Even a timeout of 0 allows one whole attempt, and the
+/// message of ROLLCALL_TIMEOUT names the holder. `details` is as for rollcall_lead(), and may have
+/// an id; "limit" makes a semaphore. rollcall_candidate_token() is 0 for good once the lock is
+/// lost. rollcall_candidate_free() releases it.
+rollcall_error* rollcall_lock(rollcall_handle* handle, const char* name, const char* details,
+                              int64_t timeout_ms, rollcall_candidate** out);
+/// Waits until this process is in the group. It stays there, and joins again if its lease is lost,
+/// until the candidate is freed. rollcall_candidate_token() is 0 while it has no lease.
+rollcall_error* rollcall_member_of(rollcall_handle* handle, const char* group, const char* details,
+                                   int64_t timeout_ms, rollcall_candidate** out);
+/// The same for a worker among those that divide `count` shards. `details` may also have
+/// hand_over_time, balance_after and progress_timeout, as in shards.hpp. Stop the work before you
+/// free the worker, because that hands all its shards to the others.
+rollcall_error* rollcall_shards(rollcall_handle* handle, const char* group, uint32_t count,
+                                const char* details, int64_t timeout_ms, rollcall_candidate** out);
+/// What has changed since the last call, as items with "type" (gained, asked or lost), "shard" and
+/// "token"; *out is NULL if nothing did in time. rollcall_candidate_fd() is readable while this
+/// would not wait.
+rollcall_error* rollcall_shards_take(rollcall_candidate* worker, int64_t timeout_ms,
+                                     rollcall_result** out);
+/// The shards that the worker may work on now, as items with "shard" and "token".
+rollcall_error* rollcall_shards_held(rollcall_candidate* worker, rollcall_result** out);
+/// The fencing token of one shard, or 0 if the worker must not work on it now.
+uint64_t rollcall_shards_token(rollcall_candidate* worker, uint32_t shard);
+/// Gives up a shard, and does not wait. A token of 0 means the one that rollcall_shards_take() has
+/// reported. Returns 0 if the worker does not own the shard with that token any more.
+int rollcall_shards_release(rollcall_candidate* worker, uint32_t shard, uint64_t token);
+/// Has the worker asked for all its shards, and gives it no more. Does not wait.
+void rollcall_shards_drain(rollcall_candidate* worker);
+
+/// The shard that a key belongs to.
+uint32_t rollcall_shard_of(const void* key, size_t key_size, uint32_t count);
+/// For routers. Item N is shard N, with "owner" and "token". The whole has "view" and "workers".
+/// rollcall_owner_of() gives the position in "workers" of a key's owner.
+rollcall_error* rollcall_shard_map(rollcall_handle* handle, const char* group, int linearizable,
+                                   rollcall_result** out);
+/// Gives the present map, and then the latest one after each change.
+rollcall_error* rollcall_watch_shards(rollcall_handle* handle, const char* group,
+                                      rollcall_watch** out);
 
 // --- Child processes ---------------------------------------------------------------------------
 

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/conversions.hpp"
+#include "api/types/shards.hpp"
 #include "capi/boundary.hpp"
 
 namespace rollcall::capi {
@@ -49,6 +50,11 @@ std::int64_t place_of_owner(std::string_view key, const Group& group) {
   return owner ? std::ranges::find(ids, owner->spec.id) - ids.begin() : -1;
 }
 
+std::int64_t place_of_owner(std::string_view key, const ShardMap& map) {
+  const ShardMap::Worker* const owner = map.owner_of(key);
+  return owner == nullptr ? -1 : owner - map.workers.data();
+}
+
 }  // namespace
 
 Result result_of(std::string json, std::string_view list) {
@@ -67,6 +73,12 @@ Result result_of(const ServiceInstances& instances) {
 Result result_of(const Group& group) {
   Result result = result_of(api::to_json(api::shown_group(group, std::identity())), "members");
   result->owners = group;
+  return result;
+}
+
+Result result_of(const ShardMap& map) {
+  Result result = result_of(api::to_json(map), "shards");
+  result->owners = map;
   return result;
 }
 

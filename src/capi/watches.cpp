@@ -132,6 +132,13 @@ rollcall_error* rollcall_watch_group(rollcall_handle* handle, const char* group,
   });
 }
 
+rollcall_error* rollcall_watch_shards(rollcall_handle* handle, const char* group,
+                                      rollcall_watch** out) {
+  return start_watch(handle, out, [&](auto& it, auto... put) {
+    return it.watch_shards(given(group, "group"), put...);
+  });
+}
+
 rollcall_error* rollcall_watch_take(rollcall_watch* watch, int64_t timeout_ms,
                                     rollcall_result** out) {
   return produce(out, [&] { return own(watch, "watch").take(timeout_ms); });
