@@ -15,14 +15,19 @@ from .errors import (
     LeadershipLost, NameInUse, NoQuorum, NotAllowed, NotReady, Overloaded, StorageError, Timeout,
     UnknownMember, Unreachable, VersionMismatch)
 from .lease import Lease
+from .lock import Lock
+from .membership import Membership
 from .records import (
     Check, Event, Group, GroupChange, GroupMember, Instance, Instances, Member, NamedCheck,
     UserEvent)
+from .shards import Shard, ShardEvent, ShardMap, ShardOwner, Worker, shard_of
 from .watch import Watch
 
 __version__: str = _lib.rollcall_version().decode()
 __all__ = [
-    "Agent", "Client", "Cluster", "Lease", "Watch", "Event", "Group", "GroupChange", "GroupMember",
+    "Agent", "Client", "Cluster", "Lease", "Lock", "Membership", "Worker", "shard_of", "Shard",
+    "ShardEvent", "ShardMap", "ShardOwner",
+    "Watch", "Event", "Group", "GroupChange", "GroupMember",
     "Instance", "Instances", "Member", "UserEvent", "AddressInUse", "CannotBind", "Closed",
     "Denied", "Error", "Frozen", "Gone", "InvalidOption", "JoinFailed", "LeadershipLost",
     "NameInUse", "NoQuorum", "NotAllowed", "NotReady", "Overloaded", "StorageError", "Timeout",

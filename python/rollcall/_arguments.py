@@ -5,9 +5,10 @@
 import ctypes
 import datetime
 import json
+import operator
 import os
 from collections.abc import Iterable, Mapping
-from typing import NoReturn
+from typing import NoReturn, SupportsIndex
 
 from ._library import quick
 from .errors import InvalidOption
@@ -16,7 +17,8 @@ from .errors import InvalidOption
 Duration = float | str | datetime.timedelta
 Path = str | os.PathLike[str]
 SECONDS_MAX = 1e9
-_DURATION_FIELDS = {"ttl", "remove_after", "remove-after", "interval", "timeout"}
+_DURATION_FIELDS = {"ttl", "remove_after", "remove-after", "interval", "timeout",
+                    "hand_over_time", "balance_after", "progress_timeout"}
 _encode = json.JSONEncoder(allow_nan=False, ensure_ascii=False).encode
 
 
@@ -38,6 +40,24 @@ def texts(name: str, values: Iterable[object]) -> object:
         wrong_type(name, values, "a list of str")
     items = [text(name, value) for value in values]
     return (ctypes.c_char_p * (len(items) + 1))(*items)
+
+
+def key_bytes(key: object) -> bytes:
+    data = key.encode() if isinstance(key, str) else key
+    if not isinstance(data, bytes):
+        wrong_type("key", key, "str or bytes")
+    return data
+
+
+def number(name: str, value: object, least: int, most: int) -> int:
+    if isinstance(value, bool) or not isinstance(value, SupportsIndex):
+        wrong_type(name, value, "int")
+    found = operator.index(value)
+    if not least <= found <= most:
+        error = InvalidOption(f"{name}: found {found}; allowed: {least} to {most}")
+        error.field = name
+        raise error
+    return found
 
 
 def seconds(name: str, value: object) -> float:

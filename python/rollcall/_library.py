@@ -59,6 +59,14 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "candidate_resign": (None, _P),
     "candidate_close": (None, _P),
     "candidate_free": (None, _P),
+    "shards_take": (_P, _P, c_int64, _P),
+    "shards_held": (_P, _P, _P),
+    "shards_token": (c_uint64, _P, c_uint32),
+    "shards_release": (c_int, _P, c_uint32, c_uint64),
+    "shards_drain": (None, _P),
+    "shard_of": (c_uint32, _P, c_size_t, c_uint32),
+    "shard_map": (_P, _P, _S, c_int, _P),
+    "watch_shards": (_P, _P, _S, _P),
     "note_child_process": (None,),
     "guard_create": (_P, _P, _P),
     "guard_fd": (c_int, _P),
@@ -75,8 +83,8 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "poller_free": (None, _P),
 }
 # The bits of a candidate's state.
-LEADING, NOT_LEADING, TRIED, FAILING, WATCHED, UNWATCHED, CLOSED, LEFT, SPENT = (
-    1 << n for n in range(9))
+LEADING, NOT_LEADING, TRIED, FAILING, WATCHED, UNWATCHED, CLOSED, LEFT, SPENT, SHARD_NEWS = (
+    1 << n for n in range(10))
 
 
 def _load(kind: type[ctypes.CDLL]) -> ctypes.CDLL:

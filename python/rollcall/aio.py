@@ -14,16 +14,18 @@ from collections.abc import Callable, Coroutine, Sequence
 from subprocess import CompletedProcess
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
-from . import cluster, lease, watch
+from . import cluster, lease, lock, membership, shards, watch
 from ._arguments import Duration, Path
+from ._candidacy import RELEASE_SECONDS_MAX, Candidacy, Plan
 from ._children import Command, Job, with_run_keywords
 from ._compat import Self
 from ._library import NOT_LEADING, Owned, lib
 from ._poller import Poller
 from ._threads import running_calls
 from ._waiting import Deadline, in_thread, log
-from .errors import Closed
+from .errors import Closed, Timeout
 from .records import Event, Group, GroupMember, Instance, Instances
+from .shards import ShardMap
 
 T = TypeVar("T")
 P = ParamSpec("P")
@@ -86,6 +88,28 @@ async def _wait_for(source: Owned, awaited: int | None, limit: float) -> None:
         timer.cancel()
 
 
+async def _enter(candidacy: Candidacy) -> None:
+    """As Candidacy._enter()."""
+    _poller()  # first, because it can fail
+    deadline = candidacy._begin()
+    try:
+        for wait in candidacy._waits_to_lead(deadline):
+            await _wait_for(candidacy._candidate, *wait)
+    except BaseException:
+        await _leave(candidacy)
+        raise
+
+
+async def _leave(candidacy: Candidacy) -> None:
+    try:
+        for wait in candidacy._waits_to_leave():
+            await _wait_for(candidacy._candidate, *wait)
+    except asyncio.CancelledError:
+        # Freeing the candidate any sooner could block the loop.
+        asyncio.get_running_loop().call_later(RELEASE_SECONDS_MAX, bool, candidacy._candidate)
+        raise
+
+
 class Watch(Generic[T]):
     """As rollcall.Watch, for one task."""
 
@@ -131,25 +155,24 @@ class Watch(Generic[T]):
 class Lease(lease.BaseLease):
     """If the lease is lost, `async with` cancels its body and raises LeadershipLost."""
 
-    def __init__(self, plan: lease.Plan, late_releases: Futures) -> None:
+    def __init__(self, plan: Plan, late_releases: Futures) -> None:
         super().__init__(plan)
         self._late_releases = late_releases
         self._jobs: dict[Job, concurrent.futures.Future[Any]] = {}
         self._listening = contextlib.ExitStack()
         self._has_cancelled = False
+        self._body: _Scope | None = None
 
     async def __aenter__(self) -> Self:
         task = asyncio.current_task()
         if task is None:
             raise RuntimeError("a lease is entered in a task")
-        poller = _poller()
-        deadline = self._begin()
+        await _enter(self)
         try:
-            for wait in self._waits_to_lead(deadline):
-                await _wait_for(self._candidate, *wait)
+            poller = _poller()
             poller.add(self._candidate, NOT_LEADING)
         except BaseException:
-            await self._leave()
+            await _leave(self)
             raise
         self._task, self._cancels_before, self._body = task, _cancels(task), _Scope()
         self._listening.enter_context(poller.calling(self._candidate.address, self._cancel_if_lost))
@@ -162,32 +185,29 @@ class Lease(lease.BaseLease):
             self._has_cancelled = self._task.cancel()
 
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        if await self._release(kind) and kind is None and not self._is_loss_seen:
+            raise self._loss()  # as after a blocking call
+
+    async def _release(self, kind: type[BaseException] | None) -> bool:
+        """Returns whether the lease was lost before. `kind` is what has ended the body."""
         self._listening.close()
-        self._body.is_open = False
+        body = self._body
+        if body:
+            body.is_open = False
         is_lost = self._end()
         is_only_cause = self._has_cancelled and _uncancel(self._task) <= self._cancels_before
         for job in self._jobs:
             job.stop()
         work = set(self._jobs.values())
-        if kind and not is_lost:
-            work.update(call for context, call in running_calls() if self._body.contains(context))
+        if body and kind and not is_lost:
+            work.update(call for context, call in running_calls() if body.contains(context))
         if work:
             self._leave_after(work)
         else:
-            await self._leave()
+            await _leave(self)
         if is_only_cause and kind is asyncio.CancelledError:
             raise self._loss() from None
-        if is_lost and kind is None and not self._is_loss_seen:  # as during a blocking call
-            raise self._loss()
-
-    async def _leave(self) -> None:
-        try:
-            for wait in self._waits_to_leave():
-                await _wait_for(self._candidate, *wait)
-        except asyncio.CancelledError:
-            # Freeing the candidate any sooner could block the loop.
-            asyncio.get_running_loop().call_later(lease.RELEASE_SECONDS_MAX, bool, self._candidate)
-            raise
+        return is_lost
 
     def _leave_after(self, work: Futures) -> None:
         def leave() -> None:
@@ -218,6 +238,76 @@ class Lease(lease.BaseLease):
                 del self._jobs[job]
 
 
+class Lock(lock.BaseLock[Lease]):
+    """As rollcall.Lock, for tasks. If the lease is lost, `async with` cancels its body."""
+
+    def __init__(self, plan: Plan, late_releases: Futures) -> None:
+        super().__init__(plan)
+        self._late_releases = late_releases
+
+    def _caller(self) -> object:
+        try:
+            return asyncio.current_task()
+        except RuntimeError:  # in a thread
+            return None
+
+    async def acquire(self, blocking: bool = True, timeout: Duration | None = None) -> bool:
+        """As rollcall.Lock.acquire(). A loss cancels nothing, so check `held`."""
+        taken = Lease(self._plan_for(blocking, timeout), self._late_releases)
+        try:
+            await _enter(taken)
+        except Timeout as error:
+            if blocking or error.__cause__:
+                raise
+            return False
+        self._add(taken)
+        return True
+
+    async def release(self) -> None:
+        """Hands the lock to the next in line. Raises LeadershipLost if it was lost before."""
+        await self.__aexit__(None)
+
+    async def __aenter__(self) -> Lease:
+        return self._add(await Lease(self._plan, self._late_releases).__aenter__())
+
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
+        taken = self._remove()
+        if await taken._release(kind) and kind is None:
+            raise taken._loss()
+
+
+class Membership(membership.BaseMembership):
+    """As rollcall.Membership. A lost lease cancels nothing."""
+
+    async def __aenter__(self) -> Self:
+        await _enter(self)
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self._end()
+        await _leave(self)
+
+
+class Worker(shards.BaseWorker):
+    """As rollcall.Worker. A lost lease cancels nothing: it shows as events."""
+
+    async def __aenter__(self) -> Self:
+        await _enter(self)
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        self._end()
+        await _leave(self)
+
+    async def take(self, timeout: Duration | None = None) -> list[shards.ShardEvent]:
+        """What has changed since the last call; empty if nothing did in time."""
+        await asyncio.sleep(0)  # a loop of take(0) must let other tasks run
+        events: list[shards.ShardEvent] = []
+        for wait in self._waits_for_events(timeout, events):
+            await _wait_for(self._candidate, *wait)
+        return events
+
+
 def _awaited(method: Callable[Concatenate[Any, P], T]
              ) -> Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]:
     @functools.wraps(method)
@@ -240,6 +330,31 @@ def _leased(method: Callable[Concatenate[Any, P], lease.Lease]
     return leased
 
 
+def _as_lock(method: Callable[Concatenate[Any, P], lock.Lock]
+             ) -> Callable[Concatenate[Any, P], Lock]:
+    @functools.wraps(method)
+    def as_lock(self: Any, /, *arguments: P.args, **keywords: P.kwargs) -> Lock:
+        return Lock(method(self._inner, *arguments, **keywords)._plan, self._late_releases)
+    return as_lock
+
+
+def _as_membership(method: Callable[Concatenate[Any, P], membership.Membership]
+                   ) -> Callable[Concatenate[Any, P], Membership]:
+    @functools.wraps(method)
+    def as_membership(self: Any, /, *arguments: P.args, **keywords: P.kwargs) -> Membership:
+        return Membership(method(self._inner, *arguments, **keywords)._plan)
+    return as_membership
+
+
+def _as_worker(method: Callable[Concatenate[Any, P], shards.Worker]
+               ) -> Callable[Concatenate[Any, P], Worker]:
+    @functools.wraps(method)
+    def as_worker(self: Any, /, *arguments: P.args, **keywords: P.kwargs) -> Worker:
+        worker = method(self._inner, *arguments, **keywords)
+        return Worker(worker._plan, worker.count, worker._progress_seconds)
+    return as_worker
+
+
 class Cluster:
     """As rollcall.Cluster. A write that is cancelled may still take effect."""
 
@@ -260,6 +375,10 @@ class Cluster:
     join_group = _awaited(cluster.Cluster.join_group)
     leave_group = _awaited(cluster.Cluster.leave_group)
     lead = _leased(cluster.Cluster.lead)
+    lock = _as_lock(cluster.Cluster.lock)
+    member_of = _as_membership(cluster.Cluster.member_of)
+    shards = _as_worker(cluster.Cluster.shards)
+    shard_map = _awaited(cluster.Cluster.shard_map)
 
     @overload
     async def owner_of(self, key: str | bytes, *, service: str) -> Instance | None: ...
@@ -285,6 +404,9 @@ class Cluster:
     def watch_group(self, name: str) -> Watch[Group]:
         return self._watch(lambda: self._inner.watch_group(name))
 
+    def watch_shards(self, group: str) -> Watch[ShardMap]:
+        return self._watch(lambda: self._inner.watch_shards(group))
+
     async def close(self) -> None:
         """First waits for leases that are kept for a thread, because closing ends renewals."""
         for release in list(self._late_releases):
@@ -303,7 +425,7 @@ class Agent(Cluster):
 
     def __init__(self, **settings: Any) -> None:
         self._agent = cluster.Agent(**settings)
-        self.name = self._agent.name
+        self.name: str = self._agent.name
         super().__init__(self._agent)
 
     @property

@@ -9,18 +9,23 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, TypeVar, overload
 
 from ._arguments import (
-    Duration, Path, details, duration, seconds, settings, text, texts, wrong_type)
+    Duration, Path, details, duration, number, seconds, settings, text, texts, wrong_type)
+from ._candidacy import JOIN, LEAD, LOCK, Plan, Words
 from ._compat import Never, Self
 from ._library import Owned, Result, call, lib, quick
 from ._waiting import interruptible
 from .errors import Error, InvalidOption
-from .lease import Lease, Plan
+from .lease import Lease
+from .lock import Lock
+from .membership import Membership
 from .records import (
     Check, Event, Group, GroupChange, GroupMember, Health, Instance, Instances, Member, NamedCheck,
     events_in)
+from .shards import SHARDS_MAX, ShardMap, Worker
 from .watch import Watch
 
 T = TypeVar("T")
+HOLDERS_MAX = 4096
 _handles: weakref.WeakSet[Owned] = weakref.WeakSet()
 
 
@@ -89,6 +94,7 @@ class Cluster:
         return self._watch(lib.rollcall_watch_events, -1 if since is None else since, events_in)
 
     def send_event(self, name: str, payload: str = "") -> None:
+        """Sends an event to all members, as best it can."""
         self._call(lib.rollcall_send_event, text("name", name), text("payload", payload))
 
     def lookup(self, service: str, *, tag: str | Iterable[str] | None = None) -> Instances:
@@ -120,9 +126,11 @@ class Cluster:
             warning_weight=warning_weight, **others))
 
     def deregister_service(self, id: str) -> None:
+        """Removes a service. Its id is its name, unless it was given another."""
         self._call(lib.rollcall_deregister_service, text("id", id))
 
     def report_service(self, id: str, health: Health = "passing", note: str = "") -> None:
+        """Sets the health of a service that has a ttl, and renews that."""
         self._call(lib.rollcall_report_service, text("id", id), details(health=health, note=note))
 
     def group(self, name: str, *, linearizable: bool = False) -> Group:
@@ -145,6 +153,7 @@ class Cluster:
         return GroupChange._from_json(result.consume())
 
     def leave_group(self, group: str, id: str) -> None:
+        """Takes an id out of a group, whichever process has joined with it."""
         self._call(lib.rollcall_leave_group, text("group", group), text("id", id))
 
     @overload
@@ -165,7 +174,7 @@ class Cluster:
     def lead(self, group: str, id: str | None = None, *, ttl: Duration = 10,
              timeout: Duration | None = None, address: str = "", meta: dict[str, str] | None = None,
              ends_with_process: bool = True, ends_with_member: bool = False) -> Lease:
-        """For `with`, which waits until this process leads the group, or raises Timeout.
+        """Entering it waits until this process leads the group, or raises Timeout.
 
         Without an id, a unique one is made. Any timeout, even 0, allows one whole attempt.
 
@@ -173,12 +182,67 @@ class Cluster:
         ends_with_member on only if storage checks the token: the lease can then end while this
         process works.
         """
-        arguments = text("group", group), None if id is None else text("id", id), details(
-            ttl=ttl, address=address, meta=meta, ends_with_process=ends_with_process,
-            ends_with_member=ends_with_member, leads_once=True, is_quiet=True)
-        return Lease(Plan(
-            group, id or "", 10 if ttl is None else seconds("ttl", ttl), timeout, lambda: Owned(
-                lib.rollcall_candidate_free, quick.rollcall_lead, self._handle, *arguments)))
+        return Lease(self._plan(
+            LEAD, group, id, timeout, ttl=ttl, address=address, meta=meta, leads_once=True,
+            ends_with_process=ends_with_process, ends_with_member=ends_with_member))
+
+    def lock(self, name: str, timeout: Duration | None = None, limit: int = 1, *,
+             ttl: Duration = 10, id: str | None = None, ends_with_process: bool = True) -> Lock:
+        """A lock to enter, or to acquire() and release(). Waiters are served in order.
+
+        With a limit above 1 it is a semaphore, and all its users must give the same limit. Any
+        timeout, even 0, allows one whole attempt. The other arguments are as for lead().
+        """
+        return Lock(self._plan(
+            LOCK, name, id, timeout, ttl=ttl, limit=number("limit", limit, 1, HOLDERS_MAX),
+            leads_once=True, ends_with_process=ends_with_process))
+
+    def member_of(self, /, group: str, id: str | None = None, *, ttl: Duration = 10,
+                  timeout: Duration | None = None, address: str = "",
+                  meta: dict[str, str] | None = None, ends_with_process: bool = True,
+                  ends_with_member: bool = False) -> Membership:
+        """Entering it keeps this process in the group. The arguments are as for lead()."""
+        return Membership(self._plan(
+            JOIN, group, id, timeout, ttl=ttl, address=address, meta=meta, needs_turn=False,
+            ends_with_process=ends_with_process, ends_with_member=ends_with_member))
+
+    def shards(self, group: str, count: int = 64, *, id: str | None = None, ttl: Duration = 10,
+               timeout: Duration | None = None, address: str = "",
+               meta: dict[str, str] | None = None, hand_over_time: Duration = 30,
+               balance_after: Duration = 10, progress_timeout: Duration | None = None,
+               ends_with_process: bool = True) -> Worker:
+        """Entering it makes this process one of the workers that divide `count` shards.
+
+        A worker that is asked for shards and releases none for hand_over_time loses its lease.
+        Shares are evened out when no worker has joined or left for balance_after. With a
+        progress_timeout, the lease is not renewed once the program has not asked the worker
+        anything for that long. The other arguments are as for lead().
+        """
+        count = number("count", count, 1, SHARDS_MAX)
+        plan = self._plan(
+            JOIN, group, id, timeout, ttl=ttl, address=address, meta=meta, shards=count,
+            hand_over_time=hand_over_time, balance_after=balance_after,
+            progress_timeout=progress_timeout, ends_with_process=ends_with_process)
+        return Worker(plan, count, seconds("progress_timeout", progress_timeout or 0))
+
+    def shard_map(self, group: str, *, linearizable: bool = False) -> ShardMap:
+        """Who owns each shard. Raises UnknownMember if nobody has ever joined the group."""
+        return ShardMap._of(
+            self._ask(lib.rollcall_shard_map, text("group", group), bool(linearizable)))
+
+    def watch_shards(self, group: str) -> Watch[ShardMap]:
+        """The map now, and again after changes. It never goes back."""
+        return self._watch(lib.rollcall_watch_shards, text("group", group),
+                           lambda result: [ShardMap._of(result)])
+
+    def _plan(self, words: Words, group: str, id: str | None, timeout: Duration | None,
+              **fields: Any) -> Plan:
+        arguments = (text("group", group), None if id is None else text("id", id),
+                     details(is_quiet=True, **fields))
+        ttl = 10 if fields["ttl"] is None else seconds("ttl", fields["ttl"])
+        return Plan(group, id or "", ttl, timeout, lambda: Owned(
+            lib.rollcall_candidate_free, quick.rollcall_lead, self._handle, *arguments),
+            words, fields.get("limit", 1))
 
 
 class Agent(Cluster):
@@ -202,9 +266,11 @@ class Agent(Cluster):
         return next(member.address for member in self.members() if member.name == self.name)
 
     def join(self, addresses: Iterable[str]) -> None:
+        """Joins the cluster of the members at these addresses, each HOST:PORT."""
         self._call(lib.rollcall_join, texts("addresses", addresses))
 
     def leave(self) -> None:
+        """Leaves the cluster. The member can join again."""
         self._call(lib.rollcall_leave)
 
 

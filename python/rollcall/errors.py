@@ -10,7 +10,7 @@ class Error(Exception):
 
 
 class LeadershipLost(Error):
-    """Another process may lead now."""
+    """Another process may lead now, or hold the lock."""
 
 
 class InvalidOption(Error, ValueError):
@@ -40,7 +40,7 @@ class JoinFailed(Error):
 class Timeout(Error, TimeoutError):
     """Not done in time. A write may still take effect."""
 
-    #: From lead(): the id of the group's leader, if it is known.
+    #: From lead() and lock(): the id of the holder, if it is known.
     holder = ""
 
 

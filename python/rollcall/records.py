@@ -7,13 +7,13 @@ import functools
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Literal, TypedDict
 
-from ._arguments import Duration, wrong_type
+from ._arguments import Duration, key_bytes
 from ._compat import Self
 from ._library import Result, lib
 from .errors import NotAllowed
 
 if TYPE_CHECKING:
-    from dataclasses import dataclass
+    from dataclasses import dataclass as dataclass
 else:  # Record.__init__() takes the same keywords
     dataclass = functools.partial(dataclasses.dataclass, init=False)
 
@@ -84,6 +84,8 @@ class Record:
 
 @dataclass(kw_only=True, eq=False, repr=False)
 class Member(Record):
+    """A member of the cluster, as this agent sees it."""
+
     name: str = ""
     id: str = ""
     address: str = ""
@@ -97,6 +99,8 @@ class Member(Record):
 
 @dataclass(kw_only=True, eq=False, repr=False)
 class UserEvent(Record):
+    """What send_event() has sent."""
+
     name: str = ""
     payload: str = ""
     replayed: bool = False
@@ -104,6 +108,8 @@ class UserEvent(Record):
 
 @dataclass(kw_only=True, eq=False, repr=False)
 class Event(Record):
+    """Something that happened in the cluster. Some fields belong to one type only."""
+
     index: int = 0
     time: str = ""
     type: EventType = "user-event"
@@ -127,9 +133,7 @@ def events_in(result: Result) -> list[Event]:
 
 
 def _place_of_owner(result: Result, key: str | bytes) -> int:
-    data = key.encode() if isinstance(key, str) else key
-    if not isinstance(data, bytes):
-        wrong_type("key", key, "str or bytes")
+    data = key_bytes(key)
     return int(lib.rollcall_owner_of(result, data, len(data)))
 
 
@@ -153,6 +157,8 @@ class Instance(Record):
 
 
 class Instances(list[Instance]):
+    """The result of a lookup."""
+
     def __init__(self, result: Result) -> None:
         super().__init__(Instance._from_json(fields) for fields in result.json()["instances"])
         self._result, self._found = result, tuple(self)
@@ -165,6 +171,8 @@ class Instances(list[Instance]):
 
 @dataclass(kw_only=True, eq=False, repr=False)
 class GroupMember(Record):
+    """One member of a group."""
+
     id: str = ""
     address: str = ""
     meta: dict[str, str] = field(default_factory=dict)
@@ -214,6 +222,8 @@ class Group(Record, _GroupSource):
 
 @dataclass(kw_only=True, eq=False, repr=False)
 class GroupChange(Record):
+    """The result of join_group()."""
+
     group: str = ""
     id: str = ""
     view: int = 0

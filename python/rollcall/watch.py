@@ -56,6 +56,7 @@ class Watch(Generic[T]):
         return self._pid != os.getpid()
 
     def close(self) -> None:
+        """Ends the watch, and any wait for it."""
         lib.rollcall_watch_close(self._watch)
 
     def __iter__(self) -> Self:

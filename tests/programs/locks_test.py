@@ -1,0 +1,211 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""Locks, semaphores and memberships, against an encrypted cluster."""
+import asyncio
+import concurrent.futures
+import contextlib
+import http.client
+import json
+import signal
+import sys
+import threading
+import unittest
+
+import rollcall
+from rig import PATIENCE, Rig, eventually
+
+MEMBER = """
+import rollcall, sys
+with rollcall.Client().member_of("crawlers", "crawler-7", ttl="1h", address="10.0.0.7:80"):
+    print("joined", flush=True)
+    sys.stdin.read()
+"""
+
+
+class LocksTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.rig = cls.enterClassContext(Rig())
+        cls.machine, cls.other, _ = cls.rig.cluster(3)
+        cls.client = cls.machine.client()
+
+    def setUp(self):
+        self.name = f"orders/{self._testMethodName}:42"
+        self.path = self.name.replace("/", "%2F")
+        self.pool = self.enterContext(concurrent.futures.ThreadPoolExecutor(16))
+
+    def ids(self):
+        return self.machine.ids(self.path)
+
+    def queue_up(self, work, id, **options):
+        def wait():
+            with self.other.client().lock(self.name, id=id, ttl="1h", **options) as lease:
+                return work(lease)
+        future = self.pool.submit(wait)
+        eventually(lambda: id in self.ids())
+        return future
+
+    def remove(self, id):
+        path = f"/v1/groups/{self.path}/members/{id}?cause=removed"
+        self.assertEqual(self.machine.ask("DELETE", path)[0], 200)
+
+    def test_waiters_are_served_in_order_with_rising_tokens(self):
+        turns = []
+        with self.client.lock(self.name) as first:
+            waiters = [self.queue_up(lambda lease: turns.append((lease.id, lease.token)), f"w{n}")
+                       for n in (3, 1, 2)]
+            self.assertEqual(turns, [])
+
+        for waiter in waiters:
+            waiter.result(PATIENCE)
+        self.assertEqual([id for id, _ in turns], ["w3", "w1", "w2"])
+        tokens = [first.token, *(token for _, token in turns)]
+        self.assertEqual(tokens, sorted(set(tokens)))
+
+    def test_threads_share_one_lock_again_and_again(self):
+        lock, inside, seen = self.client.lock(self.name), set(), []
+
+        def work(_):
+            with lock as lease:
+                inside.add(lease.id)
+                self.client.members()
+                seen.append((len(inside), lock.token == lease.token))
+                inside.remove(lease.id)
+
+        list(self.pool.map(work, range(48)))
+        self.assertEqual(seen, [(1, True)] * 48)
+
+    def test_a_try_fails_only_while_the_lock_is_taken(self):
+        lock, second = self.client.lock(self.name), self.other.client().lock(self.name)
+
+        self.assertIs(lock.acquire(blocking=False), True)
+        self.assertIs(second.acquire(blocking=False), False)
+        self.assertEqual((lock.held, second.held, self.ids()), (True, False, [lock.lease.id]))
+        lock.release()
+        self.assertIs(second.acquire(blocking=False), True)
+        second.release()
+        with self.assertRaisesRegex(rollcall.NotAllowed, "is not acquired"):
+            second.release()
+
+    def test_a_try_does_not_take_an_outage_for_a_holder(self):
+        with rollcall.Client(f"{self.machine.host}:1") as nowhere:
+            with self.assertRaises(rollcall.Timeout) as raised:
+                nowhere.lock(self.name).acquire(blocking=False)
+        self.assertIsInstance(raised.exception.__cause__, rollcall.Unreachable)
+
+    def test_a_timeout_names_the_present_holder(self):
+        done = threading.Event()
+        self.addCleanup(done.set)
+        with self.client.lock(self.name, id="first"):
+            self.queue_up(lambda _: done.wait(), "second")
+            impatient = self.queue_up(None, "third", timeout=3)
+        with self.assertRaisesRegex(rollcall.Timeout, "second holds it") as raised:
+            impatient.result(PATIENCE)
+        self.assertEqual(raised.exception.holder, "second")
+
+    def test_a_block_that_lost_its_lease_raises_at_its_end(self):
+        with self.assertRaisesRegex(rollcall.LeadershipLost, "does not hold the lock"):
+            with self.assertLogs("rollcall"), self.client.lock(self.name, ttl="1h") as lease:
+                self.remove(lease.id)
+                self.assertTrue(lease.wait_lost(PATIENCE))
+                self.assertFalse(lease.held)
+
+    def test_a_loss_does_not_hide_the_exception_of_the_body(self):
+        with self.assertRaises(KeyError), self.client.lock(self.name) as lease:
+            self.remove(lease.id)
+            lease.wait_lost(PATIENCE)
+            raise KeyError
+
+    def test_a_semaphore_admits_its_limit(self):
+        holders = [self.client.lock(self.name, limit=3, ttl="1h") for _ in range(3)]
+        for holder in holders:
+            holder.acquire()
+        with self.assertRaisesRegex(rollcall.Timeout, "and 2 more hold it"):
+            self.client.lock(self.name, 0, 3).acquire()
+        waiter = self.queue_up(lambda lease: [one.held for one in holders], "fourth", limit=3)
+
+        holders[1].release()
+
+        self.assertEqual(waiter.result(PATIENCE), [True, False, True])
+        holders[0].release()
+        holders[2].release()
+
+    def test_another_limit_is_refused_until_all_have_left(self):
+        with self.client.lock(self.name, limit=2) as lease:
+            for other in (self.client.lock(self.name, limit=3), self.client.lock(self.name),
+                          self.client.lead(self.name), self.client.shards(self.name)):
+                with self.assertRaisesRegex(rollcall.NotAllowed, "has a limit of 2"), other:
+                    pass
+            self.assertTrue(lease.held)
+        with self.client.lock(self.name, limit=3) as later:
+            self.assertGreater(later.token, lease.token)
+
+    def test_bad_arguments_name_what_is_allowed(self):
+        for name, limit, allowed in (("/orders", 1, "beginning with a letter"), ("a b", 1, "':'"),
+                                     ("a", 0, "1 to 4096"), ("a", 4097, "1 to 4096")):
+            with self.assertRaisesRegex(rollcall.InvalidOption, allowed):
+                self.client.lock(name, limit=limit).acquire()
+
+    def test_a_release_is_sent_only_to_the_next_waiter(self):
+        path = f"/v1/groups/{self.path}"
+        for id in "abc":
+            self.machine.ask("PUT", f"{path}/members/{id}")
+        stream = http.client.HTTPConnection(self.machine.http, timeout=PATIENCE)
+        self.enterContext(contextlib.closing(stream))
+        stream.request("GET", f"{path}/watch?member=c",
+                       headers={"Authorization": f"Bearer {self.machine.token}"})
+        positions = (json.loads(line[5:]) for line in stream.getresponse()
+                     if line.startswith(b"data:"))
+        self.assertEqual(next(positions), {"view": 3, "incarnation": 3, "leader": "a"})
+
+        for id in "ab":
+            self.machine.ask("DELETE", f"{path}/members/{id}")
+
+        self.assertEqual(next(positions),
+                         {"view": 5, "incarnation": 3, "leads": True, "leader": "c"})
+
+    def test_tasks_share_a_semaphore(self):
+        async def main():
+            async with rollcall.aio.Client(self.machine.http, token=self.machine.token) as client:
+                lock, inside, counts = client.lock(self.name, limit=2), set(), []
+                both = asyncio.Event()
+
+                async def work():
+                    async with lock as lease:
+                        inside.add(lease.id)
+                        counts.append(len(inside))
+                        if len(inside) == 2:
+                            both.set()
+                        await both.wait()
+                        await client.members()
+                        inside.remove(lease.id)
+
+                await asyncio.gather(*(work() for _ in range(12)))
+                self.assertEqual((len(counts), max(counts)), (12, 2))
+
+                self.assertTrue(await lock.acquire(blocking=False))
+                await asyncio.to_thread(self.remove, lock.lease.id)
+                await asyncio.to_thread(eventually, lambda: not lock.held)
+                with self.assertRaises(rollcall.LeadershipLost):
+                    await lock.release()
+        asyncio.run(main())
+
+    def test_a_member_joins_again_after_it_was_removed(self):
+        with self.client.member_of(self.name, "first", ttl="1h"), \
+                self.client.member_of(self.name, meta={"zone": "eu"}, ttl="1h") as member:
+            self.assertEqual(self.client.group(self.name).members[1].meta, {"zone": "eu"})
+            self.assertTrue(member.held)
+
+            self.remove(member.id)
+
+            eventually(lambda: self.ids() == ["first", member.id] and member.held)
+        self.assertEqual((self.ids(), member.held), ([], False))
+
+    def test_a_membership_ends_with_its_process(self):
+        program = self.other.run(sys.executable, "-c", MEMBER)
+        program.says("joined")
+        self.assertEqual(self.machine.ids("crawlers"), ["crawler-7"])
+
+        program.send_signal(signal.SIGKILL)
+
+        eventually(lambda: not self.machine.ids("crawlers"))
