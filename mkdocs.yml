@@ -61,6 +61,9 @@ nav:
       - Commands: reference/commands.md
       - HTTP paths: reference/http.md
       - List of metrics: reference/metrics.md
+      - Python: reference/python.md
+      - C++: reference/cpp.md
+      - C: reference/c.md
   - Measure and predict:
       - Benchmarks: benchmarks.md
       - Planning a cluster: plan.md
