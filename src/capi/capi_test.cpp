@@ -58,6 +58,43 @@ TEST_F(CInterfaceTest, GivesFieldsByName) {
   EXPECT_EQ(rollcall_owner_of(result_, "key", 3), -1);
 }
 
+TEST_F(CInterfaceTest, ALockNamesItsHolderAfterATimeout) {
+  ASSERT_EQ(
+      code_of(rollcall_lock(handle_, "user:7", R"({"id":"first","ttl":"1h"})", -1, &candidate_)),
+      0);
+  rollcall_candidate* second = nullptr;
+
+  rollcall_error* const error = rollcall_lock(handle_, "user:7", nullptr, 0, &second);
+
+  EXPECT_STREQ(rollcall_error_message(error),
+               "did not get the lock user:7 in time: first holds it");
+  EXPECT_EQ(code_of(error), ROLLCALL_TIMEOUT);
+  ASSERT_EQ(code_of(rollcall_member_of(handle_, "user:7", R"({"ttl":"1h"})", -1, &second)), 0);
+  EXPECT_NE(rollcall_candidate_token(second, nullptr), 0U);
+  rollcall_candidate_free(second);
+}
+
+TEST_F(CInterfaceTest, AWorkerIsReadableWhileItHasEvents) {
+  ASSERT_EQ(code_of(rollcall_shards(handle_, "billing", 3, R"({"ttl":"1h"})", -1, &candidate_)), 0);
+  pollfd news{.fd = rollcall_candidate_fd(candidate_), .events = POLLIN};
+  ASSERT_EQ(::poll(&news, 1, 60'000), 1);
+  ASSERT_EQ(code_of(rollcall_shards_take(candidate_, 0, &result_)), 0);
+  EXPECT_EQ(rollcall_result_size(result_), 3U);
+  EXPECT_EQ(rollcall_shards_token(candidate_, 2), rollcall_result_number(result_, 2, "token"));
+  rollcall_result_free(result_);
+
+  rollcall_shards_drain(candidate_);
+
+  ASSERT_EQ(code_of(rollcall_shards_take(candidate_, -1, &result_)), 0);
+  EXPECT_STREQ(rollcall_result_text(result_, 0, "type"), "asked");
+  rollcall_result_free(result_);
+  ASSERT_EQ(code_of(rollcall_shard_map(handle_, "billing", 1, &result_)), 0);
+  EXPECT_EQ(rollcall_owner_of(result_, "key", 3), 0);
+  EXPECT_STREQ(rollcall_result_text(result_, ROLLCALL_WHOLE, "workers.0.state"), "draining");
+  EXPECT_EQ(rollcall_shards_release(candidate_, 0, 0), 1);
+  EXPECT_EQ(rollcall_shards_release(candidate_, 0, 0), 0);
+}
+
 TEST_F(CInterfaceTest, AWatchIsReadableWhileItHasNews) {
   ASSERT_EQ(code_of(rollcall_register_service(handle_, "web", R"({"port":443,"tags":["eu"]})")), 0);
   ASSERT_EQ(code_of(rollcall_watch_service(handle_, "web", &watch_)), 0);

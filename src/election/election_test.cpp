@@ -82,6 +82,26 @@ TEST_F(ElectionTest, TakesAFreeLockWithOneRequestIfItsIdIsUnique) {
   EXPECT_TRUE(election_.has_tried());
 }
 
+TEST_F(ElectionTest, LeadsByAPositionThatOvertookTheAnswerToItsJoin) {
+  serve(read, absent());
+  send(join);
+  election_.on_position(leading(7), now_);
+  EXPECT_EQ(token(), 0U);
+
+  receive(join, waiting());
+
+  EXPECT_EQ(token(), 7U);
+}
+
+TEST_F(ElectionTest, DoesNotLeadByThePositionOfAnEarlierHolderOfItsId) {
+  enter(waiting());
+
+  election_.on_position({.view = 4, .incarnation = 2, .leads = true}, now_);
+
+  EXPECT_EQ(token(), 0U);
+  EXPECT_EQ(election_.incarnation(), 5U);
+}
+
 TEST_F(ElectionTest, WaitsWhileAnotherHolderHasItsId) {
   serve(read, created_by(Creator::other, 3));
   serve(read, created_by(Creator::unknown, 3));

@@ -42,7 +42,6 @@ bool ShardLedger::is_released(const HeldShard& grant) const {
 ShardLedger::Shards ShardLedger::working_set(Instant now) const {
   if (!may_work(now)) return {};
   Shards shards = granted();
-  if (is_mutant(LedgerMutant::forgets_release)) return shards;
   std::erase_if(shards, [this](const HeldShard& grant) { return is_released(grant); });
   return shards;
 }
@@ -51,7 +50,8 @@ ShardLedger::Shards ShardLedger::working_set(Instant now) const {
 
 std::map<std::uint32_t, std::uint64_t> ShardLedger::held(Instant now) const {
   std::map<std::uint32_t, std::uint64_t> tokens;
-  for (const HeldShard& grant : working_set(now)) {
+  const bool shows_released = is_mutant(LedgerMutant::forgets_release) && may_work(now);
+  for (const HeldShard& grant : shows_released ? granted() : working_set(now)) {
     tokens.emplace_hint(tokens.end(), grant.shard, grant.token);
   }
   return tokens;

@@ -46,6 +46,24 @@ std::vector<std::pair<std::string, Command>> commands() {
           {"renumber", {{}, Renumber{5'000'000, {1, 2}, true}}}};
 }
 
+TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion5AreWhatIsWritten) {
+  const Terms terms{.shards = 4, .hand_over_time = 30s, .balance_after = 10s};
+  const std::vector<std::pair<std::string, Action>> actions = {
+      {"join-limit", Join{"user:7", client("a"), {.limit = 3}}},
+      {"join-shards", Join{"orders/42", client("a", 10s), terms}},
+      {"set-worker", SetWorker{{"orders/42", "a", 1}, WorkerState::draining}},
+      {"release-shards", ReleaseShards{"orders/42", "a", {{2, 1}}}},
+      {"rebalance", Rebalance{"orders/42"}}};
+  Registry registry(LifeId{7, 7});
+  for (const auto& [name, action] : actions) {
+    const ByteVector bytes = encode({{}, action});
+    expect_seed("registry_command_fuzz", name, bytes);
+    ASSERT_TRUE(
+        registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
+  }
+  expect_seed("registry_snapshot_fuzz", "shards", registry.snapshot());
+}
+
 TEST(FuzzSeedsTest, CommandsAreWhatTheEncoderWrites) {
   for (const auto& [name, command] : commands()) {
     expect_seed("registry_command_fuzz", name, encode(command));

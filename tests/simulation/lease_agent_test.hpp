@@ -23,6 +23,8 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     election::Request request;
     registry::MemberSpec member;
     std::string claim;
+    std::string group = std::string(leased_group);
+    registry::Terms terms = {};
   };
   /// Runs inside an input of the member, and not at all if its process ends first.
   using Done = std::function<void(election::Answer)>;
@@ -49,6 +51,11 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
       case election::Action::release:
         return log().remove({holder(), registry::Cause::left}, timeout(),
                             then(&LeaseCall::on_removed));
+      case election::Action::hand_over:
+        return log().submit(release(), timeout(), then(&LeaseCall::on_shards_changed));
+      case election::Action::drain:
+        return log().submit(registry::SetWorker{holder(), registry::WorkerState::draining},
+                            timeout(), then(&LeaseCall::on_shards_changed));
     }
   }
 
@@ -68,6 +75,7 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     done_(position);
   }
   void on_joined(const registry::Result& result) {
+    if (result.status == registry::Status::id_in_use) return fail(ErrorCode::name_in_use);
     if (result.status != registry::Status::done) return done_(election::Position());
     done_(election::position_in(log().registry(), name(result.number)));
   }
@@ -80,6 +88,9 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     if (result.status != registry::Status::done) return fail(ErrorCode::unknown_member);
     done_(election::Position());
   }
+  void on_shards_changed(const registry::Result&) {
+    done_(election::position_in(log().registry(), holder()));
+  }
   void fail(ErrorCode code) { done_(std::unexpected(Error{code})); }
 
   [[nodiscard]] registry::Join join() const {
@@ -88,10 +99,16 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
       member.meta.push_back({std::string(claim_meta_key), content_.claim});
     }
     std::ranges::sort(member.meta, {}, &registry::MetaEntry::key);
-    return {.group = std::string(leased_group), .member = member};
+    return {.group = content_.group, .member = member, .terms = content_.terms};
+  }
+  [[nodiscard]] registry::ReleaseShards release() const {
+    registry::ReleaseShards command{content_.group, content_.member.id, {}};
+    for (const HeldShard& one : content_.request.shards)
+      command.grants.push_back({one.shard, one.token});
+    return command;
   }
   [[nodiscard]] registry::MemberName name(std::uint64_t incarnation) const {
-    return {std::string(leased_group), content_.member.id, incarnation};
+    return {content_.group, content_.member.id, incarnation};
   }
   [[nodiscard]] registry::MemberName holder() const { return name(content_.request.incarnation); }
   [[nodiscard]] Duration timeout() const {

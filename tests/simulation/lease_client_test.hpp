@@ -10,6 +10,7 @@
 
 #include "election/agent_choice.hpp"
 #include "election/election.hpp"
+#include "election/shard_ledger.hpp"
 #include "lease_agent_test.hpp"
 #include "log_script_test.hpp"
 
@@ -32,8 +33,9 @@ struct ClientFaults {
   std::map<std::size_t, ErrorCode> refusals;
 };
 
-/// Drives the Election and the AgentChoice that ship, against simulated members. It only carries
-/// requests, answers and views. Between two calls of step() it hears and sends nothing.
+/// Drives the Election, the ShardLedger and the AgentChoice that ship, against simulated members.
+/// It only carries requests, answers and views. Between two calls of step() it hears and sends
+/// nothing.
 class LeaseClient {
  public:
   struct Options {
@@ -45,6 +47,10 @@ class LeaseClient {
     Duration ttl = lease_time;
     bool is_id_unique = false;
     std::uint64_t seed = 0;
+    /// Otherwise it gets every view, as from an older agent.
+    bool follows_position = false;
+    std::string group = std::string(leased_group);
+    registry::Terms terms = {};
   };
 
   LeaseClient(WholeCluster& world, Options options)
@@ -52,13 +58,18 @@ class LeaseClient {
         options_(std::move(options)),
         prng_(options_.seed),
         choice_(options_.agents.size()),
-        election_({std::string(leased_group), id(), options_.ttl, options_.is_id_unique},
+        election_({.group = options_.group,
+                   .id = id(),
+                   .ttl = options_.ttl,
+                   .is_id_unique = options_.is_id_unique,
+                   .needs_turn = options_.terms.shards == 0},
                   world.now()) {}
 
   void step() {
     take_answer();
     probe_first_agent();
     follow_views();
+    hand_over();
     if (world_.now() < election_.next_request_at()) return;
     // A request that cannot be sent goes to the next agent at once.
     for (std::size_t tried = 1; tried < agents().size() && !world_.is_running(agent()); ++tried) {
@@ -71,10 +82,15 @@ class LeaseClient {
   [[nodiscard]] const ClientFaults& faults() const { return faults_; }
   [[nodiscard]] election::Election& election() { return election_; }
   [[nodiscard]] const election::Election& election() const { return election_; }
+  [[nodiscard]] election::ShardLedger& ledger() {
+    // Not before its first use, because the client may be moved until then.
+    if (!ledger_) ledger_ = std::make_unique<election::ShardLedger>(election_, options_.ttl);
+    return *ledger_;
+  }
   [[nodiscard]] std::uint64_t token() const { return election_.token(world_.now()); }
   [[nodiscard]] bool is_held() const { return election_.incarnation() != 0; }
   [[nodiscard]] registry::MemberName name() const {
-    return {std::string(leased_group), id(), election_.incarnation()};
+    return {options_.group, id(), election_.incarnation()};
   }
   [[nodiscard]] const std::string& id() const { return options_.id; }
   [[nodiscard]] std::string address() const {
@@ -135,7 +151,9 @@ class LeaseClient {
     return {
         .request = request,
         .member = {.id = id(), .address = address(), .ttl = options_.ttl, .meta = options_.meta},
-        .claim = options_.is_id_unique ? "" : "claim-" + std::to_string(options_.number)};
+        .claim = options_.is_id_unique ? "" : "claim-" + std::to_string(options_.number),
+        .group = options_.group,
+        .terms = options_.terms};
   }
 
   std::optional<Exchange> take_if_over(std::optional<Exchange>& exchange) const {
@@ -159,6 +177,24 @@ class LeaseClient {
     election_.on_answer(over->action, answer, world_.now());
   }
 
+  void hand_over() {
+    if (options_.terms.shards == 0) return;
+    if (const auto over = take_if_over(handing_over_)) {
+      if (!over->reply->answer) choice_.on_failure(over->place, over->reply->answer.error().code);
+      ledger().on_answer(over->reply->answer, world_.now());
+    }
+    if (ledger().next_request_at() <= world_.now())
+      handing_over_ = send(ledger().send(), choice_.current());
+  }
+
+  void follow_position(const registry::Registry& copy, bool is_new_stream) {
+    const election::Position position = election::position_in(copy, {options_.group, id()});
+    if (!is_new_stream && !election::is_news(reported_, position)) return;
+    reported_ = position;
+    if (faults_.stream == ClientFaults::Stream::lossy && prng_.chance(0.5)) return;
+    election_.on_position(position, world_.now());
+  }
+
   void probe_first_agent() {
     const auto over = take_if_over(probe_);
     if (over && over->reply->answer) choice_.on_probe_passed();
@@ -176,13 +212,13 @@ class LeaseClient {
     if (!wants_stream_ || faults_.stream == refused || refusal_by(agent())) return stream_.reset();
     if (faults_.stream == silent || world_.is_paused(agent())) return;
     const registry::Registry& copy = world_.log(agent())->registry();
-    const registry::Group* const group = copy.find(leased_group);
+    const registry::Group* const group = copy.find(options_.group);
     const std::uint64_t seen = std::exchange(view_, group == nullptr ? 0 : group->number());
-    if (std::exchange(stream_, world_.run(agent())) != world_.run(agent())) {
-      return election_.renew_soon(world_.now());
-    }
-    if (seen == view_) return;
-    const auto deltas = copy.deltas_since(leased_group, seen);
+    const bool is_new_stream = std::exchange(stream_, world_.run(agent())) != world_.run(agent());
+    if (seen == view_ && !is_new_stream) return;
+    if (options_.follows_position) return follow_position(copy, is_new_stream);
+    if (is_new_stream) return election_.renew_soon(world_.now());
+    const auto deltas = copy.deltas_since(options_.group, seen);
     if (!deltas) return stream_.reset();
     for (const registry::ViewDelta& delta : *deltas) {
       if (faults_.stream == lossy && prng_.chance(0.5)) continue;
@@ -197,13 +233,16 @@ class LeaseClient {
   ClientFaults faults_;
   election::AgentChoice choice_;
   election::Election election_;
+  std::unique_ptr<election::ShardLedger> ledger_;
 
   std::optional<Exchange> open_;
+  std::optional<Exchange> handing_over_;
   std::optional<Exchange> probe_;
   Instant probe_at_{};
   bool wants_stream_ = false;
   std::optional<Run> stream_;  // the process that serves it
   std::uint64_t view_ = 0;
+  election::Position reported_;
 
   int failed_claims_ = 0;
   Instant join_timed_out_at_{};

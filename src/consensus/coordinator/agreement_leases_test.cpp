@@ -449,5 +449,28 @@ TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
   EXPECT_EQ(world.registry("m03"_host).find("jobs")->cause(), registry::Cause::check_failed);
 }
 
+TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
+  AgreementWorld world;
+  const std::string agent = AgreementWorld::name(1);
+  for (auto& [name, peer] : world.peers) peer.applies_version_5 = name != AgreementWorld::name(2);
+  world.tell_peers();
+  world.lead(AgreementWorld::name(0));
+  world.run(1s);
+
+  const RequestToken refused = world.join(agent, "orders/42", client("a"));
+  const RequestToken plain = world.join(agent, "orders", client("a"));
+  world.run(1s);
+  EXPECT_EQ(world.answer(refused), "needs-upgrade");
+  EXPECT_EQ(world.answer(plain), "done");
+  EXPECT_EQ(world.hosts.at(agent).agreement->member_before_version_5()->name,
+            AgreementWorld::name(2));
+
+  world.peers.at(AgreementWorld::name(2)).applies_version_5 = true;
+  world.tell_peers();
+  const RequestToken later = world.join(agent, "orders/42", client("a"));
+  world.run(1s);
+  EXPECT_EQ(world.answer(later), "done");
+}
+
 }  // namespace
 }  // namespace rollcall::consensus

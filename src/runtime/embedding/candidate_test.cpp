@@ -49,6 +49,51 @@ TEST_F(CandidateTest, LeadsUntilItLeavesAndTheNextOneHasAHigherToken) {
   EXPECT_EQ(members(a_, "jobs"), Names{"y"_id});
 }
 
+TEST_F(CandidateTest, TakesALockOrNamesItsHolder) {
+  auto first = a_.lock("orders/42", {.ttl = lasting, .id = "x"_id});
+  ASSERT_TRUE(first) << first.error().message;
+
+  const auto refused = a_.lock("orders/42", {.timeout = 0s, .ttl = lasting});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, ErrorCode::timeout);
+  EXPECT_EQ(refused.error().message, "did not get the lock orders/42 in time: <#x> holds it"_named);
+  EXPECT_EQ(a_.lock("orders/42", {.limit = 2}).error().code, ErrorCode::not_allowed);
+
+  auto waiter =
+      std::async(std::launch::async, [this] { return a_.lock("orders/42", {.ttl = lasting}); });
+  EXPECT_TRUE(first->release());
+  EXPECT_GT(waiter.get()->token(), first->token());
+  EXPECT_FALSE(first->is_held());
+  EXPECT_FALSE(first->release());
+}
+
+TEST_F(CandidateTest, IsAMemberWithoutLeading) {
+  const auto first = a_.member_of("jobs", {.id = "x"_id, .ttl = lasting});
+  auto second = a_.member_of("jobs", {.id = "y"_id, .ttl = lasting});
+
+  EXPECT_TRUE(first->is_held() && second->is_held());
+  second->leave();
+  EXPECT_TRUE(eventually([&] { return members(a_, "jobs") == Names{"x"_id}; }));
+}
+
+TEST_F(CandidateTest, HandsAShardToTheNextWorker) {
+  auto first = a_.shards("billing", {.count = 2, .ttl = lasting});
+  ASSERT_TRUE(first) << first.error().message;
+  EXPECT_EQ(first->take(0s)->size(), 2U);
+  auto second =
+      a_.shards("billing", {.count = 2, .balance_after = 0s, .id = "y"_id, .ttl = lasting});
+
+  const ShardEvent asked = first->take(1min)->at(0);
+  EXPECT_EQ(asked.type, ShardEvent::Type::asked);
+  EXPECT_TRUE(first->release(asked.shard));
+
+  const ShardEvent gained = second->take(1min)->at(0);
+  EXPECT_EQ(second->token(asked.shard), gained.token);
+  EXPECT_EQ(first->held().size(), 1U);
+  EXPECT_EQ(a_.shard_map("billing")->shards.at(asked.shard).owner, "y"_id);
+  EXPECT_EQ(a_.shards("billing", {.count = 0}).error().field, "count");
+}
+
 /// How long that takes is tested in virtual time (tests/simulation/lease_test.cpp).
 TEST_F(CandidateTest, WaitsForTheLeaseOfAnEarlierRunAndDoesNotRenewIt) {
   ASSERT_TRUE(a_.groups()->join("jobs", client("x"_id, 1h)));

@@ -4,9 +4,11 @@
 
 #include "../../election_swarm_test.hpp"
 #include "../../holders_test.hpp"
+#include "../../sharing_swarm_test.hpp"
 #include "consensus/mutants.hpp"
 #include "election/mutants.hpp"
 #include "member/mutants.hpp"
+#include "registry/mutants.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {
@@ -41,6 +43,19 @@ TEST(BadElections, AreObjectedTo) {
   expect_objection(disowns_lost_join, run_election_swarm, "a join is not settled");
   expect_objection(abandons_late_lease, run_election_swarm, "nobody works after an outage");
   expect_objection(adopts_any_entry, run_election_swarm, "two candidates work");
+}
+
+TEST(BadSharing, IsObjectedTo) {
+  using enum registry::SharingMutant;
+  using election::LedgerMutant;
+  static_assert(mutant_count<registry::SharingMutant> == 4);
+  static_assert(mutant_count<LedgerMutant> == 2);
+  expect_objection(releases_any_token, run_sharing_swarm, "two owners");
+  expect_objection(timeout_moves, run_sharing_swarm, "two owners");
+  expect_objection(removes_at_once, run_sharing_swarm, "two owners");
+  expect_objection(one_more_holder, run_sharing_swarm, "more holders");
+  expect_objection(LedgerMutant::forgets_release, run_sharing_swarm, "two owners");
+  expect_objection(LedgerMutant::ignores_lease, run_sharing_swarm, "two owners");
 }
 
 TEST(BadWitnesses, AreObjectedTo) {
