@@ -47,6 +47,7 @@ nav:
       - Security: SECURITY.md
       - The dashboard: dashboard.md
   - Use:
+      - A guide for programmers: guide.md
       - Programs in Python, C++ and C: programs.md
       - Python and C: python.md
       - Services: services.md

@@ -5,7 +5,7 @@
 # with the warnings that such programs turn on, all of them; bench/*.cpp see every room.
 function(rollcall_example name source)
   add_executable(${name} "${source}")
-  if(name MATCHES "_(standby|balance)$")  # these use only a Client
+  if(name MATCHES "_(standby|balance|partitions)$")  # these use only a Client
     target_link_libraries(${name} PRIVATE rollcall::client_only)
   else()
     target_link_libraries(${name} PRIVATE rollcall::rollcall)

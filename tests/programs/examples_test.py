@@ -40,6 +40,60 @@ class Examples(unittest.TestCase):
     def test_ten_lines_in_three_terminals(self):
         self.expect_succession(lambda _: [sys.executable, PYTHON / "leader.py"])
 
+    def run_example(self, number, *words):
+        program = self.machines[number].run(*words)
+        self.addCleanup(program.end)
+        return program
+
+    def python(self, number, name, *arguments):
+        return self.run_example(number, sys.executable, PYTHON / name, *arguments)
+
+    def test_others_find_the_leader(self):
+        finder = self.python(0, "find_leader.py")
+        finder.says("nobody leads")
+        with self.machines[1].client().lead("scheduler", "db2"):
+            finder.says("db2 leads")
+
+    def test_a_lock_waits_for_its_holder_and_names_it(self):
+        first = self.python(0, "order.py")
+        first.token()
+        self.assertEqual(self.python(1, "order.py").says(r"in time: (\S+) holds it")[1],
+                         self.machines[0].ids("orders%2F42")[0])
+        third = self.python(2, "order.py")
+        first.communicate(b"\n")
+        self.assertEqual(first.returncode, 0)
+        self.assertGreater(third.token(), first.token())
+
+    def test_members_see_each_other_come_and_go(self):
+        first = self.python(0, "crawler.py", "db1:80")
+        first.says("db1:80\n")
+        second = self.python(1, "crawler.py", "db2:80")
+        first.says("db1:80 db2:80\n")
+        second.kill()
+        first.says("db2:80\ncrawlers: db1:80\n")
+
+    def test_python_cxx_and_c_split_partitions_and_a_router_follows(self):
+        program = self.rig.directory / "partitions"
+        subprocess.run(["gcc", "-std=c99", "-Wall", "-Wextra", "-Werror", f"-I{ROOT}/include",
+                        ROOT / "examples/partitions.c", f"-L{BUILD}", f"-Wl,-rpath,{BUILD}",
+                        "-lrollcall", "-o", program], check=True)
+        first = self.python(0, "partitions.py", "db1:80")
+        first.says("gained 5")
+        router = self.python(1, "route.py", "user:7")
+        router.says("user:7 goes to db1:80")
+        others = [self.run_example(1, BUILD / "rollcall_example_partitions"),
+                  self.run_example(2, program)]
+        others[0].says("owns 2 shards")
+        others[1].says(r"gained \d\ngained")
+        first.terminate()
+        others[0].says("owns 3 shards")
+        self.assertEqual(first.wait(), 0)
+
+    def test_the_pytest_example_passes(self):
+        test = self.run_example(0, sys.executable, "-B", "-m", "pytest", "-W", "error",
+                                "-p", "no:cacheprovider", PYTHON / "billing_test.py")
+        self.assertEqual(test.wait(), 0, test.said())
+
     def test_plain_http(self):
         self.expect_succession(lambda _: [sys.executable, PYTHON / "plain_http.py"])
 
