@@ -72,6 +72,8 @@ struct StartCheck {
   HostPort service;
   /// It then needs GroupCheck::successes; otherwise its first result counts.
   bool has_failed = false;
+  /// The check is running already, and its service has registered again: probe it soon.
+  bool is_repeated = false;
 };
 struct StopCheck {
   CheckKey key;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "io/system/clock.hpp"
+#include "runtime/network/startup_pace.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -45,8 +46,27 @@ void HealthChecks::begin(const std::string& key, Plan plan) {
   const Duration delay_max = plan.subject == Subject::client ? plan.check.interval : Duration();
   const Instant due = current_instant() + prng_.between(Duration::zero(), delay_max);
   due_.set(key, due);
-  checks_.emplace(key, std::make_shared<Check>(Check{.plan = std::move(plan), .due = due}));
+  const bool is_starting = plan.subject == Subject::service && !plan.has_failed;
+  Check check{.plan = std::move(plan), .due = due, .starting_since = is_starting ? due : never};
+  checks_.emplace(key, std::make_shared<Check>(std::move(check)));
   arm_timer();
+}
+
+void HealthChecks::hurry(const std::string& key) {
+  const auto found = checks_.find(key);
+  if (found == checks_.end() || found->second->successes > 0) return;
+  Check& check = *found->second;
+  check.starting_since = current_instant();
+  if (check.is_running || check.misses == 0) return;  // a first probe is due already
+  check.due = std::min(check.due, next_run(check, check.starting_since));
+  due_.set(key, check.due);
+  arm_timer();
+}
+
+Instant HealthChecks::next_run(const Check& check, Instant now) const {
+  if (check.starting_since == never) return check.next_due;
+  return std::min(check.next_due, now + startup_pause(check.plan.check, now - check.starting_since,
+                                                      checks_.size()));
 }
 
 void HealthChecks::end(const std::string& key) {
@@ -90,12 +110,14 @@ void HealthChecks::start(const std::string& key, const std::shared_ptr<Check>& c
   const GroupCheck& plan = check->plan.check;
   check->next_due = current_instant() + prng_.between(scaled(plan.interval, 1 - jitter),
                                                       scaled(plan.interval, 1 + jitter));
+  check->is_running = true;
   const std::weak_ptr<Check> weak = check;
   if (plan.type == CheckType::command) {
     const auto done = [this, key, weak](const CommandResult& result) {
       if (const auto own = weak.lock()) on_result(key, *own, health_of(result), note_of(result));
     };
     const bool is_taken = commands_.run({.line = plan.target, .timeout = plan.timeout}, done);
+    check->is_running = is_taken;
     if (!is_taken) due_.set(key, check->next_due);
     return;
   }
@@ -123,8 +145,11 @@ void HealthChecks::on_result(const std::string& key, Check& check, std::optional
                              const std::string& note) {
   const Instant now = current_instant();
   report_if_late(check, now);
-  check.due = std::max(now, check.next_due);
-  due_.set(key, check.next_due);
+  check.is_running = false;
+  if (health && health != Health::critical) check.starting_since = never;
+  const Instant next = next_run(check, now);
+  check.due = std::max(now, next);
+  due_.set(key, next);
   start_due();
   if (!health) return;
   ++counts_.at(static_cast<std::size_t>(*health));

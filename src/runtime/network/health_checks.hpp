@@ -24,7 +24,7 @@
 namespace rollcall::runtime {
 
 /// Runs the health checks of services and of clients of groups, each at its interval, give or take
-/// a tenth.
+/// a tenth. A new service is checked more often until it first answers (startup_pace.hpp).
 ///
 /// Order:   a result is reported once there are as many misses or successes in a row as the check
 ///          asks for, and then after each further one.
@@ -66,6 +66,9 @@ class HealthChecks {
 
   /// Replaces the check with that key, if there is one.
   void begin(const std::string& key, Plan plan);
+  /// Treats a check like that of a new service, unless its latest probe succeeded. No probe is
+  /// interrupted.
+  void hurry(const std::string& key);
   void end(const std::string& key);
   void end_all();
   void stop();
@@ -82,9 +85,12 @@ class HealthChecks {
     std::shared_ptr<ClientProbe> probe = nullptr;  // null between probes
     unsigned misses = 0;
     unsigned successes = 0;
+    bool is_running = false;
+    Instant starting_since = never;  // never, once the service has answered
   };
 
   void start_due();
+  [[nodiscard]] Instant next_run(const Check& check, Instant now) const;
   void start(const std::string& key, const std::shared_ptr<Check>& check);
   void on_result(const std::string& key, Check& check, std::optional<Health> health,
                  const std::string& note);

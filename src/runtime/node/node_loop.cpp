@@ -461,6 +461,7 @@ void NodeLoop::perform(member::Done& effect) {
 }
 
 void NodeLoop::perform(const member::StartCheck& effect) {
+  if (effect.is_repeated) return checks_.hurry(name_of_check(effect.key));
   auto target = target_of(effect.check, effect.service);
   if (!target) return checks_.end(name_of_check(effect.key));
   // A frozen process finds nothing out; the next check after that reports again.
