@@ -32,6 +32,7 @@
 #include "rollcall/phase.hpp"
 #include "rollcall/query.hpp"
 #include "rollcall/service_change.hpp"
+#include "rollcall/serving.hpp"
 #include "rollcall/settings.hpp"
 #include "rollcall/shards.hpp"
 #include "rollcall/steadiness.hpp"
@@ -234,6 +235,15 @@ class Agent {
                                             const std::string& note = {});
   void report_service(const std::string& id, Health health, const std::string& note,
                       DoneCallback done);
+
+  /// Registers a service until the result is destroyed; it is never stored. Calls with the same id,
+  /// name, address and port share one service, which has the other fields of the latest. The id is
+  /// NAME-PORT by default, or NAME-ADDRESS-PORT. Meanwhile, register_service() and
+  /// deregister_service() refuse that id. Service::ttl only matters to a Client.
+  /// Errors: invalid_option, also for Service::remove_after; name_in_use, if another service has
+  ///         the id; overloaded.
+  [[nodiscard]] std::expected<Serving, Error> serving(const Service& service,
+                                                      PortCheck port_check = PortCheck::tcp);
 
   /// Drains or resumes services, or changes their checks. Stored like a registration.
   /// Errors: invalid_option, also for an unknown service or check; not_allowed, for a report to a

@@ -23,6 +23,7 @@
 #include "rollcall/options.hpp"
 #include "rollcall/query.hpp"
 #include "rollcall/service.hpp"
+#include "rollcall/serving.hpp"
 #include "rollcall/settings.hpp"
 #include "rollcall/shards.hpp"
 #include "rollcall/steadiness.hpp"

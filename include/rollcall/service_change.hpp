@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "rollcall/service.hpp"
+#include "rollcall/serving.hpp"
 
 /// What Agent::change_services() does. Services are named by id; an empty one means the whole
 /// member.
@@ -57,7 +58,30 @@ struct Resume {
   std::string service = {};
 };
 
-using ServiceChange = std::variant<RegisterService, ConfigureServices, RegisterCheck,
-                                   DeregisterCheck, ReportCheck, Drain, Resume>;
+/// The steps of Agent::serving(), for a program that holds services on behalf of others.
+/// Registers a service for as long as it has a hold. Repeating this renews the hold, and changes
+/// nothing else. It does not wait for the disk.
+struct HoldService {
+  /// Together these name the hold; 1 to 64 bytes each.
+  std::string holder = {};
+  std::string key = {};
+  /// Its `ttl` is how long the hold lasts without a renewal: 1 s to 24 h, or zero for no limit.
+  Service service = {};
+  PortCheck port_check = PortCheck::tcp;
+  /// Whether the service is stored. After a restart it then waits 5 s for a new hold.
+  bool outlasts_restart = true;
+};
+
+/// Ends a hold, or with an empty key all of a holder's. Unknown ones are no error.
+struct ReleaseService {
+  std::string holder = {};
+  std::string key = {};
+  /// The holder was disconnected but may be alive, so its services wait 5 s for a new hold.
+  bool may_return = false;
+};
+
+using ServiceChange =
+    std::variant<RegisterService, ConfigureServices, RegisterCheck, DeregisterCheck, ReportCheck,
+                 Drain, Resume, HoldService, ReleaseService>;
 
 }  // namespace rollcall

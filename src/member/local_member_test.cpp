@@ -462,6 +462,19 @@ TEST_F(LocalMemberTest, TheWorstCheckDecides) {
   EXPECT_EQ(seen<StartCheck>().size(), 1U) << "it was never interrupted";
 }
 
+TEST_F(LocalMemberTest, ARepeatedRegistrationHurriesOnlyACheckThatFails) {
+  const Service service{.port = 8443, .check = {.type = CheckType::tcp}};
+  offer(service);
+  found(Health::passing, "");
+  offer(service);
+  EXPECT_EQ(seen<StartCheck>().size(), 1U);
+
+  found(Health::critical, "Connection refused");
+  offer(service);
+
+  EXPECT_TRUE(seen<StartCheck>().back().is_repeated);
+}
+
 TEST_F(LocalMemberTest, AReloadRenewsNoTtl) {
   const Service job{.id = "checkout-api", .name = "checkout-api", .ttl = 10s};
   give(ConfigureServices{{job}});
@@ -514,6 +527,144 @@ TEST_F(LocalMemberTest, AReportCountsForOneTtlOnly) {
               HasSubstr("allowed: checkout-api:import, checkout-api:export"));
   give(ReportService{"checkout-api:import", Health::passing, ""});
   EXPECT_EQ(state(), "critical: export");
+}
+
+// --- Held services ---------------------------------------------------------------------------
+
+class HeldServiceTest : public LocalMemberTest {
+ protected:
+  std::string hold(const std::string& holder, Service service = {.port = 8443, .ttl = 10s}) {
+    service.id = service.name = "checkout-api";
+    return outcome(give(HoldService{.holder = holder, .key = "1", .service = std::move(service)}));
+  }
+  [[nodiscard]] bool is_offered() const { return member_->services().contains("checkout-api"); }
+};
+
+TEST_F(HeldServiceTest, LastsUntilItsLastHolderHasGoneAndNeverWaitsForTheDisk) {
+  EXPECT_EQ(hold("worker-1"), "done");
+  EXPECT_EQ(hold("worker-10"), "done");
+
+  give(ReleaseService{"worker-1"});
+  give(ReleaseService{"worker-10", "2"});
+  EXPECT_TRUE(is_offered());
+  EXPECT_EQ(outcome(give(ReleaseService{"worker-10", "1"})), "done");
+  EXPECT_FALSE(is_offered());
+  restart_after(1s);
+  EXPECT_FALSE(is_offered());
+}
+
+TEST_F(HeldServiceTest, LapsesWithoutRenewalsAndReturnsWithTheNext) {
+  hold("worker");
+  run_for(9s);
+  hold("worker");
+  run_for(9s);
+  EXPECT_TRUE(is_offered());
+
+  run_for(1s);
+  EXPECT_FALSE(is_offered());
+  hold("worker");
+  EXPECT_TRUE(is_offered());
+}
+
+TEST_F(HeldServiceTest, DoesNotLapseWhileItsAgentIsPaused) {
+  hold("worker");
+
+  now_ += 1min;
+  run_for(9s);
+
+  EXPECT_TRUE(is_offered());
+  run_for(1s);
+  EXPECT_FALSE(is_offered());
+}
+
+TEST_F(HeldServiceTest, KeepsItsDrainWhileItsProgramIsPaused) {
+  hold("worker");
+  give(Drain{"checkout-api", "gdb"});
+
+  run_for(5min);
+
+  EXPECT_EQ(state(), "critical: drained: gdb");
+  give(Resume{"checkout-api"});
+  run_for(10s);
+  EXPECT_FALSE(is_offered());
+}
+
+TEST_F(HeldServiceTest, HasTheFieldsOfTheNewestHolderWhateverOthersRenew) {
+  const Service older{.port = 8443, .tags = {"v1"}};
+  hold("worker-1", older);
+  hold("worker-2", {.port = 8443, .tags = {"v2"}});
+
+  hold("worker-1", older);
+
+  EXPECT_THAT(member_->services().at("checkout-api").tags, ElementsAre("v2"));
+}
+
+TEST_F(HeldServiceTest, WaitsAWhileForItsHolderAfterARestart) {
+  for (const bool is_crash : {false, true}) {
+    hold("before", {.port = 8443});
+    restart_after(1min, is_crash);
+    run_for(4s);
+    EXPECT_TRUE(is_offered());
+    hold("after", {.port = 8443});
+    run_for(1h);
+    EXPECT_TRUE(is_offered());
+
+    restart_after(1s, is_crash);
+    run_for(5s);
+    EXPECT_FALSE(is_offered());
+  }
+}
+
+TEST_F(HeldServiceTest, WaitsAWhileForAHolderThatWasDisconnected) {
+  hold("before", {.port = 8443});
+  give(ReleaseService{.holder = "before", .may_return = true});
+  run_for(4s);
+  EXPECT_TRUE(is_offered());
+
+  hold("after");
+  give(ReleaseService{"after"});
+
+  EXPECT_FALSE(is_offered()) << "the wait ended when the holder returned";
+}
+
+TEST_F(HeldServiceTest, OneThatItsOwnProcessHoldsIsNotStored) {
+  offer({.port = 8443});
+  give(HoldService{.holder = "self",
+                   .key = "0",
+                   .service = {.id = "checkout-api", .name = "checkout-api", .port = 8443},
+                   .outlasts_restart = false});
+
+  restart_after(1s);
+
+  EXPECT_FALSE(is_offered());
+}
+
+TEST_F(HeldServiceTest, IsNeitherReplacedNorRemovedByOthers) {
+  hold("worker");
+
+  EXPECT_THAT(hold("other", {.port = 9000}), HasSubstr("belongs to 'checkout-api' at port 8443"));
+  EXPECT_THAT(outcome(offer()), HasSubstr("a running program serves"));
+  EXPECT_THAT(outcome(give(DeregisterService{"checkout-api"})), HasSubstr("drain it"));
+  EXPECT_THAT(outcome(give(HoldService{"worker", "1", {.id = "cache", .name = "cache"}})),
+              HasSubstr("holds 'checkout-api'"));
+}
+
+TEST_F(HeldServiceTest, YieldsToTheConfiguration) {
+  hold("worker");
+
+  give(ConfigureServices{{{.id = "checkout-api", .name = "checkout-api", .port = 8443}}});
+
+  EXPECT_THAT(hold("worker"), HasSubstr("the configured service"));
+  give(ReleaseService{"worker"});
+  run_for(1min);
+  EXPECT_TRUE(is_offered());
+}
+
+TEST_F(HeldServiceTest, HoldsAreLimitedButCanStillBeRenewed) {
+  for (std::size_t i = 0; i < ServiceHolds::holds_max; ++i) hold(std::to_string(i));
+
+  EXPECT_THAT(hold("another"), HasSubstr("allowed: 4096"));
+  EXPECT_EQ(hold("0"), "done");
 }
 
 }  // namespace

@@ -10,9 +10,6 @@
 namespace rollcall::member {
 namespace {
 
-/// A deadline as late as this means that the process was stopped, and perhaps the service with it.
-constexpr Duration ttl_lateness_max = std::chrono::milliseconds(500);
-
 std::string expiry_note(const OwnCheck& one) {
   return "no report from it for " + duration_text(one.ttl);
 }
@@ -41,6 +38,7 @@ void LocalServices::start() {
   for (auto& [id, own] : services_) {
     essential_bytes_ += essential_bytes(own.service);
     resume_checks(own, was_planned);
+    if (own.tenure == Tenure::held) holds_.await_return(id, context_.now);
   }
   for (const auto& [id, own] : services_) publish(own);
   flush();
@@ -148,7 +146,8 @@ void LocalServices::install(OwnService next, Says says) {
   }
   essential_bytes_ += essential_bytes(next.service);
   const bool is_new = before == nullptr || before->is_configured != next.is_configured ||
-                      before->definition() != next.definition();
+                      before->tenure != next.tenure || before->definition() != next.definition();
+  if (next.tenure == Tenure::registered) holds_.erase_service(id);
   if (is_new || says != Says::nothing) {
     expiring_.erase(id);
     if (store_.put(next) && is_new) owes_write_ = true;
@@ -162,6 +161,7 @@ void LocalServices::remove(const std::string& id) {
   essential_bytes_ -= essential_bytes(own.mapped().service);
   expiring_.erase(id);
   removals_.remove(id);
+  holds_.erase_service(id);
   if (store_.erase(id)) owes_write_ = true;
   announcer_.erase(id);
 }
@@ -235,6 +235,7 @@ bool LocalServices::set_health(OwnService& own, OwnCheck& one, Health health,
 }
 
 void LocalServices::on_deadline() {
+  end_lapsed_holds();
   while (ttls_.next() <= context_.now) {
     const bool was_stopped = context_.now - ttls_.next() > ttl_lateness_max;
     const CheckKey key = *ttls_.take_due(context_.now);

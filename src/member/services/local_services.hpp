@@ -10,6 +10,7 @@
 #include "consensus/coordinator/alarms.hpp"
 #include "member/extension.hpp"
 #include "member/services/service_announcer.hpp"
+#include "member/services/service_holds.hpp"
 #include "member/services/service_store.hpp"
 
 namespace rollcall::member {
@@ -17,11 +18,15 @@ namespace rollcall::member {
 /// The services that this member offers: their checks, health, drains and removal.
 ///
 /// Order:  a change is in effect at once, and its command is answered when it is stored.
+///         Holds do not wait for that: their holders repeat them after a restart.
 /// Limits: a change of one service touches no other.
 class LocalServices final : public Extension {
  public:
   /// A note that changes while the health does not is published at most this often.
   static constexpr Duration note_interval = std::chrono::minutes(1);
+  /// A deadline as late as this means that the process was stopped, and perhaps the service with
+  /// it.
+  static constexpr Duration ttl_lateness_max = std::chrono::milliseconds(500);
 
   /// `configured` go before `stored` ones with the same id.
   LocalServices(Context& context, Services configured, ServiceRows stored)
@@ -38,7 +43,7 @@ class LocalServices final : public Extension {
   void on_deadline() override;
   void after_input(std::span<const core::Slot>) override;
   [[nodiscard]] Instant next_deadline() const override {
-    return std::min(ttls_.next(), removals_.next());
+    return std::min({ttls_.next(), removals_.next(), holds_.next_deadline()});
   }
 
   /// As readers see them; may include whole_member_id.
@@ -58,6 +63,8 @@ class LocalServices final : public Extension {
   Result apply(const ReportCheck& change);
   Result apply(const Drain& change);
   Result apply(const Resume& change);
+  Result apply(const HoldService& change);
+  Result apply(const ReleaseService& change);
   Result apply(const DeregisterService& change);
   Result apply(const ReportService& change);
   Result set_drain(const std::string& id, std::optional<std::string> reason);
@@ -65,9 +72,14 @@ class LocalServices final : public Extension {
   [[nodiscard]] OwnService* find(const std::string& id);
   [[nodiscard]] std::unexpected<Error> unknown_service(const std::string& id) const;
 
+  [[nodiscard]] Result refuse_if_held(const std::string& id) const;
+  [[nodiscard]] Result may_hold(const Service& service) const;
+  void end_lapsed_holds();
+
   void resume_checks(OwnService& own, bool was_planned);
   void plan_restart();
   void cancel_restart();
+  Result enrol(OwnService next, Says says);
   Result replace(OwnService next, Says says);
   void inherit(OwnService& next, const OwnService* before, Says says) const;
   void install(OwnService next, Says says);
@@ -94,6 +106,7 @@ class LocalServices final : public Extension {
   consensus::Alarms<CheckKey> ttls_;
   consensus::Alarms<std::string> removals_;
   std::set<std::string, std::less<>> expiring_;  // those in removals_
+  ServiceHolds holds_;
 };
 
 }  // namespace rollcall::member

@@ -28,7 +28,12 @@ std::unexpected<Error> not_reportable(const std::string& id) {
 
 bool LocalServices::on_command(CommandId id, const Command& command) {
   Result result;
+  bool waits_for_disk = id != unanswered;
   if (const auto* const change = std::get_if<ServiceChange>(&command)) {
+    if (std::holds_alternative<HoldService>(*change) ||
+        std::holds_alternative<ReleaseService>(*change)) {
+      waits_for_disk = false;
+    }
     result = std::visit([this](const auto& one) { return this->apply(one); }, *change);
   } else if (const auto* const removed = std::get_if<DeregisterService>(&command)) {
     result = apply(*removed);
@@ -47,7 +52,7 @@ bool LocalServices::on_command(CommandId id, const Command& command) {
   flush();
   if (!result) {
     context_.refuse(id, result.error());
-  } else if (owes_write_ && id != unanswered) {
+  } else if (owes_write_ && waits_for_disk) {
     context_.answer_when_stored<PersistServices>(id);
   } else {
     context_.answer(id);
@@ -83,16 +88,32 @@ LocalServices::Result LocalServices::replace(OwnService next, Says says) {
   return {};
 }
 
-LocalServices::Result LocalServices::apply(const RegisterService& change) {
-  OwnService next(change.service, false);
-  const OwnService* const before = find(next.service.id);
+/// A program that registers again may have restarted, so its failing checks are repeated soon.
+LocalServices::Result LocalServices::enrol(OwnService next, Says says) {
+  const std::string id = next.service.id;
+  const OwnService* const before = find(id);
   if (before == nullptr && store_.is_overloaded()) {
     return std::unexpected(Error{ErrorCode::storage,
                                  "not registered: too many changes of services are not stored yet; "
                                  "check the disk of the data directory"});
   }
+  if (auto done = replace(std::move(next), says); !done) return done;
+  for (const OwnCheck& one : find(id)->checks) {
+    if (one.is_active() && one.health == Health::critical &&
+        one.note != OwnService::unchecked_note) {
+      context_.add(
+          StartCheck{.key = {id, one.id}, .check = {}, .service = {}, .is_repeated = true});
+    }
+  }
+  return {};
+}
+
+LocalServices::Result LocalServices::apply(const RegisterService& change) {
+  if (auto allowed = refuse_if_held(change.service.id); !allowed) return allowed;
+  OwnService next(change.service, false);
+  const OwnService* const before = find(next.service.id);
   if (before != nullptr && change.keeps_checks) next.keep_checks(*before);
-  return replace(std::move(next), change.keeps_health ? Says::alive : Says::health);
+  return enrol(std::move(next), change.keeps_health ? Says::alive : Says::health);
 }
 
 LocalServices::Result LocalServices::apply(const ConfigureServices& change) {
@@ -119,6 +140,7 @@ LocalServices::Result LocalServices::apply(const ConfigureServices& change) {
 
 LocalServices::Result LocalServices::apply(const DeregisterService& change) {
   if (change.id == whole_member_id) return unknown_service(change.id);
+  if (auto allowed = refuse_if_held(change.id); !allowed) return allowed;
   if (services_.contains(change.id)) {
     remove(change.id);
   } else if (!store_.is_erasing(change.id)) {  // else it is repeated because its write has failed

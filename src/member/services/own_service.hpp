@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,13 @@ struct OwnCheck : NamedCheck {
   /// Whether the member runs it; otherwise the service reports.
   [[nodiscard]] bool is_active() const { return check.type != CheckType::none; }
   [[nodiscard]] bool has_ttl() const { return ttl > Duration::zero(); }
+};
+
+/// What keeps a service registered.
+enum class Tenure : std::uint8_t {
+  registered,      // it stays until it is removed
+  held,            // holds of other processes, which may outlive this one
+  held_in_process  // holds that end with this process, so it is not stored
 };
 
 /// A service as its own member keeps it, with the health of each check apart.
@@ -50,6 +58,7 @@ struct OwnService {
   /// reported.
   std::vector<OwnCheck> checks;
   bool is_configured = false;
+  Tenure tenure = Tenure::registered;
 };
 
 }  // namespace rollcall::member

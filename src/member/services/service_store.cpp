@@ -12,6 +12,8 @@ namespace {
 
 /// Version 0.2 ignores such a row, and would take any other for a registered service.
 constexpr std::string_view configured_prefix = "rollcall.configured.";
+/// The annotation of a row with Tenure::held.
+constexpr const char* held_key = "held";
 
 std::string row_key(const std::string& id, bool is_configured) {
   return is_configured ? std::string(configured_prefix) + id : id;
@@ -46,6 +48,7 @@ OwnServices ServiceStore::load() const {
       const auto due = own.service.annotations.extract(due_key(one));
       if (due) one.stored_due = one.due = context_.deadline_in(due.mapped(), one.ttl);
     }
+    if (own.service.annotations.erase(held_key) > 0) own.tenure = Tenure::held;
     name_only_check(own);
     if (fits(own.service)) services.emplace(id, std::move(own));
   }
@@ -53,7 +56,9 @@ OwnServices ServiceStore::load() const {
 }
 
 bool ServiceStore::put(const OwnService& own) {
+  if (own.tenure == Tenure::held_in_process) return erase(own.service.id);
   Service row = own.definition();
+  if (own.tenure == Tenure::held) row.annotations[held_key] = "true";
   const std::string key = row_key(row.id, own.is_configured);
   for (const OwnCheck& one : own.checks) {
     if (one.stored_due != never) {

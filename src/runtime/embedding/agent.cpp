@@ -213,6 +213,8 @@ void Agent::change_services(const ServiceChange& change, DoneCallback done) {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
   auto checked = runtime::checked_change(change);
   if (!checked) return done(std::unexpected(std::move(checked).error()));
+  // A frozen member refuses commands, and nobody is left to repeat this one.
+  if (std::holds_alternative<ReleaseService>(change)) impl_->node_loop().submit(change);
   impl_->command(std::move(*checked), std::move(done));
 }
 

@@ -11,6 +11,7 @@
 #include "base/address.hpp"
 #include "base/service_name.hpp"
 #include "base/text.hpp"
+#include "member/services/service_holds.hpp"
 #include "runtime/node/check_rules.hpp"
 #include "schema/errors.hpp"
 #include "wire/versions.hpp"
@@ -82,6 +83,34 @@ std::expected<void, Error> complete_checks(Service& service) {
     if (!ids.insert(one.id).second) return refusal("checks", one.id, "each id once");
     if (auto checked = complete_check(one, service.port != 0); !checked) return checked;
   }
+  return {};
+}
+
+std::expected<void, Error> complete_hold(HoldService& hold) {
+  using member::ServiceHolds;
+  constexpr std::size_t name_bytes_max = 64;
+  for (const auto& [field, name] : {std::pair{"holder", hold.holder}, {"key", hold.key}}) {
+    if (!is_line(name, name_bytes_max)) return refusal(field, name, "1 to 64 ASCII characters");
+  }
+  Service& service = hold.service;
+  const Duration ttl = std::exchange(service.ttl, {});
+  if (ttl != Duration::zero() && (ttl < ServiceHolds::ttl_min || ttl > ServiceHolds::ttl_max)) {
+    return refusal("ttl", duration_text(ttl), "1s to 24h");
+  }
+  if (service.remove_after != Duration::zero()) {
+    return refusal("remove_after", duration_text(service.remove_after),
+                   "none, because this service ends with its program");
+  }
+  const auto is_run = [](const auto& one) { return one.check.type != CheckType::none; };
+  const bool has_check = is_run(service) || std::ranges::any_of(service.checks, is_run);
+  if (hold.port_check == PortCheck::tcp && service.port != 0 && !has_check) {
+    service.check.type = CheckType::tcp;
+  }
+  service.id = member::serving_id(service);
+  auto checked = checked_service(std::move(service));
+  if (!checked) return std::unexpected(std::move(checked).error());
+  service = *std::move(checked);
+  service.ttl = ttl;
   return {};
 }
 
@@ -164,6 +193,8 @@ std::expected<ServiceChange, Error> checked_change(ServiceChange change) {
     auto checked = complete_check(added->check, /*has_port=*/false);
     if (checked) checked = check_lifetime(added->remove_after);
     if (!checked) return std::unexpected(checked.error());
+  } else if (auto* const hold = std::get_if<HoldService>(&change)) {
+    if (auto checked = complete_hold(*hold); !checked) return std::unexpected(checked.error());
   }
   return change;
 }

@@ -1,0 +1,99 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <tuple>
+#include <utility>
+
+#include "base/text.hpp"
+#include "member/services/local_services.hpp"
+
+/// The services of LocalServices that last only while programs hold them.
+namespace rollcall::member {
+namespace {
+
+std::string endpoint_text(const Service& service) {
+  return "'" + service.name + "' at " + (service.address.empty() ? "" : service.address + ", ") +
+         "port " + std::to_string(service.port);
+}
+
+}  // namespace
+
+LocalServices::Result LocalServices::refuse_if_held(const std::string& id) const {
+  if (!holds_.has_holder(id)) return {};
+  return std::unexpected(Error{ErrorCode::not_allowed,
+                               "a running program serves '" + id +
+                                   "', and the service ends with that program; to take it out of "
+                                   "lookups, drain it",
+                               "id"});
+}
+
+/// A hold may take over a registration of the same endpoint, and whatever has lost its holders.
+LocalServices::Result LocalServices::may_hold(const Service& service) const {
+  if (holds_.is_full()) {
+    return std::unexpected(
+        Error{ErrorCode::overloaded, "too many programs serve at this member; allowed: " +
+                                         std::to_string(ServiceHolds::holds_max) + " holds"});
+  }
+  const auto found = services_.find(service.id);
+  if (found == services_.end()) return {};
+  const OwnService& other = found->second;
+  const auto endpoint = [](const Service& one) {
+    return std::tie(one.name, one.address, one.port);
+  };
+  const bool is_left = other.tenure != Tenure::registered && !holds_.has_holder(service.id);
+  if (!other.is_configured && (is_left || endpoint(other.service) == endpoint(service))) return {};
+  return std::unexpected(Error{ErrorCode::name_in_use,
+                               "the id '" + service.id + "' belongs to " +
+                                   (other.is_configured ? "the configured service " : "") +
+                                   endpoint_text(other.service) + "; choose another id",
+                               "id"});
+}
+
+/// A renewal leaves the definition alone, or workers of two versions would change it in turn.
+LocalServices::Result LocalServices::apply(const HoldService& change) {
+  const ServiceHolds::Key key{change.holder, change.key};
+  const std::string& id = change.service.id;
+  if (const auto* const known = holds_.find(key); known == nullptr) {
+    if (auto allowed = may_hold(change.service); !allowed) return allowed;
+    Service service = change.service;
+    service.ttl = {};
+    OwnService next(std::move(service), false);
+    next.tenure = change.outlasts_restart ? Tenure::held : Tenure::held_in_process;
+    const Says says = services_.contains(id) ? Says::nothing : Says::health;
+    if (auto done = enrol(std::move(next), says); !done) return done;
+  } else if (known->id != id) {
+    return std::unexpected(Error{
+        ErrorCode::not_allowed,
+        "the key '" + shown(change.key) + "' holds '" + known->id + "'; choose another", "key"});
+  }
+  holds_.put(key, {id, change.service.ttl}, context_.now);
+  return {};
+}
+
+LocalServices::Result LocalServices::apply(const ReleaseService& change) {
+  if (change.holder.empty()) return {};
+  for (const ServiceHolds::Key& key : holds_.matching({change.holder, change.key})) {
+    const std::string id = holds_.find(key)->id;
+    if (change.may_return) holds_.await_return(id, context_.now);
+    if (holds_.erase(key)) remove(id);
+  }
+  return {};
+}
+
+void LocalServices::end_lapsed_holds() {
+  while (holds_.next_deadline() <= context_.now) {
+    const bool was_stopped = context_.now - holds_.next_deadline() > ttl_lateness_max;
+    const ServiceHolds::Key key = *holds_.take_lapsed(context_.now);
+    const ServiceHolds::Hold hold = *holds_.find(key);
+    // A program that was drained for a debugger must still be drained when it goes on.
+    const bool keeps_drain = !key.is_stand_in() && services_.at(hold.id).service.drained;
+    if (was_stopped || keeps_drain) {
+      holds_.put(key, hold, context_.now);
+    } else if (holds_.erase(key)) {
+      context_.warn("no program has renewed the service '" + hold.id + "' for " +
+                    duration_text(hold.ttl) + ", so this member no longer offers it");
+      remove(hold.id);
+    }
+  }
+}
+
+}  // namespace rollcall::member

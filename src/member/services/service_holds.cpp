@@ -1,0 +1,68 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/services/service_holds.hpp"
+
+#include <utility>
+
+namespace rollcall::member {
+
+std::string serving_id(const Service& service) {
+  if (!service.id.empty()) return service.id;
+  std::string id = service.name;
+  if (!service.address.empty()) id += "-" + service.address;
+  if (service.port != 0) id += "-" + std::to_string(service.port);
+  return id;
+}
+
+void ServiceHolds::put(const Key& key, Hold hold, Instant now) {
+  const Key stand_in{"", hold.id};
+  if (holds_.contains(stand_in)) erase(stand_in);
+  by_service_[hold.id].insert(key);
+  lapses_.set(key, hold.ttl == Duration::zero() ? never : now + hold.ttl);
+  holds_.insert_or_assign(key, std::move(hold));
+}
+
+void ServiceHolds::await_return(const std::string& id, Instant now) {
+  put({"", id}, {id, return_time}, now);
+}
+
+bool ServiceHolds::erase(const Key& key) {
+  const auto keys = by_service_.find(holds_.at(key).id);
+  lapses_.remove(key);
+  holds_.erase(key);
+  keys->second.erase(key);
+  if (!keys->second.empty()) return false;
+  by_service_.erase(keys);
+  return true;
+}
+
+void ServiceHolds::erase_service(const std::string& id) {
+  const auto keys = by_service_.extract(id);
+  if (keys.empty()) return;
+  for (const Key& key : keys.mapped()) {
+    lapses_.remove(key);
+    holds_.erase(key);
+  }
+}
+
+const ServiceHolds::Hold* ServiceHolds::find(const Key& key) const {
+  const auto found = holds_.find(key);
+  return found == holds_.end() ? nullptr : &found->second;
+}
+
+std::vector<ServiceHolds::Key> ServiceHolds::matching(const Key& pattern) const {
+  std::vector<Key> keys;
+  for (auto at = holds_.lower_bound(pattern); at != holds_.end(); ++at) {
+    const Key& key = at->first;
+    if (pattern.key.empty() ? key.holder != pattern.holder : key != pattern) break;
+    keys.push_back(key);
+  }
+  return keys;
+}
+
+bool ServiceHolds::has_holder(const std::string& id) const {
+  const auto keys = by_service_.find(id);
+  return keys != by_service_.end() && !keys->second.rbegin()->is_stand_in();  // it sorts first
+}
+
+}  // namespace rollcall::member

@@ -1,0 +1,71 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "consensus/coordinator/alarms.hpp"
+#include "rollcall/service.hpp"
+
+namespace rollcall::member {
+
+/// The id of a held service. By default it differs for each address and port.
+std::string serving_id(const Service& service);
+
+/// Which holds keep which services registered, and when each hold lapses.
+///
+/// A service whose holders may come back has a stand-in: a hold without a holder, which lasts
+/// return_time or until the next real one.
+///
+/// Limits: holds_max, and one stand-in for each service.
+class ServiceHolds {
+ public:
+  static constexpr std::size_t holds_max = 4096;
+  static constexpr Duration ttl_min = std::chrono::seconds(1);
+  static constexpr Duration ttl_max = std::chrono::hours(24);
+  /// A client tries to reconnect at least twice a second.
+  static constexpr Duration return_time = std::chrono::seconds(5);
+
+  struct Key {
+    std::string holder;
+    std::string key;
+
+    [[nodiscard]] bool is_stand_in() const { return holder.empty(); }
+    auto operator<=>(const Key&) const = default;
+  };
+  struct Hold {
+    std::string id;
+    /// Zero: it never lapses.
+    Duration ttl{};
+  };
+
+  /// Adds the hold or renews it. A key must stay with its service.
+  void put(const Key& key, Hold hold, Instant now);
+  void await_return(const std::string& id, Instant now);
+  /// Returns whether that was the last hold of its service. The key must exist.
+  bool erase(const Key& key);
+  void erase_service(const std::string& id);
+  /// The next hold whose time is over. Renew or erase it.
+  std::optional<Key> take_lapsed(Instant now) { return lapses_.take_due(now); }
+
+  /// Null if there is none.
+  [[nodiscard]] const Hold* find(const Key& key) const;
+  /// The holder's hold with this key, or all of them if the key is empty.
+  [[nodiscard]] std::vector<Key> matching(const Key& pattern) const;
+  /// A stand-in does not count.
+  [[nodiscard]] bool has_holder(const std::string& id) const;
+  [[nodiscard]] bool is_full() const { return holds_.size() >= holds_max; }
+  [[nodiscard]] Instant next_deadline() const { return lapses_.next(); }
+
+ private:
+  std::map<Key, Hold> holds_;
+  std::map<std::string, std::set<Key>> by_service_;  // no set is empty
+  consensus::Alarms<Key> lapses_;
+};
+
+}  // namespace rollcall::member
