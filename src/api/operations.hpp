@@ -15,6 +15,7 @@
 #include "api/types/members.hpp"
 #include "api/types/queries.hpp"
 #include "api/types/services.hpp"
+#include "api/types/serving.hpp"
 #include "api/types/settings.hpp"
 #include "api/types/shards.hpp"
 #include "api/types/status.hpp"
@@ -151,6 +152,14 @@ inline constexpr Operation<Reported, Report> report_service{
     "reportService", "PUT", "/v1/self/services/{id}/health", "Report the health of a service"};
 inline constexpr Operation<Removed> deregister_service{
     "deregisterService", "DELETE", "/v1/self/services/{id}", "Deregister a service"};
+inline constexpr Operation<Stream<Holder>, ServedService> open_serving{
+    "openServing", "POST", "/v1/self/serving", "Register services while a stream is open"};
+inline constexpr Operation<Registered, ServedService> hold_service{
+    "holdService", "PUT", "/v1/self/serving/{holder}/{key}",
+    "Add a service to such a stream, or renew it"};
+inline constexpr Operation<Removed> release_service{"releaseService", "DELETE",
+                                                    "/v1/self/serving/{holder}/{key}",
+                                                    "Remove a service from such a stream"};
 inline constexpr Operation<Drained, DrainRequest> drain_service{
     "drainService", "PUT", "/v1/self/services/{id}/drain", "Take a service out of lookups"};
 inline constexpr Operation<Drained> resume_service{
@@ -194,7 +203,8 @@ inline constexpr std::tuple all_operations{
     search_logs,      generate_logs,    list_keys,      change_keys,        remove_key,
     get_faults,       set_faults,       clear_faults,   call_leases,        add_witness,
     open_watches,     change_watches,   get_openapi,    list_shards,        get_shards,
-    watch_shards,     release_shards,   drain_worker,   resume_worker};
+    watch_shards,     release_shards,   drain_worker,   resume_worker,      open_serving,
+    hold_service,     release_service};
 
 /// One form of an answer or a body.
 struct Content {

@@ -464,7 +464,7 @@ void Connection::send_piece(StreamState state) {
 
 void Connection::on_piece_sent(const ErrorCode& error) {
   if (state_ != State::streaming) return;
-  if (error) return close();
+  if (error) return lose_reader();
   encoded_.clear();
   sending_ = false;
   last_sent_ = now();
@@ -479,9 +479,14 @@ void Connection::watch_reader() {
                      [self = shared_from_this()](const ErrorCode& error, std::size_t bytes) {
                        if (self->state_ != State::streaming) return;
                        self->drained_ += bytes;
-                       if (error || self->drained_ > drained_bytes_max) return self->close();
+                       if (error || self->drained_ > drained_bytes_max) return self->lose_reader();
                        self->watch_reader();
                      });
+}
+
+void Connection::lose_reader() {
+  if (!ended_) source_->on_reader_gone();
+  close();
 }
 
 // --- Ending -------------------------------------------------------------------------------------

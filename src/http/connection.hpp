@@ -126,6 +126,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void on_piece_sent(const ErrorCode& error);
   void end_stream(std::string_view reason, std::string_view message);
   void watch_reader();
+  void lose_reader();
 
   void abort();
   void linger();

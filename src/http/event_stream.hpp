@@ -34,6 +34,8 @@ class StreamSource {
 
   /// Appends frames, about `bytes` of them at the most.
   virtual StreamState fill(std::string& out, std::size_t bytes) = 0;
+  /// The reader has closed the connection, or it broke. Not called if the server ends the stream.
+  virtual void on_reader_gone() {}
 };
 
 /// One frame. The data must be one line, as JSON without indentation is; id and event may be

@@ -23,6 +23,7 @@ class GatedStream final : public StreamSource {
     append_closed(out, "not-allowed", "this client is no longer allowed to read this");
     return StreamState::ended;
   }
+  void on_reader_gone() override { source_->on_reader_gone(); }
 
  private:
   std::unique_ptr<StreamSource> source_;

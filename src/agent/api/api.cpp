@@ -87,6 +87,7 @@ http::Router make_api(const ApiContext& context, http::Guard guard) {
   add_fault_routes(routes);
   add_key_routes(routes);
   add_service_routes(routes);
+  add_serving_routes(routes);
   add_settings_routes(routes);
   add_dashboard_routes(routes);
   add_session_routes(routes);

@@ -136,6 +136,7 @@ void add_action_routes(Routes& routes);
 void add_fault_routes(Routes& routes);
 void add_key_routes(Routes& routes);
 void add_service_routes(Routes& routes);
+void add_serving_routes(Routes& routes);
 void add_settings_routes(Routes& routes);
 void add_dashboard_routes(Routes& routes);
 void add_session_routes(Routes& routes);

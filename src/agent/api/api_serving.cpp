@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "agent/api/call.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/random_seed.hpp"
+#include "member/services/service_holds.hpp"
+
+/// Services that last while a program keeps a stream open. The kernel closes the stream when the
+/// program ends, so that needs no pid and works from any container. member/services has the rules.
+namespace rollcall::agent {
+namespace {
+
+/// The holders whose streams are open. Threads: the server's.
+using OpenHolders = std::shared_ptr<std::set<std::string>>;
+
+/// Threads: the server's from the first fill() on; before that, any.
+class HolderStream final : public http::StreamSource {
+ public:
+  HolderStream(AgentPort& agent, OpenHolders open, api::Holder names)
+      : agent_(agent),
+        open_(std::move(open)),
+        names_(std::move(names)) {}
+
+  /// If the server has ended the stream, as for a restart, the program may well be alive.
+  ~HolderStream() override {
+    if (has_begun_) open_->erase(names_.holder);
+    try {
+      agent_.change_services(
+          ReleaseService{.holder = names_.holder, .may_return = has_begun_ && has_reader_},
+          [](const auto&) {});
+    } catch (...) {
+      runtime::report_exception("a service may stay registered");
+    }
+  }
+
+  http::StreamState fill(std::string& out, std::size_t /*bytes*/) override {
+    if (!std::exchange(has_begun_, true)) {
+      open_->insert(names_.holder);
+      http::append_frame(out, {.event = "serving", .data = api::to_json(names_)});
+    }
+    return http::StreamState::waiting;
+  }
+
+  void on_reader_gone() override { has_reader_ = false; }
+
+ private:
+  AgentPort& agent_;
+  OpenHolders open_;
+  api::Holder names_;
+  bool has_begun_ = false;
+  bool has_reader_ = true;
+};
+
+HoldService read_hold(Call& call, std::string holder, std::string key) {
+  const auto wanted = call.read<api::ServedService>(
+      call.json(R"(expected {"name":"web","port":80}, and optional fields)"));
+  call.expect_no_command(wanted.service.check);
+  for (const NamedCheck& one : wanted.service.checks) call.expect_no_command(one.check);
+  return {std::move(holder), std::move(key), wanted.service, wanted.port_check()};
+}
+
+void post_serving(const OpenHolders& open, Call& call) {
+  AgentPort& agent = call.context.agent;
+  api::Holder names{.holder = random_word() + random_word()};
+  if (call.request.body.empty()) {
+    return call.responder.stream(std::make_unique<HolderStream>(agent, open, names));
+  }
+  const HoldService hold = read_hold(call, names.holder, "0");
+  if (call.is_refused) return;
+  names.id = member::serving_id(hold.service);
+  agent.change_services(hold, [&agent, open, names, to = call.responder](const auto& done) {
+    if (!done) return to.respond(failure_response(done.error()));
+    to.stream(std::make_unique<HolderStream>(agent, open, names));
+  });
+}
+
+void expect_open_holder(const OpenHolders& open, Call& call) {
+  if (open->contains(call.path.front())) return;
+  call.refuse({.status = 404,
+               .code = "unknown-stream",
+               .message = "this agent has no such stream; open one with POST /v1/self/serving",
+               .field = "holder"});
+}
+
+void put_hold(const OpenHolders& open, Call& call) {
+  expect_open_holder(open, call);
+  const HoldService hold = read_hold(call, call.path.at(0), call.path.at(1));
+  if (call.is_refused) return;
+  call.context.agent.change_services(
+      hold, call.confirm(api::Registered{member::serving_id(hold.service)}));
+}
+
+void delete_hold(const OpenHolders& open, Call& call) {
+  expect_open_holder(open, call);
+  if (call.is_refused) return;
+  call.context.agent.change_services(ReleaseService{call.path.at(0), call.path.at(1)},
+                                     call.confirm(api::Removed()));
+}
+
+}  // namespace
+
+void add_serving_routes(Routes& routes) {
+  const auto open = std::make_shared<std::set<std::string>>();
+  routes.add(api::open_serving, std::bind_front(post_serving, open),
+             {.right = http::Right::write, .streams = true});
+  routes.add(api::hold_service, std::bind_front(put_hold, open), {.right = http::Right::write});
+  routes.add(api::release_service, std::bind_front(delete_hold, open),
+             {.right = http::Right::write});
+}
+
+}  // namespace rollcall::agent
