@@ -18,6 +18,7 @@
 #include "rollcall/lock.hpp"
 #include "rollcall/lookup.hpp"
 #include "rollcall/member.hpp"
+#include "rollcall/serving.hpp"
 #include "rollcall/shards.hpp"
 
 namespace rollcall {
@@ -87,6 +88,13 @@ class Client {
   std::expected<void, Error> deregister_service(const std::string& id);
   std::expected<void, Error> report_service(const std::string& id, Health health,
                                             const std::string& note = {});
+  /// Registers a service until the result is destroyed, the client is closed or this process ends.
+  /// The client renews it, also after a restart of the agent. If this process is paused or cut off,
+  /// the service ends after Service::ttl (1 s to 24 h; zero means 10 s) and returns afterwards.
+  /// Waits up to the timeout for the agent. Later refusals are reported on standard error.
+  /// Errors: also not_allowed, at an agent before version 0.3.
+  [[nodiscard]] std::expected<Serving, Error> serving(const Service& service,
+                                                      PortCheck port_check = PortCheck::tcp);
 
   [[nodiscard]] std::expected<Group, Error> group(
       const std::string& name, Consistency consistency = Consistency::local) const;

@@ -26,6 +26,7 @@ typedef struct rollcall_result rollcall_result;
 /// A member in this process, or a client of the local agent.
 typedef struct rollcall_handle rollcall_handle;
 typedef struct rollcall_watch rollcall_watch;
+typedef struct rollcall_serving rollcall_serving;
 typedef struct rollcall_candidate rollcall_candidate;
 typedef struct rollcall_guard rollcall_guard;
 typedef struct rollcall_poller rollcall_poller;
@@ -121,6 +122,14 @@ rollcall_error* rollcall_deregister_service(rollcall_handle* handle, const char*
 /// `details` has "health", and may have "note".
 rollcall_error* rollcall_report_service(rollcall_handle* handle, const char* id,
                                         const char* details);
+/// Registers a service until *out is freed, the handle is closed or this process ends, as
+/// serving() in client.hpp does. `details` is as for rollcall_register_service(), and may have
+/// "check_port":false. Several processes can share the service. It stays with the parent of a fork.
+rollcall_error* rollcall_serving_create(rollcall_handle* handle, const char* name,
+                                        const char* details, rollcall_serving** out);
+const char* rollcall_serving_id(const rollcall_serving* serving);
+/// Waits until the agent has the change, but at most for a client's timeout.
+void rollcall_serving_free(rollcall_serving* serving);
 
 rollcall_error* rollcall_group(rollcall_handle* handle, const char* group, int linearizable,
                                rollcall_result** out);

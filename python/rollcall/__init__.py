@@ -20,6 +20,7 @@ from .membership import Membership
 from .records import (
     Check, Event, Group, GroupChange, GroupMember, Instance, Instances, Member, NamedCheck,
     UserEvent)
+from .serving import Serving
 from .shards import Shard, ShardEvent, ShardMap, ShardOwner, Worker, shard_of
 from .watch import Watch
 
@@ -31,7 +32,7 @@ __all__ = [
     "Instance", "Instances", "Member", "UserEvent", "AddressInUse", "CannotBind", "Closed",
     "Denied", "Error", "Frozen", "Gone", "InvalidOption", "JoinFailed", "LeadershipLost",
     "NameInUse", "NoQuorum", "NotAllowed", "NotReady", "Overloaded", "StorageError", "Timeout",
-    "UnknownMember", "Unreachable", "VersionMismatch", "Check", "NamedCheck"]
+    "UnknownMember", "Unreachable", "VersionMismatch", "Check", "NamedCheck", "Serving"]
 
 if _typing.TYPE_CHECKING:  # with __getattr__, a checker would accept any misspelt name
     from . import aio as aio  # noqa: F401

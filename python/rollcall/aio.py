@@ -25,6 +25,7 @@ from ._threads import running_calls
 from ._waiting import Deadline, in_thread, log
 from .errors import Closed, Timeout
 from .records import Event, Group, GroupMember, Instance, Instances
+from .serving import Serving as _Serving
 from .shards import ShardMap
 
 T = TypeVar("T")
@@ -150,6 +151,37 @@ class Watch(Generic[T]):
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
+
+
+class Serving:
+    """As rollcall.Serving, for `async with`."""
+
+    def __init__(self, inner: _Serving) -> None:
+        self._inner = inner
+
+    @property
+    def id(self) -> str:
+        return self._inner.id
+
+    async def __aenter__(self) -> Self:
+        creation = in_thread(self._inner._create)
+        try:
+            self._inner._keep(await asyncio.wrap_future(creation))
+        except asyncio.CancelledError:
+            in_thread(lambda: creation.result().free())
+            raise
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await asyncio.wrap_future(in_thread(self._inner._release))
+
+
+def _served(method: Callable[Concatenate[Any, P], _Serving]
+            ) -> Callable[Concatenate[Any, P], Serving]:
+    @functools.wraps(method)
+    def served(self: Any, /, *arguments: P.args, **keywords: P.kwargs) -> Serving:
+        return Serving(method(self._inner, *arguments, **keywords))
+    return served
 
 
 class Lease(lease.BaseLease):
@@ -371,6 +403,7 @@ class Cluster:
     register_service = _awaited(cluster.Cluster.register_service)
     deregister_service = _awaited(cluster.Cluster.deregister_service)
     report_service = _awaited(cluster.Cluster.report_service)
+    serving = _served(cluster.Cluster.serving)
     group = _awaited(cluster.Cluster.group)
     join_group = _awaited(cluster.Cluster.join_group)
     leave_group = _awaited(cluster.Cluster.leave_group)

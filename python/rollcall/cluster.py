@@ -21,6 +21,7 @@ from .membership import Membership
 from .records import (
     Check, Event, Group, GroupChange, GroupMember, Health, Instance, Instances, Member, NamedCheck,
     events_in)
+from .serving import Serving
 from .shards import SHARDS_MAX, ShardMap, Worker
 from .watch import Watch
 
@@ -124,6 +125,25 @@ class Cluster:
             port=port, id=id, address=address, tags=tags, meta=meta, health=health, note=note,
             check=check, checks=checks, ttl=ttl, remove_after=remove_after, weight=weight,
             warning_weight=warning_weight, **others))
+
+    def serving(
+            self, /, name: str, port: int | None = None, *, id: str | None = None,
+            address: str | None = None, tags: Sequence[str] | None = None,
+            meta: dict[str, str] | None = None, health: Health | None = None,
+            note: str | None = None, check: str | Check | None = None,
+            checks: Sequence[str | NamedCheck] | None = None, ttl: Duration | None = None,
+            weight: int | None = None, warning_weight: int | None = None,
+            check_port: bool = True, **others: Never) -> Serving:
+        """For `with`: registers a service until the body or this process ends.
+
+        Processes that give the same name and port share the service. If a client's process is
+        paused or cut off, the service ends after `ttl` (10 s) and returns afterwards. Without a
+        check, it is offered while its port accepts TCP connections, unless check_port is False.
+        """
+        return Serving(self._handle, text("name", name), details(
+            port=port, id=id, address=address, tags=tags, meta=meta, health=health, note=note,
+            check=check, checks=checks, ttl=ttl, weight=weight, warning_weight=warning_weight,
+            check_port=check_port, **others))
 
     def deregister_service(self, id: str) -> None:
         """Removes a service. Its id is its name, unless it was given another."""

@@ -9,6 +9,7 @@
 #include "client/feed_reader.hpp"
 #include "client/lease_requests.hpp"
 #include "client/remote_leases.hpp"
+#include "client/servings.hpp"
 #include "io/system/background.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/forks.hpp"
@@ -59,6 +60,7 @@ struct AgentLink::Parts {
   runtime::CallbackPool pool{loop};
   Agents agents;
   Watches watches{agents};
+  Servings servings{agents, pool};
   RemoteLeases leases{agents, watches, [this] { scheduler.renew_all(); }};
   lease::Scheduler scheduler{loop, pool, leases};
 };
@@ -115,6 +117,7 @@ void AgentLink::close() {
   if (closing_.request_stop()) {
     parts_->scheduler.halt(*why_closed());
     parts_->loop.post([this] { parts_->watches.close(); });
+    parts_->loop.post([this] { parts_->servings.close(); });
   }
   parts_->scheduler.await_releases(timeout_);
 }
@@ -131,6 +134,13 @@ AgentLink::Result<Subscription> AgentLink::follow(Feed feed) {
   return runtime::or_error([&]() -> Result<Subscription> {
     return read_feed(std::move(feed),
                      {shared_from_this(), parts_->agents, parts_->watches, parts_->pool});
+  });
+}
+
+AgentLink::Result<Serving> AgentLink::serve(api::ServedService wanted) {
+  if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
+  return runtime::or_error([&] {
+    return parts_->servings.serve(std::move(wanted), shared_from_this(), closing(), timeout_);
   });
 }
 

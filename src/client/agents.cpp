@@ -191,7 +191,13 @@ void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration tim
 void Channel::follow(std::size_t agent, std::string target,
                      std::function<void(const http::StreamEvent&)> on_event, OnEnd on_end,
                      std::function<void()> on_open) {
-  const auto on_error = [this, agent, on_end](const http::ClientError& error) {
+  follow(agent, {.target = std::move(target)}, {},
+         Reader{std::move(on_event), std::move(on_end), std::move(on_open)});
+}
+
+void Channel::follow(std::size_t agent, http::ClientRequest request,
+                     const http::FollowTimeouts& timeouts, Reader reader) {
+  const auto on_error = [this, agent, on_end = reader.on_end](const http::ClientError& error) {
     Refusal refusal = refusal_of(error, agents_.server(agent), /*is_read=*/true);
     // An agent that only refuses streams still serves leases.
     if (error.status == 0 && error.code != http::ClientErrorCode::exhausted) {
@@ -199,14 +205,13 @@ void Channel::follow(std::size_t agent, std::string target,
     }
     on_end(std::move(refusal));
   };
-  http::ClientRequest request{.target = std::move(target)};
   if (!authorise(agent, request, on_error)) return;
-  const auto pass_on = [on_event = std::move(on_event)](const http::StreamEvent& event) {
+  const auto pass_on = [on_event = std::move(reader.on_event)](const http::StreamEvent& event) {
     on_event(event);
     return http::Flow::go_on;
   };
-  connection_.follow(agents_.server(agent), request, {}, {std::move(on_open), pass_on},
-                     [on_error, on_end = std::move(on_end)](const auto& end) {
+  connection_.follow(agents_.server(agent), request, timeouts, {std::move(reader.on_open), pass_on},
+                     [on_error, on_end = std::move(reader.on_end)](const auto& end) {
                        end ? on_end(std::nullopt) : on_error(end.error());
                      });
 }

@@ -97,6 +97,14 @@ class Channel {
   void follow(std::size_t agent, std::string target,
               std::function<void(const http::StreamEvent&)> on_event, OnEnd on_end,
               std::function<void()> on_open = {});
+  struct Reader {
+    std::function<void(const http::StreamEvent&)> on_event;
+    OnEnd on_end;
+    std::function<void()> on_open = {};
+  };
+  /// The same for any request.
+  void follow(std::size_t agent, http::ClientRequest request, const http::FollowTimeouts& timeouts,
+              Reader reader);
   [[nodiscard]] bool is_local() const { return connection_.is_local(); }
 
  private:

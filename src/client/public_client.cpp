@@ -244,6 +244,12 @@ std::expected<void, Error> Client::report_service(const std::string& id, Health 
   return without_value(impl_->call(api::report_service, {.path = {id}, .body = {health, note}}));
 }
 
+std::expected<Serving, Error> Client::serving(const Service& service, PortCheck port_check) {
+  if (service.name.empty()) return missing_value("name");
+  return impl_->with_link(
+      [&](auto& link) { return link.serve({service, port_check == PortCheck::tcp}); });
+}
+
 std::expected<Group, Error> Client::group(const std::string& name, Consistency consistency) const {
   if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   return converted(

@@ -1,0 +1,236 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "client/servings.hpp"
+
+#include <condition_variable>
+#include <cstdio>
+#include <mutex>
+#include <utility>
+
+#include "client/client.hpp"
+#include "io/system/clock.hpp"
+#include "io/system/exceptions.hpp"
+#include "io/system/forks.hpp"
+
+namespace rollcall::client {
+namespace {
+
+/// The agent answers from memory. A connection that has died silently must not cost a whole TTL.
+constexpr Duration renewal_timeout = std::chrono::seconds(2);
+
+bool is_lasting_refusal(ErrorCode code) {
+  return code == ErrorCode::invalid_option || code == ErrorCode::name_in_use ||
+         code == ErrorCode::not_allowed || code == ErrorCode::denied;
+}
+
+}  // namespace
+
+/// What the program's thread and the event loop share about one service.
+class Servings::Ticket {
+ public:
+  Ticket(api::ServedService wanted, std::shared_ptr<runtime::CallbackPool::Queue> warnings)
+      : wanted_(std::move(wanted)),
+        warnings_(std::move(warnings)) {}
+
+  [[nodiscard]] const api::ServedService& wanted() const { return wanted_; }
+
+  void on_held(std::string id) {
+    const std::lock_guard lock(mutex_);
+    id_ = std::move(id);
+    error_.reset();
+    changed_.notify_all();
+  }
+
+  /// Once serve() has returned, nobody else would hear of it. An agent's restart is not worth a
+  /// word.
+  void on_error(const Error& error) {
+    const std::lock_guard lock(mutex_);
+    const bool is_news = !error_ || error_->code != error.code;
+    error_ = error;
+    changed_.notify_all();
+    if (!id_ || !is_news || error.code == ErrorCode::unreachable) return;
+    warnings_->post([text = "rollcall: cannot renew the service " + *id_ + ": " + error.message] {
+      std::fprintf(stderr, "%s\n", text.c_str());  // this may block, so not on the loop
+    });
+  }
+
+  void on_released() {
+    const std::lock_guard lock(mutex_);
+    is_released_ = true;
+    changed_.notify_all();
+  }
+
+  std::expected<std::string, Error> await_id(const std::stop_token& closing, Duration timeout) {
+    std::unique_lock lock(mutex_);
+    changed_.wait_for(lock, closing, timeout,
+                      [this] { return id_ || (error_ && is_lasting_refusal(error_->code)); });
+    if (closing.stop_requested()) {
+      return std::unexpected(Error{ErrorCode::closed, "the client is closed"});
+    }
+    if (id_) return *id_;
+    return std::unexpected(
+        error_.value_or(Error{ErrorCode::unreachable, "the agent did not answer in time"}));
+  }
+
+  /// A service that was never confirmed is not worth a second timeout.
+  void await_release(Duration timeout) {
+    std::unique_lock lock(mutex_);
+    changed_.wait_for(lock, timeout, [this] { return is_released_ || !id_; });
+  }
+
+ private:
+  api::ServedService wanted_;
+  std::shared_ptr<runtime::CallbackPool::Queue> warnings_;
+  std::mutex mutex_;
+  std::condition_variable_any changed_;
+  std::optional<std::string> id_;
+  std::optional<Error> error_;  // of the latest attempt
+  bool is_released_ = false;
+};
+
+Servings::Servings(Agents& agents, runtime::CallbackPool& pool)
+    : agents_(agents),
+      pool_(pool),
+      alarm_(agents.loop(), [this] { advance(); }) {}
+
+std::expected<Serving, Error> Servings::serve(api::ServedService wanted,
+                                              std::shared_ptr<void> owner,
+                                              const std::stop_token& closing, Duration timeout) {
+  if (wanted.service.ttl == Duration::zero()) wanted.service.ttl = ttl_default;
+  const Key key = ++last_key_;
+  const auto ticket = std::make_shared<Ticket>(std::move(wanted), pool_.make_queue());
+  struct Hold {
+    std::shared_ptr<void> owner;
+    std::function<void()> release;
+
+    ~Hold() {
+      try {
+        release();
+      } catch (...) {
+        runtime::report_exception("a service may stay registered");
+      }
+    }
+  };
+  const auto release = [this, key, ticket, timeout] {
+    agents_.loop().post([this, key, ticket] { remove(key, ticket); });
+    ticket->await_release(timeout);
+  };
+  auto hold = runtime::owned_by_this_process(new Hold{std::move(owner), release});
+  agents_.loop().post([this, key, ticket] { add(key, ticket); });
+  auto id = ticket->await_id(closing, timeout);
+  if (!id) return std::unexpected(std::move(id).error());
+  return Serving(*std::move(id), std::move(hold));
+}
+
+// --- On the event loop ---------------------------------------------------------------------------
+
+void Servings::add(Key key, const TicketPtr& ticket) {
+  if (is_closed_) return;
+  held_[key] = ticket;
+  schedule_.add(key, ticket->wanted().service.ttl);
+  advance();
+}
+
+void Servings::remove(Key key, const TicketPtr& ticket) {
+  held_.erase(key);
+  if (schedule_.remove(key)) {
+    leaving_[key] = ticket;
+  } else {
+    ticket->on_released();
+  }
+  advance();
+}
+
+void Servings::close() {
+  is_closed_ = true;
+  drop_stream();
+  requests_.reset();
+  held_.clear();
+  schedule_ = {};
+}
+
+void Servings::advance() {
+  using Action = ServingSchedule::Action;
+  for (;;) {
+    const Instant now = runtime::current_instant();
+    const ServingSchedule::Step step = schedule_.take_step(now);
+    if (step.action == Action::wait) {
+      if (step.at != never) alarm_.ring_within(step.at - now);
+      return;
+    }
+    if (step.action == Action::connect) {
+      connect();
+    } else if (step.action == Action::disconnect) {
+      drop_stream();
+    } else {
+      send(step);
+    }
+  }
+}
+
+void Servings::connect() {
+  using Use = http::ClientConnection::Use;
+  if (!requests_) requests_ = std::make_unique<Channel>(agents_, Use::reserved);
+  const auto on_event = [this](const http::StreamEvent& event) {
+    if (event.type != "serving") return;
+    holder_ = api::answer_or_default<api::Holder>(event.data).holder;
+    schedule_.on_connected();
+    alarm_.ring_within({});
+  };
+  // Renewals find a dead stream. After a pause of this process, a timer would end a live one.
+  const http::FollowTimeouts timeouts{.silence = std::chrono::hours(24)};
+  stream_ = std::make_unique<Channel>(agents_, Use::once);
+  stream_->follow(
+      0,
+      {.method = std::string(api::open_serving.method),
+       .target = std::string(api::open_serving.pattern)},
+      timeouts, {.on_event = on_event, .on_end = std::bind_front(&Servings::on_stream_end, this)});
+}
+
+void Servings::drop_stream() {
+  stream_.reset();
+  holder_.clear();
+  for (const auto& [key, ticket] : std::exchange(leaving_, {})) ticket->on_released();
+}
+
+void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
+  if (refusal) {
+    const Error too_old{ErrorCode::not_allowed,
+                        "the agent cannot end a service with its process, because it is older than "
+                        "version 0.3; upgrade it, or use register_service with a check"};
+    for (const auto& [key, ticket] : held_) {
+      ticket->on_error(refusal->status == 404 ? too_old : refusal->error);
+    }
+  }
+  schedule_.on_disconnected(runtime::current_instant());
+  alarm_.ring_within({});
+  drop_stream();
+}
+
+void Servings::send(const ServingSchedule::Step& step) {
+  const std::vector<std::string> path{holder_, std::to_string(step.key)};
+  auto request =
+      step.action == ServingSchedule::Action::release
+          ? encode(api::release_service, {.path = path})
+          : encode(api::hold_service, {.path = path, .body = held_.at(step.key)->wanted()});
+  requests_->fetch(
+      0, std::move(request), renewal_timeout, [this, step, holder = holder_](Reply reply) {
+        using Outcome = ServingSchedule::Outcome;
+        schedule_.on_answer(reply ? Outcome::done : Outcome::failed, runtime::current_instant());
+        alarm_.ring_within({});
+        if (holder == holder_) on_reply(step.key, step.action, reply);
+      });
+}
+
+/// A release that fails is not repeated: its hold lapses, or ends with the stream.
+void Servings::on_reply(Key key, ServingSchedule::Action action, const Reply& reply) {
+  if (!reply && reply.error().status == 404) return on_stream_end(std::nullopt);
+  if (action == ServingSchedule::Action::release) {
+    if (const auto left = leaving_.extract(key)) left.mapped()->on_released();
+  } else if (const auto held = held_.find(key); held != held_.end()) {
+    reply ? held->second->on_held(api::answer_or_default<api::Registered>(*reply).id)
+          : held->second->on_error(reply.error().error);
+  }
+}
+
+}  // namespace rollcall::client

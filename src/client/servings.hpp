@@ -1,0 +1,65 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <expected>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <string>
+
+#include "api/types/serving.hpp"
+#include "client/agents.hpp"
+#include "client/serving_schedule.hpp"
+#include "io/system/callback_pool.hpp"
+
+namespace rollcall::client {
+
+/// The services that a client holds at its first agent. They share one stream, whose end tells the
+/// agent that this process has ended, and one connection for renewals.
+///
+/// Threads: serve() from any other than the event loop's; the rest is the loop's.
+class Servings {
+ public:
+  static constexpr Duration ttl_default = std::chrono::seconds(10);
+
+  Servings(Agents& agents, runtime::CallbackPool& pool);
+
+  /// Waits for the first answer. Errors that may pass are waited out, up to the timeout.
+  /// `owner` keeps this object and its loop alive.
+  std::expected<Serving, Error> serve(api::ServedService wanted, std::shared_ptr<void> owner,
+                                      const std::stop_token& closing, Duration timeout);
+  /// Ends all services, and ignores later ones.
+  void close();
+
+ private:
+  using Key = ServingSchedule::Key;
+  class Ticket;
+  using TicketPtr = std::shared_ptr<Ticket>;
+
+  void add(Key key, const TicketPtr& ticket);
+  void remove(Key key, const TicketPtr& ticket);
+  void advance();
+  void connect();
+  void drop_stream();
+  void on_stream_end(const std::optional<Refusal>& refusal);
+  void send(const ServingSchedule::Step& step);
+  void on_reply(Key key, ServingSchedule::Action action, const Reply& reply);
+
+  Agents& agents_;
+  runtime::CallbackPool& pool_;
+  std::atomic<Key> last_key_ = 0;
+  ServingSchedule schedule_;
+  std::map<Key, TicketPtr> held_;
+  std::map<Key, TicketPtr> leaving_;
+  std::unique_ptr<Channel> stream_;
+  std::unique_ptr<Channel> requests_;
+  std::string holder_;  // empty until the stream is open
+  bool is_closed_ = false;
+  runtime::Alarm alarm_;
+};
+
+}  // namespace rollcall::client
