@@ -89,10 +89,16 @@ bool ShardLedger::release(std::uint32_t shard, std::uint64_t token) {
     released_.clear();
   }
   released_[shard] = grant->token;
+  ++orders_;
   if (told != nullptr && told->token == grant->token) {
     told_.erase(told_.begin() + (told - told_.data()));
   }
   return true;
+}
+
+void ShardLedger::drain() {
+  wants_drain_ = true;
+  ++orders_;
 }
 
 // --- For the driver ------------------------------------------------------------------------------

@@ -42,7 +42,9 @@ class ShardLedger {
   /// As ShardWorker::release().
   bool release(std::uint32_t shard, std::uint64_t token);
   /// This also applies after the worker has joined again.
-  void drain() { wants_drain_ = true; }
+  void drain();
+  /// Counts the releases and drains, so that a driver can tell cheaply that there is more to send.
+  [[nodiscard]] std::uint64_t orders() const { return orders_; }
 
   // For the driver.
   /// `never` while an answer is awaited, or if there is nothing to do.
@@ -69,6 +71,7 @@ class ShardLedger {
   std::map<std::uint32_t, std::uint64_t> released_;
   std::uint64_t released_by_ = 0;
   bool wants_drain_ = false;
+  std::uint64_t orders_ = 0;
   Instant due_at_{};  // never while a request is open
 };
 

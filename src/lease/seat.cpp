@@ -193,9 +193,7 @@ std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
 void Seat::use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use) {
   std::unique_lock lock(mutex_);
   const Instant now = lease_now();
-  const auto due = [this] {
-    return std::pair(election_.next_request_at(), ledger_.next_request_at());
-  };
+  const auto due = [this] { return std::pair(election_.next_request_at(), ledger_.orders()); };
   const auto before = due();
   election_.on_progress(now);
   use(ledger_, now);
