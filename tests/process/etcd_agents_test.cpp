@@ -37,6 +37,26 @@ TEST_F(EtcdAgentsTest, LeasesRunOutUnlessRenewed) {
   EXPECT_EQ(group(*agents[0], "leased")["leader"], "kept");
 }
 
+TEST_F(EtcdAgentsTest, ShardsAreAskedForAndMoveWithTheirRelease) {
+  const Agents agents = start_voters(3);
+  const std::string name = "billing:partitions";
+  const Json terms{{"ttl", "1h"}, {"shards", 2}, {"balance_after", "0s"}, {"hand_over_time", "1h"}};
+  ASSERT_TRUE(eventually([&] { return is_done(join(*agents[0], name, client_a, terms)); }));
+  ASSERT_TRUE(is_done(join(*agents[1], name, client_b, terms)));
+  const std::string path = "/v1/groups/" + name + "/shards";
+  const auto second_shard = [&] {
+    return ask(*agents[2], "GET", path + "?consistency=linearizable").body.at("shards").at(1);
+  };
+  ASSERT_TRUE(eventually([&] { return second_shard()["asked"] == true; }));
+  const Json grant{{"shard", 1}, {"token", second_shard()["token"]}};
+
+  ASSERT_TRUE(is_done(ask(*agents[0], "POST", path + "/release",
+                          {{"id", client_a}, {"shards", Json::array({grant})}})));
+
+  EXPECT_EQ(second_shard()["owner"], client_b);
+  EXPECT_GT(second_shard()["token"], grant["token"]);
+}
+
 TEST_F(EtcdAgentsTest, WithoutAMajorityOfEtcdReadsGoOnAndWritesAreRefusedWithTheReason) {
   const Agents agents = start_voters(3);
   ASSERT_TRUE(is_done(join(*agents[0], "g", client_a)));
