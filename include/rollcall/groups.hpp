@@ -96,6 +96,9 @@ struct Group {
   /// How long the agent had been out of touch with the Raft leader when it answered; zero if it was
   /// in touch. Empty if that is not known, as for the later views of a Client's watch.
   std::optional<std::chrono::nanoseconds> stale_for = {};
+  /// As in GroupMemberSpec: the first `limit` members lead. Reads set these, but watches do not.
+  std::uint32_t limit = 1;
+  std::uint32_t shards = 0;
 };
 
 /// A new view of a group, and how it differs from the previous one.

@@ -88,6 +88,8 @@ Group shown_group(const rollcall::Group& group, const ShowTarget& show) {
           .term = group.view.term,
           .index = group.view.index,
           .cause = group.view.cause,
+          .limit = group.limit,
+          .shards = group.shards,
           .count = group.members.size(),
           .members = shown_members(group.members, show),
           .freshness = shown_freshness(group)};
@@ -121,7 +123,8 @@ std::optional<rollcall::Event> from_api(Event event) {
 rollcall::Group from_api(const Group& group) {
   View view{group.group, group.view, group.leader, {}, group.cause, group.term, group.index};
   for (const GroupMember& member : group.members) view.members.push_back(member.id);
-  return {std::move(view), library_members(group.members), staleness_in(group.freshness)};
+  return {std::move(view), library_members(group.members), staleness_in(group.freshness),
+          group.limit, group.shards};
 }
 
 rollcall::ViewChange from_api(const ViewChange& change) {

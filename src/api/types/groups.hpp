@@ -129,12 +129,19 @@ struct Group {
   std::uint64_t term = 0;
   std::uint64_t index = 0;
   std::string cause = {};
+  std::uint32_t limit = 1;
+  std::uint32_t shards = 0;
   std::uint64_t count = 0;
   LazyList<GroupMember> members = {};
   std::optional<Freshness> freshness = {};
 };
 BOOST_DESCRIBE_STRUCT(Group, (),
-                      (group, view, leader, term, index, cause, count, members, freshness));
+                      (group, view, leader, term, index, cause, limit, shards, count, members,
+                       freshness));
+ROLLCALL_API_FIELD(Group::limit, .help = "The first members lead, up to this many. Left out if 1.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Group::shards, .help = "Only if the group has shards.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Group::freshness, .is_flat = true);
 
 /// A view, and how it differs from the one before.

@@ -32,6 +32,12 @@ void print_groups(const api::Groups& answer) {
   tell_staleness(answer.freshness, "groups");
 }
 
+const char* role_in(const api::Group& group, bool leads) {
+  if (group.shards > 0) return "worker";
+  if (group.limit > 1) return leads ? "holder" : "waiter";
+  return leads ? "leader" : "member";
+}
+
 void print_group_members(const api::Group& group, const ShownPairs& meta) {
   Table table({{"ID"},
                {"ROLE"},
@@ -40,9 +46,10 @@ void print_group_members(const api::Group& group, const ShownPairs& meta) {
                {"TTL", Align::right},
                {"RESPONSIBLE"},
                {"META"}});
+  std::uint32_t place = 0;
   for (const api::GroupMember& member : group.members) {
-    const bool leads = member.id == group.leader;
-    table.add({Cell(member.id, leads ? Paint::bold : Paint::none), leads ? "leader" : "member",
+    const bool leads = group.shards == 0 && ++place <= group.limit;
+    table.add({Cell(member.id, leads ? Paint::bold : Paint::none), role_in(group, leads),
                member.address, fmt::to_string(member.since),
                member.ttl == Duration::zero() ? "-" : duration_text(member.ttl), member.responsible,
                meta.text(*member.meta)});

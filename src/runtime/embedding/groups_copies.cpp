@@ -175,9 +175,12 @@ void copy_group(AgreementLoop& loop, const std::string& group, Consistency consi
                 Groups::Callback<Group> done) {
   const registry::Group* const found = loop.registry().find(group);
   if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
-  const auto copy = std::make_shared<GroupCopy>(GroupCopy{
-      .done = std::move(done),
-      .result = {.view = to_public(found->view()), .stale_for = age_of_read(loop, consistency)}});
+  const auto copy =
+      std::make_shared<GroupCopy>(GroupCopy{.done = std::move(done),
+                                            .result = {.view = to_public(found->view()),
+                                                       .stale_for = age_of_read(loop, consistency),
+                                                       .limit = found->terms().limit,
+                                                       .shards = found->terms().shards}});
   copy->result.members.reserve(found->size());
   copy->members.reserve(found->size());
   for (const auto& [standing, member] : found->members()) copy->members.push_back(member);
