@@ -14,6 +14,7 @@
 #include "io/system/exceptions.hpp"
 #include "io/system/forks.hpp"
 #include "lease/scheduler.hpp"
+#include "lease/unique_id.hpp"
 #include "schema/errors.hpp"
 
 namespace rollcall::client {
@@ -210,6 +211,10 @@ AgentLink::Result<std::string> AgentLink::await_reply(const http::ClientRequest&
   const bool is_stopping = refusal.status == 503 && refusal.error.code == ErrorCode::unreachable;
   if (is_stopping && request.method != "GET") attempts.may_have_written = true;
   return std::unexpected(std::move(refusal.error));
+}
+
+std::string default_candidate_id() {
+  return lease::unique_id();
 }
 
 }  // namespace rollcall::client

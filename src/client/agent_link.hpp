@@ -98,4 +98,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   std::unique_ptr<Parts> parts_;
 };
 
+/// The id that a candidate gets if its options have none; another one at each call.
+std::string default_candidate_id();
+
 }  // namespace rollcall::client

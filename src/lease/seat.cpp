@@ -3,7 +3,6 @@
 #include "lease/seat.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cstdio>
 #include <utility>
 
@@ -12,6 +11,7 @@
 #include "base/text.hpp"
 #include "io/system/random_seed.hpp"
 #include "io/system/shielded.hpp"
+#include "lease/unique_id.hpp"
 #include "registry/limits.hpp"
 #include "registry/rules.hpp"
 #include "schema/errors.hpp"
@@ -20,14 +20,6 @@ namespace rollcall::lease {
 namespace {
 
 using election::Action;
-
-/// "HOST-PID-RANDOM", so that an operator can find the holder.
-std::string unique_id() {
-  std::array<char, 65> host{};
-  ::gethostname(host.data(), host.size() - 1);
-  const std::string prefix = is_valid_name(host.data()) ? host.data() : "host";
-  return prefix + "-" + std::to_string(::getpid()) + "-" + random_word();
-}
 
 CandidateOptions completed(CandidateOptions options) {
   if (options.id.empty()) options.id = unique_id();
