@@ -90,6 +90,12 @@ class Machine:
     def run(self, *words: object) -> Program:
         return self.rig.run(*words, ROLLCALL_HTTP=self.http, ROLLCALL_TOKEN=self.token)
 
+    def command(self, *words: object, status: int = 0) -> str:
+        """What `rollcall WORDS` prints on both outputs, with single spaces between columns."""
+        program = self.run(PROGRAM, *words)
+        assert program.wait() == status, (program.returncode, program.said())
+        return re.sub(r"(?m)^ ", "", re.sub(" +", " ", program.said()))
+
     def client(self) -> rollcall.Client:
         client = rollcall.Client(self.http, token=self.token, timeout=PATIENCE)
         client.wait_until_ready(PATIENCE)

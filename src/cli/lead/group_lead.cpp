@@ -14,6 +14,7 @@
 
 #include "agent/config/config_sources.hpp"
 #include "base/leading.hpp"
+#include "base/phrases.hpp"
 #include "cli/client/local_agent.hpp"
 #include "cli/lead/descendants.hpp"
 #include "cli/lead/group_lead_guardian.hpp"
@@ -39,11 +40,6 @@ constexpr Duration release_wait_max = 1min;
 /// Ends a wait for signals; from any thread.
 void nudge() {
   kill(getpid(), SIGRTMIN);
-}
-
-bool may_be_granted_later(const Failure& failure) {
-  return failure.agent_code == "no-quorum" || failure.agent_code == "overloaded" ||
-         failure.agent_code == "timeout" || failure.agent_code == "not-ready";
 }
 
 /// Runs in the guard after `group lead` was killed. If it fails, the lease runs out.
@@ -79,7 +75,8 @@ CandidateOptions candidate_options(const GroupPlace& place) {
           .leads_once = true,
           .is_quiet = true,
           .on_status = nudge,
-          .check = place.spec.check};
+          .check = place.spec.check,
+          .limit = place.spec.limit};
 }
 
 /// What the command finds, but for the view.
@@ -228,10 +225,28 @@ class Leading {
   Ended pause(LeaseClock::time_point until) {
     if (const auto signal = next_signal(std::min(until, give_up_at_))) return code(128 + *signal);
     if (LeaseClock::now() < give_up_at_) return std::nullopt;
-    return refused(
-        plan_.place.what,
-        plan_.place.id + " did not become the leader of " + plan_.place.group + " within --wait",
-        "'rollcall group members " + plan_.place.group + "' shows who leads");
+    const GroupPlace& place = plan_.place;
+    const std::vector<std::string> names = holders();
+    return refused(place.what,
+                   place.id + " did not become " +
+                       (place.spec.limit > 1 ? "a holder" : "the leader") + " of " + place.group +
+                       " within --wait",
+                   names.empty() ? "'rollcall group members " + place.group + "' shows who leads"
+                                 : "it is held by " + first_few(names));
+  }
+
+  /// Empty if the agent is failing, because a read would then only delay the exit.
+  [[nodiscard]] std::vector<std::string> holders() const {
+    if (!candidate_ || candidate_->error()) return {};
+    const auto group =
+        ask(plan_.agent, plan_.place.what, api::get_group, {.path = {plan_.place.group}});
+    if (!group) return {};
+    std::vector<std::string> names;
+    for (const api::GroupMember& member : group->members) {
+      if (names.size() == group->limit || member.id == plan_.place.id) break;
+      names.push_back(member.id);
+    }
+    return names;
   }
 
   /// The next signal for the command. As the first process of a container, or in the place of a

@@ -8,6 +8,7 @@
 #include "cli/commands/group_options.hpp"
 #include "cli/lead/group_lead.hpp"
 #include "cli/lead/group_lead_memory.hpp"
+#include "client/agent_link.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
 
@@ -22,18 +23,21 @@ constexpr int grace_share = 4;
 constexpr int grace_share_max = 2;
 /// Less tells no two machines apart from two runs.
 constexpr std::chrono::nanoseconds once_for_min = 1s;
+constexpr std::uint32_t lead_limit_max = 4096;
 
 struct LeadOptions {
   ClientOptions client;
   std::string grace;
   std::string wait;
   std::string once_for;
+  std::uint32_t limit = 1;
   bool ends_with_member = false;
   std::vector<std::string> command;
 };
 
 Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   ClientOptions client = options.client;
+  if (client.id.empty()) client.id = client::default_candidate_id();
   const std::string key = std::string(auto_meta_key) + "=";
   const auto is_given = [&key](const std::string& pair) { return pair.starts_with(key); };
   if (std::ranges::none_of(client.meta, is_given)) {
@@ -54,6 +58,7 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
                                        duration_text(LeaseTerms::ttl_min));
   }
   place->spec.ends_with_member = options.ends_with_member;
+  place->spec.limit = options.limit;
   LeadPlan plan{
       .agent = options.client.agent, .place = std::move(*place), .command = options.command};
   plan.grace = plan.place.spec.ttl / grace_share;
@@ -65,6 +70,11 @@ Outcome<LeadPlan> lead_plan(const LeadOptions& options) {
   }
   if (!options.wait.empty()) plan.wait = parse_duration(options.wait);
   if (options.once_for.empty()) return plan;
+  if (options.limit > 1) {
+    return bad_usage("group lead",
+                     "--once-for runs a command once, but --limit runs several at once",
+                     "leave out one of them");
+  }
   plan.once_for = parse_duration(options.once_for);
   if (plan.once_for < once_for_min) {
     return bad_usage("group lead", "--once-for: found '" + options.once_for +
@@ -93,6 +103,14 @@ void add_group_lead_command(CLI::App& family, Invocation& invocation) {
       command, invocation, run_lead,
       [&invocation](LeadOptions& given) { given.command = invocation.take_rest(); });
   add_client_flags(command, options.client);
+  command.get_option("id")->required(false)->description(
+      "The client's id in it; default: a unique one that begins with the host's name");
+  command
+      .add_option("--limit", options.limit,
+                  "How many clients run their commands at once; all must give the same")
+      ->check(whole_number(1, lead_limit_max))
+      ->type_name("NUMBER")
+      ->capture_default_str();
   options.client.ttl = lead_ttl_default;
   command.get_option("--ttl")->default_str(lead_ttl_default);
   add_duration(command, "--grace", options.grace,
@@ -108,9 +126,10 @@ void add_group_lead_command(CLI::App& family, Invocation& invocation) {
   command.footer(
       "Put the command after '--'. It runs with ROLLCALL_GROUP, ROLLCALL_ID and ROLLCALL_VIEW "
       "set.\n"
-      "ROLLCALL_VIEW is a fencing token: it is higher than that of every earlier leader.\n"
+      "ROLLCALL_VIEW is a fencing token: it is higher than that of every leader that has left.\n"
       "Exit code: that of the command, or 75 if leadership was lost and the command was stopped.\n"
       "  rollcall group lead db $HOSTNAME -- ./serve-as-primary\n"
+      "  rollcall group lead restarts --limit 2 -- ./restart\n"
       "  rollcall group lead backup $HOSTNAME --once-for 12h -- ./backup");
 }
 

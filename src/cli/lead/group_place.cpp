@@ -6,6 +6,11 @@
 
 namespace rollcall::cli {
 
+bool may_be_granted_later(const Failure& failure) {
+  return failure.agent_code == "no-quorum" || failure.agent_code == "overloaded" ||
+         failure.agent_code == "timeout" || failure.agent_code == "not-ready";
+}
+
 ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place) {
   return ask(agent, place.what, api::join_group,
              {.path = {place.group, place.id}, .body = place.spec});

@@ -22,6 +22,9 @@ struct GroupPlace {
 
 using ChangeAnswer = Outcome<client::Answer<api::GroupChange>>;
 
+/// Whether the agent refused for a transient reason.
+bool may_be_granted_later(const Failure& failure);
+
 /// Puts the client into its group, without heartbeats.
 ChangeAnswer take_place(const AgentOptions& agent, const GroupPlace& place);
 
