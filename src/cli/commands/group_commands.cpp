@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <iostream>
 #include <limits>
 #include <optional>
@@ -129,11 +130,25 @@ struct MemberOptions {
   std::string id;
 };
 
+/// A worker with shards stays in its group until its lease ends.
+bool is_still_a_worker(const MemberOptions& options, const std::string& what) {
+  const auto map = ask(options.agent, what, api::get_shards, {.path = {options.group}});
+  return map && std::ranges::count(map->workers, options.id, &ShardMap::Worker::id) > 0;
+}
+
 /// `done` is what to say between the id and the group.
 Outcome<ExitCode> take_out(const MemberOptions& options, const std::string& what,
                            const client::Parameters& query, std::string_view done) {
   const auto answer = ask(options.agent, what, api::leave_group,
                           {.path = {options.group, options.id}, .query = query});
+  if (answer && is_still_a_worker(options, what)) {
+    const std::string text = fmt::format(
+        "{} is condemned: it stays in {}, with the shards that it does not release, until its "
+        "lease ends",
+        options.id, options.group);
+    if (options.agent.json) remark(what, text);
+    return present_line(options.agent, answer, text);
+  }
   return present(options.agent, answer, [&](const api::GroupChange& change) {
     std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, options.group, change.view);
   });
@@ -182,6 +197,7 @@ void add_group_commands(CLI::App& program, Invocation& invocation) {
                      run_group_remove);
   add_members(family, invocation);
   add_watch(family, invocation);
+  add_group_shard_commands(family, invocation);
 }
 
 }  // namespace rollcall::cli

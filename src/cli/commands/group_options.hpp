@@ -46,7 +46,8 @@ Outcome<GroupMemberSpec> details_of(const ClientOptions& options, const std::str
 /// Errors: usage.
 Outcome<GroupPlace> place_of(const ClientOptions& options, const std::string& what);
 
-void add_group_join_command(CLI::App& family, Invocation& invocation);  // group_join.cpp
+void add_group_join_command(CLI::App& family, Invocation& invocation);    // group_join.cpp
+void add_group_shard_commands(CLI::App& family, Invocation& invocation);  // group_shards.cpp
 void add_group_lead_command(CLI::App& family,
                             Invocation& invocation);  // group_lead_command.cpp
 

@@ -1,0 +1,228 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <iostream>
+#include <optional>
+#include <thread>
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include "base/phrases.hpp"
+#include "cli/commands/group_options.hpp"
+#include "cli/output/shard_text.hpp"
+#include "terminal/command_setup.hpp"
+
+/// group shards, group owner, group drain, group resume.
+namespace rollcall::cli {
+namespace {
+
+using WorkerState = ShardMap::WorkerState;
+
+constexpr std::uint32_t shard_number_max = 4095;
+constexpr std::chrono::milliseconds drain_poll_interval{200};
+
+struct ShardCommandOptions {
+  AgentOptions agent;
+  std::string group;
+  std::string id;
+  std::optional<std::string> key;
+  std::vector<std::string> rest;  // after "--"
+  std::optional<std::uint32_t> shard;
+  std::string wait;
+  bool lists_each = false;
+  bool linearizable = false;
+};
+
+/// Like ask(), but explains the answer of an agent that lacks the operation.
+template <class T, class Body>
+Outcome<client::AnswerOf<T>> ask_about_shards(const AgentOptions& agent, const std::string& what,
+                                              const api::Operation<T, Body>& operation,
+                                              const client::Request<Body>& request = {}) {
+  auto answer = ask(agent, what, operation, request);
+  if (answer || answer.error().agent_code != "unknown-path") return answer;
+  return refused(what, "this agent's version has no shards", "upgrade all members");
+}
+
+Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOptions& options,
+                                                 const std::string& what) {
+  client::Parameters query;
+  if (options.linearizable) query.emplace_back("consistency", "linearizable");
+  auto map = ask_about_shards(options.agent, what, api::get_shards,
+                              {.path = {options.group}, .query = query});
+  if (map && map->stale_for && !options.agent.json) {
+    tell_staleness(api::Freshness{.stale_ms = api::Staleness{.age = *map->stale_for}}, what);
+  }
+  return map;
+}
+
+Outcome<ExitCode> run_group_shards(const ShardCommandOptions& options) {
+  const std::string what = "group shards";
+  if (options.group.empty()) {
+    return present(
+        options.agent, ask_about_shards(options.agent, what, api::list_shards),
+        [](const auto& list) { std::cout << shard_groups_text(list, stdout_colours()); });
+  }
+  return present(options.agent, read_shard_map(options, what), [&options](const ShardMap& map) {
+    std::cout << (options.lists_each ? shards_text(map, map.shards, stdout_colours())
+                                     : workers_text(map, stdout_colours()));
+  });
+}
+
+Outcome<ExitCode> run_group_owner(ShardCommandOptions& options) {
+  const std::string what = "group owner";
+  if (options.rest.size() + (options.key ? 1 : 0) + (options.shard ? 1 : 0) != 1) {
+    return bad_usage(what, "it needs either a key or --shard");
+  }
+  if (!options.rest.empty()) options.key = options.rest.front();
+  const auto map = read_shard_map(options, what);
+  if (!map) return std::unexpected(map.error());
+  const auto count = static_cast<std::uint32_t>(map->shards.size());
+  const std::uint32_t number =
+      options.key && count > 0 ? shard_of(*options.key, count) : options.shard.value_or(0);
+  if (number >= count) {
+    return bad_usage(what, fmt::format("--shard: found {}, but {} has {}, numbered from 0", number,
+                                       options.group, counted(count, "shard")));
+  }
+  const ShardMap::Shard& shard = map->shards[number];
+  const ShardMap::Worker* const owner = find_worker(*map, shard.owner);
+  if (owner == nullptr) {
+    return refused(what, fmt::format("shard {} of {} has no owner", number, options.group),
+                   "start or resume a worker");
+  }
+  if (options.agent.json) {
+    print_json({{"group", map->group},
+                {"view", map->view},
+                {"shard", number},
+                {"owner", owner->id},
+                {"address", owner->address},
+                {"token", shard.token},
+                {"asked", shard.is_asked}});
+  } else {
+    std::cout << shards_text(*map, {shard}, stdout_colours());
+  }
+  return ExitCode::done;
+}
+
+/// Reads the map until the worker has no shards or is gone. Outlasts a restart of the agent.
+Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOptions& options,
+                                                const std::string& what) {
+  using Clock = std::chrono::steady_clock;
+  const auto end = Clock::now() + parse_duration(options.wait).value_or(Duration::zero());
+  for (;; std::this_thread::sleep_for(drain_poll_interval)) {
+    auto map = read_shard_map(options, what);
+    const bool is_late = Clock::now() >= end;
+    if (!map) {
+      const bool is_transient =
+          map.error().code == ExitCode::no_agent || may_be_granted_later(map.error());
+      if (is_late || !is_transient) return map;
+      continue;
+    }
+    const ShardMap::Worker* const worker = find_worker(*map, options.id);
+    if (worker != nullptr && worker->state == WorkerState::active) {
+      return refused(what, options.id + " is active again: it was resumed, or has joined again");
+    }
+    if (worker == nullptr || worker->shards == 0 || options.wait.empty()) return map;
+    if (is_late) {
+      return refused(what,
+                     fmt::format("{} still has {} after --wait, and goes on draining", options.id,
+                                 counted(worker->shards, "shard")),
+                     "'rollcall group shards " + options.group + "' shows what is stuck");
+    }
+  }
+}
+
+Outcome<ExitCode> run_group_drain(ShardCommandOptions& options) {
+  const std::string what = "group drain";
+  const auto answer = ask_about_shards(options.agent, what, api::drain_worker,
+                                       {.path = {options.group, options.id}});
+  if (!answer) return std::unexpected(answer.error());
+  options.linearizable = true;
+  const auto map = await_drained(options, what);
+  if (!map) return std::unexpected(map.error());
+  if (std::ranges::count(map->workers, WorkerState::active, &ShardMap::Worker::state) == 0) {
+    remark(what, "no worker of " + options.group + " is active, so released shards have no owner");
+  }
+  const ShardMap::Worker* const worker = find_worker(*map, options.id);
+  if (worker == nullptr) {
+    return present_line(options.agent, answer, options.id + " has left " + options.group);
+  }
+  return present_line(options.agent, answer,
+                      fmt::format("{} is {} and has {} of {}", options.id,
+                                  worker->state == WorkerState::draining ? "draining" : "condemned",
+                                  counted(worker->shards, "shard"), options.group));
+}
+
+Outcome<ExitCode> run_group_resume(ShardCommandOptions& options) {
+  const std::string what = "group resume";
+  const auto answer = ask_about_shards(options.agent, what, api::resume_worker,
+                                       {.path = {options.group, options.id}});
+  if (answer && !answer->changed) {  // it was active already, or is condemned
+    options.linearizable = true;
+    const auto map = read_shard_map(options, what);
+    if (!map) return std::unexpected(map.error());
+    const ShardMap::Worker* const worker = find_worker(*map, options.id);
+    if (worker == nullptr || worker->state == WorkerState::condemned) {
+      return refused(what, options.id + " is condemned, which cannot be undone",
+                     "it can join again after its lease has ended");
+    }
+  }
+  return present_line(options.agent, answer, options.id + " is active in " + options.group);
+}
+
+CLI::Option* add_linearizable_flag(CLI::App& command, ShardCommandOptions& options) {
+  return command.add_flag(
+      "--linearizable", options.linearizable,
+      "Read the latest committed state instead of this agent's copy; needs a quorum");
+}
+
+void add_shard_reads(CLI::App& family, Invocation& invocation) {
+  auto& shards = add_command(family, "shards", "Show who owns the shards, and what is stuck");
+  auto& shown = on_run<ShardCommandOptions>(shards, invocation, run_group_shards);
+  auto* const group =
+      shards.add_option("group", shown.group, "Default: list the groups with shards")
+          ->check(check_group_name)
+          ->type_name("GROUP");
+  shards.add_flag("--each", shown.lists_each, "Show a row for each shard, with its fencing token")
+      ->needs(group);
+  add_linearizable_flag(shards, shown)->needs(group);
+  add_agent_flags(shards, shown.agent);
+
+  auto& owner = add_command(family, "owner", "Show the worker that owns a key's shard");
+  auto& asked = on_run<ShardCommandOptions>(
+      owner, invocation, run_group_owner,
+      [&invocation](ShardCommandOptions& given) { given.rest = invocation.take_rest(); });
+  add_group_word(owner, asked.group);
+  owner.add_option("key", asked.key, "Any text; it is hashed as in the libraries")
+      ->type_name("KEY");
+  owner.add_option("--shard", asked.shard, "A shard's number, instead of a key")
+      ->check(whole_number(0, shard_number_max))
+      ->type_name("NUMBER");
+  add_linearizable_flag(owner, asked);
+  add_agent_flags(owner, asked.agent);
+  owner.footer(
+      "Put a key that begins with '-' after '--'.\nExit code: 1 if the shard has no owner.");
+}
+
+}  // namespace
+
+void add_group_shard_commands(CLI::App& family, Invocation& invocation) {
+  add_shard_reads(family, invocation);
+
+  auto& drain =
+      add_command(family, "drain", "Ask a worker for all its shards, and give it no more");
+  auto& drained = on_run<ShardCommandOptions>(drain, invocation, run_group_drain);
+  add_group_word(drain, drained.group);
+  add_id_word(drain, drained.id);
+  add_duration(drain, "--wait", drained.wait,
+               "Wait up to this long until the worker has no shards; exit with 1 otherwise");
+  add_agent_flags(drain, drained.agent);
+
+  auto& resume = add_command(family, "resume", "End the drain of a worker");
+  auto& resumed = on_run<ShardCommandOptions>(resume, invocation, run_group_resume);
+  add_group_word(resume, resumed.group);
+  add_id_word(resume, resumed.id);
+  add_agent_flags(resume, resumed.agent);
+}
+
+}  // namespace rollcall::cli
