@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Alerts for rollcall clusters. The agents of each are scraped by a job of its own, whose name begins with
-# "rollcall". Each alert has a section in docs/metrics.md that says what to do. Tested by rollcall.test.yml beside this file.
+# "rollcall". Each alert has a section in docs/metrics.md that says what to do. Tested by *.test.yml beside this file.
 groups:
   - name: rollcall
     rules:
@@ -89,3 +89,22 @@ groups:
         annotations:
           summary: "The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} used"
           runbook_url: docs/metrics.md#rollcallnearlimit
+      # An agent that cannot write may have an old copy. A group counts as retired after a day without workers.
+      - alert: RollcallShardsUnowned
+        expr: >-
+          max by (job, group) (rollcall_shards_unowned and on (job, instance) rollcall_agreement_can_write == 1) > 0
+          and max by (job, group) (max_over_time(rollcall_shard_workers[1d])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Shards of {{ $labels.group }} without an owner: {{ $value }}"
+          runbook_url: docs/metrics.md#rollcallshardsunowned
+      # It looks back, because by default the worker is condemned after 30 s and gone after 40 s.
+      - alert: RollcallHandOverStuck
+        expr: >-
+          max by (job, group) (max_over_time(rollcall_shard_stuck_seconds[5m])
+          and on (job, instance) min_over_time(rollcall_agreement_can_write[5m]) == 1) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "A worker of {{ $labels.group }} was asked for shards and released none for {{ $value | humanizeDuration }}"
+          runbook_url: docs/metrics.md#rollcallhandoverstuck

@@ -159,3 +159,20 @@ tests:
             exp_annotations:
               summary: The limit members is 85% used
               runbook_url: docs/metrics.md#rollcallnearlimit
+  - name: a worker releases nothing until it is gone, and an agent that is cut off misses a release
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_agreement_can_write{job="rollcall",instance="a"}', values: "1x40"}
+      - {series: 'rollcall_shard_stuck_seconds{job="rollcall",instance="a",group="user:7"}', values: "0 3 0 0 0 12 27 0x33"}
+      - {series: 'rollcall_agreement_can_write{job="rollcall",instance="b"}', values: "1 0x39"}
+      - {series: 'rollcall_shard_stuck_seconds{job="rollcall",instance="b",group="user:7"}', values: "0 3+15x39"}
+    alert_rule_test:
+      - {eval_time: 75s, alertname: RollcallHandOverStuck}
+      - eval_time: 4m
+        alertname: RollcallHandOverStuck
+        exp_alerts:
+          - exp_labels: {job: rollcall, group: "user:7", severity: warning}
+            exp_annotations:
+              summary: A worker of user:7 was asked for shards and released none for 27s
+              runbook_url: docs/metrics.md#rollcallhandoverstuck
+      - {eval_time: 8m, alertname: RollcallHandOverStuck}

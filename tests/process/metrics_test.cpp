@@ -111,8 +111,7 @@ TEST_F(MetricsTest, KeepToPrometheusConventions) {
   const RunResult metrics = promtool("check metrics < " + page.string());
   EXPECT_EQ(metrics.status, 0) << metrics.out << metrics.err << read_file(page);
   EXPECT_EQ(metrics.out + metrics.err, "");
-  for (const char* const words :
-       {"check rules rollcall.rules.yml", "test rules rollcall.test.yml"}) {
+  for (const char* const words : {"check rules rollcall.rules.yml", "test rules *.test.yml"}) {
     const RunResult rules = run(
         {"sh", "-c", "cd \"$0\" && promtool " + std::string(words), deploy_files / "prometheus"});
     EXPECT_EQ(rules.status, 0) << rules.out << rules.err;

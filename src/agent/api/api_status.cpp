@@ -163,9 +163,14 @@ void get_metrics(Call& call) {
   sample->agreement = groups->status();
   // A scrape does not wait for this member to catch up.
   runtime::GroupReader(*groups, Consistency::local, Groups::Timeout::zero())
-      .totals([sample, responder = call.responder](const auto& totals) {
-        if (totals) sample->groups = *totals;
-        responder.respond(metrics_answer(*sample));
+      .totals([sample, groups, responder = call.responder](const auto& totals) {
+        if (!totals) return responder.respond(metrics_answer(*sample));
+        sample->groups = *totals;
+        runtime::ShardService(*groups, Groups::Timeout::zero())
+            .summaries([sample, responder](auto shards) {
+              if (shards) sample->shards = *std::move(shards);
+              responder.respond(metrics_answer(*sample));
+            });
       });
 }
 

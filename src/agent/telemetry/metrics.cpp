@@ -4,7 +4,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <memory>
+#include <span>
 #include <utility>
 
 #include "agent/telemetry/metrics_text.hpp"
@@ -173,6 +175,53 @@ void write_groups(MetricsText& out, const MetricsSample& sample) {
   out.gauge("group_members", "Members of all named groups.", number(sample.groups->members));
 }
 
+/// Bounds the number of series. Groups with workers keep their names first, and the rest are added
+/// up under a name that no group can have.
+std::vector<runtime::ShardSummary> labelled_groups(std::vector<runtime::ShardSummary> groups) {
+  constexpr std::size_t labelled_max = 100;
+  if (groups.size() <= labelled_max) return groups;
+  std::ranges::stable_partition(groups, [](const auto& group) { return group.workers > 0; });
+  runtime::ShardSummary rest{.group = "(other)"};
+  for (const runtime::ShardSummary& group : std::span(groups).subspan(labelled_max)) {
+    rest.count += group.count;
+    rest.workers += group.workers;
+    rest.condemned += group.condemned;
+    rest.unowned += group.unowned;
+    rest.asked += group.asked;
+    rest.stuck_for = std::max(rest.stuck_for, group.stuck_for);
+    rest.moves += group.moves;
+  }
+  groups.resize(labelled_max);
+  groups.push_back(std::move(rest));
+  return groups;
+}
+
+void write_shards(MetricsText& out, const MetricsSample& sample) {
+  using Summary = runtime::ShardSummary;
+  if (!sample.groups) return;
+  const std::vector<Summary> groups = labelled_groups(sample.shards);
+  const auto write = [&](std::string_view name, Type type, std::string_view help, auto value_of) {
+    out.family(name, type, help);
+    for (const Summary& group : groups) {
+      out.sample(number(std::invoke(value_of, group)), {{"group", group.group}});
+    }
+  };
+  write("shards", Type::gauge, "The shards of a group.", &Summary::count);
+  write("shards_unowned", Type::gauge, "Shards without an owner, because no worker is active.",
+        &Summary::unowned);
+  write("shards_asked", Type::gauge, "Shards that their owners have been asked to release.",
+        &Summary::asked);
+  write("shard_workers", Type::gauge, "The workers of a group with shards, in any state.",
+        &Summary::workers);
+  write("shard_workers_condemned", Type::gauge,
+        "Workers that keep their shards only until their leases end.", &Summary::condemned);
+  write("shard_stuck_seconds", Type::gauge,
+        "The longest that a worker has now been asked for shards without releasing one.",
+        [](const Summary& group) { return Seconds(group.stuck_for).count(); });
+  write("shard_moves_total", Type::counter,
+        "Shards that went to another owner since the group was last empty.", &Summary::moves);
+}
+
 int health_number(Health health) {
   switch (health) {
     case Health::passing:
@@ -290,6 +339,7 @@ std::string metrics_page(const MetricsSample& sample) {
   write_traffic(out, sample.status);
   write_agreement(out, sample);
   write_groups(out, sample);
+  write_shards(out, sample);
   write_limits(out, sample);
   write_services(out, sample);
   write_api(out, sample.numbers);

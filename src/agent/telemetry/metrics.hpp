@@ -17,6 +17,7 @@
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/event_type.hpp"
 #include "runtime/embedding/group_reader.hpp"
+#include "runtime/embedding/shard_service.hpp"
 
 namespace rollcall::agent {
 
@@ -61,6 +62,7 @@ struct MetricsSample {
   MemberList members;
   std::optional<AgreementStatus> agreement;
   std::optional<runtime::GroupTotals> groups;
+  std::vector<runtime::ShardSummary> shards = {};
   Metrics::Numbers numbers;
   bool is_ready = false;
   bool is_serving = false;
