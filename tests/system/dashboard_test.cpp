@@ -254,6 +254,39 @@ TEST_F(DashboardTest, AsksForATokenOnceAndEndsWithIt) {
   page.shows_no_more("alive");
 }
 
+TEST_F(DashboardTest, ShowsWhoHasWhichShardsAndWhatIsStuck) {
+  const AgentProcess& agent = *start_voters(1).front();
+  const std::string orders = "orders%2F42:eu";
+  ASSERT_TRUE(is_done(
+      join(agent, orders, client_a, {{"shards", 8}, {"ttl", "1h"}, {"hand_over_time", "1h"}})));
+  Page page(directory());
+  page.opens(agent);
+
+  page.clicks("nav a", "Groups");
+  page.clicks("summary", "8 shards");
+  page.shows("orders/42:eu");
+  page.shows("0–7");
+
+  ASSERT_TRUE(is_done(ask(agent, "POST", member_path(orders, client_a) + "/drain")));
+  page.shows("8 being handed over");
+  page.shows("rollcall group remove orders/42:eu " + client_a);
+}
+
+TEST_F(DashboardTest, ShowsAllHoldersOfASemaphore) {
+  const AgentProcess& agent = *start_voters(1).front();
+  for (const std::string& id : {client_a, client_b, client_c}) {
+    ASSERT_TRUE(is_done(join(agent, "user:7%2Fuploads", id, {{"limit", 2}})));
+  }
+  Page page(directory());
+  page.opens(agent);
+
+  page.clicks("nav a", "Groups");
+  page.clicks("summary", "user:7/uploads");
+
+  page.shows(client_c);
+  page.has(".badge", "=== 2");
+}
+
 /// With the agent that web/mock makes up.
 class DashboardMockTest : public DashboardTest {
  protected:
@@ -299,6 +332,22 @@ TEST_F(DashboardMockTest, ShowsLongNamesWholeInTilesAndInTheList) {
     page.shows_whole_names_in(".tile");
     page.clicks(".choices button", "List");
     page.shows_whole_names_in(".list-row");
+  }
+}
+
+TEST_F(DashboardMockTest, FitsAThousandShardsOfWorkersWithLongIds) {
+  start_mock({"--members", "5"});
+  Page page(directory());
+  page.opens(port_.address());
+
+  page.clicks("nav a", "Groups");
+  page.shows("64 without an owner");
+  page.clicks("summary", "1,024 shards");
+
+  page.has(".strip", "=== 16");
+  for (const auto& [width, height] : {std::pair(1280, 800), {390, 844}}) {
+    page.fits(width, height, "light");
+    page.shows_whole_names_in(".shards tr");
   }
 }
 

@@ -131,6 +131,43 @@ function happen() {
 const rate = Number(flags['events-per-s']);
 if (rate > 0) setInterval(happen, 1000 / rate);
 
+// --- Groups with shards -------------------------------------------------------------------------
+
+/** Shards lie in runs of four. Worker 3 is stuck, worker 7 is condemned, and worker 11 drains. */
+function shardMap(shardCount, workerCount) {
+  const workers = Array.from({ length: workerCount }, (_, at) => ({
+    id: `billing-worker-7c9d8f6b54-${at}.eu-central-1.compute.internal-48213-3w5e11264sgsf`,
+    address: `10.42.${at}.17:8080`,
+    state: { 7: 'condemned', 11: 'draining' }[at] ?? 'active',
+    stuck_ms: { 3: 21_000, 7: 34_000, 11: 150 }[at] ?? 0,
+  }));
+  const shards = Array.from({ length: shardCount }, (_, shard) => {
+    const owner = workers[(shard >> 2) % workerCount];
+    const asked = owner?.stuck_ms > 0 && (owner.state !== 'active' || shard > shardCount * 0.8);
+    return { shard, owner: owner?.id ?? '', token: owner ? 40 + (shard % 7) : 0, asked };
+  });
+  for (const worker of workers) {
+    const own = shards.filter((shard) => shard.owner === worker.id);
+    Object.assign(worker, { shards: own.length, asked: own.filter((one) => one.asked).length });
+  }
+  return { view: 212, workers, shards };
+}
+const shardMaps = Object.entries({
+  'billing/eu:1': shardMap(1024, 16),
+  mail: shardMap(12, 3),
+  reports: shardMap(64, 0),
+});
+const shardLines = shardMaps.map(([group, { view, workers, shards }]) => ({
+  group,
+  view,
+  shards: shards.length,
+  workers: workers.length,
+  condemned: workers.filter((one) => one.state === 'condemned').length,
+  unowned: shards.filter((one) => !one.owner).length,
+  asked: shards.filter((one) => one.asked).length,
+  stuck_ms: Math.max(0, ...workers.map((one) => one.stuck_ms)),
+}));
+
 // --- The API ------------------------------------------------------------------------------------
 
 const protocol = {
@@ -190,13 +227,23 @@ const answers = {
     term: 4,
   }),
   '/v1/groups': () => ({
-    count: 3,
+    count: 3 + shardLines.length,
     groups: [
       { group: 'cluster', view, leader, members: counts().alive },
       { group: 'workers', view: 12, leader: 'w1', members: 4 },
       { group: 'scheduler', view: 3, leader: 'host7-1', members: 2 },
+      ...shardLines.map(({ group, view, workers }) => ({
+        group,
+        view,
+        leader: '',
+        members: workers,
+      })),
     ],
   }),
+  '/v1/shards': () => ({ count: shardLines.length, groups: shardLines }),
+  ...Object.fromEntries(
+    shardMaps.map(([group, map]) => [`/v1/groups/${encodeURIComponent(group)}/shards`, () => map]),
+  ),
   '/v1/services': () => ({
     count: 3,
     services: [

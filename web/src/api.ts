@@ -117,6 +117,7 @@ export interface Group {
   view: number;
   leader: string;
   cause: string;
+  limit?: number;
   members: {
     id: string;
     address: string;
@@ -124,6 +125,38 @@ export interface Group {
     ttl: string | null;
     responsible: string;
   }[];
+}
+
+export interface ShardLine {
+  group: string;
+  view: number;
+  shards: number;
+  workers: number;
+  condemned: number;
+  unowned: number;
+  asked: number;
+  stuck_ms: number;
+}
+
+export interface ShardWorker {
+  id: string;
+  address: string;
+  state: 'active' | 'draining' | 'condemned';
+  shards: number;
+  asked: number;
+  stuck_ms: number;
+}
+
+export interface Shard {
+  shard: number;
+  owner: string;
+  token: number;
+  asked: boolean;
+}
+
+export interface ShardMap {
+  workers: ShardWorker[];
+  shards: Shard[];
 }
 
 export interface ServiceLine {

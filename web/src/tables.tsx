@@ -1,16 +1,25 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 import { useState } from 'preact/hooks';
-import { type Group, type GroupLine, type Instance, type ServiceLine, type Setting } from './api';
+import {
+  type Group,
+  type GroupLine,
+  type Instance,
+  type ServiceLine,
+  type Setting,
+  type ShardLine,
+} from './api';
 import { compareNames, count, milliseconds, plural } from './format';
 import { Mark } from './mark';
 import type { Model } from './model';
 import { Fold, Panel, Table, useAnswer, Waiting } from './parts';
+import { ShardGroup } from './shards';
 
 // --- Groups -------------------------------------------------------------------------------------
 
 export function Groups() {
   const { answer, trouble } = useAnswer<{ groups: GroupLine[] }>('/v1/groups');
+  const sharded = useAnswer<{ groups: ShardLine[] }>('/v1/shards').answer?.groups ?? [];
   if (!answer)
     return (
       <Panel title="Groups">
@@ -18,21 +27,26 @@ export function Groups() {
       </Panel>
     );
   const groups = answer.groups.toSorted((a, b) => compareNames(a.group, b.group));
+  const shardsOf = new Map(sharded.map((line) => [line.group, line]));
   return (
-    <Panel title="Groups" aside="sets of processes with an agreed leader">
-      {groups.map((line) => (
-        <Fold
-          key={line.group}
-          title={line.group}
-          facts={[
-            line.leader ? `led by ${line.leader}` : 'nobody leads',
-            plural(line.members, 'member'),
-            `view ${count(line.view)}`,
-          ]}
-        >
-          <GroupMembers name={line.group} />
-        </Fold>
-      ))}
+    <Panel title="Groups" aside="sets of processes with an agreed leader, or with shards">
+      {groups.map((line) =>
+        shardsOf.has(line.group) ? (
+          <ShardGroup key={line.group} line={shardsOf.get(line.group)!} />
+        ) : (
+          <Fold
+            key={line.group}
+            title={line.group}
+            facts={[
+              line.leader ? `led by ${line.leader}` : 'nobody leads',
+              plural(line.members, 'member'),
+              `view ${count(line.view)}`,
+            ]}
+          >
+            <GroupMembers name={line.group} />
+          </Fold>
+        ),
+      )}
       {groups.length <= 1 && (
         <p class="soft">
           Programs form groups with <code>rollcall group join NAME ID</code>; <i>cluster</i> is that
@@ -46,13 +60,14 @@ export function Groups() {
 function GroupMembers({ name }: { name: string }) {
   const { answer, trouble } = useAnswer<Group>(`/v1/groups/${encodeURIComponent(name)}`);
   if (!answer) return <Waiting trouble={trouble} />;
+  const limit = answer.limit ?? 1;
   return (
     <Table
       heads={['Member', 'Address', 'Since view', 'Lease', 'Checked by']}
-      rows={answer.members.map((member) => [
+      rows={answer.members.map((member, place) => [
         <>
           <b class="name">{member.id}</b>
-          {member.id === answer.leader && <span class="badge">leads</span>}
+          {place < limit && <span class="badge">{limit > 1 ? 'holds' : 'leads'}</span>}
         </>,
         member.address || '–',
         count(member.since),
