@@ -43,6 +43,7 @@ TEST_F(FirstStepsTest, TheDemoRunsToItsEnd) {
 
   EXPECT_EQ(demo.status, 0) << demo.out << demo.err;
   EXPECT_THAT(demo.out, testing::HasSubstr("ip-172-31-20-105 lists ip-172-31-20-101 as failed"));
+  EXPECT_THAT(demo.out, testing::ContainsRegex("w3 +active +- +6 "));
 }
 
 TEST_F(FirstStepsTest, ThreeMachinesOverSsh) {
