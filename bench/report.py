@@ -62,7 +62,8 @@ def fill(lines: list[Line], field: str) -> str:
     except IndexError:
         return "" if "/" in field else "gave up"
     if peers:
-        return f"{first['value'] / peers[0]['value']:.2g} ×"
+        ratio = float(f"{first['value'] / peers[0]['value']:.2g}")
+        return f"{number(ratio)} ×"
     if field.startswith("!"):
         runs = len(first["samples"])
         return f"{with_unit(max(first['samples']), first['unit'])} in {runs} runs"
