@@ -218,6 +218,13 @@ if(ROLLCALL_TESTS)
   set_tests_properties(nemesis.checks PROPERTIES LABELS unit TIMEOUT ${ROLLCALL_UNIT_SECONDS_MAX})
 endif()
 
+# The same for the trial of shards and locks, which scripts/release runs.
+if(ROLLCALL_TESTS)
+  add_test(NAME sharing.checks
+           COMMAND /usr/bin/python3 -B "${PROJECT_SOURCE_DIR}/bench/sharing/checks_test.py")
+  set_tests_properties(sharing.checks PROPERTIES LABELS unit TIMEOUT ${ROLLCALL_UNIT_SECONDS_MAX})
+endif()
+
 # tests/embedding/parent has this source as a part of its own build, which compiles the library anew.
 if(ROLLCALL_TESTS)
   add_test(NAME embedding.subproject
