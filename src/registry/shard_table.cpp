@@ -82,13 +82,21 @@ void ShardTable::place(std::uint64_t token) {
     if (worker.state == WorkerState::active) emptiest.emplace(worker.kept(), standing);
   }
   if (emptiest.empty()) return;
-  for (const std::uint32_t number : std::exchange(free_, {})) {
+  std::map<std::uint64_t, std::size_t> gains;
+  for (std::size_t left = free_.size(); left > 0; --left) {
     const auto [kept, standing] = emptiest.top();
     emptiest.pop();
     emptiest.emplace(kept + 1, standing);
-    if (shards_[number].token != 0) ++moves_;
-    shards_[number] = {.owner = standing, .token = token};
-    workers_.at(standing).shards.insert(number);
+    ++gains[standing];
+  }
+  // Each worker gets a run of neighbouring shards, which keeps a map readable.
+  for (auto [standing, count] : gains) {
+    for (; count > 0; --count) {
+      const std::uint32_t number = free_.extract(free_.begin()).value();
+      if (shards_[number].token != 0) ++moves_;
+      shards_[number] = {.owner = standing, .token = token};
+      workers_.at(standing).shards.insert(number);
+    }
   }
 }
 
