@@ -59,8 +59,14 @@ void GroupTable::count_size(std::size_t before, std::size_t after) {
 /// The number of shards changes only while a group is empty.
 void GroupTable::index_shards(const Group& group, std::size_t size_before) {
   const std::size_t count = group.terms().shards;
-  if (size_before > 0) shard_count_ -= count;
-  if (!group.is_empty()) shard_count_ += count;
+  if (count > 0 && size_before > 0) {
+    shard_count_ -= count;
+    --sharded_in_use_;
+  }
+  if (count > 0 && !group.is_empty()) {
+    shard_count_ += count;
+    ++sharded_in_use_;
+  }
   if (size_before > 0) return;
   if (count > 0) {
     sharded_.insert(group.name());

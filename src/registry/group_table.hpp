@@ -41,7 +41,8 @@ class GroupTable {
   [[nodiscard]] const Group* longest_empty() const;
   /// The groups whose terms have shards, also those without members.
   [[nodiscard]] const std::set<std::string_view>& sharded() const { return sharded_; }
-  /// Of all groups that have members.
+  /// How many of them have members, and the shards of those.
+  [[nodiscard]] std::size_t sharded_in_use() const { return sharded_in_use_; }
   [[nodiscard]] std::size_t shard_count() const { return shard_count_; }
   /// The name of the group in which `auto` puts this client.
   [[nodiscard]] std::string choose_for(std::string_view id);
@@ -59,6 +60,7 @@ class GroupTable {
   std::unordered_map<std::string_view, Group*> hashed_;         // never iterated
   std::set<std::pair<std::uint64_t, std::string_view>> empty_;  // by the index of the last view
   std::set<std::string_view> sharded_;
+  std::size_t sharded_in_use_ = 0;
   std::size_t shard_count_ = 0;
 
   // The groups that `auto` may choose. Most clusters never use it, so its first use fills these.

@@ -39,7 +39,8 @@ inline constexpr std::uint16_t check_misses_max = 100;
 /// Of Terms::limit.
 inline constexpr std::uint32_t holders_max = 4096;
 inline constexpr std::uint32_t shards_per_group_max = 4096;
-inline constexpr std::size_t shards_max = 250'000;  // of all groups that have workers
+inline constexpr std::size_t shards_max = 250'000;       // of all groups that have workers
+inline constexpr std::size_t sharded_groups_max = 4096;  // that have workers
 inline constexpr std::size_t workers_per_group_max = 10'000;
 inline constexpr Duration hand_over_time_min = std::chrono::milliseconds(100);
 inline constexpr Duration hand_over_time_max = std::chrono::hours(24);

@@ -109,7 +109,9 @@ std::optional<Status> Registry::refusal_of(const Group& group, const Join& join)
   if (group.is_empty()) {
     if (member_count_ >= members_max) return Status::too_many_members;
     if (!may_resize(0, content_bytes(join.member))) return Status::registry_full;
-    if (groups_.shard_count() + join.terms.shards > shards_max) return Status::too_many_shards;
+    const bool fits = groups_.shard_count() + join.terms.shards <= shards_max &&
+                      groups_.sharded_in_use() < sharded_groups_max;
+    if (join.terms.shards > 0 && !fits) return Status::too_many_shards;
     return std::nullopt;
   }
   if (terms.limit != join.terms.limit || terms.shards != join.terms.shards) {

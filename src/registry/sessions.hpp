@@ -36,7 +36,7 @@ enum class Status : std::uint8_t {
   // Since version 5.
   other_terms,      // the group has another limit, or another number of shards
   id_in_use,        // another worker has the id
-  too_many_shards,  // shards_max
+  too_many_shards,  // shards_max or sharded_groups_max
   needs_upgrade,    // not proposed, because a member could not apply the command
 };
 /// "done", "no-such-group".

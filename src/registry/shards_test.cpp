@@ -79,6 +79,24 @@ TEST_F(SharingTest, MovesAShardOnlyWhenItsOwnerReleasesThatToken) {
   EXPECT_EQ(apply(Rebalance{name}), Status::unchanged);
 }
 
+TEST_F(SharingTest, GivesTheShardsOfAWorkerThatHasGoneToTheOthersInRuns) {
+  for (const char* const id : {"a", "b", "c"}) join(id, shards_of(5));
+
+  end("a", Cause::expired);
+
+  EXPECT_EQ(map(), "b4 b4 b4 c4 c4");
+}
+
+TEST_F(SharingTest, BoundsTheGroupsWithShards) {
+  const auto join_group = [this](std::size_t number) {
+    return apply(Join{"group-" + std::to_string(number), client("a", 10s), shards_of(1)});
+  };
+  for (std::size_t number = 0; number < sharded_groups_max; ++number)
+    ASSERT_EQ(join_group(number), Status::done);
+
+  EXPECT_EQ(join_group(sharded_groups_max), Status::too_many_shards);
+}
+
 TEST_F(SharingTest, AsksForATenthOfTheShardsAtATime) {
   join("a", shards_of(1024));
   join("b", shards_of(1024));

@@ -176,7 +176,9 @@ Error error_of_status(registry::Status status, const std::string& group, const s
               "id"};
     case Status::too_many_shards:
       return full("all groups together would have more than " +
-                  std::to_string(registry::shards_max) + " shards, which is the limit; use fewer");
+                  std::to_string(registry::shards_max) + " shards, or more than " +
+                  std::to_string(registry::sharded_groups_max) +
+                  " groups would have shards; these are the limits");
     case Status::needs_upgrade:
       return {ErrorCode::not_ready,
               "this agent does not know the versions of all members yet; try again",

@@ -11,9 +11,8 @@
 
 /// A member's side of groups with shards, apart from the leases of their workers.
 ///
-/// Errors:  as for Groups; not_allowed, if the group has no shards, or if `groups` is a program's
-/// own
-///          implementation.
+/// Errors:  as for Groups. not_allowed, if the group has no shards, or if `groups` is a program's
+///          own implementation.
 /// Threads: as for Groups.
 namespace rollcall::runtime {
 
