@@ -87,9 +87,9 @@ struct CandidateOptions {
 class Candidate {
  public:
   struct Leadership {
-    /// A fencing token: the number of the first view in which this candidate saw itself lead. It is
-    /// higher than that of every leader that had left by then. Systems that the leader writes to
-    /// should refuse lower tokens.
+    /// A fencing token: the number of the first view in which this candidate saw itself lead, or in
+    /// a semaphore its incarnation. It is higher than that of every earlier leader. Systems that a
+    /// sole leader writes to should refuse lower tokens.
     std::uint64_t token = 0;
     /// The leader must stop acting by this time, unless a later call returns a later one: after it,
     /// another candidate can lead. It lies before the end of the lease, to leave a margin.

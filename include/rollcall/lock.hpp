@@ -39,7 +39,7 @@ class Lock {
       : candidate_(std::move(candidate)),
         token_(token) {}
 
-  /// A fencing token: higher than that of every holder that had gone when the lock was granted.
+  /// A fencing token: higher than that of every earlier holder.
   [[nodiscard]] std::uint64_t token() const { return token_; }
   /// Ask this before each piece of work. Does not wait.
   [[nodiscard]] bool is_held() const { return candidate_.leadership().has_value(); }

@@ -24,7 +24,7 @@ class BaseLease(Candidacy):
 
     @property
     def token(self) -> int:
-        """The fencing token: higher than that of every earlier leader. 0 before `with`."""
+        """The fencing token: higher than that of every earlier holder. 0 before `with`."""
         return self._first_token
 
     @property

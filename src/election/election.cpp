@@ -179,6 +179,12 @@ void Election::on_entry_checked(const Position& position, Instant now) {
   on_id_checked(position, now);
 }
 
+/// Two holders of a semaphore may first see themselves lead in the same view. Their incarnations
+/// differ, and rise in the order in which places are granted.
+std::uint64_t Election::token_in(std::uint64_t view) const {
+  return config_.is_semaphore ? incarnation_ : view;
+}
+
 /// The entry is the candidate's own. It cannot lead before confirm().
 void Election::hold(std::uint64_t incarnation, Instant now) {
   incarnation_ = incarnation;
@@ -195,7 +201,7 @@ void Election::confirm(const Position& position, Instant now) {
   if (is_halted_) return;
   const bool is_ignored = position_.view != 0 && is_mutant(Mutant::ignores_leads);
   const bool has_turn = position.leads || !config_.needs_turn;
-  if (has_turn && token_ == 0 && !is_ignored) token_ = position.view;
+  if (has_turn && token_ == 0 && !is_ignored) token_ = token_in(position.view);
   if (progress_until_ == never) on_progress(now);
   if (position.view >= position_.view) position_ = position;
   has_tried_ = true;
@@ -272,7 +278,7 @@ void Election::apply_latest_position() {
   if (position_.view == 0 || latest.view <= position_.view || latest.incarnation != incarnation_)
     return;
   position_ = latest;
-  if (token_ == 0 && !is_halted_ && latest.leads) token_ = latest.view;
+  if (token_ == 0 && !is_halted_ && latest.leads) token_ = token_in(latest.view);
 }
 
 void Election::on_progress(Instant now) {

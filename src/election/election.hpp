@@ -40,6 +40,8 @@ class Election {
     bool needs_turn = true;
     /// Unless this is zero, the candidate neither renews nor joins this long after on_progress().
     Duration progress_timeout{};
+    /// Several candidates may lead at once. Their token is then their incarnation.
+    bool is_semaphore = false;
   };
 
   /// For how long a candidate that has resigned tries to remove its entry. This is not the TTL,
@@ -110,6 +112,7 @@ class Election {
   void on_released(Instant now);
 
   [[nodiscard]] bool is_own(const Position& position) const;
+  [[nodiscard]] std::uint64_t token_in(std::uint64_t view) const;
   void hold(std::uint64_t incarnation, Instant now);
   void confirm(const Position& position, Instant now);
   void apply_stream(Instant now);

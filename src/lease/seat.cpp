@@ -84,7 +84,7 @@ Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::Cal
       options_(completed(std::move(options))),
       queue_(pool.make_queue()),
       election_({options_.group, options_.id, options_.ttl, claim_.empty(), agents,
-                 options_.needs_turn, options_.progress_timeout},
+                 options_.needs_turn, options_.progress_timeout, options_.limit > 1},
                 lease_now()),
       callbacks_(new Callbacks{std::move(on_change), std::exchange(options_.on_status, nullptr)}) {
   ::pthread_sigmask(SIG_SETMASK, nullptr, &creator_signals_);

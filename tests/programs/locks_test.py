@@ -122,11 +122,15 @@ class LocksTest(unittest.TestCase):
             holder.acquire()
         with self.assertRaisesRegex(rollcall.Timeout, "and 2 more hold it"):
             self.client.lock(self.name, 0, 3).acquire()
-        waiter = self.queue_up(lambda lease: [one.held for one in holders], "fourth", limit=3)
+        waiter = self.queue_up(lambda lease: (lease.token, [one.held for one in holders]), "fourth",
+                               limit=3)
+        tokens = [holder.token for holder in holders]
+        joined = self.client.group(self.name, linearizable=True).view
 
         holders[1].release()
 
-        self.assertEqual(waiter.result(PATIENCE), [True, False, True])
+        self.assertEqual(waiter.result(PATIENCE), (joined, [True, False, True]))
+        self.assertEqual([*tokens, joined], sorted({*tokens, joined}))
         holders[0].release()
         holders[2].release()
 

@@ -62,7 +62,8 @@ class LeaseClient {
                    .id = id(),
                    .ttl = options_.ttl,
                    .is_id_unique = options_.is_id_unique,
-                   .needs_turn = options_.terms.shards == 0},
+                   .needs_turn = options_.terms.shards == 0,
+                   .is_semaphore = options_.terms.limit > 1},
                   world.now()) {}
 
   void step() {
