@@ -14,7 +14,6 @@ import argparse
 import os
 import pathlib
 import signal
-import statistics
 import sys
 import time
 from collections.abc import Iterator
@@ -79,17 +78,13 @@ def lives(arguments: argparse.Namespace) -> Iterator[tuple[float, float]]:
                 server.kill()
 
 
-def report(figure: str, samples: list[float], arguments: argparse.Namespace) -> None:
-    command_line.emit(figure, "rollcall", "s", statistics.median(samples), arguments,
-                      longest=round(max(samples), 6))
-
-
 def killed(arguments: argparse.Namespace) -> None:
-    report("killed", [end for _, end in lives(arguments)], arguments)
+    command_line.emit_samples("served-killed", [end for _, end in lives(arguments)], arguments)
 
 
 def offered(arguments: argparse.Namespace) -> None:
-    report("offered", [start for start, _ in lives(arguments)], arguments)
+    starts = [start for start, _ in lives(arguments)]
+    command_line.emit_samples("served-offered", starts, arguments)
 
 
 if __name__ == "__main__":
