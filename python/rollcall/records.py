@@ -201,6 +201,9 @@ class Group(Record, _GroupSource):
     cause: str = ""
     count: int = 0
     members: list[GroupMember] = field(default_factory=list)
+    #: How many members lead at once. Only group() sets this and `shards`; a watch does not.
+    limit: int = field(default=1, compare=False)
+    shards: int = field(default=0, compare=False)
     #: How long the agent had been out of touch with the Raft leader; None if that is not known.
     stale_ms: float | None = field(default=None, compare=False)
 

@@ -65,10 +65,11 @@ void expect_clients(Call& call, const Asked& asked) {
                   "cluster NAME', which is DELETE with ?cause=removed"));
 }
 
-/// The body {"address","ttl","meta","check"} of a member that joins, all of it optional.
+/// The body of a member that joins, all of it optional.
 GroupMemberSpec member_in(Call& call, const std::string& id) {
   if (call.request.body.empty()) return {.id = id};
-  auto spec = call.read(call.object("address, ttl, meta, check"), GroupMemberSpec{.id = id});
+  auto spec =
+      call.read(call.object("address, ttl, meta, check, limit, shards"), GroupMemberSpec{.id = id});
   call.expect_no_command(spec.check);
   const bool is_checked = spec.check.type != CheckType::none;
   if (is_checked && !runtime::names_host(spec.check.target) && spec.address.empty()) {
