@@ -59,14 +59,14 @@ TEST(CliProgram, ExplainsEveryMisuseInOneLine) {
        "--json'\n"},
       {{"group"},
        "rollcall: group: a command is missing; it is one of join, lead, leave, heartbeat, remove, "
-       "members, watch\n"},
+       "members, watch, shards, owner, drain, resume\n"},
       {{"group", "join", "g"},
        "rollcall: group join: id is required; 'rollcall group join --help' shows what is "
        "allowed\n"},
       {{"group", "join", "a b", "x"},
-       "rollcall: group join: group: 'a b' is not a valid name: 1 to 128 letters, digits, '.', '_' "
-       "or '-', beginning with a letter or digit; 'rollcall group join --help' shows what is "
-       "allowed\n"},
+       "rollcall: group join: group: 'a b' is not a valid name: 1 to 128 letters, digits, '.', "
+       "'_', '-', '/' or ':', beginning with a letter or digit; 'rollcall group join --help' shows "
+       "what is allowed\n"},
       {{"restore", "file", "--data-dir", "d", "--cluster", "a b"},
        "rollcall: restore: --cluster: 'a b' is not a valid name: 1 to 128 letters, digits, '.', "
        "'_' or '-', beginning with a letter or digit; 'rollcall restore --help' shows what is "
