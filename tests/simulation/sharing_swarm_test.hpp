@@ -117,9 +117,10 @@ class SharingSwarm {
   }
   /// A holder of a semaphore that is removed may still work, as the manual says.
   void remove() {
-    const Program& one = any_program();
+    Program& one = any_program();
     LogProcess* const agent = any_agent();
     if (!one.has_shards || agent == nullptr) return;
+    if (prng_.chance(0.5)) one.paused_until = pool_.now() + ttl / 4;  // it hears of that late
     const registry::MemberName name{std::string(ShardPool::shard_group), one.client.id()};
     if (prng_.chance(0.5)) return agent->remove({name}, ttl, [](const auto&) {});
     agent->leave({name.group, name.id, {}}, ttl, [](const auto&) {});
