@@ -24,8 +24,10 @@ void list_shard_groups(Call& call) {
   Groups* const groups = call.groups();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  ShardService(*groups, timeout).summaries(call.then([](const auto& summaries) {
-    api::ShardSummaries list{.count = summaries.size()};
+  ShardService(*groups, timeout).summaries(call.then([groups](const auto& summaries) {
+    api::ShardSummaries list{
+        .count = summaries.size(),
+        .freshness = freshness_of(Consistency::local, groups->status().stale_for)};
     for (const runtime::ShardSummary& one : summaries) {
       list.groups.push_back({one.group, one.view, one.count, one.workers, one.condemned,
                              one.unowned, one.asked, one.stuck_for, one.moves});

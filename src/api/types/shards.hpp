@@ -54,7 +54,9 @@ ROLLCALL_API_FIELD(ShardSummary::moves, .help = "Since the group was last empty.
 struct ShardSummaries {
   std::uint64_t count = 0;
   std::vector<ShardSummary> groups = {};
+  std::optional<Freshness> freshness = {};
 };
-BOOST_DESCRIBE_STRUCT(ShardSummaries, (), (count, groups));
+BOOST_DESCRIBE_STRUCT(ShardSummaries, (), (count, groups, freshness));
+ROLLCALL_API_FIELD(ShardSummaries::freshness, .is_flat = true);
 
 }  // namespace rollcall::api

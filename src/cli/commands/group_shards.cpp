@@ -59,9 +59,11 @@ Outcome<client::Answer<ShardMap>> read_shard_map(const ShardCommandOptions& opti
 Outcome<ExitCode> run_group_shards(const ShardCommandOptions& options) {
   const std::string what = "group shards";
   if (options.group.empty()) {
-    return present(
-        options.agent, ask_about_shards(options.agent, what, api::list_shards),
-        [](const auto& list) { std::cout << shard_groups_text(list, stdout_colours()); });
+    return present(options.agent, ask_about_shards(options.agent, what, api::list_shards),
+                   [](const auto& list) {
+                     std::cout << shard_groups_text(list, stdout_colours());
+                     tell_staleness(list.freshness, "group shards");
+                   });
   }
   return present(options.agent, read_shard_map(options, what), [&options](const ShardMap& map) {
     std::cout << (options.lists_each ? shards_text(map, map.shards, stdout_colours())
