@@ -49,6 +49,11 @@ void submit_for_worker(const std::shared_ptr<AgreementLoop>& shared, const Lease
       if (result->status == registry::Status::other_terms) {
         return answer(std::unexpected(no_shards_error(worker.group)));
       }
+      if (result->status == registry::Status::no_such_member) {
+        return answer(std::unexpected(
+            Error{ErrorCode::unknown_member,
+                  "the group '" + worker.group + "' has no worker '" + worker.id + "'", "id"}));
+      }
       answer(to_outcome(*result, worker.group, worker.id));
     });
   };
