@@ -14,6 +14,11 @@ Error removal_error(const Election::Config& config) {
   return {ErrorCode::unknown_member, config.id + " was removed from " + config.group};
 }
 
+Error condemnation_error(const Election::Config& config) {
+  return {ErrorCode::unknown_member,
+          config.id + " did not release its shards in time, or was removed from " + config.group};
+}
+
 }  // namespace
 
 Election::Election(Config config, Instant now)
@@ -94,8 +99,10 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
 /// The incarnation has ended, but a recovery may have given the entry a new one.
 void Election::on_refused(Action action, Instant now) {
   token_ = 0;
-  position_ = {};
-  if (action == Action::renew) report(removal_error(config_));
+  const bool was_asked =
+      std::ranges::any_of(std::exchange(position_, {}).shards, &HeldShard::is_asked);
+  if (action == Action::renew)
+    report(was_asked ? condemnation_error(config_) : removal_error(config_));
   // Once a release was sent, an entry with an id that others may have could be a successor's.
   if (action == Action::release && !config_.is_id_unique) return on_released(now);
   schedule(Action::read, now);

@@ -122,7 +122,7 @@ class ShardsTest(unittest.TestCase):
             self.events(stubborn, "lost", 2)
         self.events(other, "gained", 2)
 
-        self.assertIn("stubborn has lost its lease", logged.output[0])
+        self.assertIn("stubborn has lost its lease", "".join(logged.output))
         self.assertEqual(stubborn.held(), {})
 
     def test_a_program_that_hangs_loses_its_shards(self):
