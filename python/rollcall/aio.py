@@ -292,18 +292,21 @@ class Lock(lock.BaseLock[Lease]):
             if blocking or error.__cause__:
                 raise
             return False
-        self._add(taken)
+        self._add(taken, is_block=False)
         return True
 
     async def release(self) -> None:
         """Hands the lock to the next in line. Raises LeadershipLost if it was lost before."""
-        await self.__aexit__(None)
+        taken = self._remove(is_block=False)
+        if await taken._release(None):
+            raise taken._loss()
 
     async def __aenter__(self) -> Lease:
-        return self._add(await Lease(self._plan, self._late_releases).__aenter__())
+        taken = await Lease(self._plan, self._late_releases).__aenter__()
+        return self._add(taken, is_block=True)
 
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        taken = self._remove()
+        taken = self._remove(is_block=True)
         if await taken._release(kind) and kind is None:
             raise taken._loss()
 

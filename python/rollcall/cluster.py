@@ -213,6 +213,7 @@ class Cluster:
         With a limit above 1 it is a semaphore, and all its users must give the same limit. Any
         timeout, even 0, allows one whole attempt. The other arguments are as for lead().
         """
+        text("name", name)
         return Lock(self._plan(
             LOCK, name, id, timeout, ttl=ttl, limit=number("limit", limit, 1, HOLDERS_MAX),
             leads_once=True, ends_with_process=ends_with_process))
@@ -234,7 +235,8 @@ class Cluster:
         """Entering it makes this process one of the workers that divide `count` shards.
 
         A worker that is asked for shards and releases none for hand_over_time loses its lease.
-        Shares are evened out when no worker has joined or left for balance_after. With a
+        Shares are evened out when no worker has joined or left for balance_after. The worker that
+        joined last sets these two for the whole group, so give all the same. With a
         progress_timeout, the lease is not renewed once the program has not asked the worker
         anything for that long. The other arguments are as for lead().
         """

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Locks and semaphores."""
 
+import dataclasses
 import threading
 from typing import Generic, TypeVar
 
@@ -11,6 +12,15 @@ from .errors import InvalidOption, LeadershipLost, NotAllowed, Timeout
 from .lease import BaseLease, Lease
 
 L = TypeVar("L", bound=BaseLease)
+# A lock is held until it is released, even if the program has dropped the object.
+_acquired: set[BaseLease] = set()
+
+
+@dataclasses.dataclass(eq=False)
+class _Held(Generic[L]):
+    caller: object
+    lease: L
+    is_block: bool
 
 
 class BaseLock(Generic[L]):
@@ -20,15 +30,13 @@ class BaseLock(Generic[L]):
         #: The name that lock() was given.
         self.name: str = plan.group
         self._plan = plan
-        self._leases: list[tuple[object, L]] = []
+        self._held: list[_Held[L]] = []
         self._mutex = threading.Lock()
 
     @property
     def lease(self) -> L | None:
         """The caller's acquisition, or else the oldest; None if the lock is not acquired."""
-        caller, leases = self._caller(), list(self._leases)
-        own = [lease for owner, lease in leases if owner == caller]
-        return own[-1] if own else leases[0][1] if leases else None
+        return held.lease if (held := self._find(list(self._held))) else None
 
     @property
     def token(self) -> int:
@@ -57,18 +65,25 @@ class BaseLock(Generic[L]):
             return self._plan
         return self._plan._replace(timeout=timeout if blocking else 0)
 
-    def _add(self, lease: L) -> L:
+    def _add(self, lease: L, is_block: bool) -> L:
         with self._mutex:
-            self._leases.append((self._caller(), lease))
+            self._held.append(_Held(self._caller(), lease, is_block))
+        _acquired.add(lease)
         return lease
 
-    def _remove(self) -> L:
+    def _remove(self, is_block: bool) -> L:
+        """release() never ends another's `with`, nor the other way round."""
         with self._mutex:
-            lease = self.lease
-            self._leases = [one for one in self._leases if one[1] is not lease]
-        if lease is None:
-            raise NotAllowed(f"the lock {self.name} is not acquired")
-        return lease
+            held = self._find([one for one in self._held if one.is_block == is_block])
+            if held is None:
+                raise NotAllowed(f"the lock {self.name} is not acquired")
+            self._held.remove(held)
+        _acquired.discard(held.lease)
+        return held.lease
+
+    def _find(self, among: list[_Held[L]]) -> _Held[L] | None:
+        own = [one for one in among if one.caller == self._caller()]
+        return own[-1] if own else among[0] if among else None
 
 
 class Lock(BaseLock[Lease]):
@@ -84,7 +99,7 @@ class Lock(BaseLock[Lease]):
         cannot find out.
         """
         try:
-            self._add(Lease(self._plan_for(blocking, timeout)).__enter__())
+            self._add(Lease(self._plan_for(blocking, timeout)).__enter__(), is_block=False)
         except Timeout as error:
             if blocking or error.__cause__:
                 raise
@@ -92,15 +107,18 @@ class Lock(BaseLock[Lease]):
         return True
 
     def release(self) -> None:
-        """Hands the lock to the next in line. Raises LeadershipLost if it was lost before."""
-        lease = self._remove()
+        """Ends the caller's acquire(), or else the oldest of another thread.
+
+        Raises LeadershipLost if the lock was lost before.
+        """
+        lease = self._remove(is_block=False)
         if lease._release():
             raise lease._loss()
 
     def __enter__(self) -> Lease:
-        return self._add(Lease(self._plan).__enter__())
+        return self._add(Lease(self._plan).__enter__(), is_block=True)
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        lease = self._remove()
+        lease = self._remove(is_block=True)
         if lease._release() and kind is None:
             raise lease._loss()

@@ -98,7 +98,10 @@ class BaseWorker(Candidacy):
         self._progress_seconds = progress_seconds
 
     def held(self) -> dict[int, int]:
-        """The shards that this worker may work on now, as {shard: token}."""
+        """The shards that this worker may work on now, as {shard: token}.
+
+        A shard is listed as soon as it is granted, perhaps before take() has reported it.
+        """
         if not self._is_active:
             return {}
         held = Result(quick.rollcall_shards_held, self._candidate).consume()["shards"]

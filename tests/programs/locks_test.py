@@ -4,6 +4,7 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import gc
 import http.client
 import json
 import signal
@@ -86,6 +87,19 @@ class LocksTest(unittest.TestCase):
         second.release()
         with self.assertRaisesRegex(rollcall.NotAllowed, "is not acquired"):
             second.release()
+
+    def test_a_lock_stays_held_when_its_object_is_dropped(self):
+        self.client.lock(self.name, id="forgotten").acquire()
+        gc.collect()
+
+        self.assertEqual(self.ids(), ["forgotten"])
+
+    def test_a_stray_release_does_not_end_the_block_of_another_thread(self):
+        lock = self.client.lock(self.name)
+        with lock as lease:
+            with self.assertRaisesRegex(rollcall.NotAllowed, "is not acquired"):
+                self.pool.submit(lock.release).result()
+            self.assertTrue(lease.held)
 
     def test_a_try_does_not_take_an_outage_for_a_holder(self):
         with rollcall.Client(f"{self.machine.host}:1") as nowhere:
