@@ -7,4 +7,5 @@ import rollcall
 with rollcall.Client() as cluster:
     for shards in cluster.watch_shards("clicks"):
         owner = shards.owner_of(sys.argv[1])
-        print(sys.argv[1], "goes to", owner.address if owner else "nobody", flush=True)
+        address = owner.address if owner else "nobody"
+        print(f"view {shards.view}: {sys.argv[1]} goes to {address}", flush=True)
