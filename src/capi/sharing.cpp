@@ -41,6 +41,7 @@ rollcall_error* rollcall_member_of(rollcall_handle* handle, const char* group, c
   });
 }
 
+// NOLINTNEXTLINE(readability-function-size): the arguments of rollcall_lock(), and the count
 rollcall_error* rollcall_shards(rollcall_handle* handle, const char* group, uint32_t count,
                                 const char* details, int64_t timeout_ms, rollcall_candidate** out) {
   return produce(out, [&] {

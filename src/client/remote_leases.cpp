@@ -226,8 +226,9 @@ Subscription RemoteLeases::follow(const std::string& group, const std::string& i
   reader->on_open = [is_first] { *is_first = true; };
   reader->on_event = [id, on_news, is_first](const http::StreamEvent& event) {
     const bool was_first = std::exchange(*is_first, false);
-    if (event.type == "position")
+    if (event.type == "position") {
       return on_news(api::answer_or_default<election::Position>(event.data));
+    }
     if (was_first || event.type == "reset") return on_news(election::Position());
     if (event.type != "view") return;
     on_news(

@@ -21,8 +21,9 @@ std::string own_target(const api::Watch& watch) {
   Parameters query;
   if (watch.since) query.emplace_back("since", std::to_string(*watch.since));
   if (watch.type == api::WatchType::events) return target_of(api::follow_events.pattern, {}, query);
-  if (watch.type == api::WatchType::shards)
+  if (watch.type == api::WatchType::shards) {
     return target_of(api::watch_shards.pattern, {&watch.name, 1}, query);
+  }
   if (!watch.member.empty()) query.emplace_back("member", watch.member);
   const bool is_group = watch.type == api::WatchType::group;
   if (is_group) query.emplace_back("wait", "true");

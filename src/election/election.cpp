@@ -101,8 +101,9 @@ void Election::on_refused(Action action, Instant now) {
   token_ = 0;
   const bool was_asked =
       std::ranges::any_of(std::exchange(position_, {}).shards, &HeldShard::is_asked);
-  if (action == Action::renew)
+  if (action == Action::renew) {
     report(was_asked ? condemnation_error(config_) : removal_error(config_));
+  }
   // Once a release was sent, an entry with an id that others may have could be a successor's.
   if (action == Action::release && !config_.is_id_unique) return on_released(now);
   schedule(Action::read, now);
@@ -282,8 +283,9 @@ void Election::apply_stream(Instant now) {
 /// It counts only once an answer has confirmed the lease.
 void Election::apply_latest_position() {
   const Position& latest = stream_.latest;
-  if (position_.view == 0 || latest.view <= position_.view || latest.incarnation != incarnation_)
+  if (position_.view == 0 || latest.view <= position_.view || latest.incarnation != incarnation_) {
     return;
+  }
   position_ = latest;
   if (token_ == 0 && !is_halted_ && latest.leads) token_ = token_in(latest.view);
 }

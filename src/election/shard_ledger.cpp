@@ -83,8 +83,9 @@ bool ShardLedger::release(std::uint32_t shard, std::uint64_t token) {
   const HeldShard* const told = find_shard(told_, shard);
   if (token == 0 && told != nullptr) token = told->token;
   const HeldShard* const grant = find_shard(granted(), shard);
-  if (grant == nullptr || (token != 0 && token != grant->token) || is_released(*grant))
+  if (grant == nullptr || (token != 0 && token != grant->token) || is_released(*grant)) {
     return false;
+  }
   if (std::exchange(released_by_, election_.incarnation()) != election_.incarnation()) {
     released_.clear();
   }

@@ -91,8 +91,9 @@ TEST_F(SharingTest, BoundsTheGroupsWithShards) {
   const auto join_group = [this](std::size_t number) {
     return apply(Join{"group-" + std::to_string(number), client("a", 10s), shards_of(1)});
   };
-  for (std::size_t number = 0; number < sharded_groups_max; ++number)
+  for (std::size_t number = 0; number < sharded_groups_max; ++number) {
     ASSERT_EQ(join_group(number), Status::done);
+  }
 
   EXPECT_EQ(join_group(sharded_groups_max), Status::too_many_shards);
 }
@@ -183,8 +184,9 @@ TEST_F(SharingTest, BoundsTheShardsOfAllGroups) {
     return apply(Join{"group-" + std::to_string(number), client("a", 10s), shards_of(4096)});
   };
   join("a", shards_of(4096));
-  for (std::size_t number = 1; number < shards_max / 4096; ++number)
+  for (std::size_t number = 1; number < shards_max / 4096; ++number) {
     ASSERT_EQ(join_group(number), Status::done);
+  }
 
   EXPECT_EQ(join_group(0), Status::too_many_shards);
   EXPECT_EQ(registry.find("group-0"), nullptr);

@@ -450,7 +450,7 @@ TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
 }
 
 TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
-  AgreementWorld world;
+  const AgreementWorld world;
   const std::string agent = AgreementWorld::name(1);
   for (auto& [name, peer] : world.peers) peer.applies_version_5 = name != AgreementWorld::name(2);
   world.tell_peers();

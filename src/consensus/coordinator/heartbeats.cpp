@@ -19,8 +19,9 @@ registry::Heartbeat note_heartbeat(const registry::MemberName& holder,
                                    registry::LeaseKeeper& keeper, const Moment& moment) {
   const registry::Member* const member = moment.registry.find_member(holder);
   if (!has_lease(member)) return registry::Heartbeat::no_such_lease;
-  if (moment.registry.find(holder.group)->is_condemned(*member))
+  if (moment.registry.find(holder.group)->is_condemned(*member)) {
     return registry::Heartbeat::expiring;
+  }
   return keeper.on_heartbeat(holder.group, holder.id, moment.now);
 }
 

@@ -104,8 +104,9 @@ std::expected<GroupOutcome, Error> after_heartbeat(
     const registry::Group& group = *loop.registry().find(holder.group);
     outcome.view = group.number();
     outcome.leads = group.is_holder(*member);
-    if (group.shards() != nullptr)
+    if (group.shards() != nullptr) {
       outcome.shards = election::position_in(loop.registry(), name).shards;
+    }
   }
   return outcome;
 }

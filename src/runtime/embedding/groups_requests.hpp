@@ -131,8 +131,9 @@ inline void submit_when_known(AgreementLoop& loop, registry::Action action, Dura
   }
   loop.read(timeout, [&loop, action = std::move(action), start = current_instant(), timeout,
                       done = std::move(done)](const auto& read) {
-    if (!read || loop.is_stopped())
+    if (!read || loop.is_stopped()) {
       return done(std::unexpected(consensus::RequestFailure::no_leader));
+    }
     loop.submit(action, timeout - (current_instant() - start), done);
   });
 }

@@ -114,8 +114,9 @@ class ServedCall {
       election::Position position;
       if (here->read_gate().is_open()) position = election::position_in(here->registry(), name);
       if (here->is_stopped()) return done(position);
-      if (action != election::Action::join && action != election::Action::renew)
+      if (action != election::Action::join && action != election::Action::renew) {
         return done(position);
+      }
       if (caller.is_self) {
         here->witness().set_own(name, wants_witness);
       } else if (wants_witness) {

@@ -42,8 +42,9 @@ void submit_for_worker(const std::shared_ptr<AgreementLoop>& shared, const Lease
   const auto submit = [worker, action = std::move(action), timeout](AgreementLoop& loop,
                                                                     const auto& answer) {
     // Then no group has shards, and the command would only shut out older members.
-    if (!loop.registry().has_version_5())
+    if (!loop.registry().has_version_5()) {
       return answer(std::unexpected(no_shards_error(worker.group)));
+    }
     loop.submit(action, timeout, [&loop, worker, answer](const auto& result) {
       if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
       if (result->status == registry::Status::other_terms) {
@@ -70,8 +71,9 @@ Duration stuck_time(const AgreementLoop& loop, const registry::Group& group, std
 
 void fill_shard_map(ShardMap& map, const registry::Group& group, const AgreementLoop& loop) {
   map.shards.resize(group.terms().shards);
-  for (std::uint32_t number = 0; number < map.shards.size(); ++number)
+  for (std::uint32_t number = 0; number < map.shards.size(); ++number) {
     map.shards[number].shard = number;
+  }
   if (group.shards() == nullptr) return;
   for (const auto& [standing, worker] : group.shards()->workers()) {
     GroupMemberSpec spec =
