@@ -450,9 +450,10 @@ TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
 }
 
 TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
-  const AgreementWorld world;
+  AgreementWorld world;
   const std::string agent = AgreementWorld::name(1);
-  for (auto& [name, peer] : world.peers) peer.applies_version_5 = name != AgreementWorld::name(2);
+  for (auto& entry : world.peers) entry.second.applies_version_5 = true;
+  world.peers.at(AgreementWorld::name(2)).applies_version_5 = false;
   world.tell_peers();
   world.lead(AgreementWorld::name(0));
   world.run(1s);
