@@ -13,10 +13,12 @@ BOOST_DESCRIBE_STRUCT(ShardEvent, (), (type, shard, token));
 namespace rollcall::capi {
 namespace {
 
-std::unique_ptr<rollcall_candidate> after_turn(rollcall_handle* handle,
-                                               const CandidateOptions& options,
-                                               std::int64_t timeout_ms) {
-  auto candidate = std::make_unique<rollcall_candidate>(handle, options);
+/// A candidate must be closed before it is deleted, because its callbacks use it.
+using OwnedCandidate = std::unique_ptr<rollcall_candidate, decltype(&rollcall_candidate_free)>;
+
+OwnedCandidate after_turn(rollcall_handle* handle, const CandidateOptions& options,
+                          std::int64_t timeout_ms) {
+  OwnedCandidate candidate(new rollcall_candidate(handle, options), &rollcall_candidate_free);
   candidate->await_turn(timeout_ms);
   return candidate;
 }
