@@ -450,7 +450,7 @@ TEST_F(LocalChecksTest, EvictOnlyOnThatMembersWord) {
 }
 
 TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
-  AgreementWorld world;
+  AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
   const std::string agent = AgreementWorld::name(1);
   for (auto& entry : world.peers) entry.second.applies_version_5 = true;
   world.peers.at(AgreementWorld::name(2)).applies_version_5 = false;
