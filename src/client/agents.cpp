@@ -62,6 +62,11 @@ Error error_of(unsigned status, const api::ErrorDetail& told) {
     return {ErrorCode::denied, "the agent requires a token: give one, or set ROLLCALL_TOKEN",
             "token"};
   }
+  if (told.code == "unknown-path") {
+    return {code_of_answer(status, told.code),
+            "the agent lacks this operation; upgrade it if it is older than this library (" +
+                told.message + ")"};
+  }
   return {code_of_answer(status, told.code), told.message, told.field.value_or("")};
 }
 

@@ -146,4 +146,7 @@ class ShardCommandsTest(unittest.TestCase):
             for words in (["shards"], ["owner", "key"], ["drain", "w1"], ["resume", "w1"]):
                 self.assertIn("this agent's version has no shards", self.group_command(
                     *words, "--http", f"127.0.0.1:{agent.server_port}", status=1))
+            with rollcall.Client(f"127.0.0.1:{agent.server_port}") as client:
+                self.assertRaisesRegex(rollcall.Error, "upgrade it if it is older",
+                                       client.shard_map, "billing")
             agent.shutdown()
