@@ -11,6 +11,7 @@
 #include "agent/api/call.hpp"
 #include "api/types/events.hpp"
 #include "http/event_stream.hpp"
+#include "runtime/node/member_services.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -21,6 +22,22 @@ using http::StreamState;
 constexpr std::size_t batch_events_max = 256;
 /// Events in one answer that does not follow.
 constexpr std::size_t answer_events_max = 1024;
+
+/// What a token may see of an event; null if that is nothing. A warning is free text, which can
+/// name any service or group.
+std::shared_ptr<const Event> visible_part(const std::shared_ptr<const Event>& event,
+                                          const NameScope& scope) {
+  if (!scope.is_limited()) return event;
+  if (event->type == EventType::protocol_warning) return nullptr;
+  if (event->user && !scope.may_read(NameKind::event, event->user->name)) return nullptr;
+  if (event->services.empty()) return event;
+  Event part = *event;
+  std::erase_if(part.services, [&scope](const ServiceEvent& one) {
+    return !scope.may_read(NameKind::service, one.service);
+  });
+  part.message = runtime::summary_of(part.services);
+  return std::make_shared<const Event>(std::move(part));
+}
 
 /// The JSON of the latest events, written once for all who follow them.
 ///
@@ -48,10 +65,12 @@ class EventTexts {
 /// Follows the agent's events for one reader.
 class EventSource final : public http::StreamSource {
  public:
-  EventSource(AgentPort& agent, std::uint64_t since, std::shared_ptr<EventTexts> texts)
+  EventSource(AgentPort& agent, std::uint64_t since, std::shared_ptr<EventTexts> texts,
+              SharedToken token)
       : agent_(agent),
         at_(since),
-        texts_(std::move(texts)) {}
+        texts_(std::move(texts)),
+        token_(std::move(token)) {}
 
   StreamState fill(std::string& out, std::size_t bytes) override {
     if (std::exchange(is_first_, false)) greet(out);
@@ -90,11 +109,16 @@ class EventSource final : public http::StreamSource {
   StreamState append(std::string& out, std::size_t bytes, const EventBatch& batch) {
     for (const auto& event : batch.events) {
       if (out.size() >= bytes) return StreamState::more;
-      const std::string id = std::to_string(event->index);
-      http::append_frame(out, {.event = to_text(event->type), .id = id, .data = texts_->of(event)});
       at_ = event->index;
+      const auto part = visible_part(event, token_->scope);
+      if (!part) continue;
+      const std::string id = std::to_string(event->index);
+      http::append_frame(out, {.event = to_text(event->type), .id = id, .data = texts_->of(part)});
     }
-    return batch.events.size() == batch_events_max ? StreamState::more : StreamState::waiting;
+    if (batch.events.size() < batch_events_max) return StreamState::waiting;
+    // The server asks for more only after it has sent something.
+    if (out.empty()) http::append_comment(out, "events after " + std::to_string(at_));
+    return StreamState::more;
   }
 
   AgentPort& agent_;
@@ -103,14 +127,25 @@ class EventSource final : public http::StreamSource {
   /// A reader that comes late is told of a gap; one that falls into one is too slow.
   bool may_skip_ = true;
   std::shared_ptr<EventTexts> texts_;
+  SharedToken token_;
 };
 
-http::Response kept_events(const AgentPort& agent, std::uint64_t since) {
+http::Response kept_events(const AgentPort& agent, std::uint64_t since, const NameScope& scope) {
   // An index from the future is one from before a restart: all that is kept comes after it.
   const bool is_from_before = since > agent.status().event_index;
-  const EventBatch batch = agent.events_since(is_from_before ? 0 : since, answer_events_max);
+  EventBatch batch = agent.events_since(is_from_before ? 0 : since, answer_events_max);
   api::EventList list{.gap = batch.gap || is_from_before};
-  for (const auto& event : batch.events) list.events.push_back(to_api(*event));
+  std::vector<std::shared_ptr<const Event>> parts;  // the list borrows from them
+  // A short answer means that there is no more, so hidden events must not count.
+  while (!batch.events.empty()) {
+    for (const auto& event : batch.events) {
+      if (auto part = visible_part(event, scope)) parts.push_back(std::move(part));
+    }
+    if (parts.size() >= answer_events_max) break;
+    batch = agent.events_since(batch.events.back()->index, answer_events_max - parts.size());
+    list.gap = list.gap || batch.gap;
+  }
+  for (const auto& part : parts) list.events.push_back(to_api(*part));
   return json_answer(list);
 }
 
@@ -121,11 +156,11 @@ void get_events(std::weak_ptr<EventTexts>& kept, Call& call) {
   const auto since = call.since("a whole number, 0 or more");
   const bool follows = call.flag("follow", true);
   if (call.is_refused) return;
-  if (!follows) return call.respond(kept_events(agent, since.value_or(0)));
+  if (!follows) return call.respond(kept_events(agent, since.value_or(0), call.token->scope));
   const std::uint64_t from = since.value_or(agent.status().event_index);
   auto texts = kept.lock();
   if (!texts) kept = texts = std::make_shared<EventTexts>();
-  call.responder.stream(std::make_unique<EventSource>(agent, from, std::move(texts)));
+  call.responder.stream(std::make_unique<EventSource>(agent, from, std::move(texts), call.token));
 }
 
 void post_event(Call& call) {

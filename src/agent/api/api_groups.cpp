@@ -217,8 +217,16 @@ void list_groups(Groups& groups, Call& call) {
   const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  runtime::GroupReader(groups, consistency, timeout)
-      .summaries(show_later(groups, call, groups_answer, consistency));
+  const auto answer = [token = call.token,
+                       show = show_later(groups, call, groups_answer, consistency)](auto found) {
+    if (found) {
+      std::erase_if(*found, [&token](const runtime::GroupSummary& one) {
+        return !token->scope.may_read(NameKind::group, one.name);
+      });
+    }
+    show(std::move(found));
+  };
+  runtime::GroupReader(groups, consistency, timeout).summaries(answer);
 }
 
 void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bitset>
 #include <deque>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -74,12 +75,15 @@ void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
   added.wants_witness = given.watch;
 }
 
-api::LeaseAnswer shown_answer(const election::Answer& answer) {
-  if (answer) return {.position = *answer};
-  const http::Problem problem = failure_problem(answer.error());
+api::LeaseAnswer failed_lease_call(const http::Problem& problem) {
   api::ErrorDetail error{.code = std::string(problem.code), .message = problem.message};
   if (!problem.field.empty()) error.field = problem.field;
   return {.status = problem.status, .error = std::move(error)};
+}
+
+api::LeaseAnswer shown_answer(const election::Answer& answer) {
+  return answer ? api::LeaseAnswer{.position = *answer}
+                : failed_lease_call(failure_problem(answer.error()));
 }
 
 void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
@@ -93,13 +97,21 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
   if (call.is_refused) return;
   batch.calls.reserve(given.calls.size());
   std::bitset<api::LeaseCalls::calls_max> wants_witness;
+  // By place. A client sends all its leases together, so one that is denied must not fail the rest.
+  std::map<std::size_t, http::Problem> denied;
   for (api::LeaseCall& one : given.calls) {
-    check_lease_call(call, one, batch.calls.size());
+    const std::size_t place = batch.calls.size() + denied.size();
+    if (auto problem =
+            call.token->scope.objection(http::Access::changes, NameKind::group, one.group)) {
+      denied.emplace(place, *std::move(problem));
+      continue;
+    }
+    check_lease_call(call, one, place);
     wants_witness[batch.calls.size()] = one.watch;
     add_to_batch(batch, std::move(one));
   }
   if (call.is_refused) return;
-  auto answer = [offers, wants_witness, responder = call.responder,
+  auto answer = [offers, wants_witness, denied = std::move(denied), responder = call.responder,
                  socket = call.context.witness_socket](const lease::Answers& answers) {
     api::LeaseAnswers shown;
     shown.answers.reserve(answers.size());
@@ -109,6 +121,10 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
       if (is_member && wants_witness[i] && !answers[i]->is_watched && !shown.offer) {
         shown.offer = {offers->make(), socket};
       }
+    }
+    for (const auto& [place, problem] : denied) {
+      shown.answers.insert(shown.answers.begin() + static_cast<std::ptrdiff_t>(place),
+                           failed_lease_call(problem));
     }
     responder.respond(json_answer(shown));
   };

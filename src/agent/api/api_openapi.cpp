@@ -11,7 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/api/call.hpp"
-#include "agent/auth/token_gate.hpp"
+#include "agent/auth/token_file.hpp"
 #include "api/operations.hpp"
 #include "base/letters.hpp"
 #include "base/version.hpp"
@@ -153,7 +153,7 @@ Json describe(const http::Route& route, const api::OperationSchema& known, Schem
   if (route.right == http::Right::open) {
     json["security"] = Json::array();
   } else {
-    json["x-role"] = TokenGate::role_text(*route.right);
+    json["x-role"] = role_text(*route.right);
   }
   return json;
 }

@@ -79,6 +79,10 @@ void write_answer(std::string& out, const QueryNews::Item& item) {
 
 void post_query(Call& call) {
   const Query query = query_for(call, call.path.front(), call.request.body);
+  if (!query.service.empty()) {
+    call.deny_if(
+        call.token->scope.objection(http::Access::reads, NameKind::service, query.service));
+  }
   const bool follows = call.flag("follow");
   if (call.is_refused) return;
   if (follows) return stream_answers(call, query, write_answer, AnswerParts::joined);

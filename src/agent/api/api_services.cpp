@@ -12,6 +12,7 @@
 #include "agent/api/call.hpp"
 #include "agent/api/service_lookup.hpp"
 #include "agent/api/service_watch.hpp"
+#include "agent/auth/service_access.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
 
@@ -24,13 +25,15 @@ namespace {
 using Directory = std::shared_ptr<ServiceDirectory>;
 
 void get_services(const Directory& directory, Call& call) {
-  directory->answer(
-      call.responder, [formats = call.all("format")](const discovery::Catalog& catalog) {
-        if (formats.empty()) return json_answer(list_services(catalog));
-        if (formats.front() == "prometheus") return json_answer(prometheus_targets(catalog));
-        return http::error_response(
-            invalid_value("found '" + shown(formats.front()) + "'; allowed: prometheus", "format"));
-      });
+  directory->answer(call.responder, [formats = call.all("format"),
+                                     token = call.token](const discovery::Catalog& catalog) {
+    if (formats.empty()) return json_answer(list_services(catalog, token->scope));
+    if (formats.front() == "prometheus") {
+      return json_answer(prometheus_targets(catalog, token->scope));
+    }
+    return http::error_response(
+        invalid_value("found '" + shown(formats.front()) + "'; allowed: prometheus", "format"));
+  });
 }
 
 ServiceFilter service_filter_in(Call& call) {
@@ -83,6 +86,8 @@ RegisterService read_service(Call& call, const std::string& id) {
 
 void put_service(Call& call) {
   const RegisterService change = read_service(call, call.path.front());
+  const MemberList members = call.context.agent.members();
+  call.deny_if(objection_to_registration(call.token->scope, members, change.service));
   if (call.is_refused) return;
   call.context.agent.change_services(change, call.confirm(api::Registered{change.service.id}));
 }

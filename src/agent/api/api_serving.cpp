@@ -1,12 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <functional>
+#include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <utility>
 
 #include "agent/api/call.hpp"
+#include "agent/auth/service_access.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/random_seed.hpp"
 #include "member/services/service_holds.hpp"
@@ -16,16 +17,17 @@
 namespace rollcall::agent {
 namespace {
 
-/// The holders whose streams are open. Threads: the server's.
-using OpenHolders = std::shared_ptr<std::set<std::string>>;
+/// The holders whose streams are open, with the tokens that opened them. Threads: the server's.
+using OpenHolders = std::shared_ptr<std::map<std::string, SharedToken>>;
 
 /// Threads: the server's from the first fill() on; before that, any.
 class HolderStream final : public http::StreamSource {
  public:
-  HolderStream(AgentPort& agent, OpenHolders open, api::Holder names)
+  HolderStream(AgentPort& agent, OpenHolders open, api::Holder names, SharedToken token)
       : agent_(agent),
         open_(std::move(open)),
-        names_(std::move(names)) {}
+        names_(std::move(names)),
+        token_(std::move(token)) {}
 
   /// If the server has ended the stream, as for a restart, the program may well be alive.
   ~HolderStream() override {
@@ -41,7 +43,7 @@ class HolderStream final : public http::StreamSource {
 
   http::StreamState fill(std::string& out, std::size_t /*bytes*/) override {
     if (!std::exchange(has_begun_, true)) {
-      open_->insert(names_.holder);
+      open_->emplace(names_.holder, token_);
       http::append_frame(out, {.event = "serving", .data = api::to_json(names_)});
     }
     return http::StreamState::waiting;
@@ -53,6 +55,7 @@ class HolderStream final : public http::StreamSource {
   AgentPort& agent_;
   OpenHolders open_;
   api::Holder names_;
+  SharedToken token_;
   bool has_begun_ = false;
   bool has_reader_ = true;
 };
@@ -62,6 +65,9 @@ HoldService read_hold(Call& call, std::string holder, std::string key) {
       call.json(R"(expected {"name":"web","port":80}, and optional fields)"));
   call.expect_no_command(wanted.service.check);
   for (const NamedCheck& one : wanted.service.checks) call.expect_no_command(one.check);
+  Service served = wanted.service;
+  served.id = member::serving_id(served);
+  call.deny_if(objection_to_registration(call.token->scope, call.context.agent.members(), served));
   return {std::move(holder), std::move(key), wanted.service, wanted.port_check()};
 }
 
@@ -69,19 +75,21 @@ void post_serving(const OpenHolders& open, Call& call) {
   AgentPort& agent = call.context.agent;
   api::Holder names{.holder = random_word() + random_word()};
   if (call.request.body.empty()) {
-    return call.responder.stream(std::make_unique<HolderStream>(agent, open, names));
+    return call.responder.stream(std::make_unique<HolderStream>(agent, open, names, call.token));
   }
   const HoldService hold = read_hold(call, names.holder, "0");
   if (call.is_refused) return;
   names.id = member::serving_id(hold.service);
-  agent.change_services(hold, [&agent, open, names, to = call.responder](const auto& done) {
-    if (!done) return to.respond(failure_response(done.error()));
-    to.stream(std::make_unique<HolderStream>(agent, open, names));
-  });
+  agent.change_services(
+      hold, [&agent, open, names, token = call.token, to = call.responder](const auto& done) {
+        if (!done) return to.respond(failure_response(done.error()));
+        to.stream(std::make_unique<HolderStream>(agent, open, names, token));
+      });
 }
 
 void expect_open_holder(const OpenHolders& open, Call& call) {
-  if (open->contains(call.path.front())) return;
+  const auto found = open->find(call.path.front());
+  if (found != open->end() && call.token->may_use_stream_of(*found->second)) return;
   call.refuse({.status = 404,
                .code = "unknown-stream",
                .message = "this agent has no such stream; open one with POST /v1/self/serving",
@@ -106,7 +114,7 @@ void delete_hold(const OpenHolders& open, Call& call) {
 }  // namespace
 
 void add_serving_routes(Routes& routes) {
-  const auto open = std::make_shared<std::set<std::string>>();
+  const auto open = std::make_shared<OpenHolders::element_type>();
   routes.add(api::open_serving, std::bind_front(post_serving, open),
              {.right = http::Right::write, .streams = true});
   routes.add(api::hold_service, std::bind_front(put_hold, open), {.right = http::Right::write});

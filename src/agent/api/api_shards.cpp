@@ -24,16 +24,18 @@ void list_shard_groups(Call& call) {
   Groups* const groups = call.groups();
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  ShardService(*groups, timeout).summaries(call.then([groups](const auto& summaries) {
-    api::ShardSummaries list{
-        .count = summaries.size(),
-        .freshness = freshness_of(Consistency::local, groups->status().stale_for)};
+  const auto show = [groups, token = call.token](const auto& summaries) {
+    api::ShardSummaries list{.freshness =
+                                 freshness_of(Consistency::local, groups->status().stale_for)};
     for (const runtime::ShardSummary& one : summaries) {
+      if (!token->scope.may_read(NameKind::group, one.group)) continue;
       list.groups.push_back({one.group, one.view, one.count, one.workers, one.condemned,
                              one.unowned, one.asked, one.stuck_for, one.moves});
     }
+    list.count = list.groups.size();
     return json_answer(list);
-  }));
+  };
+  ShardService(*groups, timeout).summaries(call.then(show));
 }
 
 void get_shard_map(Call& call) {

@@ -60,7 +60,9 @@ class WatchTicket final : public http::Responder::Ticket {
 
 class SharedStream final : public http::StreamSource {
  public:
-  explicit SharedStream(std::shared_ptr<SharedStreams> all) : all_(std::move(all)) {
+  SharedStream(std::shared_ptr<SharedStreams> all, SharedToken opener)
+      : all_(std::move(all)),
+        opener_(std::move(opener)) {
     all_->by_id[id_] = this;
   }
   ~SharedStream() override {
@@ -68,6 +70,7 @@ class SharedStream final : public http::StreamSource {
     all_->watches -= watches_.size();
   }
 
+  [[nodiscard]] const Token& opener() const { return *opener_; }
   void remove(std::uint64_t key) { all_->watches -= watches_.erase(key); }
 
   [[nodiscard]] bool has_room_for(std::size_t count) const {
@@ -75,10 +78,14 @@ class SharedStream final : public http::StreamSource {
            watches_.size() + count <= SharedStreams::watches_per_stream_max;
   }
 
-  void add(const api::Watch& watch, const std::function<void()>& wake) {
-    const auto ticket = std::make_shared<WatchTicket>(wake);
+  void add(const api::Watch& watch, const Call& call) {
+    const auto ticket = std::make_shared<WatchTicket>(call.context.wake_streams);
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
     http::Request request{.method = "GET"};
+    // The watch's route checks the name against the token that these show.
+    for (const char* const name : {"Authorization", "Cookie", "Host"}) {
+      if (const auto value = call.request.header(name)) request.headers.emplace_back(name, *value);
+    }
     if (watch.type == api::WatchType::group) request.query.emplace_back("wait", "true");
     if (!watch.member.empty()) request.query.emplace_back("member", watch.member);
     if (watch.since) request.query.emplace_back("since", std::to_string(*watch.since));
@@ -129,6 +136,7 @@ class SharedStream final : public http::StreamSource {
   }
 
   std::shared_ptr<SharedStreams> all_;
+  SharedToken opener_;
   std::string id_ = random_word() + random_word();
   std::map<std::uint64_t, std::shared_ptr<WatchTicket>> watches_;
   std::uint64_t last_key_ = 0;
@@ -139,7 +147,7 @@ class SharedStream final : public http::StreamSource {
 void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
   const auto changes = call.read<api::WatchChanges>(call.object("add, remove"));
   const auto found = all->by_id.find(call.path.at(0));
-  if (found == all->by_id.end()) {
+  if (found == all->by_id.end() || !call.token->may_use_stream_of(found->second->opener())) {
     call.refuse({.status = 404,
                  .code = "unknown-stream",
                  .message = "this agent has no such stream; open one with GET /v1/watches",
@@ -156,7 +164,7 @@ void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
                                    " on a stream, and " +
                                    std::to_string(SharedStreams::watches_max) + " at an agent"});
   }
-  for (const api::Watch& watch : changes.add) stream.add(watch, call.context.wake_streams);
+  for (const api::Watch& watch : changes.add) stream.add(watch, call);
   call.respond(json_answer(api::WatchStream{found->first}));
 }
 
@@ -164,8 +172,9 @@ void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
 
 void add_watch_routes(Routes& routes, const http::Router& router) {
   const auto all = std::make_shared<SharedStreams>();
-  routes.add(api::open_watches,
-             [all](Call& call) { call.responder.stream(std::make_unique<SharedStream>(all)); });
+  routes.add(api::open_watches, [all](Call& call) {
+    call.responder.stream(std::make_unique<SharedStream>(all, call.token));
+  });
   routes.add(api::change_watches, std::bind_front(patch_watches, all),
              {.right = http::Right::read});
   for (const http::Route& route : router.routes()) {

@@ -8,7 +8,10 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "agent/api/route_scope.hpp"
+#include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
+#include "http/gated_stream.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -20,6 +23,27 @@ nlohmann::ordered_json body_tree(Call& call, std::string_view wanted) {
   return nullptr;
 }
 
+http::Response changed_token_refusal() {
+  return http::error_response(
+      {.status = 403,
+       .code = "token-changed",
+       .message = "this token was removed or has lost a prefix during the request",
+       .field = "Authorization"});
+}
+
+/// The router has checked the role. A stream also ends when its token loses a prefix.
+void admit(Call& call, SignIn& sign_in, RouteScope scope, bool may_stream) {
+  SharedToken token = sign_in.token_of(call.request, TokenGate::Clock::now());
+  if (!token) return call.refuse_with(changed_token_refusal());
+  call.token = std::move(token);
+  call.deny_if(objection_to_call(scope, call));
+  if (!may_stream || scope == RouteScope::nameless) return;
+  call.responder = http::with_recheck(call.responder, [&sign_in, admitted = call.token] {
+    return sign_in.tokens().has_kept_scope(*admitted) ? std::nullopt
+                                                      : std::optional(changed_token_refusal());
+  });
+}
+
 }  // namespace
 
 void Call::respond(http::Response response) const {
@@ -29,6 +53,11 @@ void Call::respond(http::Response response) const {
 void Call::refuse_with(http::Response response) {
   respond(std::move(response));
   is_refused = true;
+}
+
+void Call::deny_if(const std::optional<http::Problem>& objection) {
+  if (!objection || is_refused) return;
+  refuse(*objection);
 }
 
 void Call::refuse_value(std::string_view field, std::string_view found, std::string_view allowed) {
@@ -159,12 +188,17 @@ void Routes::add(std::string_view method, std::string_view pattern, Handler hand
                  http::Route terms) {
   terms.method = method;
   terms.pattern = pattern;
-  terms.handler = [context = context_, handler = std::move(handler)](
-                      const http::Request& request, const http::PathValues& path,
-                      const http::Responder& responder) {
-    Call call{*context, request, path, responder};
-    handler(call);
-  };
+  terms.handler =
+      [context = context_, handler = std::move(handler), scope = scope_of_route(method, pattern),
+       is_open = terms.right == http::Right::open, may_stream = terms.streams || method == "GET"](
+          const http::Request& request, const http::PathValues& path,
+          const http::Responder& responder) {
+        Call call{*context, request, path, responder, anonymous_token()};
+        if (context->sign_in != nullptr && !is_open)
+          admit(call, *context->sign_in, scope, may_stream);
+        if (call.is_refused) return;
+        handler(call);
+      };
   router_.add(std::move(terms));
 }
 

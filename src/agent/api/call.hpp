@@ -15,6 +15,7 @@
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
 #include "agent/api/json_body.hpp"
+#include "agent/auth/token_file.hpp"
 #include "api/operations.hpp"
 #include "http/router.hpp"
 
@@ -30,7 +31,9 @@ struct Call {
   const ApiContext& context;
   const http::Request& request;
   const http::PathValues& path;
-  const http::Responder& responder;
+  http::Responder responder;
+  /// Never null. It is anonymous_token() if the agent or the route asks for none.
+  SharedToken token;
   bool is_refused = false;
   JsonBody parsed = {};
 
@@ -38,6 +41,8 @@ struct Call {
   void respond(http::Response response) const;
   void refuse_with(http::Response response);
   void refuse(const http::Problem& problem) { refuse_with(http::error_response(problem)); }
+  /// Refuses the call if the token's prefixes gave an objection.
+  void deny_if(const std::optional<http::Problem>& objection);
   void refuse_value(std::string_view field, std::string_view found, std::string_view allowed);
 
   /// A callback that answers with `answer` if the work succeeded, and with its error otherwise.

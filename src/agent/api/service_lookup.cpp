@@ -87,9 +87,10 @@ api::Instances look_up(const discovery::Catalog& catalog, const std::string& nam
   return answer;
 }
 
-api::ServiceList list_services(const discovery::Catalog& catalog) {
-  api::ServiceList list{.count = catalog.offers().size()};
+api::ServiceList list_services(const discovery::Catalog& catalog, const NameScope& scope) {
+  api::ServiceList list;
   for (const auto& [name, offer] : catalog.offers()) {
+    if (!scope.may_read(NameKind::service, name)) continue;
     std::size_t passing = 0;
     std::set<std::string> tags;
     for (const Instance& one : offer.instances) {
@@ -98,12 +99,15 @@ api::ServiceList list_services(const discovery::Catalog& catalog) {
     }
     list.services.push_back({name, offer.instances.size(), passing, {tags.begin(), tags.end()}});
   }
+  list.count = list.services.size();
   return list;
 }
 
-std::vector<api::PrometheusTarget> prometheus_targets(const discovery::Catalog& catalog) {
+std::vector<api::PrometheusTarget> prometheus_targets(const discovery::Catalog& catalog,
+                                                      const NameScope& scope) {
   std::vector<api::PrometheusTarget> list;
   for (const auto& [name, offer] : catalog.offers()) {
+    if (!scope.may_read(NameKind::service, name)) continue;
     for (const Instance& one : offer.instances) {
       if (one.service->port == 0 || one.service->health == Health::critical) continue;
       list.push_back({.targets = {to_text(HostPort{host_of(one), one.service->port})},

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "agent/auth/name_scope.hpp"
 #include "api/types/services.hpp"
 #include "discovery/catalog.hpp"
 
@@ -22,7 +23,8 @@ struct ServiceFilter {
 };
 api::Instances look_up(const discovery::Catalog& catalog, const std::string& name,
                        const ServiceFilter& filter);
-api::ServiceList list_services(const discovery::Catalog& catalog);
-std::vector<api::PrometheusTarget> prometheus_targets(const discovery::Catalog& catalog);
+api::ServiceList list_services(const discovery::Catalog& catalog, const NameScope& scope);
+std::vector<api::PrometheusTarget> prometheus_targets(const discovery::Catalog& catalog,
+                                                      const NameScope& scope);
 
 }  // namespace rollcall::agent

@@ -87,8 +87,8 @@ void Sessions::end(std::string_view id) {
 }
 
 std::size_t Sessions::end_revoked(TokenGate& tokens, Clock::time_point now) {
-  return std::erase_if(
-      sessions_, [&](const auto& one) { return !tokens.right_of(one.second.token_hash, now); });
+  return std::erase_if(sessions_,
+                       [&](const auto& one) { return !tokens.find(one.second.token_hash, now); });
 }
 
 /// The agent's clock begins anew with each boot of the machine, so the time of day is written.
@@ -157,8 +157,8 @@ std::optional<http::Response> SignIn::objection(const http::Request& request, Ri
   if (needed == Right::open) return std::nullopt;
   const std::string_view session = TokenGate::shows_token(request) ? "" : shown_session(request);
   if (session.empty()) return tokens_.objection(request, needed, now);
-  const auto right = tokens_.right_of(sessions_.token_hash_of(session, now), now);
-  if (!right) {
+  const auto token = tokens_.find(sessions_.token_hash_of(session, now), now);
+  if (!token) {
     return refusal(401, "session-unknown", "this session has ended; sign in again", "Cookie");
   }
   if (!request.changes_something() && needed > Right::read) {
@@ -172,7 +172,7 @@ std::optional<http::Response> SignIn::objection(const http::Request& request, Ri
                    "a change from a browser session must name the page that it comes from",
                    "Origin");
   }
-  return TokenGate::objection_to_role(*right, needed);
+  return TokenGate::objection_to_role(token->right, needed);
 }
 
 http::Response SignIn::begin(const http::Request& request, Clock::time_point now) {
@@ -185,13 +185,13 @@ http::Response SignIn::begin(const http::Request& request, Clock::time_point now
     return refusal(400, "invalid-value", "expected {\"token\":\"…\"}", "token");
   }
   std::string hash = seal::token_hash(body["token"].get_ref<const std::string&>());
-  const auto right = tokens_.right_of(hash, now);
-  if (!right) return refusal(401, "token-unknown", "this agent does not know that token", "token");
+  const auto token = tokens_.find(hash, now);
+  if (!token) return refusal(401, "token-unknown", "this agent does not know that token", "token");
   // One browser has one session: the cookie of the one before is about to be replaced.
   sessions_.end(shown_session(request));
   const std::string id = sessions_.begin(std::move(hash), now);
   setup_.save(sessions_.text(now));
-  http::Response response = session_response(true, right);
+  http::Response response = session_response(true, token->right);
   response.headers.emplace_back("Set-Cookie", cookie(id, Sessions::lifetime, request));
   return response;
 }
@@ -205,11 +205,14 @@ http::Response SignIn::end(const http::Request& request, Clock::time_point now) 
 }
 
 http::Response SignIn::tell(const http::Request& request, Clock::time_point now) {
-  const auto right =
-      TokenGate::shows_token(request)
-          ? tokens_.right_of_request(request, now)
-          : tokens_.right_of(sessions_.token_hash_of(shown_session(request), now), now);
-  return session_response(true, right);
+  const SharedToken token = token_of(request, now);
+  return session_response(true, token ? std::optional(token->right) : std::nullopt);
+}
+
+SharedToken SignIn::token_of(const http::Request& request, Clock::time_point now) {
+  return TokenGate::shows_token(request)
+             ? tokens_.token_of(request, now)
+             : tokens_.find(sessions_.token_hash_of(shown_session(request), now), now);
 }
 
 std::string SignIn::cookie(std::string_view id, std::chrono::seconds age,
@@ -224,7 +227,7 @@ std::string SignIn::cookie(std::string_view id, std::chrono::seconds age,
 
 http::Response session_response(bool asks_for_tokens, std::optional<Right> right) {
   api::Session session{.tokens = asks_for_tokens};
-  if (right) session.role = TokenGate::role_text(*right);
+  if (right) session.role = role_text(*right);
   return json_answer(session);
 }
 

@@ -83,6 +83,10 @@ class SignIn {
   std::optional<http::Response> objection(const http::Request& request, http::Right needed,
                                           TokenGate::Clock::time_point now);
 
+  /// The token of the request or of its session; null if it has no valid one.
+  SharedToken token_of(const http::Request& request, TokenGate::Clock::time_point now);
+  [[nodiscard]] const TokenGate& tokens() const { return tokens_; }
+
   /// POST /v1/session with {"token":…}: answers with the cookie.
   http::Response begin(const http::Request& request, TokenGate::Clock::time_point now);
   /// DELETE /v1/session

@@ -2,29 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/auth/token_gate.hpp"
 
-#include <algorithm>
-#include <array>
-#include <cerrno>
-#include <cstring>
-#include <sstream>
 #include <utility>
 
-#include <sys/stat.h>
-
-#include "base/letters.hpp"
-#include "base/text.hpp"
-#include "documents/documents.hpp"
 #include "seal/token.hpp"
 
 namespace rollcall::agent {
 namespace {
 
 using http::Right;
-
-constexpr std::size_t token_file_bytes_max = std::size_t{1} << 20U;
-constexpr std::size_t hash_digits = 64;
-constexpr std::array<std::pair<std::string_view, Right>, 3> roles = {
-    {{"read", Right::read}, {"write", Right::write}, {"operate", Right::operate}}};
 
 http::Response refusal(const http::Problem& problem) {
   const bool is_stranger = problem.status == 401;
@@ -52,45 +37,6 @@ bool is_same_secret(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-std::expected<TokenRights, std::string> parse_tokens(std::string_view text) {
-  TokenRights rights;
-  std::istringstream lines{std::string(text)};
-  std::string line;
-  for (int number = 1; std::getline(lines, line); ++number) {
-    std::istringstream words(line);
-    std::string role;
-    std::string hash;
-    words >> role >> hash;
-    if (role.empty() || role.starts_with('#')) continue;
-    const auto* const known =
-        std::ranges::find(roles, role, &std::pair<std::string_view, Right>::first);
-    // A token written here by mistake must not be shown.
-    if (known == roles.end() || hash.size() != hash_digits || !is_lower_hex(hash)) {
-      return std::unexpected(
-          "line " + std::to_string(number) +
-          ": malformed line; allowed: read, write or operate, the 64 digits of the token's hash, "
-          "and a comment, as `rollcall token create ROLE` prints them");
-    }
-    if (!rights.emplace(hash, known->second).second) {
-      return std::unexpected("line " + std::to_string(number) + ": this token appears twice");
-    }
-  }
-  return rights;
-}
-
-std::expected<TokenRights, std::string> read_token_file(const std::string& path) {
-  struct stat status{};
-  if (::stat(path.c_str(), &status) != 0) {
-    return std::unexpected(path + " cannot be read: " + std::strerror(errno));
-  }
-  if (!S_ISREG(status.st_mode)) return std::unexpected(path + " is not a regular file");
-  const auto text = documents::read_text(path, token_file_bytes_max);
-  if (!text) return std::unexpected(path + " " + text.error());
-  auto rights = parse_tokens(*text);
-  if (!rights) return std::unexpected(path + ": " + rights.error());
-  return rights;
-}
-
 TokenGate::TokenGate(std::string path, Complain complain, Clock::time_point now)
     : path_(std::move(path)),
       complain_(std::move(complain)) {
@@ -103,13 +49,13 @@ void TokenGate::look(Clock::time_point now) {
   if (found && found == version_) return;
   const bool was_there = version_.has_value();
   version_ = found;
-  auto rights = read_token_file(path_);
-  if (rights) {
-    rights_ = std::move(*rights);
+  auto tokens = read_token_file(path_);
+  if (tokens) {
+    tokens_ = std::move(*tokens);
     verified_.clear();
     ++generation_;
   } else if (was_there || found) {
-    complain_(rights.error() + "; the previous tokens stay valid");
+    complain_(tokens.error() + "; the previous tokens stay valid");
   }
 }
 
@@ -118,35 +64,34 @@ std::uint64_t TokenGate::generation(Clock::time_point now) {
   return generation_;
 }
 
-std::string_view TokenGate::role_text(Right role) {
-  const auto* const found =
-      std::ranges::find(roles, role, &std::pair<std::string_view, Right>::second);
-  return found == roles.end() ? "any" : found->first;
-}
-
 bool TokenGate::shows_token(const http::Request& request) {
   return !shown_token(request).empty();
 }
 
-std::optional<Right> TokenGate::right_of(std::string_view token_hash, Clock::time_point now) {
+SharedToken TokenGate::find(std::string_view token_hash, Clock::time_point now) {
   if (now - looked_ >= look_interval) look(now);
-  const auto found = rights_.find(token_hash);
-  return found == rights_.end() ? std::nullopt : std::optional(found->second);
+  const auto found = tokens_.find(token_hash);
+  return found == tokens_.end() ? nullptr : found->second;
 }
 
-std::optional<Right> TokenGate::right_of_request(const http::Request& request,
-                                                 Clock::time_point now) {
-  const std::string_view token = shown_token(request);
-  if (token.empty()) return std::nullopt;
+SharedToken TokenGate::token_of(const http::Request& request, Clock::time_point now) {
+  const std::string_view secret = shown_token(request);
+  if (secret.empty()) return nullptr;
   if (now - looked_ >= look_interval) look(now);
-  const std::size_t key = std::hash<std::string_view>()(token);
+  const std::size_t key = std::hash<std::string_view>()(secret);
   const auto known = verified_.find(key);
-  if (known != verified_.end() && is_same_secret(known->second.token, token)) {
-    return known->second.right;
+  if (known != verified_.end() && is_same_secret(known->second.secret, secret)) {
+    return known->second.token;
   }
-  const auto right = right_of(seal::token_hash(token), now);
-  if (right) verified_[key] = {std::string(token), *right};
-  return right;
+  SharedToken token = find(seal::token_hash(secret), now);
+  if (token) verified_[key] = {std::string(secret), token};
+  return token;
+}
+
+bool TokenGate::has_kept_scope(const Token& token) const {
+  const auto found = tokens_.find(token.hash);
+  return found != tokens_.end() &&
+         (found->second.get() == &token || found->second->scope.includes(token.scope));
 }
 
 std::optional<http::Response> TokenGate::objection_to_role(Right role, Right needed) {
@@ -161,7 +106,7 @@ std::optional<http::Response> TokenGate::objection_to_role(Right role, Right nee
 std::optional<http::Response> TokenGate::objection(const http::Request& request, Right needed,
                                                    Clock::time_point now) {
   if (needed == Right::open) return std::nullopt;
-  if (const auto right = right_of_request(request, now)) return objection_to_role(*right, needed);
+  if (const auto token = token_of(request, now)) return objection_to_role(token->right, needed);
   const bool is_missing = !shows_token(request);
   return refusal({.status = 401,
                   .code = is_missing ? "token-missing" : "token-unknown",

@@ -62,9 +62,17 @@ std::string message_of(const Response& refusal) {
   return json.is_object() && json.contains("error") ? json["error"].value("message", "") : "";
 }
 
+/// A copy with only the services that the token may read.
+Member visible_member(Member member, const agent::NameScope& scope) {
+  std::erase_if(member.services, [&scope](const Service& one) {
+    return !scope.may_read(agent::NameKind::service, one.name);
+  });
+  return member;
+}
+
 /// This agent's services or their checks, by id.
-Response own(const discovery::Catalog& catalog, const Request& request, bool wants_checks) {
-  const Member& self = catalog.members().self();
+Response own(const discovery::Catalog& catalog, const Member& self, const Request& request,
+             bool wants_checks) {
   const auto wanted = wanted_in(request, wants_checks ? check_fields : service_fields);
   if (!wanted) return text_response(400, wanted.error());
   Json list = wants_checks ? member_checks_json(self) : Json::array();
@@ -83,14 +91,13 @@ Response own(const discovery::Catalog& catalog, const Request& request, bool wan
 }
 
 /// agent/health/service/id/ID or name/NAME, which load balancers use as their health check.
-Response own_health(const discovery::Catalog& catalog, const Request& request,
+Response own_health(const discovery::Catalog& catalog, const Member& self, const Request& request,
                     std::string_view rest) {
   constexpr std::array<std::pair<std::string_view, unsigned>, 4> levels = {
       {{"passing", 200}, {"warning", 429}, {"critical", 503}, {"maintenance", 503}}};
   const bool is_id = rest.starts_with("id/");
   const std::string name =
       http::percent_decode(rest.substr(rest.find('/') + 1), http::Plus::literal).value_or("");
-  const Member& self = catalog.members().self();
   Json list = Json::array();
   std::size_t worst = 0;
   for (const Service& service : self.services) {
@@ -132,7 +139,18 @@ std::optional<Response> ConsulApi::objection(const Request& request, http::Right
   }
   const auto refusal = setup_.gate ? setup_.gate(with_token(request), right) : std::nullopt;
   if (!refusal) return std::nullopt;
-  return text_response(403, "Permission denied: " + message_of(*refusal));
+  return permission_denied(message_of(*refusal));
+}
+
+Responder ConsulApi::rechecked(const Request& request, const agent::SharedToken& token,
+                               const Responder& responder) const {
+  if (!setup_.gate) return responder;
+  return http::with_recheck(responder, [this, request, token]() -> std::optional<Response> {
+    if (auto refusal = objection(request, http::Right::read)) return refusal;
+    const agent::SharedToken present = setup_.token_of(with_token(request));
+    if (present && present->scope.includes(token->scope)) return std::nullopt;
+    return permission_denied("this token has lost a prefix during the request");
+  });
 }
 
 void ConsulApi::handle(const Request& request, const Responder& responder) {
@@ -141,7 +159,9 @@ void ConsulApi::handle(const Request& request, const Responder& responder) {
   if (auto refusal = objection(request, change == nullptr ? http::Right::read : change->right)) {
     return responder.respond(std::move(*refusal));
   }
-  if (change == nullptr) return answer_question(request, responder);
+  const agent::SharedToken token = setup_.token_of(with_token(request));
+  if (!token) return responder.respond(permission_denied("this token was removed"));
+  if (change == nullptr) return answer_question(request, token, responder);
   if ((request.changes_something() || !change->takes_get) && request.method != "PUT" &&
       request.method != "POST") {
     Response refusal = text_response(405, "method " + shown(request.method) + " not allowed");
@@ -150,11 +170,17 @@ void ConsulApi::handle(const Request& request, const Responder& responder) {
   }
   std::expected<Json, http::Problem> body;
   if (change->has_body) body = agent::json_in(request.body, "send a JSON object");
-  if (body) return change->change({agent_, request, name, *body, responder});
-  responder.respond(text_response(400, "Request decode failed: " + body.error().message));
+  if (!body)
+    return responder.respond(text_response(400, "Request decode failed: " + body.error().message));
+  Change wanted{agent_, request, name, *body, responder, token};
+  if (!change->checks_prefixes &&
+      wanted.is_denied(agent::objection_to_id(token->scope, agent_.members().self(), "")))
+    return;
+  change->change(wanted);
 }
 
-void ConsulApi::answer_question(const Request& request, const Responder& responder) {
+void ConsulApi::answer_question(const Request& request, const agent::SharedToken& token,
+                                const Responder& responder) {
   const bool is_get = !request.changes_something();
   std::string name;
   const auto datacenter = request.parameter("dc");
@@ -169,11 +195,16 @@ void ConsulApi::answer_question(const Request& request, const Responder& respond
     if (!wanted) return responder.respond(text_response(400, wanted.error()));
     wanted->name = name;
     wanted->place = setup_.place;
-    const auto recheck = [this, request] { return objection(request, http::Right::read); };
+    wanted->token = token;
+    const auto problem =
+        read->index == nullptr
+            ? token->scope.objection(http::Access::reads, agent::NameKind::service, name)
+            : std::nullopt;
+    if (problem) return responder.respond(permission_denied(problem->message));
     return answer_read(request, *read, std::move(*wanted), directory_,
-                       setup_.gate ? http::with_recheck(responder, recheck) : responder);
+                       rechecked(request, token, responder));
   }
-  if (auto answer = is_get ? about_agent(request) : std::nullopt) {
+  if (auto answer = is_get ? about_agent(request, token->scope) : std::nullopt) {
     return responder.respond(std::move(*answer));
   }
   responder.respond(
@@ -183,12 +214,15 @@ void ConsulApi::answer_question(const Request& request, const Responder& respond
 }
 
 /// What does not block.
-std::optional<Response> ConsulApi::about_agent(const Request& request) {
+std::optional<Response> ConsulApi::about_agent(const Request& request,
+                                               const agent::NameScope& scope) {
   constexpr std::string_view one_service = "/v1/agent/service/";
   constexpr std::string_view health = "/v1/agent/health/service/";
   const std::string& path = request.raw_path;
   const discovery::Catalog& now = directory_.now();
-  const Member& self = now.members().self();
+  const Member& whole = now.members().self();
+  const auto part = scope.is_limited() ? std::optional(visible_member(whole, scope)) : std::nullopt;
+  const Member& self = part ? *part : whole;
   const auto answer = [&now](const Json& json) { return json_response(json, now.index()); };
   if (path == "/v1/agent/self") {
     const Json config = {{"Datacenter", setup_.place.datacenter},
@@ -208,9 +242,9 @@ std::optional<Response> ConsulApi::about_agent(const Request& request) {
     for (const Member& member : now.members()) list.push_back(agent_member_json(member));
     return answer(list);
   }
-  if (path == "/v1/agent/services") return own(now, request, false);
-  if (path == "/v1/agent/checks") return own(now, request, true);
-  if (path.starts_with(health)) return own_health(now, request, path.substr(health.size()));
+  if (path == "/v1/agent/services") return own(now, self, request, false);
+  if (path == "/v1/agent/checks") return own(now, self, request, true);
+  if (path.starts_with(health)) return own_health(now, self, request, path.substr(health.size()));
   if (path.starts_with(one_service)) {
     const auto id = http::percent_decode(path.substr(one_service.size()), http::Plus::literal);
     const Service* const service = find_service(self, id.value_or(""));

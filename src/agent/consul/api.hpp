@@ -10,6 +10,7 @@
 
 #include "agent/api/agent_port.hpp"
 #include "agent/api/service_watch.hpp"
+#include "agent/auth/token_file.hpp"
 #include "agent/consul/objects.hpp"
 #include "discovery/catalog.hpp"
 #include "http/guard.hpp"
@@ -29,6 +30,10 @@ class ConsulApi {
     Place place;
     http::Guard guard;
     http::Router::Gate gate = {};
+    /// The token of a request that the gate has admitted; null if it was removed just then.
+    std::function<agent::SharedToken(const http::Request&)> token_of = [](const http::Request&) {
+      return agent::anonymous_token();
+    };
     /// As in ApiContext: nothing is said of services before.
     std::function<bool()> knows_services = [] { return true; };
   };
@@ -39,8 +44,14 @@ class ConsulApi {
  private:
   [[nodiscard]] std::optional<http::Response> objection(const http::Request& request,
                                                         http::Right right) const;
-  void answer_question(const http::Request& request, const http::Responder& responder);
-  [[nodiscard]] std::optional<http::Response> about_agent(const http::Request& request);
+  /// For an answer that may wait: it is refused if the token has lost any of its rights by then.
+  [[nodiscard]] http::Responder rechecked(const http::Request& request,
+                                          const agent::SharedToken& token,
+                                          const http::Responder& responder) const;
+  void answer_question(const http::Request& request, const agent::SharedToken& token,
+                       const http::Responder& responder);
+  [[nodiscard]] std::optional<http::Response> about_agent(const http::Request& request,
+                                                          const agent::NameScope& scope);
   [[nodiscard]] std::optional<nlohmann::ordered_json> about_log(const std::string& path,
                                                                 const MemberList& members) const;
 

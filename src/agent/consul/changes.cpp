@@ -35,12 +35,26 @@ http::Response unknown_check(const std::string& id) {
                        "Unknown check ID \"" + shown(id) + "\": it does not have associated TTL");
 }
 
+/// An empty id means the whole member.
+bool is_service_denied(const Change& change, std::string_view id) {
+  return change.is_denied(
+      agent::objection_to_id(change.token->scope, change.agent.members().self(), id));
+}
+
+bool is_callers(const Change& change, const Service& service) {
+  return change.token->scope.may_change(agent::NameKind::service, service.name);
+}
+
 /// The service and the check that an id of Consul's means.
 DeregisterCheck place_of_check(const Change& change) {
   const MemberList members = change.agent.members();
   const auto has_it = [&](const auto& owner) {
     return std::ranges::count(owner.checks, change.name, &NamedCheck::id) > 0;
   };
+  for (const Service& service : members.self().services) {
+    if (change.token->scope.is_limited() && is_callers(change, service) && has_it(service))
+      return {service.id, change.name};
+  }
   if (has_it(members.self())) return {"", change.name};
   for (const Service& service : members.self().services) {
     if (has_it(service)) return {service.id, change.name};
@@ -59,6 +73,8 @@ void register_service(const Change& change) {
   auto service = service_in(change.body);
   if (!service) return refuse_change(change, service.error());
   const MemberList members = change.agent.members();
+  if (change.is_denied(agent::objection_to_registration(change.token->scope, members, *service)))
+    return;
   const Service* const present = find_service(members.self(), service->id);
   if (present != nullptr && has_command(*present)) {
     // Taken over, it would go on after its owner has removed it from the configuration.
@@ -76,6 +92,7 @@ void register_service(const Change& change) {
 
 /// One that is not there is gone already, unless the client asks the wrong agent.
 void deregister_service(const Change& change) {
+  if (is_service_denied(change, change.name)) return;
   http::Response unknown = text_response(200, "");
   const MemberList members = change.agent.members();
   for (const Member& member : members) {
@@ -90,6 +107,10 @@ void deregister_service(const Change& change) {
 void register_check(const Change& change) {
   const auto made = check_in(change.body);
   if (!made) return refuse_change(change, made.error());
+  if (is_service_denied(change, made->service) ||
+      change.is_denied(agent::objection_to_check_id(change.token->scope,
+                                                    change.agent.members().self(), made->check.id)))
+    return;
   change.agent.change_services(*made, confirm(change));
 }
 
@@ -100,11 +121,21 @@ void deregister_check(const Change& change) {
   if (change.name.starts_with(service_drain_prefix)) {
     wanted = Resume{change.name.substr(service_drain_prefix.size())};
   }
+  const auto* const resume = std::get_if<Resume>(&wanted);
+  if (is_service_denied(
+          change, resume != nullptr ? resume->service : std::get<DeregisterCheck>(wanted).service))
+    return;
   change.agent.change_services(wanted, confirm(change, text_response(200, "")));
 }
 
 void report(const Change& change, Health health, std::string_view note) {
   const auto [service, check] = place_of_check(change);
+  // A limited client too must learn that its check is gone, so that it registers again.
+  if (change.token->scope.is_limited() && check.empty() &&
+      find_service(change.agent.members().self(), service) == nullptr) {
+    return change.responder.respond(unknown_check(change.name));
+  }
+  if (is_service_denied(change, service)) return;
   change.agent.change_services(ReportCheck{service, check, health, std::string(note)},
                                confirm(change, unknown_check(change.name)));
 }
@@ -121,6 +152,7 @@ void update_check(const Change& change) {
 
 /// Without a name, of the whole member.
 void set_maintenance(const Change& change) {
+  if (is_service_denied(change, change.name)) return;
   const auto is_on = parse_go_bool(change.request.parameter("enable").value_or(""));
   if (!is_on) {
     return refuse_change(change, "Missing or invalid value for enable; allowed: true or false");
@@ -152,25 +184,30 @@ void change_catalog(const Change& change) {
 
 }  // namespace
 
-const Service* find_service(const Member& member, std::string_view id) {
-  const auto found = std::ranges::lower_bound(member.services, id, {}, &Service::id);
-  return found != member.services.end() && found->id == id ? &*found : nullptr;
+bool Change::is_denied(const std::optional<http::Problem>& objection) const {
+  if (!objection) return false;
+  responder.respond(permission_denied(objection->message));
+  return true;
 }
 
 const std::vector<ChangePath>& change_paths() {
   const auto by_put = [](std::string_view path, void (*change)(const Change&), http::Right right) {
     return ChangePath{.path = path, .change = change, .takes_get = false, .right = right};
   };
+  const auto for_teams = [](ChangePath path) {
+    path.checks_prefixes = true;
+    return path;
+  };
   static const std::vector<ChangePath> paths = {
-      {"/v1/agent/service/register", register_service, /*has_body=*/true},
-      {"/v1/agent/service/deregister/", deregister_service},
-      {"/v1/agent/check/register", register_check, /*has_body=*/true},
-      {"/v1/agent/check/deregister/", deregister_check},
-      {"/v1/agent/check/pass/", report_as<Health::passing>},
-      {"/v1/agent/check/warn/", report_as<Health::warning>},
-      {"/v1/agent/check/fail/", report_as<Health::critical>},
-      {"/v1/agent/check/update/", update_check, /*has_body=*/true},
-      by_put("/v1/agent/service/maintenance/", set_maintenance, http::Right::write),
+      for_teams({"/v1/agent/service/register", register_service, /*has_body=*/true}),
+      for_teams({"/v1/agent/service/deregister/", deregister_service}),
+      for_teams({"/v1/agent/check/register", register_check, /*has_body=*/true}),
+      for_teams({"/v1/agent/check/deregister/", deregister_check}),
+      for_teams({"/v1/agent/check/pass/", report_as<Health::passing>}),
+      for_teams({"/v1/agent/check/warn/", report_as<Health::warning>}),
+      for_teams({"/v1/agent/check/fail/", report_as<Health::critical>}),
+      for_teams({"/v1/agent/check/update/", update_check, /*has_body=*/true}),
+      for_teams(by_put("/v1/agent/service/maintenance/", set_maintenance, http::Right::write)),
       by_put("/v1/agent/maintenance", set_maintenance, http::Right::write),
       by_put("/v1/agent/join/", join_member, http::Right::operate),
       by_put("/v1/agent/force-leave/", force_member_out, http::Right::operate),

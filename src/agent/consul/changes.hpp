@@ -9,6 +9,8 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "agent/api/agent_port.hpp"
+#include "agent/auth/service_access.hpp"
+#include "agent/auth/token_file.hpp"
 #include "http/router.hpp"
 
 /// What clients of Consul change.
@@ -20,6 +22,10 @@ struct Change {
   std::string name;  // behind the path
   const nlohmann::ordered_json& body;
   const http::Responder& responder;
+  agent::SharedToken token;
+
+  /// Answers with the objection of the token's prefixes, if there is one.
+  [[nodiscard]] bool is_denied(const std::optional<http::Problem>& objection) const;
 };
 
 struct ChangePath {
@@ -29,12 +35,13 @@ struct ChangePath {
   /// Old clients of Consul change things with GET.
   bool takes_get = true;
   http::Right right = http::Right::write;
+  /// Whether its handler checks the token's prefixes. If not, a token with prefixes is refused.
+  bool checks_prefixes = false;
 };
 
 /// Those that end with '/' have a name behind them.
 const std::vector<ChangePath>& change_paths();
 
-/// Null if the member has no service with that id.
-const Service* find_service(const Member& member, std::string_view id);
+using agent::find_service;
 
 }  // namespace rollcall::consul

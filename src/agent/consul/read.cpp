@@ -82,6 +82,7 @@ Json read_service(const Catalog& catalog, const Wanted& wanted) {
 Json read_services(const Catalog& catalog, const Wanted& wanted) {
   Json json = Json::object();
   for (const auto& [name, offer] : catalog.offers()) {
+    if (!wanted.may_see(name)) continue;
     std::set<std::string> tags;
     bool is_offered = false;
     for (const Instance& one : offer.instances) {
@@ -123,6 +124,7 @@ Json read_node(const Catalog& catalog, const Wanted& wanted) {
   if (member == nullptr) return nullptr;
   Json services = Json::object();
   for (const Service& service : member->services) {
+    if (!wanted.may_see(service.name)) continue;
     Json one = service_json(service, catalog.index_of(service.name));
     if (!wanted.filter || wanted.filter(one)) services[service.id] = std::move(one);
   }
@@ -136,16 +138,18 @@ Json read_node_services(const Catalog& catalog, const Wanted& wanted) {
   return {{"Node", node["Node"]}, {"Services", list}};
 }
 
-void add_checks(Json& list, const Member& member) {
+void add_checks(Json& list, const Member& member, const Wanted& wanted) {
   append(list, node_checks_json(member));
   for (const Service& service : member.services) {
-    append(list, service_checks_json(member, service));
+    if (wanted.may_see(service.name)) append(list, service_checks_json(member, service));
   }
 }
 
 Json read_node_checks(const Catalog& catalog, const Wanted& wanted) {
   Json list = Json::array();
-  if (const Member* const member = find_node(catalog, wanted.name)) add_checks(list, *member);
+  if (const Member* const member = find_node(catalog, wanted.name)) {
+    add_checks(list, *member, wanted);
+  }
   return filtered(std::move(list), wanted);
 }
 
@@ -153,7 +157,7 @@ Json read_node_checks(const Catalog& catalog, const Wanted& wanted) {
 Json read_state(const Catalog& catalog, const Wanted& wanted) {
   Json list = Json::array();
   for (const Member& member : catalog.members()) {
-    if (is_listed(member, wanted)) add_checks(list, member);
+    if (is_listed(member, wanted)) add_checks(list, member, wanted);
   }
   std::erase_if(list.get_ref<Json::array_t&>(), [&wanted](const Json& check) {
     return wanted.name != "any" && check.at("Status") != wanted.name;
@@ -280,6 +284,10 @@ http::Response text_response(unsigned status, std::string text) {
           .content_type = "text/plain; charset=utf-8",
           .body = std::make_shared<const std::string>(std::move(text)),
           .headers = {}};
+}
+
+http::Response permission_denied(const std::string& why) {
+  return text_response(403, "Permission denied: " + why);
 }
 
 http::Response json_response(const Json& json, std::uint64_t index) {

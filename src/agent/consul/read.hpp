@@ -11,6 +11,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "agent/api/service_watch.hpp"
+#include "agent/auth/token_file.hpp"
 #include "agent/consul/filter.hpp"
 #include "agent/consul/objects.hpp"
 #include "discovery/catalog.hpp"
@@ -33,6 +34,11 @@ struct Wanted {
   std::vector<std::string> tags;  // all of these
   Tags node_meta;                 // and these
   Filter filter;                  // may be empty
+  agent::SharedToken token = agent::anonymous_token();
+
+  [[nodiscard]] bool may_see(std::string_view service) const {
+    return token->scope.may_read(agent::NameKind::service, service);
+  }
 };
 
 std::optional<bool> parse_go_bool(std::string_view text);
@@ -62,6 +68,8 @@ void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
                  agent::ServiceDirectory& directory, const http::Responder& responder);
 
 http::Response text_response(unsigned status, std::string text);
+/// Clients of Consul recognise this status and its first words.
+http::Response permission_denied(const std::string& why);
 http::Response json_response(const nlohmann::ordered_json& json, std::uint64_t index);
 
 }  // namespace rollcall::consul

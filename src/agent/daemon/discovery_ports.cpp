@@ -67,19 +67,20 @@ void DiscoveryPorts::start_dns(const Host& host, const schema::Settings& setting
 }
 
 void DiscoveryPorts::start_consul(const Host& host, const schema::Settings& settings) {
-  http::Router::Gate gate;
+  consul::ConsulApi::Setup setup{.place = {.datacenter = settings.cluster},
+                                 .guard = http::Guard(consul_server_->address()),
+                                 .knows_services = host.knows_services};
   if (!settings.token_file.empty()) {
     gate_ =
         std::make_unique<TokenGate>(settings.token_file, host.complain, TokenGate::Clock::now());
-    gate = [tokens = gate_.get()](const http::Request& request, http::Right needed) {
+    setup.token_of = [tokens = gate_.get()](const http::Request& request) {
+      return tokens->token_of(request, TokenGate::Clock::now());
+    };
+    setup.gate = [tokens = gate_.get()](const http::Request& request, http::Right needed) {
       return tokens->objection(request, needed, TokenGate::Clock::now());
     };
   }
-  consul_ = std::make_unique<consul::ConsulApi>(
-      host.agent, consul::ConsulApi::Setup{.place = {.datacenter = settings.cluster},
-                                           .guard = http::Guard(consul_server_->address()),
-                                           .gate = std::move(gate),
-                                           .knows_services = host.knows_services});
+  consul_ = std::make_unique<consul::ConsulApi>(host.agent, std::move(setup));
   consul_server_->start(
       [api = consul_.get()](const http::Request& request, const http::Responder& responder) {
         api->handle(request, responder);

@@ -2,8 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <iostream>
 #include <string>
+#include <vector>
 
-#include "base/text.hpp"
+#include "agent/auth/token_file.hpp"
 #include "cli/commands.hpp"
 #include "seal/key_ring.hpp"
 #include "seal/token.hpp"
@@ -16,14 +17,24 @@ namespace {
 
 struct TokenOptions {
   std::string role;
-  std::string comment;
+  std::string name;
+  std::vector<std::string> prefixes;
+  std::vector<std::string> read_prefixes;
 };
 
 Outcome<ExitCode> create_token(const TokenOptions& options) {
-  const std::string token = seal::new_token();
-  std::cout << token << '\n' << options.role << ' ' << seal::token_hash(token);
-  if (!options.comment.empty()) std::cout << ' ' << printable(options.comment);
-  std::cout << '\n';
+  const std::string secret = seal::new_token();
+  agent::Token token{.scope = {.readable = options.read_prefixes},
+                     .hash = seal::token_hash(secret),
+                     .name = options.name};
+  if (options.role == "read") token.right = http::Right::read;
+  if (options.role == "write") token.right = http::Right::write;
+  auto& prefixes = token.right == http::Right::read ? token.scope.readable : token.scope.writable;
+  prefixes.insert(prefixes.begin(), options.prefixes.begin(), options.prefixes.end());
+  if (const std::string problem = agent::problem_with_scope(token); !problem.empty()) {
+    return bad_usage("token create", problem);
+  }
+  std::cout << secret << '\n' << agent::token_line(token) << '\n';
   return ExitCode::done;
 }
 
@@ -37,8 +48,21 @@ void add_token(CLI::App& program, Invocation& invocation) {
       ->required()
       ->check(one_of({"read", "write", "operate"}))
       ->type_name("read|write|operate");
-  create.add_option("--comment", options.comment, "A note in the file, such as who has the token")
+  create
+      .add_option("--name,--comment", options.name,
+                  "Who has the token, as the agent's log shows it")
       ->type_name("TEXT");
+  create
+      .add_option("--prefix", options.prefixes,
+                  "Limit it to groups, locks, services, events and queries whose names begin with "
+                  "this (repeatable)")
+      ->check(check_group_name)
+      ->type_name("PREFIX");
+  create
+      .add_option("--read-prefix", options.read_prefixes,
+                  "Let a limited token also read the names that begin with this (repeatable)")
+      ->check(check_group_name)
+      ->type_name("PREFIX");
   create.footer(
       "The first line is for the client: --token, ROLLCALL_TOKEN, or Authorization: Bearer TOKEN.\n"
       "The second is for the file that --token-file names; the token cannot be recovered from it.");

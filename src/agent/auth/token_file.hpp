@@ -1,0 +1,47 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <expected>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "agent/auth/name_scope.hpp"
+#include "http/router.hpp"
+
+/// The token file has lines of "RIGHTS HASH [NAME]", and '#' begins a comment line.
+///
+/// RIGHTS is a role, as in "write", or a role with prefixes, as in "write:billing,orders/" or
+/// "write:billing+read:postgres". The prefixes are a part of that word so that older agents refuse
+/// the line. Anywhere else, they would take them for a comment and the token for an unlimited one.
+namespace rollcall::agent {
+
+struct Token {
+  http::Right right = http::Right::operate;
+  NameScope scope = {};
+  std::string hash = {};
+  std::string name = {};
+
+  [[nodiscard]] bool may_use_stream_of(const Token& opener) const {
+    return !scope.is_limited() || hash == opener.hash;
+  }
+};
+using SharedToken = std::shared_ptr<const Token>;
+/// By hash.
+using Tokens = std::map<std::string, SharedToken, std::less<>>;
+
+/// Stands for every client of an agent that asks for no token. It has no hash.
+const SharedToken& anonymous_token();
+
+/// "read", "write" or "operate".
+std::string_view role_text(http::Right role);
+/// Says why a token cannot have this scope; empty if it can.
+std::string problem_with_scope(const Token& token);
+std::string token_line(const Token& token);
+
+std::expected<Tokens, std::string> parse_tokens(std::string_view text);
+std::expected<Tokens, std::string> read_token_file(const std::string& path);
+
+}  // namespace rollcall::agent
