@@ -13,6 +13,7 @@
 /// The HTTP API of an agent. What each path takes and gives is in docs/http.md.
 namespace rollcall::agent {
 
+class Audit;
 class Metrics;
 class SignIn;
 
@@ -34,6 +35,8 @@ struct ApiContext {
   Metrics* metrics = nullptr;
   /// Null where the agent asks for no token.
   SignIn* sign_in = nullptr;
+  /// Null: requests are not logged.
+  Audit* audit = nullptr;
   /// The abstract socket that takes the descriptors of clients; empty if there is none.
   std::string witness_socket = {};
 };

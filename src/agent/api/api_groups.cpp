@@ -106,6 +106,7 @@ void put_member(Groups& groups, Call& call) {
   expect_clients(call, asked);
   const GroupMemberSpec spec = member_in(call, asked.id);
   if (call.is_refused) return;
+  call.note_holder(asked.group, asked.id);
   const Groups::Timeout timeout = asked.timeout;
   auto answer = [responder = call.responder,
                  asked = std::move(asked)](const Outcome& done) mutable {
@@ -125,6 +126,11 @@ void delete_member(Groups& groups, Call& call) {
   call.expect_no_body();
   if (!is_removal) expect_clients(call, asked);
   if (call.is_refused) return;
+  if (is_removal || !call.is_holder(asked.group, asked.id)) {
+    call.audit(AuditKind::important, {{"cause", call.request.parameter("cause").value_or("left")}});
+  } else if (holder.incarnation == 0) {
+    call.audit(AuditKind::routine);
+  }
   if (asked.group == cluster_group) {
     // It can depose the cluster's leader.
     if (auto refused = refuse_unless_operator(call.context, call.request)) {
@@ -148,6 +154,11 @@ void post_heartbeat(Groups& groups, Call& call) {
   call.expect_no_body();
   const LeaseHolder holder = holder_in(call, asked);
   if (call.is_refused) return;
+  // From now on, the end of that process ends the lease.
+  if (!holder.process.empty() && !call.is_holder(asked.group, asked.id)) {
+    call.audit(AuditKind::important, {{"process", holder.process}});
+    call.note_holder(asked.group, asked.id);
+  }
   auto answer = [responder = call.responder, asked = asked,
                  is_named = holder.incarnation != 0](const Outcome& done) {
     if (!done) {

@@ -8,6 +8,8 @@
 #include <mutex>
 #include <utility>
 
+#include <boost/describe/enum_to_string.hpp>
+
 #include "agent/api/call.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
@@ -86,6 +88,21 @@ api::LeaseAnswer shown_answer(const election::Answer& answer) {
                 : failed_lease_call(failure_problem(answer.error()));
 }
 
+/// Logs the calls that take something away from a member which this token does not hold.
+void audit_lease_calls(Call& call, const lease::Batch& batch) {
+  using election::Action;
+  for (const lease::Call& one : batch.calls) {
+    const Action action = one.request.action;
+    if (action == Action::join || action == Action::renew) {
+      call.note_holder(one.group, one.member.id);
+    } else if (action != Action::read && !call.is_holder(one.group, one.member.id)) {
+      call.audit(AuditKind::important, {{"action", boost::describe::enum_to_string(action, "")},
+                                        {"group", one.group},
+                                        {"id", one.member.id}});
+    }
+  }
+}
+
 void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
   Groups* const groups = call.groups();
   auto given = call.read<api::LeaseCalls>(call.object("calls, witness"));
@@ -103,6 +120,7 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     const std::size_t place = batch.calls.size() + denied.size();
     if (auto problem =
             call.token->scope.objection(http::Access::changes, NameKind::group, one.group)) {
+      if (denied.empty()) call.audit(AuditKind::denied, {{"denied", one.group}});
       denied.emplace(place, *std::move(problem));
       continue;
     }
@@ -111,6 +129,7 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     add_to_batch(batch, std::move(one));
   }
   if (call.is_refused) return;
+  audit_lease_calls(call, batch);
   auto answer = [offers, wants_witness, denied = std::move(denied), responder = call.responder,
                  socket = call.context.witness_socket](const lease::Answers& answers) {
     api::LeaseAnswers shown;

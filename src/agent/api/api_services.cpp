@@ -89,6 +89,9 @@ void put_service(Call& call) {
   const MemberList members = call.context.agent.members();
   call.deny_if(objection_to_registration(call.token->scope, members, change.service));
   if (call.is_refused) return;
+  if (auto details = registration_details(members.self(), change.service); !details.is_null()) {
+    call.audit(AuditKind::important, std::move(details));
+  }
   call.context.agent.change_services(change, call.confirm(api::Registered{change.service.id}));
 }
 

@@ -73,6 +73,7 @@ void post_shard_release(Call& call) {
   const auto release = call.read<api::ShardRelease>(call.object("id, shards"));
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
+  if (!call.is_holder(name, release.id)) call.audit(AuditKind::important, {{"id", release.id}});
   ShardService(*groups, timeout)
       .release(name, release.id, release.shards, answer_with_change(call, release.id));
 }

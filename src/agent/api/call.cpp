@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include "agent/api/route_audit.hpp"
 #include "agent/api/route_scope.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
@@ -57,12 +58,26 @@ void Call::refuse_with(http::Response response) {
 
 void Call::deny_if(const std::optional<http::Problem>& objection) {
   if (!objection || is_refused) return;
+  audit(AuditKind::denied);
   refuse(*objection);
 }
 
 void Call::refuse_value(std::string_view field, std::string_view found, std::string_view allowed) {
   refuse(invalid_value(fmt::format("found '{}'; allowed: {}", shown(found), allowed),
                        std::string(field)));
+}
+
+void Call::audit(AuditKind kind, LogFields details) {
+  if (context.audit == nullptr) return;
+  responder = context.audit->record(kind, *token, request, responder, std::move(details));
+}
+
+void Call::note_holder(std::string_view group, std::string_view id) const {
+  if (context.audit != nullptr) context.audit->note_holder(*token, group, id);
+}
+
+bool Call::is_holder(std::string_view group, std::string_view id) const {
+  return context.audit == nullptr || context.audit->is_holder(*token, group, id);
 }
 
 Groups* Call::groups() {
@@ -188,17 +203,18 @@ void Routes::add(std::string_view method, std::string_view pattern, Handler hand
                  http::Route terms) {
   terms.method = method;
   terms.pattern = pattern;
-  terms.handler =
-      [context = context_, handler = std::move(handler), scope = scope_of_route(method, pattern),
-       is_open = terms.right == http::Right::open, may_stream = terms.streams || method == "GET"](
-          const http::Request& request, const http::PathValues& path,
-          const http::Responder& responder) {
-        Call call{*context, request, path, responder, anonymous_token()};
-        if (context->sign_in != nullptr && !is_open)
-          admit(call, *context->sign_in, scope, may_stream);
-        if (call.is_refused) return;
-        handler(call);
-      };
+  terms.handler = [context = context_, handler = std::move(handler),
+                   scope = scope_of_route(method, pattern), audit = audit_of_route(terms),
+                   is_open = terms.right == http::Right::open,
+                   may_stream = terms.streams || method == "GET"](
+                      const http::Request& request, const http::PathValues& path,
+                      const http::Responder& responder) {
+    Call call{*context, request, path, responder, anonymous_token()};
+    if (context->sign_in != nullptr && !is_open) admit(call, *context->sign_in, scope, may_stream);
+    if (call.is_refused) return;
+    begin_audit(audit, call);
+    handler(call);
+  };
   router_.add(std::move(terms));
 }
 

@@ -15,6 +15,7 @@
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
 #include "agent/api/json_body.hpp"
+#include "agent/auth/audit.hpp"
 #include "agent/auth/token_file.hpp"
 #include "api/operations.hpp"
 #include "http/router.hpp"
@@ -59,6 +60,12 @@ struct Call {
       to.respond(done ? show(*done) : failure_response(done.error()));
     };
   }
+
+  /// Logs this request when it is answered. Call it before the responder is copied.
+  void audit(AuditKind kind, LogFields details = {});
+  /// As in Audit.
+  void note_holder(std::string_view group, std::string_view id) const;
+  [[nodiscard]] bool is_holder(std::string_view group, std::string_view id) const;
 
   /// Null, and refused, if agreement is off.
   Groups* groups();

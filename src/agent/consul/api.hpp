@@ -10,6 +10,7 @@
 
 #include "agent/api/agent_port.hpp"
 #include "agent/api/service_watch.hpp"
+#include "agent/auth/audit.hpp"
 #include "agent/auth/token_file.hpp"
 #include "agent/consul/objects.hpp"
 #include "discovery/catalog.hpp"
@@ -36,6 +37,8 @@ class ConsulApi {
     };
     /// As in ApiContext: nothing is said of services before.
     std::function<bool()> knows_services = [] { return true; };
+    /// Null: requests are not logged.
+    agent::Audit* audit = nullptr;
   };
   ConsulApi(agent::AgentPort& agent, Setup setup);
 

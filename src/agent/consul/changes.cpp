@@ -12,13 +12,15 @@
 namespace rollcall::consul {
 namespace {
 
+using agent::AuditKind;
+
 void refuse_change(const Change& change, std::string why, unsigned status = 400) {
   change.responder.respond(text_response(status, std::move(why)));
 }
 
 /// `unknown` is the answer if there is no such service, check or member.
-auto confirm(const Change& change, std::optional<http::Response> unknown = {}) {
-  return [responder = change.responder, unknown = std::move(unknown)](const auto& done) {
+auto confirm(const http::Responder& responder, std::optional<http::Response> unknown = {}) {
+  return [responder, unknown = std::move(unknown)](const auto& done) {
     if (done) return responder.respond(text_response(200, ""));
     const Error& error = done.error();
     const bool is_clients =
@@ -82,12 +84,14 @@ void register_service(const Change& change) {
         change, "the agent's own configuration has the service '" + shown(present->id) +
                     "', with a command that checks it; change it there, or choose another ID");
   }
+  const agent::LogFields details = agent::registration_details(members.self(), *service);
   const auto replaces = change.request.parameter("replace-existing-checks");
   change.agent.change_services(
       RegisterService{.service = std::move(*service),
                       .keeps_health = true,
                       .keeps_checks = !replaces || parse_go_bool(*replaces) == false},
-      confirm(change));
+      confirm(details.is_null() ? change.responder
+                                : change.audited(AuditKind::important, details)));
 }
 
 /// One that is not there is gone already, unless the client asks the wrong agent.
@@ -101,7 +105,8 @@ void deregister_service(const Change& change) {
                                      "\" at this agent; the member " + member.name + " has one");
     break;
   }
-  change.agent.deregister_service(change.name, confirm(change, unknown));
+  change.agent.deregister_service(change.name,
+                                  confirm(change.audited(AuditKind::important), unknown));
 }
 
 void register_check(const Change& change) {
@@ -111,7 +116,9 @@ void register_check(const Change& change) {
       change.is_denied(agent::objection_to_check_id(change.token->scope,
                                                     change.agent.members().self(), made->check.id)))
     return;
-  change.agent.change_services(*made, confirm(change));
+  change.agent.change_services(
+      *made, confirm(change.audited(AuditKind::routine,
+                                    {{"id", made->service}, {"check", made->check.id}})));
 }
 
 /// One that is not there is gone already.
@@ -125,7 +132,8 @@ void deregister_check(const Change& change) {
   if (is_service_denied(
           change, resume != nullptr ? resume->service : std::get<DeregisterCheck>(wanted).service))
     return;
-  change.agent.change_services(wanted, confirm(change, text_response(200, "")));
+  change.agent.change_services(
+      wanted, confirm(change.audited(AuditKind::important), text_response(200, "")));
 }
 
 void report(const Change& change, Health health, std::string_view note) {
@@ -137,7 +145,7 @@ void report(const Change& change, Health health, std::string_view note) {
   }
   if (is_service_denied(change, service)) return;
   change.agent.change_services(ReportCheck{service, check, health, std::string(note)},
-                               confirm(change, unknown_check(change.name)));
+                               confirm(change.responder, unknown_check(change.name)));
 }
 
 template <Health health>
@@ -160,7 +168,7 @@ void set_maintenance(const Change& change) {
   const std::string reason(change.request.parameter("reason").value_or(""));
   change.agent.change_services(
       *is_on ? ServiceChange(Drain{change.name, reason}) : Resume{change.name},
-      confirm(change,
+      confirm(change.audited(AuditKind::important, {{"enable", *is_on}, {"reason", reason}}),
               text_response(404, "No service registered with ID \"" + shown(change.name) + "\"")));
 }
 
@@ -168,11 +176,12 @@ void set_maintenance(const Change& change) {
 void join_member(const Change& change) {
   const auto own = parse_address(change.agent.members().self().address);
   const auto seed = own ? parse_host_port(change.name, own->port) : std::nullopt;
-  change.agent.join({seed ? to_text(*seed) : change.name}, confirm(change));
+  change.agent.join({seed ? to_text(*seed) : change.name},
+                    confirm(change.audited(AuditKind::important)));
 }
 
 void force_member_out(const Change& change) {
-  change.agent.force_leave(change.name, confirm(change));
+  change.agent.force_leave(change.name, confirm(change.audited(AuditKind::important)));
 }
 
 void change_catalog(const Change& change) {
@@ -184,9 +193,14 @@ void change_catalog(const Change& change) {
 
 }  // namespace
 
+http::Responder Change::audited(agent::AuditKind kind, agent::LogFields details) const {
+  return audit == nullptr ? responder
+                          : audit->record(kind, *token, request, responder, std::move(details));
+}
+
 bool Change::is_denied(const std::optional<http::Problem>& objection) const {
   if (!objection) return false;
-  responder.respond(permission_denied(objection->message));
+  audited(agent::AuditKind::denied).respond(permission_denied(objection->message));
   return true;
 }
 

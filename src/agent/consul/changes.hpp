@@ -9,6 +9,7 @@
 #include <nlohmann/json_fwd.hpp>
 
 #include "agent/api/agent_port.hpp"
+#include "agent/auth/audit.hpp"
 #include "agent/auth/service_access.hpp"
 #include "agent/auth/token_file.hpp"
 #include "http/router.hpp"
@@ -23,7 +24,10 @@ struct Change {
   const nlohmann::ordered_json& body;
   const http::Responder& responder;
   agent::SharedToken token;
+  agent::Audit* audit = nullptr;
 
+  /// A responder that also logs this request.
+  [[nodiscard]] http::Responder audited(agent::AuditKind kind, agent::LogFields details = {}) const;
   /// Answers with the objection of the token's prefixes, if there is one.
   [[nodiscard]] bool is_denied(const std::optional<http::Problem>& objection) const;
 };

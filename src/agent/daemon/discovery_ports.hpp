@@ -41,6 +41,7 @@ class DiscoveryPorts {
     std::function<bool()> knows_services;
     /// What is wrong with the file of tokens.
     TokenGate::Complain complain;
+    std::shared_ptr<LogQueue> log;
   };
   void start(const Host& host, const schema::Settings& settings);
   /// Null if Consul's API is off.
@@ -55,6 +56,7 @@ class DiscoveryPorts {
   std::unique_ptr<discovery::GroupLeaders> leaders_;
   std::unique_ptr<discovery::DnsServer> dns_;
   std::unique_ptr<TokenGate> gate_;
+  std::unique_ptr<Audit> audit_;
   std::unique_ptr<consul::ConsulApi> consul_;
   std::unique_ptr<http::Server> consul_server_;
 };

@@ -244,6 +244,9 @@ RunningAgent::RunningAgent(Config config, std::vector<std::string> seeds, Agent 
                            MainLoop& loop)
     : log_(log),
       loop_(loop),
+      queued_log_(std::make_shared<LogQueue>(
+          [&log](const LogLine& line) { log.write(line.level, line.message, line.fields); },
+          std::bind_front(&MainLoop::post, &loop))),
       seeds_(std::move(seeds)),
       agent_(std::move(agent)),
       config_(std::move(config)),
@@ -269,6 +272,7 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .wake_streams = [server = server_.get()] { server->wake_streams(); },
       .metrics = &metrics_,
       .sign_in = sign_in_ ? &*sign_in_ : nullptr,
+      .audit = &audit_,
       .witness_socket = listen_for_witnesses(*server_)};
   router_.emplace(make_api(context, http::Guard(server_->address())));
   if (!sign_in_) return;
@@ -329,7 +333,8 @@ void RunningAgent::begin_to_answer() {
   wakes_ = agent_.on_new_events([this] { wake_readers(); });
   ports_.start({.agent = port_,
                 .knows_services = knows_services,
-                .complain = [this](const std::string& trouble) { complain(trouble); }},
+                .complain = [this](const std::string& trouble) { complain(trouble); },
+                .log = queued_log_},
                config->settings);
   if (!server_) return;
   server_->start([this](const http::Request& request, const http::Responder& responder) {
@@ -369,6 +374,7 @@ void RunningAgent::stop() {
   if (server_) server_->stop(http_grace);
   agent_.close();
   events_ = {};
+  queued_log_->flush();
 }
 
 // --- The log ------------------------------------------------------------------------------------

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "agent/api/agent_port.hpp"
+#include "agent/auth/audit.hpp"
 #include "agent/auth/certificate_watch.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "agent/auth/token_gate.hpp"
@@ -123,6 +124,8 @@ class RunningAgent {
 
   Log& log_;
   MainLoop& loop_;
+  std::shared_ptr<LogQueue> queued_log_;
+  Audit audit_{queued_log_};
   std::vector<std::string> seeds_;
   Agent agent_;
   SharedConfig config_;

@@ -1,0 +1,62 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "agent/auth/token_file.hpp"
+#include "agent/telemetry/log_queue.hpp"
+#include "base/rate_limit.hpp"
+#include "http/server.hpp"
+#include "rollcall/member.hpp"
+
+namespace rollcall::agent {
+
+enum class AuditKind : std::uint8_t {
+  important,  // always logged
+  routine,    // a program may do it all day, so each token gets a limited number of lines
+  denied      // a warning, limited likewise
+};
+
+/// Logs which token asked for a change, and the status that it got.
+///
+/// Threads: one server's. The responders that it returns may be used on any.
+class Audit {
+ public:
+  explicit Audit(std::shared_ptr<LogQueue> log) : log_(std::move(log)) {}
+
+  /// Returns a responder that also writes the line. `details` are left out if the request is
+  /// refused as wrong, because it may then hold a secret in the wrong place.
+  [[nodiscard]] http::Responder record(AuditKind kind, const Token& token,
+                                       const http::Request& request,
+                                       const http::Responder& responder, LogFields details = {});
+
+  /// Notes that the token has joined or renewed that member of a group. Releasing one's own lock is
+  /// then told apart from ending somebody else's.
+  void note_holder(const Token& token, std::string_view group, std::string_view id);
+  /// The table has a fixed size. If it has forgotten a holder, that only costs a line in the log.
+  [[nodiscard]] bool is_holder(const Token& token, std::string_view group,
+                               std::string_view id) const;
+
+ private:
+  struct Allowance {
+    RateLimit limit{10, std::chrono::seconds(10)};
+    std::uint64_t omitted = 0;
+  };
+
+  std::shared_ptr<LogQueue> log_;
+  std::map<std::pair<std::string, AuditKind>, Allowance> allowances_;  // by the token's hash
+  std::vector<std::uint32_t> holders_;                                 // fingerprints
+};
+
+/// The details of a registration; null if the member already offers the service at that address.
+LogFields registration_details(const Member& self, const Service& service);
+
+}  // namespace rollcall::agent
