@@ -16,6 +16,7 @@
 #include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
 #include "agent/handlers/handler_trigger.hpp"
+#include "agent/telemetry/group_log.hpp"
 #include "base/address.hpp"
 #include "base/address_range.hpp"
 #include "base/bytes.hpp"
@@ -330,6 +331,9 @@ void RunningAgent::begin_to_answer() {
   answerers_.emplace(config->settings.handlers, agent_);
   logs_.emplace(config->settings, agent_);
   key_file_checks_ = answer_key_file_checks(config->settings, agent_);
+  if (Groups* const groups = agent_.groups()) {
+    group_changes_ = log_group_changes(*groups, queued_log_);
+  }
   wakes_ = agent_.on_new_events([this] { wake_readers(); });
   ports_.start({.agent = port_,
                 .knows_services = knows_services,
@@ -374,6 +378,7 @@ void RunningAgent::stop() {
   if (server_) server_->stop(http_grace);
   agent_.close();
   events_ = {};
+  group_changes_ = {};
   queued_log_->flush();
 }
 

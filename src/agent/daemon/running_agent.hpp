@@ -162,6 +162,7 @@ class RunningAgent {
   // Last, so that no callback finds any of the above gone.
   Subscription wakes_;
   Subscription events_;
+  Subscription group_changes_;
 };
 
 }  // namespace rollcall::agent

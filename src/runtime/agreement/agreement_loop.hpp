@@ -241,7 +241,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void call_later(Duration after, Call call);
 
   void note_changes(Instant now);
-  void note_change(const registry::ViewDelta& delta);
+  void note_change(const registry::ViewDelta& delta, Instant now);
   void announce(const member::AgreementFront::News& news);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
@@ -312,6 +312,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   std::optional<LogEngine::Standing> standing_;  // as the others were told
   member::StatusPacer pacer_;
+  member::GroupTrace trace_;
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
 

@@ -35,14 +35,19 @@ void AgreementLoop::note_changes(Instant now) {
     }
     if (!front_.is_open()) continue;
     if (const auto* const changed = std::get_if<consensus::Changed>(&effects_[noted_])) {
-      for (const registry::ViewDelta& delta : changed->changes) note_change(delta);
+      for (const registry::ViewDelta& delta : changed->changes) note_change(delta, now);
     } else if (std::holds_alternative<consensus::Reset>(effects_[noted_])) {
       calls_.emplace_back(read_again);
     }
   }
 }
 
-void AgreementLoop::note_change(const registry::ViewDelta& delta) {
+void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
+  if (board_.notes.size() > 0) {
+    if (auto note = trace_.on_change(delta, registry().find(delta.group), now)) {
+      calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
+    }
+  }
   if (!board_.changes.wants(delta.group)) return;
   const std::shared_ptr<const ViewChange> change = to_public(delta, registry());
   calls_.emplace_back([this, change] { board_.changes.call(change); });

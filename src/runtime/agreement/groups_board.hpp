@@ -12,6 +12,7 @@
 
 #include "consensus/log.hpp"
 #include "io/system/callback_slot.hpp"
+#include "member/log/group_trace.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/change_subscribers.hpp"
 
@@ -39,6 +40,7 @@ class GroupsBoard {
 
   ChangeSubscribers changes;
   Subscribers<const std::optional<ClusterLeader>&> leaders;
+  Subscribers<const member::GroupNote&> notes;
 
  private:
   struct Published {

@@ -114,4 +114,10 @@ void GroupReader::whole(const std::string& group,
   run_read(loop, {consistency_, timeout_, subject_of(group)}, done, look);
 }
 
+Subscription on_group_notes(Groups& groups,
+                            std::function<void(const member::GroupNote&)> callback) {
+  const auto loop = loop_behind(groups);
+  return loop ? loop->board().notes.subscribe(std::move(callback)) : Subscription();
+}
+
 }  // namespace rollcall::runtime

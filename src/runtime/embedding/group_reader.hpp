@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "member/log/group_trace.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/shared_group.hpp"
 
@@ -48,5 +49,10 @@ class GroupReader {
   Consistency consistency_;
   Groups::Timeout timeout_;
 };
+
+/// Calls back on the agreement's thread. Unlike Groups::on_change(), it copies no group and does
+/// not count as a use of the member.
+[[nodiscard]] Subscription on_group_notes(Groups& groups,
+                                          std::function<void(const member::GroupNote&)> callback);
 
 }  // namespace rollcall::runtime

@@ -1,0 +1,26 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/telemetry/group_log.hpp"
+
+#include <array>
+
+#include "runtime/embedding/group_reader.hpp"
+
+namespace rollcall::agent {
+
+Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& log) {
+  using Kind = member::GroupNote::Kind;
+  return runtime::on_group_notes(groups, [log](const member::GroupNote& note) {
+    constexpr std::array messages = {"group-leader", "group-workers", "group-removal"};
+    LogFields fields = {{"group", note.group}, {"view", note.view}, {"cause", note.cause}};
+    if (!note.left.empty()) fields["left"] = note.left;
+    if (note.kind == Kind::leader) fields["leader"] = note.leader;
+    if (note.kind == Kind::workers && !note.joined.empty()) fields["joined"] = note.joined;
+    if (note.is_busy)
+      fields["note"] = "this group is busy; only removals are logged until it is calm for a minute";
+    if (note.omitted > 0) fields["omitted"] = note.omitted;
+    log->add({LogLevel::info, messages.at(std::to_underlying(note.kind)), std::move(fields)});
+  });
+}
+
+}  // namespace rollcall::agent

@@ -1,0 +1,92 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "member/log/group_trace.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/phrases.hpp"
+
+namespace rollcall::member {
+namespace {
+
+bool is_involuntary(const registry::Departure& departure) {
+  return departure.cause != registry::Cause::left && departure.cause != registry::Cause::rejoined;
+}
+
+bool changes_leader(const registry::ViewDelta& delta, const registry::Group* group) {
+  const registry::Member* const leader = group == nullptr ? nullptr : group->find(delta.leader);
+  if (leader == nullptr) return true;
+  return leader->since == delta.number ||
+         std::ranges::any_of(delta.left,
+                             [leader](const auto& one) { return one.standing < leader->standing; });
+}
+
+GroupNote::Kind kind_of_change(const registry::ViewDelta& delta, const registry::Group* group) {
+  const registry::Terms terms = group == nullptr ? registry::Terms() : group->terms();
+  if (terms.shards > 0) return GroupNote::Kind::workers;
+  return terms.is_plain() && changes_leader(delta, group) ? GroupNote::Kind::leader
+                                                          : GroupNote::Kind::removal;
+}
+
+GroupNote describe_change(const registry::ViewDelta& delta, GroupNote::Kind kind) {
+  std::vector<std::string> left(delta.left.size());
+  std::ranges::transform(delta.left, left.begin(), &registry::Departure::id);
+  std::vector<std::string> joined(delta.joined.size());
+  std::ranges::transform(delta.joined, joined.begin(),
+                         [](const auto& one) { return std::string(one.spec.id()); });
+  return {.kind = kind,
+          .group = delta.group,
+          .view = delta.number,
+          .cause = to_text(delta.cause),
+          .leader = delta.leader,
+          .left = first_few(left),
+          .joined = first_few(joined)};
+}
+
+}  // namespace
+
+std::optional<GroupNote> GroupTrace::on_change(const registry::ViewDelta& delta,
+                                               const registry::Group* group, Instant now) {
+  if (delta.group == registry::cluster_group) return std::nullopt;
+  if (delta.left.empty() && delta.joined.empty()) return std::nullopt;
+  const GroupNote::Kind kind = kind_of_change(delta, group);
+  const bool is_removal = std::ranges::any_of(delta.left, is_involuntary);
+  if (!is_removal && kind == GroupNote::Kind::removal) return std::nullopt;
+  const std::size_t changes = is_removal ? 0 : count_change(delta.group, now);
+  if (changes > busy_changes) return std::nullopt;
+  if (!(is_removal ? removals_ : voluntary_limit(delta)).allow(now)) {
+    ++omitted_;
+    return std::nullopt;
+  }
+  remember(delta.group, now);
+  GroupNote note = describe_change(delta, kind);
+  note.is_busy = changes == busy_changes;
+  note.omitted = std::exchange(omitted_, 0);
+  return note;
+}
+
+std::size_t GroupTrace::count_change(const std::string& group, Instant now) {
+  const auto found = paces_.find(group);
+  if (found == paces_.end()) return 1;
+  Pace& pace = found->second;
+  if (now - std::exchange(pace.last_change, now) >= calm_time) pace.changes = 0;
+  return ++pace.changes;
+}
+
+void GroupTrace::remember(const std::string& group, Instant now) {
+  paces_.try_emplace(group, Pace{.last_change = now, .changes = 1});
+  if (paces_.size() <= groups_max) return;
+  paces_.erase(
+      std::ranges::min_element(paces_, {}, [](const auto& one) { return one.second.last_change; }));
+}
+
+/// A group that has had a note gets the higher limit, so that the log also shows how its term
+/// ended.
+RateLimit& GroupTrace::voluntary_limit(const registry::ViewDelta& delta) {
+  const bool has_successor = !delta.left.empty() && !delta.leader.empty();
+  return has_successor || paces_.contains(delta.group) ? hand_overs_ : first_leaders_;
+}
+
+}  // namespace rollcall::member
