@@ -204,6 +204,13 @@ void ConsulApi::answer_question(const Request& request, const agent::SharedToken
     return answer_read(request, *read, std::move(*wanted), directory_,
                        rechecked(request, token, responder));
   }
+  constexpr std::string_view one_service = "/v1/agent/service/";
+  if (is_get && request.raw_path.starts_with(one_service)) {
+    const std::string id = request.raw_path.substr(one_service.size());
+    name = http::percent_decode(id, http::Plus::literal).value_or(id);
+    return answer_own_service(request, {.name = name, .token = token}, directory_,
+                              rechecked(request, token, responder));
+  }
   if (auto answer = is_get ? about_agent(request, token->scope) : std::nullopt) {
     return responder.respond(std::move(*answer));
   }
@@ -216,7 +223,6 @@ void ConsulApi::answer_question(const Request& request, const agent::SharedToken
 /// What does not block.
 std::optional<Response> ConsulApi::about_agent(const Request& request,
                                                const agent::NameScope& scope) {
-  constexpr std::string_view one_service = "/v1/agent/service/";
   constexpr std::string_view health = "/v1/agent/health/service/";
   const std::string& path = request.raw_path;
   const discovery::Catalog& now = directory_.now();
@@ -245,14 +251,6 @@ std::optional<Response> ConsulApi::about_agent(const Request& request,
   if (path == "/v1/agent/services") return own(now, self, request, false);
   if (path == "/v1/agent/checks") return own(now, self, request, true);
   if (path.starts_with(health)) return own_health(now, self, request, path.substr(health.size()));
-  if (path.starts_with(one_service)) {
-    const auto id = http::percent_decode(path.substr(one_service.size()), http::Plus::literal);
-    const Service* const service = find_service(self, id.value_or(""));
-    if (service == nullptr) {
-      return text_response(404, "unknown service ID: " + shown(id.value_or(path)));
-    }
-    return answer(service_json(*service, now.index_of(service->name)));
-  }
   if (path == "/v1/catalog/datacenters") return answer(Json::array({setup_.place.datacenter}));
   const auto deciding = about_log(path, now.members());
   return deciding ? std::optional(answer(*deciding)) : std::nullopt;

@@ -11,9 +11,11 @@
 #include <set>
 #include <utility>
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include "agent/api/api_json.hpp"
+#include "agent/auth/service_access.hpp"
 #include "agent/consul/duration.hpp"
 #include "agent/consul/filter_fields.hpp"
 #include "base/letters.hpp"
@@ -173,13 +175,13 @@ Json read_service_checks(const Catalog& catalog, const Wanted& wanted) {
   return filtered(std::move(list), wanted);
 }
 
-/// What the client has seen, and until when it waits; nothing: it does not wait.
+/// The index that the client has seen, or 0, and how long it would wait.
 struct Wait {
   std::uint64_t after = 0;
   Duration time{};
 };
 
-std::expected<std::optional<Wait>, std::string> wait_in(const http::Request& request) {
+std::expected<Wait, std::string> wait_in(const http::Request& request) {
   const std::string_view index = request.parameter("index").value_or("0");
   Wait wait{.time = usual_wait};
   if (!index.empty()) {
@@ -195,7 +197,7 @@ std::expected<std::optional<Wait>, std::string> wait_in(const http::Request& req
     if (!given) return std::unexpected("Invalid wait time '" + shown(time) + "'");
     if (*given > Duration::zero()) wait.time = std::min(*given, longest_wait);
   }
-  return wait.after == 0 ? std::nullopt : std::optional(wait);
+  return wait;
 }
 
 }  // namespace
@@ -247,7 +249,8 @@ void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
                  agent::ServiceDirectory& directory, const http::Responder& responder) {
   const auto wait = wait_in(request);
   if (!wait) return responder.respond(text_response(400, wait.error()));
-  Wait patience = wait->value_or(Wait{.after = 0, .time = agent::ServiceDirectory::patience});
+  const bool blocks = wait->after != 0;
+  Wait patience = blocks ? *wait : Wait{.after = 0, .time = agent::ServiceDirectory::patience};
   // An index that was never given here is another agent's, or of before a restart. A client behind
   // a load balancer would spin if it were answered at once.
   const Catalog& present = directory.now();
@@ -274,9 +277,37 @@ void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
     if (index <= after && time == Time::left) return std::nullopt;
     return json_response(read.body(catalog, wanted), index);
   };
-  if (auto now = *wait ? std::nullopt : look(Time::left)) return responder.respond(*std::move(now));
+  if (auto now = blocks ? std::nullopt : look(Time::left)) {
+    return responder.respond(*std::move(now));
+  }
   responder.wait({.answer = http::late_answer(std::move(look)),
                   .until = std::chrono::steady_clock::now() + patience.time});
+}
+
+void answer_own_service(const http::Request& request, Wanted wanted,
+                        agent::ServiceDirectory& directory, const http::Responder& responder) {
+  const auto wait = wait_in(request);
+  if (!wait) return responder.respond(text_response(400, wait.error()));
+  using Time = http::LateAnswer::Time;
+  auto look = [wanted = std::move(wanted), &directory,
+               seen = std::string(request.parameter("hash").value_or(""))](
+                  Time time) -> std::optional<http::Response> {
+    const Catalog& catalog = directory.now();
+    const Service* const service = agent::find_service(catalog.members().self(), wanted.name);
+    if (service == nullptr || !wanted.may_see(service->name))
+      return text_response(404, "unknown service ID: " + shown(wanted.name));
+    const std::string definition = agent::whole_json(service_json(*service, 0));
+    const std::string hash = fmt::format("{:x}", std::hash<std::string>()(definition));
+    if (hash == seen && time == Time::left) return std::nullopt;
+    Json json = service_json(*service, catalog.index_of(service->name));
+    json["ContentHash"] = hash;
+    http::Response response = json_response(json, catalog.index());
+    response.headers.emplace_back("X-Consul-ContentHash", hash);
+    return response;
+  };
+  if (auto now = look(Time::left)) return responder.respond(*std::move(now));
+  responder.wait({.answer = http::late_answer(std::move(look)),
+                  .until = std::chrono::steady_clock::now() + wait->time});
 }
 
 http::Response text_response(unsigned status, std::string text) {

@@ -67,6 +67,10 @@ const std::vector<ReadPath>& read_paths();
 void answer_read(const http::Request& request, ReadPath read, Wanted wanted,
                  agent::ServiceDirectory& directory, const http::Responder& responder);
 
+/// agent/service/ID. With ?hash=, it waits until the service's definition has another hash.
+void answer_own_service(const http::Request& request, Wanted wanted,
+                        agent::ServiceDirectory& directory, const http::Responder& responder);
+
 http::Response text_response(unsigned status, std::string text);
 /// Clients of Consul recognise this status and its first words.
 http::Response permission_denied(const std::string& why);
