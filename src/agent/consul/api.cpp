@@ -57,6 +57,20 @@ Request with_token(const Request& request) {
   return shown;
 }
 
+/// Ignoring these would give a client of "staging" the instances of production.
+std::optional<Response> objection_to_namespace(const Request& request) {
+  for (const auto& [parameter, header] :
+       {std::pair{"ns", "X-Consul-Namespace"}, {"partition", "X-Consul-Partition"}}) {
+    const std::string_view value =
+        request.parameter(parameter).value_or(request.header(header).value_or(""));
+    if (value.empty() || value == "default") continue;
+    return text_response(400,
+                         std::string(parameter) + ": found '" + shown(value) +
+                             "', but rollcall has no namespaces or partitions; allowed: default");
+  }
+  return std::nullopt;
+}
+
 std::string message_of(const Response& refusal) {
   const Json json = Json::parse(refusal.body ? *refusal.body : "", nullptr, false);
   return json.is_object() && json.contains("error") ? json["error"].value("message", "") : "";
@@ -161,6 +175,7 @@ void ConsulApi::handle(const Request& request, const Responder& responder) {
   }
   const agent::SharedToken token = setup_.token_of(with_token(request));
   if (!token) return responder.respond(permission_denied("this token was removed"));
+  if (auto refusal = objection_to_namespace(request)) return responder.respond(*std::move(refusal));
   if (change == nullptr) return answer_question(request, token, responder);
   if ((request.changes_something() || !change->takes_get) && request.method != "PUT" &&
       request.method != "POST") {
