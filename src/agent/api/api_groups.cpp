@@ -106,10 +106,16 @@ void put_member(Groups& groups, Call& call) {
   expect_clients(call, asked);
   const GroupMemberSpec spec = member_in(call, asked.id);
   if (call.is_refused) return;
+  const bool may_end_it = spec.ttl > Duration::zero() || spec.check.type != CheckType::none;
+  const Audit* const audit =
+      may_end_it && !call.is_holder(asked.group, asked.id) ? call.context.audit : nullptr;
   call.note_holder(asked.group, asked.id);
   const Groups::Timeout timeout = asked.timeout;
-  auto answer = [responder = call.responder,
+  auto answer = [responder = call.responder, audit, token = call.token,
                  asked = std::move(asked)](const Outcome& done) mutable {
+    if (audit != nullptr && done && done->changed && done->incarnation == 0) {
+      audit->record_takeover(*token, done->group, asked.id);
+    }
     responder.respond(done ? outcome_answer(*done, std::move(asked), done->leads)
                            : failure_response(done.error()));
   };

@@ -55,6 +55,14 @@ class AuditTicket final : public http::Responder::Ticket {
   http::Responder next_;
 };
 
+LogLine audit_line(const Token& token, const std::string& request) {
+  LogLine line{.message = "audit"};
+  line.fields["token"] = token.name.empty() ? "unnamed" : token.name;
+  if (!token.hash.empty()) line.fields["token_hash"] = token.hash.substr(0, 8);
+  line.fields["request"] = request;
+  return line;
+}
+
 /// The slot depends on the member alone, so the token that joined it last counts.
 std::pair<std::size_t, std::uint32_t> holder_entry(const Token& token, std::string_view group,
                                                    std::string_view id) {
@@ -79,15 +87,19 @@ http::Responder Audit::record(AuditKind kind, const Token& token, const http::Re
     }
     omitted = std::exchange(allowance.omitted, 0);
   }
-  LogLine line{kind == AuditKind::denied ? LogLevel::warn : LogLevel::info, "audit", {}};
-  line.fields["token"] = token.name.empty() ? "unnamed" : token.name;
-  if (!token.hash.empty()) line.fields["token_hash"] = token.hash.substr(0, 8);
-  line.fields["request"] =
-      request.method + " " +
-      http::percent_decode(request.raw_path, http::Plus::literal).value_or(request.raw_path);
+  const auto path = http::percent_decode(request.raw_path, http::Plus::literal);
+  LogLine line = audit_line(token, request.method + " " + path.value_or(request.raw_path));
+  if (kind == AuditKind::denied) line.level = LogLevel::warn;
   if (omitted > 0) line.fields["omitted"] = omitted;
   return http::Responder(
       std::make_shared<AuditTicket>(log_, std::move(line), std::move(details), responder));
+}
+
+void Audit::record_takeover(const Token& token, const std::string& group,
+                            const std::string& id) const {
+  LogLine line = audit_line(token, "PUT /v1/groups/" + group + "/members/" + id);
+  line.fields.update({{"cause", "updated"}, {"status", 200}});
+  log_->add(std::move(line));
 }
 
 void Audit::note_holder(const Token& token, std::string_view group, std::string_view id) {

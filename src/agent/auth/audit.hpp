@@ -38,6 +38,10 @@ class Audit {
                                        const http::Request& request,
                                        const http::Responder& responder, LogFields details = {});
 
+  /// For a join that turned out to change the lease or check of a member that the token did not
+  /// hold. Any thread may call this.
+  void record_takeover(const Token& token, const std::string& group, const std::string& id) const;
+
   /// Notes that the token has joined or renewed that member of a group. Releasing one's own lock is
   /// then told apart from ending somebody else's.
   void note_holder(const Token& token, std::string_view group, std::string_view id);
