@@ -16,6 +16,7 @@
 #include "agent/api/api_json.hpp"
 #include "agent/api/json_body.hpp"
 #include "agent/auth/audit.hpp"
+#include "agent/auth/service_access.hpp"
 #include "agent/auth/token_file.hpp"
 #include "api/operations.hpp"
 #include "http/router.hpp"
@@ -49,8 +50,10 @@ struct Call {
   /// A callback that answers with `answer` if the work succeeded, and with its error otherwise.
   template <class T>
   [[nodiscard]] Agent::DoneCallback confirm(T answer) const {
-    return [to = responder, answer = std::move(answer)](const std::expected<void, Error>& done) {
-      to.respond(done ? json_answer(answer) : failure_response(done.error()));
+    return [to = responder, caller = token,
+            answer = std::move(answer)](const std::expected<void, Error>& done) {
+      to.respond(done ? json_answer(answer)
+                      : failure_response(without_other_ids(done.error(), caller->scope)));
     };
   }
   /// Likewise, with the response that `show` makes of the result.

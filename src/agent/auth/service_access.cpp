@@ -92,4 +92,11 @@ std::optional<http::Problem> objection_to_registration(const NameScope& scope,
                        "', which differs from another service only in letter case");
 }
 
+Error without_other_ids(Error error, const NameScope& scope) {
+  if (scope.is_limited() && error.message.starts_with("this member offers no service")) {
+    error.message.resize(std::min(error.message.find("; "), error.message.size()));
+  }
+  return error;
+}
+
 }  // namespace rollcall::agent

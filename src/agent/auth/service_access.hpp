@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "agent/auth/name_scope.hpp"
+#include "rollcall/error.hpp"
 #include "rollcall/member.hpp"
 
 /// What a limited token may do with the services of its agent, on both APIs. A service belongs to
@@ -28,5 +29,8 @@ std::optional<http::Problem> objection_to_check_id(const NameScope& scope, const
 std::optional<http::Problem> objection_to_registration(const NameScope& scope,
                                                        const MemberList& members,
                                                        const Service& service);
+
+/// The error for an unknown id lists the member's other ids. A limited token gets it without them.
+Error without_other_ids(Error error, const NameScope& scope);
 
 }  // namespace rollcall::agent

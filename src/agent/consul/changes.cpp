@@ -116,9 +116,12 @@ void register_check(const Change& change) {
       change.is_denied(agent::objection_to_check_id(change.token->scope,
                                                     change.agent.members().self(), made->check.id)))
     return;
-  change.agent.change_services(
-      *made, confirm(change.audited(AuditKind::routine,
-                                    {{"id", made->service}, {"check", made->check.id}})));
+  const auto answer = confirm(
+      change.audited(AuditKind::routine, {{"id", made->service}, {"check", made->check.id}}));
+  change.agent.change_services(*made, [answer, token = change.token](auto done) {
+    if (!done) done.error() = agent::without_other_ids(done.error(), token->scope);
+    answer(done);
+  });
 }
 
 /// One that is not there is gone already.
