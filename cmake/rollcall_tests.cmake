@@ -203,6 +203,7 @@ if(ROLLCALL_TESTS)
   rollcall_program_test(shard_metrics process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(serving process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(shards process ${ROLLCALL_SIMULATION_SECONDS_MAX})
+  rollcall_program_test(teams process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(witness process ${ROLLCALL_SIMULATION_SECONDS_MAX})
   rollcall_program_test(install packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX})
   rollcall_program_test(install_from_git packaging ${ROLLCALL_EMBEDDING_SECONDS_MAX}
