@@ -48,6 +48,14 @@ class Examples(unittest.TestCase):
     def python(self, number, name, *arguments):
         return self.run_example(number, sys.executable, PYTHON / name, *arguments)
 
+    def test_the_first_program_lists_the_members_and_gets_rising_tokens(self):
+        for token in (1, 3):
+            hello = self.python(0, "hello.py")
+            self.assertEqual(hello.wait(), 0, hello.said())
+            self.assertEqual(hello.token(), token)
+            for machine in self.machines:
+                self.assertIn(f"{machine.name} is alive", hello.said())
+
     def test_others_find_the_leader(self):
         finder = self.python(0, "find_leader.py")
         finder.says("nobody leads")

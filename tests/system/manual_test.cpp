@@ -70,7 +70,7 @@ INSTANTIATE_TEST_SUITE_P(Pages, ManualTest,
                                          "docs/services.md", "docs/cli.md", "docs/configuration.md",
                                          "docs/http.md", "docs/metrics.md", "docs/registry-etcd.md",
                                          "docs/dashboard.md", "docs/rollout.md", "docs/logs.md",
-                                         "SECURITY.md"),
+                                         "docs/guarantees.md", "docs/networks.md", "SECURITY.md"),
                          page_name);
 
 }  // namespace
