@@ -215,8 +215,12 @@ std::vector<ByteVector> QuicConnection::receive(Bytes packet) {
   if (has_ended_) return {};
   const ngtcp2_path way = path();
   const auto* const bytes = reinterpret_cast<const std::uint8_t*>(packet.data());
+  const int error =
+      lib_.ngtcp2_conn_read_pkt(connection_, &way, nullptr, bytes, packet.size(), quic_now());
+  // After these, ngtcp2 forbids a CONNECTION_CLOSE.
   has_ended_ =
-      lib_.ngtcp2_conn_read_pkt(connection_, &way, nullptr, bytes, packet.size(), quic_now()) != 0;
+      error == NGTCP2_ERR_DRAINING || error == NGTCP2_ERR_DROP_CONN || error == NGTCP2_ERR_RETRY;
+  if (error != 0) close(error);
   return std::exchange(received_, {});
 }
 
@@ -267,18 +271,19 @@ void QuicConnection::flush() {
   lib_.ngtcp2_conn_update_pkt_tx_time(connection_, now);
 }
 
-void QuicConnection::close() {
+void QuicConnection::close(int error) {
   const bool says_so = is_established();
   has_ended_ = true;
   if (!says_so) return;
   std::array<std::uint8_t, quic_packet_bytes> packet{};
 #if NGTCP2_VERSION_NUM >= 0x010000
-  const ngtcp2_ccerr no_error{};
+  ngtcp2_ccerr reason{};
 #else
-  const ngtcp2_connection_close_error no_error{};
+  ngtcp2_connection_close_error reason{};
 #endif
+  reason.error_code = lib_.ngtcp2_err_infer_quic_transport_error_code(error);
   const ngtcp2_ssize size = lib_.ngtcp2_conn_write_connection_close(
-      connection_, nullptr, nullptr, packet.data(), packet.size(), &no_error, quic_now());
+      connection_, nullptr, nullptr, packet.data(), packet.size(), &reason, quic_now());
   if (size > 0) transmit(packet, size);
 }
 

@@ -41,7 +41,8 @@ class QuicConnection {
   bool queue(Bytes datagram);
   /// Handles what is due, and sends what congestion control allows.
   void flush();
-  void close();
+  /// Tells an established peer, with the reason that follows from this error of ngtcp2.
+  void close(int error = 0);
 
   [[nodiscard]] Instant next_deadline() const;
   [[nodiscard]] bool is_established() const;

@@ -53,6 +53,7 @@
   X(ngtcp2_crypto_recv_retry_cb)                   \
   X(ngtcp2_crypto_update_key_cb)                   \
   X(ngtcp2_crypto_version_negotiation_cb)          \
+  X(ngtcp2_err_infer_quic_transport_error_code)    \
   X(ngtcp2_pkt_decode_version_cid)                 \
   X(ngtcp2_settings_default_versioned)             \
   X(ngtcp2_transport_params_default_versioned)
