@@ -47,17 +47,21 @@ AddressWatch::AddressWatch(boost::asio::io_context& io, const core::Node& node, 
       changes_(io),
       timer_(io) {}
 
-void AddressWatch::start() {
-  if (!setup_.chooses && advertised_.is_loopback()) return;
+std::error_code AddressWatch::start() {
+  if (!setup_.chooses && advertised_.is_loopback()) return {};
   UniqueFd fd(::socket(AF_NETLINK, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, NETLINK_ROUTE));
   sockaddr_nl groups{};
   groups.nl_family = AF_NETLINK;
   groups.nl_groups =
       RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV4_ROUTE | RTMGRP_IPV6_IFADDR | RTMGRP_IPV6_ROUTE;
-  if (::bind(fd.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) != 0) return;
+  if (!fd.is_open() ||
+      ::bind(fd.get(), reinterpret_cast<const sockaddr*>(&groups), sizeof groups) != 0) {
+    return {errno, std::generic_category()};
+  }
   changes_.assign(fd.release());
   when_chosen_ = host_addresses(advertised_.port);
   look();
+  return {};
 }
 
 void AddressWatch::stop() {

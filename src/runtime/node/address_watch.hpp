@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <system_error>
 #include <vector>
 
 #include <boost/asio/posix/stream_descriptor.hpp>
@@ -37,7 +38,8 @@ class AddressWatch : public std::enable_shared_from_this<AddressWatch> {
   /// The node must live until stop().
   AddressWatch(boost::asio::io_context& io, const core::Node& node, Setup setup);
 
-  void start();
+  /// Fails if netlink is forbidden. The member then runs without following its addresses.
+  [[nodiscard]] std::error_code start();
   void stop();
   /// Whether the node has another address than at the last call. Streams then leave from there.
   bool follow();

@@ -101,7 +101,13 @@ void NodeLoop::start() {
     });
   }
   drive([this](Instant now) { member_.start(now, effects_); });
-  addresses_->start();
+  if (const std::error_code error = addresses_->start()) {
+    warn(
+        "this member will not notice when its host's addresses change, because it cannot use "
+        "netlink: " +
+        error.message() + "; under systemd, add AF_NETLINK to RestrictAddressFamilies");
+    publish();
+  }
   wait_for_datagrams();
 }
 
