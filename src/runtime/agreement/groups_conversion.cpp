@@ -456,9 +456,9 @@ Error to_error(consensus::RequestFailure failure, const consensus::Reason& reaso
   const std::string why = trouble.empty() ? "" : ": " + trouble;
   switch (failure) {
     case consensus::RequestFailure::no_leader:
-      // In these cases, there are no voters yet that could be missing.
+      // In these cases, there are no voters that could be missing: not yet, or etcd has the log.
       if (reason.kind == Kind::no_founder || reason.kind == Kind::too_few_founders ||
-          reason.kind == Kind::seeds_silent) {
+          reason.kind == Kind::seeds_silent || reason.kind == Kind::engine_error) {
         return {ErrorCode::no_quorum, "not saved: " + trouble, {}};
       }
       if (reason.kind == Kind::listens_before_founding) {

@@ -181,6 +181,15 @@ TEST_F(GroupsConversionTest, WhereItCannotBeDoneTheReasonIsGiven) {
   EXPECT_EQ(to_error(RequestFailure::too_large, {}).code, ErrorCode::invalid_option);
 }
 
+TEST_F(GroupsConversionTest, ARefusalOfEtcdDoesNotBlameTheVoters) {
+  const std::string refusal = "etcd refuses: etcdserver: user name is empty";
+
+  const Error error = to_error(consensus::RequestFailure::no_leader,
+                               {consensus::Reason::Kind::engine_error, refusal});
+
+  EXPECT_EQ(error.message, "not saved: " + refusal);
+}
+
 TEST_F(GroupsConversionTest, ATimeoutSaysThatTheOutcomeIsUnknownAndThenWhy) {
   const std::string disk = "no space left on the disk for /data/raft.db; free some space there";
   const std::string unknown =

@@ -38,8 +38,11 @@ inline Error failure_error(AgreementLoop& loop, consensus::RequestFailure failur
 inline Error failed_read_error(AgreementLoop& loop, consensus::RequestFailure failure) {
   Error error = failure_error(loop, failure);
   if (error.code != ErrorCode::no_quorum && error.code != ErrorCode::timeout) return error;
-  error.message = "no majority of voters has confirmed this read in time";
-  if (const consensus::Reason trouble = loop.trouble()) error.message += ": " + to_text(trouble);
+  const consensus::Reason trouble = loop.trouble();
+  error.message = trouble.kind == consensus::Reason::Kind::engine_error
+                      ? "this read was not confirmed in time"
+                      : "no majority of voters has confirmed this read in time";
+  if (trouble) error.message += ": " + to_text(trouble);
   return error;
 }
 

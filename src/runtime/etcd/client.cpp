@@ -241,9 +241,11 @@ void Client::on_refusal(const CallPtr& call, const HttpResponse& answer) {
   if (cure == Cure::other_server) return give_server_up(call, fault_in(answer));
   keep_link(call);
   faults_.clear();
+  const bool needs_user = cure == Cure::new_token && user_.empty();
+  const std::string advice = needs_user ? "; set registry-user and registry-password-file" : "";
   finish(call, std::unexpected(Failure{.is_refused = true,
                                        .is_too_long = says_answer_is_too_long(*refusal),
-                                       .message = "etcd refuses: " + refusal->message}));
+                                       .message = "etcd refuses: " + refusal->message + advice}));
 }
 
 /// Whether the call is worth another try, with a new token.
