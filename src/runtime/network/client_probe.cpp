@@ -13,6 +13,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "io/http/codec.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/socket_address.hpp"
 #include "io/tls/byte_stream.hpp"
@@ -63,13 +64,8 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
         done_(std::move(done)) {}
 
   void begin(Resolver& resolver, Duration timeout) {
-    timer_.expires_after(timeout);
-    timer_.async_wait([weak = weak_from_this()](const error_code& error) {
-      const auto self = weak.lock();
-      if (!error && self) self->on_timeout();
-    });
-    const HostPort where = target_.via.value_or(target_.host_port);
-    resolver.resolve(where, [weak = weak_from_this()](const Resolved& addresses) {
+    time_out_at(SteadyClock::now() + timeout);
+    resolver.resolve(destination(), [weak = weak_from_this()](const Resolved& addresses) {
       if (const auto self = weak.lock()) self->on_resolved(addresses);
     });
   }
@@ -80,14 +76,32 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
   }
 
  private:
+  [[nodiscard]] HostPort destination() const { return target_.via.value_or(target_.host_port); }
+  [[nodiscard]] std::string lookup_error(const std::string& what) const {
+    return "the DNS lookup of " + destination().host + " " + what;
+  }
+
+  void time_out_at(SteadyClock::time_point deadline) {
+    timer_.expires_at(deadline);
+    timer_.async_wait([weak = weak_from_this()](const error_code& error) {
+      const auto self = weak.lock();
+      if (!error && self) self->on_timeout();
+    });
+  }
+
   void on_timeout() {
+    if (finding_) return end(*finding_);
     const Duration late = SteadyClock::now() - timer_.expiry();
-    end(late > late_timeout ? Verdict::unknown : Verdict::missed, "no answer in time");
+    end(late > late_timeout ? Verdict::unknown : Verdict::missed,
+        endpoints_.empty() ? lookup_error("got no answer in time") : "no answer in time");
   }
 
   void on_resolved(const Resolved& addresses) {
     if (!done_) return;
-    if (!addresses) return end(Verdict::missed, "its host has no address");
+    if (!addresses) {
+      const bool is_unknown = addresses.error() == core::ResolveError::not_found;
+      return end(Verdict::missed, lookup_error(is_unknown ? "found no address" : "failed"));
+    }
     for (const Address& address : *addresses) endpoints_.push_back(to_endpoint(address));
     asio::async_connect(socket_, endpoints_,
                         [weak = weak_from_this()](const error_code& error, const tcp::endpoint&) {
@@ -101,6 +115,9 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
     if (target_.type == CheckType::tcp) return end(Verdict::well, "accepts connections");
     question_ =
         target_.type == CheckType::grpc ? make_grpc_question(target_) : make_http_question(target_);
+    if (target_.type == CheckType::http) {
+      page_.emplace(HttpLimits{.head_bytes_max = answer_bytes_max});
+    }
     if (target_.tls == ClientTls::none) {
       stream_ = make_plain_stream(socket_);
       return ask();
@@ -146,13 +163,28 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
 
   void on_heard(const error_code& error, std::size_t size) {
     if (!done_) return;
-    if (error) return end(Verdict::missed, broken_off(error));
-    if (const auto finding = question_->hear({heard_.data(), size})) {
-      return end(finding->is_well ? Verdict::well : Verdict::missed, finding->found);
-    }
+    if (error) return finding_ ? end(*finding_) : end(Verdict::missed, broken_off(error));
+    const std::string_view bytes(heard_.data(), size);
     heard_bytes_ += size;
+    skip_page(bytes);
+    if (!finding_) {
+      finding_ = question_->hear(bytes);
+      if (finding_) time_out_at(std::min(timer_.expiry(), SteadyClock::now() + page_time_max));
+    }
+    if (finding_) return page_ ? listen() : end(*finding_);
     if (heard_bytes_ >= answer_bytes_max) return end(Verdict::missed, "its answer is too long");
     ask();
+  }
+
+  void skip_page(std::string_view bytes) {
+    if (!page_) return;
+    const error_code error = page_->feed(bytes);
+    page_->response().body.clear();
+    if (error || page_->is_complete() || heard_bytes_ >= page_bytes_max) page_.reset();
+  }
+
+  void end(const ClientQuestion::Finding& finding) {
+    end(finding.is_well ? Verdict::well : Verdict::missed, finding.found);
   }
 
   void end(Verdict verdict, const std::string& found) {
@@ -168,6 +200,9 @@ class Probe final : public ClientProbe, public std::enable_shared_from_this<Prob
   std::vector<tcp::endpoint> endpoints_;
   std::unique_ptr<ByteStream> stream_;
   std::unique_ptr<ClientQuestion> question_;
+  std::optional<ClientQuestion::Finding> finding_;
+  /// Finds the end of an HTTP answer. Empty when there is no more to wait for.
+  std::optional<HttpResponseParser> page_;
   std::string words_;
   std::array<char, probe_read_bytes_max> heard_{};
   std::size_t heard_bytes_ = 0;

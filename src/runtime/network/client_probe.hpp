@@ -20,11 +20,14 @@ namespace rollcall::runtime {
 /// Errors:  any error is a miss. But there is no verdict if this process was itself paused in the
 ///          meantime, or has no OpenSSL.
 /// Limits:  the timeout, including the name lookup; at most answer_bytes_max of the answer are
-///          read.
+///          judged. The rest of a page is read within page_bytes_max and page_time_max, because
+///          servers log an error if the connection closes while they write.
 /// Threads: the io_context's. The verdict comes once, later; never after cancel().
 class ClientProbe {
  public:
   static constexpr std::size_t answer_bytes_max = std::size_t{16} << 10U;
+  static constexpr std::size_t page_bytes_max = std::size_t{1} << 20U;
+  static constexpr Duration page_time_max = std::chrono::milliseconds(500);
 
   enum class Verdict : std::uint8_t {
     well,

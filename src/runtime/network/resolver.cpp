@@ -3,6 +3,8 @@
 #include "runtime/network/resolver.hpp"
 
 #include <algorithm>
+#include <fstream>
+#include <sstream>
 #include <string>
 #include <utility>
 
@@ -11,6 +13,7 @@
 #include <netinet/in.h>
 #include <resolv.h>
 
+#include "base/letters.hpp"
 #include "base/peer_address.hpp"
 #include "io/system/random_seed.hpp"
 #include "runtime/network/service_records.hpp"
@@ -92,6 +95,36 @@ Resolved resolve_service(const std::string& name) {
   return addresses;
 }
 
+/// Source: hosts(5).
+bool is_in_etc_hosts(const std::string& host) {
+  const std::string wanted = lower_case(host);
+  std::ifstream file("/etc/hosts");
+  for (std::string line; std::getline(file, line);) {
+    line = lower_case(std::string_view(line).substr(0, line.find('#')));
+    if (!line.contains(wanted)) continue;
+    std::istringstream words(line);
+    std::string word;
+    if (!(words >> word) || !numeric({word, 1})) continue;
+    while (words >> word) {
+      if (word == wanted) return true;
+    }
+  }
+  return false;
+}
+
+/// These mean loopback even where /etc/hosts lacks them, as in an empty container.
+/// Source: RFC 6761, section 6.3.
+bool is_localhost_name(const std::string& host) {
+  const std::string name = "." + lower_case(host);
+  return name.ends_with(".localhost") || name.ends_with(".localhost.");
+}
+
+std::vector<Address> loopback_addresses(std::uint16_t port) {
+  Address v6{.port = port};
+  v6.ip.back() = 1;
+  return {Address::v4(127, 0, 0, 1, port), v6};
+}
+
 }  // namespace
 
 Resolved resolve_now(const HostPort& host_port) {
@@ -124,31 +157,48 @@ void Resolver::resolve(const HostPort& host_port, Done done) {
   Waiting& waiting = waiting_[ticket];
   waiting.done = std::move(done);
   if (const auto address = numeric(host_port)) return answerer(ticket)(std::vector{*address});
-  if (!post(host_port, ticket)) {
-    return answerer(ticket)(std::unexpected(core::ResolveError::failed));
-  }
+  waiting.name = std::make_shared<const HostPort>(host_port);
+  resolve_locally(host_port, ticket);
   waiting.timer = std::make_unique<boost::asio::steady_timer>(io_, answer_time_max);
   waiting.timer->async_wait([bring = answerer(ticket)](const boost::system::error_code& error) {
     if (!error) bring(std::unexpected(core::ResolveError::failed));
   });
 }
 
-/// Gives the look-up to the line that has the least to do. False when all are full.
-bool Resolver::post(const HostPort& host_port, Ticket ticket) {
+/// Passes the name on to resolve_by_dns() if this host does not know it.
+void Resolver::resolve_locally(const HostPort& host_port, Ticket ticket) {
+  const bool has_room = local_.post(
+      [this, gate = gate_, bring = answerer(ticket), look_up = look_up_, host_port, ticket] {
+        if (is_in_etc_hosts(host_port.host)) return bring(look_up(host_port));
+        if (host_port.port != 0 && is_localhost_name(host_port.host)) {
+          return bring(loopback_addresses(host_port.port));
+        }
+        PostGate::post(gate, [this, ticket] { resolve_by_dns(ticket); });
+      });
+  if (!has_room) resolve_by_dns(ticket);
+}
+
+/// Gives the lookup to the line that has the least to do.
+void Resolver::resolve_by_dns(Ticket ticket) {
+  const auto at = waiting_.find(ticket);
+  if (at == waiting_.end()) return;
   const auto load = [](const std::unique_ptr<Line>& line) -> std::size_t {
     return line ? line->waiting->load() : 0;
   };
   auto& line = *std::ranges::min_element(lines_, {}, load);
   if (!line) line = std::make_unique<Line>();
   ++*line->waiting;
-  const bool has_room = line->worker.post(
-      [bring = answerer(ticket), look_up = look_up_, host_port, waiting = line->waiting] {
-        auto found = look_up(host_port);
+  const bool has_room =
+      line->worker.post([bring = answerer(ticket), look_up = look_up_,
+                         weak = std::weak_ptr(at->second.name), waiting = line->waiting] {
+        const auto name = weak.lock();
+        Resolved found = name ? look_up(*name) : std::unexpected(core::ResolveError::failed);
         --*waiting;
         bring(std::move(found));
       });
-  if (!has_room) --*line->waiting;
-  return has_room;
+  if (has_room) return;
+  --*line->waiting;
+  answerer(ticket)(std::unexpected(core::ResolveError::failed));
 }
 
 Resolver::Done Resolver::answerer(Ticket ticket) {

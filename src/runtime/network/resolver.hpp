@@ -37,16 +37,19 @@ Resolved resolve_now(const HostPort& host_port);
 Resolved resolve_target_now(const HostPort& host_port);
 
 /// Resolves names without blocking the loop, several in parallel, so that one without an answer
-/// does not delay the others.
+/// does not delay the others. localhost and the names in /etc/hosts have a thread of their own, so
+/// they never wait for a name server.
 ///
 /// Errors:  not_found, or failed; the latter also if there is no answer within answer_time_max, or
 ///          if queue_max lookups are already waiting.
-/// Limits:  lines_max threads, each started when the others are busy; addresses_max addresses.
-/// Threads: the loop's thread only. The callback runs there, later, exactly once; never after
+/// Limits:  lines_max threads for DNS, each started when the others are busy; addresses_max
+/// addresses. Threads: the loop's thread only. The callback runs there, later, exactly once; never
+/// after
 ///          stop().
 class Resolver {
  public:
   static constexpr std::size_t queue_max = 256;
+  static constexpr std::size_t local_queue_max = 4096;
   static constexpr std::size_t lines_max = 8;
   static constexpr std::size_t addresses_max = 16;
   static constexpr Duration answer_time_max = std::chrono::seconds(10);
@@ -69,6 +72,8 @@ class Resolver {
   struct Waiting {
     Done done;
     std::unique_ptr<boost::asio::steady_timer> timer;
+    /// Threads hold it weakly, and skip a lookup that has timed out in their queue.
+    std::shared_ptr<const HostPort> name;
   };
 
   /// One thread that looks up, and how many look-ups it has to do.
@@ -78,7 +83,8 @@ class Resolver {
         std::make_shared<std::atomic<std::size_t>>(0);
   };
 
-  bool post(const HostPort& host_port, Ticket ticket);
+  void resolve_locally(const HostPort& host_port, Ticket ticket);
+  void resolve_by_dns(Ticket ticket);
   void answer(Ticket ticket, Resolved result);
   /// Posts the answer to the loop, if there still is one. For any thread, also after the end of
   /// this.
@@ -89,6 +95,7 @@ class Resolver {
   Ticket next_ticket_ = 1;
   std::map<Ticket, Waiting> waiting_;
   std::shared_ptr<PostGate> gate_ = std::make_shared<PostGate>(io_);
+  Worker local_{"rollcall-hosts", local_queue_max, Worker::AtEnd::abandon};
   std::array<std::unique_ptr<Line>, lines_max> lines_;
 };
 

@@ -115,7 +115,8 @@ TEST_F(ResolverTest, EndsWhileALookUpIsStuck) {
       return std::vector{loopback(1)};
     });
     resolver.resolve({"name", 1}, [](const Resolved&) { FAIL() << "answered after the end"; });
-    stuck.get_future().wait();
+    const auto is_stuck = stuck.get_future();
+    ASSERT_TRUE(run_until(io_, [&] { return is_stuck.wait_for(0s) == std::future_status::ready; }));
   }
   go_on.set_value();
 
