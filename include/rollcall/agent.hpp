@@ -265,6 +265,7 @@ class Agent {
   /// Errors: invalid_option; unknown_member, if a named member does not exist; overloaded.
   std::expected<std::vector<QueryAnswer>, Error> query(const Query& query);
   /// Answers queries with this name on this member, replacing any earlier handler for them.
+  /// The name "*" stands for all that have no handler and do not begin with "rollcall-".
   [[nodiscard]] Subscription answer_queries(const std::string& name, QueryHandler handler);
   /// Likewise, for answers of any length. They go only to queries that ask for parts
   /// (QueryHooks::on_part).

@@ -116,11 +116,20 @@ struct ChoiceField {
 struct TagsField {
   using Value = Tags;
   Place<Value> at = {};
-  std::string_view value_name = "K=V";
+};
+/// ON=COMMAND. Unlike the key of a tag, ON may repeat.
+struct HandlerMapField {
+  using Value = HandlerMap;
+  Place<Value> at = {};
+};
+/// [FILTER=]COMMAND. Commas do not separate the items.
+struct ScriptListField {
+  using Value = std::vector<std::string>;
+  Place<Value> at = {};
 };
 using Field = std::variant<TextField, PathField, AddressField, AddressListField, RangeListField,
                            PathListField, ServiceListField, SwitchField, CountField, DurationField,
-                           NumberField, ChoiceField, TagsField>;
+                           NumberField, ChoiceField, TagsField, HandlerMapField, ScriptListField>;
 
 // --- Keys ---------------------------------------------------------------------------------------
 
@@ -163,6 +172,9 @@ std::span<const Key> all_keys();
 
 /// The key of that name or alias; '-', '_' and '.' count as the same.
 const Key* find_key(std::string_view name);
+
+/// Whether its value consists of KEY=VALUE pairs, which a file may write as a map.
+bool takes_pairs(const Key& key);
 
 /// The known name nearest to what was typed; empty if none is near.
 std::string_view nearest_key(std::string_view name);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -13,6 +14,9 @@ namespace rollcall::schema {
 
 enum class LogLevel : std::uint8_t { trace, debug, info, warn, error };
 enum class LogFormat : std::uint8_t { text, json };
+
+/// Command lines and URLs, by what triggers them.
+using HandlerMap = std::multimap<std::string, std::string>;
 
 /// All settings of an agent, with their defaults: those of any embedded member (Options), and those
 /// that only an agent needs, which is a process of its own. The table of keys (table.cpp) says how
@@ -43,8 +47,10 @@ struct Settings : Options {
   std::vector<std::string> service_files;
   /// "HOST:PORT"; empty: Consul's API is not there.
   std::string consul_api;
-  /// What to do when something has happened: a command line or a URL, by what it is.
-  Tags handlers;
+  HandlerMap handlers;
+  /// Scripts that were written for Serf, each as "[FILTER=]COMMAND".
+  std::vector<std::string> serf_handlers;
+  Duration handler_timeout = std::chrono::minutes(1);
   /// Which files `rollcall logs grep` may read, by patterns; empty: none.
   std::vector<std::string> searchable_logs;
   /// The directory that `rollcall logs generate` may write into; empty: none.

@@ -156,11 +156,18 @@ constexpr auto keys = std::to_array<Key>({
     {"service-files", of<&S::service_files>(PathListField{.example = "/etc/consul.d"}),
      "Files or directories with more services, such as /etc/consul.d.", Scope::local,
      Reload::on_sighup},
-    {"handler", of<&S::handlers>(TagsField{.value_name = "ON=COMMAND"}),
+    {"handler", of<&S::handlers>(HandlerMapField{}),
      "Run a command, or POST to an http:// URL, after each change of a service (service:NAME), "
      "after events (member-failed, view, …), or to answer a query (query:NAME). It receives JSON; "
      "repeatable.",
      Scope::local, Reload::on_sighup, handler_aliases},
+    {"event-handler", of<&S::serf_handlers>(ScriptListField{}),
+     "Run a script that was written for Serf, with Serf's filters, variables and input; "
+     "repeatable.",
+     Scope::local, Reload::on_sighup},
+    {"handler-timeout", of<&S::handler_timeout>(DurationField{.low = 100ms, .high = 24h}),
+     "How long a handler's command may run before it gets SIGTERM.", Scope::local,
+     Reload::on_sighup},
     {"searchable-logs", of<&S::searchable_logs>(PathListField{.example = "/var/log/*.log"}),
      "Files that 'rollcall logs grep' may read: patterns such as /var/log/*.log, or directories "
      "with all files below them. Default: none."},
@@ -369,7 +376,9 @@ struct ValueName {
     }
     return text;
   }
-  std::string operator()(const TagsField& field) const { return std::string(field.value_name); }
+  std::string operator()(const TagsField&) const { return "K=V"; }
+  std::string operator()(const HandlerMapField&) const { return "ON=COMMAND"; }
+  std::string operator()(const ScriptListField&) const { return "[FILTER=]COMMAND"; }
 
   static std::string or_word(const std::string& name, std::string_view word) {
     return word.empty() ? name : name + "|" + std::string(word);
@@ -387,6 +396,11 @@ const Key* find_key(std::string_view name) {
     if (has_name(key, name)) return &key;
   }
   return nullptr;
+}
+
+bool takes_pairs(const Key& key) {
+  return std::holds_alternative<TagsField>(key.field) ||
+         std::holds_alternative<HandlerMapField>(key.field);
 }
 
 std::string_view nearest_key(std::string_view name) {

@@ -287,6 +287,16 @@ class Reader {
     return std::unexpected("found '" + shown(text_) + "'; " + question +
                            "allowed: " + word_list(field.words));
   }
+  Assigned add(const HandlerMapField&, HandlerMap& handlers) const {
+    const std::size_t equals = text_.find('=');
+    if (equals == std::string::npos || equals == 0) return wrong_value(text_, "ON=COMMAND");
+    handlers.emplace(text_.substr(0, equals), text_.substr(equals + 1));
+    return {};
+  }
+  Assigned add(const ScriptListField&, std::vector<std::string>& scripts) const {
+    if (!text_.empty()) scripts.push_back(text_);
+    return {};
+  }
   Assigned add(const TagsField&, Tags& tags) const {
     const std::size_t equals = text_.find('=');
     if (equals == std::string::npos || equals == 0) return wrong_value(text_, "KEY=VALUE");
@@ -320,8 +330,7 @@ bool takes_lists(const Key& key) {
 /// What is wrong with the shape of a value, before anybody looks into it.
 Assigned check_shape(const Key& key, const RawValue& value) {
   using Shape = RawValue::Shape;
-  const bool takes_map = std::holds_alternative<TagsField>(key.field);
-  if (value.shape == Shape::map && !takes_map) {
+  if (value.shape == Shape::map && !takes_pairs(key)) {
     return std::unexpected("found a map; allowed: " + value_name(key));
   }
   if (value.shape == Shape::list && !takes_lists(key)) {
@@ -408,15 +417,18 @@ class Writer {
     const std::size_t value = field.at.get(settings_);
     return value < field.words.size() ? std::string(field.words[value]) : std::to_string(value);
   }
-  std::string operator()(const TagsField& field) const {
-    std::string text;
-    for (const auto& [name, value] : field.at.get(settings_)) {
-      text.append(text.empty() ? "" : ",").append(name).append("=").append(value);
-    }
-    return text;
+  std::string operator()(const TagsField& field) const { return pairs_text(field); }
+  std::string operator()(const HandlerMapField& field) const { return pairs_text(field); }
+  std::string operator()(const ScriptListField& field) const {
+    return joined(field.at.get(settings_), ",");
   }
 
  private:
+  [[nodiscard]] std::string pairs_text(const auto& field) const {
+    return joined(field.at.get(settings_), ",",
+                  [](const auto& pair) { return pair.first + "=" + pair.second; });
+  }
+
   const Settings& settings_;
 };
 

@@ -37,6 +37,19 @@ struct JsonForm {
     for (const auto& [name, value] : field.at.get(settings)) tags[name] = value;
     return tags;
   }
+  Json operator()(const schema::HandlerMapField& field) const {
+    const schema::HandlerMap handlers = field.at.get(settings);
+    Json map = Json::object();
+    for (const auto& [on, action] : handlers) {
+      if (handlers.count(on) == 1) {
+        map[on] = action;
+      } else {
+        map[on].push_back(action);
+      }
+    }
+    return map;
+  }
+  Json operator()(const schema::ScriptListField& field) const { return field.at.get(settings); }
   Json operator()(const schema::SwitchField& field) const {
     return field.on == "true" ? Json(field.at.get(settings)) : text();
   }

@@ -44,6 +44,10 @@ std::string redacted_action(std::string_view action) {
 
 void redact(schema::Settings& settings) {
   for (auto& [trigger, action] : settings.handlers) action = redacted_action(action);
+  for (std::string& script : settings.serf_handlers) {
+    const std::size_t command = script.find('=') + 1;  // 0 without a filter
+    script = script.substr(0, command) + redacted_action(script.substr(command));
+  }
   for (Service& service : settings.services) {
     redact(service.check);
     for (NamedCheck& one : service.checks) redact(one.check);

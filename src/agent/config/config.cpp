@@ -20,7 +20,7 @@
 #include "agent/config/config_protections.hpp"
 #include "agent/config/foreign_names.hpp"
 #include "agent/config/service_files.hpp"
-#include "agent/handlers/event_handlers.hpp"
+#include "agent/handlers/handler_chain.hpp"
 #include "base/peer_address.hpp"
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"

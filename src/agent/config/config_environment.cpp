@@ -10,7 +10,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/config/config_sources.hpp"
-#include "agent/handlers/event_handlers.hpp"
+#include "agent/handlers/handler_chain.hpp"
 #include "base/address.hpp"
 #include "base/suggest.hpp"
 #include "base/text.hpp"
@@ -165,7 +165,7 @@ RawConfig read_environment(const Environment& environment) {
         continue;
       }
       Assignment assignment = from_variable(std::string(key.name), variable, std::move(*value));
-      if (std::holds_alternative<schema::TagsField>(key.field)) split_pairs(key, assignment.value);
+      if (schema::takes_pairs(key)) split_pairs(key, assignment.value);
       raw.assignments.push_back(std::move(assignment));
     }
   }

@@ -71,7 +71,7 @@ class Flattener {
   void add_entry(const std::string& name, const YAML::Mark& mark, const YAML::Node& value,
                  int depth) {
     const Key* const key = schema::find_key(name);
-    const bool takes_map = key != nullptr && std::holds_alternative<schema::TagsField>(key->field);
+    const bool takes_map = key != nullptr && schema::takes_pairs(*key);
     const bool takes_services =
         key != nullptr && std::holds_alternative<schema::ServiceListField>(key->field);
     // An empty map continues no name, so the setting would vanish.
@@ -88,16 +88,16 @@ class Flattener {
       return problem(mark, name, "given twice in this file" + other + "; allowed: once");
     }
     auto raw = takes_services && !value.IsScalar() && !value.IsNull() ? raw_services(name, value)
-                                                                      : raw_value(value);
+                                                                      : raw_value(value, key);
     if (!raw) return problem(mark, name, std::move(raw).error());
     values_.emplace(name, value);
     raw_.assignments.push_back({name, std::move(*raw), origin(mark)});
   }
 
-  static std::expected<RawValue, std::string> raw_value(const YAML::Node& value) {
+  static std::expected<RawValue, std::string> raw_value(const YAML::Node& value, const Key* key) {
     if (value.IsScalar()) return RawValue{RawValue::Shape::scalar, {value.Scalar()}, {}};
     if (value.IsSequence()) return raw_list(value);
-    if (value.IsMap()) return raw_map(value);
+    if (value.IsMap()) return raw_map(value, key);
     return std::unexpected("has no value; give one, or remove the line");
   }
 
@@ -152,7 +152,9 @@ class Flattener {
     return raw;
   }
 
-  static std::expected<RawValue, std::string> raw_map(const YAML::Node& map) {
+  static std::expected<RawValue, std::string> raw_map(const YAML::Node& map, const Key* key) {
+    const bool takes_lists =
+        key != nullptr && std::holds_alternative<schema::HandlerMapField>(key->field);
     RawValue raw{RawValue::Shape::map, {}, {}};
     std::set<std::string> names;
     for (const auto& entry : map) {
@@ -161,7 +163,8 @@ class Flattener {
             "found '" + shown(entry.first.Scalar()) +
             "' without a value; allowed: KEY: VALUE, with a space after the colon, or KEY: ''");
       }
-      if (!entry.first.IsScalar() || !entry.second.IsScalar()) {
+      const bool is_list = takes_lists && entry.second.IsSequence();
+      if (!entry.first.IsScalar() || (!entry.second.IsScalar() && !is_list)) {
         return std::unexpected("found a nested value; allowed: KEY: VALUE, both plain words");
       }
       const std::string& name = entry.first.Scalar();
@@ -171,7 +174,10 @@ class Flattener {
       if (!names.insert(name).second) {
         return std::unexpected("found '" + name + "' twice; allowed: once");
       }
-      raw.items.push_back(name + "=" + entry.second.Scalar());
+      auto values = is_list ? raw_list(entry.second)
+                            : RawValue{RawValue::Shape::scalar, {entry.second.Scalar()}, {}};
+      if (!values) return values;
+      for (const std::string& one : values->items) raw.items.push_back((name + "=").append(one));
     }
     return raw;
   }

@@ -267,7 +267,7 @@ TEST(ConfigTest, ReadsOneDashAsTwo) {
   EXPECT_THAT(config->settings.allow, testing::ElementsAre("10.0.0.0/24"));
   EXPECT_THAT(config->settings.seeds, testing::ElementsAre("10.0.0.1:7420"));
   EXPECT_TRUE(config->settings.agreement.is_introducer);
-  EXPECT_EQ(config->settings.handlers, (Tags{{"all", "true"}}));
+  EXPECT_EQ(config->settings.handlers, (schema::HandlerMap{{"all", "true"}}));
   EXPECT_EQ(config->settings.token_file, "t");
   EXPECT_EQ(config->settings.log_file, "-out.log");
   EXPECT_EQ(parse_flags({"-config", "x.yaml"}).config_file, "x.yaml");
@@ -740,7 +740,8 @@ TEST(ConfigTest, SplitsHandlersOnlyAtCommasBetweenThem) {
 
   ASSERT_TRUE(config.has_value()) << problems_of(config);
   EXPECT_EQ(config->settings.handlers,
-            (Tags{{"view", "cut -f1,2"}, {"member-failed,member-leave", "page --labels a=1,b=2"}}));
+            (schema::HandlerMap{{"view", "cut -f1,2"},
+                                {"member-failed,member-leave", "page --labels a=1,b=2"}}));
   EXPECT_THAT(problems_of(from_variables({{"ROLLCALL_HANDLER", "all=true,veiw=true"}})),
               HasSubstr("veiw"));
 }

@@ -299,6 +299,7 @@ class Process {
     // One word cannot say all of these.
     next.settings.services = loaded.settings.services;
     next.settings.handlers = loaded.settings.handlers;
+    next.settings.serf_handlers = loaded.settings.serf_handlers;
     launch_.as_read = loaded.settings;
     log_.set_level(next.settings.log_level);
     log_.write(LogLevel::info, "reloaded",

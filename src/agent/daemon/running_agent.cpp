@@ -15,7 +15,6 @@
 #include "agent/auth/key_file_check.hpp"
 #include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
-#include "agent/handlers/handler_trigger.hpp"
 #include "agent/telemetry/group_log.hpp"
 #include "base/address.hpp"
 #include "base/address_range.hpp"
@@ -322,13 +321,12 @@ void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
 void RunningAgent::begin_to_answer() {
   const auto config = config_.get();
   const auto knows_services = [this] { return this->knows_services(); };
-  handlers_.emplace(config->settings.handlers,
-                    EventHandlers::Host{.agent = port_,
-                                        .knows_services = knows_services,
-                                        .complain = [this](const std::string& trouble) {
-                                          log_.write(LogLevel::warn, trouble);
-                                        }});
-  answerers_.emplace(config->settings.handlers, agent_);
+  const HandlerHost host{
+      .agent = port_, .knows_services = knows_services, .warn = [this](const std::string& text) {
+        log_.write(LogLevel::warn, text);
+      }};
+  handlers_.emplace(config->settings, host);
+  answerers_.emplace(config->settings, agent_, host);
   logs_.emplace(config->settings, agent_);
   key_file_checks_ = answer_key_file_checks(config->settings, agent_);
   if (Groups* const groups = agent_.groups()) {
@@ -350,15 +348,8 @@ std::expected<void, Error> RunningAgent::reload(const Settings& settings) {
   auto changed = agent_.change_services(ConfigureServices{settings.services});
   // Otherwise it is in effect, and only the state of the services is not stored.
   if (!changed && changed.error().code == ErrorCode::invalid_option) return changed;
-  handlers_->reload(settings.handlers);
-  const auto of_queries = [](Tags handlers) {
-    std::erase_if(handlers,
-                  [](const auto& one) { return parse_trigger(one.first)->query.empty(); });
-    return handlers;
-  };
-  if (of_queries(settings.handlers) != of_queries(config_.get()->settings.handlers)) {
-    answerers_.emplace(settings.handlers, agent_);
-  }
+  handlers_->reload(settings);
+  answerers_->reload(settings);
   return {};
 }
 

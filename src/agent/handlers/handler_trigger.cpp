@@ -27,13 +27,17 @@ bool add_events(std::string_view word, std::vector<EventType>& events) {
   for (const EventType type : event_types) {
     const std::string_view name = to_text(type);
     const bool is_meant =
-        word == "all" || word == name || (word == "member" && name.starts_with("member-"));
+        word == "all" || word == name || (word == "member" && is_member_event(type));
     if (is_meant) events.push_back(type);
   }
   return events.size() > before;
 }
 
 }  // namespace
+
+bool is_member_event(EventType type) {
+  return to_text(type).starts_with("member-");
+}
 
 std::string trigger_rule() {
   std::string rule = "service:NAME, user:NAME, query:NAME, or one or more of all, member";

@@ -11,6 +11,11 @@
 
 namespace rollcall::agent {
 
+inline constexpr std::string_view any_query = "*";
+
+/// Whether it is one of the types "member-…".
+bool is_member_event(EventType type);
+
 /// When a handler is called: after every change of a service, after some events, or to answer a
 /// query.
 struct Trigger {
@@ -18,8 +23,10 @@ struct Trigger {
   std::vector<EventType> events = {};
   /// Of user events, those of this name alone; empty: all.
   std::string user = {};
+  /// A name, or any_query.
   std::string query = {};
 
+  bool operator==(const Trigger&) const = default;
   [[nodiscard]] bool wants(const Event& event) const;
 };
 

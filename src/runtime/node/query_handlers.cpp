@@ -75,7 +75,8 @@ Subscription QueryHandlers::add(const std::string& name, QueryHandler handler) {
 }
 
 bool QueryHandlers::ask(const ReceivedQuery& query, AnswerQuery answer) {
-  const std::shared_ptr<Slot> slot = find(slots_, query.name);
+  std::shared_ptr<Slot> slot = find(slots_, query.name);
+  if (!slot && !query.name.starts_with("rollcall-")) slot = find(slots_, "*");
   if (!slot) return false;
   slot->call(query, once(std::move(answer)));
   return true;
