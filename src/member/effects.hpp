@@ -70,8 +70,10 @@ struct StartCheck {
   CheckKey key;
   GroupCheck check;
   HostPort service;
-  /// It then needs GroupCheck::successes; otherwise its first result counts.
+  /// It then needs GroupCheck::successes to pass, or GroupCheck::misses to fail. With neither, its
+  /// first result counts.
   bool has_failed = false;
+  bool has_passed = false;
   /// The check is running already, and its service has registered again: probe it soon.
   bool is_repeated = false;
 };

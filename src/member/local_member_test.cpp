@@ -529,6 +529,61 @@ TEST_F(LocalMemberTest, AReportCountsForOneTtlOnly) {
   EXPECT_EQ(state(), "critical: export");
 }
 
+TEST_F(LocalMemberTest, AnEditedCheckKeepsItsResultUntilItsServiceMoves) {
+  Service service{.id = "checkout-api",
+                  .name = "checkout-api",
+                  .port = 8443,
+                  .check = {.type = CheckType::http, .target = "http:///health"}};
+  give(ConfigureServices{{service}});
+  found(Health::passing, "status 200");
+
+  service.check.interval = 30s;
+  give(ConfigureServices{{service}});
+  EXPECT_EQ(state(), "passing: status 200");
+  EXPECT_EQ(seen<StartCheck>().back().check, service.check);
+  EXPECT_TRUE(seen<StartCheck>().back().has_passed) << "one miss is not enough";
+
+  service.check.target = "http:///healthz";
+  offer(service);
+  EXPECT_EQ(state(), "passing: status 200");
+  EXPECT_FALSE(seen<StartCheck>().back().has_passed) << "the new page decides at once";
+
+  service.check.timeout = 9s;
+  configured_ = {{service.id, service}};
+  give(PlanRestart{});
+  restart_after(2s);
+  EXPECT_EQ(state(), "passing: status 200");
+
+  service.port = 9443;
+  offer(service);
+  EXPECT_EQ(state(), "critical: not checked yet");
+}
+
+TEST_F(LocalMemberTest, AResultFollowsItsCheckWhenIdsShift) {
+  offer({.port = 8443,
+         .checks = {{.id = "1", .check = {.type = CheckType::http}},
+                    {.id = "2", .check = {.type = CheckType::tcp}}}});
+  found(Health::critical, "status 503", "1");
+  found(Health::passing, "open", "2");
+
+  offer(
+      {.port = 8443, .checks = {{.id = "1", .check = {.type = CheckType::tcp, .interval = 1min}}}});
+
+  EXPECT_EQ(state(), "passing: open");
+}
+
+TEST_F(LocalMemberTest, ALongerTtlCountsFromTheLastReport) {
+  give(ConfigureServices{{{.id = "checkout-api", .name = "checkout-api", .ttl = 10s}}});
+  run_for(9s);
+
+  give(ConfigureServices{{{.id = "checkout-api", .name = "checkout-api", .ttl = 1min}}});
+
+  run_for(50s);
+  EXPECT_EQ(health(), Health::passing);
+  run_for(1s);
+  EXPECT_EQ(health(), Health::critical);
+}
+
 // --- Held services ---------------------------------------------------------------------------
 
 class HeldServiceTest : public LocalMemberTest {

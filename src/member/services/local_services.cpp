@@ -14,6 +14,15 @@ std::string expiry_note(const OwnCheck& one) {
   return "no report from it for " + duration_text(one.ttl);
 }
 
+/// A longer TTL counts from the last report, and a shorter one from now at the latest.
+void inherit_deadline(OwnCheck& one, const OwnCheck& old, Instant now) {
+  one.due = std::min(old.due, now + one.ttl);
+  one.stored_due = std::min(old.stored_due, one.due);
+  if (one.ttl > old.ttl && old.due > now && old.due != never) {
+    one.stored_due = one.due = old.due + (one.ttl - old.ttl);
+  }
+}
+
 }  // namespace
 
 void LocalServices::start() {
@@ -48,7 +57,7 @@ void LocalServices::start() {
 void LocalServices::resume_checks(OwnService& own, bool was_planned) {
   for (OwnCheck& one : own.checks) {
     if (one.is_active()) {
-      start_check(own, one);
+      context_.add(check_start(own, one));
       if (one.note != OwnService::unchecked_note &&
           (was_planned || one.health == Health::critical)) {
         continue;
@@ -102,7 +111,7 @@ void LocalServices::stop() {
 
 // --- Definitions -----------------------------------------------------------------------------
 
-/// What the same check has found still counts. A new one is critical until it answers.
+/// What a check has found still counts after an edit. A new one is critical until it answers.
 void LocalServices::inherit(OwnService& next, const OwnService* before, Says says) const {
   next.service.drained = before == nullptr ? std::nullopt : before->service.drained;
   for (OwnCheck& one : next.checks) {
@@ -115,10 +124,7 @@ void LocalServices::inherit(OwnService& next, const OwnService* before, Says say
       one.note = OwnService::unchecked_note;
     }
     if (!one.has_ttl()) continue;
-    if (old != nullptr) {
-      one.due = std::min(old->due, context_.now + one.ttl);
-      one.stored_due = std::min(old->stored_due, one.due);
-    }
+    if (old != nullptr) inherit_deadline(one, *old, context_.now);
     if (old == nullptr || says != Says::nothing) renew_ttl(one);
   }
   // Beside other checks, no report could change it any more.
@@ -128,22 +134,35 @@ void LocalServices::inherit(OwnService& next, const OwnService* before, Says say
   }
 }
 
-void LocalServices::install(OwnService next, Says says) {
-  const std::string id = next.service.id;
-  const OwnService* const before = find(id);
-  inherit(next, before, says);
+/// A check that has not changed is not interrupted.
+void LocalServices::switch_checks(OwnService& next, const OwnService* before) {
+  const std::string& id = next.service.id;
   if (before != nullptr) {
-    essential_bytes_ -= essential_bytes(before->service);
     for (const OwnCheck& old : before->checks) {
       const OwnCheck* const one = next.find(old.id);
       if (one == nullptr || next.predecessor(*one, *before) != &old) stop_check({id, old.id});
     }
   }
   for (const OwnCheck& one : next.checks) {
-    const OwnCheck* const old = before == nullptr ? nullptr : next.predecessor(one, *before);
-    if (one.is_active() && (old == nullptr || old->id != one.id)) start_check(next, one);
     if (one.due > context_.now) ttls_.set({id, one.id}, one.due);
+    if (!one.is_active()) continue;
+    const OwnCheck* const old = before == nullptr ? nullptr : next.predecessor(one, *before);
+    if (old != nullptr && old->id == one.id && old->check == one.check) continue;
+    StartCheck effect = check_start(next, one);
+    const bool goes_on =
+        old != nullptr && one.has_request_of(*old) && one.note != OwnService::unchecked_note;
+    effect.has_failed = goes_on && one.health == Health::critical;
+    effect.has_passed = goes_on && one.health != Health::critical;
+    context_.add(std::move(effect));
   }
+}
+
+void LocalServices::install(OwnService next, Says says) {
+  const std::string id = next.service.id;
+  const OwnService* const before = find(id);
+  inherit(next, before, says);
+  switch_checks(next, before);
+  if (before != nullptr) essential_bytes_ -= essential_bytes(before->service);
   essential_bytes_ += essential_bytes(next.service);
   const bool is_new = before == nullptr || before->is_configured != next.is_configured ||
                       before->tenure != next.tenure || before->definition() != next.definition();
@@ -168,13 +187,13 @@ void LocalServices::remove(const std::string& id) {
 
 // --- Health ----------------------------------------------------------------------------------
 
-void LocalServices::start_check(const OwnService& own, const OwnCheck& one) {
+StartCheck LocalServices::check_start(const OwnService& own, const OwnCheck& one) const {
   const Service& service = own.service;
-  context_.add(StartCheck{
+  return {
       .key = {service.id, one.id},
       .check = one.check,
       .service = {service.address.empty() ? ip_text(checked_at_) : service.address, service.port},
-      .has_failed = one.health == Health::critical && one.note != OwnService::unchecked_note});
+      .has_failed = one.health == Health::critical && one.note != OwnService::unchecked_note};
 }
 
 void LocalServices::stop_check(const CheckKey& key) {
@@ -189,7 +208,7 @@ void LocalServices::after_input(std::span<const core::Slot>) {
   if (std::exchange(checked_at_, address) == address) return;
   for (const auto& [id, own] : services_) {
     for (const OwnCheck& one : own.checks) {
-      if (one.is_active()) start_check(own, one);
+      if (one.is_active()) context_.add(check_start(own, one));
     }
   }
 }

@@ -82,9 +82,10 @@ class LocalServices final : public Extension {
   Result enrol(OwnService next, Says says);
   Result replace(OwnService next, Says says);
   void inherit(OwnService& next, const OwnService* before, Says says) const;
+  void switch_checks(OwnService& next, const OwnService* before);
   void install(OwnService next, Says says);
   void remove(const std::string& id);
-  void start_check(const OwnService& own, const OwnCheck& one);
+  [[nodiscard]] StartCheck check_start(const OwnService& own, const OwnCheck& one) const;
   void stop_check(const CheckKey& key);
   bool renew_ttl(OwnCheck& one) const;
   void report(OwnService& own, OwnCheck& one, Health health, const std::string& note);

@@ -3,11 +3,19 @@
 #include "member/services/own_service.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "member/services/service_facts.hpp"
 
 namespace rollcall::member {
+
+bool OwnCheck::has_request_of(const OwnCheck& other) const {
+  const auto request = [](const GroupCheck& one) {
+    return std::tie(one.type, one.target, one.status, one.method, one.headers, one.body);
+  };
+  return request(check) == request(other.check);
+}
 
 OwnService::OwnService(Service given, bool from_configuration)
     : service(std::move(given)),
@@ -28,13 +36,15 @@ const OwnCheck* OwnService::predecessor(const OwnCheck& one, const OwnService& b
   const bool has_moved =
       service.address != before.service.address || service.port != before.service.port;
   if (one.is_active() && has_moved) return nullptr;
-  const OwnCheck* renamed = nullptr;
-  for (const OwnCheck& old : before.checks) {
-    if (old.check != one.check || old.has_ttl() != one.has_ttl()) continue;
-    if (old.id == one.id) return &old;
-    if (one.is_active() || (old.id.empty() && !checks.front().has_ttl())) renamed = &old;
-  }
-  return renamed;
+  // The request counts more than the id, because default ids shift when a list is edited.
+  const auto likeness = [&](const OwnCheck& old) {
+    if (old.is_active() != one.is_active() || old.has_ttl() != one.has_ttl()) return 0;
+    if (one.is_active()) return (one.has_request_of(old) ? 2 : 0) + (old.id == one.id ? 1 : 0);
+    if (old.id == one.id) return 2;
+    return old.id.empty() && !checks.front().has_ttl() ? 1 : 0;
+  };
+  const OwnCheck& nearest = *std::ranges::max_element(before.checks, {}, likeness);
+  return likeness(nearest) > 0 ? &nearest : nullptr;
 }
 
 void OwnService::keep_checks(const OwnService& before) {

@@ -23,6 +23,8 @@ struct OwnCheck : NamedCheck {
   /// Whether the member runs it; otherwise the service reports.
   [[nodiscard]] bool is_active() const { return check.type != CheckType::none; }
   [[nodiscard]] bool has_ttl() const { return ttl > Duration::zero(); }
+  /// Whether both send the same and expect the same, whatever their timing.
+  [[nodiscard]] bool has_request_of(const OwnCheck& other) const;
 };
 
 /// What keeps a service registered.

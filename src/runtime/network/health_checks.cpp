@@ -46,7 +46,7 @@ void HealthChecks::begin(const std::string& key, Plan plan) {
   const Duration delay_max = plan.subject == Subject::client ? plan.check.interval : Duration();
   const Instant due = current_instant() + prng_.between(Duration::zero(), delay_max);
   due_.set(key, due);
-  const bool is_starting = plan.subject == Subject::service && !plan.has_failed;
+  const bool is_starting = plan.subject == Subject::service && !plan.has_failed && !plan.has_passed;
   Check check{.plan = std::move(plan), .due = due, .starting_since = is_starting ? due : never};
   checks_.emplace(key, std::make_shared<Check>(std::move(check)));
   arm_timer();
@@ -155,7 +155,8 @@ void HealthChecks::on_result(const std::string& key, Check& check, std::optional
   ++counts_.at(static_cast<std::size_t>(*health));
   const bool is_miss = health == Health::critical;
   Plan& plan = check.plan;
-  const bool is_first = plan.subject == Subject::service && check.misses + check.successes == 0;
+  const bool is_first =
+      plan.subject == Subject::service && !plan.has_passed && check.misses + check.successes == 0;
   check.misses = is_miss ? check.misses + 1 : 0;
   check.successes = is_miss ? 0 : check.successes + 1;
   const bool is_too_few = is_miss ? !is_first && check.misses < plan.check.misses

@@ -53,6 +53,8 @@ class HealthChecks {
     OnHealth on_health;
     /// Whether it was found critical before.
     bool has_failed = false;
+    /// Whether it has passed before, so that its first miss counts like any other.
+    bool has_passed = false;
     /// The limits made it miss an interval. Of all checks, one is told in ten minutes.
     std::function<void()> on_late = [] {};
   };

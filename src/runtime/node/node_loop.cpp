@@ -490,6 +490,7 @@ void NodeLoop::perform(const member::StartCheck& effect) {
                                             .target = std::move(*target),
                                             .on_health = report,
                                             .has_failed = effect.has_failed,
+                                            .has_passed = effect.has_passed,
                                             .on_late = on_late});
 }
 
