@@ -35,6 +35,9 @@ struct NamedCheck {
   /// In a registration: the health until the first result or report.
   Health health = Health::critical;
   std::string note = {};
+  /// Its service is removed when this check has been critical for this long, whatever the others
+  /// find: 1 s to 720 h. Zero means never. Other members do not see this field.
+  std::chrono::nanoseconds remove_after{0};
 
   bool operator==(const NamedCheck&) const = default;
 };
@@ -64,8 +67,8 @@ struct Service {
   /// again), and becomes critical if it does not do so for this long: 100 ms to 24 h. Zero means
   /// that it need not report.
   std::chrono::nanoseconds ttl{0};
-  /// The service is removed when it has been critical for this long: 1 s to 720 h. Zero means
-  /// never.
+  /// The service is removed when it has been critical for this long, by any of its checks: 1 s to
+  /// 720 h. Zero means never. See also NamedCheck::remove_after.
   std::chrono::nanoseconds remove_after{0};
   /// Its share of the traffic while it is passing (at least 1), and while it has a warning.
   std::uint16_t weight = 1;

@@ -112,6 +112,15 @@ class LocalMemberTest : public testing::Test {
     return give(RegisterService{std::move(service)});
   }
   [[nodiscard]] Health health() const { return member_->services().at("checkout-api").health; }
+  [[nodiscard]] bool is_offered() const { return member_->services().contains("checkout-api"); }
+  [[nodiscard]] std::vector<std::string> warnings() const {
+    std::vector<std::string> all;
+    for (const core::Effect& effect : effects_.list()) {
+      const auto* const event = std::get_if<core::Publish>(&effect);
+      if (event != nullptr && !event->message.empty()) all.push_back(event->message);
+    }
+    return all;
+  }
 
   Instant now_{1000h};
   std::optional<LocalMember> member_;
@@ -222,12 +231,7 @@ TEST_F(LocalMemberTest, WarnsOnceOfADiskThatFailsAndOnceOfItsRecovery) {
   }
   while (writing_) end_write();
 
-  std::vector<std::string> warnings;
-  for (const core::Effect& effect : effects_.list()) {
-    const auto* const event = std::get_if<core::Publish>(&effect);
-    if (event != nullptr && !event->message.empty()) warnings.push_back(event->message);
-  }
-  EXPECT_EQ(warnings,
+  EXPECT_EQ(warnings(),
             (std::vector<std::string>{"no space left", "the data directory accepts writes again"}));
 }
 
@@ -584,6 +588,55 @@ TEST_F(LocalMemberTest, ALongerTtlCountsFromTheLastReport) {
   EXPECT_EQ(health(), Health::critical);
 }
 
+TEST_F(LocalMemberTest, ACheckWithoutATimeToRemovalRemovesNothing) {
+  offer({.checks = {{.id = "live", .ttl = 1h, .health = Health::passing, .remove_after = 1min},
+                    {.id = "ready", .ttl = 1h}}});
+  run_for(100s);
+  EXPECT_TRUE(is_offered());
+
+  give(ReportCheck{"checkout-api", "live", Health::critical, ""});
+  give(DeregisterCheck{"checkout-api", "live"});
+  run_for(100s);
+  EXPECT_TRUE(is_offered());
+}
+
+TEST_F(LocalMemberTest, ACheckRemovesItsServiceAtItsOwnTimeWhateverTheOthersDo) {
+  offer({.checks = {{.id = "ready", .ttl = 1h, .health = Health::passing, .remove_after = 24h},
+                    {.id = "live", .ttl = 1h, .note = "deadlock", .remove_after = 1min}}});
+  restart_after(10min, /*is_crash=*/true);
+  run_for(30s);
+  give(ReportCheck{"checkout-api", "ready", Health::critical, "no database"});
+  give(RegisterCheck{"checkout-api", {.id = "queue", .ttl = 1h}});
+
+  run_for(30s - 1ms);
+  EXPECT_TRUE(is_offered());
+  run_for(1ms);
+  EXPECT_FALSE(is_offered());
+  EXPECT_THAT(warnings(),
+              testing::Contains("the service 'checkout-api' was critical for 1m, so this member no "
+                                "longer offers it (check 'live': deadlock)"));
+}
+
+TEST_F(LocalMemberTest, TheTimeToRemovalBeginsAgainAfterARecoveryARegistrationOrADrain) {
+  const Service service{.checks = {{.id = "live", .ttl = 1h, .remove_after = 1min}}};
+  offer(service);
+  run_for(59s);
+  give(ReportCheck{"checkout-api", "live", Health::warning, ""});
+  give(ReportCheck{"checkout-api", "live", Health::critical, ""});
+  run_for(59s);
+  ASSERT_TRUE(is_offered());
+  offer(service);
+  run_for(59s);
+  give(Drain{"checkout-api", "deploy"});
+  run_for(5min);
+  give(Resume{"checkout-api"});
+
+  run_for(59s);
+  EXPECT_TRUE(is_offered());
+  run_for(1s);
+  EXPECT_FALSE(is_offered());
+}
+
 // --- Held services ---------------------------------------------------------------------------
 
 class HeldServiceTest : public LocalMemberTest {
@@ -592,7 +645,6 @@ class HeldServiceTest : public LocalMemberTest {
     service.id = service.name = "checkout-api";
     return outcome(give(HoldService{.holder = holder, .key = "1", .service = std::move(service)}));
   }
-  [[nodiscard]] bool is_offered() const { return member_->services().contains("checkout-api"); }
 };
 
 TEST_F(HeldServiceTest, LastsUntilItsLastHolderHasGoneAndNeverWaitsForTheDisk) {

@@ -113,7 +113,7 @@ TEST(ConsulRegistration, RemovesNothingWithinAMinute) {
     const auto made = service_in(
         Json::parse(R"({"name":"web","check":{"ttl":"10s","DeregisterCriticalServiceAfter":")" +
                     time + R"("}})"));
-    return made ? made->remove_after : Duration::max();
+    return made ? made->checks.at(0).remove_after : Duration::max();
   };
   EXPECT_EQ(after("5s"), 1min);
   EXPECT_EQ(after("0s"), 0s);
@@ -132,13 +132,13 @@ TEST(ConsulRegistration, TakesFieldsHoweverTheyAreWritten) {
                                    .target = "http://10.0.0.1/up",
                                    .interval = 10s,
                                    .timeout = 2s,
-                                   .misses = 3}};
+                                   .misses = 3},
+                         .remove_after = 90s};
   EXPECT_EQ(*made, (Service{.id = "web-1",
                             .name = "web",
                             .port = 80,
                             .tags = {"eu"},
                             .meta = {{"Ab_C", "d"}},
-                            .remove_after = 90s,
                             .checks = {check}}));
 }
 

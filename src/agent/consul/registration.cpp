@@ -96,12 +96,12 @@ RegisterCheck read_check(FieldReader in, From from) {
                                .name = in.text("Name"),
                                .description = in.text("Notes"),
                                .ttl = in.time("TTL"),
-                               .health = status_in(in)},
-                     .remove_after = in.time("DeregisterCriticalServiceAfter")};
+                               .health = status_in(in),
+                               .remove_after = in.time("DeregisterCriticalServiceAfter")}};
   if (std::string id = in.text("CheckID"); !id.empty()) made.check.id = std::move(id);
   // As Consul does: many clients ask for less than the interval of their check.
-  if (made.remove_after > Duration::zero()) {
-    made.remove_after = std::max(made.remove_after, remove_after_least);
+  if (made.check.remove_after > Duration::zero()) {
+    made.check.remove_after = std::max(made.check.remove_after, remove_after_least);
   }
   GroupCheck active;
   const int kinds = read_target(in, active) + int{made.check.ttl > Duration::zero()};
@@ -123,9 +123,7 @@ RegisterCheck read_check(FieldReader in, From from) {
 void read_checks(FieldReader& in, From from, Service& service) {
   const auto add = [&](const Json& check) {
     if (!FieldReader::says_something(check)) return;
-    RegisterCheck made = read_check(in.inner("Check", check), from);
-    service.checks.push_back(std::move(made.check));
-    service.remove_after = std::max(service.remove_after, made.remove_after);
+    service.checks.push_back(read_check(in.inner("Check", check), from).check);
   };
   add(in.value("Check"));
   const Json& list = in.value("Checks");

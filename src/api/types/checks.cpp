@@ -25,7 +25,12 @@ void read_check_word(const Reader& in, GroupCheck& check, const Field& field) {
 
 void Codec<GroupCheck>::read(const Reader& in, GroupCheck& check, const Field& field) {
   if (!in.is_object()) return read_check_word(in, check, field);
-  ObjectCodec::read(in, check, field);
+  in.check_object(fields());
+  read_fields(in, check);
+}
+
+void Codec<GroupCheck>::read_fields(const Reader& in, GroupCheck& check) {
+  Fields<GroupCheck>::read(in, check);
   if (const auto type = in.find({.name = "type"}); type && type->is_null()) {
     type->refuse(annotation<&GroupCheck::type>, {});
   }

@@ -52,6 +52,8 @@ inline constexpr auto omit_if<&GroupCheck::timeout> = [](const GroupCheck& check
 template <>
 struct Codec<GroupCheck> : ObjectCodec<GroupCheck> {
   static void read(const Reader& in, GroupCheck& check, const Field& field);
+  /// From an object whose keys the caller has checked.
+  static void read_fields(const Reader& in, GroupCheck& check);
   static Schema schema(const Field& field);
 };
 

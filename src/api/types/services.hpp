@@ -19,7 +19,7 @@ BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
 BOOST_DESCRIBE_STRUCT(ServiceInstance, (),
                       (id, service, address, port, tags, meta, health, member, weight, note, state,
                        rtt_ms));
-BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health));
+BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health, remove_after));
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, id, address, port, tags, meta, health, note, check, ttl, remove_after,
                        checks, weight, warning_weight));
@@ -36,14 +36,12 @@ template <>
 inline constexpr bool is_sparse<NamedCheck> = true;
 ROLLCALL_API_FIELD(Service::warning_weight, .alias = "warning-weight");
 ROLLCALL_API_FIELD(Service::remove_after, .alias = "remove-after");
+ROLLCALL_API_FIELD(NamedCheck::remove_after, .alias = "remove-after");
 
-/// One that needs no id may be written like Service::check.
+/// It may also be written like Service::check, with its other fields beside `type`.
 template <>
 struct Codec<NamedCheck> : ObjectCodec<NamedCheck> {
-  static void read(const Reader& in, NamedCheck& one, const Field& field) {
-    if (in.is_object() && !in.find({.name = "type"})) return ObjectCodec::read(in, one, field);
-    Codec<GroupCheck>::read(in, one.check, field);
-  }
+  static void read(const Reader& in, NamedCheck& one, const Field& field);
 };
 
 struct Report {

@@ -167,10 +167,8 @@ void LocalServices::install(OwnService next, Says says) {
   const bool is_new = before == nullptr || before->is_configured != next.is_configured ||
                       before->tenure != next.tenure || before->definition() != next.definition();
   if (next.tenure == Tenure::registered) holds_.erase_service(id);
-  if (is_new || says != Says::nothing) {
-    expiring_.erase(id);
-    if (store_.put(next) && is_new) owes_write_ = true;
-  }
+  if (says != Says::nothing) removals_.stop(id);
+  if ((is_new || says != Says::nothing) && store_.put(next) && is_new) owes_write_ = true;
   publish(services_.insert_or_assign(id, std::move(next)).first->second);
 }
 
@@ -178,8 +176,7 @@ void LocalServices::remove(const std::string& id) {
   const auto own = services_.extract(id);
   for (const OwnCheck& one : own.mapped().checks) stop_check({id, one.id});
   essential_bytes_ -= essential_bytes(own.mapped().service);
-  expiring_.erase(id);
-  removals_.remove(id);
+  removals_.stop(id);
   holds_.erase_service(id);
   if (store_.erase(id)) owes_write_ = true;
   announcer_.erase(id);
@@ -268,10 +265,7 @@ void LocalServices::on_deadline() {
     }
   }
   while (const auto id = removals_.take_due(context_.now)) {
-    const OwnService& own = services_.at(*id);
-    context_.warn("the service '" + *id + "' was critical for " +
-                  duration_text(own.service.remove_after) +
-                  ", so this member no longer offers it (" + own.worst().note + ")");
+    context_.warn(removals_.cause(services_.at(*id)));
     remove(*id);
   }
   flush();
@@ -292,13 +286,10 @@ void LocalServices::publish(const OwnService& own) {
   }
   announcer_.put(own.shown(member));
   // A service that is drained and then stopped for maintenance is meant to come back.
-  const bool is_dead =
-      own.worst().health == Health::critical && !service.drained && !member.service.drained;
-  if (!is_dead || service.remove_after == Duration::zero()) {
-    expiring_.erase(service.id);
-    removals_.remove(service.id);
-  } else if (expiring_.insert(service.id).second) {
-    removals_.set(service.id, context_.now + service.remove_after);
+  if (service.drained || member.service.drained) {
+    removals_.stop(service.id);
+  } else {
+    removals_.update(own, context_.now);
   }
 }
 

@@ -9,6 +9,7 @@
 
 #include "consensus/coordinator/alarms.hpp"
 #include "member/extension.hpp"
+#include "member/services/removal_timers.hpp"
 #include "member/services/service_announcer.hpp"
 #include "member/services/service_holds.hpp"
 #include "member/services/service_store.hpp"
@@ -43,7 +44,7 @@ class LocalServices final : public Extension {
   void on_deadline() override;
   void after_input(std::span<const core::Slot>) override;
   [[nodiscard]] Instant next_deadline() const override {
-    return std::min({ttls_.next(), removals_.next(), holds_.next_deadline()});
+    return std::min({ttls_.next(), removals_.next_deadline(), holds_.next_deadline()});
   }
 
   /// As readers see them; may include whole_member_id.
@@ -105,8 +106,7 @@ class LocalServices final : public Extension {
   Address checked_at_;
   std::set<CheckKey> unchecked_;
   consensus::Alarms<CheckKey> ttls_;
-  consensus::Alarms<std::string> removals_;
-  std::set<std::string, std::less<>> expiring_;  // those in removals_
+  RemovalTimers removals_;
   ServiceHolds holds_;
 };
 

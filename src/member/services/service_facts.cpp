@@ -104,6 +104,7 @@ struct FactWriter {
     map("header.", one.check.headers);
     text("body", one.check.body);
     time(ttl_key, one.ttl);
+    time(remove_key, one.remove_after);
   }
 };
 
@@ -119,7 +120,6 @@ wire::Tags to_tags(const Service& service, Reader reader) {
   for (const std::string& tag : service.tags) tags.emplace(std::string(tag_prefix) + tag, "");
   out.map(meta_prefix, service.meta);
   if (reader == Reader::others_in_brief) return tags;
-  if (reader == Reader::own_disk) out.time(remove_key, service.remove_after);
   if (service.drained) tags.emplace(drained_key, *service.drained);
   out.map(annotation_prefix, service.annotations);
   for (std::size_t i = 0; i < service.checks.size(); ++i) {
@@ -174,6 +174,7 @@ struct FactFields {
     one.check.headers = map("header.");
     one.check.body = text("body");
     one.ttl = time(ttl_key);
+    one.remove_after = time(remove_key);
   }
 };
 
@@ -226,7 +227,6 @@ std::optional<Service> decode_service(std::string_view id, std::string_view enco
                   .name = in.text(name_key),
                   .address = in.text(address_key),
                   .meta = in.map(meta_prefix),
-                  .remove_after = in.time(remove_key),
                   .annotations = in.map(annotation_prefix)};
   if (!is_valid_service_name(service.name)) return std::nullopt;
   in.number(port_key, service.port);

@@ -72,7 +72,7 @@ std::expected<void, Error> complete_check(NamedCheck& one, bool has_port) {
   for (std::string* const text : {&one.name, &one.description, &one.note}) {
     *text = member::fitting_note(*text);
   }
-  return {};
+  return check_lifetime(one.remove_after);
 }
 
 std::expected<void, Error> complete_checks(Service& service) {
@@ -97,8 +97,12 @@ std::expected<void, Error> complete_hold(HoldService& hold) {
   if (ttl != Duration::zero() && (ttl < ServiceHolds::ttl_min || ttl > ServiceHolds::ttl_max)) {
     return refusal("ttl", duration_text(ttl), "1s to 24h");
   }
-  if (service.remove_after != Duration::zero()) {
-    return refusal("remove_after", duration_text(service.remove_after),
+  Duration remove_after = service.remove_after;
+  for (const NamedCheck& one : service.checks) {
+    if (one.remove_after != Duration::zero()) remove_after = one.remove_after;
+  }
+  if (remove_after != Duration::zero()) {
+    return refusal("remove_after", duration_text(remove_after),
                    "none, because this service ends with its program");
   }
   const auto is_run = [](const auto& one) { return one.check.type != CheckType::none; };
