@@ -637,6 +637,22 @@ TEST_F(LocalMemberTest, TheTimeToRemovalBeginsAgainAfterARecoveryARegistrationOr
   EXPECT_FALSE(is_offered());
 }
 
+TEST_F(LocalMemberTest, ServicesAboveTheLimitAtTheStartMayStayButNotGrow) {
+  const Tags meta = {{"routes", std::string(3000, 'r')}};
+  for (std::size_t i = 0; i < 19; ++i) offer({.id = sample::client_id(i), .meta = meta});
+  ConfigureServices reload;
+  for (const std::string id : {"cache", "mail", "search"}) {
+    reload.services.push_back(configured_[id] = {.id = id, .name = id, .meta = meta});
+  }
+
+  restart_after(1s);
+
+  EXPECT_THAT(warnings(), testing::Contains(HasSubstr("above the limit of 61440")));
+  EXPECT_EQ(outcome(give(reload)), "done");
+  EXPECT_EQ(outcome(offer({.id = sample::client_id(0), .meta = meta})), "done");
+  EXPECT_THAT(outcome(offer()), HasSubstr("too long in total"));
+}
+
 // --- Held services ---------------------------------------------------------------------------
 
 class HeldServiceTest : public LocalMemberTest {

@@ -49,6 +49,12 @@ void LocalServices::start() {
     resume_checks(own, was_planned);
     if (own.tenure == Tenure::held) holds_.await_return(id, context_.now);
   }
+  if (essential_bytes_ > services_bytes_max) {
+    context_.warn("the configured and registered services take " +
+                  std::to_string(essential_bytes_) + " bytes, above the limit of " +
+                  std::to_string(services_bytes_max) +
+                  "; all are offered, but none can be added or grow until you remove some");
+  }
   for (const auto& [id, own] : services_) publish(own);
   flush();
 }

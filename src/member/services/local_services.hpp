@@ -80,6 +80,7 @@ class LocalServices final : public Extension {
   void resume_checks(OwnService& own, bool was_planned);
   void plan_restart();
   void cancel_restart();
+  [[nodiscard]] bool has_room_for(std::size_t total_bytes) const;
   Result enrol(OwnService next, Says says);
   Result replace(OwnService next, Says says);
   void inherit(OwnService& next, const OwnService* before, Says says) const;

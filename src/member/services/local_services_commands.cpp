@@ -76,12 +76,17 @@ std::unexpected<Error> LocalServices::unknown_service(const std::string& id) con
                                (ids.empty() ? "there is none" : "allowed: " + joined(ids))));
 }
 
+/// Stored and configured services can exceed the limit together. They may then stay, but not grow.
+bool LocalServices::has_room_for(std::size_t total_bytes) const {
+  return total_bytes <= std::max(services_bytes_max, essential_bytes_);
+}
+
 LocalServices::Result LocalServices::replace(OwnService next, Says says) {
   if (next.checks.size() > 1 + checks_max) return std::unexpected(too_many_checks());
   const OwnService* const before = find(next.service.id);
   const std::size_t others =
       essential_bytes_ - (before == nullptr ? 0 : essential_bytes(before->service));
-  if (others + essential_bytes(next.service) > services_bytes_max) {
+  if (!has_room_for(others + essential_bytes(next.service))) {
     return std::unexpected(too_many_services());
   }
   install(std::move(next), says);
@@ -132,7 +137,7 @@ LocalServices::Result LocalServices::apply(const ConfigureServices& change) {
       bytes += essential_bytes(own.service);
     }
   }
-  if (bytes > services_bytes_max) return std::unexpected(too_many_services());
+  if (!has_room_for(bytes)) return std::unexpected(too_many_services());
   for (const std::string& id : gone) remove(id);
   for (const Service& service : change.services) install({service, true}, Says::nothing);
   return {};

@@ -17,6 +17,7 @@ void ServiceAnnouncer::put(Service service) {
 void ServiceAnnouncer::erase(const std::string& id) {
   if (services_.erase(id) == 0) return;
   bytes_ -= sizes_.extract(id).mapped();
+  detailed_.erase(id);
   changes_[id].reset();
 }
 
@@ -25,14 +26,19 @@ void ServiceAnnouncer::encode(const Service& service, Reader reader) {
   const std::size_t size = service.id == whole_member_id ? 0 : service.id.size() + fact.size();
   bytes_ += size - std::exchange(sizes_[service.id], size);
   changes_[service.id] = std::move(fact);
+  if (reader == Reader::others && size > 0) {
+    detailed_.insert(service.id);
+  } else {
+    detailed_.erase(service.id);
+  }
 }
 
 void ServiceAnnouncer::flush() {
   if (changes_.empty()) return;
   // The slack keeps this walk rare.
   if (bytes_ > services_bytes_max + service_bytes_max) {
-    for (const auto& [id, service] : services_) {
-      if (bytes_ > services_bytes_max && sizes_[id] > 0) encode(service, Reader::others_in_brief);
+    while (bytes_ > services_bytes_max && !detailed_.empty()) {
+      encode(services_.at(*detailed_.begin()), Reader::others_in_brief);
     }
   }
   if (!context_.node().config().tags.contains(services_tag)) {

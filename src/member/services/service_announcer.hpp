@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "member/extension.hpp"
@@ -32,6 +33,7 @@ class ServiceAnnouncer {
   Services services_;
   core::FactChanges changes_;
   std::map<std::string, std::size_t> sizes_;
+  std::set<std::string> detailed_;  // those that could still be told in brief
   std::size_t bytes_ = 0;
 };
 
