@@ -250,6 +250,10 @@ class Agent {
   ///         check that has no TTL.
   std::expected<void, Error> change_services(const ServiceChange& change);
   void change_services(const ServiceChange& change, DoneCallback done);
+  /// The drains at this member, sorted by id, also those of services that are not registered now.
+  [[nodiscard]] std::expected<std::vector<DrainInForce>, Error> drains() const;
+  using DrainsCallback = std::function<void(std::expected<std::vector<DrainInForce>, Error>)>;
+  void drains(DrainsCallback done) const;
 
   /// Sends an event to all members, including this one. Each receives it exactly once, in sending
   /// order, as an event of type user_event.

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -48,7 +50,8 @@ struct ReportCheck {
   std::string note = {};
 };
 
-/// Makes it critical, whatever its checks find, until Resume. This outlasts a restart.
+/// Makes it critical, whatever its checks find, until Resume. This outlasts a restart. If the
+/// service is removed, the drain waits 7 days for its id to be registered again.
 struct Drain {
   std::string service = {};
   std::string reason = {};
@@ -56,6 +59,16 @@ struct Drain {
 
 struct Resume {
   std::string service = {};
+};
+
+/// An entry of Agent::drains().
+struct DrainInForce {
+  /// Of the service; both are empty for the whole member.
+  std::string id = {};
+  std::string name = {};
+  std::string reason = {};
+  /// Only while the service is not registered: when the drain ends, unless the service returns.
+  std::optional<std::chrono::system_clock::time_point> expires = {};
 };
 
 /// The steps of Agent::serving(), for a program that holds services on behalf of others.

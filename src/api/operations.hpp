@@ -168,6 +168,8 @@ inline constexpr Operation<Drained, DrainRequest> drain_member{
     "drainMember", "PUT", "/v1/self/drain", "Take all services of this member out of lookups"};
 inline constexpr Operation<Drained> resume_member{"resumeMember", "DELETE", "/v1/self/drain",
                                                   "End the drain of this member"};
+inline constexpr Operation<DrainList> list_drains{"listDrains", "GET", "/v1/self/drains",
+                                                  "The drains at this member"};
 inline constexpr Operation<Sent, Text> send_event{"sendEvent", "POST", "/v1/user-events/{name}",
                                                   "Send an event to the handlers on all members"};
 inline constexpr Operation<Stream<QueryAnswer, QueryResult>, Text> send_query{
@@ -204,7 +206,7 @@ inline constexpr std::tuple all_operations{
     get_faults,       set_faults,       clear_faults,   call_leases,        add_witness,
     open_watches,     change_watches,   get_openapi,    list_shards,        get_shards,
     watch_shards,     release_shards,   drain_worker,   resume_worker,      open_serving,
-    hold_service,     release_service};
+    hold_service,     release_service,  list_drains};
 
 /// One form of an answer or a body.
 struct Content {

@@ -106,6 +106,7 @@ class LocalMember {
   /// Slots whose record, facts or own services changed since the last call, each once.
   [[nodiscard]] std::vector<core::Slot> take_changed_members();
   [[nodiscard]] const Services& services() const { return services_.all(); }
+  [[nodiscard]] std::vector<DrainInForce> drains() const { return services_.drains(); }
   [[nodiscard]] bool knows_services() const { return arrival_.is_over(); }
   [[nodiscard]] bool has_checked_services() const { return services_.has_checked(); }
   /// The members whose services count as critical here.

@@ -653,6 +653,114 @@ TEST_F(LocalMemberTest, ServicesAboveTheLimitAtTheStartMayStayButNotGrow) {
   EXPECT_THAT(outcome(offer()), HasSubstr("too long in total"));
 }
 
+// --- Drains of absent services ---------------------------------------------------------------
+
+class WaitingDrainTest : public LocalMemberTest {
+ protected:
+  void drain_and_deregister(const std::string& id = "checkout-api",
+                            const std::string& name = "checkout-api") {
+    give(RegisterService{{.id = id, .name = name}});
+    give(Drain{id, "deploy"});
+    give(DeregisterService{id});
+  }
+
+  Service checkout_{.id = "checkout-api", .name = "checkout-api", .port = 8443};
+};
+
+TEST_F(WaitingDrainTest, AppliesAgainAfterACrashAndThenNoLongerExpires) {
+  drain_and_deregister();
+  restart_after(1h, /*is_crash=*/true);
+  EXPECT_FALSE(is_offered());
+  EXPECT_EQ(member_->drains().at(0).expires, WallTime((now_ + 167h).time_since_epoch()));
+
+  offer();
+  restart_after(200h, /*is_crash=*/true);
+
+  EXPECT_EQ(state(), "critical: drained: deploy");
+  ASSERT_EQ(member_->drains().size(), 1U);
+  EXPECT_FALSE(member_->drains().front().expires);
+}
+
+TEST_F(WaitingDrainTest, OutlastsAFileThatIsMissingAtAReloadOrAStart) {
+  give(ConfigureServices{{checkout_}});
+  give(Drain{"checkout-api", "deploy"});
+  give(ConfigureServices{});
+  give(ConfigureServices{{checkout_}});
+  EXPECT_EQ(state(), "critical: drained: deploy");
+
+  restart_after(1s);
+  EXPECT_FALSE(is_offered());
+  configured_ = {{checkout_.id, checkout_}};
+  restart_after(1s);
+  restart_after(1s, /*is_crash=*/true);
+  EXPECT_EQ(state(), "critical: drained: deploy");
+}
+
+TEST_F(WaitingDrainTest, OutlastsTheProgramThatServes) {
+  for (const bool is_stored : {true, false}) {
+    const HoldService hold{
+        .holder = "worker", .key = "1", .service = checkout_, .outlasts_restart = is_stored};
+    give(hold);
+    give(Drain{"checkout-api", "deploy"});
+    give(ReleaseService{"worker"});
+    give(hold);
+    restart_after(1s, /*is_crash=*/true);
+    run_for(10s);
+    EXPECT_FALSE(is_offered());
+    give(hold);
+    EXPECT_EQ(state(), "critical: drained: deploy");
+
+    give(Resume{"checkout-api"});
+    restart_after(1s, /*is_crash=*/true);
+    EXPECT_TRUE(member_->drains().empty());
+  }
+}
+
+TEST_F(WaitingDrainTest, AResumeEndsItAndIsAnsweredWhenThatIsStored) {
+  drain_and_deregister();
+  while (writing_) end_write();
+  const CommandId first = give(Resume{"checkout-api"});
+  fail_write();
+  EXPECT_THAT(outcome(first), HasSubstr("not stored"));
+
+  const CommandId again = give(Resume{"checkout-api"});
+  EXPECT_EQ(outcome(again), "waits");
+  end_write();
+
+  EXPECT_EQ(outcome(again), "done");
+  EXPECT_EQ(disk_, ServiceRows());
+  EXPECT_THAT(outcome(give(Drain{"checkout-api", ""})), HasSubstr("offers no service"));
+  offer();
+  EXPECT_EQ(health(), Health::passing);
+}
+
+TEST_F(WaitingDrainTest, ExpiresAWeekAfterItWasLastAskedFor) {
+  drain_and_deregister();
+  restart_after(100h);
+  give(Drain{"checkout-api", "new disk"});
+  restart_after(168h - 2s);
+
+  run_for(1s);
+  EXPECT_EQ(member_->drains().at(0).reason, "new disk");
+  run_for(1s);
+  EXPECT_TRUE(member_->drains().empty());
+  EXPECT_THAT(warnings(), testing::Contains(HasSubstr("'checkout-api' has ended, because")));
+}
+
+TEST_F(WaitingDrainTest, ManyIdsOfOneNameDoNotEndTheDrainOfAnother) {
+  drain_and_deregister();
+  for (std::size_t i = 0; i < WaitingDrains::count_max; ++i) {
+    run_for(1ms);
+    drain_and_deregister(sample::client_id(i), "importer");
+    while (writing_) end_write();
+  }
+
+  EXPECT_EQ(disk_.size(), WaitingDrains::count_max);
+  EXPECT_THAT(warnings(), testing::Contains(HasSubstr(sample::client_id(0) + "' has ended")));
+  offer();
+  EXPECT_EQ(state(), "critical: drained: deploy");
+}
+
 // --- Held services ---------------------------------------------------------------------------
 
 class HeldServiceTest : public LocalMemberTest {

@@ -67,6 +67,7 @@ class AgentPort {
   virtual void change_services(const ServiceChange& change, Agent::DoneCallback done) {
     agent_->change_services(change, std::move(done));
   }
+  virtual void drains(Agent::DrainsCallback done) const { agent_->drains(std::move(done)); }
   virtual void deregister_service(const std::string& id, Agent::DoneCallback done) {
     agent_->deregister_service(id, std::move(done));
   }

@@ -132,6 +132,11 @@ void delete_drain(Call& call) {
       Resume{id}, call.confirm(api::Drained{false, other_drains(agent.members().self(), id)}));
 }
 
+void get_drains(Call& call) {
+  call.context.agent.drains(call.then(
+      [](const std::vector<DrainInForce>& drains) { return json_answer(api::DrainList{drains}); }));
+}
+
 void delete_service(Call& call) {
   call.context.agent.deregister_service(call.path.front(), call.confirm(api::Removed()));
 }
@@ -148,6 +153,7 @@ void add_service_routes(Routes& routes) {
   routes.add(
       api::watch_service, std::bind_front(watch_service, directory),
       {.parameters = {"tag", "passing", "critical", "near", "since"}, .repeatable = {"tag"}});
+  routes.add(api::list_drains, get_drains);
   routes.add(api::register_service, put_service, {.right = http::Right::write});
   routes.add(api::report_service, put_health, {.right = http::Right::write});
   routes.add(api::drain_service, put_drain, {.right = http::Right::write});

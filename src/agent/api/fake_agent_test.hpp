@@ -50,6 +50,7 @@ class GroupsAgent : public AgentPort {
   void keys(Agent::KeysCallback done) const override { done({}); }
   void change_keys(const KeyChange&, Agent::KeysCallback done) override { done({}); }
   void change_services(const ServiceChange&, Agent::DoneCallback done) override { done({}); }
+  void drains(Agent::DrainsCallback done) const override { done({}); }
   void deregister_service(const std::string&, Agent::DoneCallback done) override { done({}); }
   void send_event(const std::string&, const std::string&, Agent::DoneCallback done) override {
     done({});

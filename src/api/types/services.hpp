@@ -12,6 +12,7 @@
 #include "api/types/members.hpp"
 #include "rollcall/lookup.hpp"
 #include "rollcall/service.hpp"
+#include "rollcall/service_change.hpp"
 
 namespace rollcall {
 
@@ -19,6 +20,7 @@ BOOST_DESCRIBE_ENUM(Health, passing, warning, critical);
 BOOST_DESCRIBE_STRUCT(ServiceInstance, (),
                       (id, service, address, port, tags, meta, health, member, weight, note, state,
                        rtt_ms));
+BOOST_DESCRIBE_STRUCT(DrainInForce, (), (id, name, reason, expires));
 BOOST_DESCRIBE_STRUCT(NamedCheck, (), (id, name, description, check, ttl, health, remove_after));
 BOOST_DESCRIBE_STRUCT(Service, (),
                       (name, id, address, port, tags, meta, health, note, check, ttl, remove_after,
@@ -75,6 +77,11 @@ struct Drained {
 };
 BOOST_DESCRIBE_STRUCT(Drained, (), (drained, note));
 ROLLCALL_API_FIELD(Drained::note, .if_default = Default::omitted);
+
+struct DrainList {
+  std::vector<DrainInForce> drains = {};
+};
+BOOST_DESCRIBE_STRUCT(DrainList, (), (drains));
 
 struct Removed {
   bool removed = true;

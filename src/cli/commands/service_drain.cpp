@@ -1,13 +1,15 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <iostream>
 #include <string>
 
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "terminal/command_setup.hpp"
+#include "terminal/table.hpp"
 #include "terminal/text.hpp"
 
-/// service drain, service resume.
+/// service drain, service resume, service drains.
 namespace rollcall::cli {
 namespace {
 
@@ -47,6 +49,26 @@ Outcome<ExitCode> run_undrain(const DrainOptions& options) {
   return present_line(options.agent, answer, "resumed " + options.subject() + note);
 }
 
+void print_drains(const api::DrainList& list) {
+  if (list.drains.empty()) {
+    std::cout << "nothing is drained at this member\n";
+    return;
+  }
+  Table table({{"ID"}, {"REGISTERED"}, {"EXPIRES"}, {"REASON"}});
+  for (const DrainInForce& one : list.drains) {
+    const std::string registered = one.expires ? "no" : "yes";
+    table.add({one.id.empty() ? "(whole member)" : printable(one.id),
+               one.id.empty() ? "-" : registered, one.expires ? time_text(*one.expires) : "never",
+               printable(one.reason)});
+  }
+  std::cout << table.text(stdout_colours());
+}
+
+Outcome<ExitCode> run_drains(const DrainOptions& options) {
+  return present(options.agent, ask(options.agent, "service drains", api::list_drains),
+                 print_drains);
+}
+
 void add_drain_flags(CLI::App& command, DrainOptions& options, const char* all) {
   command.add_option("id", options.id, "The service's id; by default this is its name")
       ->type_name("ID");
@@ -65,6 +87,9 @@ void add_drain_commands(CLI::App& family, Invocation& invocation) {
   auto& resume = add_command(family, "resume", "End the drain of a service or of this member");
   add_drain_flags(resume, on_run<DrainOptions>(resume, invocation, run_undrain),
                   "End 'drain --all'; drains of single services stay");
+
+  auto& list = add_command(family, "drains", "List this member's drains, also of absent services");
+  add_agent_flags(list, on_run<DrainOptions>(list, invocation, run_drains).agent);
 }
 
 }  // namespace rollcall::cli

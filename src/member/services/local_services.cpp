@@ -28,6 +28,7 @@ void inherit_deadline(OwnCheck& one, const OwnCheck& old, Instant now) {
 void LocalServices::start() {
   checked_at_ = context_.node().config().advertise;
   services_ = store_.load();
+  waiting_drains_.load(services_);
   const std::string whole(whole_member_id);
   services_.try_emplace(whole, Service{.id = whole, .name = "member"}, false);
   const auto until = find("")->service.annotations.extract(std::string(core::restart_tag));
@@ -35,13 +36,18 @@ void LocalServices::start() {
       until && context_.deadline_in(until.mapped(), restart_time_max) > context_.now;
   if (until) store_.put(*find(""));
   std::erase_if(services_, [this](const auto& one) {
-    return one.second.is_configured && !configured_.contains(one.first) && store_.erase(one.first);
+    if (!one.second.is_configured || configured_.contains(one.first)) return false;
+    waiting_drains_.keep(one.second.service);
+    return store_.erase(one.first);
   });
   for (auto& [id, service] : std::exchange(configured_, {})) {
     OwnService next(std::move(service), true);
     const OwnService* const before = find(id);
     inherit(next, before, Says::nothing);
-    if (before != nullptr || std::ranges::any_of(next.checks, &OwnCheck::has_ttl)) store_.put(next);
+    if (before != nullptr || next.service.drained ||
+        std::ranges::any_of(next.checks, &OwnCheck::has_ttl)) {
+      store_.put(next);
+    }
     services_.insert_or_assign(id, std::move(next));
   }
   for (auto& [id, own] : services_) {
@@ -118,8 +124,9 @@ void LocalServices::stop() {
 // --- Definitions -----------------------------------------------------------------------------
 
 /// What a check has found still counts after an edit. A new one is critical until it answers.
-void LocalServices::inherit(OwnService& next, const OwnService* before, Says says) const {
-  next.service.drained = before == nullptr ? std::nullopt : before->service.drained;
+void LocalServices::inherit(OwnService& next, const OwnService* before, Says says) {
+  next.service.drained =
+      before == nullptr ? waiting_drains_.take(next.service.id) : before->service.drained;
   for (OwnCheck& one : next.checks) {
     const OwnCheck* const old = before == nullptr ? nullptr : next.predecessor(one, *before);
     if (old != nullptr && (one.is_active() || !one.id.empty() || says != Says::health)) {
@@ -184,6 +191,7 @@ void LocalServices::remove(const std::string& id) {
   essential_bytes_ -= essential_bytes(own.mapped().service);
   removals_.stop(id);
   holds_.erase_service(id);
+  waiting_drains_.keep(own.mapped().service);
   if (store_.erase(id)) owes_write_ = true;
   announcer_.erase(id);
 }
@@ -258,6 +266,7 @@ bool LocalServices::set_health(OwnService& own, OwnCheck& one, Health health,
 
 void LocalServices::on_deadline() {
   end_lapsed_holds();
+  waiting_drains_.end_expired();
   while (ttls_.next() <= context_.now) {
     const bool was_stopped = context_.now - ttls_.next() > ttl_lateness_max;
     const CheckKey key = *ttls_.take_due(context_.now);

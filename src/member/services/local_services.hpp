@@ -6,6 +6,7 @@
 #include <expected>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "consensus/coordinator/alarms.hpp"
 #include "member/extension.hpp"
@@ -13,6 +14,7 @@
 #include "member/services/service_announcer.hpp"
 #include "member/services/service_holds.hpp"
 #include "member/services/service_store.hpp"
+#include "member/services/waiting_drains.hpp"
 
 namespace rollcall::member {
 
@@ -44,11 +46,13 @@ class LocalServices final : public Extension {
   void on_deadline() override;
   void after_input(std::span<const core::Slot>) override;
   [[nodiscard]] Instant next_deadline() const override {
-    return std::min({ttls_.next(), removals_.next_deadline(), holds_.next_deadline()});
+    return std::min({ttls_.next(), removals_.next_deadline(), holds_.next_deadline(),
+                     waiting_drains_.next_deadline()});
   }
 
   /// As readers see them; may include whole_member_id.
   [[nodiscard]] const Services& all() const { return announcer_.all(); }
+  [[nodiscard]] std::vector<DrainInForce> drains() const;
   /// Whether every check that it was started with has a result.
   [[nodiscard]] bool has_checked() const { return unchecked_.empty(); }
 
@@ -69,6 +73,7 @@ class LocalServices final : public Extension {
   Result apply(const DeregisterService& change);
   Result apply(const ReportService& change);
   Result set_drain(const std::string& id, std::optional<std::string> reason);
+  Result set_waiting_drain(const std::string& id, std::optional<std::string> reason);
   void on_check_result(const CheckResult& result);
   [[nodiscard]] OwnService* find(const std::string& id);
   [[nodiscard]] std::unexpected<Error> unknown_service(const std::string& id) const;
@@ -83,7 +88,7 @@ class LocalServices final : public Extension {
   [[nodiscard]] bool has_room_for(std::size_t total_bytes) const;
   Result enrol(OwnService next, Says says);
   Result replace(OwnService next, Says says);
-  void inherit(OwnService& next, const OwnService* before, Says says) const;
+  void inherit(OwnService& next, const OwnService* before, Says says);
   void switch_checks(OwnService& next, const OwnService* before);
   void install(OwnService next, Says says);
   void remove(const std::string& id);
@@ -101,6 +106,7 @@ class LocalServices final : public Extension {
   OwnServices services_;
   std::size_t essential_bytes_ = 0;
   ServiceStore store_;
+  WaitingDrains waiting_drains_{context_, store_};
   /// Whether the change of some command is not stored yet.
   bool owes_write_ = false;
   ServiceAnnouncer announcer_;

@@ -233,11 +233,42 @@ LocalServices::Result LocalServices::apply(const Resume& change) {
 LocalServices::Result LocalServices::set_drain(const std::string& id,
                                                std::optional<std::string> reason) {
   OwnService* const own = find(id);
-  if (own == nullptr) return unknown_service(id);
+  if (own == nullptr) return set_waiting_drain(id, std::move(reason));
   own->service.drained = std::move(reason);
   if (store_.put(*own)) owes_write_ = true;
   publish(*own);
   return {};
+}
+
+LocalServices::Result LocalServices::set_waiting_drain(const std::string& id,
+                                                       std::optional<std::string> reason) {
+  const auto known = waiting_drains_.all().find(id);
+  if (known == waiting_drains_.all().end()) {
+    // A resume is repeated if its write has failed.
+    if (reason || !store_.is_erasing_drain(id)) return unknown_service(id);
+  } else if (reason) {
+    waiting_drains_.keep({.id = id, .name = known->second.name, .drained = std::move(reason)});
+  } else {
+    waiting_drains_.take(id);
+  }
+  if (!store_.is_all_stored()) owes_write_ = true;
+  return {};
+}
+
+std::vector<DrainInForce> LocalServices::drains() const {
+  std::vector<DrainInForce> list;
+  for (const auto& [id, own] : services_) {
+    const std::optional<std::string>& reason = own.service.drained;
+    if (!reason) continue;
+    list.push_back(id == whole_member_id ? DrainInForce{.reason = *reason}
+                                         : DrainInForce{id, own.service.name, *reason});
+  }
+  for (const auto& [id, drain] : waiting_drains_.all()) {
+    list.push_back(
+        {id, drain.name, drain.reason, context_.wall_time() + (drain.until - context_.now)});
+  }
+  std::ranges::sort(list, {}, &DrainInForce::id);
+  return list;
 }
 
 }  // namespace rollcall::member

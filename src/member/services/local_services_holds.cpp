@@ -84,7 +84,7 @@ void LocalServices::end_lapsed_holds() {
     const bool was_stopped = context_.now - holds_.next_deadline() > ttl_lateness_max;
     const ServiceHolds::Key key = *holds_.take_lapsed(context_.now);
     const ServiceHolds::Hold hold = *holds_.find(key);
-    // A program that was drained for a debugger must still be drained when it goes on.
+    // A program that was drained for a debugger stays listed, however long it is paused.
     const bool keeps_drain = !key.is_stand_in() && services_.at(hold.id).service.drained;
     if (was_stopped || keeps_drain) {
       holds_.put(key, hold, context_.now);

@@ -14,6 +14,13 @@ namespace {
 constexpr std::string_view configured_prefix = "rollcall.configured.";
 /// The annotation of a row with Tenure::held.
 constexpr const char* held_key = "held";
+/// The row of a WaitingDrain, which older builds ignore, and the annotation with its end.
+constexpr std::string_view drain_prefix = "rollcall.drained.";
+constexpr const char* until_key = "until";
+
+std::string drain_row_key(const std::string& id) {
+  return std::string(drain_prefix) + id;
+}
 
 std::string row_key(const std::string& id, bool is_configured) {
   return is_configured ? std::string(configured_prefix) + id : id;
@@ -56,7 +63,13 @@ OwnServices ServiceStore::load() const {
 }
 
 bool ServiceStore::put(const OwnService& own) {
-  if (own.tenure == Tenure::held_in_process) return erase(own.service.id);
+  const Service& service = own.service;
+  const bool has_row = own.tenure != Tenure::held_in_process;
+  const bool has_drain_changed =
+      service.drained && !has_row
+          ? put_drain(service.id, {.name = service.name, .reason = *service.drained})
+          : erase_drain(service.id);
+  if (!has_row) return erase(service.id) || has_drain_changed;
   Service row = own.definition();
   if (own.tenure == Tenure::held) row.annotations[held_key] = "true";
   const std::string key = row_key(row.id, own.is_configured);
@@ -76,6 +89,36 @@ bool ServiceStore::erase(const std::string& id) {
 
 bool ServiceStore::is_erasing(const std::string& id) const {
   return unstored_.contains(id) || unstored_.contains(row_key(id, true));
+}
+
+std::map<std::string, WaitingDrain> ServiceStore::load_drains() const {
+  std::map<std::string, WaitingDrain> drains;
+  for (const auto& [key, encoded] : rows_) {
+    if (!key.starts_with(drain_prefix)) continue;
+    const auto row = decode_service(key.substr(drain_prefix.size()), encoded);
+    if (!row) continue;
+    const auto until = row->annotations.find(until_key);
+    drains[row->id] = {.name = row->name,
+                       .reason = row->drained.value_or(""),
+                       .until = until == row->annotations.end()
+                                    ? context_.now + WaitingDrain::lifetime
+                                    : context_.deadline_in(until->second, WaitingDrain::lifetime)};
+  }
+  return drains;
+}
+
+bool ServiceStore::put_drain(const std::string& id, const WaitingDrain& drain) {
+  Service row{.name = drain.name, .drained = drain.reason};
+  if (drain.until != never) row.annotations[until_key] = context_.deadline_text(drain.until);
+  return set(drain_row_key(id), encode_service(row, Reader::own_disk));
+}
+
+bool ServiceStore::erase_drain(const std::string& id) {
+  return set(drain_row_key(id), "");
+}
+
+bool ServiceStore::is_erasing_drain(const std::string& id) const {
+  return unstored_.contains(drain_row_key(id));
 }
 
 bool ServiceStore::set(const std::string& key, const std::string& encoded) {

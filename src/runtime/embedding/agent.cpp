@@ -218,6 +218,14 @@ void Agent::change_services(const ServiceChange& change, DoneCallback done) {
   impl_->command(std::move(*checked), std::move(done));
 }
 
+void Agent::drains(DrainsCallback done) const {
+  if (impl_->is_closed()) return done(std::unexpected(closed_error()));
+  impl_->node_loop().inspect(
+      [done = runtime::always_answered(std::move(done))](const member::LocalMember* local) {
+        local == nullptr ? done(std::unexpected(closed_error())) : done(local->drains());
+      });
+}
+
 void Agent::send_event(const std::string& name, const std::string& payload, DoneCallback done) {
   if (impl_->is_closed()) return done(std::unexpected(closed_error()));
   UserEvent event{.name = name, .payload = payload};

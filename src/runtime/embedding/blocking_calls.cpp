@@ -93,6 +93,11 @@ std::expected<KeyReport, Error> Agent::keys() const {
   return wait_for_agent<KeyReport>(impl_->may_wait(), [&](auto done) { keys(std::move(done)); });
 }
 
+std::expected<std::vector<DrainInForce>, Error> Agent::drains() const {
+  return wait_for_agent<std::vector<DrainInForce>>(impl_->may_wait(),
+                                                   [&](auto done) { drains(std::move(done)); });
+}
+
 std::expected<void, Error> Agent::register_service(const Service& service) {
   return wait_for_agent<void>(impl_->may_wait(),
                               [&](auto done) { register_service(service, std::move(done)); });
