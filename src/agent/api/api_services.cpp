@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "agent/api/call.hpp"
+#include "agent/api/command_checks.hpp"
 #include "agent/api/service_lookup.hpp"
 #include "agent/api/service_watch.hpp"
 #include "agent/auth/service_access.hpp"
@@ -89,6 +90,9 @@ void put_service(Call& call) {
   const MemberList members = call.context.agent.members();
   call.deny_if(objection_to_registration(call.token->scope, members, change.service));
   if (call.is_refused) return;
+  if (const auto problem = problem_with_replacing(members.self(), change.service.id)) {
+    return call.refuse_with(failure_response(*problem));
+  }
   if (auto details = registration_details(members.self(), change.service); !details.is_null()) {
     call.audit(AuditKind::important, std::move(details));
   }

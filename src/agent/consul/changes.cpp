@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "agent/api/command_checks.hpp"
 #include "agent/consul/read.hpp"
 #include "agent/consul/registration.hpp"
 #include "base/address.hpp"
@@ -65,24 +66,16 @@ DeregisterCheck place_of_check(const Change& change) {
   return {change.name.substr(change.name.starts_with(usual) ? usual.size() : 0), ""};
 }
 
-bool has_command(const Service& service) {
-  const auto is_command = [](const auto& one) { return one.check.type == CheckType::command; };
-  return is_command(service) || std::ranges::any_of(service.checks, is_command);
-}
-
 /// A client may register every few seconds, so what its checks have found still counts.
 void register_service(const Change& change) {
   auto service = service_in(change.body);
   if (!service) return refuse_change(change, service.error());
   const MemberList members = change.agent.members();
-  if (change.is_denied(agent::objection_to_registration(change.token->scope, members, *service)))
+  if (change.is_denied(agent::objection_to_registration(change.token->scope, members, *service))) {
     return;
-  const Service* const present = find_service(members.self(), service->id);
-  if (present != nullptr && has_command(*present)) {
-    // Taken over, it would go on after its owner has removed it from the configuration.
-    return refuse_change(
-        change, "the agent's own configuration has the service '" + shown(present->id) +
-                    "', with a command that checks it; change it there, or choose another ID");
+  }
+  if (const auto problem = agent::problem_with_replacing(members.self(), service->id)) {
+    return refuse_change(change, problem->message);
   }
   const agent::LogFields details = agent::registration_details(members.self(), *service);
   const auto replaces = change.request.parameter("replace-existing-checks");
