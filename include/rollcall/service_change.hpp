@@ -21,6 +21,8 @@ struct RegisterService {
   /// are not given here.
   bool keeps_health = false;
   bool keeps_checks = false;
+  /// Other services, which lose their checks with the same ids in the same step.
+  std::vector<std::string> takes_checks_from = {};
 };
 
 /// Replaces Options::services. Services that have not changed are not touched.
@@ -34,6 +36,8 @@ struct RegisterCheck {
   NamedCheck check = {};
   /// Unless zero, the new Service::remove_after.
   std::chrono::nanoseconds remove_after{0};
+  /// As in RegisterService.
+  std::vector<std::string> takes_checks_from = {};
 };
 
 /// Here and below, an empty check id means Service::check or Service::ttl.

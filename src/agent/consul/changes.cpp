@@ -3,6 +3,8 @@
 #include "agent/consul/changes.hpp"
 
 #include <algorithm>
+#include <expected>
+#include <span>
 
 #include "agent/api/command_checks.hpp"
 #include "agent/consul/read.hpp"
@@ -66,6 +68,43 @@ DeregisterCheck place_of_check(const Change& change) {
   return {change.name.substr(change.name.starts_with(usual) ? usual.size() : 0), ""};
 }
 
+/// A CheckID is unique in an agent, and the later registration takes it. Returns the ids of the
+/// services that lose a check if `taker` gets these. The empty id is the whole member. A limited
+/// token takes checks only from its own services.
+std::expected<std::vector<std::string>, std::string> former_owners(
+    const Change& change, const Member& self, const std::string& taker,
+    std::span<const NamedCheck> checks) {
+  const auto is_taken = [&](const std::string& id) {
+    return std::ranges::count(checks, id, &NamedCheck::id) > 0;
+  };
+  const auto loses_command = [&](const NamedCheck& one) {
+    return one.check.type == CheckType::command && is_taken(one.id);
+  };
+  std::vector<std::string> owners;
+  if (!taker.empty() && !change.token->scope.is_limited() &&
+      std::ranges::any_of(self.checks, is_taken, &NamedCheck::id)) {
+    owners.emplace_back();
+  }
+  for (const Service& service : self.services) {
+    if (!is_callers(change, service)) continue;
+    const bool loses_unnamed =
+        discovery::has_check(service) && is_taken(usual_check_id(service.id));
+    if ((loses_unnamed && service.check.type == CheckType::command) ||
+        std::ranges::any_of(service.checks, loses_command)) {
+      return std::unexpected(agent::command_check_error(service.id).message);
+    }
+    if (service.id == taker) continue;
+    if (loses_unnamed) {
+      return std::unexpected("CheckID: '" + shown(usual_check_id(service.id)) +
+                             "' belongs to another service; choose another");
+    }
+    if (std::ranges::any_of(service.checks, is_taken, &NamedCheck::id)) {
+      owners.push_back(service.id);
+    }
+  }
+  return owners;
+}
+
 /// A client may register every few seconds, so what its checks have found still counts.
 void register_service(const Change& change) {
   auto service = service_in(change.body);
@@ -78,11 +117,14 @@ void register_service(const Change& change) {
     return refuse_change(change, problem->message);
   }
   const agent::LogFields details = agent::registration_details(members.self(), *service);
+  auto owners = former_owners(change, members.self(), service->id, service->checks);
+  if (!owners) return refuse_change(change, owners.error());
   const auto replaces = change.request.parameter("replace-existing-checks");
   change.agent.change_services(
       RegisterService{.service = std::move(*service),
                       .keeps_health = true,
-                      .keeps_checks = !replaces || parse_go_bool(*replaces) == false},
+                      .keeps_checks = !replaces || parse_go_bool(*replaces) == false,
+                      .takes_checks_from = std::move(*owners)},
       confirm(details.is_null() ? change.responder
                                 : change.audited(AuditKind::important, details)));
 }
@@ -103,12 +145,17 @@ void deregister_service(const Change& change) {
 }
 
 void register_check(const Change& change) {
-  const auto made = check_in(change.body);
+  auto made = check_in(change.body);
   if (!made) return refuse_change(change, made.error());
-  if (is_service_denied(change, made->service) ||
-      change.is_denied(agent::objection_to_check_id(change.token->scope,
-                                                    change.agent.members().self(), made->check.id)))
+  if (is_service_denied(change, made->service)) return;
+  const MemberList members = change.agent.members();
+  const Member& self = members.self();
+  if (change.is_denied(agent::objection_to_check_id(change.token->scope, self, made->check.id))) {
     return;
+  }
+  auto owners = former_owners(change, self, made->service, {&made->check, 1});
+  if (!owners) return refuse_change(change, owners.error());
+  made->takes_checks_from = std::move(*owners);
   const auto answer = confirm(
       change.audited(AuditKind::routine, {{"id", made->service}, {"check", made->check.id}}));
   change.agent.change_services(*made, [answer, token = change.token](auto done) {
@@ -125,9 +172,9 @@ void deregister_check(const Change& change) {
     wanted = Resume{change.name.substr(service_drain_prefix.size())};
   }
   const auto* const resume = std::get_if<Resume>(&wanted);
-  if (is_service_denied(
-          change, resume != nullptr ? resume->service : std::get<DeregisterCheck>(wanted).service))
-    return;
+  const std::string& id =
+      resume != nullptr ? resume->service : std::get<DeregisterCheck>(wanted).service;
+  if (is_service_denied(change, id)) return;
   change.agent.change_services(
       wanted, confirm(change.audited(AuditKind::important), text_response(200, "")));
 }

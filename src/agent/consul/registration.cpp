@@ -129,8 +129,11 @@ void read_checks(FieldReader& in, From from, Service& service) {
   const Json& list = in.value("Checks");
   if (!list.is_array() && !list.is_null()) return in.refuse("Checks: allowed: a list of checks");
   std::ranges::for_each(list, add);
-  if (service.checks.size() == 1 && service.checks.front().id.empty()) {
-    service.checks.front().id = usual_check_id(service.id);
+  for (std::size_t i = 0; i < service.checks.size(); ++i) {
+    std::string& id = service.checks[i].id;
+    if (!id.empty()) continue;
+    id = usual_check_id(service.id);
+    if (service.checks.size() > 1) id += fmt::format(":{}", i + 1);
   }
 }
 

@@ -88,6 +88,8 @@ class LocalServices final : public Extension {
   [[nodiscard]] bool has_room_for(std::size_t total_bytes) const;
   Result enrol(OwnService next, Says says);
   Result replace(OwnService next, Says says);
+  void take_checks(const std::string& id, std::span<const NamedCheck> checks,
+                   const std::vector<std::string>& owners);
   void inherit(OwnService& next, const OwnService* before, Says says);
   void switch_checks(OwnService& next, const OwnService* before);
   void install(OwnService next, Says says);

@@ -113,12 +113,31 @@ LocalServices::Result LocalServices::enrol(OwnService next, Says says) {
   return {};
 }
 
+/// The former owner may be left without any check, so this warns.
+void LocalServices::take_checks(const std::string& id, std::span<const NamedCheck> checks,
+                                const std::vector<std::string>& owners) {
+  const auto subject = [](const std::string& one) {
+    return one.empty() ? "the whole member" : "the service '" + one + "'";
+  };
+  for (const std::string& owner : owners) {
+    for (const NamedCheck& one : checks) {
+      OwnService* const own = find(owner);
+      if (own == nullptr || own == find(id) || own->find(one.id) == nullptr) continue;
+      if (!apply(DeregisterCheck{owner, one.id})) continue;
+      context_.warn("the check '" + one.id + "' has moved from " + subject(owner) + " to " +
+                    subject(id) + "; to keep both, give each check its own id");
+    }
+  }
+}
+
 LocalServices::Result LocalServices::apply(const RegisterService& change) {
   if (auto allowed = refuse_if_held(change.service.id); !allowed) return allowed;
   OwnService next(change.service, false);
   const OwnService* const before = find(next.service.id);
   if (before != nullptr && change.keeps_checks) next.keep_checks(*before);
-  return enrol(std::move(next), change.keeps_health ? Says::alive : Says::health);
+  Result done = enrol(std::move(next), change.keeps_health ? Says::alive : Says::health);
+  if (done) take_checks(change.service.id, change.service.checks, change.takes_checks_from);
+  return done;
 }
 
 LocalServices::Result LocalServices::apply(const ConfigureServices& change) {
@@ -165,7 +184,9 @@ LocalServices::Result LocalServices::apply(const RegisterCheck& change) {
   OwnCheck* const known = next.find(change.check.id);
   (known != nullptr ? *known : next.checks.emplace_back()) = {change.check};
   if (change.remove_after > Duration::zero()) next.service.remove_after = change.remove_after;
-  return replace(std::move(next), Says::nothing);
+  Result done = replace(std::move(next), Says::nothing);
+  if (done) take_checks(change.service, {&change.check, 1}, change.takes_checks_from);
+  return done;
 }
 
 LocalServices::Result LocalServices::apply(const DeregisterCheck& change) {
