@@ -30,7 +30,7 @@ struct GroupCheck {
   /// valid for the host and come from an authority that the checking machine trusts; https+insecure
   /// and grpcs+insecure accept any. At most 512 bytes.
   std::string target = {};
-  /// 100 ms to 1 h.
+  /// 100 ms to 1 h for a client of a group, and to 720 h for a service.
   std::chrono::nanoseconds interval = std::chrono::seconds(5);
   /// Above 0; for a client of a group at most the interval, for a service at most 1 h.
   std::chrono::nanoseconds timeout = std::chrono::seconds(2);

@@ -160,6 +160,40 @@ TEST(ConsulRegistration, PutsTlsIntoTheSchemeOfACheck) {
             "grpc grpcs+insecure://a:1");
 }
 
+void expect_same_service(From from, const std::string& odd, const std::string& plain) {
+  const auto read = [from](const std::string& fields) {
+    return service_in(Json::parse("{" + fields + R"(,"name":"web"})"), from);
+  };
+  const auto made = read(odd);
+  ASSERT_TRUE(made.has_value()) << odd << ": " << made.error();
+  EXPECT_EQ(*made, read(plain).value()) << odd;
+}
+
+TEST(ConsulRegistration, ReadsOddFormsLikeThePlainOnes) {
+  const char* const nothing = R"("id":"web")";
+  const char* const http = R"("check":{"http":"http://a/up","interval":"100ms"})";
+  const std::vector<std::pair<const char*, const char*>> cases = {
+      {R"("check":{},"checks":[],"meta":[],"weights":{},"port":"","tags":null)", nothing},
+      {R"("check":[],"checks":[{},null],"connect":{"native":false})", nothing},
+      {R"("Locality":{"Region":"eu-central-1"})", nothing},
+      {R"("tags":[],"TAGS":["a","",null])", R"("tags":["a"])"},
+      {R"("meta":[{"env":"prod"}])", R"("meta":{"env":"prod"})"},
+      {R"("address":"[::1]")", R"("address":"::1")"},
+      {R"("address":"10.0.0.7:80")", R"("address":"10.0.0.7","port":80)"},
+      {R"("address":"[::1]:80","port":80)", R"("address":"::1","port":80)"},
+      {R"("check":[{"http":"http://a/up","interval":"50ms","shell":"/bin/sh"}])", http},
+      {R"("check":{"tcp":"a:1","http":"http://a/up","interval":"100ms"})", http},
+      {R"("check":{"http":"http://a/up","interval":"100ms","header":{"A":null}})", http}};
+  for (const auto& [odd, plain] : cases) {
+    expect_same_service(From::request, odd, plain);
+    expect_same_service(From::file, odd, plain);
+  }
+  expect_same_service(From::file, R"("connect":{"native":"false"})", nothing);
+  expect_same_service(From::file, R"("enable_tag_override":"FALSE")", nothing);
+  expect_same_service(From::file, R"("weights":[{"passing":"1"}])", nothing);
+  expect_same_service(From::file, R"("tags":[2])", R"("tags":["2"])");
+}
+
 TEST(ConsulRegistration, SaysWhatIsWrong) {
   EXPECT_EQ(problem_of("{}"), "Missing service name");
   EXPECT_THAT(problem_of(R"({"name":"web","connect":{"sidecar_service":{}}})"),
@@ -174,7 +208,10 @@ TEST(ConsulRegistration, SaysWhatIsWrong) {
               HasSubstr("Header: 'Host' needs a list"));
   EXPECT_THAT(problem_of_check(R"("HTTP":"https://a","TLSServerName":"b")"),
               HasSubstr("\"TLSServerName\" is unknown, or not available"));
-  EXPECT_THAT(problem_of_check(R"("HTTP":"http://a","TCP":"a:1")"), HasSubstr("needs one of"));
+  EXPECT_THAT(problem_of_check(R"("HTTP":"http://a","TTL":"1s")"), HasSubstr("needs one of"));
+  EXPECT_THAT(problem_of_check(R"("TCP":"a:1","Args":["x"])"), HasSubstr("cannot set a command"));
+  EXPECT_THAT(problem_of(R"({"name":"web","connect":[{"sidecar_service":[{}]}]})"),
+              HasSubstr("no service mesh"));
   EXPECT_THAT(problem_of_check(R"("GRPC":"a:1","GRPCUseTLS":"yes")"),
               HasSubstr("allowed: true or false"));
   EXPECT_THAT(problem_of(R"({"Name":"web","Check":{"TCP":"a:1"}})"), HasSubstr("an Interval"));

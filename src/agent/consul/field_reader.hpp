@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <initializer_list>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -16,14 +17,15 @@
 namespace rollcall::consul {
 
 /// Reads the fields of one object, whether they are written ServiceID, serviceid or service_id. One
-/// that is missing, null or wrong has its default.
+/// that is missing, null, empty or wrong has its default. An object may stand in a list of one,
+/// as converters write the blocks of HCL.
 ///
 /// Errors: the first is put into `problem`, and reading goes on.
 class FieldReader {
  public:
   using Json = nlohmann::ordered_json;
 
-  /// `is_all_text`: numbers and switches may be text, as in YAML.
+  /// `is_all_text`: numbers and switches may be text and the other way round, as in YAML.
   FieldReader(const Json& object, std::string& problem, bool is_all_text)
       : object_(object),
         problem_(problem),
@@ -35,11 +37,16 @@ class FieldReader {
   void refuse(std::string why) const;
   void wrong(std::string_view name, const Json& value, std::string_view allowed) const;
 
-  /// Null if it is missing.
+  /// Whether it is there and not null, even if it is empty.
+  [[nodiscard]] bool has(std::string_view name) const;
+  /// Null if it is missing or empty.
   const Json& value(std::string_view name);
   const Json& object(std::string_view name);
   std::string text(std::string_view name);
   std::vector<std::string> texts(std::string_view name);
+  /// For values whose keys the user chooses. Null is empty.
+  [[nodiscard]] std::optional<std::string> as_text(const Json& value) const;
+  [[nodiscard]] std::optional<std::vector<std::string>> as_texts(const Json& value) const;
   bool flag(std::string_view name);
   std::uint16_t number(std::string_view name, std::uint16_t otherwise = 0);
   /// A text such as "10s", or a number of nanoseconds.

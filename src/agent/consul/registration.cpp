@@ -10,6 +10,7 @@
 
 #include "agent/consul/field_reader.hpp"
 #include "agent/consul/objects.hpp"
+#include "base/address.hpp"
 #include "base/letters.hpp"
 #include "base/phrases.hpp"
 #include "base/text.hpp"
@@ -21,6 +22,7 @@ using Json = nlohmann::ordered_json;
 
 constexpr Duration usual_timeout = std::chrono::seconds(10);
 constexpr Duration usual_command_timeout = std::chrono::seconds(30);
+constexpr Duration interval_least = std::chrono::milliseconds(100);
 constexpr Duration remove_after_least = std::chrono::minutes(1);
 constexpr std::string_view kinds_rule =
     "TTL, HTTP, TCP and GRPC; Args only in the agent's own files";
@@ -43,24 +45,25 @@ std::string command_in(FieldReader& in) {
   return line;
 }
 
-/// With how TLS is spoken in the scheme. Returns how many kinds are given.
-int read_target(FieldReader& in, GroupCheck& into) {
-  int kinds = 0;
+/// With how TLS is spoken in the scheme. Of several kinds, Consul runs the first in this order.
+void read_target(FieldReader& in, From from, GroupCheck& into) {
   const auto take = [&](CheckType type, const std::string& target, const std::string& scheme = {}) {
-    if (target.empty()) return;
-    ++kinds;
+    if (target.empty() || into.type != CheckType::none) return;
     into.type = type;
     into.target = scheme + target;
   };
   take(CheckType::http, in.text("HTTP"));
   take(CheckType::tcp, in.text("TCP"));
   take(CheckType::grpc, in.text("GRPC"), in.flag("GRPCUseTLS") ? "grpcs://" : "grpc://");
-  take(CheckType::command, command_in(in));
+  const std::string command = command_in(in);
+  take(CheckType::command, command);
+  if (!command.empty() && from == From::request) {
+    in.refuse(fmt::format("a request cannot set a command; allowed: {}", kinds_rule));
+  }
   if (in.flag("TLSSkipVerify") &&
       (into.target.starts_with("https://") || into.target.starts_with("grpcs://"))) {
     into.target.insert(into.target.find(':'), "+insecure");
   }
-  return kinds;
 }
 
 /// Some clients send these with checks of other kinds too.
@@ -72,16 +75,15 @@ void read_request(FieldReader& in, GroupCheck& into) {
   into.method = equals_ignoring_case(method, "GET") ? "" : method;
   into.body = body;
   for (const auto& one : headers.items()) {
-    const Json& values = one.value();
-    if (!values.is_array() || !std::ranges::all_of(values, &Json::is_string)) {
-      return in.refuse("Header: '" + shown(one.key()) + "' needs a list of texts");
-    }
-    into.headers[one.key()] = joined(values.get<std::vector<std::string>>());
+    const auto values = in.as_texts(one.value());
+    if (!values) return in.refuse("Header: '" + shown(one.key()) + "' needs a list of texts");
+    if (!values->empty()) into.headers[one.key()] = joined(*values);
   }
 }
 
 void read_timing(FieldReader& in, GroupCheck& into) {
   into.interval = in.time("Interval");
+  if (into.interval > Duration::zero()) into.interval = std::max(into.interval, interval_least);
   into.timeout = in.time("Timeout");
   if (into.timeout == Duration::zero()) {
     into.timeout = into.type == CheckType::command ? usual_command_timeout : usual_timeout;
@@ -104,15 +106,14 @@ RegisterCheck read_check(FieldReader in, From from) {
     made.check.remove_after = std::max(made.check.remove_after, remove_after_least);
   }
   GroupCheck active;
-  const int kinds = read_target(in, active) + int{made.check.ttl > Duration::zero()};
+  read_target(in, from, active);
   read_request(in, active);
   read_timing(in, active);
   in.finish({"token", "namespace", "partition", "disableredirects", "failuresbeforewarning",
-             "outputmaxsize"});
-  if (active.type == CheckType::command && from == From::request) {
-    in.refuse(fmt::format("a request cannot set a command; allowed: {}", kinds_rule));
+             "outputmaxsize", "shell"});
+  if ((active.type != CheckType::none) == (made.check.ttl > Duration::zero())) {
+    in.refuse(fmt::format("a check needs one of {}", kinds_rule));
   }
-  if (kinds != 1) in.refuse(fmt::format("a check needs one of {}", kinds_rule));
   if (active.type == CheckType::none) return made;
   if (active.interval == Duration::zero()) in.refuse("a check needs an Interval");
   made.check.check = std::move(active);
@@ -125,10 +126,17 @@ void read_checks(FieldReader& in, From from, Service& service) {
     if (!FieldReader::says_something(check)) return;
     service.checks.push_back(read_check(in.inner("Check", check), from).check);
   };
-  add(in.value("Check"));
-  const Json& list = in.value("Checks");
-  if (!list.is_array() && !list.is_null()) return in.refuse("Checks: allowed: a list of checks");
-  std::ranges::for_each(list, add);
+  if (from == From::request && in.value("Checks").is_object()) {
+    return in.refuse("Checks: allowed: a list of checks");
+  }
+  for (const char* const name : {"Check", "Checks"}) {
+    const Json& given = in.value(name);
+    if (given.is_array()) {
+      std::ranges::for_each(given, add);
+    } else {
+      add(given);
+    }
+  }
   for (std::size_t i = 0; i < service.checks.size(); ++i) {
     std::string& id = service.checks[i].id;
     if (!id.empty()) continue;
@@ -150,19 +158,32 @@ void read_labels(FieldReader& in, Service& service) {
   }
   if (in.flag("EnableTagOverride")) service.annotations.emplace(tag_override_key, "");
   for (const auto& one : in.object("Meta").items()) {
-    const Json& value = one.value();
-    if (!value.is_string() && !value.is_null()) {
-      in.wrong("Meta", value, "an object whose values are text");
-    }
-    service.meta[one.key()] = value.is_string() ? value.get<std::string>() : "";
+    const auto value = in.as_text(one.value());
+    if (!value) return in.wrong("Meta", one.value(), "an object whose values are text");
+    service.meta[one.key()] = *value;
   }
 }
 
-void read_routing(FieldReader& in, Service& service) {
+/// Consul takes any text, so clients also send "[::1]" and "10.0.0.7:8080".
+void read_address(FieldReader& in, Service& service) {
+  service.address = in.text("Address");
+  service.port = in.number("Port");
+  const auto given = parse_host_port(service.address, service.port);
+  if (given && (service.port == 0 || given->port == service.port)) {
+    service.address = given->host;
+    service.port = given->port;
+  }
+  if (service.address == "0.0.0.0" || service.address == "::") {
+    in.refuse("Address: nobody can connect to '" + service.address + "'");
+  }
+}
+
+void read_routing(FieldReader& in, From from, Service& service) {
   if (const Json& given = in.value("Weights"); !given.is_null()) {
     FieldReader weights = in.inner("Weights", given);
-    service.weight = weights.number("Passing");
-    service.warning_weight = weights.number("Warning");
+    service.weight = weights.number("Passing", 1);
+    // Consul has these two defaults too.
+    service.warning_weight = weights.number("Warning", from == From::file ? 1 : 0);
     weights.finish();
   }
   Json addresses;
@@ -177,7 +198,7 @@ void read_routing(FieldReader& in, Service& service) {
 /// Other empty objects say nothing, but this one asks for a proxy with all defaults.
 void refuse_sidecar(const FieldReader& in, const Json& service) {
   const Json& connect = in.inner("Service", service).value("Connect");
-  if (connect.is_object() && in.inner("Connect", connect).value("SidecarService").is_object()) {
+  if (connect.is_structured() && in.inner("Connect", connect).has("SidecarService")) {
     in.refuse("Connect: rollcall has no service mesh; remove the sidecar");
   }
 }
@@ -197,20 +218,15 @@ auto read_body(const Json& body, From from, Read read)
 
 std::expected<Service, std::string> service_in(const Json& body, From from) {
   return read_body(body, from, [from, &body](FieldReader& in) {
-    Service service{.id = in.text("ID"),
-                    .name = in.text("Name"),
-                    .address = in.text("Address"),
-                    .port = in.number("Port")};
+    Service service{.id = in.text("ID"), .name = in.text("Name")};
     if (service.name.empty()) in.refuse("Missing service name");
     if (service.id.empty()) service.id = service.name;
-    if (service.address == "0.0.0.0" || service.address == "::") {
-      in.refuse("Address: nobody can connect to '" + service.address + "'");
-    }
+    read_address(in, service);
     refuse_sidecar(in, body);
     read_labels(in, service);
-    read_routing(in, service);
+    read_routing(in, from, service);
     read_checks(in, from, service);
-    in.finish({"token", "namespace", "partition", "serviceid"});
+    in.finish({"token", "namespace", "partition", "serviceid", "locality"});
     return service;
   });
 }

@@ -15,6 +15,8 @@
 namespace rollcall::runtime {
 namespace {
 
+constexpr Duration service_interval_max = std::chrono::hours(720);
+
 /// What was found, where it is short enough to be shown.
 std::string found_text(const registry::MemberSpec& spec, const std::string& group,
                        std::string_view field) {
@@ -302,10 +304,21 @@ std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
   check.method.clear();
   check.headers.clear();
   check.body.clear();
-  // The next check of a service waits for the last one.
-  if (check.timeout <= std::chrono::hours(1)) {
-    check.timeout = std::min(check.timeout, check.interval);
+  if (check.type != CheckType::none) {
+    if (check.interval < registry::check_interval_min || check.interval > service_interval_max) {
+      return std::unexpected(invalid_option(
+          "check.interval",
+          duration_text(check.interval) + " is not allowed; allowed: 100ms to 720h"));
+    }
+    if (check.timeout <= Duration::zero() || check.timeout > registry::check_interval_max) {
+      return std::unexpected(invalid_option(
+          "check.timeout",
+          duration_text(check.timeout) + " is not allowed; allowed: above 0, up to 1h"));
+    }
   }
+  // The rules for a group's client judge the rest. Their times are narrower.
+  check.interval = std::min<Duration>(check.interval, registry::check_interval_max);
+  check.timeout = std::min(check.timeout, check.interval);
   const auto join =
       checked_join("services", {.id = "service", .address = address, .ttl = ttl, .check = check});
   if (!join) return std::unexpected(join.error());
