@@ -53,6 +53,8 @@ struct Member {
   /// Its agent is restarting as planned (Agent::leave_for_restart). Its services can be used,
   /// whatever its state.
   bool is_restarting = false;
+  /// It runs with VotePolicy::never, so the cluster does not expect it back once it has ended.
+  bool is_short_lived = false;
 };
 
 /// All members known at one moment, sorted by name. An immutable snapshot.

@@ -17,7 +17,8 @@ namespace rollcall {
 
 BOOST_DESCRIBE_ENUM(MemberState, alive, suspect, failed, left);
 BOOST_DESCRIBE_STRUCT(Member, (),
-                      (name, id, address, state, incarnation, since, tags, rtt, version));
+                      (name, id, address, state, incarnation, since, tags, rtt, version,
+                       is_short_lived));
 BOOST_DESCRIBE_STRUCT(Steadiness, (), (member, penalty, flaps, hold_down, time_allowed));
 BOOST_DESCRIBE_STRUCT(JoinAttempt, (), (seed, joined, outcome));
 
@@ -27,6 +28,8 @@ BOOST_DESCRIBE_STRUCT(JoinAttempt, (), (seed, joined, outcome));
 namespace rollcall::api {
 
 ROLLCALL_API_FIELD(Member::rtt, .name = "rtt_ms");
+ROLLCALL_API_FIELD(Member::is_short_lived, .name = "short_lived",
+                   .help = "Whether it runs with vote: never.", .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Steadiness::member, .is_flat = true);
 ROLLCALL_API_FIELD(Steadiness::hold_down, .name = "hold_down_ms");
 ROLLCALL_API_FIELD(Steadiness::time_allowed, .name = "time_allowed_ms");

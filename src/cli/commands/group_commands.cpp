@@ -12,6 +12,7 @@
 #include "cli/client/view_follower.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
+#include "cli/output/leftovers.hpp"
 #include "cli/output/shown_pairs.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
@@ -20,18 +21,6 @@
 
 namespace rollcall::cli {
 namespace {
-
-void print_groups(const api::Groups& answer) {
-  Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS", Align::right}});
-  for (const api::GroupSummary& group : answer.groups) {
-    // The queue of deploy/debian/after-upgrade. Groups cannot be deleted.
-    if (group.group == "rollcall-restart" && group.members == 0) continue;
-    table.add(
-        {group.group, fmt::to_string(group.view), group.leader, fmt::to_string(group.members)});
-  }
-  std::cout << table.text(stdout_colours());
-  tell_staleness(answer.freshness, "groups");
-}
 
 const char* role_in(const api::Group& group, bool leads) {
   if (group.shards > 0) return "worker";
@@ -64,6 +53,7 @@ struct ReadOptions {
   std::string group;
   bool linearizable = false;
   bool stored = false;
+  bool all = false;
   ShownPairs shown_meta;
 
   [[nodiscard]] client::Parameters query() const {
@@ -83,9 +73,29 @@ void add_read_flags(CLI::App& command, ReadOptions& options) {
   add_agent_flags(command, options.agent);
 }
 
+void print_groups(const api::Groups& answer, const ReadOptions& options) {
+  auto rows = answer.groups;
+  std::string note;
+  if (!options.all) {
+    // The queue of deploy/debian/after-upgrade. Groups cannot be deleted.
+    std::erase_if(
+        rows, [](const auto& one) { return one.group == "rollcall-restart" && one.members == 0; });
+    note = hide_leftovers(rows, "empty groups", [](const auto& one) { return one.members == 0; });
+  }
+  Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS", Align::right}});
+  for (const api::GroupSummary& group : rows) {
+    table.add(
+        {group.group, fmt::to_string(group.view), group.leader, fmt::to_string(group.members)});
+  }
+  std::cout << table.text(stdout_colours());
+  if (!note.empty()) remark("groups", note);
+  tell_staleness(answer.freshness, "groups");
+}
+
 Outcome<ExitCode> run_groups(const ReadOptions& options) {
   const auto answer = ask(options.agent, "groups", api::list_groups, {.query = options.query()});
-  return present(options.agent, answer, print_groups);
+  return present(options.agent, answer,
+                 [&options](const api::Groups& list) { print_groups(list, options); });
 }
 
 Outcome<ExitCode> run_group_members(const ReadOptions& options) {
@@ -183,6 +193,7 @@ void add_member_command(CLI::App& family, Invocation& invocation, const char* na
 void add_group_commands(CLI::App& program, Invocation& invocation) {
   auto& groups = add_command(program, "groups", "List the named groups");
   auto& options = on_run<ReadOptions>(groups, invocation, run_groups);
+  groups.add_flag("--all", options.all, "List empty groups, however many there are");
   add_read_flags(groups, options);
 
   auto& family = add_command(program, "group", "Join, leave, follow and lead named groups");

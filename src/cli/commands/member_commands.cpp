@@ -9,6 +9,7 @@
 #include "base/phrases.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
+#include "cli/output/leftovers.hpp"
 #include "cli/output/properties.hpp"
 #include "cli/output/shown_pairs.hpp"
 #include "terminal/checks.hpp"
@@ -24,6 +25,7 @@ struct MembersOptions {
   std::string state;
   std::vector<std::string> tags;
   ShownPairs shown_tags;
+  bool all = false;
 };
 
 std::string since_text(const Member& member) {
@@ -50,7 +52,13 @@ std::string summary_of(const std::vector<api::Ref<Member>>& members) {
   return text;
 }
 
-void print_members(const api::MemberList& list, const ShownPairs& tags) {
+void print_members(const api::MemberList& list, const MembersOptions& options) {
+  auto rows = list.members;
+  std::string note;
+  if (!options.all && options.state.empty()) {
+    note = hide_leftovers(rows, "short-lived members that are gone",
+                          [](const auto& one) { return is_short_lived_and_gone(*one); });
+  }
   const Colours colours = stdout_colours();
   Table table({{"NAME"},
                {"ADDRESS"},
@@ -59,17 +67,18 @@ void print_members(const api::MemberList& list, const ShownPairs& tags) {
                {"INCARNATION", Align::right},
                {"RTT", Align::right},
                {"TAGS"}});
-  for (const auto& member : list.members) {
+  for (const auto& member : rows) {
     table.add({Cell(member->name, member->name == list.self ? Paint::bold : Paint::none),
                member->address, state_cell(*member), since_text(*member),
                fmt::to_string(member->incarnation), rtt_text(member->rtt),
-               tags.text(member->tags)});
+               options.shown_tags.text(member->tags)});
   }
   std::cout << table.text(colours);
   // People like a total; programs that read the table do not.
   if (colours == Colours::on) {
-    std::cout << painted(summary_of(list.members), Paint::dim, colours) << '\n';
+    std::cout << painted(summary_of(rows), Paint::dim, colours) << '\n';
   }
+  if (!note.empty()) remark("members", note);
 }
 
 /// "3.5 s"; "-" for none.
@@ -110,7 +119,7 @@ Outcome<ExitCode> run_members(const MembersOptions& options) {
   if (!options.state.empty()) request.query.emplace_back("state", options.state);
   for (const std::string& tag : options.tags) request.query.emplace_back("tag", tag);
   return present(options.agent, ask(options.agent, "members", api::list_members, request),
-                 [&options](const auto& list) { print_members(list, options.shown_tags); });
+                 [&options](const auto& list) { print_members(list, options); });
 }
 
 struct RttOptions {
@@ -151,6 +160,8 @@ void add_member_commands(CLI::App& program, Invocation& invocation) {
       ->check(check_pair)
       ->allow_extra_args(false)
       ->type_name("K=V");
+  members.add_flag("--all", members_options.all,
+                   "List short-lived members that are gone, however many there are");
   members_options.shown_tags.add_flags(members, "tags");
   add_agent_flags(members, members_options.agent);
 

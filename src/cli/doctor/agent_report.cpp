@@ -58,7 +58,8 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
     facts.members.push_back({.name = member->name,
                              .address = member->address,
                              .state = std::string(to_text(member->state)),
-                             .version = member->version});
+                             .version = member->version,
+                             .is_short_lived = member->is_short_lived});
   }
   return facts;
 }
@@ -165,6 +166,7 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
                      .data_directory = config->data_dir};
   if (report.facts.sealed) report.facts.differing_key_files = differing_key_files(options);
   if (const auto& log = status->agreement.state) {
+    report.facts.voters = log->voters;
     report.facts.fork = log->fork;
     report.facts.stuck_learners = log->stuck_learners;
     report.facts.limits = log->limits;

@@ -19,6 +19,7 @@ struct MemberFacts {
   std::string address;
   std::string state = "alive";
   std::string version = {};
+  bool is_short_lived = false;
 };
 
 /// How one member reaches another, as it says itself.
@@ -107,6 +108,7 @@ struct AgentFacts {
   /// Zero if the agent does not say.
   std::chrono::nanoseconds election_timeout{};
   VoterDistance farthest_voters = {};
+  std::vector<std::string> voters = {};
 };
 
 struct DirectoryFacts {

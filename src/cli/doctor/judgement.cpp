@@ -154,13 +154,21 @@ Finding judge_members(const AgentFacts& agent) {
   }
   Names failed;
   Names suspected;
+  std::size_t not_missed = 0;
   for (const MemberFacts& member : agent.members) {
+    if (member.is_short_lived && std::ranges::count(agent.voters, member.name) == 0) {
+      if (member.state == "failed") ++not_missed;
+      continue;
+    }
     if (member.state == "failed") failed.push_back(member.name);
     if (member.state == "suspect") suspected.push_back(member.name);
   }
   const auto there = std::ranges::count(agent.members, "alive", &MemberFacts::state);
   if (failed.empty() && suspected.empty()) {
-    return {.check = "members", .text = counted(there, "member") + " alive, none missing"};
+    const std::string rest = not_missed == 0 ? ", none missing"
+                                             : "; " + counted(not_missed, "short-lived member") +
+                                                   " ended without leaving";
+    return {.check = "members", .text = counted(there, "member") + " alive" + rest};
   }
   Finding finding{.check = "members",
                   .verdict = failed.empty() ? Verdict::warning : Verdict::wrong};
@@ -174,6 +182,10 @@ Finding judge_members(const AgentFacts& agent) {
     finding.advice.push_back({"start the agent of " + name +
                                   ", or check the network if it runs; if it will not come back",
                               "rollcall force-leave " + name});
+  }
+  if (failed.size() > named_max) {
+    finding.advice.push_back(
+        {"give members that come and go 'vote: never', so that they are not missed"});
   }
   return finding;
 }
@@ -271,8 +283,8 @@ Finding judge_sealing(const std::string& address, bool is_sealed, bool accepts_o
         {"if 'rollcall keys list' shows a key that all members have", "rollcall keys use ID"});
   } else {
     finding.advice.push_back(
-        {"create a key, and give its file to all agents with --key-file (SECURITY.md, \"From open "
-         "to sealed\")",
+        {"create a key, and give its file to all agents with --key-file (SECURITY.md, \"Turning on "
+         "encryption\")",
          "rollcall keygen"});
   }
   return finding;
@@ -316,14 +328,16 @@ Finding judge_api(const std::string& http, bool has_tls, bool asks) {
 // --- This machine --------------------------------------------------------------------------------
 
 Finding judge_descriptors(const AgentFacts& agent) {
-  const std::size_t needed =
-      2 * (std::min<std::size_t>(agent.members.size(), streams_max) + own_files);
+  const auto members =
+      static_cast<std::size_t>(std::ranges::count_if(agent.members, [](const MemberFacts& one) {
+        return !one.is_short_lived || one.state == "alive";
+      }));
+  const std::size_t needed = 2 * (std::min(members, streams_max) + own_files);
   Finding finding{.check = "open files",
                   .text = "the agent may open " + std::to_string(agent.descriptors_max)};
   if (agent.descriptors_max >= needed) return finding;
   finding.verdict = Verdict::wrong;
-  finding.text += ", and " + counted(std::ssize(agent.members), "member") + " need up to " +
-                  std::to_string(needed);
+  finding.text += ", and " + counted(members, "member") + " need up to " + std::to_string(needed);
   finding.advice.push_back({"raise the limit, then restart the agent", unit_limit});
   return finding;
 }

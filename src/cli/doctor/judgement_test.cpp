@@ -64,6 +64,15 @@ TEST(DoctorJudgement, HasNothingToSayWhereAllIsWell) {
   EXPECT_EQ(complaints(healthy()), "");
 }
 
+TEST(DoctorJudgement, MissesAShortLivedMemberOnlyWhileItVotes) {
+  DoctorFacts facts = healthy();
+  facts.agent->members.push_back({.name = "n4"_host, .state = "failed", .is_short_lived = true});
+  EXPECT_EQ(complaints(facts), "");
+
+  facts.agent->voters = {"n1"_host, "n2"_host, "n4"_host};
+  EXPECT_THAT(complaints(facts), HasSubstr("wrong members: <n4> failed"_named));
+}
+
 TEST(DoctorJudgement, ObjectsToAVoterThatRunsButDoesNotWork) {
   DoctorFacts facts = healthy();
   facts.agent->not_to_restart = "db2 (runs, but stores nothing)";

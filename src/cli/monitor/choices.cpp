@@ -30,6 +30,7 @@ bool passes(const SeenMember& member, const std::vector<std::string>& words) {
 int rank_of(const SeenMember& member) {
   if (member.state == "failed") return 0;
   if (member.state == "suspect") return 1;
+  if (member.state == "gone") return 4;
   return member.state == "left" ? 3 : 2;
 }
 

@@ -16,7 +16,7 @@ namespace {
 std::string_view sign_of(std::string_view state) {
   if (state == "failed") return "x ";
   if (state == "suspect") return "? ";
-  return state == "left" ? "- " : "  ";
+  return state == "left" || state == "gone" ? "- " : "  ";
 }
 
 /// As wide as the widest name and address, within reason.

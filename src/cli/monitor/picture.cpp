@@ -8,16 +8,19 @@
 
 #include <fmt/format.h>
 
+#include "cli/output/leftovers.hpp"
+
 namespace rollcall::cli::monitor {
 namespace {
 
 SeenMember member_of(const Member& told) {
-  SeenMember member{.name = told.name,
-                    .id = told.id,
-                    .address = told.address,
-                    .state = std::string(to_text(told.state)),
-                    .incarnation = std::to_string(told.incarnation),
-                    .version = told.version};
+  SeenMember member{
+      .name = told.name,
+      .id = told.id,
+      .address = told.address,
+      .state = std::string(is_short_lived_and_gone(told) ? "gone" : to_text(told.state)),
+      .incarnation = std::to_string(told.incarnation),
+      .version = told.version};
   if (told.since != WallTime{}) member.since = told.since;
   if (told.rtt) member.rtt_ms = std::chrono::duration<double, std::milli>(*told.rtt).count();
   for (const auto& [key, value] : told.tags) {

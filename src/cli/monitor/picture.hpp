@@ -29,6 +29,7 @@ struct SeenMember {
   /// Of its life.
   std::string id = {};
   std::string address = {};
+  /// A short-lived member that has failed or left is "gone".
   std::string state = {};
   std::string incarnation = {};
   std::string version = {};

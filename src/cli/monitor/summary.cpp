@@ -33,13 +33,14 @@ std::string phase_sentence(const Picture& picture) {
 }  // namespace
 
 std::vector<Sentence> counts_of(const Picture& picture) {
-  const std::size_t left = picture.count("left");
+  const std::size_t left = picture.count("left") + picture.count("gone");
   const std::size_t all = picture.members.size() - left;
   std::vector<Sentence> counts{{counted(all, "member"), Paint::bold}};
   for (const auto& [state, word] : {std::pair("failed", " failed"),
                                     {"suspect", " suspected"},
                                     {"alive", " alive"},
-                                    {"left", " left"}}) {
+                                    {"left", " left"},
+                                    {"gone", " gone"}}) {
     const std::size_t count = picture.count(state);
     if (count > 0) counts.push_back({std::to_string(count) + word, paint_of_state(state)});
   }

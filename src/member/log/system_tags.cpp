@@ -10,6 +10,7 @@
 #include "base/ids.hpp"
 #include "base/version.hpp"
 #include "wire/messages.hpp"
+#include "wire/tags.hpp"
 
 namespace rollcall::member {
 namespace {
@@ -86,6 +87,11 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
                        .has_seen_fork = flags.contains('f')};
+}
+
+bool is_short_lived(Bytes tags) {
+  const auto vote = parse_advertisement(wire::find_tag(tags, advertisement_tag).value_or(""));
+  return vote && vote->avoids_leading;
 }
 
 }  // namespace rollcall::member

@@ -56,5 +56,7 @@ void add_version_tag(Tags& tags);
 std::string advertisement_text(const Advertisement& vote);
 /// Nothing: nobody of this version wrote that.
 std::optional<Advertisement> parse_advertisement(std::string_view text);
+/// Member::is_short_lived, from the tags of its record.
+bool is_short_lived(Bytes tags);
 
 }  // namespace rollcall::member

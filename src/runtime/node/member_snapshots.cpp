@@ -76,6 +76,7 @@ Member to_member(const core::MemberTable& table, core::Slot slot,
     member.protocol = versions.latest;
   }
   member.has_identity = core::proof_of(record).has_value();
+  member.is_short_lived = member::is_short_lived(record.tags);
   member.tags = core::user_tags_of(table, slot);
   if (record.rtt > Duration::zero()) member.rtt = record.rtt;
   member.coordinates = member::coordinates_of(table, slot);

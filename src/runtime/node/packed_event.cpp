@@ -19,9 +19,9 @@ void visit_packed_fields(Value& value, Visit& visit) {
     visit(type, time, member, by, message, services);
   } else if constexpr (std::is_same_v<Plain, Member>) {
     auto& [name, id, address, state, incarnation, since, tags, rtt, coordinates, version, protocol,
-           has_identity, services, checks, drained, is_restarting] = value;
+           has_identity, services, checks, drained, is_restarting, is_short_lived] = value;
     visit(name, id, address, state, incarnation, since, tags, rtt, coordinates, version, protocol,
-          has_identity, drained, is_restarting);
+          has_identity, drained, is_restarting, is_short_lived);
   } else if constexpr (std::is_same_v<Plain, ServiceEvent>) {
     auto& [id, service, change, health, note] = value;
     visit(id, service, change, health, note);
