@@ -21,6 +21,8 @@ struct MemberKeys {
   bool saved = true;
   /// True if it no longer receives new keys (KeyChange::expel).
   bool expelled = false;
+  /// As in Member.
+  bool is_short_lived = false;
 };
 
 /// Which keys the cluster's members have.
@@ -47,7 +49,8 @@ struct KeyChange {
   /// "open".
   std::string key = {};
   /// The names of members that this step may cut off. If it would cut off any others, it is
-  /// refused.
+  /// refused. "@absent" stands for all members that are not running, and "@short-lived" for the
+  /// short-lived ones among them.
   std::vector<std::string> cut_off = {};
   /// The names of members that get no new keys from now on, for example after a theft. This key and
   /// all later ones are then sent to the other members individually, so all of those need an

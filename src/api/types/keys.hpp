@@ -13,7 +13,7 @@ namespace rollcall {
 
 BOOST_DESCRIBE_ENUM(KeyStep, add, use);
 BOOST_DESCRIBE_STRUCT(KeyChange, (), (step, key, cut_off, expel));
-BOOST_DESCRIBE_STRUCT(MemberKeys, (), (member, running, keys, saved, expelled));
+BOOST_DESCRIBE_STRUCT(MemberKeys, (), (member, running, keys, saved, expelled, is_short_lived));
 
 }  // namespace rollcall
 
@@ -21,6 +21,8 @@ BOOST_DESCRIBE_STRUCT(MemberKeys, (), (member, running, keys, saved, expelled));
 namespace rollcall::api {
 
 ROLLCALL_API_FIELD(MemberKeys::member, .name = "name");
+ROLLCALL_API_FIELD(MemberKeys::is_short_lived, .name = "short_lived",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(KeyChange::step, .allowed = "add or use; DELETE removes a key");
 ROLLCALL_API_FIELD(KeyChange::key, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(KeyChange::cut_off, .allowed = "a list of members' names",

@@ -14,7 +14,9 @@
 #include "cli/client/agent_client.hpp"
 #include "cli/client/key_files.hpp"
 #include "cli/commands.hpp"
+#include "cli/output/leftovers.hpp"
 #include "documents/documents.hpp"
+#include "schema/cut_off.hpp"
 #include "seal/key_ring.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
@@ -39,6 +41,7 @@ struct KeysOptions {
   std::string file;
   std::vector<std::string> cut_off;
   std::vector<std::string> expel;
+  bool all = false;
 };
 
 using KeysAnswer = Outcome<client::Answer<api::Keys>>;
@@ -75,7 +78,13 @@ void print_keys(const api::Keys& report) {
 
 Outcome<ExitCode> run_list(const KeysOptions& options) {
   return present(options.agent, ask_for_keys(options), [&options](const api::Keys& report) {
-    print_keys(report);
+    api::Keys listed = report;
+    const auto is_gone = [](const MemberKeys& one) { return one.is_short_lived && !one.running; };
+    const std::string note =
+        options.all ? ""
+                    : hide_leftovers(listed.members, "short-lived members that are gone", is_gone);
+    print_keys(listed);
+    if (!note.empty()) remark("keys", note);
     for (const std::string& one : differing_key_files(options.agent)) remark("keys", one);
   });
 }
@@ -106,14 +115,15 @@ KeysAnswer wait_for_members(const KeysOptions& options) {
       std::this_thread::sleep_for(keys_poll_interval);
       continue;
     }
-    std::string behind;
+    std::vector<std::string> behind;
     for (const MemberKeys& member : report->members) {
       if (!is_to_follow(member) || member.keys == report->keys) continue;
-      behind += (behind.empty() ? "" : ", ") + printable(member.member);
+      behind.push_back(printable(member.member));
     }
-    return refused("keys",
-                   "this agent has changed its keys, but " + behind + " did not follow within 10 s",
-                   "check 'rollcall keys list', and repeat the step");
+    return refused(
+        "keys",
+        "this agent has changed its keys, but " + first_few(behind) + " did not follow within 10 s",
+        "check 'rollcall keys list', and repeat the step");
   }
 }
 
@@ -245,31 +255,40 @@ Outcome<ExitCode> run_remove(const KeysOptions& options) {
 }
 
 /// Members that do not run and may not be cut off: they would hold up the last step.
-std::string missing_members(const KeysOptions& options, const api::Keys& report) {
-  std::string names;
+Outcome<void> refuse_if_members_are_absent(const KeysOptions& options, const api::Keys& report) {
+  std::vector<std::string> names;
+  std::size_t short_lived = 0;
   for (const MemberKeys& member : report.members) {
-    const std::string& name = member.member;
-    const bool is_given_up = std::ranges::find(options.cut_off, name) != options.cut_off.end() ||
-                             std::ranges::find(options.expel, name) != options.expel.end() ||
-                             member.expelled;
-    if (!member.running && !is_given_up) names += (names.empty() ? "" : ", ") + name;
+    if (member.running || member.expelled || may_cut_off(options.cut_off, member) ||
+        std::ranges::count(options.expel, member.member) > 0) {
+      continue;
+    }
+    if (member.is_short_lived) {
+      ++short_lived;
+    } else {
+      names.push_back(printable(member.member));
+    }
   }
-  return printable(names);
+  if (names.empty() && short_lived == 0) return {};
+  std::string absent = first_few(names);
+  if (short_lived > 0)
+    absent += (names.empty() ? "" : ", and ") + counted(short_lived, "short-lived member");
+  return refused(
+      "keys rotate",
+      "these members are not running, and could not rejoin with the key that they have: " + absent +
+          "; nothing was changed",
+      names.empty() ? "if they are gone for good, add --cut-off @short-lived"
+                    : "start them first; or, for members that are gone or will get a new key file, "
+                      "add --cut-off NAME, or --cut-off @absent for all. To encrypt with a new key "
+                      "before they are back, run 'rollcall keys add' and 'rollcall keys use ID'");
 }
 
 /// All steps at once, to a new key.
 Outcome<ExitCode> run_rotate(const KeysOptions& options) {
   const auto before = ask_for_keys(options);
   if (!before) return std::unexpected(before.error());
-  if (const std::string missing = missing_members(options, *before); !missing.empty()) {
-    return refused(
-        "keys rotate",
-        "these members are not running, and could not rejoin with the key that they have: " +
-            missing + "; nothing was changed",
-        "start them first; or, for members that are gone or will get a new key file, add "
-        "--cut-off NAME. To encrypt with a new key before they are back, run 'rollcall keys add' "
-        "and "
-        "'rollcall keys use ID'");
+  if (const auto ready = refuse_if_members_are_absent(options, *before); !ready) {
+    return std::unexpected(ready.error());
   }
   const auto added = post_step(options, KeyStep::add, "");
   if (!added) return std::unexpected(added.error());
@@ -319,13 +338,19 @@ void add_key(const Step& step, const char* type, const char* help) {
       ->excludes("key");
 }
 
+std::string check_cut_off(const std::string& word) {
+  if (!word.starts_with('@')) return check_name(word);
+  if (word == all_absent || word == all_short_lived) return {};
+  return "found '" + printable(word) + "'; allowed: a member's name, @short-lived or @absent";
+}
+
 void add_names(CLI::App& command, const char* flag, std::vector<std::string>& names,
-               const char* help) {
+               std::string (*check)(const std::string&), const char* help) {
   command.add_option(flag, names, help)
       ->type_name("NAME")
       ->delimiter(',')
       ->allow_extra_args(false)
-      ->check(check_name);
+      ->check(check);
 }
 
 }  // namespace
@@ -336,6 +361,8 @@ void add_keys_command(CLI::App& program, Invocation& invocation) {
 
   const Step list =
       add_step(keys, invocation, "list", "Show which member has which keys", run_list);
+  list.command.add_flag("--all", list.options.all,
+                        "List short-lived members that are gone, however many there are");
   const Step add =
       add_step(keys, invocation, "add", "Add a key that all members can open with", run_add);
   const Step use =
@@ -348,12 +375,13 @@ void add_keys_command(CLI::App& program, Invocation& invocation) {
   }
   const Step rotate = add_step(keys, invocation, "rotate",
                                "Create a new key, use it, and remove the others", run_rotate);
-  for (const Step& step : {use, remove, rotate}) {
-    add_names(step.command, "--cut-off", step.options.cut_off,
-              "A member that may be cut off; it then needs a new key file");
+  for (const Step& step : {add, use, remove, rotate}) {
+    add_names(step.command, "--cut-off", step.options.cut_off, check_cut_off,
+              "A member that may be cut off; it then needs a new key file. @absent means all that "
+              "are not running, and @short-lived those of them with 'vote: never'");
   }
   for (const Step& step : {add, rotate}) {
-    add_names(step.command, "--expel", step.options.expel,
+    add_names(step.command, "--expel", step.options.expel, check_name,
               "A member that gets no new keys from now on, for example after a theft; all "
               "others need identities (--identity-file)");
   }

@@ -11,6 +11,8 @@
 #include "base/phrases.hpp"
 #include "core/facts/topics.hpp"
 #include "core/membership/own_word.hpp"
+#include "member/log/system_tags.hpp"
+#include "schema/cut_off.hpp"
 #include "schema/errors.hpp"
 #include "wire/tags.hpp"
 
@@ -116,6 +118,12 @@ Error refusal(std::string message) {
   return {ErrorCode::not_allowed, std::move(message), "key"};
 }
 
+bool is_given_up(const KeyChange& wanted, const core::Record& record) {
+  return may_cut_off(wanted.cut_off, {.member = record.name,
+                                      .running = is_running(record),
+                                      .is_short_lived = is_short_lived(record.tags)});
+}
+
 /// The members for which a rule does not hold, but for those that may be cut off.
 template <class Rule>
 std::vector<std::string> unfit(const core::MemberTable& members, const KeyChange& wanted,
@@ -123,8 +131,7 @@ std::vector<std::string> unfit(const core::MemberTable& members, const KeyChange
   std::vector<std::string> names;
   for (const core::Slot slot : members.slots()) {
     const core::Record& record = members.at(slot);
-    const bool is_given_up = std::ranges::find(wanted.cut_off, record.name) != wanted.cut_off.end();
-    if (!is_given_up && !rule(slot, record)) names.push_back(record.name);
+    if (!is_given_up(wanted, record) && !rule(slot, record)) names.push_back(record.name);
   }
   std::ranges::sort(names);
   return names;
@@ -231,7 +238,7 @@ std::optional<Error> KeyKeeper::objection_to_removal(const KeyChange& wanted,
   return refusal("not running, and may come back with key " + wanted.key +
                  " only: " + names_text(down) +
                  "; start them first; or, for members that are gone or will get a new key file, "
-                 "add --cut-off NAME");
+                 "add --cut-off with their names, @short-lived or @absent");
 }
 
 std::expected<KeyRing, Error> KeyKeeper::after(const KeyChange& wanted,
@@ -291,12 +298,12 @@ std::expected<std::vector<seal::Lid>, Error> KeyKeeper::lids_for_members(
   std::vector<std::string> lacking;
   for (const core::Slot slot : members.slots()) {
     const core::Record& record = members.at(slot);
-    if (is_expelled(record)) continue;
+    if (is_expelled(record) || (!is_running(record) && is_given_up(wanted, record))) continue;
     const auto key = public_key_of(record);
     const auto lid = key ? seal::lid_between(*identity_, *key, *key) : std::nullopt;
     if (lid) {
       lids.push_back(*lid);
-    } else if (std::ranges::find(wanted.cut_off, record.name) == wanted.cut_off.end()) {
+    } else if (!is_given_up(wanted, record)) {
       lacking.push_back(record.name);
     }
   }
@@ -492,7 +499,8 @@ KeyReport KeyKeeper::report(const core::MemberTable& members) const {
          .running = is_running(record),
          .keys = is_running(record) ? ids_at(members, slot) : std::vector<std::string>(),
          .saved = !fact(members, slot, unsaved_fact),
-         .expelled = is_expelled(record)});
+         .expelled = is_expelled(record),
+         .is_short_lived = is_short_lived(record.tags)});
   }
   std::ranges::sort(report.members, {}, &MemberKeys::member);
   return report;

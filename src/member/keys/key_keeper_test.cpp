@@ -124,6 +124,24 @@ TEST_F(KeyKeeperTest, AMemberWithoutADataDirectoryDoesNotGoBackToAnOutdatedChang
   EXPECT_THAT(keys("c"_host), ElementsAre(text_two, text_one));
 }
 
+TEST_F(KeyKeeperTest, CuttingOffTheAbsentSparesMembersThatRun) {
+  for (const std::string& name : {"a"_host, "b"_host, "c"_host}) start(name, seal::key_one);
+  set_state("c"_host, wire::State::failed);
+  hosts_.erase("c"_host);
+  const KeyChange use{.step = KeyStep::use, .key = text_two, .cut_off = {"@absent"}};
+
+  EXPECT_EQ(change("a"_host, {.step = KeyStep::add, .key = seal::key_two}), "");
+  EXPECT_THAT(change("a"_host, use), HasSubstr("<b> would be cut off"_named));
+  spread();
+  EXPECT_EQ(change("a"_host, use), "");
+  spread();
+
+  KeyChange removal{.step = KeyStep::remove, .key = text_one, .cut_off = {"@short-lived"}};
+  EXPECT_THAT(change("a"_host, removal), HasSubstr(" only: <c>;"_named));
+  removal.cut_off = {"@absent"};
+  EXPECT_EQ(change("a"_host, removal), "");
+}
+
 TEST_F(KeyKeeperTest, AMemberThatWasDownComesBack) {
   for (const std::string& name : {"a"_host, "b"_host, "c"_host}) start(name, seal::key_one);
   set_state("c"_host, wire::State::failed);
