@@ -21,6 +21,7 @@ export interface Member {
   tags: Record<string, string>;
   version: string;
   rtt_ms: number | null;
+  short_lived?: boolean;
 }
 
 export interface MemberList {

@@ -31,7 +31,7 @@ export function App({ model }: { model: Model }) {
   showInTab(model);
   if (model.link === 'signed-out') return <SignIn model={model} />;
   if (!status) return <p class="starting">Asking the agent…</p>;
-  const member = open === null ? undefined : model.members.get(open);
+  const member = open === null ? undefined : (model.members.get(open) ?? model.gone.get(open));
   return (
     <>
       <Header model={model} page={page} />
@@ -145,9 +145,11 @@ const shutOut =
   'This agent is not in the cluster: the other members have another key, or require another identity. ' +
   'Run `rollcall doctor` on its machine.';
 
-function votersDown({ status, members }: Model): string | undefined {
+function votersDown({ status, members, gone }: Model): string | undefined {
   const voters = status?.agreement?.voters ?? [];
-  const down = voters.filter((name) => ['failed', 'left'].includes(members.get(name)?.state ?? ''));
+  const down = voters.filter(
+    (name) => gone.has(name) || ['failed', 'left'].includes(members.get(name)?.state ?? ''),
+  );
   if (down.length === 0) return undefined;
   const who = down.length === 1 ? `Voter ${down[0]} is` : `Voters ${down.join(', ')} are`;
   const isBareMajority = voters.length - down.length === Math.floor(voters.length / 2) + 1;
@@ -210,11 +212,15 @@ const colours: Record<Seen, string> = {
 const ring = '<circle cx="8" cy="8" r="5" fill="none" stroke-width="3" stroke="#7c8791"/>';
 let shown = '';
 
+const failedCount = ({ status, gone }: Model): number =>
+  (status?.members.failed ?? 0) - [...gone.values()].filter((one) => one.state === 'failed').length;
+
 /** Only what is so now may look calm. */
-function worstOf({ link, status }: Model): Exclude<Seen, 'left'> {
+function worstOf(model: Model): Exclude<Seen, 'left'> {
+  const { link, status } = model;
   if (link === 'lost') return 'lost';
   if (link !== 'live' || !status) return 'unknown';
-  if (status.members.failed > 0) return 'failed';
+  if (failedCount(model) > 0) return 'failed';
   return status.members.suspect > 0 ? 'suspect' : 'alive';
 }
 
@@ -225,7 +231,7 @@ function showInTab(model: Model): void {
   const lead = {
     lost: 'no answer · ',
     unknown: model.link === 'signed-out' ? 'signed out · ' : '',
-    failed: `${count(members?.failed ?? 0)} failed · `,
+    failed: `${count(failedCount(model))} failed · `,
     suspect: `${count(members?.suspect ?? 0)} suspected · `,
     alive: '',
   }[worst];

@@ -70,6 +70,8 @@ export class Model {
   status: Status | undefined;
   self = '';
   members = new Map<string, Member>();
+  /** Short-lived members that have failed or left. They are not in `members`. */
+  gone = new Map<string, Member>();
   /** Grows with each list of members that is taken whole. */
   listsSeen = 0;
   protocol: Protocol | undefined;
@@ -135,6 +137,7 @@ export class Model {
     this.status = undefined;
     this.protocol = undefined;
     this.members.clear();
+    this.gone.clear();
     this.events = [];
     this.eventsSeen++;
     this.suspects = { members: [], damped: [] };
@@ -184,7 +187,7 @@ export class Model {
     if (document.hidden && Date.now() - this.hiddenSince > hiddenStreamMs)
       return this.closeStream();
     if (!this.stream) this.openStream();
-    const isDue = Date.now() - this.membersAt > 5000 + 25 * this.members.size;
+    const isDue = Date.now() - this.membersAt > 5000 + 25 * (this.members.size + this.gone.size);
     if (isDue && !isNewAgent) {
       await this.askMembers();
       await this.askProtocol();
@@ -239,7 +242,9 @@ export class Model {
     const { index, life } = this;
     const list = await ask<MemberList>('/v1/members');
     this.self = list.self;
-    this.members = new Map(list.members.map((member) => [member.name, member]));
+    this.members = new Map();
+    this.gone.clear();
+    for (const member of list.members) this.put(member);
     this.membersAt = Date.now();
     this.listsSeen++;
     // What came by the stream meanwhile may be newer than the list.
@@ -308,14 +313,22 @@ export class Model {
     if (type === 'member-suspect' || type === 'leader-changed') this.askSoon(50);
   }
 
+  private put(member: Member): void {
+    const hasEnded = member.state === 'failed' || member.state === 'left';
+    const isGone = member.short_lived && hasEnded && member.name !== this.self;
+    (isGone ? this.members : this.gone).delete(member.name);
+    (isGone ? this.gone : this.members).set(member.name, member);
+  }
+
   /** Puts the member of an event into the list, as it was right after it. */
   private place({ type, member }: AgentEvent): void {
     const known = this.members.get(member.name);
     if (type === 'member-reap') {
       // Its name may be another life's by now.
       if (known?.id === member.id) this.members.delete(member.name);
+      if (this.gone.get(member.name)?.id === member.id) this.gone.delete(member.name);
     } else if (type.startsWith('member-')) {
-      this.members.set(member.name, { ...member, rtt_ms: member.rtt_ms ?? known?.rtt_ms ?? null });
+      this.put({ ...member, rtt_ms: member.rtt_ms ?? known?.rtt_ms ?? null });
     }
   }
 }

@@ -98,6 +98,11 @@ function Facts({ model }: { model: Model }) {
       <Fact name="Round trip" title={`Median, from ${model.self}`}>
         {milliseconds(medianOf(roundTripsOf(model)))}
       </Fact>
+      {model.gone.size > 0 && (
+        <Fact name="Short-lived, gone" title="rollcall members --all lists them">
+          {count(model.gone.size)}
+        </Fact>
+      )}
       {versions.size > 1 && (
         <Fact name="Versions">{[...versions].sort(compareNames).join(', ')}</Fact>
       )}

@@ -17,6 +17,8 @@ import { ShardGroup } from './shards';
 
 // --- Groups -------------------------------------------------------------------------------------
 
+const emptyGroupsMax = 10;
+
 export function Groups() {
   const { answer, trouble } = useAnswer<{ groups: GroupLine[] }>('/v1/groups');
   const sharded = useAnswer<{ groups: ShardLine[] }>('/v1/shards').answer?.groups ?? [];
@@ -26,8 +28,12 @@ export function Groups() {
         <Waiting trouble={trouble} />
       </Panel>
     );
-  const groups = answer.groups.toSorted((a, b) => compareNames(a.group, b.group));
   const shardsOf = new Map(sharded.map((line) => [line.group, line]));
+  const inUse = answer.groups.filter((line) => line.members > 0 || shardsOf.has(line.group));
+  const empty = answer.groups.length - inUse.length;
+  const groups = (empty > emptyGroupsMax ? inUse : answer.groups).toSorted((a, b) =>
+    compareNames(a.group, b.group),
+  );
   return (
     <Panel title="Groups" aside="sets of processes with an agreed leader, or with shards">
       {groups.map((line) =>
@@ -47,7 +53,13 @@ export function Groups() {
           </Fold>
         ),
       )}
-      {groups.length <= 1 && (
+      {empty > emptyGroupsMax && (
+        <p class="soft">
+          {plural(empty, 'empty group')} are not shown; <code>rollcall groups --all</code> lists
+          them.
+        </p>
+      )}
+      {answer.groups.length <= 1 && (
         <p class="soft">
           Programs form groups with <code>rollcall group join NAME ID</code>; <i>cluster</i> is that
           of the members themselves.
