@@ -155,6 +155,8 @@ struct Options {
   /// How many members must report a suspect for it to fail after suspicion_time; with fewer, it
   /// gets up to three times as long. 0 means auto.
   std::size_t suspicion_reports = 0;
+  /// Checks of the whole member, which count for all of its services.
+  std::vector<NamedCheck> checks = {};
 };
 
 }  // namespace rollcall

@@ -25,9 +25,10 @@ struct RegisterService {
   std::vector<std::string> takes_checks_from = {};
 };
 
-/// Replaces Options::services. Services that have not changed are not touched.
+/// Replaces Options::services and Options::checks. Services that have not changed are not touched.
 struct ConfigureServices {
   std::vector<Service> services = {};
+  std::vector<NamedCheck> checks = {};
 };
 
 /// Adds a check, or replaces the one with its id.

@@ -345,7 +345,7 @@ void RunningAgent::begin_to_answer() {
 }
 
 std::expected<void, Error> RunningAgent::reload(const Settings& settings) {
-  auto changed = agent_.change_services(ConfigureServices{settings.services});
+  auto changed = agent_.change_services(ConfigureServices{settings.services, settings.checks});
   // Otherwise it is in effect, and only the state of the services is not stored.
   if (!changed && changed.error().code == ErrorCode::invalid_option) return changed;
   handlers_->reload(settings);

@@ -35,6 +35,12 @@ void LocalServices::start() {
   const bool was_planned =
       until && context_.deadline_in(until.mapped(), restart_time_max) > context_.now;
   if (until) store_.put(*find(""));
+  if (auto next = member_with(configured_[whole].checks)) {
+    inherit(*next, find(""), Says::nothing);
+    store_.put(*next);
+    *find("") = *std::move(next);
+  }
+  configured_.erase(whole);
   std::erase_if(services_, [this](const auto& one) {
     if (!one.second.is_configured || configured_.contains(one.first)) return false;
     waiting_drains_.keep(one.second.service);
@@ -87,6 +93,31 @@ void LocalServices::resume_checks(OwnService& own, bool was_planned) {
       ttls_.set({own.service.id, one.id}, one.due);
     }
   }
+}
+
+/// The whole member, with these checks in place of those that the configuration gave it before;
+/// nothing if there are neither. An annotation tells them from registered checks, also on disk.
+std::optional<OwnService> LocalServices::member_with(const std::vector<NamedCheck>& configured) {
+  const std::string mark = "file.";
+  OwnService next = *find("");
+  Tags& marks = next.service.annotations;
+  std::erase_if(next.checks, [&](const OwnCheck& one) {
+    return marks.contains(mark + one.id) ||
+           std::ranges::count(configured, one.id, &NamedCheck::id) > 0;
+  });
+  const auto before =
+      std::erase_if(marks, [&](const auto& one) { return one.first.starts_with(mark); });
+  if (before == 0 && configured.empty()) return std::nullopt;
+  while (next.checks.size() + configured.size() > 1 + checks_max) {
+    context_.warn("the member's check '" + next.checks.back().id +
+                  "' is removed to make room for those of the configuration");
+    next.checks.pop_back();
+  }
+  for (const NamedCheck& one : configured) {
+    next.checks.push_back({one});
+    marks.emplace(mark + one.id, "true");
+  }
+  return next;
 }
 
 void LocalServices::plan_restart() {

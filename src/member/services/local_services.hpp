@@ -83,6 +83,7 @@ class LocalServices final : public Extension {
   void end_lapsed_holds();
 
   void resume_checks(OwnService& own, bool was_planned);
+  std::optional<OwnService> member_with(const std::vector<NamedCheck>& configured);
   void plan_restart();
   void cancel_restart();
   [[nodiscard]] bool has_room_for(std::size_t total_bytes) const;

@@ -159,6 +159,7 @@ LocalServices::Result LocalServices::apply(const ConfigureServices& change) {
   if (!has_room_for(bytes)) return std::unexpected(too_many_services());
   for (const std::string& id : gone) remove(id);
   for (const Service& service : change.services) install({service, true}, Says::nothing);
+  if (auto whole = member_with(change.checks)) install(*std::move(whole), Says::nothing);
   return {};
 }
 

@@ -170,6 +170,9 @@ std::expected<CheckedOptions, Error> check_options(Options options) {
   auto services = checked_services(options.services);
   if (!services) return std::unexpected(std::move(services).error());
   checked.services = std::move(*services);
+  const auto whole = checked_member(options.checks);
+  if (!whole) return std::unexpected(whole.error());
+  if (!whole->checks.empty()) checked.services.emplace(whole->id, *whole);
   const auto bind = parse_endpoint(options.bind, "bind");
   if (!bind) return std::unexpected(bind.error());
   checked.bind = *bind;

@@ -184,6 +184,12 @@ std::expected<member::Services, Error> checked_services(const std::vector<Servic
   return all;
 }
 
+std::expected<Service, Error> checked_member(std::vector<NamedCheck> checks) {
+  auto whole = checked_service({.name = "member", .checks = std::move(checks)});
+  if (whole) whole->id = member::whole_member_id;
+  return whole;
+}
+
 std::expected<ServiceChange, Error> checked_change(ServiceChange change) {
   if (auto* const one = std::get_if<RegisterService>(&change)) {
     auto checked = checked_service(std::move(one->service));
@@ -193,6 +199,9 @@ std::expected<ServiceChange, Error> checked_change(ServiceChange change) {
     auto checked = checked_services(std::exchange(all->services, {}));
     if (!checked) return std::unexpected(checked.error());
     for (auto& [id, service] : *checked) all->services.push_back(std::move(service));
+    auto whole = checked_member(std::move(all->checks));
+    if (!whole) return std::unexpected(whole.error());
+    all->checks = std::move(whole->checks);
   } else if (auto* const added = std::get_if<RegisterCheck>(&change)) {
     auto checked = complete_check(added->check, /*has_port=*/false);
     if (checked) checked = check_lifetime(added->remove_after);

@@ -20,6 +20,9 @@ std::expected<Service, Error> checked_service(Service service);
 /// Likewise for all services of a configuration.
 std::expected<member::Services, Error> checked_services(const std::vector<Service>& services);
 
+/// Likewise for Options::checks, as the service that stands for the whole member.
+std::expected<Service, Error> checked_member(std::vector<NamedCheck> checks);
+
 /// Likewise for whatever a change brings.
 std::expected<ServiceChange, Error> checked_change(ServiceChange change);
 
