@@ -6,12 +6,14 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config.hpp"
+#include "agent/config/hcl.hpp"
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/settings_change.hpp"
 #include "cli/output/config_failure.hpp"
 #include "cli/output/properties.hpp"
+#include "documents/documents.hpp"
 #include "terminal/checks.hpp"
 #include "terminal/command_setup.hpp"
 
@@ -157,6 +159,24 @@ void add_dump(CLI::App& family, Invocation& invocation) {
       "  rollcall config dump --config rollcall.yaml --probe-interval 2s");
 }
 
+// --- convert -------------------------------------------------------------------------------------
+
+Outcome<ExitCode> run_convert(const std::string& file) {
+  constexpr std::size_t hcl_bytes_max = std::size_t{1} << 20U;
+  const auto text = documents::read_text(file, hcl_bytes_max);
+  if (!text) return bad_usage("config convert", file + " " + text.error());
+  const auto json = agent::parse_hcl(*text);
+  if (!json) return bad_usage("config convert", file + " is not valid HCL: " + json.error());
+  print_json(*json);
+  return ExitCode::done;
+}
+
+void add_convert(CLI::App& family, Invocation& invocation) {
+  auto& convert = add_command(family, "convert", "Print a service file in Consul's HCL as JSON");
+  auto& file = on_run<std::string>(convert, invocation, run_convert);
+  convert.add_option("file", file, "The file in HCL")->required()->type_name("FILE");
+}
+
 }  // namespace
 
 void add_config_commands(CLI::App& program, Invocation& invocation) {
@@ -166,6 +186,7 @@ void add_config_commands(CLI::App& program, Invocation& invocation) {
   add_set(family, invocation);
   add_check(family, invocation);
   add_dump(family, invocation);
+  add_convert(family, invocation);
 }
 
 }  // namespace rollcall::cli

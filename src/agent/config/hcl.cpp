@@ -1,0 +1,186 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/config/hcl.hpp"
+
+#include <algorithm>
+#include <cctype>
+#include <utility>
+
+#include <nlohmann/json.hpp>
+
+#include "base/text.hpp"
+#include "base/trim.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+/// After the first error, the rest of the text counts as read.
+class HclParser {
+ public:
+  using Value = nlohmann::ordered_json;
+
+  explicit HclParser(std::string_view text) : text_(text), rest_(text) {}
+
+  std::expected<Value, std::string> document() {
+    Value root = entries(0);
+    if (!at_end()) fail("a name");
+    if (!error_.empty()) return std::unexpected(error_);
+    return root;
+  }
+
+ private:
+  static constexpr int nesting_max = 32;
+  static constexpr std::size_t names_max = 4096;
+
+  Value fail(const std::string& expected) {
+    const auto line = 1 + std::ranges::count(text_.substr(0, text_.size() - rest_.size()), '\n');
+    if (error_.empty()) error_ = "line " + std::to_string(line) + ": expected " + expected;
+    rest_ = {};
+    return {};
+  }
+
+  std::string_view take(std::size_t bytes) {
+    const std::string_view taken = rest_.substr(0, bytes);
+    rest_.remove_prefix(taken.size());
+    return taken;
+  }
+
+  std::string_view take_line() {
+    const std::string_view line = take(rest_.find('\n'));
+    take(1);
+    return line.substr(0, line.find_last_not_of('\r') + 1);
+  }
+
+  /// Skips blanks and comments.
+  bool at_end() {
+    for (;;) {
+      take(rest_.find_first_not_of(" \t\r\n"));
+      if (rest_.starts_with('#') || rest_.starts_with("//")) {
+        take_line();
+      } else if (!rest_.starts_with("/*")) {
+        return rest_.empty();
+      } else if (const std::size_t end = rest_.find("*/", 2); end != std::string_view::npos) {
+        take(end + 2);
+      } else {
+        fail("the end of this comment");
+      }
+    }
+  }
+
+  bool sees(std::string_view sign) { return !at_end() && rest_.starts_with(sign); }
+  bool accept(std::string_view sign) { return sees(sign) && !take(sign.size()).empty(); }
+
+  std::string_view word() {
+    const auto* const end = std::ranges::find_if_not(rest_, [](char c) {
+      return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+             std::string_view("_-+.").contains(c);
+    });
+    return take(static_cast<std::size_t>(end - rest_.begin()));
+  }
+
+  std::string quoted_text() {
+    std::size_t end = 1;
+    while (end < rest_.size() && rest_[end] != '"' && rest_[end] != '\n') {
+      end += rest_[end] == '\\' ? 2U : 1U;
+    }
+    const Value text = Value::parse(rest_.substr(0, end + 1), nullptr, /*allow_exceptions=*/false);
+    if (!text.is_string()) fail("a closing quote, and only escapes that JSON has");
+    take(end + 1);
+    return text.is_string() ? text.get<std::string>() : "";
+  }
+
+  /// With "<<-", the lines lose the indentation of the closing word.
+  Value heredoc() {
+    const bool is_indented = accept("-");
+    const std::string_view marker = trim(take_line());
+    std::vector<std::string_view> lines;
+    while (!rest_.empty()) {
+      const std::string_view last = take_line();
+      if (trim(last) != marker) {
+        lines.push_back(last);
+        continue;
+      }
+      std::string_view indent = last.substr(0, is_indented ? last.find(marker) : 0);
+      if (!std::ranges::all_of(lines, [&](auto line) { return line.starts_with(indent); }))
+        indent = {};
+      std::string text;
+      for (const std::string_view line : lines)
+        text.append(line.substr(indent.size())).append("\n");
+      return is_utf8(text) ? Value(text) : fail("text in UTF-8");
+    }
+    return fail("the word that ends the heredoc");
+  }
+
+  Value list(int depth) {
+    Value items = Value::array();
+    while (!at_end() && !sees("]")) {
+      const bool needs_comma = !sees("<<");
+      items.push_back(value(depth));
+      if (!accept(",") && needs_comma) break;
+    }
+    return accept("]") ? items : fail("',' or ']'");
+  }
+
+  Value value(int depth) {
+    if (depth > nesting_max) return fail("fewer levels");
+    if (sees("\"")) return quoted_text();
+    if (accept("<<")) return heredoc();
+    if (accept("[")) return list(depth + 1);
+    if (accept("{")) {
+      const Value block = entries(depth + 1);
+      return accept("}") ? block : fail("'}'");
+    }
+    const Value plain = Value::parse(word(), nullptr, /*allow_exceptions=*/false);
+    return plain.is_discarded() ? fail("text in quotes, a number, true, false, '[' or '{'") : plain;
+  }
+
+  /// `a "b" { … }` is `a { b { … } }`.
+  void add_entry(Value& block, int depth) {
+    const std::string name(sees("\"") ? quoted_text() : word());
+    if (name.empty() || depth > nesting_max) fail("a name, followed by '=' or '{'");
+    if (block.size() == names_max) fail("fewer names in one block");
+    if (!error_.empty()) return;
+    Value& known = block[name];
+    if (accept("=") || sees("{")) return add_value(known, value(depth), name);
+    if (!known.is_null() && !known.is_object()) fail("'=' or '{'");
+    add_entry(known, depth + 1);
+  }
+
+  void add_value(Value& known, Value given, const std::string& name) {
+    if (known.is_null()) {
+      known = std::move(given);
+    } else if (known.is_structured() && given.is_structured()) {
+      if (known.is_object()) known = Value::array({known});
+      if (given.is_object()) given = Value::array({given});
+      for (Value& item : given) known.push_back(std::move(item));
+    } else {
+      fail("'" + shown(name) + "' only once");
+    }
+  }
+
+  Value entries(int depth) {
+    Value block = Value::object();
+    while (!at_end() && !sees("}")) {
+      add_entry(block, depth);
+      accept(",");
+    }
+    return block;
+  }
+
+  std::string_view text_;
+  std::string_view rest_;
+  std::string error_;
+};
+
+}  // namespace
+
+std::expected<nlohmann::ordered_json, std::string> parse_hcl(std::string_view text) {
+  return HclParser(text).document();
+}
+
+bool is_hcl(std::string_view text) {
+  const auto document = parse_hcl(text);
+  return document && !document->empty();
+}
+
+}  // namespace rollcall::agent
