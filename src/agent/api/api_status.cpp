@@ -85,6 +85,7 @@ api::Status status_of(const AgentPort& agent, const Config& config) {
           .udp_unreachable = status.udp_unreachable,
           .address_trouble = status.address_trouble,
           .reload_trouble = config.reload_trouble,
+          .skipped_files = config.skipped_files,
           .probe_interval_ms = status.probe_interval,
           .event_index = status.event_index,
           .faults = status.faults,

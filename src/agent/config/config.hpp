@@ -27,6 +27,8 @@ struct Config {
   std::string reload_trouble = {};
   /// As in ForeignHints; see appoint_introducer().
   bool has_ordered_hosts = false;
+  /// The warnings about service files that are not loaded. They quote nothing from the files.
+  std::vector<std::string> skipped_files = {};
 
   [[nodiscard]] Origin origin_of(std::string_view key) const;
   /// The problem, at the place where its key was given.

@@ -124,7 +124,7 @@ class Flattener {
               which +
                   "this is not a service; allowed: NAME:PORT, or a map with name, port and other "
                   "fields");
-    } else if (auto service = service_of(item)) {
+    } else if (auto service = service_of(item, ServiceSource::configuration)) {
       raw.services.push_back(std::move(*service));
     } else {
       problem(item.Mark(), name, which + service.error());

@@ -3,6 +3,7 @@
 #include "agent/config/config_services.hpp"
 
 #include <algorithm>
+#include <array>
 
 #include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>
@@ -19,8 +20,8 @@ namespace {
 using Json = nlohmann::ordered_json;
 using Converted = std::expected<Json, std::string>;
 
-/// A service, its checks, one of them, its headers, their lists, and the values in these.
-constexpr int levels_max = 6;
+/// Enough for the upstreams of a sidecar, so that the error is about the sidecar.
+constexpr int levels_max = 7;
 
 Converted to_json(const std::string& name, const YAML::Node& node, int levels);
 
@@ -54,40 +55,74 @@ Converted to_json(const std::string& name, const YAML::Node& node, int levels) {
   return list;
 }
 
-bool has_any_key(const Json& object, std::initializer_list<std::string_view> keys) {
-  return object.is_object() &&
-         std::ranges::any_of(object.get_ref<const Json::object_t&>(), [&](const auto& one) {
-           return std::ranges::count(keys, lower_case(one.first)) > 0;
-         });
+/// Whether all that this field holds is text, even where it looks like a number or is empty.
+bool holds_text(const std::string& field) {
+  constexpr auto fields = std::to_array<std::string_view>(
+      {"id", "checkid", "serviceid", "name", "address", "tags", "meta", "notes", "args", "script",
+       "header", "headers", "body"});
+  std::string name = lower_case(field);
+  std::erase(name, '_');
+  return std::ranges::count(fields, name) > 0;
 }
 
-/// Whether it has a field that only Consul has.
-bool is_written_for_consul(const Json& service) {
-  const auto is_theirs = [](const Json& check) {
-    return !check.contains("type") && has_any_key(check, {"http", "tcp", "grpc", "args", "script",
-                                                          "ttl", "udp", "h2ping", "alias_service"});
-  };
-  return service.contains("Name") ||
-         has_any_key(service, {"weights", "token", "kind", "connect", "tagged_addresses",
-                               "enable_tag_override", "enabletagoverride"}) ||
-         is_theirs(service.value("check", Json())) ||
-         std::ranges::any_of(service.value("checks", Json()), is_theirs);
+void drop_empty_fields(Json& json) {
+  if (!json.is_structured()) return;
+  for (auto at = json.begin(); at != json.end();) {
+    const bool is_empty = at->empty() || *at == "";
+    if (json.is_array() || at.key() == "tags" || !holds_text(at.key())) drop_empty_fields(*at);
+    at = is_empty ? json.erase(at) : std::next(at);
+  }
 }
 
-std::expected<Service, std::string> service_from(const Json& json) {
+/// YAML's reader gives every value as text, but a request to Consul has numbers and switches.
+/// Converters from HCL also wrap each block in a list.
+void restore_types(Json& json) {
+  if (json.is_string()) {
+    const auto text = json.get<std::string>();
+    const Json number = text.find_first_not_of("0123456789") == std::string::npos
+                            ? Json::parse(text, nullptr, /*allow_exceptions=*/false)
+                            : Json();
+    if (const auto is_on = parse_switch(text, "true", "false")) json = *is_on;
+    if (number.is_number_unsigned()) json = number;
+  }
+  if (!json.is_structured()) return;
+  for (const auto& field : json.items()) {
+    Json& value = field.value();
+    const bool is_wrapped = value.is_array() && value.size() == 1 && value.front().is_object();
+    if (is_wrapped && !equals_ignoring_case(field.key(), "checks")) value = Json(value.front());
+    if (!holds_text(field.key())) restore_types(value);
+  }
+}
+
+std::expected<Service, std::string> in_own_format(Json json) {
+  drop_empty_fields(json);
   auto service = api::from_json<Service>(json, api::Source::configuration);
   if (service) return std::move(*service);
-  if (is_written_for_consul(json)) return consul::service_in(json, consul::From::file);
   const FieldProblem& problem = service.error();
   return std::unexpected((problem.field.empty() ? "" : problem.field + ": ") + problem.message);
 }
 
+std::expected<Service, std::string> in_either_format(Json json, ServiceSource source) {
+  auto ours = in_own_format(json);
+  restore_types(json);
+  auto theirs = consul::service_in(json, consul::From::file);
+  const bool is_file = source == ServiceSource::service_file;
+  // Consul's clients read the tags back in their order.
+  if (ours && theirs && is_file) ours->annotations = theirs->annotations;
+  if (ours) return ours;
+  if (theirs) return theirs;
+  if (equals_ignoring_case(ours.error(), theirs.error())) return ours;
+  return std::unexpected(is_file
+                             ? theirs.error() + " (or, in rollcall's format: " + ours.error() + ")"
+                             : ours.error() + " (or, in Consul's format: " + theirs.error() + ")");
+}
+
 }  // namespace
 
-std::expected<Service, std::string> service_of(const YAML::Node& map) {
+std::expected<Service, std::string> service_of(const YAML::Node& map, ServiceSource source) {
   const Converted json = to_json("", map, levels_max);
   if (!json) return std::unexpected(json.error());
-  auto service = service_from(*json);
+  auto service = in_either_format(*json, source);
   if (!service) return service;
   // What the agent would object to at its start is said here, where its place is known.
   if (const auto checked = runtime::checked_service(*service); !checked) {
@@ -96,6 +131,13 @@ std::expected<Service, std::string> service_of(const YAML::Node& map) {
                            error.message);
   }
   return *service;
+}
+
+std::expected<RegisterCheck, std::string> check_of(const YAML::Node& map) {
+  Converted json = to_json("", map, levels_max);
+  if (!json) return std::unexpected(json.error());
+  restore_types(*json);
+  return consul::check_in(*json, consul::From::file);
 }
 
 }  // namespace rollcall::agent

@@ -6,8 +6,8 @@
 
 namespace rollcall::agent {
 
-/// Adds the services of Settings::service_files to Settings::services, and warns of files that it
-/// cannot read.
+/// Adds the services and checks of Settings::service_files to the settings, and warns of files that
+/// it skips.
 ConfigProblems add_service_files(Config& config);
 
 }  // namespace rollcall::agent

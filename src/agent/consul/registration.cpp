@@ -231,9 +231,9 @@ std::expected<Service, std::string> service_in(const Json& body, From from) {
   });
 }
 
-std::expected<RegisterCheck, std::string> check_in(const Json& body) {
-  return read_body(body, From::request, [](FieldReader& in) {
-    RegisterCheck made = read_check(in, From::request);
+std::expected<RegisterCheck, std::string> check_in(const Json& body, From from) {
+  return read_body(body, from, [from](FieldReader& in) {
+    RegisterCheck made = read_check(in, from);
     if (made.check.name.empty() && made.service.empty()) in.refuse("Missing check name");
     if (made.check.id.empty()) made.check.id = made.check.name;
     if (made.check.id.empty()) made.check.id = usual_check_id(made.service);

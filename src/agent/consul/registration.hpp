@@ -25,7 +25,8 @@ std::expected<Service, std::string> service_in(const nlohmann::ordered_json& bod
                                                From from = From::request);
 
 /// The body of agent/check/register.
-std::expected<RegisterCheck, std::string> check_in(const nlohmann::ordered_json& body);
+std::expected<RegisterCheck, std::string> check_in(const nlohmann::ordered_json& body,
+                                                   From from = From::request);
 
 /// The body of agent/check/update; which check it is about is left empty.
 std::expected<ReportCheck, std::string> report_in(const nlohmann::ordered_json& body);

@@ -273,6 +273,7 @@ class Process {
   void take_over(const Config& loaded) {
     Config next = *agent_->config().get();
     next.reload_trouble.clear();
+    next.skipped_files = loaded.skipped_files;
     for (const Key& key : schema::all_keys()) {
       const auto value = value_json(loaded.settings, key);
       const Settings& before = key.reload == Reload::at_start ? launch_.at_start : launch_.as_read;

@@ -106,6 +106,7 @@ struct Status {
   std::uint64_t udp_unreachable = 0;
   std::string address_trouble = {};
   std::string reload_trouble = {};
+  std::vector<std::string> skipped_files = {};
   Duration probe_interval_ms = {};
   std::uint64_t event_index = 0;
   std::uint64_t faults = 0;
@@ -119,11 +120,14 @@ BOOST_DESCRIBE_STRUCT(Status, (),
                       (cluster, name, id, address, version, commit, protocol, security, phase,
                        join_stage, shut_out, risks_second_log, uptime_s, health, loop_lag_ms,
                        transport, links, udp_unreachable, address_trouble, reload_trouble,
-                       probe_interval_ms, event_index, faults, descriptors_max, members, join_tries,
-                       agreement, counters));
+                       skipped_files, probe_interval_ms, event_index, faults, descriptors_max,
+                       members, join_tries, agreement, counters));
 ROLLCALL_API_FIELD(Status::commit, .help = "The commit that the agent was built from.");
 ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
 ROLLCALL_API_FIELD(Status::reload_trouble, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Status::skipped_files,
+                   .help = "Service files that are not loaded, each with the reason.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Status::counters, .is_flat = true);
 
 struct Ready {

@@ -53,6 +53,7 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
                    .risks_second_log = status.risks_second_log,
                    .address_trouble = status.address_trouble,
                    .reload_trouble = status.reload_trouble,
+                   .skipped_files = status.skipped_files,
                    .transport = status.transport};
   for (const auto& member : list.members) {
     facts.members.push_back({.name = member->name,

@@ -82,7 +82,8 @@ StartFacts look_at_start(const agent::Config& config) {
       .http = settings.http,
       .http_tls = !settings.http_cert_file.empty(),
       .http_asks = !settings.token_file.empty() || !settings.http_client_ca_file.empty(),
-      .risks_second_log = agent::risks_second_log(config)};
+      .risks_second_log = agent::risks_second_log(config),
+      .skipped_files = config.skipped_files};
   for (const agent::ConfigProblem& problem : agent::problems_at_start(config)) {
     facts.problems.push_back(to_text(problem));
   }

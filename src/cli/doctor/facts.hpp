@@ -100,6 +100,7 @@ struct AgentFacts {
   bool risks_second_log = false;
   std::string address_trouble = {};
   std::string reload_trouble = {};
+  std::vector<std::string> skipped_files = {};
   std::string transport = {};
   /// As in AgreementStatus.
   std::string fork = {};
@@ -147,6 +148,7 @@ struct StartFacts {
   bool http_tls = false;
   bool http_asks = false;
   bool risks_second_log = false;
+  std::vector<std::string> skipped_files = {};
 };
 
 struct DoctorFacts {

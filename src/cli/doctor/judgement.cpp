@@ -472,6 +472,15 @@ Finding judge_reload(const AgentFacts& agent) {
                       "rollcall config check FILE"}}};
 }
 
+void judge_service_files(const Names& skipped, std::vector<Finding>& findings) {
+  if (skipped.empty()) return;
+  Finding finding{.check = "service files",
+                  .verdict = Verdict::warning,
+                  .text = skipped.size() == 1 ? "one is not loaded" : "some are not loaded"};
+  for (const std::string& sentence : skipped) finding.advice.push_back({sentence});
+  findings.push_back(std::move(finding));
+}
+
 Finding missing_pidfd() {
   return {.check = "witness",
           .verdict = Verdict::warning,
@@ -483,6 +492,7 @@ Finding missing_pidfd() {
 
 void judge_start(const StartFacts& start, std::vector<Finding>& findings) {
   findings.push_back(judge_configuration(start));
+  judge_service_files(start.skipped_files, findings);
   if (start.address.empty()) return;
   findings.push_back(judge_ports(start));
   findings.push_back(judge_address(start));
@@ -526,6 +536,7 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
       findings.push_back(judge_services(agent));
     }
     if (!agent.reload_trouble.empty()) findings.push_back(judge_reload(agent));
+    judge_service_files(agent.skipped_files, findings);
     findings.push_back(judge_versions(agent));
     if (agent.risks_second_log) findings.push_back(founding_risk());
     findings.push_back(
