@@ -18,10 +18,11 @@
 #include "agent/auth/token_gate.hpp"
 #include "agent/config/config_agreement.hpp"
 #include "agent/config/config_protections.hpp"
-#include "agent/config/foreign_names.hpp"
+#include "agent/config/foreign_keys.hpp"
 #include "agent/config/service_files.hpp"
 #include "agent/handlers/handler_chain.hpp"
 #include "base/peer_address.hpp"
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "base/unicode_controls.hpp"
 #include "discovery/dns_message.hpp"
@@ -77,8 +78,8 @@ class Resolver {
   std::expected<Config, ConfigProblems> finish() {
     shorten_default_timeout();
     if (problems_.empty()) check_whole();
-    if (problems_.size() > config_problems_max) {
-      problems_.resize(config_problems_max);
+    if (problems_.size() > config_problems_max + foreign_keys_) {
+      problems_.resize(config_problems_max + foreign_keys_);
       problems_.back().key.clear();
       problems_.back().message = "further problems are not shown";
     }
@@ -90,11 +91,14 @@ class Resolver {
   void add(const Assignment& assignment) {
     const Key* const key = schema::find_key(assignment.key);
     if (key == nullptr) {
+      if (!instead_of(assignment.key).empty()) ++foreign_keys_;
       problems_.push_back({assignment.origin, assignment.key, unknown_key_message(assignment.key)});
       return;
     }
     const bool was_protected = is_protected_by(*key);
     if (auto assigned = schema::assign(config_.settings, *key, assignment.value); !assigned) {
+      const std::string_view advice = instead_of_value(key->name, joined(assignment.value.items));
+      if (!advice.empty()) assigned.error().append("; ").append(advice);
       problems_.push_back({assignment.origin, assignment.key, std::move(assigned).error()});
       return;
     }
@@ -144,6 +148,8 @@ class Resolver {
 
   Config config_;
   ConfigProblems problems_;
+  /// Another system's file is answered whole, so these do not count against the limit.
+  std::size_t foreign_keys_ = 0;
 };
 
 /// A word that YAML reads back as the same text without quotes.

@@ -2,14 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/config/config_file.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
+#include <nlohmann/json.hpp>
 #include <yaml-cpp/yaml.h>
 
 #include "agent/config/config_protections.hpp"
 #include "agent/config/config_services.hpp"
 #include "agent/config/config_yaml.hpp"
+#include "agent/config/foreign_keys.hpp"
+#include "agent/config/hcl.hpp"
 #include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
@@ -26,6 +30,14 @@ constexpr std::size_t file_entries_max = 200;
 
 Origin file_origin(const std::string& file, documents::Place place) {
   return {.source = Origin::Source::file, .name = file, .line = place.line, .column = place.column};
+}
+
+/// Such a key gets one answer, whatever its value is. But `bootstrap: {expect: 3}` is ours.
+bool is_foreign_entry(const std::string& name, const YAML::Node& value) {
+  if (schema::find_key(name) != nullptr || instead_of(name).empty()) return false;
+  return !value.IsMap() || std::none_of(value.begin(), value.end(), [&name](const auto& entry) {
+    return schema::find_key(name + "." + entry.first.Scalar()) != nullptr;
+  });
 }
 
 /// Walks through a parsed file and notes every key with its place.
@@ -70,6 +82,10 @@ class Flattener {
 
   void add_entry(const std::string& name, const YAML::Mark& mark, const YAML::Node& value,
                  int depth) {
+    if (is_foreign_entry(name, value)) {
+      values_.emplace(name, value);
+      return raw_.assignments.push_back({name, {}, origin(mark)});
+    }
     const Key* const key = schema::find_key(name);
     const bool takes_map = key != nullptr && schema::takes_pairs(*key);
     const bool takes_services =
@@ -193,6 +209,18 @@ RawConfig unreadable(const std::string& file, std::string message, documents::Pl
   return {.problems = {{file_origin(file, place), "", std::move(message)}}};
 }
 
+/// Its keys are read all the same, so that one answer has all that must change.
+RawConfig refuse_hcl(const nlohmann::ordered_json& document, const std::string& file) {
+  RawConfig raw = unreadable(file,
+                             "this is HCL; allowed: YAML or JSON, with lines of the form key: "
+                             "value ('rollcall config convert' prints it as JSON)");
+  if (const auto root = documents::parse_yaml(document.dump())) {
+    raw.assignments = parse_config_map(*root).raw.assignments;
+  }
+  for (Assignment& one : raw.assignments) one.origin = file_origin(file, {});
+  return raw;
+}
+
 }  // namespace
 
 std::string to_text(const Origin& origin) {
@@ -228,7 +256,10 @@ EmbeddedConfig parse_config_map(const YAML::Node& map) {
 }
 
 RawConfig parse_config_text(const std::string& text, const std::string& file) {
+  if (const auto hcl = parse_hcl(text); hcl && !hcl->empty()) return refuse_hcl(*hcl, file);
   const auto root = documents::parse_yaml(text);
+  // A template of HCL does not parse.
+  if (file.ends_with(".hcl") && (!root || root->IsScalar())) return refuse_hcl({}, file);
   if (!root) return unreadable(file, root.error().message, root.error().place);
   Flattener flattener(file);
   flattener.add_root(*root);

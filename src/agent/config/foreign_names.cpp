@@ -30,22 +30,6 @@ constexpr auto foreign_flags = std::to_array<ForeignFlag>({
     {"control-port", "--http=127.0.0.1:"},
 });
 
-using Replacement = std::pair<std::string_view, std::string_view>;
-constexpr auto replacements = std::to_array<Replacement>({
-    {"version", "remove it: rollcall numbers the versions of the cluster's settings itself"},
-    {"ping-fanout", "each member probes one other per probe-interval; shorten that to probe more"},
-    {"t-suspect",
-     "use fail-time for the silence before a suspicion, and suspicion: disabled for 0"},
-    {"introducer-bind-addr", "members join on the port of bind; use that"},
-    {"t", "use 'rollcall cluster run-scenario deploy/scenarios/leader-crash-lost-message.yaml'"},
-    {"d", "use start-delay, or give -d a number of seconds"},
-    {"c", "use config for a file, or crash-after for a time"},
-    {"port", "use bind for the members' port, and http for the API's"},
-    {"control-port", "use http"},
-    {"foreground", "that is the default; daemon detaches"},
-    {"id", "use name"},
-});
-
 bool fits_foreign(const ForeignFlag& flag, std::string_view value) {
   if (value.empty() || value.starts_with('-')) return false;
   return flag.name == "h" || value.find_first_not_of("0123456789") == std::string_view::npos;
@@ -132,12 +116,6 @@ OwnFlags with_own_flags(const std::vector<std::string>& words, const FlagLookup&
   }
   add_control_address(result, hints.port);
   return {.words = std::move(result), .hints = std::move(hints)};
-}
-
-std::string_view instead_of(std::string key) {
-  std::ranges::replace(key, '_', '-');
-  const auto* const found = std::ranges::find(replacements, key, &Replacement::first);
-  return found == replacements.end() ? std::string_view() : found->second;
 }
 
 }  // namespace rollcall::agent

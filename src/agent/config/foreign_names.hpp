@@ -35,7 +35,4 @@ std::vector<std::string> missing_dgm_flags(const std::vector<std::string>& words
 /// The HTTP address that goes with `-port`; empty if the text is no such port.
 std::string control_address_of(std::string_view port);
 
-/// What to use for a key that has no equal here; empty for any other.
-std::string_view instead_of(std::string key);
-
 }  // namespace rollcall::agent
