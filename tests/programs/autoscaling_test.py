@@ -34,7 +34,8 @@ class Autoscaling(unittest.TestCase):
         self.first.token = (self.first.directory / "operator.token").read_text().strip()
         self.command = self.first.command
         for number in range(0, WORKERS, BATCH):
-            batch = rig.run(sys.executable, "-c", WORK, self.first.bind, self.first.key, number, BATCH)
+            batch = rig.run(sys.executable, "-c", WORK, self.first.bind, self.first.key,
+                            number, BATCH)
             self.assertEqual(batch.wait(), -signal.SIGKILL, batch.said())
         self.await_alive(3)
 

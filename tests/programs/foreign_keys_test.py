@@ -32,12 +32,14 @@ class ForeignKeys(unittest.TestCase):
             "ports": {"dns": 53, "http": 8500}, "acl": {"tokens": {"agent": SECRET}}, "connect": {},
             "watches": [{"type": "service"}], "tombstone_timeout": "1h", "profile": "lan",
             "bind_addr": "{{ GetPrivateIP }}", "disable_update_check": True})),
-            "datacenter: .* use cluster", "use key-file", "use join", "use consul-api", "use token-file",
+            "datacenter: .* use cluster", "use key-file", "use join", "use consul-api",
+            "use token-file",
             "no service mesh", "use handler", "use cleanup-time", "rollcall plan", "templates",
             "no such setting")
 
     def test_flags_are_answered(self):
-        self.expect(self.answer("{}", "-server", "-node=db1", "-encrypt", SECRET, "-retry-join", "db2",
+        self.expect(self.answer("{}", "-server", "-node=db1", "-encrypt", SECRET,
+                                "-retry-join", "db2",
                                 "-config-dir=/etc/consul.d"),
                     "use vote", "use name", "use key-file", "use join", "service-files")
 

@@ -72,7 +72,8 @@ class ServiceFiles(unittest.TestCase):
             self.assertIn("web.json is skipped", self.dump().stderr)
 
     def test_an_empty_field_is_absent(self):
-        for fields in ({"check": {}}, {"checks": [{}]}, {"tags": [""]}, {"meta": None}, {"kind": ""},
+        for fields in ({"check": {}}, {"checks": [{}]}, {"tags": [""]}, {"meta": None},
+                       {"kind": ""},
                        {"weights": {}}, {"connect": {"native": False}},
                        {"proxy": {"local_service_port": 0}}):
             self.assertEqual(self.web(**fields), self.web(), fields)
@@ -94,8 +95,10 @@ class ServiceFiles(unittest.TestCase):
     def test_mistakes_are_refused(self):
         for content, error in (
                 ({"service": {"name": "web", "prot": 80}}, "prot"),
-                ({"service": {"name": "web", "connect": {"sidecar_service": {}}}}, "no service mesh"),
-                ({"check": TCP | {"service_id": "www"}}, "1:11: service-files: service_id: found 'www'"),
+                ({"service": {"name": "web", "connect": {"sidecar_service": {}}}},
+                 "no service mesh"),
+                ({"check": TCP | {"service_id": "www"}},
+                 "1:11: service-files: service_id: found 'www'"),
                 ({"checks": [TCP | {"name": "ssh"}] * 2}, "each id once"),
                 (HCL, "it is HCL")):
             self.write(content)
@@ -108,7 +111,8 @@ class ServiceFiles(unittest.TestCase):
         self.assertEqual(self.web(), inside)
 
     def test_a_check_of_the_machine_lasts_as_long_as_its_file(self):
-        disk = {"check": {"name": "disk", "args": ["sh", "-c", "echo full; exit 2"], "interval": "1s"}}
+        disk = {"check": {"name": "disk", "args": ["sh", "-c", "echo full; exit 2"],
+                          "interval": "1s"}}
         machine = self.machine()
         machine.command("service", "register", "web", "--port", 80)
 
@@ -121,7 +125,8 @@ class ServiceFiles(unittest.TestCase):
             return str(machine.ask("GET", "/v1/services/web?critical=true"))
 
         for apply in (lambda: machine.agent.send_signal(signal.SIGHUP), restart):
-            for content, wanted in ((disk, "'critical'.*disk: .*full"), ("", "'health': 'passing'")):
+            for content, wanted in ((disk, "'critical'.*disk: .*full"),
+                                    ("", "'health': 'passing'")):
                 self.write(content)
                 apply()
                 eventually(lambda: re.search(wanted, lookup()), lookup)
@@ -135,7 +140,8 @@ class ServiceFiles(unittest.TestCase):
                       ["doctor", "--http", f"{machine.host}:1", "--bind", "127.0.0.1:0",
                        "--service-files", self.files]):
             command = machine.run(PROGRAM, *words)
-            for text in ("shop.hcl is skipped.*config convert", "web.JSON is skipped", "pipe.json is skipped"):
+            for text in ("shop.hcl is skipped.*config convert", "web.JSON is skipped",
+                         "pipe.json is skipped"):
                 command.says(text)
 
     def test_the_advised_command_converts_hcl(self):
@@ -145,13 +151,16 @@ class ServiceFiles(unittest.TestCase):
 
         self.assertEqual(json.loads((self.files / "the shop.json").read_text())["service"], [
             {"name": "web", "tags": ['traefik.http.routers.web.rule=Host("shop")'],
-             "meta": {"version": "1.20"}, "tagged_addresses": {"lan": {"address": "10.0.0.7", "port": 80}}},
-            {"name": "postgres", "port": 5432, "checks": [{"ttl": "1h", "notes": "Reported by cron.\n"}]}])
+             "meta": {"version": "1.20"},
+             "tagged_addresses": {"lan": {"address": "10.0.0.7", "port": 80}}},
+            {"name": "postgres", "port": 5432,
+             "checks": [{"ttl": "1h", "notes": "Reported by cron.\n"}]}])
         self.assertEqual([one["name"] for one in self.services()], ["web", "postgres"])
         self.assertNotIn(">", self.dump().stderr, "it would overwrite the JSON file")
 
     def test_broken_hcl_is_refused_with_its_line(self):
-        for text in ('a = "b', "a {", "}", "a = var.b", "a = [1 2]", "a = 1, a = 2", "/* a", "a = <<END",
+        for text in ('a = "b', "a {", "}", "a = var.b", "a = [1 2]", "a = 1, a = 2", "/* a",
+                     "a = <<END",
                      "a = 1 a b {}", "a = " + "[" * 100_000, "a " * 100_000):
             self.write("\n" + text, "web.hcl")
             done = run("config", "convert", self.files / "web.hcl")
