@@ -75,6 +75,7 @@ class TeamsTest(unittest.TestCase):
         cls.payments.ask("PUT /v1/groups/payments/members/w1", {"shards": 4, "ttl": "1h"})
         cls.payments.ask("POST /v1/user-events/payments-deploy")
         cls.operator.ask("PUT /v1/self/services/billing-gateway", {"name": "payments-gateway"})
+        cls.operator.ask("PUT /v1/self/services/billing-gateway/drain")
         cls.operator.ask("PUT /v1/self/services/postgres", {"port": 5432})
         cls.billing.ask("PUT /v1/self/services/billing-api", {"port": 8080})
 
@@ -96,7 +97,7 @@ class TeamsTest(unittest.TestCase):
                 self.assertEqual(len(client.lookup("BILLING-API")), 1)
 
     def test_no_read_shows_another_teams_names(self):
-        reads = [(path, 19480) for path in ("groups", "shards", "services",
+        reads = [(path, 19480) for path in ("groups", "shards", "services", "self/drains",
                  "services?format=prometheus", "events?follow=false")]
         reads += [(path, 19500) for path in ("agent/services", "agent/checks", "catalog/services",
                   "health/state/any", f"catalog/node/{self.machine.name}")]

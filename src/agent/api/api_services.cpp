@@ -137,8 +137,13 @@ void delete_drain(Call& call) {
 }
 
 void get_drains(Call& call) {
-  call.context.agent.drains(call.then(
-      [](const std::vector<DrainInForce>& drains) { return json_answer(api::DrainList{drains}); }));
+  call.context.agent.drains(call.then([token = call.token](std::vector<DrainInForce> drains) {
+    // The drain of the whole member has no name, and concerns every team.
+    std::erase_if(drains, [&token](const DrainInForce& one) {
+      return !one.id.empty() && !token->scope.may_read(NameKind::service, one.name);
+    });
+    return json_answer(api::DrainList{std::move(drains)});
+  }));
 }
 
 void delete_service(Call& call) {

@@ -85,6 +85,7 @@ TEST_F(ForeignTokenTest, IsRefusedOnEveryRouteThatIsNotAnException) {
       "GET /v1/views/current",
       // These filter their answers.
       "GET /v1/groups", "GET /v1/shards", "GET /v1/services", "GET /v1/events",
+      "GET /v1/self/drains",
       // These have names in their bodies, or belong to a stream of the same token.
       "POST /v1/leases", "GET /v1/watches", "PATCH /v1/watches/{id}", "POST /v1/self/serving",
       "PUT /v1/self/serving/{holder}/{key}", "DELETE /v1/self/serving/{holder}/{key}"};
