@@ -56,6 +56,9 @@ class Autoscaling(unittest.TestCase):
             self.assertRegex(self.command(*words), f"{WORKERS} .* are not shown; --all")
             for flag in ("--all", "--json"):
                 self.assertEqual(self.command(*words, flag).count("worker-"), WORKERS)
+        views = self.first.ask("GET", "/v1/views")[1]["count"]
+        self.assertLessEqual(len(self.command("views").splitlines()), 22)
+        self.assertGreater(len(self.command("views", "--since", 0).splitlines()), views)
         self.assertIn("worker-", self.command("members", "--state", "failed"))
         self.assertIn(f"3 members, 3 alive, {WORKERS} gone", self.command("monitor", "--once"))
         self.assertRegex(self.doctor_on_members(), r"^ok: 3 members alive; \d+ short-lived")

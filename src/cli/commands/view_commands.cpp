@@ -1,8 +1,10 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <iostream>
 #include <limits>
 #include <optional>
+#include <span>
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -24,18 +26,22 @@ struct ViewsOptions {
   bool follow = false;
 };
 
-void print_views(const api::Views& answer) {
+void print_views(const api::Views& answer, const ViewsOptions& options) {
+  constexpr std::size_t usual_rows = 20;
+  const std::size_t count = answer.views.size();
+  const std::size_t rows = options.since ? count : std::min(count, usual_rows);
   Table table({{"VIEW", Align::right},
                {"CAUSE"},
                {"LEADER"},
                {"TERM", Align::right},
                {"INDEX", Align::right},
                {"MEMBERS"}});
-  for (const auto& view : answer.views) {
+  for (const auto& view : std::span(answer.views).last(rows)) {
     table.add({fmt::to_string(view->number), view->cause, view->leader, fmt::to_string(view->term),
                fmt::to_string(view->index), fmt::to_string(fmt::join(view->members, ", "))});
   }
   std::cout << table.text(stdout_colours());
+  if (rows < count) remark("views", "only the latest views are shown; --since 0 lists them all");
   tell_staleness(answer.freshness, "views");
 }
 
@@ -46,7 +52,8 @@ Outcome<ExitCode> run_views(const ViewsOptions& options) {
   }
   client::Request<> request;
   if (options.since) request.query.emplace_back("since", fmt::to_string(*options.since));
-  return present(options.agent, ask(options.agent, "views", api::list_views, request), print_views);
+  return present(options.agent, ask(options.agent, "views", api::list_views, request),
+                 [&options](const api::Views& list) { print_views(list, options); });
 }
 
 struct LeaderOptions : AgentOptions {
@@ -66,7 +73,7 @@ Outcome<ExitCode> run_leader(const LeaderOptions& options) {
 void add_view_commands(CLI::App& program, Invocation& invocation) {
   auto& views = add_command(program, "views", "Show the agreed views of the cluster's members");
   auto& options = on_run<ViewsOptions>(views, invocation, run_views);
-  views.add_option("--since", options.since, "Only those after this view")
+  views.add_option("--since", options.since, "All those after this view, instead of the latest 20")
       ->check(whole_number(0, std::numeric_limits<std::uint64_t>::max()))
       ->type_name("VIEW");
   views.add_flag("--follow", options.follow,
