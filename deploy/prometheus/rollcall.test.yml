@@ -5,6 +5,20 @@
 rule_files: [rollcall.rules.yml]
 evaluation_interval: 15s
 tests:
+  - name: killed workers raise no alert, but a server among them does
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_members{job="rollcall",instance="a",state="failed"}', values: "300 300 301"}
+      - {series: 'rollcall_short_lived_members_failed{job="rollcall",instance="a"}', values: "300x2"}
+    alert_rule_test:
+      - {eval_time: 15s, alertname: RollcallMemberFailed}
+      - eval_time: 30s
+        alertname: RollcallMemberFailed
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: critical}
+            exp_annotations:
+              summary: "Members that have failed: 1"
+              runbook_url: docs/metrics.md#rollcallmemberfailed
   - name: one of three members fails, and its agent is gone
     interval: 15s
     input_series:

@@ -61,6 +61,12 @@ void write_member(MetricsText& out, const MetricsSample& sample) {
   for (const MemberState state : member_states) {
     out.sample(number(sample.members.count(state)), {{"state", to_text(state)}});
   }
+  const auto unmissed = std::ranges::count_if(sample.members, [](const Member& one) {
+    return one.is_short_lived && one.state == MemberState::failed;
+  });
+  out.gauge("short_lived_members_failed",
+            "Failed members with vote: never, which are not expected back.",
+            static_cast<double>(unmissed));
 }
 
 /// Counters without a metric of their own are left out, or are samples in write_traffic().
