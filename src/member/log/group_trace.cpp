@@ -30,6 +30,15 @@ GroupNote::Kind kind_of_change(const registry::ViewDelta& delta, const registry:
                                                           : GroupNote::Kind::removal;
 }
 
+/// The name up to its first number, which may be hexadecimal, or else without its last part:
+/// "orders/" for both "orders/c0ffee42" and "orders/alice".
+std::string_view family_of_group(std::string_view name) {
+  const std::size_t digit = name.find_first_of("0123456789");
+  if (digit == std::string_view::npos)
+    return name.substr(0, std::min(name.find_last_of("/:"), name.size()) + 1);
+  return name.substr(0, name.substr(0, digit).find_last_not_of("abcdef") + 1);
+}
+
 GroupNote describe_change(const registry::ViewDelta& delta, GroupNote::Kind kind) {
   std::vector<std::string> left(delta.left.size());
   std::ranges::transform(delta.left, left.begin(), &registry::Departure::id);
@@ -56,7 +65,7 @@ std::optional<GroupNote> GroupTrace::on_change(const registry::ViewDelta& delta,
   if (!is_removal && kind == GroupNote::Kind::removal) return std::nullopt;
   const std::size_t changes = is_removal ? 0 : count_change(delta.group, now);
   if (changes > busy_changes) return std::nullopt;
-  if (!(is_removal ? removals_ : voluntary_limit(delta)).allow(now)) {
+  if (!(is_removal ? removals_.allow(now) : allow_voluntary(delta, now))) {
     ++omitted_;
     return std::nullopt;
   }
@@ -84,9 +93,13 @@ void GroupTrace::remember(const std::string& group, Instant now) {
 
 /// A group that has had a note gets the higher limit, so that the log also shows how its term
 /// ended.
-RateLimit& GroupTrace::voluntary_limit(const registry::ViewDelta& delta) {
+bool GroupTrace::allow_voluntary(const registry::ViewDelta& delta, Instant now) {
   const bool has_successor = !delta.left.empty() && !delta.leader.empty();
-  return has_successor || paces_.contains(delta.group) ? hand_overs_ : first_leaders_;
+  if (has_successor || paces_.contains(delta.group)) return hand_overs_.allow(now);
+  constexpr std::size_t family_slots = 512;
+  families_.resize(family_slots, RateLimit(10, calm_time));
+  return families_[hash_bytes(family_of_group(delta.group)) % family_slots].allow(now) &&
+         first_leaders_.allow(now);
 }
 
 }  // namespace rollcall::member

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/rate_limit.hpp"
 #include "registry/group.hpp"
@@ -42,7 +43,8 @@ struct GroupNote {
 /// noted in a busy group too.
 ///
 /// Limits: first leaders, hand-overs and removals have separate rate limits, so that a flood of
-///         new lock names hides no failover. It remembers groups_max groups.
+///         new lock names hides no failover. First leaders are also limited for each family of
+///         names, so that it hides no other team's election either. It remembers groups_max groups.
 class GroupTrace {
  public:
   static constexpr std::size_t busy_changes = 8;
@@ -62,10 +64,11 @@ class GroupTrace {
   /// Returns the group's changes since its last pause, with this one.
   std::size_t count_change(const std::string& group, Instant now);
   void remember(const std::string& group, Instant now);
-  RateLimit& voluntary_limit(const registry::ViewDelta& delta);
+  bool allow_voluntary(const registry::ViewDelta& delta, Instant now);
 
   std::map<std::string, Pace> paces_;
-  RateLimit first_leaders_{20, std::chrono::seconds(10)};
+  std::vector<RateLimit> families_;  // first leaders, by the hash of their names' family
+  RateLimit first_leaders_{200, std::chrono::seconds(1)};
   RateLimit hand_overs_{100, std::chrono::seconds(1)};
   RateLimit removals_{1000, std::chrono::milliseconds(100)};
   std::uint64_t omitted_ = 0;

@@ -73,7 +73,7 @@ TEST_F(GroupTraceTest, NotesOnlyTheRemovalsOfABusyLockUntilItIsCalm) {
   EXPECT_EQ(notes_.back().leader, sample::client_id(2));
 }
 
-TEST_F(GroupTraceTest, NotesAHandOverInAFloodOfLockNames) {
+TEST_F(GroupTraceTest, NotesAnElectionInAFloodOfLockNames) {
   for (int order = 0; order < 2000; ++order) {
     join("orders/" + std::to_string(order), 1);
     leave("orders/" + std::to_string(order), 1);
@@ -82,9 +82,11 @@ TEST_F(GroupTraceTest, NotesAHandOverInAFloodOfLockNames) {
   join(job_, 2);
   leave(job_, 1);
 
-  ASSERT_EQ(notes_.size(), 41U);
-  EXPECT_EQ(notes_.back().group, job_);
-  EXPECT_EQ(notes_.back().omitted, 3961U);
+  ASSERT_EQ(notes_.size(), 22U);
+  EXPECT_EQ(notes_[20].leader, sample::client_id(1));
+  EXPECT_EQ(notes_[20].omitted, 3980U);
+  EXPECT_EQ(notes_[21].group, job_);
+  EXPECT_EQ(notes_[21].leader, sample::client_id(2));
 }
 
 }  // namespace
