@@ -80,7 +80,8 @@ class TeamsTest(unittest.TestCase):
         cls.billing.ask("PUT /v1/self/services/billing-api", {"port": 8080})
 
     def logged(self, token, request, rest=""):
-        self.machine.agent.says(f'audit token="{token}" token_hash=\\w+ request="{request}".*{rest}')
+        self.machine.agent.says(
+            f'audit token="{token}" token_hash=\\w+ request="{request}".*{rest}')
 
     def test_a_program_does_all_its_work_within_its_prefix(self):
         with self.billing.client() as client:
@@ -148,7 +149,7 @@ class TeamsTest(unittest.TestCase):
         self.billing.ask("DELETE /v1/self/services/billing-gateway", status=403)
         self.billing.ask("PUT /v1/self/services/billing-gateway:ttl/health", status=403)
         self.billing.ask("PUT /v1/groups/auto/members/billing", status=403)
-        self.logged("billing team", "PUT /v1/self/services/billing-2", "status=403")
+        self.logged("capitals", "PUT /v1/self/services/PAYments", "letter case.* status=403")
 
     def test_no_check_id_leads_out_of_the_prefix(self):
         for check in ("heartbeat", "service:payments", "payments"):
@@ -187,6 +188,8 @@ class TeamsTest(unittest.TestCase):
 
     def test_the_log_names_the_token_of_each_change(self):
         self.operator.ask("PUT /v1/self/services/cache", {"port": 6379})
+        for _ in range(3):
+            self.operator.ask("PUT /v1/self/services/cache", {"port": 6379, "tags": ["off"]})
         self.operator.ask("PUT /v1/self/services/cache/drain", {"reason": "new kernel"})
         self.operator.consul("PUT /v1/agent/service/maintenance/cache?enable=false")
         self.operator.consul(f"PUT /v1/agent/service/deregister/cache?token={self.operator.token}")
@@ -198,6 +201,7 @@ class TeamsTest(unittest.TestCase):
         self.logged("on call", "PUT /v1/agent/service/maintenance/cache", "enable=false")
         self.logged("on call", "PUT /v1/agent/service/deregister/cache")
         self.logged("on call", "POST /v1/keys")
+        self.assertEqual(self.machine.agent.said().count("port=6379 tags=off"), 1)
         self.assertNotIn(key, self.machine.agent.said())
         self.assertNotIn(self.operator.token, self.machine.agent.said())
 

@@ -120,7 +120,9 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     const std::size_t place = batch.calls.size() + denied.size();
     if (auto problem =
             call.token->scope.objection(http::Access::changes, NameKind::group, one.group)) {
-      if (denied.empty()) call.audit(AuditKind::denied, {{"denied", one.group}});
+      if (Audit* const audit = call.context.audit) {
+        audit->record_denial(*call.token, call.request, problem->message);
+      }
       denied.emplace(place, *std::move(problem));
       continue;
     }

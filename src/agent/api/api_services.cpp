@@ -93,8 +93,9 @@ void put_service(Call& call) {
   if (const auto problem = problem_with_replacing(members.self(), change.service.id)) {
     return call.refuse_with(failure_response(*problem));
   }
-  if (auto details = registration_details(members.self(), change.service); !details.is_null()) {
-    call.audit(AuditKind::important, std::move(details));
+  if (Audit* const audit = call.context.audit) {
+    call.responder = audit->record_registration(*call.token, call.request, call.responder,
+                                                members.self(), change.service);
   }
   call.context.agent.change_services(change, call.confirm(api::Registered{change.service.id}));
 }

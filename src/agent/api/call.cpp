@@ -58,7 +58,7 @@ void Call::refuse_with(http::Response response) {
 
 void Call::deny_if(const std::optional<http::Problem>& objection) {
   if (!objection || is_refused) return;
-  audit(AuditKind::denied);
+  if (context.audit != nullptr) context.audit->record_denial(*token, request, objection->message);
   refuse(*objection);
 }
 

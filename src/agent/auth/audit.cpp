@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "agent/auth/service_access.hpp"
+#include "base/phrases.hpp"
 #include "http/target.hpp"
 #include "io/system/clock.hpp"
 
@@ -13,6 +14,16 @@ namespace {
 
 constexpr std::size_t audited_text_bytes_max = 512;
 constexpr std::size_t holder_slots = 16'384;
+constexpr std::size_t remembered_max = 4096;
+
+LogLine shortened_line(LogLine line) {
+  for (LogFields& value : line.fields) {
+    const auto* const text = value.get_ptr<const std::string*>();
+    if (text == nullptr || text->size() <= audited_text_bytes_max) continue;
+    value = text->substr(0, audited_text_bytes_max) + "...";
+  }
+  return line;
+}
 
 class AuditTicket final : public http::Responder::Ticket {
  public:
@@ -41,12 +52,7 @@ class AuditTicket final : public http::Responder::Ticket {
     LogLine line = line_;
     if (status / 100 != 4 && details_.is_object()) line.fields.update(details_);
     line.fields["status"] = status;
-    for (LogFields& value : line.fields) {
-      const auto* const text = value.get_ptr<const std::string*>();
-      if (text != nullptr && text->size() > audited_text_bytes_max)
-        value = text->substr(0, audited_text_bytes_max) + "...";
-    }
-    log_->add(std::move(line));
+    log_->add(shortened_line(std::move(line)));
   }
 
   std::shared_ptr<LogQueue> log_;
@@ -74,16 +80,15 @@ std::pair<std::size_t, std::uint32_t> holder_entry(const Token& token, std::stri
 
 }  // namespace
 
-http::Responder Audit::record(AuditKind kind, const Token& token, const http::Request& request,
-                              const http::Responder& responder, LogFields details) {
+std::optional<LogLine> Audit::begin_line(AuditKind kind, const Token& token,
+                                         const http::Request& request) {
   std::uint64_t omitted = 0;
   if (kind != AuditKind::important) {
-    constexpr std::size_t allowances_max = 4096;
-    if (allowances_.size() > allowances_max) allowances_.clear();
+    if (allowances_.size() > remembered_max) allowances_.clear();
     Allowance& allowance = allowances_[{token.hash, kind}];
     if (!allowance.limit.allow(runtime::current_instant())) {
       ++allowance.omitted;
-      return responder;
+      return std::nullopt;
     }
     omitted = std::exchange(allowance.omitted, 0);
   }
@@ -91,8 +96,42 @@ http::Responder Audit::record(AuditKind kind, const Token& token, const http::Re
   LogLine line = audit_line(token, request.method + " " + path.value_or(request.raw_path));
   if (kind == AuditKind::denied) line.level = LogLevel::warn;
   if (omitted > 0) line.fields["omitted"] = omitted;
+  return line;
+}
+
+http::Responder Audit::record(AuditKind kind, const Token& token, const http::Request& request,
+                              const http::Responder& responder, LogFields details) {
+  auto line = begin_line(kind, token, request);
+  if (!line) return responder;
   return http::Responder(
-      std::make_shared<AuditTicket>(log_, std::move(line), std::move(details), responder));
+      std::make_shared<AuditTicket>(log_, *std::move(line), std::move(details), responder));
+}
+
+http::Responder Audit::record_registration(const Token& token, const http::Request& request,
+                                           const http::Responder& responder, const Member& self,
+                                           const Service& service) {
+  const auto endpoint = [](const Service& one) {
+    return std::tie(one.name, one.address, one.port);
+  };
+  const Service* const present = find_service(self, service.id);
+  const bool has_stayed = present != nullptr && endpoint(*present) == endpoint(service);
+  if (registrations_.size() > remembered_max) registrations_.clear();
+  const std::hash<std::string> hash;
+  const std::size_t body = hash(request.body);
+  if (std::exchange(registrations_[hash(service.id)], body) == body && has_stayed) return responder;
+  LogFields details = {{"service", service.name}, {"id", service.id}, {"port", service.port}};
+  if (!service.address.empty()) details["address"] = service.address;
+  if (!service.tags.empty()) details["tags"] = joined(service.tags, ",");
+  return record(has_stayed ? AuditKind::routine : AuditKind::important, token, request, responder,
+                std::move(details));
+}
+
+void Audit::record_denial(const Token& token, const http::Request& request,
+                          const std::string& reason) {
+  auto line = begin_line(AuditKind::denied, token, request);
+  if (!line) return;
+  line->fields.update({{"reason", reason.substr(0, reason.find(';'))}, {"status", 403}});
+  log_->add(shortened_line(*std::move(line)));
 }
 
 void Audit::record_takeover(const Token& token, const std::string& group,
@@ -113,17 +152,6 @@ bool Audit::is_holder(const Token& token, std::string_view group, std::string_vi
   if (token.hash.empty()) return true;  // without tokens, all clients look the same
   const auto [slot, fingerprint] = holder_entry(token, group, id);
   return !holders_.empty() && holders_[slot] == fingerprint;
-}
-
-LogFields registration_details(const Member& self, const Service& service) {
-  const auto endpoint = [](const Service& one) {
-    return std::tie(one.name, one.address, one.port);
-  };
-  const Service* const present = find_service(self, service.id);
-  if (present != nullptr && endpoint(*present) == endpoint(service)) return nullptr;
-  LogFields details = {{"service", service.name}, {"id", service.id}, {"port", service.port}};
-  if (!service.address.empty()) details["address"] = service.address;
-  return details;
 }
 
 }  // namespace rollcall::agent

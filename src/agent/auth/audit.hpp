@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -38,6 +39,13 @@ class Audit {
                                        const http::Request& request,
                                        const http::Responder& responder, LogFields details = {});
 
+  /// Likewise for a registration, unless it only repeats the last one of that service.
+  [[nodiscard]] http::Responder record_registration(const Token& token,
+                                                    const http::Request& request,
+                                                    const http::Responder& responder,
+                                                    const Member& self, const Service& service);
+  /// For a request, or one call of a batch, that is outside the token's prefixes.
+  void record_denial(const Token& token, const http::Request& request, const std::string& reason);
   /// For a join that turned out to change the lease or check of a member that the token did not
   /// hold. Any thread may call this.
   void record_takeover(const Token& token, const std::string& group, const std::string& id) const;
@@ -55,12 +63,14 @@ class Audit {
     std::uint64_t omitted = 0;
   };
 
+  /// Nothing if the token has used up its lines of that kind.
+  std::optional<LogLine> begin_line(AuditKind kind, const Token& token,
+                                    const http::Request& request);
+
   std::shared_ptr<LogQueue> log_;
   std::map<std::pair<std::string, AuditKind>, Allowance> allowances_;  // by the token's hash
   std::vector<std::uint32_t> holders_;                                 // fingerprints
+  std::map<std::size_t, std::size_t> registrations_;  // hashes of an id and its last body
 };
-
-/// The details of a registration; null if the member already offers the service at that address.
-LogFields registration_details(const Member& self, const Service& service);
 
 }  // namespace rollcall::agent

@@ -116,17 +116,20 @@ void register_service(const Change& change) {
   if (const auto problem = agent::problem_with_replacing(members.self(), service->id)) {
     return refuse_change(change, problem->message);
   }
-  const agent::LogFields details = agent::registration_details(members.self(), *service);
   auto owners = former_owners(change, members.self(), service->id, service->checks);
   if (!owners) return refuse_change(change, owners.error());
+  const http::Responder responder =
+      change.audit == nullptr
+          ? change.responder
+          : change.audit->record_registration(*change.token, change.request, change.responder,
+                                              members.self(), *service);
   const auto replaces = change.request.parameter("replace-existing-checks");
   change.agent.change_services(
       RegisterService{.service = std::move(*service),
                       .keeps_health = true,
                       .keeps_checks = !replaces || parse_go_bool(*replaces) == false,
                       .takes_checks_from = std::move(*owners)},
-      confirm(details.is_null() ? change.responder
-                                : change.audited(AuditKind::important, details)));
+      confirm(responder));
 }
 
 /// One that is not there is gone already, unless the client asks the wrong agent.
@@ -243,7 +246,8 @@ http::Responder Change::audited(agent::AuditKind kind, agent::LogFields details)
 
 bool Change::is_denied(const std::optional<http::Problem>& objection) const {
   if (!objection) return false;
-  audited(agent::AuditKind::denied).respond(permission_denied(objection->message));
+  if (audit != nullptr) audit->record_denial(*token, request, objection->message);
+  responder.respond(permission_denied(objection->message));
   return true;
 }
 
