@@ -186,6 +186,10 @@ class TeamsTest(unittest.TestCase):
         self.machine.command("token", "create", "write", "--read-prefix", "db", status=2)
         self.machine.command("token", "create", "operate", "--prefix", "db", status=2)
 
+    def test_doctor_blames_a_limited_token_and_not_the_agent(self):
+        self.assertIn("use a token without prefixes",
+                      self.machine.command("doctor", "--token", self.billing.token, status=1))
+
     def test_the_log_names_the_token_of_each_change(self):
         self.operator.ask("PUT /v1/self/services/cache", {"port": 6379})
         for _ in range(3):

@@ -131,6 +131,10 @@ Outcome<DoctorFacts> look(Options options) {
   }
   const Failure& failure = report.error();
   if (failure.code == ExitCode::usage) return std::unexpected(failure);
+  if (failure.agent_code == "outside-prefix") {
+    return refused("doctor", "this token is limited to prefixes, so it cannot examine the agent",
+                   "use a token without prefixes");
+  }
   if (*config && failure.code == ExitCode::no_agent && !failure.answers) {
     facts.start = look_at_start(**config);
     look_at_machine(facts, facts.start->address, (*config)->settings.data_dir);
