@@ -81,7 +81,7 @@ class SharedStream final : public http::StreamSource {
   void add(const api::Watch& watch, const Call& call) {
     const auto ticket = std::make_shared<WatchTicket>(call.context.wake_streams);
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
-    http::Request request{.method = "GET"};
+    http::Request request{.method = "GET", .raw_path = std::string(api::open_watches.pattern)};
     // The watch's route checks the name against the token that these show.
     for (const char* const name : {"Authorization", "Cookie", "Host"}) {
       if (const auto value = call.request.header(name)) request.headers.emplace_back(name, *value);
