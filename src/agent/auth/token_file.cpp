@@ -66,8 +66,9 @@ std::expected<Token, std::string> parse_token(std::string_view rights, std::istr
         "and a comment, as `rollcall token create ROLE` prints them");
   }
   token.right = role->second;
-  if (colon != std::string_view::npos)
+  if (colon != std::string_view::npos) {
     token.scope = parse_scope(token.right, rights.substr(colon + 1));
+  }
   if (std::string problem = problem_with_scope(token); !problem.empty()) {
     return std::unexpected(std::move(problem));
   }

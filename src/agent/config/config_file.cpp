@@ -35,6 +35,7 @@ Origin file_origin(const std::string& file, documents::Place place) {
 /// Such a key gets one answer, whatever its value is. But `bootstrap: {expect: 3}` is ours.
 bool is_foreign_entry(const std::string& name, const YAML::Node& value) {
   if (schema::find_key(name) != nullptr || instead_of(name).empty()) return false;
+  // NOLINTNEXTLINE(modernize-use-ranges): yaml-cpp's iterators predate ranges
   return !value.IsMap() || std::none_of(value.begin(), value.end(), [&name](const auto& entry) {
     return schema::find_key(name + "." + entry.first.Scalar()) != nullptr;
   });

@@ -68,7 +68,7 @@ bool holds_text(const std::string& field) {
 void drop_empty_fields(Json& json) {
   if (!json.is_structured()) return;
   for (auto at = json.begin(); at != json.end();) {
-    const bool is_empty = at->empty() || *at == "";
+    const bool is_empty = at->is_string() ? at->get_ref<const std::string&>().empty() : at->empty();
     if (json.is_array() || at.key() == "tags" || !holds_text(at.key())) drop_empty_fields(*at);
     at = is_empty ? json.erase(at) : std::next(at);
   }

@@ -101,11 +101,13 @@ class HclParser {
         continue;
       }
       std::string_view indent = last.substr(0, is_indented ? last.find(marker) : 0);
-      if (!std::ranges::all_of(lines, [&](auto line) { return line.starts_with(indent); }))
+      if (!std::ranges::all_of(lines, [&](auto line) { return line.starts_with(indent); })) {
         indent = {};
+      }
       std::string text;
-      for (const std::string_view line : lines)
+      for (const std::string_view line : lines) {
         text.append(line.substr(indent.size())).append("\n");
+      }
       return is_utf8(text) ? Value(text) : fail("text in UTF-8");
     }
     return fail("the word that ends the heredoc");

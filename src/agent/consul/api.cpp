@@ -185,12 +185,14 @@ void ConsulApi::handle(const Request& request, const Responder& responder) {
   }
   std::expected<Json, http::Problem> body;
   if (change->has_body) body = agent::json_in(request.body, "send a JSON object");
-  if (!body)
+  if (!body) {
     return responder.respond(text_response(400, "Request decode failed: " + body.error().message));
+  }
   const Change wanted{agent_, request, name, *body, responder, token, setup_.audit};
   if (!change->checks_prefixes &&
-      wanted.is_denied(agent::objection_to_id(token->scope, agent_.members().self(), "")))
+      wanted.is_denied(agent::objection_to_id(token->scope, agent_.members().self(), ""))) {
     return;
+  }
   change->change(wanted);
 }
 

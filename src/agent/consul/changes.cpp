@@ -57,8 +57,9 @@ DeregisterCheck place_of_check(const Change& change) {
     return std::ranges::count(owner.checks, change.name, &NamedCheck::id) > 0;
   };
   for (const Service& service : members.self().services) {
-    if (change.token->scope.is_limited() && is_callers(change, service) && has_it(service))
+    if (change.token->scope.is_limited() && is_callers(change, service) && has_it(service)) {
       return {service.id, change.name};
+    }
   }
   if (has_it(members.self())) return {"", change.name};
   for (const Service& service : members.self().services) {

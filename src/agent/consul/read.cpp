@@ -294,8 +294,9 @@ void answer_own_service(const http::Request& request, Wanted wanted,
                   Time time) -> std::optional<http::Response> {
     const Catalog& catalog = directory.now();
     const Service* const service = agent::find_service(catalog.members().self(), wanted.name);
-    if (service == nullptr || !wanted.may_see(service->name))
+    if (service == nullptr || !wanted.may_see(service->name)) {
       return text_response(404, "unknown service ID: " + shown(wanted.name));
+    }
     const std::string definition = agent::whole_json(service_json(*service, 0));
     const std::string hash = fmt::format("{:x}", std::hash<std::string>()(definition));
     if (hash == seen && time == Time::left) return std::nullopt;

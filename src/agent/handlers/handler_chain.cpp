@@ -18,8 +18,9 @@ constexpr std::size_t handlers_max = 64;
 std::vector<Handler> serf_handlers_of(const schema::Settings& settings) {
   std::vector<Handler> all;
   for (const std::string& text : settings.serf_handlers) {
-    if (const auto some = parse_serf_handler(text))
+    if (const auto some = parse_serf_handler(text)) {
       all.insert(all.end(), some->begin(), some->end());
+    }
   }
   return all;
 }
@@ -35,8 +36,9 @@ HandlerChain serf_chain(const std::string& name, const std::vector<Handler>& all
     const bool is_own = serf_chain_name(handler) == name;
     if (is_own) chain.trigger = handler.trigger;
     if (is_own || name.starts_with(handler.on + ":")) chain.handlers.push_back(handler);
-    if (name == "user" && !handler.trigger.user.empty())
+    if (name == "user" && !handler.trigger.user.empty()) {
       chain.excluded.insert(handler.trigger.user);
+    }
   }
   if (name == "member") chain.trigger = parse_trigger(name).value_or(Trigger());
   return chain;

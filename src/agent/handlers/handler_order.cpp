@@ -44,8 +44,9 @@ std::vector<std::uint64_t> HandlerOrder::take(ChainId chain) {
     const auto comes_first = [&](const auto& other) {
       return other.first != entry.type && other.second < entry.index;
     };
-    if (std::ranges::any_of(unfinished[entry.member], comes_first))
+    if (std::ranges::any_of(unfinished[entry.member], comes_first)) {
       held_members.insert(entry.member);
+    }
     if (held_members.contains(entry.member) || indexes.size() == batch_max) {
       queue.waiting.push_back(std::move(entry));
     } else {

@@ -88,8 +88,9 @@ HandlerInput common_serf_input(std::string_view event, const Member& self, std::
       .text = std::move(payload),
       .variables = {"SERF_EVENT=" + std::string(event), "SERF_SELF_NAME=" + self.name,
                     "SERF_SELF_ROLE=" + serf_role(self)}};
-  for (const auto& [key, value] : self.tags)
+  for (const auto& [key, value] : self.tags) {
     input.variables.push_back(serf_tag_variable(key, value));
+  }
   return input;
 }
 

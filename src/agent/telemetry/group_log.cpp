@@ -16,8 +16,9 @@ Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& 
     if (!note.left.empty()) fields["left"] = note.left;
     if (note.kind == Kind::leader) fields["leader"] = note.leader;
     if (note.kind == Kind::workers && !note.joined.empty()) fields["joined"] = note.joined;
-    if (note.is_busy)
+    if (note.is_busy) {
       fields["note"] = "this group is busy; only removals are logged until it is calm for a minute";
+    }
     if (note.omitted > 0) fields["omitted"] = note.omitted;
     log->add({LogLevel::info, messages.at(std::to_underlying(note.kind)), std::move(fields)});
   });

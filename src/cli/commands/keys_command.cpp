@@ -271,8 +271,9 @@ Outcome<void> refuse_if_members_are_absent(const KeysOptions& options, const api
   }
   if (names.empty() && short_lived == 0) return {};
   std::string absent = first_few(names);
-  if (short_lived > 0)
+  if (short_lived > 0) {
     absent += (names.empty() ? "" : ", and ") + counted(short_lived, "short-lived member");
+  }
   return refused(
       "keys rotate",
       "these members are not running, and could not rejoin with the key that they have: " + absent +

@@ -34,8 +34,9 @@ GroupNote::Kind kind_of_change(const registry::ViewDelta& delta, const registry:
 /// "orders/" for both "orders/c0ffee42" and "orders/alice".
 std::string_view family_of_group(std::string_view name) {
   const std::size_t digit = name.find_first_of("0123456789");
-  if (digit == std::string_view::npos)
+  if (digit == std::string_view::npos) {
     return name.substr(0, std::min(name.find_last_of("/:"), name.size()) + 1);
+  }
   return name.substr(0, name.substr(0, digit).find_last_not_of("abcdef") + 1);
 }
 

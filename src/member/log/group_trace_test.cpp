@@ -17,8 +17,9 @@ class GroupTraceTest : public testing::Test {
     const auto applied = registry_.apply({.term = 1, .index = ++index_, .command = bytes});
     ASSERT_TRUE(applied.has_value());
     for (const registry::ViewDelta& delta : applied->changes) {
-      if (auto note = trace_.on_change(delta, registry_.find(delta.group), now_))
+      if (auto note = trace_.on_change(delta, registry_.find(delta.group), now_)) {
         notes_.push_back(*note);
+      }
     }
   }
   void join(const std::string& group, std::size_t client) {
