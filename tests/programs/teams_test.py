@@ -62,7 +62,7 @@ class TeamsTest(unittest.TestCase):
         cls.billing = Team(machine, "billing team", "write", "--prefix", "billing", "--prefix", "a",
                            "--read-prefix", "postgres")
         cls.payments = Team(machine, "payments team", "write", "--prefix", "payments")
-        cls.shouting = Team(machine, "capitals", "write", "--prefix", "PAY")
+        cls.shouting = Team(machine, "PAY team", "write", "--prefix", "PAY")
         cls.viewer = Team(machine, "viewer", "read")
         cls.operator = Team(machine, "on call", "operate")
         with (machine.directory / "rollcall.yaml").open("a") as config:
@@ -149,7 +149,7 @@ class TeamsTest(unittest.TestCase):
         self.billing.ask("DELETE /v1/self/services/billing-gateway", status=403)
         self.billing.ask("PUT /v1/self/services/billing-gateway:ttl/health", status=403)
         self.billing.ask("PUT /v1/groups/auto/members/billing", status=403)
-        self.logged("capitals", "PUT /v1/self/services/PAYments", "letter case.* status=403")
+        self.logged("PAY team", "PUT /v1/self/services/PAYments", "letter case.* status=403")
 
     def test_no_check_id_leads_out_of_the_prefix(self):
         for check in ("heartbeat", "service:payments", "payments"):
