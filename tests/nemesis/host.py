@@ -14,7 +14,7 @@ from typing import Any
 from disk import Disk
 from history import Exit, History
 from network import Network
-from rig import PATIENCE, PROGRAM, Program
+from rig import PATIENCE, Program
 
 HTTP = "127.0.0.1:7480"
 REQUEST_SECONDS_MAX = 8
@@ -61,7 +61,7 @@ def stop(daemons: list[Daemon], how: signal.Signals) -> None:
 
 
 class Host:
-    def __init__(self, place: pathlib.Path, address: str, flags: list[str],
+    def __init__(self, place: pathlib.Path, address: str, agent_command: list[str],
                  history: History) -> None:
         self.name, self.history = place.name, history
         self.network = Network(self.name, address)
@@ -69,8 +69,8 @@ class Host:
         self.socket = place.with_suffix(".sock")
         # The version of its service that the agent last acknowledged, or 0.
         self.service_version = 0
-        agent = [PROGRAM, "agent", "--name", self.name, "--bind", f"{address}:7420", "--http", HTTP,
-                 "--http-socket", str(self.socket), "--data-dir", str(place / "data"), *flags]
+        agent = [*agent_command, "--name", self.name, "--bind", f"{address}:7420", "--http", HTTP,
+                 "--http-socket", str(self.socket), "--data-dir", str(place / "data")]
         holder = [sys.executable, str(pathlib.Path(__file__).with_name("holder.py")), HTTP,
                   str(history.path), self.name]
         self.agent = Daemon(f"{self.name}-agent", agent, self.network, history)

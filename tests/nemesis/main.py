@@ -57,7 +57,8 @@ def run_and_check(place: pathlib.Path, arguments: argparse.Namespace) -> None:
     if not verdict.passes(history):
         sys.exit(f"check again: scripts/nemesis --check {history.path}\n"
                  f"run again:   scripts/nemesis --seed {arguments.seed} "
-                 f"--seconds {arguments.seconds:g} --program {arguments.program}")
+                 f"--seconds {arguments.seconds:g} --program {arguments.program} "
+                 f"--library {arguments.library}")
     shutil.rmtree(results)
 
 

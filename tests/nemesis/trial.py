@@ -27,6 +27,12 @@ SNAPSHOT_ENTRIES = 16_384
 CALLS_PER_BATCH = 256
 
 
+def program_for(transport: str) -> str:
+    """A tarball's rollcall is static and has no QUIC, so its users run rollcall-quic for that."""
+    with_quic = pathlib.Path(PROGRAM).with_name("rollcall-quic")
+    return str(with_quic) if transport == "quic" and with_quic.exists() else PROGRAM
+
+
 class Trial:
     """Runs in namespaces whose end removes its processes, networks, mounts and loop devices."""
 
@@ -38,11 +44,12 @@ class Trial:
         key = place / "cluster.key"
         key.touch(mode=0o600)
         key.write_bytes(subprocess.check_output([PROGRAM, "keygen"]))
-        flags = ["--transport", self._draw.choice(["auto", "auto", "udp", "tcp", "quic"]),
-                 "--voter-replace-after", self._draw.choice(["3s", "8s"])]
+        transport = self._draw.choice(["auto", "auto", "udp", "tcp", "quic"])
+        flags = ["--transport", transport, "--voter-replace-after", self._draw.choice(["3s", "8s"])]
         self._note(f"seed {seed}: {' '.join(flags)}")
         flags += ["--key-file", str(key), "--join", ",".join(ADDRESSES[:healing.VOTERS])]
-        self._hosts = [Host(place / f"db{number}", address, flags, history)
+        command = [program_for(transport), "agent", *flags]
+        self._hosts = [Host(place / f"db{number}", address, command, history)
                        for number, address in enumerate(ADDRESSES, 1)]
         self._clients: list[Clients] = []
 
