@@ -220,14 +220,20 @@ void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
 Subscription RemoteLeases::follow(const std::string& group, const std::string& id, OnNews on_news) {
   const auto reader = std::make_shared<Watches::Reader>();
   const auto is_first = std::make_shared<bool>();
-  reader->on_due = [this, group, id, weak = std::weak_ptr(reader)] {
+  const auto starts = std::make_shared<std::uint64_t>();
+  reader->on_due = [this, group, id, starts, weak = std::weak_ptr(reader)] {
+    ++*starts;
     watches_.start(weak.lock(), {.type = api::WatchType::group, .name = group, .member = id});
   };
   reader->on_open = [is_first] { *is_first = true; };
-  reader->on_event = [id, on_news, is_first](const http::StreamEvent& event) {
+  reader->on_event = [id, on_news, is_first, starts](const http::StreamEvent& event) {
     const bool was_first = std::exchange(*is_first, false);
     if (event.type == "position") {
-      return on_news(api::answer_or_default<election::Position>(event.data));
+      on_news(api::answer_or_default<election::Position>(event.data));
+      // The agent may have restarted unseen while the watch was down. An empty position causes a
+      // renewal, which makes it watch this process again.
+      if (was_first && *starts > 1) on_news(election::Position());
+      return;
     }
     if (was_first || event.type == "reset") return on_news(election::Position());
     if (event.type != "view") return;

@@ -107,7 +107,8 @@ class Witnesses(unittest.TestCase):
     def test_a_restarted_agent_ends_no_lease_and_watches_again(self):
         first = self.hold()
         first.token()
-        for how in (signal.SIGTERM, signal.SIGKILL):
+        # Some of the kills come after the client's renewal, but before its watch is open again.
+        for how in [signal.SIGTERM] + 4 * [signal.SIGKILL]:
             self.here.stop(how)
             self.here.start()
             eventually(lambda: first.pid in self.watched_pids())
