@@ -82,7 +82,7 @@ spec:
             matchLabels: {app: rollcall}
       containers:
         - name: rollcall
-          image: rollcall:0.3.0
+          image: rollcall:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - agent

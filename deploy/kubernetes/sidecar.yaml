@@ -24,7 +24,7 @@ spec:
           image: my-app:1
       initContainers:
         - name: rollcall
-          image: rollcall:0.3.0
+          image: rollcall:0.4.0
           # This makes it a sidecar, which starts before the application and stops after it.
           restartPolicy: Always
           args: [agent, --join=rollcall, --vote=never]
