@@ -344,7 +344,7 @@ TEST_F(DashboardMockTest, FitsAThousandShardsOfWorkersWithLongIds) {
   page.shows("64 without an owner");
   page.clicks("summary", "1,024 shards");
 
-  page.has(".strip", "=== 16");
+  page.has(".shard-bar", "=== 16");
   for (const auto& [width, height] : {std::pair(1280, 800), {390, 844}}) {
     page.fits(width, height, "light");
     page.shows_whole_names_in(".shards tr");

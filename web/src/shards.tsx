@@ -96,7 +96,12 @@ function workerRow(worker: ShardWorker, shards: Shard[], total: number) {
     </span>,
     count(worker.shards),
     <div>
-      <svg class="strip" viewBox={`0 0 ${total} 1`} preserveAspectRatio="none" aria-hidden="true">
+      <svg
+        class="shard-bar"
+        viewBox={`0 0 ${total} 1`}
+        preserveAspectRatio="none"
+        aria-hidden="true"
+      >
         <path d={outline(shards)} />
         <path class="asked" d={outline(asked)} />
       </svg>
