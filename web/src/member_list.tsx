@@ -14,11 +14,16 @@ export function List({ members, self, onOpen }: Shown) {
   const [rowHeight, setRowHeight] = useState(rowHeightMin);
   const list = useRef<HTMLDivElement>(null);
   // Long names wrap, and all rows grow with them. They never shrink, which would move the list.
-  useLayoutEffect(() => {
+  const growRows = () => {
     for (const name of list.current?.querySelectorAll('.name') ?? []) {
       const needed = name.scrollHeight + 8;
       if (needed > rowHeight) setRowHeight((height) => Math.max(height, needed));
     }
+  };
+  useLayoutEffect(() => {
+    growRows();
+    addEventListener('resize', growRows);
+    return () => removeEventListener('resize', growRows);
   });
   const first = Math.max(0, Math.floor(top / rowHeight) - 5);
   const last = Math.min(members.length, first + Math.ceil(listHeight / rowHeight) + 10);
