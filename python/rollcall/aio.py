@@ -8,6 +8,7 @@ import concurrent.futures
 import contextlib
 import contextvars
 import functools
+import inspect
 import sys
 import weakref
 from collections.abc import Callable, Coroutine, Sequence
@@ -15,6 +16,7 @@ from subprocess import CompletedProcess
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from . import cluster, lease, lock, membership, shards, watch
+from ._acquisitions import Acquisition
 from ._arguments import Duration, Path
 from ._candidacy import RELEASE_SECONDS_MAX, Candidacy, Plan
 from ._children import Command, Job, with_run_keywords
@@ -66,6 +68,15 @@ def _uncancel(task: asyncio.Task[Any]) -> int:
     if sys.version_info >= (3, 11):
         return task.uncancel()
     return 0
+
+
+def _as_coroutine_function(function: T) -> T:
+    """Tells mocks and frameworks that the result of this plain function must be awaited."""
+    if mark := getattr(inspect, "markcoroutinefunction", None):  # from Python 3.12
+        mark(function)
+    else:
+        vars(function)["_is_coroutine"] = vars(asyncio.coroutines)["_is_coroutine"]
+    return function
 
 
 def _poller() -> Poller:
@@ -277,14 +288,15 @@ class Lock(lock.BaseLock[Lease]):
         super().__init__(plan)
         self._late_releases = late_releases
 
-    def _caller(self) -> object:
-        try:
-            return asyncio.current_task()
-        except RuntimeError:  # in a thread
-            return None
+    @_as_coroutine_function
+    def acquire(self, blocking: bool = True, timeout: Duration | None = None
+                ) -> Coroutine[Any, Any, bool]:
+        """As rollcall.Lock.acquire(), with `await`. A loss cancels nothing, so check `held`."""
+        # This part runs in the caller, whereas wait_for() or shield() runs the rest in a new task.
+        return self._acquire(self._acquisitions.begin(is_block=False), blocking, timeout)
 
-    async def acquire(self, blocking: bool = True, timeout: Duration | None = None) -> bool:
-        """As rollcall.Lock.acquire(). A loss cancels nothing, so check `held`."""
+    async def _acquire(self, acquisition: Acquisition[Lease], blocking: bool,
+                       timeout: Duration | None) -> bool:
         taken = Lease(self._plan_for(blocking, timeout), self._late_releases)
         try:
             await _enter(taken)
@@ -292,21 +304,21 @@ class Lock(lock.BaseLock[Lease]):
             if blocking or error.__cause__:
                 raise
             return False
-        self._add(taken, is_block=False)
+        self._acquisitions.grant(acquisition, taken)
         return True
 
     async def release(self) -> None:
         """Hands the lock to the next in line. Raises LeadershipLost if it was lost before."""
-        taken = self._remove(is_block=False)
+        taken = self._acquisitions.end(is_block=False)
         if await taken._release(None):
             raise taken._loss()
 
     async def __aenter__(self) -> Lease:
         taken = await Lease(self._plan, self._late_releases).__aenter__()
-        return self._add(taken, is_block=True)
+        return self._acquisitions.grant(self._acquisitions.begin(is_block=True), taken)
 
     async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        taken = self._remove(is_block=True)
+        taken = self._acquisitions.end(is_block=True)
         if await taken._release(kind) and kind is None:
             raise taken._loss()
 

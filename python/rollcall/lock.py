@@ -2,25 +2,16 @@
 # SPDX-License-Identifier: Apache-2.0
 """Locks and semaphores."""
 
-import dataclasses
-import threading
 from typing import Generic, TypeVar
 
+from ._acquisitions import Acquisitions
 from ._arguments import Duration
 from ._candidacy import Plan
-from .errors import InvalidOption, LeadershipLost, NotAllowed, Timeout
+from ._waiting import log
+from .errors import InvalidOption, LeadershipLost, Timeout
 from .lease import BaseLease, Lease
 
 L = TypeVar("L", bound=BaseLease)
-# A lock is held until it is released, even if the program has dropped the object.
-_acquired: set[BaseLease] = set()
-
-
-@dataclasses.dataclass(eq=False)
-class _Held(Generic[L]):
-    caller: object
-    lease: L
-    is_block: bool
 
 
 class BaseLock(Generic[L]):
@@ -30,13 +21,17 @@ class BaseLock(Generic[L]):
         #: The name that lock() was given.
         self.name: str = plan.group
         self._plan = plan
-        self._held: list[_Held[L]] = []
-        self._mutex = threading.Lock()
+        self._acquisitions: Acquisitions[L] = Acquisitions(self.name)
+        self._has_warned = False
 
     @property
     def lease(self) -> L | None:
-        """The caller's acquisition, or else the oldest; None if the lock is not acquired."""
-        return held.lease if (held := self._find(list(self._held))) else None
+        """The acquisition that the caller works for; None if it has ended or is unknown."""
+        leases = self._acquisitions.leases()
+        if leases is None or len(leases) > 1:
+            self._warn_of_unclear_owner()
+            return None
+        return leases[0] if leases else None
 
     @property
     def token(self) -> int:
@@ -45,16 +40,30 @@ class BaseLock(Generic[L]):
 
     @property
     def held(self) -> bool:
-        """Whether `lease` is still valid."""
-        return lease.held if (lease := self.lease) else False
+        """Whether the acquisition that the caller works for is certain to be valid."""
+        return not self._why_not_held()
 
     def check(self) -> None:
-        """Raises LeadershipLost unless the lock is held."""
-        if not self.held:
-            raise LeadershipLost(f"this process does not hold the lock {self.name}")
+        """Raises LeadershipLost unless `held` is true."""
+        if why := self._why_not_held():
+            raise LeadershipLost(why)
 
-    def _caller(self) -> object:
-        return threading.get_ident()
+    def _why_not_held(self) -> str:
+        leases = self._acquisitions.leases()
+        if leases and all(lease.held for lease in leases):
+            return ""
+        if leases is None or len(leases) > 1:
+            return self._warn_of_unclear_owner()
+        return f"the caller does not hold the lock {self.name}"
+
+    def _warn_of_unclear_owner(self) -> str:
+        """Returns the message, which is logged only the first time."""
+        message = (f"cannot tell whether this thread or task works for the present holder of the "
+                   f"lock {self.name}; give it the lease from `with lock as lease`, not the lock")
+        if not self._has_warned:
+            self._has_warned = True
+            log.warning("%s", message)
+        return message
 
     def _plan_for(self, blocking: bool, timeout: Duration | None) -> Plan:
         if not isinstance(blocking, bool):
@@ -65,31 +74,12 @@ class BaseLock(Generic[L]):
             return self._plan
         return self._plan._replace(timeout=timeout if blocking else 0)
 
-    def _add(self, lease: L, is_block: bool) -> L:
-        with self._mutex:
-            self._held.append(_Held(self._caller(), lease, is_block))
-        _acquired.add(lease)
-        return lease
-
-    def _remove(self, is_block: bool) -> L:
-        """release() never ends another's `with`, nor the other way round."""
-        with self._mutex:
-            held = self._find([one for one in self._held if one.is_block == is_block])
-            if held is None:
-                raise NotAllowed(f"the lock {self.name} is not acquired")
-            self._held.remove(held)
-        _acquired.discard(held.lease)
-        return held.lease
-
-    def _find(self, among: list[_Held[L]]) -> _Held[L] | None:
-        own = [one for one in among if one.caller == self._caller()]
-        return own[-1] if own else among[0] if among else None
-
 
 class Lock(BaseLock[Lease]):
     """`with` waits for the lock and gives a Lease. It raises LeadershipLost if that was lost.
 
     Threads can share one Lock, and use it again and again. As threading.Lock, it is not re-entrant.
+    An acquisition belongs to its caller, and to the threads, tasks and calls that it starts.
     """
 
     def acquire(self, blocking: bool = True, timeout: Duration | None = None) -> bool:
@@ -99,7 +89,7 @@ class Lock(BaseLock[Lease]):
         cannot find out.
         """
         try:
-            self._add(Lease(self._plan_for(blocking, timeout)).__enter__(), is_block=False)
+            self._take(self._plan_for(blocking, timeout), is_block=False)
         except Timeout as error:
             if blocking or error.__cause__:
                 raise
@@ -109,16 +99,20 @@ class Lock(BaseLock[Lease]):
     def release(self) -> None:
         """Ends the caller's acquire(), or else the oldest of another thread.
 
-        Raises LeadershipLost if the lock was lost before.
+        Raises LeadershipLost if the lock was lost before. A caller that has lost the lock cannot
+        release it for its successor.
         """
-        lease = self._remove(is_block=False)
+        lease = self._acquisitions.end(is_block=False)
         if lease._release():
             raise lease._loss()
 
+    def _take(self, plan: Plan, is_block: bool) -> Lease:
+        return self._acquisitions.grant(self._acquisitions.begin(is_block), Lease(plan).__enter__())
+
     def __enter__(self) -> Lease:
-        return self._add(Lease(self._plan).__enter__(), is_block=True)
+        return self._take(self._plan, is_block=True)
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        lease = self._remove(is_block=True)
+        lease = self._acquisitions.end(is_block=True)
         if lease._release() and kind is None:
             raise lease._loss()

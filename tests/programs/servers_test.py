@@ -36,6 +36,15 @@ for thread in threads:
     thread.join()
 assert len(turns) == 40 and turns == sorted(turns), turns
 
+import concurrent.futures
+lock, resumed = client.lock("green/ledger"), threading.Event()
+with concurrent.futures.ThreadPoolExecutor(1) as pool:
+    with lock:
+        left_over = pool.submit(lambda: resumed.wait() and lock.token)
+    with lock as lease:
+        resumed.set()
+        assert (left_over.result(), pool.submit(lambda: lock.token).result()) == (0, lease.token)
+
 with socket.create_server(("127.0.0.1", 0)) as silent:
     slow = rollcall.Client("%s:%d" % silent.getsockname(), timeout=PATIENCE)
     caller = threading.Thread(target=slow.members, daemon=True)
