@@ -6,18 +6,24 @@
 Each line is the name of a Browser's method and its arguments, parted by tabs. A line of output
 answers each: "ok", or what went wrong.
 """
+import pathlib
 import sys
 
 import browser
 
 METHODS = {"open", "wait_text", "wait_gone", "click", "type", "press", "reload",
            "wait_for", "stays"}
+OVERLAPPING_TEXT = pathlib.Path(__file__).with_name("overlapping_text.js").read_text()
 
 
 def fits(page: browser.Browser, width: str, height: str, theme: str) -> None:
-    """Shows the page in this size, and fails if it must be moved sideways to be read."""
+    """Shows the page in this size, and fails if it scrolls sideways or texts overlap."""
     page.show_as(int(width), int(height), theme)
-    page.wait_for("document.documentElement.scrollWidth <= innerWidth")
+    # A phone zooms out of a page that is too wide, so innerWidth would grow with the page.
+    page.wait_for(f"document.documentElement.scrollWidth <= {width}")
+    page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
+    if overlaps := page.evaluate(OVERLAPPING_TEXT):
+        raise RuntimeError(f"{len(overlaps)} pairs of texts overlap: {'; '.join(overlaps[:5])}")
 
 
 def main() -> int:

@@ -42,9 +42,23 @@ class Page {
     does("press\tEnter");
   }
   void presses(const std::string& key) { does("press\t" + key); }
-  /// In a window of this size, with what the system prefers, "light" or "dark".
+  /// In a window of this size, the page does not scroll sideways, and no texts overlap. The theme
+  /// is "light" or "dark".
   void fits(int width, int height, const std::string& theme) {
     does("fits\t" + std::to_string(width) + "\t" + std::to_string(height) + "\t" + theme);
+  }
+  /// On a phone, at the narrowest of each wider layout, and on a laptop.
+  void fits_every_screen() {
+    for (const int width : {390, 641, 961, 1366}) fits(width, 768, "light");
+  }
+  /// Goes to a page of the menu, opens all its folds, and waits for their contents.
+  void unfolds(const std::string& title) {
+    clicks("nav a", title);
+    does("wait_for\tdocument.querySelector('main h1').textContent.includes('" + title + "')");
+    shows_no_more("Asking the agent");
+    does(
+        "wait_for\t[...document.querySelectorAll('details')].every((fold) => "
+        "(fold.open = true) && fold.children.length > 1 && !fold.innerText.includes('Asking'))");
   }
   void is_loaded_again() { does("reload"); }
   void goes_on_to_show(const std::string& text) { does("stays\t" + text + "\t1"); }
@@ -201,6 +215,7 @@ TEST_F(DashboardTest, OutlivesItsAgent) {
     agents[1]->wait();
     page.shows("Lost the agent, trying again");
     page.shows("What you see is from");
+    page.fits_every_screen();
 
     agents[1]->start();
     page.shows_no_more("Lost the agent");
@@ -236,6 +251,7 @@ TEST_F(DashboardTest, AsksForATokenOnceAndEndsWithIt) {
   page.shows("The agent at " + agent.http() + " asks for a token");
   page.types("wrong");
   page.shows("does not know that token");
+  page.fits_every_screen();
   page.types(created.substr(0, end));
   page.shows("The only member is alive");
   page.shows("takes a token with the role operate");
@@ -287,6 +303,38 @@ TEST_F(DashboardTest, ShowsAllHoldersOfASemaphore) {
   page.has(".badge", "=== 2");
 }
 
+TEST_F(DashboardTest, PrintsNoTextOverAnotherOnAnyPage) {
+  const AgentProcess& agent = *start_voters(3).front();
+  for (const std::string& id : {client_a, client_b, client_c}) {
+    ASSERT_TRUE(is_done(join(agent, "user:7%2Fuploads", id, {{"limit", 2}})));
+    ASSERT_TRUE(is_done(join(agent, "billing%2Feu:1", id, {{"shards", 64}, {"ttl", "1h"}})));
+  }
+  Page page(directory());
+  page.opens(agent);
+  page.shows("All 3 members are alive");
+  page.has(".lines li", "> 0");
+  page.has("nav a", "=== 4");  // a new page belongs in this test
+
+  page.fits_every_screen();
+  for (const auto& [selector, text] : {std::pair(".tile", ""), {"button", "Switch…"}}) {
+    page.clicks(selector, text);
+    page.has("dialog[open]", "=== 1");
+    page.fits_every_screen();
+    page.presses("Escape");
+    page.has("dialog[open]", "=== 0");
+  }
+  for (const char* const title : {"Groups", "Services"}) {
+    SCOPED_TRACE(title);
+    page.unfolds(title);
+    page.has("tbody tr", "> 0");
+    page.fits_every_screen();
+  }
+  page.unfolds("Settings");
+  page.clicks(".choices button", "All");
+  page.has("tbody tr", "> 50");
+  page.fits_every_screen();
+}
+
 /// With the agent that web/mock makes up.
 class DashboardMockTest : public DashboardTest {
  protected:
@@ -316,15 +364,19 @@ TEST_F(DashboardMockTest, ShowsAThousandMembersAndDrawsOnlyTheRowsInSight) {
   page.opens(port_.address());
   page.shows("3 failed, 4 suspected of 1,000 members");
   page.has(".tile", "=== 1000");
+  page.fits_every_screen();
   page.clicks(".choices button", "List");
   page.shows("Address");
   page.has(".list-row", "< 40");
+  page.fits_every_screen();
 }
 
 TEST_F(DashboardMockTest, ShowsLongNamesWholeInTilesAndInTheList) {
   start_mock({"--members", "60", "--name-form", std::string(sample::host_forms.at(6))});
   Page page(directory());
   page.opens(port_.address());
+  page.clicks(".choices button", "List");
+  page.fits_every_screen();
 
   for (const auto& [width, height] : {std::pair(1280, 800), {390, 844}}) {
     page.fits(width, height, "light");
