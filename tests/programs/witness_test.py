@@ -23,6 +23,7 @@ with cluster.lead({group!r}, {id!r}, ttl=3600, **{options!r}) as lease:
     sys.stdin.read()
 """
 FIRST, NEXT = "scheduler-7c9d8f6b5d-x2k4p", "scheduler-7c9d8f6b5d-q8w7n"
+LAST = "scheduler-7c9d8f6b5d-z5r9t"
 
 
 def process_name(pid):
@@ -73,6 +74,40 @@ class Witnesses(unittest.TestCase):
                 pids += info.read_text().partition("\nPid:")[2].split()[:1]
         return [int(pid) for pid in pids]
 
+    def call(self, action, id=FIRST, **fields):
+        member = {"member": {"ttl": "1h"}} if action == "join" else {}
+        return {"action": action, "group": self.group, "id": id, "watch": True} | member | fields
+
+    def offer_for(self, *calls):
+        status, answer = self.here.ask("POST", "/v1/leases", {"calls": calls})
+        self.assertEqual(status, 200, answer)
+        self.assertEqual([one for one in answer["answers"] if "error" in one], [])
+        return answer["offer"]
+
+    def renewal(self, id=FIRST):
+        joined = self.here.ask("PUT", f"/v1/groups/{self.group}/members/{id}", {"ttl": "1h"})[1]
+        return self.call("renew", id, incarnation=joined["incarnation"])
+
+    def descriptors_of(self, process):
+        """The tether and the pidfd of a process that has no children."""
+        tether, writing_end = os.pipe()
+        os.close(writing_end)
+        descriptors = [tether, os.pidfd_open(process.pid)]
+        for descriptor in descriptors:
+            self.addCleanup(os.close, descriptor)
+        return descriptors
+
+    def send_descriptors(self, offer, descriptors, request):
+        with socket.socket(socket.AF_UNIX) as agent:
+            agent.connect("\0" + offer["socket"][1:])
+            head = f"{request} HTTP/1.0\r\nAuthorization: Bearer {self.here.token}\r\n\r\n"
+            socket.send_fds(agent, [head.encode()], descriptors)
+            return int(agent.recv(4096).split()[1])
+
+    def accept(self, offer, descriptors):
+        request = f"PUT /v1/witnesses/{offer['id']}"
+        self.assertEqual(self.send_descriptors(offer, descriptors, request), 200)
+
     def member(self, directory, bind):
         return (f"Agent(name={self.group!r}, bind={bind!r}, data_dir={str(directory)!r}, "
                 f"key_file={str(self.other.key)!r}, join={self.other.bind!r}, vote='never')")
@@ -83,6 +118,39 @@ class Witnesses(unittest.TestCase):
         waiting.kill()
         eventually(lambda: self.other.ids(self.group) == [FIRST])
         first.kill()
+        self.expect_gone()
+
+    def test_leases_end_with_a_process_that_dies_before_its_next_renewal(self):
+        process = self.rig.run("cat")
+        offer = self.offer_for(self.renewal(), self.call("join", NEXT))
+        self.accept(offer, self.descriptors_of(process))
+        self.expect_kept()
+        process.end()
+        self.expect_gone()
+
+    def test_leases_end_with_a_process_that_dies_while_its_descriptors_are_under_way(self):
+        process = self.rig.run("cat")
+        offer, descriptors = self.offer_for(self.call("join")), self.descriptors_of(process)
+        process.end()
+        self.accept(offer, descriptors)
+        self.expect_gone()
+
+    def test_an_offer_covers_only_the_leases_that_its_request_wanted_watched(self):
+        process = self.rig.run("cat")
+        self.offer_for(self.call("join"))
+        offer = self.offer_for(self.call("read"), self.call("join", NEXT, watch=False),
+                               self.call("join", LAST))
+        self.accept(offer, self.descriptors_of(process))
+        process.end()
+        eventually(lambda: LAST not in self.other.ids(self.group))
+        self.expect_kept()
+
+    def test_a_process_that_takes_one_offer_after_another_is_watched_once(self):
+        process, renewal = self.rig.run("cat"), self.renewal()
+        for _ in range(3):
+            self.accept(self.offer_for(renewal), self.descriptors_of(process))
+        eventually(lambda: self.watched_pids().count(process.pid) == 1)
+        process.end()
         self.expect_gone()
 
     def test_a_client_that_leaves_is_watched_no_more(self):
@@ -158,18 +226,11 @@ class Witnesses(unittest.TestCase):
             self.expect_gone()
 
     def test_the_abstract_socket_takes_only_an_offer_and_only_once(self):
-        call = {"action": "join", "group": self.group, "id": FIRST, "watch": True}
-        offer = self.here.ask("POST", "/v1/leases", {"calls": [call]})[1]["offer"]
-        descriptors = [*os.pipe(), os.pidfd_open(os.getpid())]
-        for descriptor in descriptors:
-            self.addCleanup(os.close, descriptor)
+        offer = self.offer_for(self.call("join"))
+        descriptors = self.descriptors_of(self.rig.run("cat"))
 
         def status(request):
-            with socket.socket(socket.AF_UNIX) as agent:
-                agent.connect("\0" + offer["socket"][1:])
-                head = f"{request} HTTP/1.0\r\nAuthorization: Bearer {self.here.token}\r\n\r\n"
-                socket.send_fds(agent, [head.encode()], descriptors[::2])
-                return int(agent.recv(4096).split()[1])
+            return self.send_descriptors(offer, descriptors, request)
 
         self.assertEqual(status("GET /v1/members"), 404)
         self.assertEqual(status("PUT /v1/witnesses/guessed"), 400)

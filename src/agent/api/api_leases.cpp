@@ -1,11 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <atomic>
 #include <bitset>
 #include <deque>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include <boost/describe/enum_to_string.hpp>
@@ -20,26 +22,38 @@
 namespace rollcall::agent {
 namespace {
 
+/// Never repeats, or an offer would tie one process's leases to the life of another.
+std::uint64_t next_lease_request_number() {
+  static std::atomic<std::uint64_t> last = 0;
+  return ++last;
+}
+
 /// The ids under which a process may send its descriptors. An id works once, and stands in for the
 /// token, which a client never sends to a socket that it was not configured with.
 ///
 /// Threads: any.
 class WitnessOffers {
  public:
-  std::string make() {
+  std::string make(std::uint64_t request_number) {
     constexpr std::size_t open_max = 1024;
     const std::lock_guard lock(mutex_);
     if (open_.size() == open_max) open_.pop_front();
-    return open_.emplace_back(random_word() + random_word());
+    open_.push_back({.process = random_word() + random_word(), .number = request_number});
+    return open_.back().process;
   }
-  bool take(const std::string& id) {
+  /// Returns the request that got this offer. Its process is known by the offer's id from now on.
+  std::optional<runtime::WitnessedRequest> take(const std::string& id) {
     const std::lock_guard lock(mutex_);
-    return std::erase(open_, id) > 0;
+    const auto found = std::ranges::find(open_, id, &runtime::WitnessedRequest::process);
+    if (found == open_.end()) return std::nullopt;
+    runtime::WitnessedRequest request = std::move(*found);
+    open_.erase(found);
+    return request;
   }
 
  private:
   std::mutex mutex_;
-  std::deque<std::string> open_;
+  std::deque<runtime::WitnessedRequest> open_;
 };
 
 void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place) {
@@ -132,7 +146,9 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
   }
   if (call.is_refused) return;
   audit_lease_calls(call, batch);
-  auto answer = [offers, wants_witness, denied = std::move(denied), responder = call.responder,
+  const std::uint64_t number = next_lease_request_number();
+  auto answer = [offers, number, wants_witness, denied = std::move(denied),
+                 responder = call.responder,
                  socket = call.context.witness_socket](const lease::Answers& answers) {
     api::LeaseAnswers shown;
     shown.answers.reserve(answers.size());
@@ -140,7 +156,7 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
       shown.answers.push_back(shown_answer(answers[i]));
       const bool is_member = answers[i] && answers[i]->incarnation != 0;
       if (is_member && wants_witness[i] && !answers[i]->is_watched && !shown.offer) {
-        shown.offer = {offers->make(), socket};
+        shown.offer = {offers->make(number), socket};
       }
     }
     for (const auto& [place, problem] : denied) {
@@ -149,7 +165,7 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     }
     responder.respond(json_answer(shown));
   };
-  runtime::serve_leases(*groups, batch, {.witness = given.witness}, std::move(answer));
+  runtime::serve_leases(*groups, batch, {.request = {given.witness, number}}, std::move(answer));
 }
 
 void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
@@ -160,13 +176,15 @@ void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
   }
   Groups* const groups = call.groups();
   const std::string& id = call.path.at(0);
+  const auto request = call.request.descriptors ? offers->take(id) : std::nullopt;
   if (!call.request.descriptors) {
     call.refuse(invalid_value("send them with this request, over a Unix socket", "descriptors"));
-  } else if (!offers->take(id)) {
+  } else if (!request) {
     call.refuse(invalid_value("allowed: the id of an unused offer from POST /v1/leases", "id"));
   }
-  if (call.is_refused) return;
-  runtime::add_witness(*groups, id, call.request.descriptors, call.confirm(api::Registered{id}));
+  if (call.is_refused || !request) return;
+  runtime::add_witness(*groups, *request, call.request.descriptors,
+                       call.confirm(api::Registered{id}));
 }
 
 }  // namespace

@@ -32,7 +32,7 @@ bool is_pipe(const UniqueFd& fd) {
 
 }  // namespace
 
-std::expected<void, Error> TetherWitness::add(const std::string& id,
+std::expected<void, Error> TetherWitness::add(const WitnessedRequest& request,
                                               std::vector<UniqueFd> descriptors) {
   const auto invalid = std::unexpected(invalid_option(
       "descriptors", "send a pipe and one or two pidfds with this request, by SCM_RIGHTS"));
@@ -53,10 +53,21 @@ std::expected<void, Error> TetherWitness::add(const std::string& id,
     if (process->descriptors.emplace_back(io_).assign(fd.get(), refusal)) return invalid;
     static_cast<void>(fd.release());
   }
-  processes_[id] = process;
+  adopt_leases(*process, request.number);
+  processes_[request.process] = process;
   await(process, process_place, &TetherWitness::on_exit);
   if (descriptors.size() > init_place) await(process, init_place, &TetherWitness::on_work_ended);
   return {};
+}
+
+void TetherWitness::adopt_leases(Process& process, std::uint64_t request) {
+  for (const UnwatchedLease& lease : unwatched_) {
+    if (lease.request != request) continue;
+    // A process that missed the answer sends its descriptors again. This frees the earlier ones.
+    for (const auto& [id, earlier] : processes_) earlier->holders.erase(lease.holder);
+    process.holders.insert(lease.holder);
+    process.has_held = true;
+  }
 }
 
 bool TetherWitness::has_room_for(std::size_t descriptors) const {
@@ -65,9 +76,13 @@ bool TetherWitness::has_room_for(std::size_t descriptors) const {
   return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 && descriptors <= limit.rlim_cur / 8;
 }
 
-bool TetherWitness::watch(const registry::MemberName& holder, const std::string& id) {
-  const auto found = processes_.find(id);
-  if (found == processes_.end()) return false;
+bool TetherWitness::watch(const registry::MemberName& holder, const WitnessedRequest& request) {
+  const auto found = processes_.find(request.process);
+  if (found == processes_.end()) {
+    if (unwatched_.size() == unwatched_max) unwatched_.pop_front();
+    unwatched_.push_back({holder, request.number});
+    return false;
+  }
   Process& process = *found->second;
   process.used_at = current_instant();
   if (process.descriptors.empty()) {
@@ -116,6 +131,11 @@ void TetherWitness::forget_ended(const registry::Registry& registry) {
   std::erase_if(processes_, [now = current_instant()](const auto& one) {
     return one.second->holders.empty() && now - one.second->used_at > unused_max;
   });
+}
+
+void TetherWitness::forget_all() {
+  processes_.clear();
+  unwatched_.clear();
 }
 
 }  // namespace rollcall::runtime

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -18,6 +20,14 @@
 
 namespace rollcall::runtime {
 
+/// Names the source of one request about leases.
+struct WitnessedRequest {
+  /// The id of its process, which the witness may not know.
+  std::string process = {};
+  /// No other request to this member has this number.
+  std::uint64_t number = 0;
+};
+
 /// Watches processes by the descriptors that they have sent, so it needs neither their pid
 /// namespace nor /proc. All work of a process has ended in two cases:
 ///
@@ -25,24 +35,28 @@ namespace rollcall::runtime {
 /// - Process 1 of its pid namespace has ended. The kernel ends all others in it first.
 ///
 /// Limits:  at most an eighth of the descriptors. Further processes keep their full leases.
+///          The latest `unwatched_max` leases wait for descriptors. Older ones need a renewal.
 /// Threads: the agreement's.
 class TetherWitness {
  public:
   using OnEnded = std::function<void(const registry::MemberName&)>;
+  static constexpr std::size_t unwatched_max = 1024;
 
   TetherWitness(boost::asio::io_context& io, OnEnded on_ended)
       : io_(io),
         on_ended_(std::move(on_ended)) {}
 
-  /// Takes the tether, the process's pidfd, and optionally that of its process 1. Errors:
-  /// invalid_option; overloaded.
-  std::expected<void, Error> add(const std::string& id, std::vector<UniqueFd> descriptors);
-  /// False if no process has this id.
-  bool watch(const registry::MemberName& holder, const std::string& id);
+  /// Takes the tether, the process's pidfd, and optionally that of its process 1. The leases of the
+  /// request are watched at once, because the process may die before it renews them.
+  /// Errors: invalid_option; overloaded.
+  std::expected<void, Error> add(const WitnessedRequest& request,
+                                 std::vector<UniqueFd> descriptors);
+  /// False if the process is unknown. The lease then waits for add() with this request's number.
+  bool watch(const registry::MemberName& holder, const WitnessedRequest& request);
   /// Also forgets the processes that have had no lease for a while.
   void forget_ended(const registry::Registry& registry);
   [[nodiscard]] std::size_t lease_count() const;
-  void forget_all() { processes_.clear(); }
+  void forget_all();
 
  private:
   using Descriptor = boost::asio::posix::stream_descriptor;
@@ -53,7 +67,12 @@ class TetherWitness {
     bool has_held = false;
   };
   using ProcessPtr = std::shared_ptr<Process>;
+  struct UnwatchedLease {
+    registry::MemberName holder;
+    std::uint64_t request = 0;
+  };
 
+  void adopt_leases(Process& process, std::uint64_t request);
   [[nodiscard]] bool has_room_for(std::size_t descriptors) const;
   void await(const ProcessPtr& process, std::size_t place,
              void (TetherWitness::*then)(const ProcessPtr&));
@@ -63,6 +82,7 @@ class TetherWitness {
   boost::asio::io_context& io_;
   OnEnded on_ended_;
   std::map<std::string, ProcessPtr> processes_;
+  std::deque<UnwatchedLease> unwatched_;  // the oldest first
 };
 
 }  // namespace rollcall::runtime

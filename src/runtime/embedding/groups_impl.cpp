@@ -196,12 +196,12 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
       });
 }
 
-void GroupsImpl::add_witness(const std::string& id,
+void GroupsImpl::add_witness(const WitnessedRequest& request,
                              std::shared_ptr<std::vector<UniqueFd>> descriptors,
                              Callback<void> done) {
   run(loop_, std::move(done),
-      [id, sent = std::move(descriptors)](AgreementLoop& loop, const auto& answer) {
-        answer(loop.witness().tethers().add(id, std::move(*sent)));
+      [request, sent = std::move(descriptors)](AgreementLoop& loop, const auto& answer) {
+        answer(loop.witness().tethers().add(request, std::move(*sent)));
       });
 }
 

@@ -72,8 +72,8 @@ class GroupsImpl final : public Groups {
   [[nodiscard]] AgreementLoop& loop() const { return *loop_; }
   void read_position(const registry::MemberName& asker, const std::string& claim, Timeout timeout,
                      Callback<election::Position> done);
-  void add_witness(const std::string& id, std::shared_ptr<std::vector<UniqueFd>> descriptors,
-                   Callback<void> done);
+  void add_witness(const WitnessedRequest& request,
+                   std::shared_ptr<std::vector<UniqueFd>> descriptors, Callback<void> done);
   /// Drives this member's candidates. The first call starts it, and throws if it cannot.
   std::expected<std::shared_ptr<lease::Scheduler>, Error> scheduler();
 

@@ -120,7 +120,7 @@ class ServedCall {
       if (caller.is_self) {
         here->witness().set_own(name, wants_witness);
       } else if (wants_witness) {
-        position.is_watched = here->witness().tethers().watch(name, caller.witness);
+        position.is_watched = here->witness().tethers().watch(name, caller.request);
       }
       done(position);
     };
@@ -194,10 +194,10 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
       std::move(views), end_on_release(slot)));
 }
 
-void add_witness(Groups& groups, const std::string& id,
+void add_witness(Groups& groups, const WitnessedRequest& request,
                  std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done) {
   auto* const member = dynamic_cast<GroupsImpl*>(&groups);
-  if (member) return member->add_witness(id, std::move(descriptors), std::move(done));
+  if (member) return member->add_witness(request, std::move(descriptors), std::move(done));
   done(std::unexpected(Error{ErrorCode::not_allowed, "this member cannot watch processes"}));
 }
 

@@ -9,6 +9,7 @@
 #include "io/system/unique_fd.hpp"
 #include "lease/backend.hpp"
 #include "rollcall/groups.hpp"
+#include "runtime/agreement/tether_witness.hpp"
 
 /// A member's side of elections, for its own candidates and for those of the HTTP API.
 /// Threads: as for Groups.
@@ -17,7 +18,7 @@ namespace rollcall::runtime {
 /// The process that a batch comes from.
 struct LeaseCaller {
   /// Another process, by the id that add_witness() was given.
-  std::string witness = {};
+  WitnessedRequest request = {};
   /// Or the member's own process.
   bool is_self = false;
 };
@@ -34,7 +35,7 @@ void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& 
                                            const std::string& id, lease::Backend::OnNews on_news);
 
 /// See TetherWitness::add().
-void add_witness(Groups& groups, const std::string& id,
+void add_witness(Groups& groups, const WitnessedRequest& request,
                  std::shared_ptr<std::vector<UniqueFd>> descriptors, Groups::Callback<void> done);
 
 }  // namespace rollcall::runtime
