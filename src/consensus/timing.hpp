@@ -54,6 +54,8 @@ struct Timing {
   static constexpr Duration arrival_time = Seconds(1);
   /// A disk counts as failing when a write takes this long.
   static constexpr Duration store_time_max = Seconds(2);
+  /// Elections and snapshots wait at most this long for a disk that is slow.
+  static constexpr Duration slow_store_max = Seconds(10);
   static constexpr Duration store_retry = Millis(500);
   static constexpr Duration warning_interval = Seconds(60);
 

@@ -124,6 +124,10 @@ TEST_P(HalfFailure, AVoterWhoseDiskHangsIsReplacedOnceAndStaysOut) {
 
 TEST_P(HalfFailure, VotersThatRunButCannotElectAreNotCalledMissing) {
   for (const std::size_t voter : voters()) world.disk(voter)->set_hanging(true);
+  const std::size_t former = leader();
+  world.pause(former);
+  world.run_for(700ms);
+  world.resume(former);
 
   ASSERT_FALSE(write(size - 1, 1, 15s));
 

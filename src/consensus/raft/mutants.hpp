@@ -43,4 +43,10 @@ enum class Mutant : std::uint8_t {
   snapshot_cuts_log,         // a received snapshot takes away what the log has beyond it
 };
 
+/// Mistakes that are safe, but stop the work while a fault lasts.
+enum class DiskMutant : std::uint8_t {
+  none,
+  slow_leader_steps_down,  // even if no other disk is faster
+};
+
 }  // namespace rollcall::consensus::raft

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <optional>
@@ -33,6 +34,10 @@ struct Progress {
   std::uint64_t setbacks = 0;          // as in PeerStatus
   std::optional<Instant> stuck_since;  // as in PeerStatus; set by a heartbeat
 
+  /// Since when the leader has waited for `match` to advance; nothing if the peer has all entries.
+  std::optional<Instant> awaited_since;
+  Duration last_wait{};  // before `match` last advanced
+
   SnapshotMeta sending;
   std::uint64_t offset = 0;
   Instant chunk_sent{};
@@ -56,11 +61,17 @@ struct Progress {
     waiting = false;
     in_flight.clear();
   }
+  /// How long the peer takes to store entries and to say so.
+  [[nodiscard]] Duration store_time(Instant now) const {
+    return std::max(last_wait, now - awaited_since.value_or(now));
+  }
   /// Everything up to index is there.
-  void matched(Index index) {
+  void matched(Index index, Instant now) {
     if (index <= match) return;
     match = index;
     stuck_since.reset();
+    last_wait = now - awaited_since.value_or(now);
+    awaited_since.reset();
     if (next <= match) next = raft::next(match);
     while (!in_flight.empty() && in_flight.front() <= match) in_flight.pop_front();
   }

@@ -45,6 +45,14 @@ void Raft::State::arm_election() {
   election_at_ = now_ + prng_.between(election_timeout(), 2 * election_timeout());
 }
 
+/// After this replica's vote was stored. The other voters' disks may be as slow, and a new term
+/// would only make all of them write again.
+void Raft::State::allow_for_slow_votes(Duration store_time) {
+  if (role == Role::leader || leader != VoterId::nobody) return;
+  if (store_time < config.election_timeout) return;
+  election_at_ = std::max(election_at_, now_ + std::min(2 * store_time, Timing::slow_store_max));
+}
+
 /// The voters campaign one after the other, in the order of their ids, so that votes are not split:
 /// the first leaves the verdict the time to reach the others, who ignore requests until it has;
 /// each further one leaves those before it the time to win.

@@ -124,6 +124,11 @@ void Raft::State::take_entries(Append& append) {
     reply_ = AppendReply{.result = AppendResult::accepted};
   } else {
     reply_when_stored_ = true;
+    // A leader repeats its probe in place of heartbeats, and must not take a slow disk for silence.
+    const bool is_slow = store_ && now_ - store_->since >= config.heartbeat_interval;
+    if (is_slow && conflict == append.entries.end()) {
+      reply_ = AppendReply{.result = AppendResult::accepted};
+    }
   }
 }
 

@@ -70,14 +70,33 @@ void Raft::State::hasten_heartbeat() {
   if (role == Role::leader) heartbeat_at_ = now_;
 }
 
+/// Whether other voters are a majority that has stored more than this leader, and that fast.
+bool Raft::State::do_others_store_within(Duration time) const {
+  const auto ahead = std::ranges::count_if(peers_, [&](const auto& item) {
+    const auto& [id, peer] = item;
+    return membership().is_voter(id) && peer.match > stored && peer.store_time(now_) <= time &&
+           now_ - peer.heard < election_timeout();
+  });
+  return static_cast<std::size_t>(ahead) >= membership().quorum();
+}
+
+/// Whether another leader would be faster. To be ahead is no proof of that: disks that are equally
+/// slow overtake each other, and one store may need three flushes.
+bool Raft::State::is_disk_outpaced() const {
+  constexpr int slowness_max = 4;
+  if (!store_) return false;
+  const Duration pending = now_ - store_->since;
+  if (pending <= std::min(2 * election_timeout(), Timing::store_time_max)) return false;
+  if (is_mutant(DiskMutant::slow_leader_steps_down)) return membership().voters.size() > 1;
+  return do_others_store_within(pending / slowness_max);
+}
+
 void Raft::State::heartbeat() {
   heartbeat_at_ = now_ + config.heartbeat_interval;
-  // A disk that hangs is as bad as one that refuses: somebody else may have a better one.
-  const bool hangs =
-      store_ && now_ - store_->since > 2 * election_timeout() && membership().voters.size() > 1;
+  if (is_disk_outpaced()) return resign();
   // The first answers take a round trip, as the votes did. Later ones come with every heartbeat.
   const Duration grace = committed_own_term() ? Duration() : vote_time_;
-  if (hangs || !has_quorum_contact(election_timeout() + grace)) return step_down();
+  if (!has_quorum_contact(election_timeout() + grace)) return step_down();
   if (transfer_) transfer_->asked = false;
   for (auto& [id, peer] : peers_) {
     if (peer.match < stored && !peer.stuck_since) peer.stuck_since = now_;
@@ -133,6 +152,7 @@ void Raft::State::send_append(VoterId to, Progress& peer) {
 
 /// Sends what the peer lacks and its window has room for.
 void Raft::State::pump(VoterId to, Progress& peer) {
+  if (peer.match < log.last().index && !peer.awaited_since) peer.awaited_since = now_;
   const bool needs_snapshot = !log.term_at(previous(peer.next)).has_value();
   if (peer.mode != Progress::Mode::snapshot && needs_snapshot) {
     ROLLCALL_CHECK(snapshot.has_value());
@@ -171,7 +191,7 @@ void Raft::State::on(VoterId from, AppendReply& reply) {
   if (reply.result == AppendResult::mismatch) return on_mismatch(*sender, reply);
 
   sender->refuses_since.reset();
-  sender->matched(reply.match);
+  sender->matched(reply.match, now_);
   if (sender->mode == Progress::Mode::probe) sender->begin_replicate();
   if (sender->mode == Progress::Mode::snapshot && next(sender->match) >= log.first()) {
     sender->begin_replicate();
@@ -213,7 +233,10 @@ void Raft::State::advance_commit() {
   }
   const auto place = static_cast<std::ptrdiff_t>(membership().quorum()) - 1;
   std::ranges::nth_element(matches, matches.begin() + place, std::ranges::greater{});
-  const Index reached = matches[static_cast<std::size_t>(place)];
+  Index reached = matches[static_cast<std::size_t>(place)];
+  // Reads and renewals wait until this leader has stored what is committed. Among slow disks it
+  // stays in office, so it must not commit ahead of its own.
+  if (reached > own && !do_others_store_within(config.contact_window)) reached = own;
   // Entries of earlier terms may yet be replaced, however many have them, until one of this term
   // stands behind them (Figure 8 of the Raft papers).
   const bool own_term = log.term_at(reached) == hard.term || is_mutant(Mutant::counts_old_terms);

@@ -86,7 +86,11 @@ void Raft::State::settle_membership() {
   }
   const bool done = memberships_.back().index <= applied;
   if (role != Role::leader || !done || membership().is_voter(config.self)) return;
-  // The others need not wait for the silence of a leader that took itself out.
+  resign();
+}
+
+/// Steps down, and spares the others the wait for an election timeout.
+void Raft::State::resign() {
   const VoterId heir = transfer_target();
   if (heir != VoterId::nobody) send(heir, TimeoutNow{hard.term});
   step_down();

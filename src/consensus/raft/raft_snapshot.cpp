@@ -106,7 +106,7 @@ void Raft::State::on(VoterId from, InstallReply& reply) {
   }
   sender->heard = now_;
   sender->round = std::max(sender->round, reply.round);
-  if (reply.result == InstallResult::installed) sender->matched(reply.snapshot.index);
+  if (reply.result == InstallResult::installed) sender->matched(reply.snapshot.index, now_);
   if (sender->mode != Progress::Mode::snapshot) return;
   if (reply.result == InstallResult::installed) {
     // With a newer snapshot at hand, what follows this one may be gone: then pump() begins anew.

@@ -82,7 +82,11 @@ void Raft::State::on_deadline() {
   }
   if (now_ < election_at_) return;
   // Its vote is on the way to a slow disk. Another term would need another write.
-  if (role == Role::candidate && !asked_for_votes_ && can_campaign()) {
+  const bool awaits_disk = role == Role::candidate
+                               ? !asked_for_votes_
+                               : vote_reply_ && vote_reply_->reply.vote == Vote::granted;
+  if (awaits_disk && can_campaign()) {
+    leader = VoterId::nobody;
     election_at_ = now_ + config.election_timeout;
     return;
   }

@@ -116,6 +116,7 @@ class Raft::State {
   // raft_election.cpp
   [[nodiscard]] Duration election_timeout() const;
   void arm_election();
+  void allow_for_slow_votes(Duration store_time);
   void become_follower(Term term, VoterId of);
   void step_down();
   void leave_leadership();
@@ -151,6 +152,8 @@ class Raft::State {
   bool has_lost_entries(Progress& peer) const;
   void append_own(EntryKind kind, SharedBytes payload);
   void heartbeat();
+  [[nodiscard]] bool do_others_store_within(Duration time) const;
+  [[nodiscard]] bool is_disk_outpaced() const;
   void send_append(VoterId to, Progress& peer);
   void send_heartbeat(VoterId to, Progress& peer);
   void pump(VoterId to, Progress& peer);
@@ -169,6 +172,7 @@ class Raft::State {
   void sync_peers();
   void settle_membership();
   void continue_transfer();
+  void resign();
 
   // raft_reads.cpp
   void settle_reads();

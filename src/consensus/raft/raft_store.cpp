@@ -44,6 +44,8 @@ void Raft::State::on_stored(StoreId id) {
   ROLLCALL_CHECK(store_ && store_->id == id);
   const StoreUnderWay done = *std::exchange(store_, std::nullopt);
   store_failing = false;
+  const bool has_new_vote = done.hard != stored_hard && done.hard.voted_for != VoterId::nobody;
+  if (has_new_vote) allow_for_slow_votes(now_ - done.since);
   stored_hard = done.hard;
   if (done.install) {
     installed(*done.install);

@@ -80,8 +80,19 @@ TEST(RaftElection, ALeaderWhoseDiskHangsStepsDown) {
   for (int i = 0; i < 20; ++i) {
     rig.wait(20ms);
     if (rig.raft().role() == Role::leader) rig.has(2, 2);
+    if (rig.raft().role() == Role::leader) rig.has(3, 2);
   }
   EXPECT_EQ(rig.raft().counters().stepped_down, 1U);
+}
+
+TEST(RaftElection, ALeaderWhoseDiskHangsStaysIfTheOthersAreNoMajority) {
+  RaftRig rig({});
+  rig.lead();
+  for (int i = 0; i < 200; ++i) {
+    rig.wait(20ms);
+    rig.has(2, 2);
+  }
+  EXPECT_EQ(rig.raft().counters().stepped_down, 0U);
 }
 
 /// Its vote takes longer than a campaign does. A new term would need a new write.

@@ -57,10 +57,16 @@ class VirtualDisk {
   /// No write ends until it is over.
   void set_hanging(bool is_hanging) { is_hanging_ = is_hanging; }
   [[nodiscard]] bool is_hanging() const { return is_hanging_; }
-  [[nodiscard]] bool is_sound() const { return !is_full_ && !is_hanging_ && failing_ == 0; }
+  /// Each write takes this much longer.
+  void set_delay(Duration delay) { delay_ = delay; }
+  [[nodiscard]] Duration delay() const { return delay_; }
+  [[nodiscard]] bool is_sound() const {
+    return !is_full_ && !is_hanging_ && failing_ == 0 && delay_ == Duration::zero();
+  }
   void mend() {
     is_full_ = is_hanging_ = false;
     failing_ = 0;
+    delay_ = {};
   }
   [[nodiscard]] bool refuses(Prng& prng) const { return is_full_ || prng.chance(failing_); }
 
@@ -93,6 +99,7 @@ class VirtualDisk {
   bool is_full_ = false;
   bool is_hanging_ = false;
   double failing_ = 0;
+  Duration delay_{};
   std::deque<DiskWrite> under_way_;
   std::optional<DiskWrite> refused_;
   std::optional<consensus::KeepLog> keep_first_;

@@ -171,7 +171,7 @@ bool WholeCluster::share_key(HostId one, HostId other) const {
 // --- The disk ----------------------------------------------------------------------------------
 
 void WholeCluster::after_write(std::size_t member, Fabric::Task task) {
-  constexpr Duration fastest = 20us;
+  const Duration fastest = 20us + machine(member).directory.raft_db.delay();
   const bool is_hanging = machine(member).directory.raft_db.is_hanging();
   if (!is_hanging) ++world_.fabric().cost().disk_writes;
   const Duration delay = is_hanging ? 100ms : prng_.between(fastest, fastest + disk_delay_max_);
