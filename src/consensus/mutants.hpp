@@ -39,4 +39,11 @@ enum class LeaseMutant : std::uint8_t {
   restart_is_failure,   // a member that leaves takes its leases along
 };
 
+/// Mistakes that are safe, but stop the work while a fault lasts
+/// (tests/simulation/sick_voters_test.hpp).
+enum class LivenessMutant : std::uint8_t {
+  none,
+  copy_waits_for_disk,  // a voter that cannot store does not follow from memory
+};
+
 }  // namespace rollcall::consensus

@@ -377,7 +377,7 @@ TEST_F(LogTest, AFullDiskIsSaid) {
   EXPECT_TRUE(write(0));
 }
 
-TEST_F(LogTest, AVoterWithAFullDiskSaysHowStaleItIs) {
+TEST_F(LogTest, AVoterWithAFullDiskStaysUpToDateAndReportsItsDisk) {
   three_voters();
   world.run_for(1s);
   ASSERT_EQ(status(2).stale_for, 0s);
@@ -385,12 +385,15 @@ TEST_F(LogTest, AVoterWithAFullDiskSaysHowStaleItIs) {
   world.disk(2)->set_full(true);
   ASSERT_TRUE(write(0, 3));
   world.run_for(5s);
-  EXPECT_GE(status(2).stale_for, 5s);
+  EXPECT_EQ(status(2).stale_for, 0s);
+  EXPECT_TRUE(has_converged());
+  EXPECT_EQ(status(2).role, "voter");
   EXPECT_THAT(to_text(status(2).unready), HasSubstr("cannot be written"));
   EXPECT_EQ(to_text(status(0).unready), "") << "one is missing, and it says so itself";
 
   world.disk(2)->mend();
-  EXPECT_TRUE(soon([&] { return status(2).stale_for == 0s && has_converged(); }));
+  EXPECT_TRUE(
+      soon([&] { return status(2).stale_for == 0s && has_converged() && !status(2).trouble; }));
   EXPECT_EQ(to_text(status(2).unready), "");
 }
 

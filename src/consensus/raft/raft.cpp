@@ -113,6 +113,12 @@ void Raft::on_snapshot_failed(Instant now, Effects& effects) {
   state_->settle();
 }
 
+void Raft::retry_snapshot(Instant now, Effects& effects) {
+  state_->begin(now, effects);
+  state_->retry_snapshot();
+  state_->settle();
+}
+
 void Raft::on_deadline(Instant now, Effects& effects) {
   state_->begin(now, effects);
   state_->on_deadline();

@@ -144,6 +144,8 @@ class Raft {
   /// The snapshot that TakeSnapshot asked for is durable, with `size` bytes; older ones may go.
   void on_snapshot_saved(std::uint64_t size, Instant now, Effects& effects);
   void on_snapshot_failed(Instant now, Effects& effects);
+  /// Ends the back-off after on_snapshot_failed().
+  void retry_snapshot(Instant now, Effects& effects);
 
   /// Call when now >= next_deadline(), after all input that had arrived by then was given; calling
   /// early is harmless and does nothing.

@@ -33,6 +33,7 @@ class Raft::State {
   void on_chunk_refused(ChunkId id);
   void on_snapshot_saved(std::uint64_t size);
   void on_snapshot_failed();
+  void retry_snapshot() { snapshot_retry_at_ = Index::none; }
   void on_deadline();
   [[nodiscard]] Instant next_deadline() const;
   std::expected<Position, ProposeError> propose(SharedBytes command);

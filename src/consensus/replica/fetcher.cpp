@@ -31,10 +31,14 @@ std::vector<const Peer*> in_order_of(std::string_view member, std::vector<const 
 
 }  // namespace
 
-/// A participant fetches only when it has heard no leader for so long that the others may have gone
-/// on without it.
+/// A participant fetches only when its disk or its leader lets it down.
 Instant Fetcher::needed_from() const {
   if (!log_.participates()) return log_.must_await_core() ? never : context_.now;
+  return std::min(log_.core_overdue_at(), leader_overdue_at());
+}
+
+/// By then the others may have gone on without this member.
+Instant Fetcher::leader_overdue_at() const {
   const Timing& timing = context_.config.timing;
   if (const auto since = leader_.core_leaderless_since()) {
     return *since + timing.leaderless_fetch_after();

@@ -37,6 +37,7 @@ class Fetcher {
 
  private:
   [[nodiscard]] Instant needed_from() const;
+  [[nodiscard]] Instant leader_overdue_at() const;
   [[nodiscard]] bool can_serve(const Peer& peer) const;
   [[nodiscard]] bool is_source(const Peer& peer) const;
   [[nodiscard]] std::vector<const Peer*> other_sources() const;

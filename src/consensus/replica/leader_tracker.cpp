@@ -74,9 +74,10 @@ std::string_view LeaderTracker::name() const {
   // A hint that names this member is about a term that is over.
   if (!has_hint() || hint_.leader == context_.config.self) return {};
   if (!log_.participates() || hint_.term > log_.raft()->term()) return hint_.leader;
-  // Only the path to the leader is cut if another voter still hears it.
-  return hint_.term == log_.raft()->term() && hint_.is_first_hand ? hint_.leader
-                                                                  : std::string_view();
+  // Only the path to the leader is cut if another voter still hears it. A term that the disk
+  // has not stored may be a campaign that nobody will ever hear of.
+  return hint_.term >= log_.raft()->stored_hard().term && hint_.is_first_hand ? hint_.leader
+                                                                              : std::string_view();
 }
 
 raft::Term LeaderTracker::term() const {

@@ -3,6 +3,7 @@
 #include "consensus/replica/local_log.hpp"
 
 #include "base/check.hpp"
+#include "consensus/mutants.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -90,7 +91,28 @@ Instant LocalLog::next_deadline() const {
 
 void LocalLog::tick() {
   if (hears_leader()) is_removed_ = false;
-  if (raft_) watch_awaited();
+  if (!raft_) return;
+  watch_awaited();
+  track_lag();
+  if (must_await_core() && participates()) {
+    snapshots_refused_ = 0;
+    input(&raft::Raft::retry_snapshot);
+  }
+}
+
+void LocalLog::track_lag() {
+  if (lag_ && raft_->applied() >= lag_->commit) lag_.reset();
+  if (!lag_ && raft_->applied() < raft_->known_commit()) {
+    lag_ = Lag{.commit = raft_->known_commit(), .since = context_.now};
+  }
+}
+
+Instant LocalLog::core_overdue_at() const {
+  if (!lag_ || leads() || is_mutant(LivenessMutant::copy_waits_for_disk)) return never;
+  if (raft_->store_failing()) return lag_->since;
+  // Without a pending store, it may be receiving a snapshot, whose pieces the disk can refuse too.
+  return lag_->since + (raft_->storing_since() ? context_.config.timing.contact_window()
+                                               : Timing::store_time_max);
 }
 
 /// A member can win votes, or send frames, after the news of its end. With a long election timeout
@@ -220,15 +242,18 @@ void LocalLog::perform(raft::Apply& effect) {
 void LocalLog::perform(raft::TakeSnapshot& effect) {
   must_refuse_snapshot_ = delivered_ > effect.last.index;
   snapshots_refused_ = must_refuse_snapshot_ ? snapshots_refused_ + 1 : 0;
+  if (must_refuse_snapshot_) snapshot_refused_at_ = context_.now;
   if (!must_refuse_snapshot_) context_.add(std::move(effect));
 }
 
 bool LocalLog::must_await_core() const {
   constexpr std::size_t refusals_max = 64;
-  return snapshots_refused_ >= refusals_max && hears_leader() && !raft_->store_failing();
+  if (snapshots_refused_ < refusals_max || !hears_leader() || raft_->store_failing()) return false;
+  return context_.now < snapshot_refused_at_ + Timing::slow_store_max;
 }
 
 void LocalLog::perform(raft::RestoreSnapshot& effect) {
+  snapshots_refused_ = 0;
   if (effect.snapshot.last.index <= delivered_) return;
   delivered_ = effect.snapshot.last.index;
   context_.add(GiveUpSnapshot{effect.snapshot});

@@ -91,8 +91,10 @@ class LocalLog {
   /// A member whose core has applied all that was delivered, so that it need not fetch.
   [[nodiscard]] bool participates() const { return is_member() && raft_->applied() >= delivered_; }
   /// Fetches have run ahead of the core for so long that they must pause, or its log would grow
-  /// without a snapshot.
+  /// without a snapshot. A core that does not catch up is not awaited for long.
   [[nodiscard]] bool must_await_core() const;
+  /// From when committed entries must be fetched, because the core cannot store them in time.
+  [[nodiscard]] Instant core_overdue_at() const;
   [[nodiscard]] bool hears_leader() const {
     return raft_ && raft_->leader() != raft::VoterId::nobody;
   }
@@ -122,6 +124,13 @@ class LocalLog {
   [[nodiscard]] std::optional<Life> leader_life() const;
 
  private:
+  /// The core has not applied `commit`, which it has known to be committed since then.
+  struct Lag {
+    raft::Index commit{};
+    Instant since{};
+  };
+
+  void track_lag();
   void watch_awaited();
   void perform_effects();
   template <class ForTheCaller>
@@ -155,7 +164,9 @@ class LocalLog {
   raft::Term last_leader_term_{};
   Instant reminded_at_{};  // by watch_awaited()
   raft::Position last_fetched_;
+  std::optional<Lag> lag_;
   bool must_refuse_snapshot_ = false;
+  Instant snapshot_refused_at_{};
   std::size_t snapshots_refused_ = 0;  // in a row
   raft::Term previous_term_{};         // of the entry before term_start_
   raft::Term led_term_{};              // the latest term that this member led

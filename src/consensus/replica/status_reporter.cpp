@@ -103,7 +103,13 @@ Reason StatusReporter::voters_lack(Instant now) const {
 std::string StatusReporter::role_text() const {
   if (log_.id().is_nobody()) return "none";
   if (log_.leads()) return "leader";
-  if (!log_.participates()) return "follower";
+  if (!log_.participates()) {
+    // A voter whose disk is behind its copy still has its seat.
+    const bool has_seat = log_.is_member() && log_.hears_leader() &&
+                          log_.raft()->membership().is_voter(context_.config.raft.self) &&
+                          std::ranges::count(leader_.hint().voters, context_.config.self) > 0;
+    return has_seat ? "voter" : "follower";
+  }
   return log_.raft()->membership().is_voter(context_.config.raft.self) ? "voter" : "learner";
 }
 

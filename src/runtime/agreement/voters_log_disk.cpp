@@ -135,7 +135,8 @@ void VotersLogDisk::note_trouble(const std::optional<Error>& error) {
     if (!trouble_.empty()) told_.warn("the disk accepts writes again");
     trouble_.clear();
   } else if (std::exchange(trouble_, error->message) != error->message) {
-    told_.warn("this member cannot vote or confirm writes for now: " + error->message);
+    told_.warn("this member cannot vote for now, and follows the Raft log from memory: " +
+               error->message);
   }
 }
 
