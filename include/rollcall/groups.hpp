@@ -234,6 +234,8 @@ struct AgreementStatus {
   std::vector<std::string> stuck_learners = {};
   /// Empty until this member has caught up.
   std::vector<LimitUsage> limits = {};
+  /// The live members that cannot apply the log, for example because their version is too old.
+  std::vector<std::string> cannot_apply = {};
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.

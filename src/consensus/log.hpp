@@ -162,6 +162,8 @@ struct LogStatus {
   /// Empty until this member has caught up.
   std::optional<registry::Usage> usage = {};
   std::size_t groups_max = 0;  // depends on the members' versions
+  /// The live members that cannot apply the log.
+  std::vector<std::string> cannot_apply = {};
 };
 
 /// One member of the cluster, as this member's failure detector knows it.
@@ -202,6 +204,9 @@ struct Peer {
   bool applies_version_4 = false;
   /// It can apply version 5 of the commands.
   bool applies_version_5 = false;
+  /// Its registry has stopped, while its Raft may go on. Members say so since 0.4; for older ones,
+  /// see Peers::judged_by().
+  bool cannot_apply = false;
   /// It leads the cluster only if no other member can (`vote: never`).
   bool avoids_leading = false;
   /// Its disk refuses writes, so it is the last choice for a vote.
@@ -223,6 +228,8 @@ struct Peer {
   /// Not failed, and not gone.
   [[nodiscard]] bool is_live() const { return state == State::alive || state == State::suspect; }
 
+  /// Whether it can follow a log that needs this version of the commands.
+  [[nodiscard]] bool can_apply(std::uint8_t version) const;
   bool operator==(const Peer&) const = default;
 };
 
@@ -268,6 +275,8 @@ class Peers {
   [[nodiscard]] const Peer* find(std::string_view name) const;
   /// A list in which this peer replaces the one of its name.
   [[nodiscard]] Peers with(const Peer& peer) const;
+  /// A list in which those that are too old for this version of the commands have `cannot_apply`.
+  [[nodiscard]] Peers judged_by(std::uint8_t version) const;
 
  private:
   std::shared_ptr<const Shared> peers_;

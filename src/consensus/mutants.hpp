@@ -44,6 +44,7 @@ enum class LeaseMutant : std::uint8_t {
 enum class LivenessMutant : std::uint8_t {
   none,
   copy_waits_for_disk,  // a voter that cannot store does not follow from memory
+  unfit_member_leads,   // a member that cannot apply the log is elected and promoted like any other
 };
 
 }  // namespace rollcall::consensus

@@ -219,6 +219,9 @@ std::string to_text(const Absentee& absentee) {
       return absentee.name + " (runs, but waits for another member to take its vote)";
     case Absentee::Why::stores_nothing:
       return absentee.name + " (runs, but stores nothing: check its disk)";
+    case Absentee::Why::cannot_apply:
+      return absentee.name +
+             " (runs, but cannot apply the Raft log: check its version and its log)";
     case Absentee::Why::unreachable:
       return absentee.name +
              " (runs, but does not answer the leader: check its TCP port and its disk)";

@@ -19,6 +19,7 @@ struct Absentee {
     without_data,
     awaits_successor,
     stores_nothing,
+    cannot_apply,
     unreachable  // it is alive, but does not answer the log's leader
   };
 

@@ -61,6 +61,7 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
     applied.result = result_of(Status::malformed);
     return applied;
   }
+  needed_version_ = std::max(needed_version_, std::to_integer<std::uint8_t>(entry.command.front()));
   has_version_5_ = has_version_5_ || needs_version_5(command_.action);
   Applied applied = run(command_);
   if (!std::holds_alternative<Join>(command_.action)) command_ = {};  // batches can be large

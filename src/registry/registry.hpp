@@ -114,6 +114,9 @@ class Registry {
   /// Whether a command of version 5 was ever applied. Members of earlier releases then cannot
   /// follow.
   [[nodiscard]] bool has_version_5() const { return has_version_5_; }
+  /// The highest version of the snapshot and the commands that this state was built from. A member
+  /// must know that version to follow the same log.
+  [[nodiscard]] std::uint8_t needed_version() const { return needed_version_; }
   /// By name, also those without members.
   [[nodiscard]] const std::set<std::string_view>& sharded_groups() const {
     return groups_.sharded();
@@ -222,6 +225,7 @@ class Registry {
   /// The highest number of any group that was forgotten; new ones begin above it.
   std::uint64_t forgotten_number_ = 0;
   bool has_version_5_ = false;
+  std::uint8_t needed_version_ = 0;  // no result depends on it, so members may differ
   History cluster_history_;
   History history_;
   Sessions sessions_;

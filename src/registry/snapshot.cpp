@@ -306,6 +306,7 @@ struct Registry::SnapshotReader {
 
   void read_all(std::uint8_t version) {
     registry.has_version_5_ = version >= 5;
+    registry.needed_version_ = version;
     registry.term_ = in.word<std::uint64_t>();
     registry.index_ = in.word<std::uint64_t>();
     registry.forgotten_number_ = in.word<std::uint64_t>();

@@ -105,6 +105,7 @@ struct AgentFacts {
   /// As in AgreementStatus.
   std::string fork = {};
   std::vector<std::string> stuck_learners = {};
+  std::vector<std::string> cannot_apply = {};
   std::vector<LimitUsage> limits = {};
   /// Zero if the agent does not say.
   std::chrono::nanoseconds election_timeout{};

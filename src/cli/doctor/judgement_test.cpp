@@ -99,6 +99,12 @@ TEST(DoctorJudgement, WarnsBeforeALimitIsReached) {
               HasSubstr("upgraded"));
 }
 
+TEST(DoctorJudgement, NamesAMemberThatCannotApplyTheLog) {
+  DoctorFacts facts = healthy();
+  facts.agent->cannot_apply = {"db4"};
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong raft-log: "), HasSubstr("db4")));
+}
+
 TEST(DoctorJudgement, SaysWhyALearnerIsStuck) {
   DoctorFacts facts = healthy();
   facts.agent->stuck_learners = {"db4 (runs, but stores nothing)"};

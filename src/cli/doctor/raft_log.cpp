@@ -26,6 +26,15 @@ Finding stuck_learners(const AgentFacts& agent) {
                       "rollcall doctor"}}};
 }
 
+Finding unfit_members(const AgentFacts& agent) {
+  return {.check = "raft-log",
+          .verdict = Verdict::wrong,
+          .text = "these members cannot apply the Raft log, so they serve no groups or leases: " +
+                  first_few(agent.cannot_apply, "more"),
+          .advice = {{"upgrade those that run an older version; on the others, ask for the reason",
+                      "rollcall doctor"}}};
+}
+
 Finding near_limit(const LimitUsage& usage) {
   Finding finding{.check = "limits",
                   .verdict = usage.used >= usage.limit ? Verdict::wrong : Verdict::warning,
@@ -58,6 +67,7 @@ Finding distant_voters(const AgentFacts& agent) {
 
 void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
   if (!agent.fork.empty()) findings.push_back(fork_alarm(agent));
+  if (!agent.cannot_apply.empty()) findings.push_back(unfit_members(agent));
   if (!agent.stuck_learners.empty()) findings.push_back(stuck_learners(agent));
   constexpr std::uint64_t warning_percent = 80;
   for (const LimitUsage& usage : agent.limits) {

@@ -71,6 +71,12 @@ void Raft::on_failed(VoterId replica, Instant now, Effects& effects) {
   state_->settle();
 }
 
+void Raft::set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effects) {
+  state_->begin(now, effects);
+  state_->unfit = std::move(replicas);
+  state_->settle();
+}
+
 void Raft::hasten_heartbeat(Instant now, Effects& effects) {
   state_->begin(now, effects);
   state_->hasten_heartbeat();
@@ -184,6 +190,9 @@ Term Raft::term() const {
 }
 VoterId Raft::leader() const {
   return state_->leader;
+}
+bool Raft::wants_to_depose() const {
+  return state_->wants_to_depose();
 }
 Index Raft::commit() const {
   return state_->commit;

@@ -132,6 +132,10 @@ class Raft {
   /// campaigns soon instead of after an election timeout; if the leader is heard after all, it is
   /// followed again. For other replicas this has no effect.
   void on_failed(VoterId replica, Instant now, Effects& effects);
+  /// Names the replicas whose state machines have stopped, which may include this one. They store
+  /// and vote as usual, but are elected only as a last resort, and are then deposed as soon as they
+  /// have passed their log on. Safety does not depend on the list being right.
+  void set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effects);
   /// Makes a leader's next heartbeat due now.
   void hasten_heartbeat(Instant now, Effects& effects);
 
@@ -176,6 +180,8 @@ class Raft {
   [[nodiscard]] Role role() const;
   [[nodiscard]] Term term() const;
   [[nodiscard]] VoterId leader() const;
+  /// Whether the leader is unfit, and this voter can take its place.
+  [[nodiscard]] bool wants_to_depose() const;
   [[nodiscard]] Index commit() const;
   /// The highest index that any leader has called committed; this log may not reach it yet.
   [[nodiscard]] Index known_commit() const;

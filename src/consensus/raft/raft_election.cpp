@@ -69,7 +69,37 @@ void Raft::State::on_failed(VoterId replica) {
 }
 
 bool Raft::State::can_campaign() const {
-  return is_eligible() && !store_failing && !installing();
+  return is_eligible() && !store_failing && !installing() && may_lead(config.self);
+}
+
+bool Raft::State::is_unfit(VoterId id) const {
+  return std::ranges::find(unfit, id) != unfit.end();
+}
+
+/// Fit voters that are a majority elect one of themselves. If they have not after two rounds, an
+/// unfit one may have entries that they lack, and only a leader can pass those on.
+bool Raft::State::may_lead(VoterId id) const {
+  return !is_unfit(id) || now_ - last_led_ >= 4 * config.election_timeout;
+}
+
+bool Raft::State::wants_to_depose() const {
+  return is_unfit(leader) && !is_unfit(config.self) && membership().is_voter(config.self) &&
+         can_campaign();
+}
+
+/// Leaders of earlier releases do not hand over, but they yield to a campaign whose cause is a
+/// transfer. It begins when this voter has all that the leader was elected with. Voters take turns
+/// by their ids, so that the votes are not split.
+void Raft::State::settle_deposing() {
+  if (leader != VoterId::nobody) last_led_ = now_;
+  if (!wants_to_depose() || log.term_at(applied) != hard.term) {
+    depose_at_ = never;
+    return;
+  }
+  const auto before = std::ranges::count_if(membership().voters, [this](VoterId voter) {
+    return voter < config.self && !is_unfit(voter);
+  });
+  depose_at_ = std::min(depose_at_, now_ + (before + 1) * config.heartbeat_interval);
 }
 
 bool Raft::State::trusts_leader() const {
@@ -193,6 +223,7 @@ void Raft::State::on(VoterId from, VoteRequest& request) {
     if (knows_is_no_member(from)) send(from, NotMember{hard.term});
     return;
   }
+  if (!may_lead(from)) return;
   if (request.kind == VoteKind::pre_vote) return on_pre_vote(from, request);
   on_vote(from, request);
 }
@@ -201,7 +232,7 @@ void Raft::State::on_pre_vote(VoterId from, const VoteRequest& request) {
   const bool has_all = request.last >= log.last() || is_mutant(Mutant::votes_for_anybody);
   const bool granted = request.term > hard.term && has_all;
   // Two whose pre-votes cross would both campaign and split the votes, so the worse one waits.
-  const bool is_better = request.last > log.last() || from < config.self;
+  const bool is_better = request.last > log.last() || (from < config.self && !is_unfit(from));
   if (granted && role == Role::pre_candidate && is_better) step_down();
   // A term that the disk may yet forget is not spoken of.
   if (!granted && !term_stored()) return;

@@ -101,7 +101,7 @@ VoterId Raft::State::transfer_target() const {
   Index best_match{};
   for (const auto& [id, peer] : peers_) {
     const bool lives = now_ - peer.heard < config.election_timeout;
-    if (!lives || !membership().is_voter(id)) continue;
+    if (!lives || !membership().is_voter(id) || is_unfit(id)) continue;
     if (best != VoterId::nobody && peer.match <= best_match) continue;
     best = id;
     best_match = peer.match;

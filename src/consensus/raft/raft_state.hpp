@@ -62,12 +62,14 @@ class Raft::State {
   Role role = Role::follower;
   VoterId leader{};
   bool store_failing = false;
+  std::vector<VoterId> unfit;
 
   [[nodiscard]] const Membership& membership() const { return memberships_.back().membership; }
   [[nodiscard]] const Membership& committed_membership() const {
     return memberships_.front().membership;
   }
   [[nodiscard]] bool is_new() const;
+  [[nodiscard]] bool wants_to_depose() const;
   [[nodiscard]] Instant vouched_at() const;
   [[nodiscard]] std::optional<Instant> storing_since() const {
     return store_ ? std::optional(store_->since) : std::nullopt;
@@ -135,6 +137,9 @@ class Raft::State {
   void on(VoterId from, VoteReply& reply);
   void on(VoterId from, TimeoutNow& message);
   void settle_election();
+  [[nodiscard]] bool is_unfit(VoterId id) const;
+  [[nodiscard]] bool may_lead(VoterId id) const;
+  void settle_deposing();
 
   // raft_follower.cpp
   void on(VoterId from, Append& append);
@@ -217,6 +222,8 @@ class Raft::State {
   Index keep_from_stored_{};  // the disk was told
 
   Instant election_at_ = never;
+  Instant depose_at_ = never;  // when this voter campaigns against an unfit leader
+  Instant last_led_ = now_;    // when a leader was last known, or else the start
   Instant leader_heard_{};
   Instant leader_vouched_{};
   std::uint64_t open_terms_ = 0;  // begun since the latest term that committed an entry

@@ -57,10 +57,12 @@ void Autopilot::on_not_leader() {
 VotersNow Autopilot::voters_now(const std::vector<raft::PeerStatus>& progress) const {
   const bool departs =
       departure_ && (!has_passed_lead_ || succession() == VoterKeeper::Succession::needed);
+  const Peer* const self = context_.peer(context_.config.self);
+  const bool is_unfit = self != nullptr && self->cannot_apply;
   return {.membership = log_.raft()->membership(),
           .progress = progress,
           .self = context_.config.raft.self,
-          .self_leaves = departs || context_.config.never_votes,
+          .self_leaves = departs || is_unfit || context_.config.never_votes,
           .self_may_return = departure_ == Departure::stop,
           .log = log_.id(),
           .listens_since = listens_since_,
@@ -179,7 +181,7 @@ bool Autopilot::has_handed_over() const {
   // The leader sees by this member's record that its vote is free, and looks for another voter.
   return membership.voters.size() <= membership.seats &&
          std::ranges::none_of(context_.peers, [&](const Peer& one) {
-           return one.is_live() && one.voter != 0 && !one.gives_up_vote &&
+           return one.is_live() && one.voter != 0 && !one.gives_up_vote && !one.cannot_apply &&
                   !membership.is_voter(raft::VoterId{one.voter});
          });
 }

@@ -70,6 +70,8 @@ bool LeaderTracker::is_core_current() const {
 
 std::string_view LeaderTracker::name() const {
   if (log_.refuses_requests()) return {};
+  // More proposals would only keep that leader's log ahead of its successor's.
+  if (is_core_current() && log_.raft()->wants_to_depose()) return {};
   if (is_core_current()) return log_.name_of(log_.raft()->leader());
   // A hint that names this member is about a term that is over.
   if (!has_hint() || hint_.leader == context_.config.self) return {};

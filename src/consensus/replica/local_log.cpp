@@ -141,10 +141,12 @@ void LocalLog::check_invariants() const {
 // --- names -------------------------------------------------------------------------------------
 void LocalLog::on_peers(const std::optional<Life>& leader_before) {
   holders_.clear();
+  std::vector<raft::VoterId> unfit;
   for (const Peer& one : context_.peers) {
     if (!one.log.is_nobody()) holders_.push_back(&one);
     if (one.voter == 0 || one.state == Peer::State::left) continue;
     const raft::VoterId id{one.voter};
+    if (one.cannot_apply && one.is_live()) unfit.push_back(id);
     const bool is_involved = !one.log.is_nobody() || (raft_ && raft_->membership().is_member(id));
     if (!is_involved && !names_.contains(id)) continue;
     std::string& name = names_[id];
@@ -155,6 +157,7 @@ void LocalLog::on_peers(const std::optional<Life>& leader_before) {
                         known->state == Peer::State::alive && one.state != Peer::State::alive;
     if (!stands) name = one.name;
   }
+  input(&raft::Raft::set_unfit, std::move(unfit));
   const bool has_leader_failed = leader_before && leader_life() != leader_before;
   if (has_leader_failed) input(&raft::Raft::on_failed, raft_->leader());
   if (names_.size() <= context_.peers.size() + forgotten_kept_max) return;

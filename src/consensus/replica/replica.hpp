@@ -147,6 +147,10 @@ class Replica {
   void set_clock(std::uint64_t unix_seconds, Instant now);
   /// The failure detector's members changed; all of them, by name, self included.
   void on_peers(const Peers& peers, Instant now, ReplicaEffects& effects);
+  /// Takes Registry::needed_version(). Members that are too old for it neither lead nor get a seat.
+  void require_version(std::uint8_t version, Instant now, ReplicaEffects& effects);
+  /// The highest so far.
+  [[nodiscard]] std::uint8_t required_version() const;
   void on_frame(const std::string& from, Frame frame, Instant now, ReplicaEffects& effects);
   /// The stream to a member broke or could not be opened: what is on its way to it is lost.
   void on_unreachable(const std::string& peer, Instant now, ReplicaEffects& effects);

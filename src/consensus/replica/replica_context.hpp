@@ -27,7 +27,8 @@ struct ReplicaContext {
   /// The wall clock said clock_seconds (since 1970) at clock_read_at.
   std::uint64_t clock_seconds = 0;
   Instant clock_read_at;
-  Peers peers = {};  // sorted by name; empty until the first on_peers()
+  Peers peers = {};                   // sorted by name; empty until the first on_peers()
+  std::uint8_t required_version = 0;  // `peers` are judged by it
   ReplicaCounters counters = {};
   Reason fork = {};                   // set by ForkAlarm; meanwhile no frame comes in or goes out
   ReplicaEffects* effects = nullptr;  // null between inputs

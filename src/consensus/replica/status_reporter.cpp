@@ -39,7 +39,7 @@ bool StatusReporter::do_enough_vote() const {
   std::size_t able = 0;
   for (const Peer& one : context_.peers) {
     if (able == wanted) break;
-    if (one.is_live() && one.voter != 0 && !one.gives_up_vote) ++able;
+    if (one.is_live() && one.voter != 0 && !one.gives_up_vote && !one.cannot_apply) ++able;
   }
   return voters >= able - (able % 2 == 0 && able > 0 ? 1 : 0);
 }

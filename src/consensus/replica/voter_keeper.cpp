@@ -113,6 +113,11 @@ const Peer* VoterKeeper::find(VoterId id) const {
   return found == peers_.end() ? nullptr : &found->second;
 }
 
+bool VoterKeeper::is_unfit(VoterId id) const {
+  const Peer* const peer = find(id);
+  return peer != nullptr && peer->is_live() && peer->cannot_apply;
+}
+
 void VoterKeeper::note_missing(const VotersNow& voters) {
   std::map<VoterId, Instant> missing;
   const auto note = [&](VoterId id) {
@@ -190,7 +195,7 @@ VoterKeeper::Succession VoterKeeper::succession(const raft::Membership& membersh
     if (membership.is_voter(id)) {
       ++running;
       if (stays) ++staying;
-    } else if (stays && !(needs_disk && peer.votes_from_memory)) {
+    } else if (stays && !peer.cannot_apply && !(needs_disk && peer.votes_from_memory)) {
       ++spares;
     }
   }
@@ -213,7 +218,7 @@ VoterKeeper::Standing VoterKeeper::standing(VoterId id, const VotersNow& voters)
   const Peer* peer = find(id);
   if (peer == nullptr) return standing_since(missing_since_.at(id), voters.now);
   if (!peer->log.is_nobody() && peer->log != voters.log) return Standing::lost;
-  if (peer->gives_up_vote) return Standing::leaving;
+  if (peer->gives_up_vote || is_unfit(id)) return Standing::leaving;
   if (peer->is_stopping && voters.membership.is_voter(id) && replaces_stopping(voters)) {
     return Standing::leaving;
   }
@@ -326,12 +331,16 @@ class VoterKeeper::Plan {
     const bool has_candidate = std::ranges::any_of(chosen_, [this](VoterId id) {
       return !membership().is_voter(id) || (has_surplus() && is(id, Standing::live));
     });
-    return live_others() >= membership().quorum() || has_candidate;
+    return can_hand_over() || has_candidate;
   }
 
   [[nodiscard]] Reason what_is_missing() const {
     std::vector<Absentee> missing;
     for (const VoterId id : membership().voters) {
+      if (keeper_.is_unfit(id)) {
+        missing.push_back({name_of(id), Absentee::Why::cannot_apply});
+        continue;
+      }
       if ((is(id, Standing::live) || keeps_unwanted_vote(id)) && keeper_.is_heard(id, voters_)) {
         continue;
       }
@@ -396,7 +405,7 @@ class VoterKeeper::Plan {
   /// Who leaves hands over where the others can decide even while it still counts as a voter. Else
   /// it is replaced first, if somebody can take its seat; if nobody can, the seat waits for it.
   std::vector<VoterStep> leave() {
-    if (live_others() >= membership().quorum()) {
+    if (can_hand_over()) {
       steps_.emplace_back(HandOver{heir()});
       return std::move(steps_);
     }
@@ -407,10 +416,12 @@ class VoterKeeper::Plan {
     }
     return std::move(steps_);
   }
-  [[nodiscard]] std::size_t live_others() const {
-    return static_cast<std::size_t>(std::ranges::count_if(membership().voters, [this](VoterId id) {
-      return id != voters_.self && is(id, Standing::live);
-    }));
+  /// A voter that cannot apply the log is no heir, but it still votes for one.
+  [[nodiscard]] bool can_hand_over() const {
+    const auto others = std::ranges::count_if(membership().voters, [this](VoterId id) {
+      return id != voters_.self && (is(id, Standing::live) || keeper_.is_unfit(id));
+    });
+    return static_cast<std::size_t>(others) >= membership().quorum() && heir() != VoterId::nobody;
   }
   /// The live voter that has most of the log.
   [[nodiscard]] VoterId heir() const {

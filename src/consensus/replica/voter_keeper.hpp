@@ -63,6 +63,7 @@ using VoterStep = std::variant<raft::MembershipChange, HandOver>;
 /// - It stopped, failed, is silent or stores nothing: after replace_after, because it may come back
 ///   with its disk. The newcomer learns, is promoted, and only then the old one goes.
 /// - It is about to leave for good, or did: immediately, in the same order.
+/// - It cannot apply the log: the same. Such a member is no candidate either.
 /// - It is about to stop, and those that stay are no majority: the same, if there are spares.
 /// - Its name is back with another voter id, so its disk is lost: immediately. The newcomer learns,
 /// the old one goes, and then the newcomer is promoted, so that the quorum never exceeds the voters
@@ -115,7 +116,7 @@ class VoterKeeper {
     live,
     lapsing,  // away, but may come back
     lost,     // away for too long, or of another log
-    leaving,  // gives its vote up
+    leaving,  // gives its vote up, or cannot apply the log
     gone      // its disk is lost: its name has another id
   };
   struct Candidate {
@@ -137,6 +138,8 @@ class VoterKeeper {
   class Plan;
 
   [[nodiscard]] const Peer* find(raft::VoterId id) const;
+  /// It runs, but cannot apply the log.
+  [[nodiscard]] bool is_unfit(raft::VoterId id) const;
   [[nodiscard]] std::size_t wanted(const raft::Membership& membership) const;
   /// Whether the member that had this vote is back without it.
   [[nodiscard]] bool has_lost_disk(raft::VoterId id, const raft::Membership& membership) const;

@@ -31,6 +31,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.is_preferred = vote->is_preferred;
   peer.cannot_store = vote->cannot_store;
   peer.has_seen_fork = vote->has_seen_fork;
+  peer.cannot_apply = vote->cannot_apply;
   peer.relays = vote->relays;
   peer.applies_version_3 = vote->applies_version_3;
   peer.applies_version_4 = vote->applies_version_4;

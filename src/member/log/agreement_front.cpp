@@ -43,6 +43,17 @@ bool is_same_leader(const std::optional<ClusterLeader>& a, const std::optional<C
 void AgreementFront::on_peers(const consensus::Peers& peers) {
   const auto self = std::ranges::find(peers, self_, &consensus::Peer::name);
   own_life_ = self == peers.end() ? LifeId{} : self->life.id;
+  peers_ = peers;
+  judge_versions();
+}
+
+void AgreementFront::judge_versions() {
+  judged_version_ = agreement_->registry().needed_version();
+  cannot_apply_.clear();
+  for (const consensus::Peer& peer : peers_) {
+    if (!peer.takes_part) continue;
+    if (peer.is_live() && !peer.can_apply(judged_version_)) cannot_apply_.push_back(peer.name);
+  }
 }
 
 std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus& of_log,
@@ -83,6 +94,7 @@ AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEff
   const auto is_proof = [this](const auto& one) { return proves_catching_up(*agreement_, one); };
   if (std::any_of(at(first), effects.end(), is_proof)) gate_.on_proof(now);
   ask_for_proof(step);
+  if (judged_version_ != agreement_->registry().needed_version()) judge_versions();
   std::size_t kept = first;
   for (std::size_t next = first; next < effects.size(); ++next) {
     consensus::AgreementEffect effect = std::move(effects[next]);  // consume() may add effects
@@ -144,6 +156,7 @@ bool AgreementFront::is_leader_outdated() const {
 consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant now) const {
   using Kind = consensus::Reason::Kind;
   gate_.amend(of_log, now);
+  of_log.cannot_apply = cannot_apply_;
   of_log.leases = agreement_->leases();
   if (is_open()) of_log.usage = agreement_->registry().usage();
   of_log.groups_max = agreement_->groups_max();

@@ -4,6 +4,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "consensus/coordinator/agreement.hpp"
 #include "member/log/read_gate.hpp"
@@ -74,6 +75,7 @@ class AgreementFront {
   /// Returns true if the driver must not see the effect.
   bool consume(const consensus::AgreementEffect& effect, const Removals::Step& step);
   News take_news();
+  void judge_versions();
   [[nodiscard]] bool is_leader_outdated() const;
 
   consensus::Agreement* agreement_;
@@ -89,6 +91,9 @@ class AgreementFront {
   std::uint64_t announced_view_ = 0;
   LifeId own_life_;
   LifeId ended_life_;
+  consensus::Peers peers_;
+  std::uint8_t judged_version_ = 0;        // what the log needed at the last judge_versions()
+  std::vector<std::string> cannot_apply_;  // as in LogStatus
 };
 
 }  // namespace rollcall::member

@@ -55,12 +55,13 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
 }
 
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
-                             const consensus::LogId& log, const registry::Registry& registry) {
+                             const consensus::LogId& log, const consensus::Agreement& agreement) {
   of_log.applies_version_3 = true;
   of_log.applies_version_4 = true;
   of_log.applies_version_5 = true;
   of_log.avoids_leading = config.avoids_leading;
-  if (registry.groups().size() > 1) of_log.written_log = log;
+  if (agreement.stopped_at() != never) of_log.cannot_apply = true;
+  if (agreement.registry().groups().size() > 1) of_log.written_log = log;
   return of_log;
 }
 

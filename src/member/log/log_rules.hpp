@@ -39,7 +39,7 @@ Advertisement advertisement_of(const consensus::Replica& replica, std::uint16_t 
                                bool votes_from_memory);
 /// Adds what holds with either engine of the log.
 Advertisement with_agreement(Advertisement of_log, const consensus::AgreementConfig& config,
-                             const consensus::LogId& log, const registry::Registry& registry);
+                             const consensus::LogId& log, const consensus::Agreement& agreement);
 
 /// False: the frame is for the log.
 bool is_for_agreement(const consensus::Frame& frame);

@@ -55,6 +55,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
   if (vote.has_seen_fork) text += 'f';
+  if (vote.cannot_apply) text += 'a';
   return text;
 }
 
@@ -86,7 +87,8 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .applies_version_5 = flags.contains('5'),
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
-                       .has_seen_fork = flags.contains('f')};
+                       .has_seen_fork = flags.contains('f'),
+                       .cannot_apply = flags.contains('a')};
 }
 
 bool is_short_lived(Bytes tags) {

@@ -34,6 +34,7 @@ struct Advertisement {
   bool avoids_leading = false;
   bool cannot_store = false;
   bool has_seen_fork = false;
+  bool cannot_apply = false;
   /// Not in the tag: the log that it follows, once clients have written to it.
   consensus::LogId written_log = {};
 

@@ -311,6 +311,7 @@ void AgreementLoop::on_log(consensus::LogEvent event) {
     return post_weakly([ended = *ended](AgreementLoop& loop) { loop.leave_log(ended); });
   }
   drive([&](Instant now) { agreement_.on_log(std::move(event), now, effects_); });
+  engine_->require_version(registry().needed_version());
 }
 
 void AgreementLoop::send(const std::string& to, consensus::Frame frame) {

@@ -106,7 +106,7 @@ void AgreementLoop::publish(Instant now) {
 
 void AgreementLoop::publish_standing(const consensus::LogId& log) {
   const LogEngine::Standing standing =
-      member::with_agreement(engine_->standing(), setup_.config, log, registry());
+      member::with_agreement(engine_->standing(), setup_.config, log, agreement_);
   if (standing == standing_) return;
   standing_ = standing;
   hooks_.command(standing);

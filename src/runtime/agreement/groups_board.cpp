@@ -98,7 +98,8 @@ AgreementStatus GroupsBoard::status() const {
           .voters_without_data = status.voters_without_data,
           .fork = to_text(status.fork),
           .stuck_learners = std::move(stuck),
-          .limits = limits_in(status)};
+          .limits = limits_in(status),
+          .cannot_apply = status.cannot_apply};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {

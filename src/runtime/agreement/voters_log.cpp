@@ -114,6 +114,11 @@ void VotersLogImpl::on_peers(const consensus::Peers& peers) {
   drive([&](Instant now) { replica_.on_peers(peers, now, effects_); });
 }
 
+void VotersLogImpl::require_version(std::uint8_t version) {
+  if (version <= replica_.required_version()) return;
+  drive([&](Instant now) { replica_.require_version(version, now, effects_); });
+}
+
 void VotersLogImpl::on_frame(const std::string& from, consensus::Frame frame) {
   drive([&](Instant now) { replica_.on_frame(from, std::move(frame), now, effects_); });
 }
@@ -362,8 +367,10 @@ consensus::LogStatus VotersLogImpl::status() const {
 }
 
 LogEngine::Standing VotersLogImpl::standing() const {
-  return member::advertisement_of(replica_, member::members_expected(setup_.config),
-                                  setup_.directory.empty());
+  Standing standing = member::advertisement_of(replica_, member::members_expected(setup_.config),
+                                               setup_.directory.empty());
+  standing.cannot_apply = follows_no_more_ || reads_failed_ > 0;
+  return standing;
 }
 
 // --- Time, and the end -----------------------------------------------------------------------

@@ -9,6 +9,25 @@ namespace rollcall::sim::agreement {
 
 using consensus::RequestToken;
 
+namespace {
+
+/// Replaces what a member with this defect cannot read by something that no registry can.
+void spoil_for(Defect defect, const LifeId& cluster, consensus::LogEvent& event) {
+  if (defect == Defect::none) return;
+  const bool reads_nothing = defect == Defect::unreadable_log;
+  if (auto* const one = std::get_if<consensus::Committed>(&event)) {
+    const auto command = registry::decode_command(one->command);
+    if (reads_nothing || (command && registry::needs_version_5(command->action))) {
+      one->command = ByteVector(1, std::byte{registry::command_version + 1});
+    }
+  } else if (auto* const whole = std::get_if<consensus::Restored>(&event)) {
+    const auto state = registry::Registry::restore(whole->snapshot, cluster);
+    if (reads_nothing || (state && state->has_version_5())) whole->snapshot.clear();
+  }
+}
+
+}  // namespace
+
 std::unique_ptr<LogProcess> LogProcess::create(Surroundings around, const Setup& setup) {
   const Instant local = around.world.clock(around.host).local(around.world.now());
   auto replica = consensus::Replica::create(member::replica_config(setup.replica, setup.directory),
@@ -62,13 +81,18 @@ void LogProcess::settle() {
   if (pacer_.on_turn(front_.is_open(), local())) publish();
   replica_.check_invariants();
   agreement_.check_invariants();
-  const member::Advertisement now = member::with_agreement(
-      member::advertisement_of(replica_, member::members_expected(setup_.replica),
-                               setup_.votes_from_memory),
-      setup_.agreement, replica_.log(), registry());
-  if (std::exchange(advertised_, now) != now) around_.command(now);
+  advertise();
   around_.observers.tell(&Observer::on_settled, around_.run);
   arm_timer();
+}
+
+void LogProcess::advertise() {
+  member::Advertisement now = member::with_agreement(
+      member::advertisement_of(replica_, member::members_expected(setup_.replica),
+                               setup_.votes_from_memory),
+      setup_.agreement, replica_.log(), agreement_);
+  if (setup_.defect == Defect::old_release) now.applies_version_5 = now.cannot_apply = false;
+  if (std::exchange(advertised_, now) != now) around_.command(now);
 }
 
 /// Each event's effects are performed before the next event is given.
@@ -93,8 +117,12 @@ void LogProcess::give_events() {
       around_.on_ended(*ended);
       continue;
     }
+    spoil_for(setup_.defect, setup_.agreement.cluster, event);
     to_agreement(
         [&](auto now, auto& effects) { agreement_.on_log(std::move(event), now, effects); });
+    to_replica([this](auto now, auto& effects) {
+      replica_.require_version(registry().needed_version(), now, effects);
+    });
   }
 }
 

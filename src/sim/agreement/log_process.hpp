@@ -24,6 +24,16 @@
 
 namespace rollcall::sim::agreement {
 
+/// Why a member's registry stops while its Raft goes on.
+enum class Defect : std::uint8_t {
+  none,
+  /// Like 0.2.0, it stops at version 5 of the commands, tells nobody, and leads if it can. While it
+  /// is listed, a log that has no such command yet refuses the first.
+  old_release,
+  /// It stops at the first command or snapshot, and tells the others.
+  unreadable_log
+};
+
 /// What the agreement thread is in an agent: the replica and the agreement of one member, from its
 /// start to its end, or to the end of its log.
 ///
@@ -55,6 +65,7 @@ class LogProcess {
     member::LogDirectory directory;
     consensus::AgreementConfig agreement;
     bool votes_from_memory = false;
+    Defect defect = Defect::none;
   };
 
   /// Null if the disk has what no replica could have written; the observer is told.
@@ -127,6 +138,7 @@ class LogProcess {
   void take_frame(const std::string& from, consensus::Frame frame);
   void settle();
   void give_events();
+  void advertise();
   void arm_timer();
   void on_timer();
   void publish();

@@ -87,6 +87,10 @@ void LogProcess::perform(consensus::LoadHistory& load) {
 }
 
 void LogProcess::save_snapshot(const raft::TakeSnapshot& take) {
+  if (agreement_.stopped_at() != never) {
+    return to_replica(
+        [this](auto now, auto& effects) { replica_.on_snapshot_failed(now, effects); });
+  }
   if (registry().index() > raft::number(take.last.index)) broken("takes a snapshot too late");
   SaveSnapshot save;
   save.data = registry().snapshot();

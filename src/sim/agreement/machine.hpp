@@ -83,6 +83,8 @@ struct Machine {
   seal::SharedKeys key_file = nullptr;
   std::uint64_t log_starts = 0;
   std::optional<WholeProcess> process = {};
+  /// Of the program that is installed.
+  Defect defect = Defect::none;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -257,6 +257,7 @@ LogProcess::Setup WholeCluster::log_setup(std::size_t member) {
   setup.agreement.cluster = cluster_;
   setup.agreement.history_page_bytes = options_.history_page_bytes;
   setup.agreement.session = prng_.life_id();
+  setup.defect = own.defect;
   setup.votes_from_memory = !own.options.has_directory;
   return setup;
 }

@@ -148,6 +148,8 @@ class WholeCluster final : private Machines {
   void restart(std::size_t member, Directory directory = Directory::kept);
   /// With a copy of the directory as it was earlier.
   void restart(std::size_t member, const DataDirectory& copy);
+  /// With a program that cannot apply the log. Later starts keep it, until heal().
+  void restart(std::size_t member, Defect defect);
   /// As with SIGTERM: hands over what it leads, leaves, and ends. Or as with `rollcall leave`.
   void leave(std::size_t member, consensus::Departure departure = consensus::Departure::stop);
   void pause(std::size_t member);

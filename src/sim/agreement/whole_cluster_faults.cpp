@@ -63,6 +63,11 @@ void WholeCluster::restart(std::size_t member, const DataDirectory& copy) {
   start(member);
 }
 
+void WholeCluster::restart(std::size_t member, Defect defect) {
+  machines_[member].defect = defect;
+  restart(member);
+}
+
 void WholeCluster::leave(std::size_t member, consensus::Departure departure) {
   if (log(member) == nullptr || std::exchange(machines_[member].process->is_leaving, true)) return;
   log(member)->prepare_to_leave(departure);
@@ -145,6 +150,7 @@ void WholeCluster::heal() {
     resume(member);
     // Who was about to leave stays, as a new life.
     if (is_running(member) && machine(member).process->is_leaving) crash(member);
+    if (std::exchange(machines_[member].defect, Defect::none) != Defect::none) crash(member);
     if (!is_running(member)) start(member);
   }
 }
