@@ -236,6 +236,8 @@ struct AgreementStatus {
   std::vector<LimitUsage> limits = {};
   /// The live members that cannot apply the log, for example because their version is too old.
   std::vector<std::string> cannot_apply = {};
+  /// The failed or stopped members whose old version keeps the cluster from using newer features.
+  std::vector<std::string> outdated_absent = {};
 };
 
 /// The replicated state of a cluster, as this member sees it: views, leaders and groups of clients.

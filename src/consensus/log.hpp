@@ -164,6 +164,9 @@ struct LogStatus {
   std::size_t groups_max = 0;  // depends on the members' versions
   /// The live members that cannot apply the log.
   std::vector<std::string> cannot_apply = {};
+  /// The members that do not run, and whose old version keeps the log from using the latest
+  /// commands.
+  std::vector<std::string> outdated_absent = {};
 };
 
 /// One member of the cluster, as this member's failure detector knows it.
@@ -213,6 +216,8 @@ struct Peer {
   bool cannot_store = false;
   /// It has evidence that its log has two histories.
   bool has_seen_fork = false;
+  /// An operator has declared it gone (`rollcall force-leave`).
+  bool was_forced_out = false;
   /// Only of this member itself: it is alone, and most of its seeds are silent.
   bool is_cut_off = false;
   /// Only of this member itself: it has at least twice as many seeds as there are live members.
@@ -228,6 +233,10 @@ struct Peer {
   /// Not failed, and not gone.
   [[nodiscard]] bool is_live() const { return state == State::alive || state == State::suspect; }
 
+  /// It has left, and is not expected back.
+  [[nodiscard]] bool is_gone() const {
+    return state == State::left && (gives_up_vote || was_forced_out);
+  }
   /// Whether it can follow a log that needs this version of the commands.
   [[nodiscard]] bool can_apply(std::uint8_t version) const;
   bool operator==(const Peer&) const = default;

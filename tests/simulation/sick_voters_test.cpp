@@ -112,6 +112,30 @@ TEST_P(SickVoter, ThatCannotApplyIsNamedAndReplacedAndNotPromotedUntilItIsRepair
   }
 }
 
+TEST(OldMember, ThatIsDeadBlocksNewFeaturesUntilItIsForcedOut) {
+  LogScript script;
+  script.start({.begins_alone = true});
+  script.world.restart(script.start(), Defect::old_release);
+  script.world.run_for(5s);
+  script.world.crash(1);
+  script.world.run_for(20s);
+  const auto can_use_slash = [&] {
+    registry::MemberSpec spec;
+    spec.id = "holder";
+    script.world.log(0)->join({.group = "orders/42", .member = spec}, 1s, [](const auto&) {});
+    script.world.run_for(1s);
+    return script.world.log(0)->registry().has_version_5();
+  };
+  EXPECT_FALSE(can_use_slash());
+  EXPECT_THAT(script.status(0).outdated_absent, testing::ElementsAre(script.world.name(1)));
+
+  script.world.command(0, core::ForceLeaveCommand{script.world.name(1)});
+  script.world.run_for(1s);
+
+  EXPECT_THAT(script.status(0).outdated_absent, testing::IsEmpty());
+  EXPECT_TRUE(can_use_slash());
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, SickVoter, testing::ValuesIn(seeds(3)), seed_name);
 
 }  // namespace

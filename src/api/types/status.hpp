@@ -24,7 +24,8 @@ BOOST_DESCRIBE_STRUCT(AgreementStatus::GivenUp, (), (log, successor, file));
 BOOST_DESCRIBE_STRUCT(AgreementStatus, (),
                       (role, term, leader, log, commit, applied, voters, learners, stale_for,
                        trouble, voters_wanted, voters_in_memory, unready, voters_lack, given_up,
-                       voters_without_data, fork, stuck_learners, limits, cannot_apply));
+                       voters_without_data, fork, stuck_learners, limits, cannot_apply,
+                       outdated_absent));
 
 }  // namespace rollcall
 
@@ -35,6 +36,7 @@ ROLLCALL_API_FIELD(AgreementStatus::stale_for, .name = "stale_ms");
 ROLLCALL_API_FIELD(AgreementStatus::voters_without_data, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::limits, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::cannot_apply, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(AgreementStatus::outdated_absent, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::fork, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(AgreementStatus::stuck_learners, .if_default = Default::omitted);
 

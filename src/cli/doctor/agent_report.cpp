@@ -171,6 +171,7 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
     report.facts.fork = log->fork;
     report.facts.stuck_learners = log->stuck_learners;
     report.facts.cannot_apply = log->cannot_apply;
+    report.facts.outdated_absent = log->outdated_absent;
     report.facts.limits = log->limits;
     report.facts.election_timeout = parse_duration(config->election_timeout).value_or(Duration());
     report.facts.farthest_voters = farthest_of(log->voters, options);

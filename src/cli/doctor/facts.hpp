@@ -106,6 +106,7 @@ struct AgentFacts {
   std::string fork = {};
   std::vector<std::string> stuck_learners = {};
   std::vector<std::string> cannot_apply = {};
+  std::vector<std::string> outdated_absent = {};
   std::vector<LimitUsage> limits = {};
   /// Zero if the agent does not say.
   std::chrono::nanoseconds election_timeout{};

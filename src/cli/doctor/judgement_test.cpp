@@ -105,6 +105,12 @@ TEST(DoctorJudgement, NamesAMemberThatCannotApplyTheLog) {
   EXPECT_THAT(complaints(facts), AllOf(HasSubstr("wrong raft-log: "), HasSubstr("db4")));
 }
 
+TEST(DoctorJudgement, NamesADeadMemberWhoseVersionBlocksFeatures) {
+  DoctorFacts facts = healthy();
+  facts.agent->outdated_absent = {"db4"};
+  EXPECT_THAT(complaints(facts), AllOf(HasSubstr("warning features: "), HasSubstr("db4")));
+}
+
 TEST(DoctorJudgement, SaysWhyALearnerIsStuck) {
   DoctorFacts facts = healthy();
   facts.agent->stuck_learners = {"db4 (runs, but stores nothing)"};

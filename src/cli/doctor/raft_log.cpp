@@ -35,6 +35,18 @@ Finding unfit_members(const AgentFacts& agent) {
                       "rollcall doctor"}}};
 }
 
+Finding outdated_absentees(const AgentFacts& agent) {
+  return {
+      .check = "features",
+      .verdict = Verdict::warning,
+      .text =
+          "shards, limits and names with '/' or ':' are refused, because these members may return "
+          "with a version before 0.3: " +
+          first_few(agent.outdated_absent, "more"),
+      .advice = {{"upgrade and start them, or wait until they are forgotten after cleanup-time"},
+                 {"if one has failed for good", "rollcall force-leave NAME"}}};
+}
+
 Finding near_limit(const LimitUsage& usage) {
   Finding finding{.check = "limits",
                   .verdict = usage.used >= usage.limit ? Verdict::wrong : Verdict::warning,
@@ -68,6 +80,7 @@ Finding distant_voters(const AgentFacts& agent) {
 void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
   if (!agent.fork.empty()) findings.push_back(fork_alarm(agent));
   if (!agent.cannot_apply.empty()) findings.push_back(unfit_members(agent));
+  if (!agent.outdated_absent.empty()) findings.push_back(outdated_absentees(agent));
   if (!agent.stuck_learners.empty()) findings.push_back(stuck_learners(agent));
   constexpr std::uint64_t warning_percent = 80;
   for (const LimitUsage& usage : agent.limits) {

@@ -154,8 +154,7 @@ const Peer* ClusterPicture::peer(std::string_view name) const {
 
 std::string_view ClusterPicture::outdated_member(bool Peer::* applies) const {
   for (const Peer& one : peers_) {
-    const bool is_gone = one.state == Peer::State::left && one.gives_up_vote;
-    if (one.takes_part && !(one.*applies) && !is_gone) return one.name;
+    if (one.takes_part && !(one.*applies) && !one.is_gone()) return one.name;
   }
   for (const auto& [name, since] : absent_since_) {
     if (!std::ranges::binary_search(failed_, name, {}, &Named::name)) return name;

@@ -47,6 +47,8 @@ consensus::Peer to_peer(const core::MemberTable& table, core::Slot slot) {
   peer.state = record.state;
   peer.address = to_text(record.address);
   peer.takes_part = false;
+  peer.was_forced_out = record.state == consensus::Peer::State::left &&
+                        !record.witness.is_nobody() && record.witness != record.life.id;
   if (const auto zone = core::tag_of(table, slot, zone_tag)) peer.zone = *zone;
   read_advertisement(record, peer);
   return peer;

@@ -50,9 +50,12 @@ void AgreementFront::on_peers(const consensus::Peers& peers) {
 void AgreementFront::judge_versions() {
   judged_version_ = agreement_->registry().needed_version();
   cannot_apply_.clear();
+  outdated_absent_.clear();
   for (const consensus::Peer& peer : peers_) {
-    if (!peer.takes_part) continue;
+    if (!peer.takes_part || peer.is_gone()) continue;
     if (peer.is_live() && !peer.can_apply(judged_version_)) cannot_apply_.push_back(peer.name);
+    const bool holds_back = !peer.applies_version_5 && !agreement_->registry().has_version_5();
+    if (!peer.is_live() && holds_back) outdated_absent_.push_back(peer.name);
   }
 }
 
@@ -157,6 +160,7 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   using Kind = consensus::Reason::Kind;
   gate_.amend(of_log, now);
   of_log.cannot_apply = cannot_apply_;
+  of_log.outdated_absent = outdated_absent_;
   of_log.leases = agreement_->leases();
   if (is_open()) of_log.usage = agreement_->registry().usage();
   of_log.groups_max = agreement_->groups_max();

@@ -92,8 +92,9 @@ class AgreementFront {
   LifeId own_life_;
   LifeId ended_life_;
   consensus::Peers peers_;
-  std::uint8_t judged_version_ = 0;        // what the log needed at the last judge_versions()
-  std::vector<std::string> cannot_apply_;  // as in LogStatus
+  std::uint8_t judged_version_ = 0;           // what the log needed at the last judge_versions()
+  std::vector<std::string> cannot_apply_;     // as in LogStatus
+  std::vector<std::string> outdated_absent_;  // likewise
 };
 
 }  // namespace rollcall::member

@@ -99,7 +99,8 @@ AgreementStatus GroupsBoard::status() const {
           .fork = to_text(status.fork),
           .stuck_learners = std::move(stuck),
           .limits = limits_in(status),
-          .cannot_apply = status.cannot_apply};
+          .cannot_apply = status.cannot_apply,
+          .outdated_absent = status.outdated_absent};
 }
 
 void GroupsBoard::set_leader(std::optional<ClusterLeader> leader) {

@@ -425,8 +425,13 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
   const consensus::Peer* const outdated =
       result.status == Status::needs_upgrade ? agreement.member_before_version_5() : nullptr;
   if (outdated == nullptr) return to_outcome(result, group, id);
-  return std::unexpected(
-      Error{ErrorCode::not_allowed, version_5_text("the member " + outdated->name), "group"});
+  std::string why = version_5_text("the member " + outdated->name);
+  if (outdated->state == consensus::Peer::State::failed) {
+    why += ", or if it has failed for good, run 'rollcall force-leave " + outdated->name + "'";
+  } else if (outdated->state == consensus::Peer::State::left) {
+    why += " and start it, or wait until it is forgotten after cleanup-time";
+  }
+  return std::unexpected(Error{ErrorCode::not_allowed, std::move(why), "group"});
 }
 
 std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
