@@ -168,13 +168,18 @@ AgentLink::Result<std::string> AgentLink::fetch_with_retries(const http::ClientR
 
 AgentLink::Result<std::string> AgentLink::fetch(const http::ClientRequest& request,
                                                 Duration timeout, Attempts& attempts) {
-  for (std::size_t left = is_for_first_agent(request) ? 1 : parts_->agents.count();; --left) {
+  std::optional<Error> refusal;  // it says more than an address at which nobody answers
+  for (std::size_t tried = 1;; ++tried) {
     auto body = await_reply(request, timeout, attempts);
-    if (body || left == 1) return body;
+    if (body || is_for_first_agent(request)) return body;
     const ErrorCode code = body.error().code;
     const bool may_be_done =
         request.method != "GET" && (code == ErrorCode::timeout || code == ErrorCode::storage);
     if (may_be_done || !election::AgentChoice::is_fault_of_agent(code)) return body;
+    if (code != ErrorCode::unreachable) refusal = body.error();
+    if (tried >= parts_->agents.distinct_count()) {
+      return std::unexpected(refusal.value_or(body.error()));
+    }
   }
 }
 

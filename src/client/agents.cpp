@@ -75,6 +75,7 @@ Error error_of(unsigned status, const api::ErrorDetail& told) {
 Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_working)
     : loop_(loop),
       config_(std::move(config)),
+      list_(std::make_shared<runtime::ServerList>(config_.servers.size())),
       on_working_(std::move(on_working)),
       choice_(count()),
       trim_alarm_(loop,
@@ -87,8 +88,21 @@ Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on
 
 Agents::~Agents() = default;
 
+http::ServerAddress Agents::server(std::size_t agent) const {
+  http::ServerAddress address = config_.servers.at(list_->entry_of(agent));
+  address.listed = {.list = list_, .index = agent};
+  return address;
+}
+
 void Agents::on_failure(std::size_t agent, ErrorCode code) {
-  choice_.on_failure(agent, code);
+  if (!election::AgentChoice::is_fault_of_agent(code)) return;
+  list_->on_failure(agent);
+  if (agent == current()) move_to(list_->next(agent));
+}
+
+void Agents::move_to(std::size_t agent) {
+  choice_.grow_to(count());
+  while (current() != agent) choice_.on_failure(current(), ErrorCode::unreachable);
   if (current() != 0) probe_alarm_.ring_within(election::AgentChoice::probe_interval);
 }
 
@@ -122,8 +136,7 @@ void Agents::look_for_majority() {
   for (std::size_t other = 0; other < count(); ++other) {
     if (other == current()) continue;
     probe(other, [this, other, from = current()] {
-      if (current() != from) return;
-      while (current() != other) on_failure(current(), ErrorCode::no_quorum);
+      if (current() == from) move_to(other);
     });
   }
 }

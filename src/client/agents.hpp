@@ -33,6 +33,7 @@ Error error_of(unsigned status, const api::ErrorDetail& told);
 class Channel;
 
 /// A client's agents: which of them is in use, and a pool of connections for ordinary requests.
+/// Each address of a host name is an agent, numbered as in runtime::ServerList.
 ///
 /// Threads: the event loop's. No callback runs within the call that was given it.
 class Agents {
@@ -52,12 +53,12 @@ class Agents {
   Agents& operator=(const Agents&) = delete;
 
   [[nodiscard]] runtime::EventLoop& loop() const { return loop_; }
-  /// Any thread may ask this.
-  [[nodiscard]] std::size_t count() const { return config_.servers.size(); }
+  /// All agents' numbers are below this. It grows as names are looked up. Any thread may ask.
+  [[nodiscard]] std::size_t count() const { return list_->size(); }
+  /// After this many failures, each agent has been tried. Any thread may ask.
+  [[nodiscard]] std::size_t distinct_count() const { return list_->distinct_count(); }
   [[nodiscard]] std::size_t current() const { return choice_.current(); }
-  [[nodiscard]] const http::ServerAddress& server(std::size_t agent) const {
-    return config_.servers.at(agent);
-  }
+  [[nodiscard]] http::ServerAddress server(std::size_t agent) const;
   /// Moves on to the next agent, if another might do better.
   void on_failure(std::size_t agent, ErrorCode code);
   /// Moves to another agent, but only if that one has a majority.
@@ -70,11 +71,13 @@ class Agents {
   void fetch(std::size_t agent, http::ClientRequest request, Duration timeout, OnReply done);
 
  private:
+  void move_to(std::size_t agent);
   void probe(std::size_t agent, std::function<void()> on_passed);
   void probe_first();
 
   runtime::EventLoop& loop_;
   Config config_;
+  std::shared_ptr<runtime::ServerList> list_;
   std::function<void()> on_working_;
   election::AgentChoice choice_;
   std::string latest_token_;

@@ -7,11 +7,28 @@
 #include "base/check.hpp"
 
 namespace rollcall::client {
+namespace {
+
+/// While other agents are left to try. It allows for one lost SYN.
+constexpr Duration failover_connect_timeout = std::chrono::seconds(2);
+
+bool is_about_group(const http::ClientRequest& request) {
+  return request.target.starts_with("/v1/groups/");
+}
+
+bool may_succeed_elsewhere(const http::ClientRequest& request, const http::ClientError& error) {
+  if (error.status == 0) return request.method == "GET" || is_about_group(request);
+  const bool needs_voters =
+      is_about_group(request) ||
+      api::answer_or_default<api::Error>(error.body).error.code == "no-quorum";
+  return error.status >= 500 && needs_voters;
+}
+
+}  // namespace
 
 bool is_for_first_agent(const http::ClientRequest& request) {
   if (request.method == "GET") return false;
-  return !request.target.starts_with("/v1/groups/") &&
-         !request.target.starts_with("/v1/user-events/");
+  return !is_about_group(request) && !request.target.starts_with("/v1/user-events/");
 }
 
 std::string target_of(std::string_view pattern, std::span<const std::string> path,
@@ -40,38 +57,61 @@ Client::Result<std::string> body_of(Client::Result<http::ClientResponse> respons
                                            .body = std::move(response->body)});
 }
 
-template <class T, class Send>
-Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send) const {
-  const bool is_about_group = request.target.starts_with("/v1/groups/");
-  Result<T> result;
-  for (const http::ServerAddress& server : servers_) {
+template <class T, class Send, class MayRepeat>
+Client::Result<T> Client::at_first_reachable(http::ClientRequest& request, const Send& send,
+                                             const MayRepeat& may_repeat) const {
+  runtime::ServerList& list = *routing_->list;
+  const bool is_for_first = is_for_first_agent(request);
+  std::optional<http::ClientError> earlier;  // it says more than a connection that was not made
+  std::size_t index = is_for_first ? 0 : routing_->start.load();
+  for (std::size_t tried = 1;; ++tried) {
+    http::ServerAddress server = servers_.at(list.entry_of(index));
+    // Before the first attempt, a name's addresses may not be known yet.
+    const bool is_last = is_for_first || (tried > 1 && tried >= list.distinct_count());
+    server.listed = {routing_->list, index, is_last ? Duration::zero() : failover_connect_timeout};
     const Token token = token_(server);
     request.token = token.value_or("");
-    result = token ? send(server) : std::unexpected(token.error());
-    if (result || is_for_first_agent(request)) break;
+    Result<T> result = token ? send(server) : std::unexpected(token.error());
+    if (result || is_for_first || request.stop.stop_requested()) return result;
     const http::ClientError& error = result.error();
-    // A stream is not repeated, because its events would be too.
-    const bool may_succeed_elsewhere = error.status == 0 ? request.method == "GET" || is_about_group
-                                                         : error.status >= 500 && is_about_group;
-    if (token && !error.is_unsent && !(std::same_as<T, std::string> && may_succeed_elsewhere)) {
-      break;
+    if (error.status / 100 != 4) list.on_failure(index);
+    index = list.next(index);
+    if (error.code == http::ClientErrorCode::timeout) routing_->start = index;
+    if (token && !error.is_unsent) {
+      if (!may_repeat(error)) return result;
+      earlier = error;
     }
+    if (tried >= list.distinct_count()) return std::unexpected(earlier.value_or(error));
   }
-  return result;
 }
 
 Client::Result<http::StreamEnd> Client::follow(http::ClientRequest request,
                                                const http::FollowTimeouts& timeouts,
                                                const http::StreamCallbacks& callbacks) const {
-  return at_first_reachable<http::StreamEnd>(request, [&](const auto& server) {
-    return http::follow(server, request, timeouts, callbacks);
+  bool has_opened = false;
+  const auto on_opened = [&] {
+    has_opened = true;
+    if (callbacks.opened) callbacks.opened();
+  };
+  const auto send = [&](const http::ServerAddress& server) {
+    auto end = http::follow(server, request, timeouts, {on_opened, callbacks.event});
+    // An agent ends the watch of a group when it cannot serve it any more.
+    if (end == http::StreamEnd::closed && is_about_group(request)) {
+      routing_->start = routing_->list->next(server.listed.index);
+    }
+    return end;
+  };
+  // A stream that has begun is not repeated, because its events would be too.
+  return at_first_reachable<http::StreamEnd>(request, send, [&](const http::ClientError& error) {
+    return !has_opened && may_succeed_elsewhere(request, error);
   });
 }
 
 Client::Result<std::string> Client::fetch(http::ClientRequest request,
                                           std::chrono::milliseconds timeout) const {
   return at_first_reachable<std::string>(
-      request, [&](const auto& server) { return body_of(http::fetch(server, request, timeout)); });
+      request, [&](const auto& server) { return body_of(http::fetch(server, request, timeout)); },
+      [&](const http::ClientError& error) { return may_succeed_elsewhere(request, error); });
 }
 
 Client::Result<std::optional<api::QueryEnd>> Client::follow_query(

@@ -2,10 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <concepts>
 #include <expected>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <span>
 #include <stop_token>
@@ -103,13 +105,25 @@ class Client {
   template <class T>
   using Result = std::expected<T, http::ClientError>;
 
+  /// What requests have found out about the servers. Clients of the same servers may share it.
+  struct Routing {
+    explicit Routing(std::size_t entries) : list(std::make_shared<runtime::ServerList>(entries)) {}
+
+    std::shared_ptr<runtime::ServerList> list;
+    /// Where requests begin, so that only one of them waits for a silent server.
+    std::atomic<std::size_t> start = 0;
+  };
+
   explicit Client(http::ServerAddress server, std::string token = {})
       : servers_{std::move(server)},
-        token_([token = std::move(token)](const auto&) { return Token(token); }) {}
-  /// Tries the servers in order, as far as the request can be repeated safely.
-  Client(std::vector<http::ServerAddress> servers, TokenSource token)
+        token_([token = std::move(token)](const auto&) { return Token(token); }),
+        routing_(std::make_shared<Routing>(1)) {}
+  /// Tries each address of each server, as far as the request can be repeated safely.
+  Client(std::vector<http::ServerAddress> servers, TokenSource token,
+         std::shared_ptr<Routing> routing)
       : servers_(std::move(servers)),
-        token_(std::move(token)) {}
+        token_(std::move(token)),
+        routing_(std::move(routing)) {}
 
   template <class T, class Body>
   [[nodiscard]] Result<AnswerOf<T>> call(const api::Operation<T, Body>& operation,
@@ -146,11 +160,14 @@ class Client {
                                           std::chrono::milliseconds timeout) const;
   static http::ClientError not_json();
 
-  template <class T, class Send>
-  Result<T> at_first_reachable(http::ClientRequest& request, const Send& send) const;
+  /// `may_repeat` says whether another server may get a request that has failed with that error.
+  template <class T, class Send, class MayRepeat>
+  Result<T> at_first_reachable(http::ClientRequest& request, const Send& send,
+                               const MayRepeat& may_repeat) const;
 
   std::vector<http::ServerAddress> servers_;
   TokenSource token_;
+  std::shared_ptr<Routing> routing_;
 };
 
 }  // namespace rollcall::client

@@ -87,19 +87,18 @@ election::Answer single_answer(const lease::Call& call, const Reply& reply) {
 RemoteLeases::RemoteLeases(Agents& agents, Watches& watches, std::function<void()> on_witness)
     : agents_(agents),
       watches_(watches),
-      on_witness_(std::move(on_witness)),
-      older_until_(agents.count()) {
-  for (std::size_t agent = 0; agent < agents.count(); ++agent) {
-    witnesses_.emplace_back(agents, agent);
-  }
+      on_witness_(std::move(on_witness)) {}
+
+WitnessLink& RemoteLeases::witness_at(std::size_t agent) {
+  return witnesses_.try_emplace(agent, agents_, agent).first->second;
 }
 
 bool RemoteLeases::is_older(std::size_t agent) const {
-  return runtime::current_instant() < older_until_.at(agent);
+  return older_until_.contains(agent) && runtime::current_instant() < older_until_.at(agent);
 }
 
 std::size_t RemoteLeases::calls_max() const {
-  const bool was_older = older_until_.at(agents_.current()) != Instant();
+  const bool was_older = older_until_.contains(agents_.current());
   return was_older ? single_calls_max : api::LeaseCalls::calls_max;
 }
 
@@ -126,14 +125,14 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
     return send_next_singly(exchange);
   }
   auto request = agreed_request<api::LeaseCalls>({}, exchange->batch.timeout);
-  request.body.witness = exchange->witness = witnesses_.at(exchange->agent).id();
+  request.body.witness = exchange->witness = witness_at(exchange->agent).id();
   for (const lease::Call& call : exchange->batch.calls) {
     request.body.calls.push_back(shown_call(call));
   }
   const auto on_reply = [this, exchange](const Reply& reply) {
     if (reply) return on_answers(exchange, api::answer_or_default<api::LeaseAnswers>(*reply));
     if (reply.error().status != 404) return on_refusal(exchange, reply.error());
-    older_until_.at(exchange->agent) = runtime::current_instant() + version_recheck;
+    older_until_[exchange->agent] = runtime::current_instant() + version_recheck;
     send_next_singly(exchange);
   };
   channel_of(*exchange).fetch(exchange->agent, encode(api::call_leases, request),
@@ -152,7 +151,7 @@ void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswe
     agents_.on_failure(exchange->agent, ErrorCode::unreachable);
     return on_refusal(exchange, {{ErrorCode::unreachable, "the server is not a rollcall agent"}});
   }
-  older_until_.at(exchange->agent) = {};
+  older_until_.erase(exchange->agent);
   for (const api::LeaseAnswer& one : told.answers) {
     if (one.position) {
       exchange->answers.emplace_back(*one.position);
@@ -167,7 +166,7 @@ void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswe
     why_unwatched_ = "its requests reach different agents";
     return exchange->done(std::move(exchange->answers));
   }
-  WitnessLink& witness = witnesses_.at(exchange->agent);
+  WitnessLink& witness = witness_at(exchange->agent);
   if (witness.id() != exchange->witness) return on_offer_taken(exchange);  // by another lane
   witness.accept(*told.offer, channel_of(*exchange).is_local(), exchange->batch.timeout / 4,
                  [this, exchange] { on_offer_taken(exchange); });
@@ -175,7 +174,7 @@ void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswe
 
 /// No candidate begins to lead before the new witness knows of its lease.
 void RemoteLeases::on_offer_taken(const ExchangePtr& exchange) {
-  const WitnessLink& witness = witnesses_.at(exchange->agent);
+  const WitnessLink& witness = witness_at(exchange->agent);
   why_unwatched_ = witness.failure();
   if (witness.id() == exchange->witness) return exchange->done(std::move(exchange->answers));
   if (exchange->lane == lease::Lane::renewals) return attempt(exchange);

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <map>
 #include <memory>
 
 #include "client/watches.hpp"
@@ -44,6 +45,7 @@ class RemoteLeases final : public lease::Backend {
   void send_next_singly(const ExchangePtr& exchange);
   [[nodiscard]] Duration wait_for(const Exchange& exchange) const;
   [[nodiscard]] bool is_older(std::size_t agent) const;
+  WitnessLink& witness_at(std::size_t agent);
   Channel& channel_of(const Exchange& exchange) {
     return channels_.at(static_cast<std::size_t>(exchange.lane));
   }
@@ -53,8 +55,8 @@ class RemoteLeases final : public lease::Backend {
   std::function<void()> on_witness_;
   std::deque<Channel> channels_;
   // For each agent.
-  std::deque<WitnessLink> witnesses_;
-  std::vector<Instant> older_until_;
+  std::map<std::size_t, WitnessLink> witnesses_;
+  std::map<std::size_t, Instant> older_until_;
   std::string why_unwatched_;
 };
 

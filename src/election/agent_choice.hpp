@@ -31,6 +31,8 @@ class AgentChoice {
   void on_failure(std::size_t agent, ErrorCode code) {
     if (agent == current_ && is_fault_of_agent(code)) current_ = (current_ + 1) % count_;
   }
+  /// A host name has turned out to have more addresses.
+  void grow_to(std::size_t count) { count_ = count; }
   /// The first agent has answered a linearizable read.
   void on_probe_passed() { current_ = 0; }
 

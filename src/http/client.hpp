@@ -16,6 +16,7 @@
 
 #include "base/time.hpp"
 #include "http/client_events.hpp"
+#include "io/http/server_list.hpp"
 #include "io/tls/tls_context.hpp"
 
 namespace rollcall::http {
@@ -55,10 +56,9 @@ struct ClientError {
 
 using TlsFiles = runtime::TlsFiles;
 
-/// What the latest connection to a server used. Looking a name up and reading certificates both
-/// need descriptors, so these stand in while the process has none.
+/// What the latest connection to a server used. Reading certificates needs descriptors, so this
+/// stands in while the process has none.
 struct ServerCache {
-  std::string address;
   std::shared_ptr<runtime::TlsContext> tls;
   Instant tls_read_at{};
 };
@@ -73,6 +73,8 @@ struct ServerAddress {
   std::string socket = {};
   /// Optional. Only one thread may use the addresses that share it.
   std::shared_ptr<ServerCache> cache = {};
+  /// Optional: which of the host name's addresses is meant.
+  runtime::ListedServer listed = {};
 
   bool operator==(const ServerAddress&) const = default;
 };

@@ -189,8 +189,11 @@ void ClientConnection::close() {
 bool ClientConnection::is_open_to(const ServerAddress& server) const {
   // Half of what an agent allows: a request must not meet the close of an idle connection.
   constexpr Duration idle_max = std::chrono::seconds(30);
-  return idle_since_ != never && runtime::current_instant() - idle_since_ < idle_max &&
-         server == server_ && connection_->is_reusable();
+  const Instant now = runtime::current_instant();
+  if (idle_since_ == never || now - idle_since_ >= idle_max || server != server_) return false;
+  const runtime::ListedServer& listed = server.listed;
+  return connection_->is_reusable() &&
+         (!listed.list || listed.list->may_reuse(listed.index, connection_->peer_address(), now));
 }
 
 void ClientConnection::fetch(const ServerAddress& server, const ClientRequest& request,
@@ -245,12 +248,11 @@ void ClientConnection::connect(const ServerAddress& server, Exchange exchange) {
   auto on_open = [this, fail, waiting = std::move(exchange)](const auto& opened) {
     if (!opened) return fail(error_of(opened.error(), server_));
     is_local_ = connection_->is_local();
-    if (server_.cache) server_.cache->address = connection_->peer_address();
     send(waiting);
   };
   spare_.reset();
   if (!server.socket.empty()) return connection_->open_unix(server.socket, std::move(on_open));
-  if (server.cache) connection_->set_fallback_address(server.cache->address);
+  connection_->set_listed(server.listed);
   connection_->open({server.host, server.port}, timeout, std::move(on_open));
 }
 

@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/client/agent_client.hpp"
 
+#include <map>
+#include <mutex>
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -48,6 +51,16 @@ Failure not_an_agent(const AgentOptions& options, const std::string& what, const
           .what = what,
           .why = "the server at " + options.http + " is not a rollcall agent (" + why + ")",
           .todo = "name the agent's HTTP address with --http HOST:PORT"};
+}
+
+/// All requests of a command share it, so that they reach the same agent.
+std::shared_ptr<client::Client::Routing> routing_for(const std::string& http, std::size_t entries) {
+  static std::mutex mutex;
+  static std::map<std::string, std::shared_ptr<client::Client::Routing>> by_address;
+  const std::lock_guard lock(mutex);
+  auto& routing = by_address[http];
+  if (!routing) routing = std::make_shared<client::Client::Routing>(entries);
+  return routing;
 }
 
 }  // namespace
@@ -192,7 +205,8 @@ Outcome<client::Client> client_of(const AgentOptions& options, const std::string
     return bad_usage(what, "--token: " + problem);
   }
   return client::Client(
-      *servers, [given = options.token](const auto& server) { return token_for(server, given); });
+      *servers, [given = options.token](const auto& server) { return token_for(server, given); },
+      routing_for(options.http, servers->size()));
 }
 
 Outcome<void> ask_members(const AgentOptions& options, const std::string& what,

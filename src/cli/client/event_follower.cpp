@@ -61,7 +61,11 @@ class EventFollower {
     const Span began{.earliest = asked - uptime - uptime_rounding, .latest = Clock::now() - uptime};
     newest_ = status->event_index;
     const bool is_another = agent_began_ && began.earliest > agent_began_->latest;
-    if (is_another || newest_ < last_) {
+    if (agent_began_ && status->name != agent_name_) {
+      remark("events", "events now come from " + status->name +
+                           ", which has its own event numbers; some may be missing");
+      last_ = began.earliest > looked_at_ ? 0 : newest_;
+    } else if (is_another || newest_ < last_) {
       remark("events", is_another
                            ? "the agent was restarted, and its event numbers start at 1 again"
                            : "the newest event is " + std::to_string(newest_) + ", not " +
@@ -70,6 +74,8 @@ class EventFollower {
       last_ = 0;
     }
     agent_began_ = began;
+    agent_name_ = status->name;
+    looked_at_ = asked;
     return {};
   }
 
@@ -118,6 +124,8 @@ class EventFollower {
     Clock::time_point latest;
   };
   std::optional<Span> agent_began_;
+  std::string agent_name_;
+  Clock::time_point looked_at_;
 };
 
 }  // namespace

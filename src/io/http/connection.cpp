@@ -6,6 +6,7 @@
 #include <chrono>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/connect.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -13,6 +14,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <poll.h>
 
+#include "io/system/clock.hpp"
 #include "io/system/socket_address.hpp"
 #include "io/system/unix_socket.hpp"
 #include "io/tls/byte_stream.hpp"
@@ -39,19 +41,19 @@ class AsioHttpConnection final : public HttpConnection,
     const std::string port = std::to_string(server.port);
     SocketError is_name;
     const auto address = asio::ip::make_address(server.host, is_name);
-    if (!is_name) return connect(Endpoints::create({address, server.port}, server.host, port));
-    if (!fallback_.empty()) {  // the name server may hang
+    if (!is_name) return connect({asio::ip::tcp::endpoint(address, server.port)});
+    if (!listed_.list) listed_.list = std::make_shared<ServerList>(1);
+    if (!candidates().empty()) {  // the name server may hang
       fallback_timer_.expires_after(timeout / 4);
       fallback_timer_.async_wait([self = shared_from_this()](SocketError cancelled) {
         if (!cancelled) self->on_resolved(asio::error::timed_out, {});
       });
     }
     try {
-      resolver_.async_resolve(
-          server.host, port,
-          [self = shared_from_this()](SocketError error, const Endpoints& found) {
-            self->on_resolved(error, found);
-          });
+      resolver_.async_resolve(server.host, port,
+                              [self = shared_from_this()](SocketError error, const Found& found) {
+                                self->on_resolved(error, found);
+                              });
     } catch (const boost::system::system_error& thrown) {  // Asio resolves names on a new thread
       asio::post(timer_.get_executor(), [self = shared_from_this(), error = thrown.code()] {
         self->on_resolved(error, {});
@@ -75,7 +77,7 @@ class AsioHttpConnection final : public HttpConnection,
     });
   }
 
-  void set_fallback_address(std::string address) override { fallback_ = std::move(address); }
+  void set_listed(ListedServer server) override { listed_ = std::move(server); }
 
   void stream(const HttpRequest& request, Duration timeout, OnProgress on_progress,
               OnResponse on_response) override {
@@ -129,22 +131,42 @@ class AsioHttpConnection final : public HttpConnection,
   }
 
  private:
-  using Endpoints = asio::ip::tcp::resolver::results_type;
+  using Endpoints = std::vector<asio::ip::tcp::endpoint>;
+  using Found = asio::ip::tcp::resolver::results_type;
   using Phase = HttpError::Phase;
   using TimerClock = asio::steady_timer::clock_type;
 
   static constexpr std::size_t read_bytes_max = std::size_t{64} << 10U;
 
-  void on_resolved(SocketError error, const Endpoints& found) {
-    if (phase_ != Phase::resolving) return;
-    if (error && on_open_ && !fallback_.empty()) {
-      return connect(Endpoints::create({asio::ip::make_address(fallback_), server_.port}, "", ""));
+  [[nodiscard]] Endpoints candidates() const {
+    Endpoints endpoints;
+    for (const std::string& address : listed_.list->candidates(listed_.index)) {
+      endpoints.emplace_back(asio::ip::make_address(address), server_.port);
     }
-    if (may_continue(error)) connect(found);
+    return endpoints;
+  }
+
+  /// An answer that is too late for this connection still serves the next one.
+  void on_resolved(SocketError error, const Found& found) {
+    ServerList::Addresses addresses;
+    for (const auto& entry : found) addresses.push_back(entry.endpoint().address().to_string());
+    if (!addresses.empty()) listed_.list->on_resolved(listed_.index, addresses, current_instant());
+    if (phase_ != Phase::resolving || !on_open_) return;
+    const Endpoints endpoints = candidates();
+    if (!endpoints.empty() || may_continue(error)) connect(endpoints);
+  }
+
+  void limit_connect_time() {
+    if (listed_.connect_timeout == Duration::zero() || listed_.list->distinct_count() == 1) return;
+    fallback_timer_.expires_after(listed_.connect_timeout);
+    fallback_timer_.async_wait([self = shared_from_this()](SocketError cancelled) {
+      if (!cancelled && !self->stream_) self->fail(asio::error::timed_out);
+    });
   }
 
   void connect(const Endpoints& endpoints) {
     phase_ = Phase::connecting;
+    limit_connect_time();
     asio::async_connect(socket_, endpoints,
                         [self = shared_from_this(), endpoints](
                             SocketError error, const asio::ip::tcp::endpoint& peer) {
@@ -158,15 +180,17 @@ class AsioHttpConnection final : public HttpConnection,
 
   /// async_connect() reports a socket that it could not open as cancelled. This finds the cause.
   SocketError open_error(const Endpoints& endpoints) {
-    for (const auto& entry : endpoints) {
+    for (const auto& endpoint : endpoints) {
       SocketError error;
-      asio::ip::tcp::socket(socket_.get_executor()).open(entry.endpoint().protocol(), error);
+      asio::ip::tcp::socket(socket_.get_executor()).open(endpoint.protocol(), error);
       if (error) return error;
     }
     return asio::error::no_descriptors;  // one has become free meanwhile
   }
 
   void handshake() {
+    fallback_timer_.cancel();
+    if (listed_.list) listed_.list->on_connected(listed_.index, peer_address());
     SocketError ignored;
     keep_from_children(socket_.native_handle());
     socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
@@ -233,7 +257,7 @@ class AsioHttpConnection final : public HttpConnection,
   asio::ip::tcp::socket socket_;
   std::unique_ptr<ByteStream> stream_;
   HostPort server_;
-  std::string fallback_;
+  ListedServer listed_;
   asio::ip::address peer_;
   Phase phase_ = Phase::resolving;
   std::string request_;

@@ -14,6 +14,7 @@
 #include "base/address.hpp"
 #include "base/time.hpp"
 #include "io/http/codec.hpp"
+#include "io/http/server_list.hpp"
 #include "io/tls/tls_context.hpp"
 
 namespace rollcall::runtime {
@@ -56,8 +57,9 @@ class HttpConnection {
   virtual void open(const HostPort& server, Duration timeout, OnOpen on_open) = 0;
   /// The same for a Unix socket (system/unix_socket.hpp).
   virtual void open_unix(const std::string& name, OnOpen on_open) = 0;
-  /// Before open(): the IP address to use if the name cannot be resolved.
-  virtual void set_fallback_address(std::string address) = 0;
+  /// Before open(): the list learns the name's addresses, and chooses among them. Those that it
+  /// knows already are used if the name cannot be resolved.
+  virtual void set_listed(ListedServer server) = 0;
   /// The timeout covers the whole response.
   void request(const HttpRequest& request, Duration timeout, OnResponse on_response) {
     stream(request, timeout, {}, std::move(on_response));

@@ -64,7 +64,8 @@ struct Client::Call {
 Client::Client(boost::asio::io_context& io, const EtcdConfig& config,
                std::shared_ptr<TlsContext> tls)
     : io_(io),
-      servers_(config.servers),
+      entries_(config.servers),
+      servers_(std::make_shared<ServerList>(entries_.size())),
       user_(config.user),
       password_(config.password),
       tls_(std::move(tls)) {}
@@ -127,12 +128,18 @@ void Client::attempt(const CallPtr& call) {
     idle_.pop_back();
     return prepare(call);
   }
-  call->link = make_http_connection(io_, tls_);
-  call->link->open(servers_[server_], std::min(connect_timeout, call->attempt_timeout),
-                   scope_.wrap([this, call](const std::expected<void, HttpError>& opened) {
-                     if (!opened) return on_link_failure(call, opened.error());
-                     prepare(call);
-                   }));
+  call->link = open_link(std::min(connect_timeout, call->attempt_timeout),
+                         scope_.wrap([this, call](const std::expected<void, HttpError>& opened) {
+                           if (!opened) return on_link_failure(call, opened.error());
+                           prepare(call);
+                         }));
+}
+
+Client::LinkPtr Client::open_link(Duration timeout, HttpConnection::OnOpen on_open) {
+  LinkPtr link = make_http_connection(io_, tls_);
+  link->set_listed({.list = servers_, .index = server_});
+  link->open(entries_[servers_->entry_of(server_)], timeout, std::move(on_open));
+  return link;
 }
 
 void Client::prepare(const CallPtr& call) {
@@ -273,7 +280,8 @@ void Client::give_server_up(const CallPtr& call, const ServerFault& fault) {
   drop_link(call);
   next_server(call->round, call->server, fault);
   ++call->failures;
-  const Duration delay = call->failures % servers_.size() == 0 ? round_delay : retry_delay;
+  const Duration delay =
+      call->failures % servers_->distinct_count() == 0 ? round_delay : retry_delay;
   if (Clock::now() + delay >= call->deadline) {
     return finish(call,
                   std::unexpected(Failure{.message = text_of(Faults{{call->server, fault}})}));
@@ -304,7 +312,8 @@ void Client::next_server(std::uint64_t round, std::size_t server, const ServerFa
   faults_[server] = fault;
   if (round != round_) return;  // another call has left it already
   ++round_;
-  server_ = (server_ + 1) % servers_.size();
+  servers_->on_failure(server_);
+  server_ = servers_->next(server_);
   for (const LinkPtr& link : std::exchange(idle_, {})) link->close();
 }
 
@@ -318,7 +327,9 @@ std::string Client::text_of(const Faults& faults) const {
   bool is_setup = false;
   for (const auto& [server, fault] : faults) {
     std::string& names = servers_by_reason[fault.why];
-    names += (names.empty() ? "" : ", ") + to_text(servers_[server]);
+    names += (names.empty() ? "" : ", ") + to_text(entries_[servers_->entry_of(server)]);
+    const std::string address = servers_->distinguishing_address(server);
+    if (!address.empty()) names += " at " + address;
     is_setup = is_setup || fault.is_setup;
   }
   const std::string tried = joined(
@@ -345,15 +356,15 @@ void Client::watch(const std::string& key, const std::string& end, Revision sinc
                    std::function<void(WatchNews)> news, std::function<void()> ended) {
   unwatch();
   watch_ended_ = std::move(ended);
-  watch_ = make_http_connection(io_, tls_);
   const HttpRequest request = gateway_request("/v3/watch", watch_json(key, end, since), token_);
-  watch_->open(servers_[server_], connect_timeout,
-               watch_scope_.wrap([this, request, news = std::move(news), round = round_,
-                                  server = server_](const std::expected<void, HttpError>& opened) {
-                 if (opened) return begin_watch(request, news);
-                 next_server(round, server, {.why = error_text(opened.error())});
-                 end_watch();
-               }));
+  watch_ =
+      open_link(connect_timeout,
+                watch_scope_.wrap([this, request, news = std::move(news), round = round_,
+                                   server = server_](const std::expected<void, HttpError>& opened) {
+                  if (opened) return begin_watch(request, news);
+                  next_server(round, server, {.why = error_text(opened.error())});
+                  end_watch();
+                }));
 }
 
 void Client::begin_watch(const HttpRequest& request, std::function<void(WatchNews)> news) {

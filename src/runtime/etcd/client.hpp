@@ -39,7 +39,8 @@ struct Patience {
   Duration total = std::chrono::seconds(10);
 };
 
-/// A client of an etcd cluster, using whichever server answers.
+/// A client of an etcd cluster, using whichever server answers. Each address of a host name counts
+/// as a server.
 ///
 /// A call without an answer is repeated at the next server until it times out. It may therefore
 /// take effect more than once, so all calls must be idempotent.
@@ -91,6 +92,7 @@ class Client {
 
   void call(std::string path, std::string body, const Patience& patience, Done<std::string> done);
   void attempt(const CallPtr& call);
+  [[nodiscard]] LinkPtr open_link(Duration timeout, HttpConnection::OnOpen on_open);
   void prepare(const CallPtr& call);
   void ask_version(const CallPtr& call);
   void on_version(const CallPtr& call, const HttpResponse& answer);
@@ -115,7 +117,8 @@ class Client {
 
   boost::asio::io_context& io_;
   Scope scope_;
-  const std::vector<HostPort> servers_;
+  const std::vector<HostPort> entries_;
+  const std::shared_ptr<ServerList> servers_;
   const std::string user_;
   const std::string password_;
   const std::shared_ptr<TlsContext> tls_;
