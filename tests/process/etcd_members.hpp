@@ -37,6 +37,9 @@ class EtcdMember final : public LogHost {
   void on_log(consensus::LogEvent event) override;
   void send(const std::string& to, consensus::Frame frame) override;
   void warn(std::string message) override { warnings.push_back(std::move(message)); }
+  [[nodiscard]] const registry::Registry* applied_state() const override {
+    return can_apply ? &registry : nullptr;
+  }
 
   void propose(const ByteVector& command) {
     engine->propose(consensus::ProposalToken{++tokens_}, command);
@@ -60,6 +63,7 @@ class EtcdMember final : public LogHost {
   std::vector<std::string> warnings;
   registry::Registry registry{test_cluster};
   bool leads = false;
+  bool can_apply = true;
 
  private:
   EtcdMembers& members_;

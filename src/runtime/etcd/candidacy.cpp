@@ -14,6 +14,8 @@ using namespace std::chrono_literals;
 constexpr Patience claim_patience{.attempt = 2s, .total = 4s};
 constexpr Patience resignation_patience{.attempt = 500ms, .total = 900ms};
 /// A lease is kept alive so often within its time.
+constexpr int renewals_a_lease = 5;
+/// So many servers can be tried within its time.
 constexpr int tries_a_lease = 3;
 
 }  // namespace
@@ -61,7 +63,7 @@ void Candidacy::consider() {
   const Duration longest =
       std::min(delay_max, delay_a_member * static_cast<Duration::rep>(std::min<std::size_t>(
                                                members_, delay_max / delay_a_member)));
-  stand_timer_.after(prng_.between(Duration{}, longest), [this] { stand(); });
+  stand_timer_.after(handicap_ + prng_.between(Duration{}, longest), [this] { stand(); });
 }
 
 void Candidacy::stand() {
@@ -116,7 +118,7 @@ void Candidacy::stand_again_later(const std::string& why) {
 // --- the lease ----------------------------------------------------------------------------------
 
 void Candidacy::keep_alive_later() {
-  keep_timer_.after(ttl_ / tries_a_lease, [this] { keep_alive(); });
+  keep_timer_.after(ttl_ / renewals_a_lease, [this] { keep_alive(); });
 }
 
 void Candidacy::keep_alive() {
@@ -132,7 +134,8 @@ void Candidacy::on_kept_alive(Clock::time_point asked,
                               const std::expected<LeaseGrant, Failure>& answer) {
   const bool has_ended = answer ? answer->ttl <= Duration{} : answer.error().is_refused;
   if (has_ended) return lose();
-  if (answer) hold_until(asked + ttl_);
+  if (!answer) return keep_alive();
+  hold_until(asked + ttl_);
   keep_alive_later();
 }
 
@@ -145,6 +148,7 @@ void Candidacy::lose() {
   is_claiming_ = false;
   give_lease_up();
   lost_();
+  consider();
 }
 
 void Candidacy::give_lease_up() {

@@ -41,6 +41,8 @@ class Candidacy {
   void set_willing(bool is_willing);
   /// How many may stand beside this one: the more, the longer each waits.
   void set_members(std::size_t count);
+  /// Gives the other members this head start when the key is free.
+  void set_handicap(Duration handicap) { handicap_ = handicap; }
   /// The key as it was seen last, in the log that was begun at that revision.
   void on_leader(const std::optional<Leader>& leader, Revision log_begun_at);
   /// Whether it is this member's, and it has not lost it.
@@ -49,7 +51,7 @@ class Candidacy {
   void resign(std::function<void()> done);
   /// Gives up what it may hold, without asking.
   void withdraw() { give_lease_up(); }
-  /// Takes the key from a leader that has failed, as this member's detector says.
+  /// Takes the key from the leader of that term, if it still has it.
   void depose(std::uint64_t term);
   void stop();
   [[nodiscard]] const std::string& trouble() const { return trouble_; }
@@ -85,6 +87,7 @@ class Candidacy {
   bool is_willing_ = false;
   bool is_known_ = false;  // whether anything was seen of the key yet
   std::size_t members_ = 1;
+  Duration handicap_{};
   std::optional<Leader> leader_;
   Revision log_begun_at_ = 0;
   bool is_claiming_ = false;

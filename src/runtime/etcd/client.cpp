@@ -238,6 +238,7 @@ void Client::on_answer(const CallPtr& call, HttpResponse answer) {
   }
   keep_link(call);
   faults_.clear();
+  if (call->round == round_) move_stranded_calls();
   finish(call, std::move(answer.body));
 }
 
@@ -289,6 +290,16 @@ void Client::give_server_up(const CallPtr& call, const ServerFault& fault) {
   call->timer.after(delay, scope_.wrap([this, call] { attempt(call); }));
 }
 
+/// The current server works, so no call needs to wait any longer for one that was given up.
+void Client::move_stranded_calls() {
+  if (is_authenticating_) return;  // other calls wait for the outcome of that one
+  for (const CallPtr& call : calls_) {
+    if (!call->link || call->server == server_) continue;
+    drop_link(call);
+    attempt(call);
+  }
+}
+
 void Client::finish(const CallPtr& call, std::expected<std::string, Failure> result) {
   drop_link(call);
   calls_.erase(call);
@@ -315,6 +326,7 @@ void Client::next_server(std::uint64_t round, std::size_t server, const ServerFa
   servers_->on_failure(server_);
   server_ = servers_->next(server_);
   for (const LinkPtr& link : std::exchange(idle_, {})) link->close();
+  end_watch();
 }
 
 std::string Client::trouble() const {

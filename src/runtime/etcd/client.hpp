@@ -75,7 +75,7 @@ class Client {
   void revoke(LeaseId lease);
 
   /// The one stream of changes, from the server that answered last; ended is called when it is
-  /// over, once, unless unwatch() came first.
+  /// over, once, unless unwatch() came first. It also ends when a call gives its server up.
   void watch(const std::string& key, const std::string& end, Revision since,
              std::function<void(WatchNews)> news, std::function<void()> ended);
   void unwatch();
@@ -106,6 +106,7 @@ class Client {
   bool drop_token(const CallPtr& call);
   void on_link_failure(const CallPtr& call, const HttpError& failure);
   void give_server_up(const CallPtr& call, const ServerFault& fault);
+  void move_stranded_calls();
   void finish(const CallPtr& call, std::expected<std::string, Failure> result);
   void keep_link(const CallPtr& call);
   static void drop_link(const CallPtr& call);

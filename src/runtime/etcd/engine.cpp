@@ -10,6 +10,7 @@
 
 #include "base/prng.hpp"
 #include "registry/limits.hpp"
+#include "registry/registry.hpp"
 #include "runtime/etcd/etcd_log.hpp"
 
 namespace rollcall::runtime {
@@ -28,6 +29,13 @@ namespace {
 /// Streams of chance that must differ.
 constexpr std::uint64_t candidacy_stream = 1;
 constexpr std::uint64_t log_stream = 2;
+
+/// A ping is a proposal for a log that does not exist, which members of every version refuse.
+constexpr consensus::ProposalToken ping_token{UINT64_MAX};
+
+consensus::ProposeFrame ping_frame() {
+  return {.log = {.high = 0, .low = 1}, .token = ping_token, .command = ByteVector(1)};
+}
 
 bool is_gone(const consensus::Peer& peer) {
   return peer.state == consensus::Peer::State::failed || peer.state == consensus::Peer::State::left;
@@ -48,7 +56,9 @@ EtcdLog::EtcdLog(boost::asio::io_context& io, EtcdConfig config, std::shared_ptr
       appender_(client_, keys_, *this),
       reads_(io, client_, keys_, config_.pulse, *this),
       snapshotter_(io, client_, keys_, config_, follower_),
-      look_timer_(io) {}
+      monitor_(config_.self),
+      look_timer_(io),
+      monitor_timer_(io) {}
 
 EtcdLog::~EtcdLog() = default;
 
@@ -56,6 +66,7 @@ void EtcdLog::start() {
   follower_.sync();
   reads_.start();
   look_around();
+  monitor_writer();
 }
 
 void EtcdLog::stop(std::function<void()> done) {
@@ -63,6 +74,7 @@ void EtcdLog::stop(std::function<void()> done) {
   scope_.reset();
   events_.clear();
   look_timer_.cancel();
+  monitor_timer_.cancel();
   candidacy_.stop();
   appender_.stop();
   reads_.stop();
@@ -76,6 +88,8 @@ void EtcdLog::stop(std::function<void()> done) {
 
 void EtcdLog::on_peers(const consensus::Peers& peers) {
   if (is_stopped_) return;
+  peers_ = peers;
+  monitor_.on_peers(peers);
   depose_failed_leader(peers);
   gone_.clear();
   std::size_t alive = 0;
@@ -93,7 +107,7 @@ void EtcdLog::note_self(const consensus::Peer& self) {
   if (is_back) is_leaving_ = false;
   has_left_ = is_away;
   life_ = self.life;
-  candidacy_.set_willing(!is_away && !is_leaving_);
+  candidacy_.set_willing(is_willing());
 }
 
 /// Once, when the detector finds it gone: a leader whom only this member cannot reach takes the key
@@ -111,15 +125,46 @@ void EtcdLog::depose_failed_leader(const consensus::Peers& peers) {
   if (has_gone && is_among_first) candidacy_.depose(leader_->term);
 }
 
+void EtcdLog::monitor_writer() {
+  monitor_timer_.after(WriterMonitor::tick, [this] { monitor_writer(); });
+  const WriterMonitor::Step step = monitor_.on_tick();
+  for (const std::string& name : step.pings) host_.send(name, ping_frame());
+  if (!step.deposes || !leader_) return;
+  host_.warn("registry: " + leader_->claim.name +
+             " writes the log in etcd but does not answer; asking etcd for another writer");
+  candidacy_.depose(leader_->term);
+}
+
+/// A member that cannot apply the log would renew no lease as its writer.
+void EtcdLog::check_ability() {
+  const bool can_apply = host_.applied_state() != nullptr && follower_.trouble().empty();
+  if (is_stopped_ || std::exchange(can_apply_, can_apply) == can_apply) return;
+  if (!can_apply) return resign([] {});
+  candidacy_.set_willing(is_willing());
+}
+
+/// Earlier releases keep the key although they have stopped applying the log.
+void EtcdLog::depose_outdated_leader() {
+  const registry::Registry* const state = host_.applied_state();
+  if (!leader_ || term_ != 0 || !is_willing() || state == nullptr) return;
+  const consensus::Peer* const peer = peers_.find(leader_->claim.name);
+  if (state->has_version_5() && peer != nullptr && !peer->applies_version_5) {
+    candidacy_.depose(leader_->term);
+  }
+}
+
 void EtcdLog::prepare_to_leave(consensus::Departure, std::function<void()> done) {
   is_leaving_ = true;
-  auto left = scope_.wrap([this, done = std::move(done)] { boost::asio::post(io_, done); });
+  resign(scope_.wrap([this, done = std::move(done)] { boost::asio::post(io_, done); }));
+}
+
+void EtcdLog::resign(std::function<void()> done) {
   if (term_ != 0) {
     end_leading();
     leader_.reset();
     tell_leadership();
   }
-  candidacy_.resign(std::move(left));
+  candidacy_.resign(std::move(done));
 }
 
 // --- what others ask ----------------------------------------------------------------------------
@@ -149,11 +194,14 @@ void EtcdLog::on_frame(const std::string& from, consensus::Frame frame) {
   if (is_stopped_) return;
   if (auto* proposed = std::get_if<consensus::ProposeFrame>(&frame)) on_frame(from, *proposed);
   if (const auto* refused = std::get_if<consensus::ProposeRefused>(&frame)) {
+    if (refused->token == ping_token) return monitor_.on_answer(from);
     give_up(consensus::ProposalRefused{refused->token, refused->why});
   }
 }
 
 void EtcdLog::on_frame(const std::string& from, consensus::ProposeFrame& frame) {
+  // Without etcd this member can serve nobody, and the others should not wait for it.
+  if (frame.token == ping_token && reads_.stale_for() > Duration::zero()) return;
   const bool is_for_us = term_ != 0 && frame.log == follower_.log();
   const bool is_long = frame.command.size() > registry::command_bytes_max;
   Proposal proposal{
@@ -181,13 +229,15 @@ void EtcdLog::on_applied() {
 
 void EtcdLog::on_leader(const std::optional<Leader>& leader) {
   leader_ = leader;
+  candidacy_.set_handicap(monitor_.handicap());
   candidacy_.on_leader(leader, follower_.begun_at());
   const bool is_own = leader_ && candidacy_.is_own(*leader_);
-  if (is_own && term_ != leader_->term) lead(leader_->term);
+  if (is_own && can_apply_ && term_ != leader_->term) lead(leader_->term);
   if (!is_own && term_ != 0) end_leading();
   // Of an earlier life of this member, or with a lease that is lost.
   const bool is_left_over = leader_ && !is_own && leader_->claim.name == config_.self;
   if (is_left_over) candidacy_.depose(leader_->term);
+  depose_outdated_leader();
   tell_leadership();
 }
 
@@ -206,6 +256,7 @@ void EtcdLog::end_leading() {
 
 void EtcdLog::on_deposed() {
   if (term_ == 0) return;
+  candidacy_.depose(term_);  // an election in etcd may have extended the lease
   end_leading();
   leader_.reset();  // the watch tells who is next
   candidacy_.withdraw();
@@ -213,11 +264,14 @@ void EtcdLog::on_deposed() {
 }
 
 void EtcdLog::on_term_seen(std::uint64_t term, std::uint64_t revision) {
+  follower_.on_term_seen(term);
   // What was read before this member came to lead does not count.
   if (revision >= term_ && term != term_) on_deposed();
 }
 
 void EtcdLog::tell_leadership() {
+  const bool has_writer = leader_ && (term_ != 0 || leader_->claim.name != config_.self);
+  monitor_.on_writer(has_writer ? leader_->claim.name : "");
   const consensus::Leadership now{.is_leading = term_ != 0,
                                   .term = leader_ ? leader_->term : told_.term,
                                   .leader = term_ != 0 ? config_.self : leader_name()};
@@ -267,11 +321,14 @@ void EtcdLog::give_up(consensus::LogEvent event) {
 
 void EtcdLog::take_turn() {
   for (consensus::LogEvent& event : std::exchange(events_, {})) host_.on_log(std::move(event));
+  check_ability();
 }
 
 /// Tells an operator when something goes wrong, and when that is over.
 void EtcdLog::look_around() {
   look_timer_.after(look_interval, [this] { look_around(); });
+  check_ability();
+  depose_outdated_leader();
   tell_leadership();
   std::string found = follower_.trouble();
   if (found.empty()) found = client_.trouble();
@@ -296,7 +353,16 @@ std::string EtcdLog::trouble() const {
   if (!follower_.trouble().empty()) return follower_.trouble();
   if (const std::string silent = client_.trouble(); !silent.empty()) return silent;
   if (!appender_.trouble().empty()) return appender_.trouble();
-  if (term_ != 0 || !leader_name().empty()) return {};
+  if (reads_.stale_for() > Duration::zero() && reads_.stale_for() < stale_forever) {
+    return "this member has fallen behind the log in etcd; check its connection to etcd";
+  }
+  if (term_ != 0) return {};
+  if (const std::string writer = leader_name(); !writer.empty()) {
+    if (!monitor_.is_overdue()) return {};
+    return writer +
+           " writes the log in etcd but does not answer; check its connections to this member and "
+           "to etcd";
+  }
   if (!candidacy_.trouble().empty()) return candidacy_.trouble();
   return "the log in etcd has no leader at the moment; a member takes over within a few seconds";
 }
@@ -304,8 +370,9 @@ std::string EtcdLog::trouble() const {
 /// That another member is about to lead is no reason to take all of them away from their clients.
 std::string EtcdLog::unready() const {
   if (const std::string silent = client_.trouble(); !silent.empty()) return silent;
-  if (reads_.stale_for() < stale_forever) return {};
-  return "this member has not caught up with the log in etcd yet";
+  const Duration stale_for = reads_.stale_for();
+  if (stale_for >= stale_forever) return "this member has not caught up with the log in etcd yet";
+  return stale_for > Duration::zero() || monitor_.is_overdue() ? trouble() : follower_.trouble();
 }
 
 consensus::LogStatus EtcdLog::status() const {

@@ -21,6 +21,7 @@
 #include "runtime/etcd/reads.hpp"
 #include "runtime/etcd/scope.hpp"
 #include "runtime/etcd/snapshotter.hpp"
+#include "runtime/etcd/writer_monitor.hpp"
 
 namespace rollcall::runtime::etcd {
 
@@ -74,6 +75,11 @@ class EtcdLog final : public LogEngine,
   void on_frame(const std::string& from, consensus::ProposeFrame& frame);
   void note_self(const consensus::Peer& self);
   void depose_failed_leader(const consensus::Peers& peers);
+  void monitor_writer();
+  void check_ability();
+  void depose_outdated_leader();
+  void resign(std::function<void()> done);
+  [[nodiscard]] bool is_willing() const { return can_apply_ && !has_left_ && !is_leaving_; }
   void lead(std::uint64_t term);
   void end_leading();
   void tell_leadership();
@@ -94,7 +100,9 @@ class EtcdLog final : public LogEngine,
   Appender appender_;
   Reads reads_;
   Snapshotter snapshotter_;
+  WriterMonitor monitor_;
   Timer look_timer_;
+  Timer monitor_timer_;
 
   bool is_stopped_ = false;
   std::optional<Leader> leader_;
@@ -102,7 +110,9 @@ class EtcdLog final : public LogEngine,
   consensus::Leadership told_;
   bool is_leaving_ = false;
   bool has_left_ = false;
+  bool can_apply_ = true;
   Life life_;
+  consensus::Peers peers_;
   std::set<std::string> gone_;  // members that have failed or left
   std::string warned_;
 

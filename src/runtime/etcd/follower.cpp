@@ -15,11 +15,13 @@ Follower::Follower(boost::asio::io_context& io, Client& client, const Keys& keys
       host_(host),
       log_to_begin_(log_to_begin),
       again_(io),
+      watch_overdue_(io),
       download_(client, keys) {}
 
 void Follower::stop() {
   scope_.reset();
   again_.cancel();
+  watch_overdue_.cancel();
   download_.stop();
   client_.unwatch();
   is_watching_ = false;
@@ -207,16 +209,22 @@ Follower::Fed Follower::on_event(const WatchEvent& event) {
 }
 
 void Follower::see_leader(const KeyValue* found) {
+  watch_overdue_.cancel();
+  term_ = found == nullptr ? 0 : static_cast<std::uint64_t>(found->create_revision);
   if (found == nullptr) return host_.on_leader(std::nullopt);
   const std::optional<Claim> claim = decode_claim(found->value);
-  host_.on_leader(Leader{.claim = claim.value_or(Claim{}),
-                         .term = static_cast<std::uint64_t>(found->create_revision)});
+  host_.on_leader(Leader{.claim = claim.value_or(Claim{}), .term = term_});
 }
 
 void Follower::on_appended(std::uint64_t first, const std::string& value) {
   const Fed fed = feed(first, value);
   host_.on_applied();
   if (fed != Fed::taken) sync();
+}
+
+void Follower::on_term_seen(std::uint64_t term) {
+  if (term == term_ || !is_watching_ || watch_overdue_.is_set()) return;
+  watch_overdue_.after(watch_lag_max, [this] { sync(); });
 }
 
 void Follower::on_end_seen(std::uint64_t end) {

@@ -54,6 +54,7 @@ class Follower {
  public:
   static constexpr Duration again_soon = std::chrono::milliseconds(50);
   static constexpr Duration again_later = std::chrono::seconds(2);
+  static constexpr Duration watch_lag_max = std::chrono::milliseconds(500);
 
   Follower(boost::asio::io_context& io, Client& client, const Keys& keys, FollowerHost& host,
            consensus::LogId log_to_begin);
@@ -62,6 +63,8 @@ class Follower {
   void stop();
   /// An entry that this member appended itself, and whose turn it is.
   void on_appended(std::uint64_t first, const std::string& value);
+  /// According to etcd, this is the term of the leader, or 0. The watch must soon say the same.
+  void on_term_seen(std::uint64_t term);
   /// According to etcd, the log ends there or later.
   void on_end_seen(std::uint64_t end);
 
@@ -112,6 +115,7 @@ class Follower {
   const consensus::LogId log_to_begin_;
   Scope scope_;
   Timer again_;
+  Timer watch_overdue_;
   SnapshotDownload download_;
   PageSize page_size_;
 
@@ -121,6 +125,7 @@ class Follower {
   std::uint64_t last_entry_ = 0;
   std::uint64_t asked_after_ = 0;  // what it was when etcd was asked last
   std::uint64_t end_ = 0;
+  std::uint64_t term_ = 0;  // of the leader that the host knows; 0: none
   Since since_snapshot_;
   bool is_watching_ = false;
   std::string trouble_;

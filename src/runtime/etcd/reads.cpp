@@ -42,7 +42,7 @@ void Reads::read(consensus::ReadToken token) {
     return host_.on_read(
         consensus::ReadFailed{.token = token, .why = consensus::LogRefusal::overloaded});
   }
-  // The next pulse finds out when somebody answers again.
+  // The question in transit finds out when somebody answers again.
   if (!client_.trouble().empty()) {
     return host_.on_read(
         consensus::ReadFailed{.token = token, .why = consensus::LogRefusal::no_leader});
@@ -70,7 +70,9 @@ void Reads::ask() {
               scope_.wrap([this, question](const std::expected<TxnResult, Failure>& answer) {
                 is_asking_ = false;
                 on_answer(question, answer);
-                if (!next_.empty() && !is_asking_) ask();
+                // Reads are refused until etcd answers again, so that must be noticed at once.
+                const bool is_unanswered = !answer && !answer.error().is_refused;
+                if ((is_unanswered || !next_.empty()) && !is_asking_) ask();
               }));
 }
 
