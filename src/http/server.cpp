@@ -21,6 +21,7 @@
 #include "base/address.hpp"
 #include "http/answer_inbox.hpp"
 #include "http/connection.hpp"
+#include "io/system/socket_address.hpp"
 #include "io/system/unix_socket.hpp"
 
 namespace rollcall::http {
@@ -248,6 +249,10 @@ void Server::Core::add_connection(Tcp::socket socket, Listener listener) {
   const auto tls = listener == Listener::tcp ? tls_ : nullptr;
   SystemError ignored;
   socket.set_option(Tcp::no_delay(true), ignored);
+  // Otherwise a stream or a blocking query would outlast its client's host by many minutes.
+  constexpr runtime::KeepAlive client_keep_alive{
+      .idle_seconds = 30, .interval_seconds = 10, .count = 3, .unacknowledged_ms_max = 60'000};
+  if (listener == Listener::tcp) runtime::set_keep_alive(socket.native_handle(), client_keep_alive);
   if (limits_.send_buffer_bytes > 0) {
     socket.set_option(asio::socket_base::send_buffer_size(limits_.send_buffer_bytes), ignored);
   }

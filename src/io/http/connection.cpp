@@ -24,6 +24,9 @@ namespace {
 
 namespace asio = boost::asio;
 
+/// Finds a server whose host is gone, however rarely that server would send something.
+constexpr KeepAlive server_keep_alive{.idle_seconds = 5, .interval_seconds = 2, .count = 5};
+
 class AsioHttpConnection final : public HttpConnection,
                                  public std::enable_shared_from_this<AsioHttpConnection> {
  public:
@@ -194,7 +197,7 @@ class AsioHttpConnection final : public HttpConnection,
     SocketError ignored;
     keep_from_children(socket_.native_handle());
     socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
-    socket_.set_option(asio::socket_base::keep_alive(true), ignored);
+    if (!is_local()) set_keep_alive(socket_.native_handle(), server_keep_alive);
     stream_ = tls_ ? make_tls_stream(socket_, tls_) : make_plain_stream(socket_);
     stream_->shake_hands(server_.host, [self = shared_from_this()](SocketError error, std::size_t) {
       if (!self->may_continue(error)) return;
