@@ -4,49 +4,25 @@
 
 #include <functional>
 #include <string>
-#include <variant>
-#include <vector>
 
-#include "base/time.hpp"
-#include "election/messages.hpp"
+#include "election/calls.hpp"
 #include "rollcall/groups.hpp"
 
 namespace rollcall::lease {
 
-/// An election's request, with all that an agent needs to serve it.
-struct Call {
-  election::Request request = {};
-  std::string group = {};
-  /// Only a join has more than the id.
-  GroupMemberSpec member = {};
-  /// For a join or a read: a random text by which the candidate recognises its own entry.
-  std::string claim = {};
-  /// For a join or a renewal: the lease should end with the candidate's process.
-  bool wants_witness = false;
-};
-
-struct Batch {
-  std::vector<Call> calls = {};
-  Duration timeout{};
-};
-
-/// One answer for each call, in order.
-using Answers = std::vector<election::Answer>;
+using election::Answers;
+using election::Batch;
+using election::Call;
+using election::Lane;
+using election::lane_count;
 using OnAnswers = std::function<void(Answers)>;
-
-/// Each lane has one batch open at a time. A renewal thus never waits for the disk behind a join,
-/// and a handover never waits for either.
-enum class Lane : std::uint8_t { renewals, releases, claims };
-inline constexpr std::size_t lane_count = 3;
 
 /// The candidates' way to the cluster: through an agent, or through a member in this process.
 ///
 /// Threads: the event loop's, also for the callbacks. None of them runs within the call.
 class Backend {
  public:
-  /// A position with view 0 means that news may have been missed. An older agent sends every view
-  /// of the group in place of positions.
-  using News = std::variant<election::Position, election::Change>;
+  using News = election::News;
   using OnNews = std::function<void(const News&)>;
 
   Backend() = default;

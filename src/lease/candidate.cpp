@@ -46,7 +46,7 @@ std::expected<Candidate, Error> lease::Scheduler::stand(std::shared_ptr<Schedule
   if (auto error = Seat::check(options)) return std::unexpected(*std::move(error));
   return runtime::or_error([&]() -> std::expected<Candidate, Error> {
     const auto seat = std::make_shared<Seat>(options, std::move(on_change), scheduler->pool_,
-                                             scheduler->backend_.attempts_max());
+                                             scheduler->backend_);
     // The candidate keeps the scheduler alive for as long as the program can reach the seat.
     seat->set_waker([&self = *scheduler](const std::shared_ptr<Seat>& own) { self.wake(own); });
     Candidate candidate(runtime::owned_by_this_process(new Candidate::Impl(scheduler, seat)));

@@ -2,10 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <array>
 #include <map>
 #include <memory>
-#include <set>
 
 #include "io/system/callback_pool.hpp"
 #include "io/system/event_loop.hpp"
@@ -14,8 +12,8 @@
 
 namespace rollcall::lease {
 
-/// Drives all elections of one Client or Agent on an event loop. It sends the requests that are due
-/// in batches, and follows each candidate's position.
+/// Runs the election::Dispatcher of one Client or Agent on an event loop, and connects it to the
+/// backend.
 ///
 /// Threads: any. Stop the loop before the scheduler is destroyed.
 class Scheduler {
@@ -40,53 +38,25 @@ class Scheduler {
 
  private:
   using SeatPtr = std::shared_ptr<Seat>;
-  using Input = std::function<void(election::Election&, Instant)>;
-  using Timetable = std::set<std::pair<Instant, SeatPtr>>;
-
-  struct LaneState {
-    Timetable due;
-    /// The calls of the open batch.
-    std::vector<std::pair<SeatPtr, election::Action>> open;
-    std::uint64_t batch_number = 0;
-    std::size_t failures = 0;  // of whole batches, in a row
-    /// The backend should have answered by then. An exception may have kept it from that.
-    Instant overdue_at = never;
-  };
-  struct SeatState {
-    Seat::Agenda agenda;
-    std::optional<Subscription> news;
-  };
+  using Key = election::Dispatcher::Key;
 
   // On the loop's thread.
   void add(const SeatPtr& seat);
-  void remove(const SeatPtr& seat);
-  void update(const SeatPtr& seat, const Input& input = {});
-  void update_all(const Input& input);
+  void on_ended(Key key);
   void dispatch();
   void send_batch(Lane lane);
-  void on_answers(Lane lane, const Answers& answers);
-  void fail_batch(Lane lane, const Error& error);
-  void follow(const SeatPtr& seat);
-  void review_subscriptions();
-  LaneState& state_of(Lane lane) { return lanes_.at(static_cast<std::size_t>(lane)); }
+  Subscription follow(Key key, const CandidateOptions& options);
 
   runtime::EventLoop& loop_;
   runtime::CallbackPool& pool_;
   Backend& backend_;
 
-  std::map<SeatPtr, SeatState> seats_;
-  std::array<LaneState, lane_count> lanes_;
-  Timetable leaderships_;
-  std::multiset<Duration> request_timeouts_;
-  std::set<SeatPtr> to_follow_;
-  std::vector<Subscription> retired_;
-  std::optional<Error> halted_;
+  election::Dispatcher dispatcher_;
   runtime::Alarm dispatch_alarm_;
-  runtime::Alarm review_alarm_;
   std::optional<runtime::ReadableWatch> tether_mark_;
 
   std::mutex leaving_mutex_;
-  std::set<SeatPtr> leaving_;
+  std::map<Key, SeatPtr> leaving_;
 };
 
 }  // namespace rollcall::lease

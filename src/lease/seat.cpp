@@ -33,10 +33,7 @@ registry::Terms terms_of(const CandidateOptions& options) {
   return {options.limit, options.shards, options.hand_over_time, options.balance_after};
 }
 
-Lane lane_of(const election::Election& election) {
-  if (election.next_action() == Action::release) return Lane::releases;
-  return election.incarnation() == 0 ? Lane::claims : Lane::renewals;
-}
+std::atomic<std::uint64_t> last_seat_key = 0;
 
 /// A process hears of a missing witness once, however many leases it takes.
 std::atomic<bool> has_warned_of_witness = false;
@@ -79,14 +76,13 @@ std::optional<Error> Seat::check(const CandidateOptions& options) {
 }
 
 Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool,
-           std::size_t agents)
-    : claim_(options.id.empty() ? "" : random_word()),
-      options_(completed(std::move(options))),
+           const Backend& backend)
+    : key_(election::Dispatcher::Key{++last_seat_key}),
+      backend_(backend),
       queue_(pool.make_queue()),
-      election_({options_.group, options_.id, options_.ttl, claim_.empty(), agents,
-                 options_.needs_turn, options_.progress_timeout, options_.limit > 1},
-                lease_now()),
-      callbacks_(new Callbacks{std::move(on_change), std::exchange(options_.on_status, nullptr)}) {
+      callbacks_(new Callbacks{std::move(on_change), std::exchange(options.on_status, nullptr)}),
+      candidacy_(completed(options), options.id.empty() ? "" : random_word(),
+                 backend.attempts_max(), lease_now()) {
   ::pthread_sigmask(SIG_SETMASK, nullptr, &creator_signals_);
 }
 
@@ -94,10 +90,8 @@ Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::Cal
 
 std::optional<Candidate::Leadership> Seat::leadership() {
   const std::lock_guard lock(mutex_);
-  const Instant now = lease_now();
-  const std::uint64_t token = election_.token(now);
-  if (token == 0 || is_resigning_) return std::nullopt;
-  if (options_.leads_once) election_.make_leadership_final(now);
+  const std::uint64_t token = candidacy_.take_token(lease_now());
+  if (token == 0) return std::nullopt;
   return {{token, LeaseClock::time_point(election_.deadline().time_since_epoch())}};
 }
 
@@ -107,14 +101,12 @@ Candidate::Status Seat::status() const {
 }
 
 Candidate::Status Seat::status_locked() const {
-  const bool is_doubtful = election_.incarnation() == 0 && election_.error();
-  const bool is_sole_leader = published_token_ != 0 && options_.needs_turn && options_.limit == 1;
-  Candidate::Status status{
-      .has_tried = election_.has_tried(),
-      .has_left = election_.has_ended() || (election_.has_resigned() && is_doubtful),
-      .incarnation = election_.incarnation(),
-      .leader = is_sole_leader ? id() : election_.position().leader};
-  if (!options_.ends_with_process || status.incarnation == 0 || !status.has_tried) return status;
+  const bool is_sole_leader = published_token_ != 0 && options().needs_turn && options().limit == 1;
+  Candidate::Status status{.has_tried = election_.has_tried(),
+                           .has_left = candidacy_.has_left(),
+                           .incarnation = election_.incarnation(),
+                           .leader = is_sole_leader ? id() : election_.position().leader};
+  if (!options().ends_with_process || status.incarnation == 0 || !status.has_tried) return status;
   if (!election_.is_watched()) {
     status.why_unwatched = why_unwatched_;
   } else if (tether_.is_marked() && ::getpid() != 1) {  // the kernel ends all others with process 1
@@ -134,37 +126,25 @@ bool Seat::resign() {
   const std::lock_guard lock(mutex_);
   if (election_.has_resigned()) return false;
   resigned_at_ = lease_now();
-  is_resigning_ = true;
-  if (jobs_ > 0) return false;
-  election_.resign(resigned_at_);
+  if (!candidacy_.resign(resigned_at_)) return false;
   leading_.reset();
   return true;
 }
 
 void Seat::begin_job() {
   const std::lock_guard lock(mutex_);
-  ++jobs_;
+  candidacy_.begin_job();
 }
 
 bool Seat::end_job() {
   const std::lock_guard lock(mutex_);
-  return --jobs_ == 0 && is_resigning_;
+  return candidacy_.end_job();
 }
 
 void Seat::await_leaving(Duration limit) {
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, resigned_at_ + limit - lease_now(),
-                    [this] { return status_locked().has_left; });
-}
-
-std::optional<Error> Seat::final_error() const {
-  if (is_resigning_) return Error{ErrorCode::closed, id() + " has left " + group()};
-  const auto& error = election_.error();
-  if (!error || error->code == ErrorCode::closed) return error;
-  const bool is_refusal = error->code == ErrorCode::denied ||
-                          error->code == ErrorCode::not_allowed ||
-                          error->code == ErrorCode::invalid_option;
-  return is_refusal && election_.token(lease_now()) == 0 ? error : std::nullopt;
+                    [this] { return candidacy_.has_left(); });
 }
 
 std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
@@ -172,11 +152,8 @@ std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
   std::unique_lock lock(mutex_);
   for (;;) {
     const Instant now = lease_now();
-    if (auto error = final_error()) return std::unexpected(*std::move(error));
-    if (const std::uint64_t token = election_.token(now)) {
-      if (options_.leads_once) election_.make_leadership_final(now);
-      return token;
-    }
+    if (auto error = candidacy_.final_error(now)) return std::unexpected(*std::move(error));
+    if (const std::uint64_t token = candidacy_.take_token(now)) return token;
     if (now >= until && election_.has_tried()) return 0;
     changed_.wait_for(lock, now < until ? std::min(until - now, wait_max) : wait_max);
   }
@@ -198,12 +175,13 @@ void Seat::use_ledger(const std::function<void(election::ShardLedger&, Instant)>
 bool Seat::has_shard_news() const {
   if (!has_shards()) return false;
   const std::lock_guard lock(mutex_);
-  return ledger_.has_events(lease_now()) || final_error();
+  return ledger_.has_events(lease_now()) || candidacy_.final_error(lease_now());
 }
 
 std::expected<void, Error> Seat::await_shard_events(Instant until) {
   std::unique_lock lock(mutex_);
   const auto has_events = [this] { return ledger_.has_events(lease_now()); };
+  const auto final_error = [this] { return candidacy_.final_error(lease_now()); };
   changed_.wait_for(lock, until - lease_now(), [&] { return has_events() || final_error(); });
   if (auto error = final_error(); error && !has_events()) return std::unexpected(*std::move(error));
   return {};
@@ -218,62 +196,23 @@ void Seat::close_callbacks() {
 
 // --- For the event loop --------------------------------------------------------------------------
 
-Seat::Agenda Seat::apply(const std::function<void(election::Election&, Instant)>& input) {
+election::Candidacy::Agenda Seat::apply(const Input& input) {
   const std::lock_guard lock(mutex_);
   const Instant now = lease_now();
-  if (input) input(election_, now);
+  if (input) input(candidacy_, now);
   publish(now);
-  return {.request_at = election_.next_request_at(),
-          .lane = lane_of(election_),
-          .hand_over_at = ledger_.next_request_at(),
-          .leads_until = published_token_ == 0 ? never : election_.deadline(),
-          .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
-          .has_ended = election_.has_ended()};
+  return candidacy_.agenda(now);
 }
 
 void Seat::on_answer(Action action, const election::Answer& answer) {
   const std::lock_guard lock(mutex_);
-  if (action == Action::hand_over || action == Action::drain) {
-    return ledger_.on_answer(answer, lease_now());
-  }
-  election_.on_answer(action, answer, lease_now());
-}
-
-std::optional<Call> Seat::take_call(Lane lane) {
-  const std::lock_guard lock(mutex_);
-  const Instant now = lease_now();
-  if (lane == Lane::releases && ledger_.next_request_at() <= now) {
-    return Call{.request = ledger_.send(), .group = group(), .member = {.id = id()}};
-  }
-  if (election_.next_request_at() > now || lane_of(election_) != lane) return std::nullopt;
-  const Action action = election_.next_action();
-  Call call{.group = group(), .member = {.id = id()}};
-  if (action == Action::join) {
-    call.member = {.id = id(),
-                   .address = options_.address,
-                   .ttl = options_.ttl,
-                   .meta = options_.meta,
-                   .check = options_.check,
-                   .ends_with_member = options_.ends_with_member,
-                   .limit = options_.limit,
-                   .shards = options_.shards,
-                   .hand_over_time = options_.hand_over_time,
-                   .balance_after = options_.balance_after};
-  }
-  if (action == Action::join || action == Action::read) call.claim = claim_;
-  call.wants_witness =
-      options_.ends_with_process && (action == Action::join || action == Action::renew);
-  call.request = election_.send(now);
-  return call;
-}
-
-void Seat::set_why_unwatched(std::string why) {
-  const std::lock_guard lock(mutex_);
-  why_unwatched_ = std::move(why);
+  if (answer && !answer->is_watched) why_unwatched_ = backend_.why_unwatched();
+  candidacy_.on_answer(action, answer, lease_now());
 }
 
 std::string Seat::loss_text(const std::string& error) const {
-  return id() + (options_.needs_turn ? " has lost the leadership of " : " has lost its lease in ") +
+  return id() +
+         (options().needs_turn ? " has lost the leadership of " : " has lost its lease in ") +
          group() + ": " + (error.empty() ? "its lease was not renewed in time" : error);
 }
 
@@ -290,7 +229,7 @@ void Seat::publish(Instant now) {
       status == published_status_ && error == published_error_) {
     return;
   }
-  if (!options_.is_quiet && !election_.has_resigned()) {
+  if (!options().is_quiet && !election_.has_resigned()) {
     if (before != 0 && token == 0) {
       warning_ = loss_text(error);
     } else if (!status.why_unwatched.empty() && !has_warned_of_witness.exchange(true)) {

@@ -7,8 +7,7 @@
 #include <memory>
 #include <mutex>
 
-#include "election/election.hpp"
-#include "election/shard_ledger.hpp"
+#include "election/dispatcher.hpp"
 #include "io/system/callback_pool.hpp"
 #include "lease/backend.hpp"
 #include "lease/tether.hpp"
@@ -21,27 +20,15 @@ inline Instant lease_now() {
   return Instant(LeaseClock::now().time_since_epoch());
 }
 
-/// One Election, shared between the program's threads and the event loop. It tells the program of
+/// One Candidacy, shared between the program's threads and the event loop. It tells the program of
 /// each change.
 ///
 /// Threads: any.
-class Seat : public std::enable_shared_from_this<Seat> {
+class Seat final : public election::Participant, public std::enable_shared_from_this<Seat> {
  public:
-  /// What the event loop has to do for the seat.
-  struct Agenda {
-    Instant request_at = never;
-    Lane lane = Lane::claims;
-    /// A request of the ledger, in the lane of releases.
-    Instant hand_over_at = never;
-    /// When the leadership ends, unless it is renewed.
-    Instant leads_until = never;
-    bool is_in_group = false;
-    bool has_ended = false;
-  };
-
   /// The options must be valid. An empty id is replaced by a unique one.
   Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::CallbackPool& pool,
-       std::size_t agents);
+       const Backend& backend);
 
   /// Errors: invalid_option, with the field.
   static std::optional<Error> check(const CandidateOptions& options);
@@ -53,16 +40,17 @@ class Seat : public std::enable_shared_from_this<Seat> {
     wake_ = std::move(wake);
   }
 
-  [[nodiscard]] const CandidateOptions& options() const { return options_; }
-  [[nodiscard]] bool has_shards() const { return options_.shards > 0; }
-  [[nodiscard]] const std::string& group() const { return options_.group; }
-  [[nodiscard]] const std::string& id() const { return options_.id; }
+  [[nodiscard]] election::Dispatcher::Key key() const { return key_; }
+  [[nodiscard]] const CandidateOptions& options() const override { return candidacy_.options(); }
+  [[nodiscard]] bool has_shards() const { return options().shards > 0; }
+  [[nodiscard]] const std::string& group() const { return options().group; }
+  [[nodiscard]] const std::string& id() const { return options().id; }
   [[nodiscard]] Duration request_timeout() const {
-    return LeaseTerms{options_.ttl}.request_timeout();
+    return LeaseTerms{options().ttl}.request_timeout();
   }
   /// A program that waits for events makes progress, so it must use the ledger this often.
   [[nodiscard]] Duration progress_interval() const {
-    const Duration timeout = options_.progress_timeout;
+    const Duration timeout = options().progress_timeout;
     return timeout == Duration::zero() ? std::chrono::hours(1) : timeout / 4;
   }
 
@@ -91,13 +79,8 @@ class Seat : public std::enable_shared_from_this<Seat> {
   void close_callbacks();
 
   // For the event loop.
-  /// Calls `input(election, now)`, and publishes what has changed.
-  Agenda apply(const std::function<void(election::Election&, Instant)>& input);
-  /// The request that is due in this lane, if there still is one.
-  std::optional<Call> take_call(Lane lane);
-  /// Call apply() next.
-  void on_answer(election::Action action, const election::Answer& answer);
-  void set_why_unwatched(std::string why);
+  election::Candidacy::Agenda apply(const Input& input) override;
+  void on_answer(election::Action action, const election::Answer& answer) override;
 
  private:
   struct Callbacks {
@@ -107,14 +90,13 @@ class Seat : public std::enable_shared_from_this<Seat> {
 
   // These need the lock.
   [[nodiscard]] Candidate::Status status_locked() const;
-  [[nodiscard]] std::optional<Error> final_error() const;
   [[nodiscard]] std::string loss_text(const std::string& error) const;
   void publish(Instant now);
 
   void run_callbacks();
 
-  std::string claim_;
-  CandidateOptions options_;
+  election::Dispatcher::Key key_;
+  const Backend& backend_;  // only for the event loop
   Tether& tether_ = Tether::of_this_process();
   std::shared_ptr<runtime::CallbackPool::Queue> queue_;
   sigset_t creator_signals_{};
@@ -122,14 +104,13 @@ class Seat : public std::enable_shared_from_this<Seat> {
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  election::Election election_;
-  election::ShardLedger ledger_{election_, options_.ttl};
   std::shared_ptr<const Callbacks> callbacks_;
+  election::Candidacy candidacy_;
+  election::Election& election_ = candidacy_.election();
+  election::ShardLedger& ledger_ = candidacy_.ledger();
   Tether::Hold leading_;
   std::string why_unwatched_;
   Instant resigned_at_{};
-  std::size_t jobs_ = 0;
-  bool is_resigning_ = false;
 
   // What the program has been told, or is about to be.
   std::uint64_t published_token_ = 0;

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/leading.hpp"
-#include "election/position.hpp"
+#include "election/agent_side.hpp"
 #include "lease/positions.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_impl.hpp"
@@ -20,26 +20,19 @@ namespace {
 
 using OnPosition = Groups::Callback<election::Position>;
 
-/// A waiter that gives up tells its program who holds the lock.
-election::Position leader_after_release(const AgreementLoop& loop, const std::string& group) {
-  return election::position_in(loop.registry(), {.group = group, .id = {}});
+const registry::Registry* readable_copy(const AgreementLoop& loop) {
+  return loop.read_gate().is_open() ? &loop.registry() : nullptr;
 }
 
 /// Threads: the agreement's.
 struct PositionFollower {
   void report(const AgreementLoop& loop) {
-    election::Position position;
-    if (!loop.is_stopped() && loop.read_gate().is_open()) {
-      position = election::position_in(loop.registry(), name);
-    }
-    if (reported && !election::is_news(*reported, position)) return;
-    on_news->call(position);
-    reported = std::move(position);
+    auto position = filter.next(loop.is_stopped() ? nullptr : readable_copy(loop));
+    if (position) on_news->call(*std::move(position));
   }
 
-  registry::MemberName name;
+  election::PositionFilter filter;
   std::shared_ptr<CallbackSlot<const lease::Backend::News&>> on_news;
-  std::optional<election::Position> reported = {};
 };
 
 /// One call. `member_` is null for a program's own implementation of Groups, which then gets only
@@ -110,10 +103,8 @@ class ServedCall {
             wants_witness = call_.wants_witness](const auto& outcome) mutable {
       if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
       if (action == election::Action::join) name.incarnation = outcome->incarnation;
-      if (name.incarnation == 0) return done({});
-      election::Position position;
-      if (here->read_gate().is_open()) position = election::position_in(here->registry(), name);
-      if (here->is_stopped()) return done(position);
+      election::Position position = election::position_after(action, readable_copy(*here), name);
+      if (name.incarnation == 0 || here->is_stopped()) return done(position);
       if (action != election::Action::join && action != election::Action::renew) {
         return done(position);
       }
@@ -127,17 +118,16 @@ class ServedCall {
   }
 
   void release(const OnPosition& done) const {
-    groups_.release(holder_, ReleaseCause::left, timeout_,
-                    [done, here = loop(), name = name()](const auto& outcome) {
-                      if (outcome && here == nullptr) return done({});
-                      if (outcome) return done(leader_after_release(*here, name.group));
-                      const ErrorCode code = outcome.error().code;
-                      // These two come from the agreement's thread.
-                      if (here && (code == ErrorCode::no_quorum || code == ErrorCode::timeout)) {
-                        here->end_lease(name);
-                      }
-                      done(std::unexpected(outcome.error()));
-                    });
+    const auto answer = [done, here = loop(), name = name()](const auto& outcome) {
+      if (outcome) {
+        const registry::Registry* const copy = here ? readable_copy(*here) : nullptr;
+        return done(election::position_after(election::Action::release, copy, name));
+      }
+      // Such failures come on the agreement's thread.
+      if (here && election::is_release_repeated(outcome.error().code)) here->end_lease(name);
+      done(std::unexpected(outcome.error()));
+    };
+    groups_.release(holder_, ReleaseCause::left, timeout_, answer);
   }
 
   Groups& groups_;
@@ -180,7 +170,8 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
     return views;
   }
   const auto slot = std::make_shared<CallbackSlot<const lease::Backend::News&>>(std::move(on_news));
-  const auto follower = std::make_shared<PositionFollower>(PositionFollower{{group, id}, slot});
+  const auto follower = std::make_shared<PositionFollower>(
+      PositionFollower{election::PositionFilter(registry::MemberName{group, id}), slot});
   Subscription views = groups.on_change_of(
       group, [follower, loop = &member->loop()](const auto&) { follower->report(*loop); });
   run_caught_up(member->shared_loop(), Groups::Callback<void>([slot](const auto& begun) {

@@ -1,0 +1,176 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "election/dispatcher.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace rollcall::election {
+namespace {
+
+/// A leader is followed only after about this time, so a short turn with a free lock needs no
+/// watch. Watches also end about this late, so that the client's stream stays open between two
+/// turns.
+constexpr Duration review_delay = std::chrono::milliseconds(200);
+/// An agent accepts a body of 64 KiB, and the last call of a batch may add 30 KiB to this.
+constexpr std::size_t batch_bytes_max = std::size_t{32} << 10U;
+
+/// An upper bound of a call's size as JSON.
+std::size_t encoded_bytes(const Call& call) {
+  constexpr std::size_t fixed_bytes = 200;
+  constexpr std::size_t escape_bytes = 6;
+  constexpr std::size_t shard_bytes = 48;
+  std::size_t text = call.member.address.size() + call.member.check.target.size();
+  for (const auto& [key, value] : call.member.meta) text += key.size() + value.size() + 1;
+  return fixed_bytes + call.group.size() + call.member.id.size() + call.claim.size() +
+         escape_bytes * text + shard_bytes * call.request.shards.size();
+}
+
+}  // namespace
+
+// --- Participants --------------------------------------------------------------------------------
+
+void Dispatcher::add(Key key, std::shared_ptr<Participant> participant, Instant now) {
+  const Duration timeout = LeaseTerms{participant->options().ttl}.request_timeout();
+  request_timeouts_.insert(timeout);
+  entries_.emplace(key, Entry{std::move(participant), timeout});
+  update(key, now, [this](Candidacy& candidacy, Instant) {
+    if (halted_) candidacy.election().halt(*halted_);
+  });
+}
+
+void Dispatcher::remove(Key key, Instant now) {
+  Entry& entry = entries_.at(key);
+  if (entry.news) {
+    retired_.push_back(*std::move(entry.news));
+    review_at_ = std::min(review_at_, now + review_delay);
+  }
+  to_follow_.erase(key);
+  request_timeouts_.erase(request_timeouts_.find(entry.request_timeout));
+  entries_.erase(key);
+  hooks_.on_ended(key);
+}
+
+void Dispatcher::update(Key key, Instant now, const Participant::Input& input) {
+  const auto found = entries_.find(key);
+  if (found == entries_.end()) return;
+  Entry& entry = found->second;
+  const Candidacy::Agenda next = entry.participant->apply(input);
+  const Candidacy::Agenda before = std::exchange(entry.agenda, next);
+  state_of(before.lane).due.erase({before.request_at, key});
+  state_of(Lane::releases).due.erase({before.hand_over_at, key});
+  leaderships_.erase({before.leads_until, key});
+  if (next.has_ended) return remove(key, now);
+  if (next.request_at != never) state_of(next.lane).due.emplace(next.request_at, key);
+  if (next.hand_over_at != never) state_of(Lane::releases).due.emplace(next.hand_over_at, key);
+  if (next.leads_until != never) leaderships_.emplace(next.leads_until, key);
+  if (!next.is_in_group || before.is_in_group) return;
+  if (next.leads_until == never || entry.participant->options().shards > 0) return follow(key);
+  to_follow_.insert(key);
+  review_at_ = std::min(review_at_, now + review_delay);
+}
+
+void Dispatcher::update_all(Instant now, const Participant::Input& input) {
+  for (auto next = entries_.begin(); next != entries_.end();) update((next++)->first, now, input);
+}
+
+void Dispatcher::halt(const Error& why, Instant now) {
+  halted_ = why;
+  update_all(now, [&why](Candidacy& candidacy, Instant) { candidacy.election().halt(why); });
+}
+
+void Dispatcher::follow(Key key) {
+  Entry& entry = entries_.at(key);
+  if (!entry.news) entry.news = hooks_.follow(key, entry.participant->options());
+}
+
+void Dispatcher::on_news(Key key, const News& news, Instant now) {
+  update(key, now, [&news](Candidacy& candidacy, Instant at) { candidacy.on_news(news, at); });
+}
+
+// --- Batches -------------------------------------------------------------------------------------
+
+std::optional<Batch> Dispatcher::take_batch(Lane lane, const Limits& limits, Instant now) {
+  LaneState& state = state_of(lane);
+  const auto has_call_due = [&] { return !state.due.empty() && state.due.begin()->first <= now; };
+  if (!state.open.empty() || !has_call_due()) return std::nullopt;
+  state.open.reserve(limits.calls_max);
+  Batch batch;
+  std::size_t bytes = 0;
+  Key key{};
+  const Participant::Input add_call = [&](Candidacy& candidacy, Instant at) {
+    auto call = candidacy.take_call(lane, at);
+    if (!call) return;
+    state.open.emplace_back(key, call->request.action);
+    bytes += encoded_bytes(*call);
+    batch.timeout = std::max(batch.timeout, entries_.at(key).request_timeout);
+    batch.calls.push_back(*std::move(call));
+  };
+  while (has_call_due() && bytes < batch_bytes_max && batch.calls.size() < limits.calls_max) {
+    key = state.due.begin()->second;
+    update(key, now, add_call);
+  }
+  if (batch.calls.empty()) return std::nullopt;
+  // The shortest lease may be next in this lane. But if no agent is quick enough for it, the longer
+  // leases must not be lost with it.
+  if (lane == Lane::renewals && state.failures < limits.attempts_max &&
+      !request_timeouts_.empty()) {
+    batch.timeout = *request_timeouts_.begin();
+  }
+  const auto attempts = static_cast<int>(limits.attempts_max);
+  state.overdue_at = now + attempts * (batch.timeout + std::chrono::seconds(2));
+  return batch;
+}
+
+void Dispatcher::on_answers(Lane lane, std::uint64_t number, const Answers& answers, Instant now) {
+  LaneState& state = state_of(lane);
+  if (number != state.batch_number) return;
+  for (std::size_t i = 0; i < state.open.size(); ++i) {
+    const auto [key, action] = state.open[i];
+    const auto found = entries_.find(key);
+    if (found == entries_.end()) continue;
+    found->second.participant->on_answer(action, answers.at(i));
+    update(key, now);
+  }
+  const bool has_success = std::ranges::any_of(answers, &Answer::has_value);
+  state.failures = has_success ? 0 : state.failures + 1;
+  state.open.clear();
+  state.overdue_at = never;
+  ++state.batch_number;
+}
+
+void Dispatcher::fail_batch(Lane lane, const Error& error, Instant now) {
+  LaneState& state = state_of(lane);
+  state.overdue_at = now;  // if this throws, it is tried again
+  on_answers(lane, state.batch_number, Answers(state.open.size(), std::unexpected(error)), now);
+}
+
+// --- Time ----------------------------------------------------------------------------------------
+
+void Dispatcher::on_deadline(Instant now) {
+  while (!leaderships_.empty() && leaderships_.begin()->first <= now) {
+    update(leaderships_.begin()->second, now);
+  }
+  for (const Lane lane : all_lanes) {
+    if (state_of(lane).overdue_at > now) continue;
+    fail_batch(lane, {ErrorCode::timeout, "the request was not answered in time"}, now);
+  }
+}
+
+void Dispatcher::review_streams(Instant now) {
+  if (review_at_ > now) return;
+  review_at_ = never;
+  for (const Key key : std::exchange(to_follow_, {})) follow(key);
+  retired_.clear();
+}
+
+Instant Dispatcher::next_deadline() const {
+  Instant next = std::min(review_at_, leaderships_.empty() ? never : leaderships_.begin()->first);
+  for (const LaneState& lane : lanes_) {
+    const bool can_send = lane.open.empty() && !lane.due.empty();
+    next = std::min(next, can_send ? lane.due.begin()->first : lane.overdue_at);
+  }
+  return next;
+}
+
+}  // namespace rollcall::election

@@ -1,0 +1,117 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "election/dispatcher.hpp"
+
+#include <gtest/gtest.h>
+
+#include "election/participant_test.hpp"
+
+namespace rollcall::election {
+namespace {
+
+using namespace std::chrono_literals;
+
+class DispatcherTest : public testing::Test {
+ protected:
+  Candidacy& add(Duration ttl = 10s) {
+    const CandidateOptions options{.group = "orders/" + std::to_string(all_.size()),
+                                   .id = "billing-7f9c4d-x2k8p.4711.1llgox50lp7yy",
+                                   .ttl = ttl};
+    all_.push_back(std::make_shared<PlainParticipant>(options, "", 2, now_));
+    dispatcher_.add(Dispatcher::Key{all_.size()}, all_.back(), now_);
+    return all_.back()->candidacy;
+  }
+  std::optional<Batch> take(Lane lane) { return dispatcher_.take_batch(lane, {256, 2}, now_); }
+  /// Grants all calls that are due, and returns the number of their batches.
+  int serve(Lane lane) {
+    int batches = 0;
+    for (; const auto batch = take(lane); ++batches) {
+      dispatcher_.on_answers(lane, dispatcher_.batch_number(lane),
+                             Answers(batch->calls.size(), leading_), now_);
+    }
+    return batches;
+  }
+  void wait(Duration time) {
+    dispatcher_.on_deadline(now_ += time);
+    dispatcher_.review_streams(now_);
+  }
+
+  const Position leading_{.view = 5, .incarnation = 5, .leads = true};
+  Instant now_{24h};
+  std::vector<std::shared_ptr<PlainParticipant>> all_;
+  int streams_ = 0;
+  Dispatcher dispatcher_{{.follow =
+                              [this](auto, const auto&) {
+                                ++streams_;
+                                return Subscription();
+                              },
+                          .on_ended = [](auto) {}}};
+};
+
+TEST_F(DispatcherTest, RenewsHundredsOfLeasesInAFewBatches) {
+  for (int count = 0; count < 500; ++count) {
+    add();
+    serve(Lane::claims);
+    wait(1ms);
+  }
+
+  wait(2s);
+
+  EXPECT_EQ(serve(Lane::renewals), 4);
+  for (const auto& one : all_) EXPECT_EQ(one->candidacy.election().token(now_ + 9s), 5U);
+}
+
+TEST_F(DispatcherTest, ARenewalDoesNotWaitForAJoin) {
+  add();
+  serve(Lane::claims);
+  add();
+  ASSERT_TRUE(take(Lane::claims));
+
+  wait(2500ms);
+
+  EXPECT_EQ(serve(Lane::renewals), 1);
+}
+
+TEST_F(DispatcherTest, GivesLongLeasesTheirTimeOnceEveryAgentHasFailedTheShortOne) {
+  add(1s);
+  add(10s);
+  serve(Lane::claims);
+  wait(2500ms);
+
+  for (const Duration timeout : {250ms, 250ms, 2500ms}) {
+    EXPECT_EQ(take(Lane::renewals).value_or(Batch()).timeout, timeout);
+    dispatcher_.fail_batch(Lane::renewals, {ErrorCode::timeout}, now_);
+    wait(250ms);
+  }
+}
+
+TEST_F(DispatcherTest, IgnoresTheAnswerToABatchThatWasOverdue) {
+  Candidacy& lock = add();
+  serve(Lane::claims);
+  wait(2500ms);
+  ASSERT_TRUE(take(Lane::renewals));
+  const std::uint64_t overdue = dispatcher_.batch_number(Lane::renewals);
+  wait(9s);
+  wait(250ms);
+  ASSERT_TRUE(take(Lane::renewals));
+
+  dispatcher_.on_answers(Lane::renewals, overdue, {leading_}, now_);
+
+  EXPECT_EQ(lock.agenda(now_).request_at, never);
+}
+
+TEST_F(DispatcherTest, OpensNoStreamForAShortTurn) {
+  Candidacy& brief = add();
+  add();
+  serve(Lane::claims);
+
+  brief.resign(now_);
+  dispatcher_.update_all(now_);
+  serve(Lane::releases);
+  wait(200ms);
+
+  EXPECT_EQ(streams_, 1);
+}
+
+}  // namespace
+}  // namespace rollcall::election
