@@ -96,11 +96,14 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
                now >= give_up_at_ || is_mutant(Mutant::releases_once);
 }
 
-/// The incarnation has ended, but a recovery may have given the entry a new one.
+/// The incarnation has ended, but a recovery may have given the entry a new one. Or the entry is a
+/// condemned worker, which keeps its shards for the rest of its lease. The read tells which.
 void Election::on_refused(Action action, Instant now) {
-  token_ = 0;
-  const bool was_asked =
-      std::ranges::any_of(std::exchange(position_, {}).shards, &HeldShard::is_asked);
+  const bool was_asked = std::ranges::any_of(position_.shards, &HeldShard::is_asked);
+  if (action == Action::release || position_.shards.empty()) {
+    token_ = 0;
+    position_ = {};
+  }
   if (action == Action::renew) {
     report(was_asked ? condemnation_error(config_) : removal_error(config_));
   }
@@ -176,10 +179,17 @@ void Election::on_entry_checked(const Position& position, Instant now) {
   const bool is_foreign = position.creator == Creator::other && !is_own(position);
   if (position.incarnation == incarnation_ && !is_foreign) {
     if (has_resigned()) return schedule(Action::release, now + terms_.retry_interval());
-    // If the renewal was refused, the cluster is about to evict the entry.
-    expires_at_ = renewed_until.value_or(Instant());
-    if (!renewed_until) return schedule(Action::renew, now + terms_.retry_interval());
-    return confirm(position, now);
+    if (renewed_until) {
+      expires_at_ = *renewed_until;
+      return confirm(position, now);
+    }
+    // The renewal was refused, so the cluster is about to evict the entry.
+    if (position_.shards.empty()) {
+      expires_at_ = {};
+    } else if (position.view >= position_.view) {
+      position_ = position;
+    }
+    return schedule(Action::renew, now + terms_.retry_interval());
   }
   const bool is_renumbered = position.is_renumbered && position.incarnation == position.view;
   if (is_renumbered && now < expires_at_) return hold(position.incarnation, now);

@@ -122,5 +122,25 @@ TEST_F(ShardLedgerTest, StopsRenewingWhileTheProgramHangs) {
   EXPECT_NE(election_.next_request_at(), never);
 }
 
+TEST_F(ShardLedgerTest, ACondemnedWorkerHasTheRestOfItsLeaseToReleaseItsShards) {
+  const Instant deadline = election_.deadline();
+
+  serve(std::unexpected(Error{ErrorCode::unknown_member}));
+  serve(owning(6, {{0, 5, true}, {1, 5, true}}));
+  serve(std::unexpected(Error{ErrorCode::unknown_member}));
+
+  EXPECT_EQ(ledger_.take(now_), (Events{{asked, 0, 5}, {asked, 1, 5}}));
+  EXPECT_TRUE(ledger_.release(0, 5));
+  EXPECT_EQ(ledger_.send().shards, (std::vector<HeldShard>{{0, 5}}));
+  EXPECT_EQ(ledger_.take(deadline), (Events{{lost, 1, 5}}));
+}
+
+TEST_F(ShardLedgerTest, AWorkerWhoseEntryIsGoneLosesItsShardsAtOnce) {
+  serve(std::unexpected(Error{ErrorCode::unknown_member}));
+  serve(Position{.view = 6});
+
+  EXPECT_EQ(ledger_.take(now_), (Events{{lost, 0, 5}, {lost, 1, 5}}));
+}
+
 }  // namespace
 }  // namespace rollcall::election
