@@ -20,6 +20,13 @@ enum class Mutant : std::uint8_t {
   never_stale,             // readers are told that the copy is up to date
 };
 
+/// Stale members that do not say so (tests/simulation/lasting_faults_test.hpp).
+enum class StaleMutant : std::uint8_t {
+  none,
+  renews,   // it renews leases, and answers from its old copy
+  streams,  // its streams stay open and silent
+};
+
 /// Witnesses that end a lease on weak evidence (tests/simulation/holders_test.hpp).
 enum class WitnessMutant : std::uint8_t {
   none,

@@ -66,6 +66,7 @@ std::optional<std::uint8_t> AgreementFront::on_status(const consensus::LogStatus
   agreement_->on_status(of_log, now, effects);
   is_log_current_ = of_log.stale_for < stale_forever;
   if (is_log_current_) current_at_ = now - of_log.stale_for;
+  stale_guard_.on_status(status(of_log, now).stale_for, now);
   return voter_counts_.on_status(of_log, now, effects);
 }
 
@@ -98,13 +99,16 @@ AgreementFront::News AgreementFront::review(Instant now, consensus::AgreementEff
   if (std::any_of(at(first), effects.end(), is_proof)) gate_.on_proof(now);
   ask_for_proof(step);
   if (judged_version_ != agreement_->registry().needed_version()) judge_versions();
+  const bool was_stale = is_stale(now);
   std::size_t kept = first;
   for (std::size_t next = first; next < effects.size(); ++next) {
     consensus::AgreementEffect effect = std::move(effects[next]);  // consume() may add effects
     if (!consume(effect, step)) effects[kept++] = std::move(effect);
   }
   effects.erase(at(kept), effects.end());
-  return take_news();
+  News news = take_news();
+  news.is_current_again = was_stale && !is_stale(now);
+  return news;
 }
 
 /// It waits until a read can succeed, so that a member without a log can sleep. A read from etcd
@@ -118,7 +122,8 @@ void AgreementFront::ask_for_proof(const Removals::Step& step) {
 bool AgreementFront::consume(const consensus::AgreementEffect& effect, const Removals::Step& step) {
   if (const auto* const read = std::get_if<consensus::ReadAnswered>(&effect)) {
     if (read->token != proof_) {
-      return removals_.consume(*read, step) || voter_counts_.consume(*read, step.effects);
+      return stale_guard_.consume(*read, step) || removals_.consume(*read, step) ||
+             voter_counts_.consume(*read, step.effects);
     }
     proof_.reset();
     return true;
@@ -161,6 +166,7 @@ consensus::LogStatus AgreementFront::status(consensus::LogStatus of_log, Instant
   gate_.amend(of_log, now);
   of_log.cannot_apply = cannot_apply_;
   of_log.outdated_absent = outdated_absent_;
+  of_log.stale_for = stale_guard_.corrected(of_log.stale_for, now);
   of_log.leases = agreement_->leases();
   if (is_open()) of_log.usage = agreement_->registry().usage();
   of_log.groups_max = agreement_->groups_max();

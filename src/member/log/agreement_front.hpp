@@ -9,6 +9,7 @@
 #include "consensus/coordinator/agreement.hpp"
 #include "member/log/read_gate.hpp"
 #include "member/log/removals.hpp"
+#include "member/log/stale_guard.hpp"
 #include "member/log/voter_count_requests.hpp"
 #include "rollcall/groups.hpp"
 
@@ -30,6 +31,7 @@ class AgreementFront {
     bool must_read_again = false;  // views were withheld, or can no longer be trusted
     bool has_new_view = false;     // of the cluster
     bool has_new_leader = false;
+    bool is_current_again = false;  // it was stale; publish the status before any answer
   };
 
   AgreementFront(consensus::Agreement& agreement, std::string self)
@@ -47,6 +49,15 @@ class AgreementFront {
   /// Its answer is one consensus::ReadAnswered.
   void set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until, Instant now,
                   consensus::AgreementEffects& effects);
+  /// As Agreement::read() and heartbeat(), but with the rules of StaleGuard.
+  void read(consensus::RequestToken token, Instant until, Instant now,
+            consensus::AgreementEffects& effects) {
+    stale_guard_.read(token, until, {*agreement_, now, effects});
+  }
+  void renew(consensus::RequestToken token, registry::MemberName holder, Instant until, Instant now,
+             consensus::AgreementEffects& effects) {
+    stale_guard_.renew(token, std::move(holder), until, {*agreement_, now, effects});
+  }
   /// Its answer is one consensus::Answered.
   void remove(consensus::RequestToken token, const consensus::Removal& removal, Instant until,
               Instant now, consensus::AgreementEffects& effects);
@@ -61,6 +72,7 @@ class AgreementFront {
   [[nodiscard]] const ReadGate& gate() const { return gate_; }
   /// Whether reads are answered, and Changed and Reset are published.
   [[nodiscard]] bool is_open() const { return gate_.is_open(); }
+  [[nodiscard]] bool is_stale(Instant now) const { return stale_guard_.is_stale(now); }
   /// The last leader that was announced. See also consensus::may_name_leader().
   [[nodiscard]] const std::optional<ClusterLeader>& leader() const { return leader_; }
   /// The life that the last BeginNewLife ends.
@@ -82,6 +94,7 @@ class AgreementFront {
   std::string self_;
   std::uint64_t last_token_ = 0;
   ReadGate gate_;
+  StaleGuard stale_guard_;
   Removals removals_;
   VoterCountRequests voter_counts_;
   std::optional<consensus::RequestToken> proof_;  // the read that is to open the gate

@@ -118,5 +118,53 @@ TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {
   EXPECT_EQ(agreement_.registry().find_member({"db", "primary"}), nullptr);
 }
 
+class StaleFrontTest : public AgreementFrontTest {
+ protected:
+  void renew_with_copy_of_age(Duration age) {
+    hear_leader();
+    confirm_read();
+    of_log_.stale_for = age;
+    front_.on_status(of_log_, {}, effects_);
+    effects_.clear();
+    front_.renew(front_.next_token(), {"nightly-backup", "worker-1"}, until_, {}, effects_);
+    front_.review({}, effects_);
+  }
+  [[nodiscard]] bool sends_renewal() const {
+    return std::ranges::any_of(effects_, [](const auto& effect) {
+      const auto* const send = std::get_if<consensus::SendToMember>(&effect);
+      return send != nullptr && std::holds_alternative<consensus::Renew>(send->frame);
+    });
+  }
+
+  Instant until_{std::chrono::milliseconds(2500)};
+};
+
+TEST_F(StaleFrontTest, AMemberThatIsSlightlyBehindRenewsAtOnce) {
+  renew_with_copy_of_age(std::chrono::milliseconds(2999));
+
+  EXPECT_TRUE(sends_renewal());
+}
+
+TEST_F(StaleFrontTest, AStaleMemberRenewsOnlyAfterItHasCaughtUp) {
+  renew_with_copy_of_age(std::chrono::seconds(3));
+  ASSERT_FALSE(sends_renewal());
+
+  EXPECT_TRUE(confirm_read().is_current_again);
+
+  EXPECT_TRUE(sends_renewal());
+  EXPECT_EQ(front_.status(of_log_, {}).stale_for, Duration::zero());
+}
+
+TEST_F(StaleFrontTest, AMemberThatStaysStaleSaysThatNothingWasRenewed) {
+  renew_with_copy_of_age(std::chrono::seconds(3));
+
+  agreement_.on_deadline(until_, effects_);
+  front_.review(until_, effects_);
+
+  EXPECT_FALSE(sends_renewal());
+  EXPECT_EQ(std::get<consensus::HeartbeatAnswered>(effects_.back()).result,
+            std::unexpected(consensus::RequestFailure::no_leader));
+}
+
 }  // namespace
 }  // namespace rollcall::member

@@ -391,7 +391,7 @@ void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnR
 void AgreementLoop::read(Duration timeout, OnRead done) {
   const consensus::RequestToken token = front_.next_token();
   reads_.emplace(token, std::move(done));
-  drive([&](Instant now) { agreement_.read(token, until(timeout, now), now, effects_); });
+  drive([&](Instant now) { front_.read(token, until(timeout, now), now, effects_); });
 }
 
 void AgreementLoop::recall(const std::string& group, std::uint64_t after, Duration timeout,
@@ -408,7 +408,7 @@ void AgreementLoop::heartbeat(registry::MemberName holder, Duration timeout, OnH
   const consensus::RequestToken token = front_.next_token();
   heartbeats_.emplace(token, std::move(done));
   drive([&](Instant now) {
-    agreement_.heartbeat(token, std::move(holder), until(timeout, now), now, effects_);
+    front_.renew(token, std::move(holder), until(timeout, now), now, effects_);
   });
 }
 

@@ -158,6 +158,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
   /// Empty if the copy is not known to have been up to date.
   [[nodiscard]] std::optional<Duration> stale_for() const;
+  /// Why requests fail here, if this member is stale although the log has a leader.
+  [[nodiscard]] std::optional<Error> stale_error() const;
   /// Why nothing can be decided now, if that is so.
   [[nodiscard]] consensus::Reason trouble() const { return status().trouble; }
   /// Calls back, usually at once, when this member has the writes that it put off while nobody used

@@ -27,6 +27,7 @@ void AgreementLoop::note_changes(Instant now) {
   const member::AgreementFront::News news = front_.review(now, effects_, noted_);
   const auto read_again = [this] { board_.changes.call(nullptr); };
   if (news.must_read_again) calls_.emplace_back(read_again);
+  if (news.is_current_again) pacer_.hurry();
   if (news.has_new_view || news.has_new_leader) announce(news);
   for (; noted_ < effects_.size(); ++noted_) {
     // A snapshot without this page may be taken before the effects are performed.
@@ -74,6 +75,13 @@ consensus::LogStatus AgreementLoop::status() const {
 std::optional<Duration> AgreementLoop::stale_for() const {
   const Duration age = status().stale_for;
   return age < stale_forever ? std::optional(age) : std::nullopt;
+}
+
+std::optional<Error> AgreementLoop::stale_error() const {
+  if (is_stopped_ || !front_.is_stale(current_instant())) return std::nullopt;
+  const consensus::LogStatus current = status();
+  if (current.leader.empty()) return std::nullopt;
+  return member::stale_error(to_text(current.trouble ? current.trouble : current.unready));
 }
 
 void AgreementLoop::publish(Instant now) {

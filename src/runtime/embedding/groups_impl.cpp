@@ -89,7 +89,11 @@ AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::
 std::expected<GroupOutcome, Error> after_heartbeat(
     AgreementLoop& loop, const LeaseHolder& holder,
     const std::expected<registry::Heartbeat, RequestFailure>& result) {
-  if (!result) return std::unexpected(failure_error(loop, result.error()));
+  if (!result) {
+    const bool was_sent = result.error() != RequestFailure::no_leader;
+    const auto stale = was_sent ? std::nullopt : loop.stale_error();
+    return std::unexpected(stale ? *stale : failure_error(loop, result.error()));
+  }
   const registry::MemberName name{holder.group, holder.id, holder.incarnation};
   if (auto renewed = to_heartbeat_answer(*result, loop.registry(), name); !renewed) {
     return std::unexpected(std::move(renewed).error());

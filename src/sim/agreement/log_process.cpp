@@ -72,7 +72,7 @@ void LogProcess::to_agreement(Call call) {
   pacer_.on_input();
   consensus::AgreementEffects effects;
   call(local(), effects);
-  front_.review(local(), effects);
+  if (front_.review(local(), effects).is_current_again) pacer_.hurry();
   perform_all(effects);
 }
 
@@ -173,9 +173,12 @@ void LogProcess::publish() {
   if (!events_.empty()) settle();
 }
 
+std::optional<Duration> LogProcess::stale_for() const {
+  return member::staleness(published_.stale_for, local() - published_at_);
+}
+
 bool LogProcess::names_leader() const {
-  const auto stale_for = member::staleness(published_.stale_for, local() - published_at_);
-  return front_.leader() && consensus::may_name_leader(stale_for.value_or(Duration::zero()));
+  return front_.leader() && consensus::may_name_leader(stale_for().value_or(Duration::zero()));
 }
 
 // --- Inputs ------------------------------------------------------------------------------------
@@ -292,7 +295,7 @@ void LogProcess::end_lease(const registry::MemberName& holder) {
 }
 
 void LogProcess::read(Duration timeout, Answer<const registry::Registry*> answer) {
-  ask(reads_, timeout, std::move(answer), [this](auto&&... all) { agreement_.read(all...); });
+  ask(reads_, timeout, std::move(answer), [this](auto&&... all) { front_.read(all...); });
 }
 
 void LogProcess::recall(const std::string& group, std::uint64_t after, Duration timeout,
@@ -313,7 +316,7 @@ void LogProcess::heartbeat(registry::MemberName member, Duration timeout,
   ask(heartbeats_, timeout, std::move(answer),
       [this, member = std::move(member)](auto token, auto&&... rest) {
         replica_.attend(local());
-        agreement_.heartbeat(token, member, rest...);
+        front_.renew(token, member, rest...);
       });
 }
 

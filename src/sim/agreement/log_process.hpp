@@ -109,6 +109,8 @@ class LogProcess {
   }
   /// What /readyz and the other readers see, which can be older than status().
   [[nodiscard]] const consensus::LogStatus& published() const { return published_; }
+  /// As readers are told it.
+  [[nodiscard]] std::optional<Duration> stale_for() const;
   /// Whether readers are given the leader that front() has announced.
   [[nodiscard]] bool names_leader() const;
   [[nodiscard]] const member::AgreementFront& front() const { return front_; }
