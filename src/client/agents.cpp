@@ -209,7 +209,7 @@ void Channel::fetch(std::size_t agent, http::ClientRequest request, Duration tim
 void Channel::follow(std::size_t agent, std::string target,
                      std::function<void(const http::StreamEvent&)> on_event, OnEnd on_end,
                      std::function<void()> on_open) {
-  follow(agent, {.target = std::move(target)}, {},
+  follow(agent, {.target = std::move(target)}, http::watch_timeouts,
          Reader{std::move(on_event), std::move(on_end), std::move(on_open)});
 }
 

@@ -130,7 +130,13 @@ struct FollowTimeouts {
   std::chrono::milliseconds open{5'000};
   /// Between two pieces of the stream; comments that keep a stream alive count.
   std::chrono::milliseconds silence{60'000};
+  /// Unless this is zero, the reader asks for QuickHeartbeats. It replaces `silence` if the server
+  /// sends them.
+  std::chrono::milliseconds quick_silence{0};
 };
+
+/// For a watch, which must notice a dead agent within half of a default lease.
+inline constexpr FollowTimeouts watch_timeouts{.quick_silence = std::chrono::seconds(4)};
 
 /// What happens while a stream is read; each runs on the calling thread.
 struct StreamCallbacks {

@@ -9,6 +9,7 @@
 #include <boost/beast/http/error.hpp>
 #include <sys/eventfd.h>
 
+#include "http/event_stream.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/process_limits.hpp"
 #include "io/tls/byte_stream.hpp"
@@ -142,7 +143,7 @@ struct EventStreamReader {
     response.body.clear();
     while (connection.is_open()) {
       const std::optional<StreamEvent> event = events.next();
-      if (!event) return connection.set_timeout(silence);
+      if (!event) return connection.set_timeout(silence_max());
       if (callbacks.event(*event) == Flow::go_on) continue;
       connection.close();
       on_end(StreamEnd::stopped);
@@ -162,8 +163,13 @@ struct EventStreamReader {
                     .body = std::move(response->body)}));
   }
 
+  [[nodiscard]] Duration silence_max() const {
+    const bool is_quick = timeouts.quick_silence.count() > 0 && events.has_quick_heartbeats();
+    return is_quick ? timeouts.quick_silence : timeouts.silence;
+  }
+
   ServerAddress server;
-  Duration silence;
+  FollowTimeouts timeouts;
   StreamCallbacks callbacks;
   ClientConnection::OnEnd on_end;
   EventParser events{client_response_bytes_max};  // one event can be a whole group
@@ -215,9 +221,13 @@ void ClientConnection::follow(const ServerAddress& server, const ClientRequest& 
                               const FollowTimeouts& timeouts, StreamCallbacks callbacks,
                               OnEnd on_end) {
   const auto reader = std::make_shared<EventStreamReader>(
-      EventStreamReader{server, timeouts.silence, std::move(callbacks), std::move(on_end)});
+      EventStreamReader{server, timeouts, std::move(callbacks), std::move(on_end)});
+  runtime::HttpRequest sent = to_http(request, Use::once, {});
+  if (timeouts.quick_silence.count() > 0) {
+    sent.headers.emplace_back(QuickHeartbeats::header, QuickHeartbeats::value);
+  }
   start(server,
-        {.request = to_http(request, Use::once, {}),
+        {.request = std::move(sent),
          .deadline = runtime::current_instant() + timeouts.open,
          .on_progress = [this, reader](auto& so_far) { reader->on_progress(*connection_, so_far); },
          .on_result = [reader](Result result) { reader->on_result(std::move(result)); },

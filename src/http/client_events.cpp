@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "http/event_stream.hpp"
+
 namespace rollcall::http {
 
 void EventParser::feed(std::string_view piece) {
@@ -44,7 +46,10 @@ std::optional<std::string> EventParser::take_line() {
 
 void EventParser::on_line(std::string_view line) {
   const std::size_t colon = line.find(':');
-  if (colon == 0) return;  // a comment, which keeps the stream alive
+  if (colon == 0) {  // a comment, which keeps the stream alive
+    if (line.ends_with(QuickHeartbeats::comment)) has_quick_heartbeats_ = true;
+    return;
+  }
   if (colon == std::string_view::npos) return set_field(line, {});
   std::string_view value = line.substr(colon + 1);
   if (value.starts_with(' ')) value.remove_prefix(1);

@@ -31,6 +31,8 @@ class EventParser {
   /// The next whole event, in order; nothing when more text is needed.
   [[nodiscard]] std::optional<StreamEvent> next();
   [[nodiscard]] std::size_t dropped() const { return dropped_; }
+  /// Whether the server has promised QuickHeartbeats.
+  [[nodiscard]] bool has_quick_heartbeats() const { return has_quick_heartbeats_; }
 
  private:
   std::optional<std::string> take_line();
@@ -43,6 +45,7 @@ class EventParser {
   StreamEvent event_;
   bool has_data_ = false;
   bool too_long_ = false;
+  bool has_quick_heartbeats_ = false;
   std::size_t dropped_ = 0;
 };
 

@@ -236,6 +236,7 @@ void Connection::note_manner() {
   keep_alive_ = parser_->wants_keep_alive() && !finishing_;
   is_head_ = std::string_view(request_.method) == "HEAD";
   is_http_1_0_ = parser_->is_http_1_0();
+  wants_quick_heartbeats_ = request_.header(QuickHeartbeats::header) == QuickHeartbeats::value;
 }
 
 void Connection::dispatch() {
@@ -411,7 +412,7 @@ void Connection::begin_stream() {
   last_sent_ = now();
   encoded_ = std::move(head_);
   watch_reader();
-  pump();
+  wants_quick_heartbeats_ ? send_comment(QuickHeartbeats::comment) : pump();
 }
 
 void Connection::wake() {
@@ -434,6 +435,12 @@ void Connection::pump() {
     return end_stream("internal-error", failure.what());
   }
   send_piece(state);
+}
+
+void Connection::send_comment(std::string_view text) {
+  piece_.clear();
+  append_comment(piece_, text);
+  send_piece(StreamState::waiting);
 }
 
 void Connection::end_stream(std::string_view reason, std::string_view message) {
@@ -500,13 +507,10 @@ void Connection::on_tick(SteadyTime now) {
   }
   // Behind its next request or the last words of TLS, watch_client() cannot see that it has gone.
   if (state_ == State::waiting && has_hung_up(socket_.native_handle())) return close();
-  const bool is_silent = state_ == State::streaming && !sending_ && !ended_ &&
-                         now - last_sent_ >= host_.limits().heartbeat_interval;
-  if (is_silent) {
-    piece_.clear();
-    append_comment(piece_, "heartbeat");
-    send_piece(StreamState::waiting);
-  }
+  if (state_ != State::streaming || sending_ || ended_) return;
+  const auto interval =
+      wants_quick_heartbeats_ ? QuickHeartbeats::interval : host_.limits().heartbeat_interval;
+  if (now - last_sent_ >= interval) send_comment("heartbeat");
 }
 
 void Connection::disconnect() {

@@ -122,6 +122,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   void begin_stream();
   void pump();
+  void send_comment(std::string_view text);
   void send_piece(StreamState state);
   void on_piece_sent(const ErrorCode& error);
   void end_stream(std::string_view reason, std::string_view message);
@@ -159,6 +160,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool keep_alive_ = true;
   bool is_head_ = false;
   bool is_http_1_0_ = false;
+  bool wants_quick_heartbeats_ = false;
 
   // What is being written; it must live as long as the write.
   std::string head_;

@@ -2,12 +2,23 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
 
 namespace rollcall::http {
+
+/// A reader that sends this header and value gets a comment whenever its stream has been silent for
+/// a second. The stream then begins with the given comment, which tells the reader that the server
+/// is new enough.
+struct QuickHeartbeats {
+  static constexpr std::string_view header = "X-Rollcall-Heartbeat";
+  static constexpr std::string_view value = "1s";
+  static constexpr std::string_view comment = "heartbeat 1s";
+  static constexpr std::chrono::milliseconds interval{1'000};
+};
 
 enum class StreamState : std::uint8_t {
   within_frame,  // a long frame goes on, and nothing may come between its parts

@@ -40,7 +40,7 @@ constexpr auto accept_pause = 100ms;
 /// For the last answers to arrive, when the server stops.
 constexpr auto last_words = 200ms;
 constexpr auto tick_min = 10ms;
-constexpr auto tick_max = 1000ms;
+constexpr auto tick_max = 500ms;
 
 std::chrono::milliseconds tick_interval(const Limits& limits) {
   const auto shortest = std::min({limits.idle_max, limits.handshake_max, limits.request_read_max,

@@ -32,9 +32,9 @@ class EventFollower {
     if (auto first = look(); !first) return std::unexpected(first.error());
     while (!has_all()) {
       const std::uint64_t before = last_;
-      const auto end =
-          client->follow(api::follow_events, {.query = {{"since", std::to_string(last_)}}}, {},
-                         [this](const http::StreamEvent& event) { return on_event(event); });
+      const auto end = client->follow(
+          api::follow_events, {.query = {{"since", std::to_string(last_)}}}, http::watch_timeouts,
+          [this](const http::StreamEvent& event) { return on_event(event); });
       if (end && *end == http::StreamEnd::stopped) break;
       if (!end && end.error().code == http::ClientErrorCode::bad_status) {
         return std::unexpected(failure_of(end.error(), agent_, "events"));

@@ -86,7 +86,7 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   for (bool is_first = true;; is_first = false) {
     bool has_opened = false;
     const auto end = client->follow(
-        {.target = next_target(plan)}, {},
+        {.target = next_target(plan)}, http::watch_timeouts,
         {.opened = [&has_opened] { has_opened = true; },
          .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
     if (end == http::StreamEnd::stopped) return ExitCode::done;
