@@ -105,6 +105,11 @@ void Watches::on_open(std::uint64_t key) {
 }
 
 void Watches::on_event(std::uint64_t key, const http::StreamEvent& event) {
+  if (event.type == "closed") {
+    const auto closed = api::answer_or_default<api::StreamClosed>(event.data);
+    const Error stale{ErrorCode::no_quorum, closed.message};
+    if (closed.reason == to_text(stale.code)) return end_run(key, stale);
+  }
   const auto run = runs_.find(key);
   if (run != runs_.end()) ReaderPtr(run->second.reader)->on_event(event);
 }
@@ -165,6 +170,7 @@ void Watches::on_stream_event(const http::StreamEvent& event) {
     stream_id_ = api::answer_or_default<api::WatchStream>(event.data).id;
     return synchronise();
   }
+  if (event.type == "stale") return probe_other_agents();
   if (event.type != "watch") return on_event(marked_key_, event);
   const auto mark = api::answer_or_default<api::WatchMark>(event.data);
   marked_key_ = mark.key;

@@ -507,6 +507,7 @@ void Connection::on_tick(SteadyTime now) {
   }
   // Behind its next request or the last words of TLS, watch_client() cannot see that it has gone.
   if (state_ == State::waiting && has_hung_up(socket_.native_handle())) return close();
+  if (state_ == State::streaming) pump();
   if (state_ != State::streaming || sending_ || ended_) return;
   const auto interval =
       wants_quick_heartbeats_ ? QuickHeartbeats::interval : host_.limits().heartbeat_interval;

@@ -22,7 +22,7 @@ struct QuickHeartbeats {
 
 enum class StreamState : std::uint8_t {
   within_frame,  // a long frame goes on, and nothing may come between its parts
-  waiting,       // nothing more now: ask again after Server::wake_streams()
+  waiting,       // nothing more now: ask again after Server::wake_streams(), or in half a second
   more,          // there is more, ask again when this has been sent
   ended          // the last frame, which says why, has been appended
 };

@@ -10,7 +10,6 @@
 
 #include "agent/api/agreement_json.hpp"
 #include "agent/api/call.hpp"
-#include "agent/api/latest_streams.hpp"
 #include "agent/api/watch_hub.hpp"
 #include "base/text.hpp"
 #include "runtime/embedding/group_reader.hpp"
@@ -251,8 +250,7 @@ void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
   if (const auto id = call.request.parameter("member")) {
     if (!is_valid_name(*id)) call.refuse_value("member", *id, name_rule);
     if (call.is_refused) return;
-    return call.responder.stream(
-        position_stream(*call.groups(), name, std::string(*id), call.context.wake_streams));
+    return hub->watch_position(name, std::string(*id), call.responder);
   }
   const auto since = call.since();
   const auto unknown = call.flag("wait") ? WatchHub::Unknown::awaited : WatchHub::Unknown::refused;
@@ -335,7 +333,8 @@ void add_group_routes(Routes& routes) {
   Groups* const agreed = routes.context().agent.groups();
   const auto hub = agreed == nullptr
                        ? nullptr
-                       : std::make_shared<WatchHub>(*agreed, routes.context().wake_streams);
+                       : std::make_shared<WatchHub>(*agreed, routes.context().wake_streams,
+                                                    routes.stale_streams());
   routes.add(api::list_views, with_groups(std::bind_front(get_views, hub)),
              {.heeded = {"since", "follow"}});
   routes.add(api::get_current_view, with_groups(get_current_view));

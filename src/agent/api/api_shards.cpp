@@ -52,16 +52,16 @@ void get_shard_map(Call& call) {
 }
 
 /// The linearizable read keeps a router that reconnects from getting an older map than it had.
-void watch_shard_map(Call& call) {
+void watch_shard_map(const std::shared_ptr<StaleStreams>& stale, Call& call) {
   Groups* const groups = call.groups();
   const std::string& name = call.group_name();
   if (call.is_refused) return;
-  const auto begin = [groups, name, to = call.responder,
+  const auto begin = [groups, stale, name, to = call.responder,
                       wake = call.context.wake_streams](const auto& group) {
     if (!group && group.error().code != ErrorCode::unknown_member) {
       return to.respond(failure_response(group.error()));
     }
-    to.stream(shard_map_stream(*groups, name, wake));
+    to.stream(stale->guard(shard_map_stream(*groups, name, wake)));
   };
   runtime::GroupReader(*groups, Consistency::linearizable, Groups::default_timeout)
       .summary(name, begin);
@@ -94,7 +94,7 @@ void add_shard_routes(Routes& routes) {
   const http::Route write{.right = http::Right::write, .parameters = {"timeout"}};
   routes.add(api::list_shards, list_shard_groups, {.parameters = {"timeout"}});
   routes.add(api::get_shards, get_shard_map, {.parameters = {"consistency", "timeout"}});
-  routes.add(api::watch_shards, watch_shard_map);
+  routes.add(api::watch_shards, std::bind_front(watch_shard_map, routes.stale_streams()));
   routes.add(api::release_shards, post_shard_release, write);
   routes.add(api::drain_worker, std::bind_front(set_worker_state, draining), write);
   routes.add(api::resume_worker, std::bind_front(set_worker_state, active), write);

@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/api/call.hpp"
+#include "io/system/clock.hpp"
 #include "io/system/random_seed.hpp"
 
 /// Streams that carry many watches. Each watch is served by the route of its own stream.
@@ -25,6 +26,7 @@ struct SharedStreams {
   std::map<api::WatchType, const http::Route*> routes;
   std::map<std::string, SharedStream*> by_id;
   std::size_t watches = 0;
+  std::shared_ptr<StaleStreams> stale;
 };
 
 /// Takes the answer of a watch's route, which may come on any thread.
@@ -44,6 +46,7 @@ class WatchTicket final : public http::Responder::Ticket {
     respond(http::error_response(not_allowed("this is not a stream")));
   }
 
+  bool is_of_group = false;
   /// The other two may be read once this is set.
   std::atomic<bool> is_answered = false;
   std::unique_ptr<http::StreamSource> source;
@@ -60,9 +63,11 @@ class WatchTicket final : public http::Responder::Ticket {
 
 class SharedStream final : public http::StreamSource {
  public:
-  SharedStream(std::shared_ptr<SharedStreams> all, SharedToken opener)
+  SharedStream(std::shared_ptr<SharedStreams> all, const Call& call)
       : all_(std::move(all)),
-        opener_(std::move(opener)) {
+        opener_(call.token) {
+    // Readers from before that header would take the event "stale" for one of a watch.
+    if (call.request.header(http::QuickHeartbeats::header)) stale_check_at_ = Instant();
     all_->by_id[id_] = this;
   }
   ~SharedStream() override {
@@ -80,6 +85,8 @@ class SharedStream final : public http::StreamSource {
 
   void add(const api::Watch& watch, const Call& call) {
     const auto ticket = std::make_shared<WatchTicket>(call.context.wake_streams);
+    ticket->is_of_group =
+        watch.type == api::WatchType::group || watch.type == api::WatchType::shards;
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
     http::Request request{.method = "GET", .raw_path = std::string(api::open_watches.pattern)};
     // The watch's route checks the name against the token that these show.
@@ -107,11 +114,26 @@ class SharedStream final : public http::StreamSource {
       if (watch->is_answered) fill_from(watch, /*is_marked=*/false, out, bytes);
     }
     if (unfinished_) return http::StreamState::within_frame;
+    report_staleness(out);
     return out.empty() ? http::StreamState::waiting : http::StreamState::more;
   }
 
  private:
   using Ticket = std::shared_ptr<WatchTicket>;
+
+  static api::ErrorDetail detail_of(const Error& error) {
+    return {.code = std::string(to_text(error.code)), .message = error.message};
+  }
+
+  /// Watches of services and events go on without a majority, but another agent may know more.
+  void report_staleness(std::string& out) {
+    const Instant now = runtime::current_instant();
+    if (now < stale_check_at_) return;
+    stale_check_at_ = now + http::QuickHeartbeats::interval;
+    if (const auto error = all_->stale->error_after_catching_up()) {
+      http::append_frame(out, {.event = "stale", .data = api::to_json(detail_of(*error))});
+    }
+  }
 
   /// For the watch of last_key_, which is removed if it has ended.
   void fill_from(const Ticket& watch, bool is_marked, std::string& out, std::size_t bytes) {
@@ -131,7 +153,12 @@ class SharedStream final : public http::StreamSource {
     out += frames;
     if (state == http::StreamState::within_frame) unfinished_ = watch;
     if (state != http::StreamState::ended) return;
-    mark({.key = last_key_, .ended = true});
+    api::WatchMark end{.key = last_key_, .ended = true};
+    if (const auto error = watch->is_of_group ? all_->stale->error() : std::nullopt) {
+      end.status = failure_problem(*error).status;
+      end.error = detail_of(*error);
+    }
+    mark(end);
     remove(last_key_);
   }
 
@@ -141,6 +168,7 @@ class SharedStream final : public http::StreamSource {
   std::map<std::uint64_t, std::shared_ptr<WatchTicket>> watches_;
   std::uint64_t last_key_ = 0;
   Ticket unfinished_;  // the watch whose frame is sent in part
+  Instant stale_check_at_ = never;
   bool has_begun_ = false;
 };
 
@@ -172,8 +200,9 @@ void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
 
 void add_watch_routes(Routes& routes, const http::Router& router) {
   const auto all = std::make_shared<SharedStreams>();
+  all->stale = routes.stale_streams();
   routes.add(api::open_watches, [all](Call& call) {
-    call.responder.stream(std::make_unique<SharedStream>(all, call.token));
+    call.responder.stream(std::make_unique<SharedStream>(all, call));
   });
   routes.add(api::change_watches, std::bind_front(patch_watches, all),
              {.right = http::Right::read});

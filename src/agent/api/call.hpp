@@ -15,6 +15,7 @@
 #include "agent/api/api.hpp"
 #include "agent/api/api_json.hpp"
 #include "agent/api/json_body.hpp"
+#include "agent/api/stale_streams.hpp"
 #include "agent/auth/audit.hpp"
 #include "agent/auth/service_access.hpp"
 #include "agent/auth/token_file.hpp"
@@ -122,7 +123,8 @@ class Routes {
 
   Routes(http::Router& router, const ApiContext& context)
       : router_(router),
-        context_(std::make_shared<const ApiContext>(context)) {}
+        context_(std::make_shared<const ApiContext>(context)),
+        stale_streams_(std::make_shared<StaleStreams>(context.agent.groups())) {}
 
   void add(std::string_view method, std::string_view pattern, Handler handler,
            http::Route terms = {});
@@ -135,10 +137,14 @@ class Routes {
   void add_older_change(std::string_view pattern, const Handler& handler, http::Route terms = {});
 
   [[nodiscard]] const ApiContext& context() const { return *context_; }
+  [[nodiscard]] const std::shared_ptr<StaleStreams>& stale_streams() const {
+    return stale_streams_;
+  }
 
  private:
   http::Router& router_;
   std::shared_ptr<const ApiContext> context_;
+  std::shared_ptr<StaleStreams> stale_streams_;
 };
 
 // One function for each family of paths, in api_<family>.cpp.

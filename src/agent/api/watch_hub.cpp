@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "agent/api/agreement_json.hpp"
+#include "agent/api/latest_streams.hpp"
 #include "base/free_memory.hpp"
 #include "base/watch_order.hpp"
 #include "runtime/embedding/group_reader.hpp"
@@ -115,9 +116,10 @@ bool follows(const std::vector<SharedChange>& changes, std::uint64_t since) {
 ///        and the stream.
 class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
  public:
-  Opening(Groups& groups, std::string group, std::shared_ptr<WatchFeed> feed,
+  Opening(const WatchHub& hub, std::string group, std::shared_ptr<WatchFeed> feed,
           http::Responder responder, Unknown unknown)
-      : groups_(groups),
+      : groups_(hub.groups_),
+        stale_(hub.stale_),
         group_(std::move(group)),
         feed_(std::move(feed)),
         responder_(std::move(responder)),
@@ -145,6 +147,10 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   void resume(std::uint64_t since, std::uint64_t number, Consistency consistency) {
     switch (start_of_watch(since, {number, consistency == Consistency::linearizable})) {
       case WatchStart::nothing:
+        // The stream would end at once, and its reader would come back in a tight loop.
+        if (consistency == Consistency::local && stale_->error()) {
+          return compare(since, Consistency::linearizable);
+        }
         return begin({.number = number});
       case WatchStart::changes:
         return send_changes(since);
@@ -192,19 +198,22 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   void refuse(const Error& error) const { responder_.respond(group_failure(error, group_)); }
 
   void begin(Beginning beginning) {
-    responder_.stream(std::make_unique<WatchSource>(feed_, std::move(beginning)));
+    responder_.stream(stale_->guard(std::make_unique<WatchSource>(feed_, std::move(beginning))));
   }
 
   Groups& groups_;
+  std::shared_ptr<StaleStreams> stale_;
   std::string group_;
   std::shared_ptr<WatchFeed> feed_;
   http::Responder responder_;
   Unknown unknown_;
 };
 
-WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake)
+WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake,
+                   std::shared_ptr<StaleStreams> stale)
     : groups_(groups),
-      wake_(wake) {}
+      wake_(wake),
+      stale_(std::move(stale)) {}
 
 /// Feeds may outlive the hub, and must not wake a server that is gone.
 WatchHub::~WatchHub() {
@@ -213,7 +222,20 @@ WatchHub::~WatchHub() {
 
 void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> since,
                      const http::Responder& responder, Unknown unknown) {
-  std::make_shared<Opening>(groups_, group, feed_of(group), responder, unknown)->start(since);
+  std::make_shared<Opening>(*this, group, feed_of(group), responder, unknown)->start(since);
+}
+
+void WatchHub::watch_position(const std::string& group, const std::string& id,
+                              const http::Responder& responder) {
+  const auto begin = [&groups = groups_, wake = wake_, stale = stale_, group, id, responder] {
+    responder.stream(stale->guard(position_stream(groups, group, id, wake)));
+  };
+  if (!stale_->error()) return begin();
+  runtime::GroupReader(groups_, Consistency::linearizable, Groups::default_timeout)
+      .summary(group, [begin, responder, group](const auto& found) {
+        if (found || found.error().code == ErrorCode::unknown_member) return begin();
+        responder.respond(group_failure(found.error(), group));
+      });
 }
 
 std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {

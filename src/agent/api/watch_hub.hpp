@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/api/stale_streams.hpp"
 #include "agent/api/watch_feed.hpp"
 #include "http/server.hpp"
 #include "rollcall/groups.hpp"
@@ -21,7 +22,7 @@ namespace rollcall::agent {
 /// Threads: watch() the server's; the news come on the agreement's own.
 class WatchHub {
  public:
-  WatchHub(Groups& groups, const std::function<void()>& wake);
+  WatchHub(Groups& groups, const std::function<void()>& wake, std::shared_ptr<StaleStreams> stale);
   ~WatchHub();
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
@@ -33,6 +34,9 @@ class WatchHub {
   /// for an unknown group, or with `Unknown::awaited` an empty view 0.
   void watch(const std::string& group, std::optional<std::uint64_t> since,
              const http::Responder& responder, Unknown unknown = Unknown::refused);
+  /// Answers with the stream of one id's positions.
+  void watch_position(const std::string& group, const std::string& id,
+                      const http::Responder& responder);
 
  private:
   class Opening;
@@ -41,6 +45,7 @@ class WatchHub {
 
   Groups& groups_;
   std::function<void()> wake_;
+  std::shared_ptr<StaleStreams> stale_;
   runtime::WeakMap<WatchFeed> feeds_;
 };
 

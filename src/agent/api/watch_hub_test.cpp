@@ -9,6 +9,7 @@
 #include "agent/api/fake_agent_test.hpp"
 #include "base/sample_names_test.hpp"
 #include "http/client_events.hpp"
+#include "io/system/eventually_test.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -21,6 +22,8 @@ using Tell = FakeGroups::Tell;
 class WatchTest : public testing::Test {
  protected:
   using Watcher = std::shared_ptr<http::RecordedAnswer>;
+
+  WatchTest() { groups().state.stale_for = Duration::zero(); }
 
   Watcher watch(http::Pairs query = {}, http::Pairs headers = {}) {
     return api_.ask("GET", "/v1/groups/web/watch", std::move(query), {}, std::move(headers));
@@ -56,6 +59,29 @@ class WatchTest : public testing::Test {
   bool has_ended_ = false;
   int members_ = 0;
 };
+
+TEST_F(WatchTest, EndsWithTheReasonWhenTheAgentBecomesStale) {
+  add(1);
+  const std::vector watchers = {watch(), watch({{"member", "w1"_id}})};
+  for (const Watcher& one : watchers) EXPECT_EQ(read(one).size(), 1U);
+
+  groups().state = {.stale_for = std::chrono::seconds(3), .trouble = "db2 and db3 are silent"};
+
+  for (const Watcher& one : watchers) {
+    ASSERT_TRUE(runtime::eventually([&] { return !read(one).empty(); }));
+    EXPECT_TRUE(has_ended_);
+    EXPECT_EQ(last_["reason"], "no-quorum");
+    EXPECT_THAT(last_.value("message", ""), testing::EndsWith("db2 and db3 are silent"));
+  }
+}
+
+TEST_F(WatchTest, AStaleAgentSendsWhatItHasBeforeItEndsTheStream) {
+  add(2);
+  groups().state.stale_for = std::chrono::minutes(5);
+
+  EXPECT_THAT(read(watch()), ElementsAre("view 2", "closed"));
+  EXPECT_THAT(read(watch({{"since", "1"}})), ElementsAre("view 2", "closed"));
+}
 
 TEST_F(WatchTest, BeginsWithThePresentViewAndGoesOn) {
   add(2);

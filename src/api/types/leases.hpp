@@ -116,6 +116,13 @@ struct WatchStream {
 };
 BOOST_DESCRIBE_STRUCT(WatchStream, (), (id));
 
+/// The event "closed", with which an agent ends a stream.
+struct StreamClosed {
+  std::string reason = {};
+  std::string message = {};
+};
+BOOST_DESCRIBE_STRUCT(StreamClosed, (), (reason, message));
+
 /// The event "watch": the events up to the next such event belong to this key.
 struct WatchMark {
   std::uint64_t key = 0;

@@ -6,6 +6,7 @@
 #include "io/system/background.hpp"
 #include "io/system/shielded.hpp"
 #include "lease/turns.hpp"
+#include "member/log/stale_guard.hpp"
 #include "member/readiness.hpp"
 #include "rollcall/agent.hpp"
 #include "runtime/embedding/agent_impl.hpp"
@@ -69,6 +70,20 @@ void report_events(runtime::EventLog& log, std::uint64_t& since,
   }
 }
 
+/// A member's own watch has no errors. It repeats its state, which has `stale_for`, when the member
+/// becomes stale and when that ends.
+class StalenessChange {
+ public:
+  bool take(const Groups& groups) {
+    const auto age = groups.status().stale_for;
+    const bool is_stale = age && member::is_too_stale_to_stream(age);
+    return std::exchange(was_stale_, is_stale) != is_stale;
+  }
+
+ private:
+  bool was_stale_ = false;
+};
+
 void report_group(Groups& groups, const std::string& name, const OnGroup& callback,
                   const std::stop_token& stop) {
   runtime::Wakeup news;
@@ -78,7 +93,12 @@ void report_group(Groups& groups, const std::string& name, const OnGroup& callba
     news.notify();
   });
   WatchCursor cursor;
+  StalenessChange staleness;
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
+    if (staleness.take(groups)) {
+      cursor.repeat();
+      is_due = true;
+    }
     if (!is_due.exchange(false)) continue;
     auto group = groups.get(name, Consistency::local, Groups::Timeout::zero());
     if (!group && group.error().code == ErrorCode::unknown_member) {
@@ -114,7 +134,9 @@ void report_shards(Groups& groups, const std::string& name, const OnShardMap& ca
     is_due = true;
     news.notify();
   });
+  StalenessChange staleness;
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
+    if (staleness.take(groups)) is_due = true;
     if (!is_due.exchange(false)) continue;
     const auto map =
         await_shard_map(groups, name, Consistency::local, runtime::ShardService::IfNone::empty_map);
