@@ -28,6 +28,18 @@ bool is_unknown_group(const http::ClientError& error) {
   return api::answer_or_default<api::Error>(error.body).error.code == "unknown-group";
 }
 
+/// The agent answers, and the watch can go on when it has a majority again.
+bool awaits_majority(const client::Client::Result<http::StreamEnd>& end) {
+  if (end) return false;
+  const std::string code = api::answer_or_default<api::Error>(end.error().body).error.code;
+  return code == "no-quorum" || code == "timeout";
+}
+
+bool ends_as_stale(const http::StreamEvent& event) {
+  return event.type == "closed" &&
+         api::answer_or_default<api::StreamClosed>(event.data).reason == "no-quorum";
+}
+
 /// "…, -a, +b": of a group too large to be told whole each time.
 std::string difference_text(const api::ViewChange& change) {
   std::string text = "…";
@@ -85,10 +97,14 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
   Clock::time_point well_at = Clock::now();
   for (bool is_first = true;; is_first = false) {
     bool has_opened = false;
-    const auto end = client->follow(
-        {.target = next_target(plan)}, http::watch_timeouts,
-        {.opened = [&has_opened] { has_opened = true; },
-         .event = [&](const http::StreamEvent& event) { return take_view(event, plan, on_view); }});
+    bool is_stale = false;
+    const auto on_event = [&](const http::StreamEvent& event) {
+      is_stale = ends_as_stale(event);
+      return take_view(event, plan, on_view);
+    };
+    const auto end =
+        client->follow({.target = next_target(plan)}, http::watch_timeouts,
+                       {.opened = [&has_opened] { has_opened = true; }, .event = on_event});
     if (end == http::StreamEnd::stopped) return ExitCode::done;
     if (!end && plan.awaits_group && is_unknown_group(end.error())) {
       if (is_first) remark(plan.what, "nobody has joined this group yet; waiting");
@@ -96,15 +112,13 @@ Outcome<ExitCode> read_views(const AgentOptions& agent, ViewPlan plan, const OnV
       std::this_thread::sleep_for(retry_pause_min);
       continue;
     }
-    if (has_opened) {
-      pause = retry_pause_min;
-      well_at = Clock::now();
-    }
+    if (has_opened) pause = retry_pause_min;
+    if (has_opened || awaits_majority(end)) well_at = Clock::now();
     const bool is_hopeless = (is_first && !has_opened) || Clock::now() - well_at >= plan.retry;
     if (!end && (is_hopeless || !is_passing(end.error()))) {
       return std::unexpected(failure_of(end.error(), agent, plan.what));
     }
-    if (has_opened) {
+    if (has_opened && !is_stale) {
       remark(plan.what, "the agent at " + agent.http + " stopped answering; trying again");
     }
     // An agent that ends every stream at once is not asked in a tight circle.
