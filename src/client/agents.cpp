@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/lease_requests.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::client {
 namespace {
@@ -77,12 +78,11 @@ Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on
       config_(std::move(config)),
       list_(std::make_shared<runtime::ServerList>(config_.servers.size())),
       on_working_(std::move(on_working)),
-      choice_(count()),
       trim_alarm_(loop,
                   [this] {
                     while (idle_.size() > idle_connections_max) idle_.pop_back();
                   }),
-      probe_alarm_(loop, [this] { probe_first(); }) {
+      probe_alarm_(loop, [this] { send_probes(); }) {
   for (auto& one : config_.servers) one.cache = std::make_shared<http::ServerCache>();
 }
 
@@ -97,47 +97,44 @@ http::ServerAddress Agents::server(std::size_t agent) const {
 void Agents::on_failure(std::size_t agent, ErrorCode code) {
   if (!election::AgentChoice::is_fault_of_agent(code)) return;
   list_->on_failure(agent);
-  if (agent == current()) move_to(list_->next(agent));
+  choice_.on_failure(agent, code, list_->next(agent), runtime::current_instant());
+  plan_probes();
 }
 
-void Agents::move_to(std::size_t agent) {
-  choice_.grow_to(count());
-  while (current() != agent) choice_.on_failure(current(), ErrorCode::unreachable);
-  if (current() != 0) probe_alarm_.ring_within(election::AgentChoice::probe_interval);
+void Agents::on_stale() {
+  choice_.on_stale(runtime::current_instant());
+  plan_probes();
 }
 
 /// Later, because the calls within the answer may still turn out to have failed.
 void Agents::on_answer(std::size_t agent) {
   if (count() == 1) return;
+  choice_.on_answer(agent);
   loop_.post([this, agent] {
     if (agent == current()) on_working_();
   });
 }
 
+void Agents::plan_probes() {
+  const Instant due = choice_.next_probe_at();
+  if (due != never) probe_alarm_.ring_within(due - runtime::current_instant());
+}
+
 /// Any group will do: only an agent with a majority can say that there is none of this name.
-void Agents::probe(std::size_t agent, std::function<void()> on_passed) {
+void Agents::send_probes() {
+  using election::AgentChoice;
+  const auto probes = choice_.take_probes(count(), runtime::current_instant());
+  plan_probes();
   const auto request =
-      read_request("rollcall.probe", Consistency::linearizable, std::chrono::seconds(1));
-  fetch(agent, encode(api::get_group, request), request.timeout,
-        [this, on_passed = std::move(on_passed)](const Reply& reply) {
-          if (!reply && election::AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
-          on_passed();
-          on_working_();
-        });
-}
-
-void Agents::probe_first() {
-  if (current() == 0) return;
-  probe_alarm_.ring_within(election::AgentChoice::probe_interval);
-  probe(0, [this] { choice_.on_probe_passed(); });
-}
-
-void Agents::look_for_majority() {
-  for (std::size_t other = 0; other < count(); ++other) {
-    if (other == current()) continue;
-    probe(other, [this, other, from = current()] {
-      if (current() == from) move_to(other);
-    });
+      read_request("rollcall.probe", Consistency::linearizable, AgentChoice::probe_timeout);
+  for (const AgentChoice::Probe& probe : probes) {
+    fetch(probe.agent, encode(api::get_group, request), request.timeout,
+          [this, probe](const Reply& reply) {
+            if (!reply && AgentChoice::is_fault_of_agent(reply.error().error.code)) return;
+            choice_.on_probe_passed(probe, runtime::current_instant());
+            plan_probes();
+            on_working_();
+          });
   }
 }
 

@@ -62,7 +62,7 @@ class Agents {
   /// Moves on to the next agent, if another might do better.
   void on_failure(std::size_t agent, ErrorCode code);
   /// Moves to another agent, but only if that one has a majority.
-  void look_for_majority();
+  void on_stale();
   void on_answer(std::size_t agent);
 
   /// `in_use` is the token of the open connection, if there is one.
@@ -71,9 +71,8 @@ class Agents {
   void fetch(std::size_t agent, http::ClientRequest request, Duration timeout, OnReply done);
 
  private:
-  void move_to(std::size_t agent);
-  void probe(std::size_t agent, std::function<void()> on_passed);
-  void probe_first();
+  void plan_probes();
+  void send_probes();
 
   runtime::EventLoop& loop_;
   Config config_;

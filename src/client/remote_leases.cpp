@@ -110,11 +110,8 @@ void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers d
   attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done)}));
 }
 
-/// If this agent hangs, even a short lease must have time left for the next one.
 Duration RemoteLeases::wait_for(const Exchange& exchange) const {
-  const Duration timeout = exchange.batch.timeout;
-  return timeout +
-         (agents_.count() == 1 ? answer_margin : std::min<Duration>(answer_margin, timeout / 8));
+  return election::answer_timeout(exchange.batch.timeout, agents_.count());
 }
 
 void RemoteLeases::attempt(const ExchangePtr& exchange) {

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "client/client.hpp"
-#include "io/system/clock.hpp"
 #include "io/system/process_limits.hpp"
 
 namespace rollcall::client {
@@ -120,16 +119,8 @@ void Watches::end_run(std::uint64_t key, const std::optional<Error>& error) {
   const ReaderPtr reader = run->second.reader;
   restart_later(reader);
   if (!error) return;
-  if (error->code == ErrorCode::no_quorum) probe_other_agents();
+  if (error->code == ErrorCode::no_quorum) agents_.on_stale();
   reader->on_error(*error);
-}
-
-/// Many watches can fail at once, and one probe serves them all.
-void Watches::probe_other_agents() {
-  const Instant now = runtime::current_instant();
-  if (now < next_probe_) return;
-  next_probe_ = now + election::AgentChoice::probe_interval;
-  agents_.look_for_majority();
 }
 
 void Watches::end_all_runs(const std::optional<Error>& error) {
@@ -170,7 +161,7 @@ void Watches::on_stream_event(const http::StreamEvent& event) {
     stream_id_ = api::answer_or_default<api::WatchStream>(event.data).id;
     return synchronise();
   }
-  if (event.type == "stale") return probe_other_agents();
+  if (event.type == "stale") return agents_.on_stale();
   if (event.type != "watch") return on_event(marked_key_, event);
   const auto mark = api::answer_or_default<api::WatchMark>(event.data);
   marked_key_ = mark.key;

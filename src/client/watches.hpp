@@ -57,7 +57,6 @@ class Watches {
   void on_open(std::uint64_t key);
   void on_event(std::uint64_t key, const http::StreamEvent& event);
   void wake_paused();
-  void probe_other_agents();
 
   void synchronise();
   void open_stream();
@@ -76,7 +75,6 @@ class Watches {
   Duration backoff_{};
 
   std::size_t agent_ = 0;  // of all runs
-  Instant next_probe_{};
   std::unique_ptr<Channel> stream_;
   std::string stream_id_;  // empty until the stream is open
   std::uint64_t marked_key_ = 0;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <string>
 #include <variant>
@@ -30,6 +31,13 @@ struct Batch {
   std::vector<Call> calls = {};
   Duration timeout{};
 };
+
+/// How long a client waits for a batch with this timeout. The agent should give up first and say
+/// why. But if it hangs, even a short lease must have time left for the next agent.
+inline Duration answer_timeout(Duration timeout, std::size_t agents) {
+  constexpr Duration margin = std::chrono::milliseconds(500);
+  return timeout + (agents == 1 ? margin : std::min(margin, timeout / 8));
+}
 
 /// One answer for each call, in order.
 using Answers = std::vector<Answer>;

@@ -18,6 +18,11 @@ enum class Mutant : std::uint8_t {
   adopts_any_entry,     // an entry with the candidate's id counts as its own
 };
 
+enum class ChoiceMutant : std::uint8_t {
+  none,
+  tries_in_turn,  // the client waits for each silent agent, one after another
+};
+
 enum class LedgerMutant : std::uint8_t {
   none,
   forgets_release,  // a shard counts as held until a position without it comes

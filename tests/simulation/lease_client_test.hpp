@@ -57,7 +57,6 @@ class LeaseClient {
       : world_(world),
         options_(std::move(options)),
         prng_(options_.seed),
-        choice_(options_.agents.size()),
         election_({.group = options_.group,
                    .id = id(),
                    .ttl = options_.ttl,
@@ -74,7 +73,7 @@ class LeaseClient {
     if (world_.now() < election_.next_request_at()) return;
     // A request that cannot be sent goes to the next agent at once.
     for (std::size_t tried = 1; tried < agents().size() && !world_.is_running(agent()); ++tried) {
-      choice_.on_failure(choice_.current(), ErrorCode::unreachable);
+      fail(choice_.current(), ErrorCode::unreachable);
     }
     open_ = send(election_.send(world_.now()), choice_.current());
   }
@@ -163,13 +162,17 @@ class LeaseClient {
     return is_over ? std::exchange(exchange, std::nullopt) : std::nullopt;
   }
 
+  void fail(std::size_t place, ErrorCode code) {
+    choice_.on_failure(place, code, (place + 1) % agents().size(), world_.now());
+  }
+
   void take_answer() {
     const auto over = take_if_over(open_);
     if (!over) return;
     const election::Answer& answer = over->reply->answer;
     if (!answer) {
       const ErrorCode code = answer.error().code;
-      choice_.on_failure(over->place, code);
+      fail(over->place, code);
       if (!is_held() && over->action != election::Action::renew) ++failed_claims_;
       if (over->action == election::Action::join && code == ErrorCode::timeout) {
         join_timed_out_at_ = world_.now();
@@ -181,7 +184,7 @@ class LeaseClient {
   void hand_over() {
     if (options_.terms.shards == 0) return;
     if (const auto over = take_if_over(handing_over_)) {
-      if (!over->reply->answer) choice_.on_failure(over->place, over->reply->answer.error().code);
+      if (!over->reply->answer) fail(over->place, over->reply->answer.error().code);
       ledger().on_answer(over->reply->answer, world_.now());
     }
     if (ledger().next_request_at() <= world_.now())
@@ -198,7 +201,7 @@ class LeaseClient {
 
   void probe_first_agent() {
     const auto over = take_if_over(probe_);
-    if (over && over->reply->answer) choice_.on_probe_passed();
+    if (over && over->reply->answer) choice_.on_probe_passed({}, world_.now());
     if (probe_ || choice_.current() == 0) {
       probe_at_ = world_.now() + election::AgentChoice::probe_interval;
     } else if (probe_at_ <= world_.now()) {
