@@ -128,7 +128,10 @@ class ElectionCheckers {
       if (agent == one.client.agent()) record.without_stream_at = now();
       if (!script_.world.is_running(agent)) continue;
       record.failover_time += terms_.retry_interval();
-      if (!writable.contains(agent)) record.failover_time += terms_.request_timeout();
+      if (!writable.contains(agent)) {
+        record.failover_time +=
+            election::answer_timeout(terms_.request_timeout(), one.client.agents().size());
+      }
     }
     const bool has_changed = std::exchange(record.usable_agents, usable) != usable;
     if (has_changed) record.usable_at = now();

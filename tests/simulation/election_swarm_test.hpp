@@ -72,7 +72,7 @@ class ElectionSwarm {
     const std::size_t label = ids_ == Ids::unique ? all_.size() : slot;
     const std::string id = id_named(ids_ == Ids::shared ? "all" : std::to_string(label));
     script_.checkers.on_removal(std::string(leased_group), id);
-    return all_.emplace_back(Contender{{world(),
+    return all_.emplace_back(Contender{{script_,
                                         {.agents = agents,
                                          .id = id,
                                          .number = all_.size(),

@@ -28,7 +28,7 @@ class Holders {
   [[nodiscard]] std::size_t agent(std::size_t place) const { return (first_ + place) % 3; }
 
   LeaseClient& start(std::size_t place, const std::string& id, const registry::Meta& meta = {}) {
-    return clients_.emplace_back(world(),
+    return clients_.emplace_back(script_,
                                  LeaseClient::Options{{agent(place)}, id, clients_.size(), meta});
   }
   LeaseClient& join(std::size_t place, const std::string& id, const registry::Meta& meta = {}) {

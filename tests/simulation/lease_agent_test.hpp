@@ -9,6 +9,8 @@
 #include <utility>
 
 #include "base/leading.hpp"
+#include "election/agent_side.hpp"
+#include "election/calls.hpp"
 #include "election/position.hpp"
 #include "sim/agreement/whole_cluster.hpp"
 
@@ -16,23 +18,22 @@ namespace rollcall::sim::agreement {
 
 inline constexpr std::string_view leased_group = "nightly-backup";
 
+inline const registry::Registry* readable_copy(const LogProcess& log) {
+  return log.front().is_open() ? &log.registry() : nullptr;
+}
+
 /// A simulated member serves one request of an election, as an agent does.
 class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
  public:
-  struct Content {
-    election::Request request;
-    registry::MemberSpec member;
-    std::string claim;
-    std::string group = std::string(leased_group);
-    registry::Terms terms = {};
-  };
   /// Runs inside an input of the member, and not at all if its process ends first.
   using Done = std::function<void(election::Answer)>;
 
-  LeaseCall(WholeCluster& world, std::size_t agent, Content content, Done done)
+  LeaseCall(WholeCluster& world, std::size_t agent, election::Call call, Duration timeout,
+            Done done)
       : world_(world),
         run_(world.run(agent)),
-        content_(std::move(content)),
+        call_(std::move(call)),
+        timeout_(timeout),
         done_(std::move(done)) {}
 
   [[nodiscard]] bool is_connected() const {
@@ -41,21 +42,21 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
 
   void serve() {
     if (!is_connected()) return;
-    switch (content_.request.action) {
+    switch (call_.request.action) {
       case election::Action::read:
-        return log().read(timeout(), then(&LeaseCall::on_read));
+        return log().read(timeout_, then(&LeaseCall::on_read));
       case election::Action::join:
-        return log().join(join(), timeout(), then(&LeaseCall::on_joined));
+        return log().join(join(), timeout_, then(&LeaseCall::on_joined));
       case election::Action::renew:
-        return log().heartbeat(holder(), timeout(), then(&LeaseCall::on_renewed));
+        return log().heartbeat(holder(), timeout_, then(&LeaseCall::on_renewed));
       case election::Action::release:
-        return log().remove({holder(), registry::Cause::left}, timeout(),
+        return log().remove({holder(), registry::Cause::left}, timeout_,
                             then(&LeaseCall::on_removed));
       case election::Action::hand_over:
-        return log().submit(release(), timeout(), then(&LeaseCall::on_shards_changed));
+        return log().submit(release(), timeout_, then(&LeaseCall::on_shards_changed));
       case election::Action::drain:
         return log().submit(registry::SetWorker{holder(), registry::WorkerState::draining},
-                            timeout(), then(&LeaseCall::on_shards_changed));
+                            timeout_, then(&LeaseCall::on_shards_changed));
     }
   }
 
@@ -71,54 +72,61 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
 
   void on_read(const registry::Registry* const& current) {
     election::Position position = election::position_in(*current, name(0));
-    position.creator = election::creator_in(*current, name(0), content_.claim);
+    position.creator = election::creator_in(*current, name(0), call_.claim);
     done_(position);
   }
   void on_joined(const registry::Result& result) {
     if (result.status == registry::Status::id_in_use) return fail(ErrorCode::name_in_use);
-    if (result.status != registry::Status::done) return done_(election::Position());
-    done_(election::position_in(log().registry(), name(result.number)));
+    succeed(name(result.status == registry::Status::done ? result.number : 0));
   }
   void on_renewed(const registry::Heartbeat& outcome) {
-    if (outcome != registry::Heartbeat::renewed) return fail(ErrorCode::unknown_member);
-    if (!log().front().is_open()) return done_(election::Position());
-    done_(election::position_in(log().registry(), holder()));
+    outcome == registry::Heartbeat::renewed ? succeed(holder()) : fail(ErrorCode::unknown_member);
   }
   void on_removed(const registry::Result& result) {
-    if (result.status != registry::Status::done) return fail(ErrorCode::unknown_member);
-    done_(election::Position());
+    result.status == registry::Status::done ? succeed(holder()) : fail(ErrorCode::unknown_member);
   }
-  void on_shards_changed(const registry::Result&) {
-    done_(election::position_in(log().registry(), holder()));
+  void on_shards_changed(const registry::Result&) { succeed(holder()); }
+  void succeed(const registry::MemberName& member) {
+    done_(election::position_after(call_.request.action, readable_copy(log()), member));
   }
-  void fail(ErrorCode code) { done_(std::unexpected(Error{code})); }
+  void fail(ErrorCode code) {
+    if (call_.request.action == election::Action::release && election::is_release_repeated(code)) {
+      world_.after({}, [self = shared_from_this()] {
+        if (self->is_connected()) self->log().end_lease(self->holder());
+      });
+    }
+    done_(std::unexpected(Error{code}));
+  }
 
   [[nodiscard]] registry::Join join() const {
-    registry::MemberSpec member = content_.member;
-    if (!content_.claim.empty()) {
-      member.meta.push_back({std::string(claim_meta_key), content_.claim});
+    const GroupMemberSpec& given = call_.member;
+    registry::MemberSpec member{.id = given.id, .address = given.address, .ttl = given.ttl};
+    for (const auto& [key, value] : given.meta) member.meta.push_back({key, value});
+    registry::Terms terms{.limit = given.limit};
+    if (given.shards > 0)
+      terms = {given.limit, given.shards, given.hand_over_time, given.balance_after};
+    if (!call_.claim.empty()) {
+      member.meta.push_back({std::string(claim_meta_key), call_.claim});
     }
     std::ranges::sort(member.meta, {}, &registry::MetaEntry::key);
-    return {.group = content_.group, .member = member, .terms = content_.terms};
+    return {.group = call_.group, .member = member, .terms = terms};
   }
   [[nodiscard]] registry::ReleaseShards release() const {
-    registry::ReleaseShards command{content_.group, content_.member.id, {}};
-    for (const HeldShard& one : content_.request.shards)
+    registry::ReleaseShards command{call_.group, call_.member.id, {}};
+    for (const HeldShard& one : call_.request.shards)
       command.grants.push_back({one.shard, one.token});
     return command;
   }
   [[nodiscard]] registry::MemberName name(std::uint64_t incarnation) const {
-    return {content_.group, content_.member.id, incarnation};
+    return {call_.group, call_.member.id, incarnation};
   }
-  [[nodiscard]] registry::MemberName holder() const { return name(content_.request.incarnation); }
-  [[nodiscard]] Duration timeout() const {
-    return LeaseTerms{content_.member.ttl}.request_timeout();
-  }
+  [[nodiscard]] registry::MemberName holder() const { return name(call_.request.incarnation); }
   [[nodiscard]] LogProcess& log() const { return *world_.log(run_.member); }
 
   WholeCluster& world_;
   Run run_;
-  Content content_;
+  election::Call call_;
+  Duration timeout_;
   Done done_;
 };
 

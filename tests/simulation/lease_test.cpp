@@ -27,13 +27,13 @@ class Leases : public testing::TestWithParam<std::uint64_t> {
     const std::size_t first = (world_.leader().value() + 1 + GetParam() % 2 * 2) % 3;
     LeaseClient::Options options{.agents = {first}, .id = "a"_id};
     if (has_second_agent_) options.agents.push_back((first + 2) % 3);
-    holder_.emplace(world_, options);
+    holder_.emplace(script_, options);
     ASSERT_TRUE(script_.soon([&] {
       holder_->step();
       return holder_->token() != 0;
     }));
     token_ = holder_->token();
-    successor_.emplace(world_, LeaseClient::Options{{(first + 1) % 3}, successor_id_, 1});
+    successor_.emplace(script_, LeaseClient::Options{{(first + 1) % 3}, successor_id_, 1});
     const bool can_join = successor_id_ != holder_->id();
     ASSERT_EQ(run_until([&] { return successor_->is_held(); }, 1s), can_join);
     // So that each seed meets another moment between two heartbeats.
@@ -222,7 +222,7 @@ class LeasesOfOneVoter : public testing::TestWithParam<std::uint64_t> {
   }
 
   LogScript script_{{.seed = GetParam()}};
-  LeaseClient client_{script_.world, {{0}, "a"_id}};
+  LeaseClient client_{script_, {{0}, "a"_id}};
 };
 
 TEST_P(LeasesOfOneVoter, DoNotRunOutWhileItIsPaused) {

@@ -119,7 +119,7 @@ class ShardPool {
     agents.resize(options_.agents_each);
     const std::string own = id.empty() ? id_named(std::to_string(programs.size())) : id;
     script.checkers.on_removal(std::string(group), own);
-    return programs.emplace_back(Program{.client = {script.world,
+    return programs.emplace_back(Program{.client = {script,
                                                     {.agents = agents,
                                                      .id = own,
                                                      .number = programs.size(),
