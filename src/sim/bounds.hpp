@@ -34,6 +34,8 @@ struct Bounds {
   Duration silence{};
   Duration report{};
   Duration recovery{};
+  Duration idle_work{};  // with the default ttl of 10 s
+  Duration watch{};
 };
 
 inline Bounds bounds_of(const core::Config& config = {},
@@ -53,7 +55,9 @@ inline Bounds bounds_of(const core::Config& config = {},
           .blame = std::max<Duration>(6s, 2 * (pause + probe)),
           .silence = 4 * (probe + config.probe_timeout) + 3 * pause + 1s,
           .report = 16s,
-          .recovery = 27s + 10 * (round + election_timeout)};
+          .recovery = 27s + 10 * (round + election_timeout),
+          .idle_work = 15s,
+          .watch = 5s};
 }
 
 /// A row of the table in docs/guarantees.md, which a test compares. The page explains the letters.
@@ -86,6 +90,9 @@ inline constexpr std::array bound_rows = {
     BoundRow{&Bounds::report, "A failure report counts towards removal from the view", "", "cuts"},
     BoundRow{&Bounds::recovery, "The cluster recovers after the last fault has ended",
              "27s + 10 (R + E)", "liveness"},
+    BoundRow{&Bounds::idle_work, "Nobody works on a leadership, lock or shard", "`ttl` + 5s",
+             "progress"},
+    BoundRow{&Bounds::watch, "A client's watch lacks a committed write", "", "progress"},
 };
 
 }  // namespace rollcall::sim

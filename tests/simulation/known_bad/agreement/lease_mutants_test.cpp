@@ -4,8 +4,10 @@
 
 #include "../../election_swarm_test.hpp"
 #include "../../holders_test.hpp"
+#include "../../lasting_faults_test.hpp"
 #include "../../sharing_swarm_test.hpp"
 #include "consensus/mutants.hpp"
+#include "consensus/raft/mutants.hpp"
 #include "election/mutants.hpp"
 #include "member/mutants.hpp"
 #include "registry/mutants.hpp"
@@ -62,6 +64,36 @@ TEST(BadWitnesses, AreObjectedTo) {
   for (std::size_t number = 1; number <= mutant_count<member::WitnessMutant>; ++number) {
     expect_objection(static_cast<member::WitnessMutant>(number), mislead_the_witness);
   }
+}
+
+/// The correct code passes the seed at which the mutant is caught.
+template <class Mutant>
+void expect_stalled_work(Mutant mutant, LastingFaults::Fault fault, const std::string& wanted) {
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    choose_mutant(mutant);
+    const std::string objection = LastingFaults(seed, fault).run();
+    choose_mutant(Mutant::none);
+    if (!objection.contains(wanted)) continue;
+    EXPECT_EQ(LastingFaults(seed, fault).run(), "") << seed;
+    return;
+  }
+  ADD_FAILURE() << name_of_mutant(mutant) << " has survived";
+}
+
+TEST(BadLiveness, OfStaleAgentsIsObjectedTo) {
+  using enum LastingFaults::Fault;
+  static_assert(mutant_count<member::StaleMutant> == 2);
+  expect_stalled_work(member::StaleMutant::renews, unreadable_log, "nobody works");
+  expect_stalled_work(member::StaleMutant::streams, cut_off, "a watch stays behind");
+  expect_stalled_work(election::ChoiceMutant::tries_in_turn, power, "a watch stays behind");
+}
+
+TEST(BadLiveness, OfSickVotersIsObjectedTo) {
+  using enum LastingFaults::Fault;
+  expect_stalled_work(consensus::LivenessMutant::unfit_member_leads, old_release,
+                      "has lost its lease");
+  expect_stalled_work(raft::DiskMutant::slow_leader_steps_down, all_disks_slow,
+                      "has lost its lease");
 }
 
 }  // namespace
