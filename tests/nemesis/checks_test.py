@@ -120,5 +120,11 @@ class ChecksTest(unittest.TestCase):
         self.assertEqual(self.printed.getvalue().count("judged nothing"), len(checks.ALL))
 
 
+def load_tests(loader, tests, _):
+    """So that this program tests the checks of both modes."""
+    tests.addTests(loader.loadTestsFromName("progress_test"))
+    return tests
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -23,6 +23,18 @@ def values_of(members: list[dict[str, Any]]) -> dict[str, str]:
     return {member["id"]: member["meta"].get("value", "") for member in members}
 
 
+def write(host: Host, key: str, value: str) -> int | None:
+    """Returns the view, if the write is acknowledged."""
+    start = time.monotonic()
+    status, answer = host.ask("PUT", f"/v1/groups/{REGISTERS}/members/{key}?timeout=2s",
+                              {"meta": {"value": value}})
+    event = Write(host.name, start, time.monotonic(), key, value, answer.get("view"),
+                  is_refused=status == 503 and answer["error"]["code"] in REFUSALS)
+    if status != NOT_SENT:
+        host.history.add(event)
+    return event.view
+
+
 class Clients:
     def __init__(self, host: Host) -> None:
         self.host, self._history = host, host.history
@@ -43,16 +55,7 @@ class Clients:
         self.watches.start(self._watch_in_python, mean_pause_seconds=0)
 
     def write(self) -> int | None:
-        """Returns the view, if the write is acknowledged."""
-        key, value = random.choice(KEYS), f"{self.host}-{next(self._values)}"
-        start = time.monotonic()
-        status, answer = self.host.ask("PUT", f"/v1/groups/{REGISTERS}/members/{key}?timeout=2s",
-                                       {"meta": {"value": value}})
-        write = Write(self.host.name, start, time.monotonic(), key, value, answer.get("view"),
-                      is_refused=status == 503 and answer["error"]["code"] in REFUSALS)
-        if status != NOT_SENT:
-            self._history.add(write)
-        return write.view
+        return write(self.host, random.choice(KEYS), f"{self.host}-{next(self._values)}")
 
     def read(self, consistency: Literal["local", "linearizable"]) -> int | None:
         """Returns the view, if there is an answer. "No such group" is the answer for view 0."""

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """A host's disk: an ext4 image on a loop device, which the kernel frees when it is unmounted."""
 import contextlib
+import errno
 import fcntl
 import os
 import pathlib
@@ -13,6 +14,7 @@ from machines import run
 EXT4_IOC_SHUTDOWN = 0x8004587D
 EXT4_GOING_FLAGS_NOLOGFLUSH = 2
 IMAGE_BYTES = 256 << 20
+BLOCK_BYTES = 4096
 
 
 class Disk:
@@ -27,7 +29,7 @@ class Disk:
     def _format(self) -> None:
         with self._image.open("xb") as image:
             image.truncate(IMAGE_BYTES)
-        run("mkfs.ext4", "-q", "-b", "4096", "-N", "256", str(self._image))
+        run("mkfs.ext4", "-q", "-b", str(BLOCK_BYTES), "-N", "256", str(self._image))
         self._mount()
 
     def _mount(self) -> None:
@@ -48,6 +50,23 @@ class Disk:
         run("umount", str(self.path))
         self._image.unlink()
         self._format()
+
+    @contextlib.contextmanager
+    def filled(self) -> Iterator[None]:
+        """Takes every free block, including those that are reserved for root."""
+        with self.descriptor() as directory:
+            filler = os.open("filler", os.O_WRONLY | os.O_CREAT, 0o600, dir_fd=directory)
+        size = IMAGE_BYTES
+        while size >= BLOCK_BYTES:
+            try:
+                os.posix_fallocate(filler, os.fstat(filler).st_size, size)
+            except OSError as error:
+                if error.errno != errno.ENOSPC:
+                    raise
+                size //= 2
+        os.close(filler)
+        yield
+        (self.path / "filler").unlink()
 
     def power_off(self) -> None:
         """Discards what is not synced, including a control file that is written just before."""

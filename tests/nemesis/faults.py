@@ -71,8 +71,8 @@ def power_cut(victims: list[Host], others: list[Host]) -> Iterator[None]:
     for host in victims:
         host.disk.power_on()
         host.history.add(PowerCut(host.name, host.disk.has_lost_control_file()))
-        host.agent.start()
-        host.holder.start()
+        for daemon in daemons_of([host]):
+            daemon.start()
 
 
 @contextmanager
@@ -121,6 +121,15 @@ def partition(victims: list[Host], others: list[Host]) -> Iterator[None]:
 def partial_partition(victims: list[Host], others: list[Host]) -> Iterator[None]:
     """One host still reaches both sides."""
     with partition(victims, others[1:]):
+        yield
+
+
+@contextmanager
+def no_tcp(victims: list[Host], others: list[Host]) -> Iterator[None]:
+    def tcp_from(hosts: list[Host]) -> list[str]:
+        return [f"ip saddr {host.network.address} ip protocol tcp" for host in hosts]
+
+    with _dropping(victims, tcp_from(others)), _dropping(others, tcp_from(victims)):
         yield
 
 

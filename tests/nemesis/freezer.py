@@ -14,7 +14,7 @@ import socket
 from collections.abc import Iterator
 
 FIFREEZE, FITHAW = 0xC0045877, 0xC0045878
-FROZEN_SECONDS_MAX = 60
+FROZEN_SECONDS_MAX = 120
 STDIN = 0
 
 

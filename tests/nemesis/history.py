@@ -7,6 +7,7 @@ Times are seconds of the monotonic clock, which all hosts share.
 import dataclasses
 import json
 import pathlib
+import time
 from collections.abc import Iterator
 from typing import Literal, TypeVar
 
@@ -68,6 +69,38 @@ class Held:
 
 
 @dataclasses.dataclass(slots=True)
+class Lost:
+    """The library took a lease from a program that still wanted it."""
+    program: str
+    time: float
+    group: str
+
+
+@dataclasses.dataclass(slots=True)
+class LastingFault:
+    """Waits that begin from `start` to `end` are judged. The fault was repaired after `stop`.
+
+    `programs` and `agents` are the healthy ones. `work` has the groups and shards that they want.
+    """
+    cell: str
+    start: float
+    end: float
+    stop: float
+    programs: list[str]
+    agents: list[str]
+    work: list[str]
+    write_seconds_max: float
+
+
+@dataclasses.dataclass(slots=True)
+class Control:
+    """The result of a probe that shows whether a lasting fault is in effect."""
+    time: float
+    claim: str
+    holds: bool
+
+
+@dataclasses.dataclass(slots=True)
 class LogId:
     """`fork` is the agent's own evidence that the log has forked, if it has any."""
     host: str
@@ -123,8 +156,8 @@ class Note:
     text: str
 
 
-Event = (Write | Read | View | PythonView | Held | LogId | Lookup | Exit | PowerCut | Healing
-         | Error | Note)
+Event = (Write | Read | View | PythonView | Held | Lost | LastingFault | Control | LogId | Lookup
+         | Exit | PowerCut | Healing | Error | Note)
 E = TypeVar("E")
 
 
@@ -138,6 +171,11 @@ class History:
         fields = {field.name: getattr(event, field.name) for field in dataclasses.fields(event)}
         with self.path.open("ab", buffering=0) as file:
             file.write(f"{type(event).__name__} {json.dumps(fields)}\n".encode())
+
+    def note(self, text: str) -> None:
+        note = Note(time.monotonic(), time.strftime("%T", time.gmtime()), text)
+        self.add(note)
+        print(note.utc, text, flush=True)
 
     def of(self, kind: type[E]) -> Iterator[E]:
         prefix = f"{kind.__name__} "

@@ -6,35 +6,53 @@ import http.client
 import json
 import pathlib
 import signal
-import sys
+import subprocess
 import time
 from collections.abc import Iterator
 from typing import Any
 
 from disk import Disk
 from history import Exit, History
-from network import Network
-from rig import PATIENCE, Program
+from machines import run
+from network import Network, create_bridge
+from rig import PATIENCE, PROGRAM, Program
 
-HTTP = "127.0.0.1:7480"
+HTTP_PORT = 7480
+HTTP = f"127.0.0.1:{HTTP_PORT}"
 REQUEST_SECONDS_MAX = 8
 CONNECTION_ERRORS = (OSError, http.client.HTTPException)
 # These stand in for the status of a request without a response.
 NOT_SENT, NO_ANSWER = -1, 0
 
 
+def prepare(place: pathlib.Path) -> pathlib.Path:
+    """Creates what the hosts share: room for their disks, a bridge and a key. Returns the key."""
+    run("mount", "-t", "tmpfs", "-o", "mode=700", "nemesis", str(place))
+    create_bridge()
+    key = place / "cluster.key"
+    key.touch(mode=0o600)
+    key.write_bytes(subprocess.check_output([PROGRAM, "keygen"]))
+    return key
+
+
 class Daemon:
     """A program that can be started again, and whose exits go into the history."""
 
     def __init__(self, name: str, words: list[str], network: Network, history: History) -> None:
-        self._name, self._words, self._network, self._history = name, words, network, history
+        self.name, self.words, self._network, self._history = name, words, network, history
+        self.has_started = False
         self._expected: int | None = None
 
     def start(self) -> None:
-        log = self._history.path.with_name(f"{self._name}.log")
+        log = self._history.path.with_name(f"{self.name}.log")
         self._expected = None
         with self._network.entered():
-            self._process = Program(self._words, log, {})
+            self._process = Program(self.words, log, {})
+        self.has_started = True
+
+    @property
+    def pid(self) -> int:
+        return self._process.pid
 
     def is_running(self) -> bool:
         return self._process.poll() is None
@@ -47,9 +65,9 @@ class Daemon:
     def wait(self) -> None:
         self._process.communicate(timeout=PATIENCE)
         code = self._process.returncode
-        self._history.add(Exit(self._name, time.monotonic(), code, self._expected))
+        self._history.add(Exit(self.name, time.monotonic(), code, self._expected))
         if code != self._expected:
-            print(f"{self._name} ended with {code}:", *self._process.said().splitlines()[-10:],
+            print(f"{self.name} ended with {code}:", *self._process.said().splitlines()[-10:],
                   sep="\n    ")
 
 
@@ -62,27 +80,27 @@ def stop(daemons: list[Daemon], how: signal.Signals) -> None:
 
 class Host:
     def __init__(self, place: pathlib.Path, address: str, agent_command: list[str],
-                 history: History) -> None:
+                 holder_command: list[str], history: History) -> None:
         self.name, self.history = place.name, history
         self.network = Network(self.name, address)
         self.disk = Disk(place)
         self.socket = place.with_suffix(".sock")
         # The version of its service that the agent last acknowledged, or 0.
         self.service_version = 0
-        agent = [*agent_command, "--name", self.name, "--bind", f"{address}:7420", "--http", HTTP,
-                 "--http-socket", str(self.socket), "--data-dir", str(place / "data")]
-        holder = [sys.executable, str(pathlib.Path(__file__).with_name("holder.py")), HTTP,
-                  str(history.path), self.name]
+        agent = [*agent_command, "--name", self.name, "--bind", f"{address}:7420",
+                 "--http", f"0.0.0.0:{HTTP_PORT}", "--http-socket", str(self.socket),
+                 "--data-dir", str(place / "data")]
         self.agent = Daemon(f"{self.name}-agent", agent, self.network, history)
-        self.holder = Daemon(f"{self.name}-holder", holder, self.network, history)
+        self.holder = Daemon(f"{self.name}-holder", holder_command, self.network, history)
+        self.daemons = [self.agent, self.holder]
 
     def __repr__(self) -> str:
         return self.name
 
     @contextlib.contextmanager
-    def request(self, method: str, path: str,
-                body: object = None) -> Iterator[http.client.HTTPResponse]:
-        agent = http.client.HTTPConnection(HTTP, timeout=REQUEST_SECONDS_MAX)
+    def request(self, method: str, path: str, body: object = None, port: int = HTTP_PORT,
+                timeout: float = REQUEST_SECONDS_MAX) -> Iterator[http.client.HTTPResponse]:
+        agent = http.client.HTTPConnection("127.0.0.1", port, timeout=timeout)
         with contextlib.closing(agent):
             with self.network.entered():
                 agent.connect()
@@ -111,4 +129,4 @@ class Host:
 
 
 def daemons_of(hosts: list[Host]) -> list[Daemon]:
-    return [host.agent for host in hosts] + [host.holder for host in hosts]
+    return [daemon for host in hosts for daemon in host.daemons if daemon.has_started]

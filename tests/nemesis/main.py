@@ -2,6 +2,9 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs five encrypted agents under random faults and power cuts, and checks what clients saw.
 
+With --lasting, it breaks one thing for good, and checks that the programs' work goes on. Each cell
+of that table is named ENGINE/FAULT/ROLE.
+
 It needs root. A failed run keeps its history and the logs.
 """
 import argparse
@@ -13,10 +16,12 @@ import signal
 import sys
 import tempfile
 
+import checks
 import freezer
 import isolated
+import progress
 import verdict
-from history import History
+from history import History, LastingFault
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
@@ -25,8 +30,17 @@ def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="scripts/nemesis", description=__doc__)
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000),
                         help="fixes the settings and faults, but not the timing (default: random)")
-    parser.add_argument("--seconds", type=float, default=60,
-                        help="for how long new rounds of faults begin (default: 60)")
+    parser.add_argument("--seconds", type=float,
+                        help="for how long new rounds of faults begin (default: 60), or a lasting "
+                             "fault is judged (default: 20)")
+    parser.add_argument("--lasting", nargs="*", metavar="PATTERN",
+                        help="run the cells that match, such as 'raft/*-disk/*' (default: all)")
+    parser.add_argument("--jobs", type=int, default=1,
+                        help="how many cells run at once (default: 1)")
+    parser.add_argument("--old", type=pathlib.Path, metavar="PROGRAM",
+                        help="the rollcall of 0.2.0, which the cells */old-version/* need")
+    # The table starts this program again for each cell, and names the folder for its results.
+    parser.add_argument("--cell-results", type=pathlib.Path, help=argparse.SUPPRESS)
     parser.add_argument("--program", type=pathlib.Path, default=ROOT / "build/dev/rollcall",
                         help="the agents' rollcall (default: build/dev/rollcall)")
     parser.add_argument("--library", type=pathlib.Path,
@@ -40,15 +54,41 @@ def parse_arguments() -> argparse.Namespace:
     for file in [arguments.check] if arguments.check else [arguments.program, arguments.library]:
         if not file.is_file():
             parser.error(f"there is no file {file}")
+    if arguments.old and not arguments.old.is_file():
+        parser.error(f"there is no file {arguments.old}")
+    if arguments.jobs < 1:
+        parser.error("--jobs must be at least 1")
+    if arguments.seconds is None:
+        arguments.seconds = 60 if arguments.lasting is None else 20
     return arguments
 
 
-def run_and_check(place: pathlib.Path, arguments: argparse.Namespace) -> None:
+def choose_build(arguments: argparse.Namespace) -> None:
+    """The modules that start agents read these variables when they are imported."""
     for name in [name for name in os.environ if name.startswith("ROLLCALL_")]:
         del os.environ[name]
     os.environ.update(PROGRAM_UNDER_TEST=str(arguments.program),
                       ROLLCALL_LIBRARY=str(arguments.library))
-    from trial import Trial  # The import reads those two variables.
+
+
+def run_table(arguments: argparse.Namespace) -> int:
+    choose_build(arguments)
+    import table
+
+    return table.run(arguments)
+
+
+def run_cell(place: pathlib.Path, arguments: argparse.Namespace) -> None:
+    choose_build(arguments)
+    from cell import Cell
+
+    history = History(arguments.cell_results / "history")
+    Cell(place, arguments.lasting[0], arguments.old, history).run(arguments.seconds)
+
+
+def run_and_check(place: pathlib.Path, arguments: argparse.Namespace) -> None:
+    choose_build(arguments)
+    from trial import Trial
 
     results = pathlib.Path(tempfile.mkdtemp(prefix="rollcall-nemesis-"))
     print(f"the history and the logs are in {results}")
@@ -65,12 +105,17 @@ def run_and_check(place: pathlib.Path, arguments: argparse.Namespace) -> None:
 def main() -> int:
     arguments = parse_arguments()
     if arguments.check:
-        return 0 if verdict.passes(History(arguments.check)) else 1
+        history = History(arguments.check)
+        is_cell = any(history.of(LastingFault))
+        return 0 if verdict.passes(history, progress.ALL if is_cell else checks.ALL) else 1
     for ending in (signal.SIGINT, signal.SIGTERM):
         signal.signal(ending, lambda number, _: sys.exit(128 + number))
+    if arguments.lasting is not None and not arguments.cell_results:
+        return run_table(arguments)
     if isolated.INSIDE not in os.environ:
         freezer.start()
-    return isolated.run(lambda place: run_and_check(place, arguments))
+    work = run_cell if arguments.cell_results else run_and_check
+    return isolated.run(lambda place: work(place, arguments))
 
 
 if __name__ == "__main__":

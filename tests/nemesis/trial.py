@@ -6,18 +6,17 @@ import logging
 import pathlib
 import random
 import signal
-import subprocess
+import sys
 import time
 import traceback
 
 import checks
 import healing
 import loops
-import network
 import schedule
 from clients import Clients
-from history import Error, Healing, History, Note
-from host import HTTP, Host, daemons_of, stop
+from history import Error, Healing, History
+from host import HTTP, Host, daemons_of, prepare, stop
 from machines import run
 from rig import PATIENCE, PROGRAM
 
@@ -39,17 +38,16 @@ class Trial:
     def __init__(self, place: pathlib.Path, seed: int, history: History) -> None:
         self._history, self._draw = history, random.Random(seed)
         logging.basicConfig(filename=history.path.with_name("watches.log"))
-        run("mount", "-t", "tmpfs", "-o", "mode=700", "nemesis", str(place))
-        network.create_bridge()
-        key = place / "cluster.key"
-        key.touch(mode=0o600)
-        key.write_bytes(subprocess.check_output([PROGRAM, "keygen"]))
+        key = prepare(place)
         transport = self._draw.choice(["auto", "auto", "udp", "tcp", "quic"])
         flags = ["--transport", transport, "--voter-replace-after", self._draw.choice(["3s", "8s"])]
         self._note(f"seed {seed}: {' '.join(flags)}")
         flags += ["--key-file", str(key), "--join", ",".join(ADDRESSES[:healing.VOTERS])]
         command = [program_for(transport), "agent", *flags]
-        self._hosts = [Host(place / f"db{number}", address, command, history)
+        holder = [sys.executable, str(pathlib.Path(__file__).with_name("holder.py")), HTTP,
+                  str(history.path)]
+        self._hosts = [Host(place / f"db{number}", address, command, [*holder, f"db{number}"],
+                            history)
                        for number, address in enumerate(ADDRESSES, 1)]
         self._clients: list[Clients] = []
 
@@ -141,6 +139,4 @@ class Trial:
             yield "no lock changes hands any more"
 
     def _note(self, text: str) -> None:
-        note = Note(time.monotonic(), time.strftime("%T", time.gmtime()), text)
-        self._history.add(note)
-        print(note.utc, text, flush=True)
+        self._history.note(text)

@@ -1,17 +1,20 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
 """Runs all checks on a history, and prints what they found."""
+from collections.abc import Callable, Sequence
+
 import checks
 from history import History
 
 OBJECTIONS_SHOWN_MAX = 3
+Check = Callable[[History], checks.Judgements]
 
 
-def passes(history: History) -> bool:
+def passes(history: History, all_checks: Sequence[Check] = checks.ALL) -> bool:
     """A check that judged nothing fails too, because it could not have objected."""
     failed = 0
     print("  judged objected")
-    for check in checks.ALL:
+    for check in all_checks:
         judged = objected = 0
         remarks = []
         for holds, evidence in check(history):
@@ -25,5 +28,5 @@ def passes(history: History) -> bool:
         for remark in remarks:
             print("    FAILED:", remark)
         failed += bool(remarks)
-    print(f"{failed} of {len(checks.ALL)} checks failed" if failed else "all checks hold")
+    print(f"{failed} of {len(all_checks)} checks failed" if failed else "all checks hold")
     return not failed
