@@ -24,11 +24,14 @@ from rig import PROGRAM
 ADDRESSES = {f"db{number}": f"10.0.0.{number}" for number in range(1, 5)}
 LEADER = "db1"
 VICTIMS = {"leader": LEADER, "voter": "db2", "member": "db4"}
-# Each host has a program, which is named after it. This one has a machine without an agent.
-REMOTE, REMOTE_ADDRESS = "remote", "10.0.0.100"
+# Each host has a program, which is named after it. Two more share a machine without an agent. The
+# newcomer starts during the fault, so it has no connection and has never reached an agent.
+REMOTE, NEWCOMER, REMOTE_ADDRESS = "remote", "newcomer", "10.0.0.100"
 PROGRAMS = [*ADDRESSES, REMOTE]
 NAMES = ["/".join(cell) for cell in itertools.product(engines.ALL, lasting_faults.ALL, VICTIMS)]
 WRITE_PAUSE_SECONDS = 0.3
+# The default of the libraries.
+WRITE_TIMEOUT_SECONDS = 5
 POLL_SECONDS = 1
 
 
@@ -38,8 +41,9 @@ def worker_command(name: str, victim: str, history: History) -> list[str]:
     agents = [HTTP] * (name in ADDRESSES) + [f"{ADDRESSES[host]}:{HTTP_PORT}" for host in others]
     # The remote program stands by for the victim's, whose work then goes to the hardest place.
     order = sorted(PROGRAMS, key=lambda program: (program == REMOTE, program == victim))
+    colleague = workload.RESTLESS if name == NEWCOMER else order[order.index(name) - 1]
     return [sys.executable, str(pathlib.Path(__file__).with_name("worker.py")), str(history.path),
-            name, ",".join(agents), order[order.index(name) - 1]]
+            name, ",".join(agents), colleague]
 
 
 class Cell:
@@ -59,8 +63,9 @@ class Cell:
             engines.ALL[engine](self._hosts), hosts[victim],
             [host for host in self._hosts if host.name != victim], victim == LEADER,
             Network(REMOTE, REMOTE_ADDRESS), old_program)
-        self._remote = Daemon(f"{REMOTE}-holder", worker_command(REMOTE, victim, history),
-                              self._scene.remote, history)
+        self._remote, self._newcomer = (
+            Daemon(f"{one}-holder", worker_command(one, victim, history), self._scene.remote,
+                   history) for one in (REMOTE, NEWCOMER))
         # Either end of a cut link may be the one that is left out of the healthy majority.
         self._healthy = self._scene.others[1:] if fault == "cut-link" else self._scene.others
         self._writers = loops.Loops(history)
@@ -72,7 +77,7 @@ class Cell:
             self._break(seconds)
         except Exception:
             self._history.add(Error(traceback.format_exc()))
-        remote = [self._remote] if self._remote.has_started else []
+        remote = [program for program in (self._remote, self._newcomer) if program.has_started]
         stop(remote + daemons_of(self._hosts), signal.SIGKILL)
         loops.stop([self._writers])
 
@@ -90,7 +95,7 @@ class Cell:
         healing.wait_out(self._not_in_place)
 
     def _write(self, host: Host) -> None:
-        clients.write(host, host.name, str(next(self._values)))
+        clients.write(host, host.name, str(next(self._values)), WRITE_TIMEOUT_SECONDS)
 
     def _not_in_place(self) -> healing.Problems:
         """Every program must be at work, every role taken, and the probe must see no fault."""
@@ -117,10 +122,12 @@ class Cell:
         start = time.monotonic()
         with self._fault.strike(self._scene):
             end = time.monotonic() + seconds
-            programs = [one for one in PROGRAMS if self._fault.spares_program or one != victim.name]
+            self._newcomer.start()
+            started = [*PROGRAMS, NEWCOMER]
+            programs = [one for one in started if self._fault.spares_program or one != victim.name]
             fault = LastingFault(self._name, start, end, end, programs,
-                                 [host.name for host in self._healthy], workload.all_work(PROGRAMS),
-                                 self._scene.engine.write_seconds_max)
+                                 [host.name for host in self._healthy],
+                                 workload.all_work(started), self._scene.engine.write_seconds_max)
             self._probe("the fault has begun")
             self._observe(fault)
             self._probe("the fault has lasted")

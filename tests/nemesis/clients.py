@@ -23,11 +23,11 @@ def values_of(members: list[dict[str, Any]]) -> dict[str, str]:
     return {member["id"]: member["meta"].get("value", "") for member in members}
 
 
-def write(host: Host, key: str, value: str) -> int | None:
+def write(host: Host, key: str, value: str, timeout_seconds: int = 2) -> int | None:
     """Returns the view, if the write is acknowledged."""
     start = time.monotonic()
-    status, answer = host.ask("PUT", f"/v1/groups/{REGISTERS}/members/{key}?timeout=2s",
-                              {"meta": {"value": value}})
+    path = f"/v1/groups/{REGISTERS}/members/{key}?timeout={timeout_seconds}s"
+    status, answer = host.ask("PUT", path, {"meta": {"value": value}})
     event = Write(host.name, start, time.monotonic(), key, value, answer.get("view"),
                   is_refused=status == 503 and answer["error"]["code"] in REFUSALS)
     if status != NOT_SENT:

@@ -69,6 +69,12 @@ class Held:
 
 
 @dataclasses.dataclass(slots=True)
+class WatchOpened:
+    program: str
+    time: float
+
+
+@dataclasses.dataclass(slots=True)
 class Lost:
     """The library took a lease from a program that still wanted it."""
     program: str
@@ -156,8 +162,8 @@ class Note:
     text: str
 
 
-Event = (Write | Read | View | PythonView | Held | Lost | LastingFault | Control | LogId | Lookup
-         | Exit | PowerCut | Healing | Error | Note)
+Event = (Write | Read | View | PythonView | Held | WatchOpened | Lost | LastingFault | Control
+         | LogId | Lookup | Exit | PowerCut | Healing | Error | Note)
 E = TypeVar("E")
 
 

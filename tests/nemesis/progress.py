@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 import checks
 from checks import Judgements
-from history import Control, Held, History, LastingFault, Lost, PythonView, Write
+from history import Control, Held, History, LastingFault, Lost, PythonView, WatchOpened, Write
 from workload import JOB, LOCK, SHARDS, TTL_SECONDS, group_of, post_of, program_of
 
 IDLE_SECONDS_MAX = TTL_SECONDS + 5
@@ -65,10 +65,12 @@ def write_breaks(history: History, fault: LastingFault) -> Iterator[Wait]:
 def watch_delays(history: History, fault: LastingFault) -> Iterator[Wait]:
     changes = [(write.end, write.view) for write in history.of(Write)
                if write.view is not None and fault.start <= write.end <= fault.end]
+    opened = {one.program: one.time for one in history.of(WatchOpened)}
     for program in fault.programs:
         seen = [one for one in history.of(PythonView)
                 if one.host == program and one.time <= fault.stop]
-        for time, view in changes:
+        for written, view in changes:
+            time = max(written, opened.get(program, fault.start))
             position = bisect.bisect_left(seen, view, key=lambda one: one.view)
             shown = max(time, seen[position].time) if position < len(seen) else math.inf
             yield Wait(f"the watch of {program} lacked view {view}", time - fault.start,

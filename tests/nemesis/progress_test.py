@@ -11,7 +11,7 @@ import unittest
 import checks
 import progress
 import verdict
-from history import Control, Exit, Held, History, LastingFault, Lost, PythonView, Write
+from history import Control, Exit, Held, History, LastingFault, Lost, PythonView, WatchOpened, Write
 from workload import JOB, LOCK, post_of, shard_name, term_name
 
 SHARD = shard_name(7)
@@ -119,6 +119,12 @@ class ProgressTest(unittest.TestCase):
         self.assert_passes(without(PythonView, 105, 109, host="remote"))
         self.assert_objects(check, without(PythonView, 105, 110, host="remote"))
         self.assert_objects(check, without(PythonView, 120, 140, host="remote"))
+
+    def test_the_time_of_a_new_watch_counts_from_its_opening(self):
+        events = without(PythonView, 0, 110, host="remote")
+        self.assert_passes([*events, WatchOpened("remote", 106)])
+        self.assert_objects(progress.watches_show_each_change,
+                            [*events, WatchOpened("remote", 105)])
 
     def test_writes_must_succeed_again_in_time(self):
         self.assert_passes(without(Write, 101, 107))

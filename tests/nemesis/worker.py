@@ -16,7 +16,7 @@ import traceback
 from collections.abc import Callable
 
 import rollcall
-from history import REGISTERS, Error, Held, History, Lost, PythonView
+from history import REGISTERS, Error, Held, History, Lost, PythonView, WatchOpened
 from workload import JOB, LOCK, RESTLESS, SHARD_COUNT, SHARDS, post_of, shard_name, term_name
 
 SAMPLE_SECONDS = 0.2
@@ -100,6 +100,7 @@ class Worker:
 
     def _watch(self) -> None:
         """The watch is never opened again, because the library itself must move it."""
+        self._history.add(WatchOpened(self._name, time.monotonic()))
         for group in self._client.watch_group(REGISTERS):
             self._history.add(PythonView(self._name, time.monotonic(), group.view, {}))
 

@@ -4,7 +4,7 @@
 TTL_SECONDS = 10  # the library's default
 JOB, LOCK, SHARDS = "job", "orders/42", "billing"
 # Enough that every other program gains a shard when the restless one leaves.
-SHARD_COUNT = 20
+SHARD_COUNT = 30
 # No cell breaks this program's host.
 RESTLESS = "db3"
 
