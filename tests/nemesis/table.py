@@ -54,7 +54,8 @@ def run_cell(name: str, results: pathlib.Path, arguments: argparse.Namespace) ->
     results.mkdir()
     history = History(results / "history")
     history.path.touch()
-    command = ["setpriv", "--pdeathsig", "TERM", "timeout",
+    # The bounds are real time, so other work on this machine must not delay the cell.
+    command = ["nice", "-n", "-10", "setpriv", "--pdeathsig", "TERM", "timeout", "--foreground",
                str(arguments.seconds + OVERTIME_SECONDS_MAX), sys.executable, sys.argv[0],
                "--lasting", name, "--cell-results", str(results), *options(arguments)]
     log = results / "cell.log"
