@@ -59,6 +59,9 @@ class Cell:
         hosts = {host: Host(place / host, address, agent, worker_command(host, victim, history),
                             history) for host, address in ADDRESSES.items()}
         self._hosts, self._leader = list(hosts.values()), hosts[LEADER]
+        if fault == "old-version" and victim == LEADER:
+            # A spare would replace the old voter before it could be elected.
+            self._hosts[-1].agent.words += ["--vote", "never"]
         self._scene = lasting_faults.Scene(
             engines.ALL[engine](self._hosts), hosts[victim],
             [host for host in self._hosts if host.name != victim], victim == LEADER,

@@ -20,8 +20,8 @@ from rig import PROGRAM
 ETCD_PORT, ETCD_PEER_PORT = 2379, 2380
 CLUSTER = "lasting"
 WRITER_KEY = {"key": base64.b64encode(f"/rollcall/{CLUSTER}/leader".encode()).decode()}
-# While an election is rigged, no healthy majority works. This is far too short to cost a lease.
-RIGGED_SECONDS_MAX = 2
+# While an election is rigged, no healthy majority works. This is too short to cost a lease.
+RIGGED_SECONDS_MAX = 3
 
 
 def _soon(condition: Callable[[], bool]) -> bool:

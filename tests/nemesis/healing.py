@@ -28,9 +28,9 @@ def wait_out(problems: Callable[[], Problems]) -> None:
         time.sleep(POLL_SECONDS)
 
 
-def unready(hosts: list[Host]) -> Problems:
+def unready(hosts: list[Host], path: str = "/readyz?for=restart") -> Problems:
     for host in hosts:
-        status, answer = host.ask("GET", "/readyz?for=restart")
+        status, answer = host.ask("GET", path)
         if status != 200:
             yield f"{host} is not ready: {answer or 'no answer'}"
 

@@ -69,7 +69,8 @@ class Held:
 
 
 @dataclasses.dataclass(slots=True)
-class WatchOpened:
+class Started:
+    """A program of a cell has begun to ask for work."""
     program: str
     time: float
 
@@ -162,7 +163,7 @@ class Note:
     text: str
 
 
-Event = (Write | Read | View | PythonView | Held | WatchOpened | Lost | LastingFault | Control
+Event = (Write | Read | View | PythonView | Held | Started | Lost | LastingFault | Control
          | LogId | Lookup | Exit | PowerCut | Healing | Error | Note)
 E = TypeVar("E")
 

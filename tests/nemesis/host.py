@@ -88,8 +88,7 @@ class Host:
         # The version of its service that the agent last acknowledged, or 0.
         self.service_version = 0
         agent = [*agent_command, "--name", self.name, "--bind", f"{address}:7420",
-                 "--http", f"0.0.0.0:{HTTP_PORT}", "--http-socket", str(self.socket),
-                 "--data-dir", str(place / "data")]
+                 "--http", f"0.0.0.0:{HTTP_PORT}", "--data-dir", str(place / "data")]
         self.agent = Daemon(f"{self.name}-agent", agent, self.network, history)
         self.holder = Daemon(f"{self.name}-holder", holder_command, self.network, history)
         self.daemons = [self.agent, self.holder]

@@ -22,12 +22,15 @@ from history import Control
 from host import Host, daemons_of, stop
 from network import Network
 from rig import PATIENCE
+from workload import TTL_SECONDS
 
 # A slow disk stalls for four times the default election-timeout, and then works for a moment.
 STALL_SECONDS, BETWEEN_STALLS_SECONDS = 1.2, 0.02
 SLOW_PROBES = 20
 # Programs open these at their start and never close them.
 DESCRIPTORS_LEFT = 6
+ELECTIONS_MAX = 3
+RENEWAL_SECONDS = TTL_SECONDS / 4
 
 
 @dataclasses.dataclass
@@ -178,15 +181,16 @@ def old_version(scene: Scene) -> Iterator[None]:
     victim.agent.start()
     healing.wait_out(lambda: healing.missing_members([victim, *scene.others]))
     if scene.is_victim_leader:
-        has_won = any(scene.engine.rig_election(victim) or _recover(scene) for _ in range(3))
+        has_won = any(_wins_election(scene) for _ in range(ELECTIONS_MAX))
         victim.history.add(Control(time.monotonic(), "the old version won an election", has_won))
     yield
 
 
-def _recover(scene: Scene) -> bool:
-    healing.wait_out(lambda: healing.missing_members([scene.victim, *scene.others]))
-    time.sleep(2)
-    return False
+def _wins_election(scene: Scene) -> bool:
+    """The others get time to renew their leases first, so that the outages do not add up."""
+    healing.wait_out(lambda: healing.unready(scene.others, "/readyz?for=serving"))
+    time.sleep(RENEWAL_SECONDS)
+    return scene.engine.rig_election(scene.victim)
 
 
 def is_old(scene: Scene) -> bool:

@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 import checks
 from checks import Judgements
-from history import Control, Held, History, LastingFault, Lost, PythonView, WatchOpened, Write
+from history import Control, Held, History, LastingFault, Lost, PythonView, Started, Write
 from workload import JOB, LOCK, SHARDS, TTL_SECONDS, group_of, post_of, program_of
 
 IDLE_SECONDS_MAX = TTL_SECONDS + 5
@@ -39,10 +39,15 @@ class Wait:
 Waits = Callable[[History, LastingFault], Iterator[Wait]]
 
 
-def _gaps(what: str, times: Iterable[float], fault: LastingFault) -> Iterator[Wait]:
+def _starts(history: History, fault: LastingFault) -> dict[str, float]:
+    """A program that starts during the fault has wanted nothing before."""
+    return {one.program: one.time for one in history.of(Started) if one.time > fault.start}
+
+
+def _gaps(what: str, since: float, times: Iterable[float], fault: LastingFault) -> Iterator[Wait]:
     """What happens after the repair ends no wait."""
-    during = sorted(time for time in times if fault.start < time <= fault.stop)
-    for earlier, later in itertools.pairwise([fault.start, *during, math.inf]):
+    during = sorted(time for time in times if since < time <= fault.stop)
+    for earlier, later in itertools.pairwise([since, *during, math.inf]):
         if earlier <= fault.end:
             yield Wait(what, earlier - fault.start, later - fault.start)
 
@@ -51,26 +56,28 @@ def idle_times(history: History, fault: LastingFault) -> Iterator[Wait]:
     times = collections.defaultdict(list)
     for held in history.of(Held):
         times[held.group].append(held.time)
+    wanted = {post_of(program): time for program, time in _starts(history, fault).items()}
     for work in fault.work:
-        yield from _gaps(f"nobody worked on {work}", times[work], fault)
+        since = wanted.get(work, fault.start)
+        yield from _gaps(f"nobody worked on {work}", since, times[work], fault)
 
 
 def write_breaks(history: History, fault: LastingFault) -> Iterator[Wait]:
     writes = [write for write in history.of(Write) if write.view is not None]
     for agent in fault.agents:
         times = [write.end for write in writes if write.host == agent]
-        yield from _gaps(f"no write succeeded at {agent}", times, fault)
+        yield from _gaps(f"no write succeeded at {agent}", fault.start, times, fault)
 
 
 def watch_delays(history: History, fault: LastingFault) -> Iterator[Wait]:
     changes = [(write.end, write.view) for write in history.of(Write)
                if write.view is not None and fault.start <= write.end <= fault.end]
-    opened = {one.program: one.time for one in history.of(WatchOpened)}
+    starts = _starts(history, fault)
     for program in fault.programs:
         seen = [one for one in history.of(PythonView)
                 if one.host == program and one.time <= fault.stop]
         for written, view in changes:
-            time = max(written, opened.get(program, fault.start))
+            time = max(written, starts.get(program, fault.start))
             position = bisect.bisect_left(seen, view, key=lambda one: one.view)
             shown = max(time, seen[position].time) if position < len(seen) else math.inf
             yield Wait(f"the watch of {program} lacked view {view}", time - fault.start,

@@ -11,7 +11,7 @@ import unittest
 import checks
 import progress
 import verdict
-from history import Control, Exit, Held, History, LastingFault, Lost, PythonView, WatchOpened, Write
+from history import Control, Exit, Held, History, LastingFault, Lost, PythonView, Started, Write
 from workload import JOB, LOCK, post_of, shard_name, term_name
 
 SHARD = shard_name(7)
@@ -120,11 +120,16 @@ class ProgressTest(unittest.TestCase):
         self.assert_objects(check, without(PythonView, 105, 110, host="remote"))
         self.assert_objects(check, without(PythonView, 120, 140, host="remote"))
 
-    def test_the_time_of_a_new_watch_counts_from_its_opening(self):
+    def test_a_new_program_waits_for_its_own_group_from_its_start(self):
+        events = without(Held, 0, 120, group=post_of("remote"))
+        self.assert_passes([*events, Started("remote", 106)])
+        self.assert_objects(progress.work_goes_on, [*events, Started("remote", 105)])
+
+    def test_the_watch_of_a_new_program_counts_from_its_start(self):
         events = without(PythonView, 0, 110, host="remote")
-        self.assert_passes([*events, WatchOpened("remote", 106)])
+        self.assert_passes([*events, Started("remote", 106)])
         self.assert_objects(progress.watches_show_each_change,
-                            [*events, WatchOpened("remote", 105)])
+                            [*events, Started("remote", 105)])
 
     def test_writes_must_succeed_again_in_time(self):
         self.assert_passes(without(Write, 101, 107))

@@ -49,6 +49,8 @@ class Trial:
         self._hosts = [Host(place / f"db{number}", address, command, [*holder, f"db{number}"],
                             history)
                        for number, address in enumerate(ADDRESSES, 1)]
+        for host in self._hosts:
+            host.agent.words += ["--http-socket", str(host.socket)]
         self._clients: list[Clients] = []
 
     def run(self, seconds: float) -> None:

@@ -16,7 +16,7 @@ import traceback
 from collections.abc import Callable
 
 import rollcall
-from history import REGISTERS, Error, Held, History, Lost, PythonView, WatchOpened
+from history import REGISTERS, Error, Held, History, Lost, PythonView, Started
 from workload import JOB, LOCK, RESTLESS, SHARD_COUNT, SHARDS, post_of, shard_name, term_name
 
 SAMPLE_SECONDS = 0.2
@@ -31,6 +31,7 @@ class Worker:
         self._history, self._name, self._client = history, name, rollcall.Client(agents)
 
     def start(self, colleague: str) -> None:
+        self._history.add(Started(self._name, time.monotonic()))
         self._repeat(lambda: self._lead(post_of(self._name)))
         self._repeat(lambda: self._stand_by(post_of(colleague)))
         self._repeat(lambda: self._lead(JOB))
@@ -100,7 +101,6 @@ class Worker:
 
     def _watch(self) -> None:
         """The watch is never opened again, because the library itself must move it."""
-        self._history.add(WatchOpened(self._name, time.monotonic()))
         for group in self._client.watch_group(REGISTERS):
             self._history.add(PythonView(self._name, time.monotonic(), group.view, {}))
 
