@@ -9,6 +9,7 @@
 #include "io/system/durable_file.hpp"
 #include "io/system/os_error.hpp"
 #include "os/durable.hpp"
+#include "runtime/storage/damage_mark.hpp"
 #include "runtime/storage/wal_check.hpp"
 #include "schema/errors.hpp"
 
@@ -67,8 +68,21 @@ void bind_value(sqlite3_stmt* statement, int place, Bytes bytes) {
   }
 }
 
-/// Runs before SQLite sees the log, which it would cut at the damage. Both files stay as they are,
-/// so every later start finds the damage again.
+Database::Done check_damage_mark(const std::filesystem::path& path, const FileAdvice& advice) {
+  const DamageMark mark(path);
+  const auto found = mark.check();
+  if (!found) {
+    const int cause = found.error().value();
+    return std::unexpected(
+        database_error(path, cause == EACCES ? SQLITE_PERM : SQLITE_IOERR, os_text(cause), advice));
+  }
+  if (!*found) return {};
+  const std::string source = "according to " + mark.path().filename().string();
+  return std::unexpected(
+      damage_error(path, (*found)->empty() ? source : **found + ", " + source, advice));
+}
+
+/// Runs before SQLite sees the log, which it would cut at the damage.
 Database::Done check_wal(const std::filesystem::path& path, const FileAdvice& advice) {
   std::error_code error;
   // SQLite keeps the log beside the target of a link, and discards it if the database is gone.
@@ -145,6 +159,19 @@ Error damage_error(const std::filesystem::path& path, std::string_view what,
   return database_error(path, SQLITE_CORRUPT, std::string(what), advice);
 }
 
+Error persist_damage(const std::filesystem::path& path, Error error) {
+  std::string_view what = damage_in(error);
+  if (what.empty()) return error;
+  what.remove_prefix(what.find(damaged_text) + damaged_text.size());
+  what.remove_suffix(1);
+  const DamageMark mark(path);
+  if (const std::error_code failure = mark.set(what)) {
+    error.message += ". Do not open it with sqlite3, which can hide the damage: cannot write " +
+                     mark.path().string() + ": " + os_text(failure.value());
+  }
+  return error;
+}
+
 std::string DatabaseRow::text(int column) const {
   const unsigned char* const bytes = sqlite3_column_text(statement_, column);
   const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement_, column));
@@ -163,7 +190,10 @@ Bytes DatabaseRow::bytes(int column) const {
 
 std::expected<Database, Error> Database::open(const std::filesystem::path& path,
                                               const FileAdvice& advice) {
-  if (auto whole = check_wal(path, advice); !whole) return std::unexpected(whole.error());
+  if (auto done = check_damage_mark(path, advice); !done) return std::unexpected(done.error());
+  if (auto done = check_wal(path, advice); !done) {
+    return std::unexpected(persist_damage(path, done.error()));
+  }
   Database database(path, advice);
   sqlite3* raw = nullptr;
   const int code = sqlite3_open_v2(
@@ -173,7 +203,9 @@ std::expected<Database, Error> Database::open(const std::filesystem::path& path,
   database.database_.reset(raw);
   if (code != SQLITE_OK) return database.last_error();
   sqlite3_wal_hook(raw, after_commit, database.wal_frames_max_.get());
-  if (auto done = database.run(setup); !done) return std::unexpected(done.error());
+  if (auto done = database.run(setup); !done) {
+    return std::unexpected(persist_damage(path, done.error()));
+  }
   return database;
 }
 

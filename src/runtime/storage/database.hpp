@@ -34,6 +34,10 @@ std::expected<void, Error> make_data_directory(const std::filesystem::path& dire
 Error damage_error(const std::filesystem::path& path, std::string_view what,
                    const FileAdvice& advice);
 
+/// Passes on an error from opening or loading a database. If it reports damage, every later
+/// Database::open() fails too, until the file has been moved away (see DamageMark).
+Error persist_damage(const std::filesystem::path& path, Error error);
+
 /// One row of a result, valid during the call that gets it.
 class DatabaseRow {
  public:

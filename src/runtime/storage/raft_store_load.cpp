@@ -109,7 +109,9 @@ std::expected<RaftStore, Error> RaftStore::open_file(const std::filesystem::path
   auto database = Database::open(file, raft_advice);
   if (!database) return std::unexpected(database.error());
   RaftStore store(std::move(*database));
-  if (auto ready = store.prepare(owner); !ready) return std::unexpected(ready.error());
+  if (auto ready = store.prepare(owner); !ready) {
+    return std::unexpected(persist_damage(file, ready.error()));
+  }
   return store;
 }
 
@@ -265,15 +267,14 @@ std::expected<void, Error> RaftStore::keep_ended(const std::vector<consensus::En
 std::expected<raft::Stored, Error> RaftStore::load() {
   now_ = {};
   raft::Stored stored;
-  if (auto done = read_log(); !done) return std::unexpected(done.error());
-  if (auto done = read_row(stored); !done) return std::unexpected(done.error());
-  if (auto done = read_meta(stored); !done) return std::unexpected(done.error());
-  if (auto done = check_pieces(); !done) return std::unexpected(done.error());
-  if (auto done = read_entries(stored); !done) return std::unexpected(done.error());
-  if (auto done = look_for_garbage(); !done) return std::unexpected(done.error());
-  if (auto done = database_.run("PRAGMA shrink_memory"); !done) {
-    return std::unexpected(done.error());
-  }
+  Done done = read_log();
+  if (done) done = read_row(stored);
+  if (done) done = read_meta(stored);
+  if (done) done = check_pieces();
+  if (done) done = read_entries(stored);
+  if (done) done = look_for_garbage();
+  if (done) done = database_.run("PRAGMA shrink_memory");
+  if (!done) return std::unexpected(persist_damage(database_.path(), done.error()));
   is_loaded_ = true;
   return stored;
 }

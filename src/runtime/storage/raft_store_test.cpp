@@ -254,8 +254,26 @@ TEST_F(RaftStoreTest, SaysThatAnIdDecayedUnlessAnOlderReleaseHadTheFile) {
   ASSERT_TRUE(Database::open(file())->set_fact("voter", "6"));
   EXPECT_TRUE(refusal().contains("the stored ids fail their checksum")) << refusal();
 
+  std::filesystem::remove(file());
+  ASSERT_EQ(refusal(), "opened");
+  ASSERT_TRUE(Database::open(file())->set_fact("voter", "6"));
   ASSERT_TRUE(Database::open(file())->set_fact("opened", "2"));
   EXPECT_EQ(refusal(), "opened");
+}
+
+TEST_F(RaftStoreTest, StaysDamagedWhenTheDamagedEntryIsDeleted) {
+  {
+    auto store = ready_store(path());
+    ASSERT_TRUE(store);
+    ASSERT_TRUE(write_one(*store, store_of(hard(1), {entry(1, 1, "a"), entry(2, 1, "b")})));
+  }
+  ASSERT_TRUE(Database::open(file())->run("UPDATE entry SET payload = 'c' WHERE place = 2"));
+  ASSERT_TRUE(refusal().contains("log entry 2 fails its checksum")) << refusal();
+
+  run_in_sqlite_shell(file(), "DELETE FROM entry WHERE place = 2");
+
+  EXPECT_TRUE(refusal().contains("log entry 2 fails its checksum, according to raft.db.damaged"))
+      << refusal();
 }
 
 TEST_F(RaftStoreTest, NoticesAMissingEntry) {

@@ -250,4 +250,12 @@ class RaftDiskModel {
   Arriving incoming_;
 };
 
+/// Opens the file without any of our checks, as an operator's sqlite3 does.
+inline void run_in_sqlite_shell(const std::filesystem::path& file, const char* sql) {
+  sqlite3* database = nullptr;
+  EXPECT_EQ(sqlite3_open(file.c_str(), &database), SQLITE_OK);
+  EXPECT_EQ(sqlite3_exec(database, sql, nullptr, nullptr, nullptr), SQLITE_OK) << sql;
+  sqlite3_close(database);
+}
+
 }  // namespace rollcall::runtime

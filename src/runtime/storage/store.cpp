@@ -170,9 +170,10 @@ Store::Store(std::filesystem::path directory, UniqueFd lock, Database database)
       database_(std::move(database)) {}
 
 std::expected<void, Error> Store::prepare(const Owner& owner) {
-  if (auto done = database_.run(store_schema); !done) return done;
-  if (auto done = load(); !done) return done;
-  if (auto done = check_owner(owner); !done) return done;
+  Done done = database_.run(store_schema);
+  if (done) done = load();
+  if (done) done = check_owner(owner);
+  if (!done) return std::unexpected(persist_damage(database_.path(), done.error()));
   owner_ = owner;
   return {};
 }

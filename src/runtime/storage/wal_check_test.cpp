@@ -106,15 +106,33 @@ TEST_F(WalCheckTest, RefusesEveryOpeningUntilTheDatabaseIsMovedAway) {
   write_file(copy, content_of(database_.path()));
   write_file(scratch_.path() / "copy-wal", damaged);
 
-  for (int start = 0; start < 2; ++start) {
+  const auto damage = [&copy] {
     const auto opened = Database::open(copy);
-    ASSERT_FALSE(opened);
-    EXPECT_EQ(damage_in(opened.error()),
-              copy.string() +
-                  " is damaged (a confirmed commit in its write-ahead log fails its checksum)");
+    return opened ? "none" : std::string(damage_in(opened.error()));
+  };
+  const std::string found =
+      copy.string() + " is damaged (a confirmed commit in its write-ahead log fails its checksum";
+  EXPECT_EQ(damage(), found + ")");
+
+  run_in_sqlite_shell(copy, "PRAGMA integrity_check");
+  ASSERT_FALSE(std::filesystem::exists(scratch_.path() / "copy-wal"));
+  for (int start = 0; start < 2; ++start) {
+    EXPECT_EQ(damage(), found + ", according to copy.damaged)");
   }
+
   std::filesystem::remove(copy);
-  EXPECT_TRUE(Database::open(copy));
+  for (int start = 0; start < 2; ++start) EXPECT_EQ(damage(), "none");
+}
+
+TEST_F(WalCheckTest, RefusesADatabaseWhoseMarkHadNoRoomForAText) {
+  const auto copy = scratch_.path() / "copy";
+  write_file(copy, content_of(database_.path()));
+  write_file(scratch_.path() / "copy.damaged", "");
+
+  const auto opened = Database::open(copy);
+
+  ASSERT_FALSE(opened);
+  EXPECT_EQ(damage_in(opened.error()), copy.string() + " is damaged (according to copy.damaged)");
 }
 
 }  // namespace
