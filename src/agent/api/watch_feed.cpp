@@ -49,6 +49,11 @@ void WatchFeed::begin_at(std::uint64_t number) {
   if (number == 0) is_awaited_ = true;
 }
 
+std::uint64_t WatchFeed::next_place() {
+  if (last_ != 0) update();  // before begin_at(), it would not know what has been skipped
+  return end();
+}
+
 void WatchFeed::update() {
   // What is taken may ask, and be answered at once.
   while (has_news_.exchange(false)) {

@@ -58,6 +58,8 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
 
   /// A watcher has got all up to this number.
   void begin_at(std::uint64_t number);
+  /// The place of the first frame that will be news from now on.
+  std::uint64_t next_place();
   /// Takes over what has come since.
   void update();
   /// The place of the oldest frame; places grow by one.

@@ -27,6 +27,8 @@ struct Beginning {
   std::vector<SharedChange> changes;
   /// The view that the watcher has then.
   std::uint64_t number = 0;
+  /// Where the feed ended when the watcher asked.
+  std::uint64_t asked_at_place = 0;
 };
 
 /// Follows one group for one watcher.
@@ -61,7 +63,8 @@ class WatchSource final : public http::StreamSource {
         beginning_.changes.empty() ? beginning_.number : beginning_.changes.back()->view.number;
     feed_->begin_at(number_);
     feed_->update();
-    place_ = feed_->oldest();
+    // If there is no such group, the feed's earlier frames are of one that has been forgotten.
+    place_ = number_ == 0 ? beginning_.asked_at_place : feed_->oldest();
     if (beginning_.kind == Beginning::Kind::present) {
       whole_ = beginning_.group->text("view", first_frame);
     } else if (beginning_.kind == Beginning::Kind::reset) {
@@ -77,7 +80,8 @@ class WatchSource final : public http::StreamSource {
     for (; place_ < feed_->end(); ++place_) {
       const WatchFrame& frame = feed_->at(place_);
       if (frame.number <= number_) continue;
-      if (frame.number != number_ + 1 && !frame.is_reset) {
+      // A group that had been forgotten does not start at view 1.
+      if (number_ != 0 && frame.number != number_ + 1 && !frame.is_reset) {
         return end(out, "too-slow", "views were missed");
       }
       if (out.size() >= bytes) return StreamState::more;
@@ -122,6 +126,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
         stale_(hub.stale_),
         group_(std::move(group)),
         feed_(std::move(feed)),
+        asked_at_place_(feed_->next_place()),
         responder_(std::move(responder)),
         unknown_(unknown) {}
 
@@ -198,6 +203,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   void refuse(const Error& error) const { responder_.respond(group_failure(error, group_)); }
 
   void begin(Beginning beginning) {
+    beginning.asked_at_place = asked_at_place_;
     responder_.stream(stale_->guard(std::make_unique<WatchSource>(feed_, std::move(beginning))));
   }
 
@@ -205,6 +211,7 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   std::shared_ptr<StaleStreams> stale_;
   std::string group_;
   std::shared_ptr<WatchFeed> feed_;
+  std::uint64_t asked_at_place_;
   http::Responder responder_;
   Unknown unknown_;
 };

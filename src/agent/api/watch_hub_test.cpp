@@ -83,6 +83,23 @@ TEST_F(WatchTest, AStaleAgentSendsWhatItHasBeforeItEndsTheStream) {
   EXPECT_THAT(read(watch({{"since", "1"}})), ElementsAre("view 2", "closed"));
 }
 
+TEST_F(WatchTest, NamesNoFormerLeaderOfAForgottenGroup) {
+  const auto earlier = watch({{"wait", "true"}});
+  ASSERT_THAT(read(earlier), ElementsAre("view 0"));
+  add(2);
+  ASSERT_THAT(read(earlier), ElementsAre("view 1", "view 2"));
+  add(1);
+  groups().groups.erase("web");
+
+  const auto later = watch({{"wait", "true"}});
+  EXPECT_THAT(read(later), ElementsAre("view 0"));
+
+  groups().groups["web"].view.number = 3;
+  add(1);
+  EXPECT_THAT(read(later), ElementsAre("view 4"));
+  EXPECT_THAT(read(earlier), ElementsAre("view 3", "view 4"));
+}
+
 TEST_F(WatchTest, BeginsWithThePresentViewAndGoesOn) {
   add(2);
   const auto watcher = watch();
