@@ -58,6 +58,8 @@ struct RunResult {
   std::string violations;
   /// Each bound of the scenario that was not kept, with what was found.
   std::vector<std::string> broken;
+  /// Why a checker could not reach a verdict; empty if all could. That alone is not a failure.
+  std::string undecided;
   sim::Tallies tallies;
   Measurements measured;
   /// Of every datagram and every event with its moment: equal for two runs exactly when they

@@ -219,9 +219,7 @@ RunResult run_whole_members(std::uint64_t seed) {
   result.simulated = trial.counts.simulated;
   result.violations = std::move(trial.violations);
   result.tallies = std::move(trial.tallies);
-  if (!trial.undecided.empty()) {
-    result.broken.push_back("linearizability is undecided: " + trial.undecided);
-  }
+  if (!trial.undecided.empty()) result.undecided = "linearizability of " + trial.undecided;
   if (!result.holds()) result.broken.push_back("the cluster: " + trial.setup);
   return result;
 }

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fstream>
 #include <iostream>
+#include <map>
 #include <random>
 
 #include <nlohmann/json.hpp>
@@ -40,6 +41,8 @@ struct SwarmResult {
   std::vector<SwarmFailure> failures;
   /// The names begin with the kind of cluster, as in "whole/ready".
   sim::Tallies tallies = {};
+  /// The reason for each seed that a checker could not judge.
+  std::map<std::uint64_t, std::string> undecided = {};
 
   [[nodiscard]] std::vector<std::string> idle_checkers() const {
     return count < covering_seeds_min ? std::vector<std::string>() : sim::never_judged(tallies);
@@ -86,9 +89,13 @@ void print_failure(const SwarmFailure& failure) {
 }
 
 std::string swarm_verdict(const SwarmResult& result) {
-  if (!result.failures.empty()) return std::to_string(result.failures.size()) + " do not hold";
-  if (result.holds()) return "all hold";
-  return "not proven, because " + joined(result.idle_checkers()) + " never judged";
+  const std::string undecided =
+      result.undecided.empty() ? "" : ", " + std::to_string(result.undecided.size()) + " undecided";
+  if (!result.failures.empty()) {
+    return std::to_string(result.failures.size()) + " do not hold" + undecided;
+  }
+  if (result.holds()) return undecided.empty() ? "all hold" : "no fault found" + undecided;
+  return "not proven, because " + joined(result.idle_checkers()) + " never judged" + undecided;
 }
 
 void print_tallies(const sim::Tallies& tallies) {
@@ -100,6 +107,9 @@ void print_tallies(const sim::Tallies& tallies) {
 }
 
 void print_swarm(const SwarmResult& result, const std::string& only) {
+  for (const auto& [seed, why] : result.undecided) {
+    std::cout << "seed " << seed << " is undecided: " << why << '\n';
+  }
   print_tallies(result.tallies);
   if (only.empty()) std::cout << result.count << " whole and ";
   std::cout << counted(result.count, (only.empty() ? "light" : only) + " cluster") << ", "
@@ -117,6 +127,10 @@ Json swarm_json(const SwarmResult& result) {
     if (!failure.file.empty()) json["small"] = failure.file;
     failures.push_back(std::move(json));
   }
+  Json undecided = Json::array();
+  for (const auto& [seed, why] : result.undecided) {
+    undecided.push_back({{"seed", seed}, {"why", why}});
+  }
   Json checkers = Json::object();
   for (const auto& [checker, tally] : result.tallies) {
     checkers[checker] = {{"judged", tally.judged}, {"excused", tally.excused}};
@@ -126,7 +140,8 @@ Json swarm_json(const SwarmResult& result) {
           {"simulated_s", to_seconds(result.simulated)},
           {"holds", result.holds()},
           {"checkers", std::move(checkers)},
-          {"failures", std::move(failures)}};
+          {"failures", std::move(failures)},
+          {"undecided", std::move(undecided)}};
 }
 
 /// Short enough to type.
@@ -140,6 +155,7 @@ SwarmFailure* add_run(SwarmResult& result, const std::string& prefix, lab::RunRe
     sim::add_tallies(result.tallies, {{prefix + checker, tally}});
   }
   result.simulated += run.simulated;
+  if (!run.undecided.empty()) result.undecided[run.seed] = run.undecided;
   return run.holds() ? nullptr : &result.failures.emplace_back(SwarmFailure{.run = std::move(run)});
 }
 

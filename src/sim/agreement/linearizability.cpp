@@ -70,6 +70,9 @@ class Search {
   struct Choice {
     Event* call = nullptr;
     GroupModel before;
+    /// An answer that fits and changes nothing, such as a read, may as well come now as later. So
+    /// no other choice is tried in its place, which saves all subsets of concurrent reads.
+    bool is_final = false;
   };
   struct Seen {
     OperationSet done;
@@ -97,13 +100,15 @@ class Search {
   bool choose(Event& call);
   bool is_new(const GroupModel& model);
   void put_in_order(Event& call, GroupModel next);
-  /// Takes the last choice back; what to try instead, which is null at the list's end. Nothing:
-  /// there was no choice.
+  /// Takes choices back up to one that is not final; what to try instead, which is null at the
+  /// list's end. Nothing: there was no such choice.
   std::optional<Event*> take_back();
+  void undo_last_choice();
   /// For why(): whose answer did not fit, and to what.
   void remember(std::size_t depth, const GroupModel& model, std::size_t operation);
   [[nodiscard]] std::size_t told_number(std::uint64_t number) const;
   [[nodiscard]] std::string why() const;
+  [[nodiscard]] std::string progress() const;
 
   std::span<const Operation> operations_;
   const MayMakeView& may_make_;
@@ -159,7 +164,7 @@ void Search::pair_twins() {
 Linearizability Search::run(std::size_t steps_max) {
   Event* event = head_.next;
   for (std::size_t steps = 1; answers_left_ > 0; ++steps) {
-    if (steps > steps_max) return {Linearizability::Verdict::undecided, why()};
+    if (steps > steps_max) return {Linearizability::Verdict::undecided, progress()};
     if (event != nullptr && event->is_call) {
       event = choose(*event) ? head_.next : event->next;
       continue;
@@ -201,7 +206,9 @@ bool Search::choose(Event& call) {
 }
 
 void Search::put_in_order(Event& call, GroupModel next) {
-  choices_.push_back({.call = &call, .before = std::exchange(model_, std::move(next))});
+  const bool is_final = next == model_;
+  choices_.push_back(
+      {.call = &call, .before = std::exchange(model_, std::move(next)), .is_final = is_final});
   unlink(call);
   if (!operations_[call.operation].outcome) return;
   unlink(returns_[call.operation]);
@@ -217,7 +224,14 @@ bool Search::is_new(const GroupModel& model) {
 }
 
 std::optional<Search::Event*> Search::take_back() {
+  while (!choices_.empty() && choices_.back().is_final) undo_last_choice();
   if (choices_.empty()) return std::nullopt;
+  const Event& call = *choices_.back().call;
+  undo_last_choice();
+  return call.next;
+}
+
+void Search::undo_last_choice() {
   Event& call = *choices_.back().call;
   model_ = std::move(choices_.back().before);
   choices_.pop_back();
@@ -229,7 +243,6 @@ std::optional<Search::Event*> Search::take_back() {
   relink(call);
   done_.flip(call.operation);
   if (const auto number = number_told(operation)) numbers_left_.insert(*number);
-  return call.next;
 }
 
 void Search::remember(std::size_t depth, const GroupModel& model, std::size_t operation) {
@@ -243,6 +256,12 @@ std::size_t Search::told_number(std::uint64_t number) const {
   std::size_t at = 0;
   while (done_.contains(at) || number_told(operations_[at]) != number) ++at;
   return at;
+}
+
+std::string Search::progress() const {
+  return "group " + operations_.front().group + ": the search ran out of steps with " +
+         std::to_string(std::max(deepest_, choices_.size())) + " of " +
+         std::to_string(operations_.size()) + " operations in order, which proves no fault";
 }
 
 std::string Search::why() const {

@@ -20,7 +20,7 @@ struct Linearizability {
   };
 
   Verdict verdict = Verdict::holds;
-  /// Unless it holds: the group, how far an order could be found, and what did not fit.
+  /// Unless it holds: the group, how far an order was found, and if broken, what did not fit.
   std::string why;
 };
 

@@ -218,6 +218,17 @@ TEST_F(LinearizabilityTest, SaysWhenItGaveUp) {
   join({3, 4}, "b", 2);
   const Linearizability result = check_linearizability(operations_, 1);
   EXPECT_EQ(result.verdict, Verdict::undecided);
+  EXPECT_EQ(result.why,
+            "group jobs: the search ran out of steps with 1 of 2 operations in order, which proves "
+            "no fault");
+}
+
+TEST_F(LinearizabilityTest, DoesNotTryEverySubsetOfConcurrentReads) {
+  join({1, 2}, "a", 1);
+  for (Moment moment = 3; moment < 43; ++moment) read({moment, 50}, 1, {"a"});
+  read({51, 52}, 1, {"b"});
+
+  EXPECT_EQ(check_linearizability(operations_, 1000).verdict, Verdict::broken);
 }
 
 /// Which of those that asked for the same was done makes no difference, only how many were.
