@@ -111,13 +111,12 @@ TEST_F(ShardsTest, DoNotMoveWhenAHandOverTimesOutButWhenTheLeaseEnds) {
   const Program& next = pool_->start_worker();
   ASSERT_TRUE(is_asked(worker(0)));
 
-  pool_->run_for(29s);
-  EXPECT_EQ(worker(0).believed.size(), 64U);
-  pool_->run_for(5s);
-  EXPECT_EQ(worker(0).believed.size(), 0U);
+  pool_->run_for(34s);
+  EXPECT_EQ(worker(0).believed.size(), 64U) << "it is condemned, but may still save its work";
+  ASSERT_TRUE(pool_->run_until([this] { return worker(0).believed.empty(); }, 6s));
   EXPECT_EQ(next.believed.size(), 0U);
 
-  EXPECT_TRUE(pool_->run_until([&next] { return next.believed.size() == 64; }, 7s));
+  EXPECT_TRUE(pool_->run_until([&next] { return next.believed.size() == 64; }, 3s));
 }
 
 TEST_F(ShardsTest, AreHandedOverByTheOthersWhileOneWorkerIsStuck) {
