@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/sample_names_test.hpp"
+#include "base/samples.hpp"
 #include "client_process_test.hpp"
 
 namespace rollcall::sim::agreement {
@@ -87,7 +87,7 @@ class BusyProgram {
   [[nodiscard]] Instant now() const { return client.link.world.now(); }
 
   Lease stand(CandidateOptions options) {
-    options.id = id_named(std::to_string(prng_.next()));
+    options.id = sample::client_id(prng_.next());
     options.ttl = ttl_;
     return {client.stand(std::move(options))};
   }
