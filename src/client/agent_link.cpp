@@ -55,7 +55,10 @@ std::expected<std::vector<http::ServerAddress>, Error> servers_of(const ClientOp
 /// Apart from the loop, the pool and the scheduler, these belong to the loop's thread.
 struct AgentLink::Parts {
   explicit Parts(Agents::Config config)
-      : agents(loop, std::move(config), [this] { watches.move_to_current_agent(); }) {}
+      : agents(loop, std::move(config), [this] {
+          leases.move_to_current_agent();
+          watches.move_to_current_agent();
+        }) {}
 
   runtime::EventLoop loop{"rollcall-client"};
   runtime::CallbackPool pool{loop};

@@ -46,7 +46,7 @@ class Agents {
   };
 
   /// `on_working`: current() has served a request. Watches move only then, so that they stay where
-  /// they are while no agent has a majority.
+  /// they are while no agent has a majority. So do renewals that still wait at another agent.
   Agents(runtime::EventLoop& loop, Config config, std::function<void()> on_working);
   ~Agents();
   Agents(const Agents&) = delete;

@@ -110,6 +110,11 @@ void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers d
   attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done)}));
 }
 
+void RemoteLeases::move_to_current_agent() {
+  if (!unanswered_renewals_ || unanswered_renewals_->agent == agents_.current()) return;
+  attempt(std::exchange(unanswered_renewals_, nullptr));
+}
+
 Duration RemoteLeases::wait_for(const Exchange& exchange) const {
   return election::answer_timeout(exchange.batch.timeout, agents_.count());
 }
@@ -126,7 +131,9 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
   for (const lease::Call& call : exchange->batch.calls) {
     request.body.calls.push_back(shown_call(call));
   }
+  if (exchange->lane == lease::Lane::renewals) unanswered_renewals_ = exchange;
   const auto on_reply = [this, exchange](const Reply& reply) {
+    if (unanswered_renewals_ == exchange) unanswered_renewals_.reset();
     if (reply) return on_answers(exchange, api::answer_or_default<api::LeaseAnswers>(*reply));
     if (reply.error().status != 404) return on_refusal(exchange, reply.error());
     older_until_[exchange->agent] = runtime::current_instant() + version_recheck;

@@ -24,6 +24,8 @@ class RemoteLeases final : public lease::Backend {
   [[nodiscard]] std::size_t calls_max() const override;
   [[nodiscard]] std::size_t attempts_max() const override { return agents_.count(); }
   [[nodiscard]] std::string why_unwatched() const override { return why_unwatched_; }
+  /// The current agent works, so renewals do not wait any longer for one that was given up.
+  void move_to_current_agent();
 
  private:
   struct Exchange {
@@ -54,6 +56,7 @@ class RemoteLeases final : public lease::Backend {
   Watches& watches_;
   std::function<void()> on_witness_;
   std::deque<Channel> channels_;
+  ExchangePtr unanswered_renewals_;
   // For each agent.
   std::map<std::size_t, WitnessLink> witnesses_;
   std::map<std::size_t, Instant> older_until_;

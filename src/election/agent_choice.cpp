@@ -29,7 +29,8 @@ void AgentChoice::on_stale(Instant now) {
 }
 
 Instant AgentChoice::search_at() const {
-  return std::max(std::min(answer_due_at_, stale_at_), search_allowed_at_);
+  return std::min(std::max(answer_due_at_, searched_at_ + probe_timeout),
+                  std::max(stale_at_, searched_at_ + probe_interval));
 }
 
 Instant AgentChoice::next_probe_at() const {
@@ -41,7 +42,7 @@ std::vector<AgentChoice::Probe> AgentChoice::take_probes(std::size_t count, Inst
   if (current_ != 0) probe_first_at_ = now + probe_interval;
   if (now < search_at()) return {Probe{.agent = 0, .from = current_}};
   answer_due_at_ = stale_at_ = never;
-  search_allowed_at_ = now + probe_interval;
+  searched_at_ = now;
   std::vector<Probe> probes;
   for (std::size_t agent = 0; agent < count; ++agent) {
     if (agent != current_) probes.push_back({.agent = agent, .from = current_});

@@ -16,10 +16,12 @@ namespace rollcall::election {
 /// A lease has no time to wait for several silent agents in turn. So if the next agent does not
 /// answer soon either, the client searches: it probes all others at once, and takes the quickest.
 ///
-/// The driver sends take_probes() at next_probe_at(), as linearizable reads.
+/// The driver sends take_probes() at next_probe_at(), as linearizable reads. Whenever the current
+/// agent has worked, it repeats there a renewal that still waits at another one.
 class AgentChoice {
  public:
-  /// Between two probes of the first agent while another one is in use, and between two searches.
+  /// Between two probes of the first agent while another one is in use, and between two searches
+  /// for a stale agent's sake.
   static constexpr Duration probe_interval = std::chrono::seconds(2);
   static constexpr Duration probe_timeout = std::chrono::seconds(1);
   /// How long the next agent has to answer. A failed renewal is repeated within half of this.
@@ -58,10 +60,10 @@ class AgentChoice {
 
   std::size_t current_ = 0;
   Instant probe_first_at_ = never;
-  /// Either of these two starts a search, but not before the third.
+  /// Either of these two starts a search, but not too soon after the previous one.
   Instant answer_due_at_ = never;
   Instant stale_at_ = never;
-  Instant search_allowed_at_{};
+  Instant searched_at_ = Instant() - probe_interval;
 };
 
 }  // namespace rollcall::election

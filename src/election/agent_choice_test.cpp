@@ -71,6 +71,16 @@ TEST_F(AgentChoiceTest, TakesTheQuickestOfAllIfTheNextAgentIsSilentToo) {
   EXPECT_EQ(choice_.current(), 3U);
 }
 
+TEST_F(AgentChoiceTest, SearchesAgainSoonIfALateFailureSendsItBackToTheSilentAgent) {
+  fail(0);
+  choice_.on_probe_passed(probes_after(500ms).at(0), now_);
+  ASSERT_EQ(choice_.current(), 0U);
+
+  fail(0);
+
+  EXPECT_EQ(probes_after(1s).size(), 3U);
+}
+
 TEST_F(AgentChoiceTest, StaysAtAStaleAgentUntilAnotherHasAMajority) {
   choice_.on_stale(now_);
   EXPECT_EQ(probes_after(0s).size(), 3U);

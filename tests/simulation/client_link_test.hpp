@@ -46,6 +46,7 @@ class ClientLink {
     for (auto one = open_.begin(); one != open_.end();) {
       one = conclude(*one) ? open_.erase(one) : std::next(one);
     }
+    if (std::exchange(moves_renewals_, false)) move_renewals();
     if (choice.next_probe_at() > world.now()) return;
     for (const auto probe : choice.take_probes(agents.size(), world.now())) {
       const election::Batch read{{{.group = "rollcall.probe"}},
@@ -53,17 +54,18 @@ class ClientLink {
       send_to(probe.agent, read, [this, probe](const election::Answers& answers) {
         if (!answers[0]) return;
         choice.on_probe_passed(probe, world.now());
-        has_worked = true;
+        has_worked = moves_renewals_ = true;
       }).has_mishap = false;
     }
   }
 
   /// A batch that cannot be sent goes to the next agent at once.
-  void send(const election::Batch& batch, OnAnswers done) {
+  void send(election::Lane lane, const election::Batch& batch, OnAnswers done) {
     for (std::size_t tried = 1; tried < agents.size() && is_closed(agent()); ++tried) {
       fail(choice.current(), ErrorCode::unreachable);
     }
-    send_to(choice.current(), batch, std::move(done));
+    Exchange& exchange = send_to(choice.current(), batch, std::move(done));
+    if (lane == election::Lane::renewals) exchange.renewals = batch;
   }
   void fail(std::size_t place, ErrorCode code) {
     choice.on_failure(place, code, (place + 1) % agents.size(), world.now());
@@ -105,7 +107,17 @@ class ClientLink {
     std::shared_ptr<Reply> reply;
     std::shared_ptr<LeaseCall> call = {};
     bool has_mishap = false;
+    std::optional<election::Batch> renewals = {};
   };
+
+  void move_renewals() {
+    const auto waiting = std::ranges::find_if(open_, [this](const Exchange& one) {
+      return one.renewals && one.place != choice.current();
+    });
+    if (waiting == open_.end()) return;
+    send(election::Lane::renewals, *waiting->renewals, std::move(waiting->done));
+    open_.erase(waiting);
+  }
 
   [[nodiscard]] bool is_closed(std::size_t member) const {
     return world.log(member) == nullptr && !is_dark(member);
@@ -161,7 +173,7 @@ class ClientLink {
     for (const election::Answer& answer : answers) {
       if (!answer) fail(exchange.place, answer.error().code);
     }
-    if (is_answered && exchange.place == choice.current()) has_worked = true;
+    if (is_answered && exchange.place == choice.current()) has_worked = moves_renewals_ = true;
     exchange.done(answers);
     return true;
   }
@@ -169,6 +181,7 @@ class ClientLink {
   Checkers& checkers_;
   Prng prng_;
   std::list<Exchange> open_;
+  bool moves_renewals_ = false;
 };
 
 }  // namespace rollcall::sim::agreement

@@ -59,7 +59,7 @@ class ClientProcess {
     const auto batch = dispatcher_.take_batch(lane, {256, link.agents.size()}, now_);
     if (!batch) return;
     const bool is_join = batch->calls[0].request.action == election::Action::join;
-    link.send(*batch,
+    link.send(lane, *batch,
               [this, lane, is_join, number = dispatcher_.batch_number(lane)](const auto& answers) {
                 if (lane == election::Lane::claims && !answers[0]) {
                   ++failed_claims;
