@@ -11,7 +11,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using namespace std::chrono_literals;
 
-constexpr Patience read_patience{.attempt = 1s, .total = 2s};
+/// For how long a slow answer makes later questions wait longer.
+constexpr Duration slowness_memory = 10s;
 /// So many pulses without an answer, and this member is called stale.
 constexpr int pulses_missed_max = 3;
 
@@ -26,7 +27,7 @@ Reads::Reads(boost::asio::io_context& io, Client& client, const Keys& keys, Dura
       timer_(io) {}
 
 void Reads::start() {
-  if (!is_asking_) ask();
+  ask();
   timer_.after(pulse_, [this] { on_pulse(); });
 }
 
@@ -49,11 +50,21 @@ void Reads::read(consensus::ReadToken token) {
   }
   ++tokens_;
   next_.push_back(token);
-  if (!is_asking_) ask();
+  ask();
+}
+
+/// A silent server is left after a second. But if etcd's leader has a slow disk, all servers are
+/// slow, and changing between them would only keep every question from being answered.
+Patience Reads::patience() const {
+  const bool is_recent = Clock::now() - slowest_at_ < slowness_memory;
+  const Duration attempt = std::clamp<Duration>(is_recent ? 2 * slowest_ : 0s, 1s, 3s);
+  return {.attempt = attempt, .total = 2 * attempt};
 }
 
 void Reads::ask() {
-  is_asking_ = true;
+  const bool is_pulse = next_.empty();
+  if (is_reading_ || (is_pulse && is_pulsing_)) return;
+  (is_pulse ? is_pulsing_ : is_reading_) = true;
   // The last entry is the one that is known, or after it.
   const ReadsHost::Followed followed = host_.followed();
   const Txn txn{.then = {RangeOp{.key = keys_.leader(), .is_keys_only = true},
@@ -66,17 +77,22 @@ void Reads::ask() {
                          RangeOp{.key = keys_.meta(), .is_keys_only = true}}};
   const Question question{
       .asked = Clock::now(), .tokens = std::exchange(next_, {}), .followed = followed};
-  client_.txn(txn, read_patience,
+  client_.txn(txn, patience(),
               scope_.wrap([this, question](const std::expected<TxnResult, Failure>& answer) {
-                is_asking_ = false;
+                (question.tokens.empty() ? is_pulsing_ : is_reading_) = false;
                 on_answer(question, answer);
                 // Reads are refused until etcd answers again, so that must be noticed at once.
                 const bool is_unanswered = !answer && !answer.error().is_refused;
-                if ((is_unanswered || !next_.empty()) && !is_asking_) ask();
+                if (is_unanswered || !next_.empty()) ask();
               }));
 }
 
 void Reads::on_answer(const Question& question, const std::expected<TxnResult, Failure>& answer) {
+  const Time now = Clock::now();
+  if (now - question.asked >= slowest_ || now - slowest_at_ >= slowness_memory) {
+    slowest_ = now - question.asked;
+    slowest_at_ = now;
+  }
   if (!answer) {
     fail(question.tokens);
     return fail(std::exchange(next_, {}));
@@ -110,11 +126,11 @@ void Reads::on_applied(std::uint64_t applied) {
 }
 
 void Reads::answer_pending() {
-  // Ends only grow, and so do the answers.
+  // An answer that has overtaken another one holds it up no longer than its own reads.
   while (!pending_.empty() && pending_.front().index <= applied_) {
     const Pending done = std::move(pending_.front());
     pending_.pop_front();
-    fresh_at_ = done.asked;
+    fresh_at_ = std::max(fresh_at_.value_or(done.asked), done.asked);
     tokens_ -= done.tokens.size();
     for (const consensus::ReadToken token : done.tokens) {
       host_.on_read(consensus::ReadReady{.token = token});
@@ -131,7 +147,7 @@ void Reads::on_pulse() {
     fail(late.tokens);
   }
   if (!pending_.empty() && now - pending_.front().asked > catch_up_max) host_.on_behind();
-  if (!is_asking_) ask();
+  ask();
 }
 
 void Reads::fail(const Tokens& tokens) {

@@ -44,7 +44,8 @@ class ReadsHost {
 /// Linearizable reads: asks etcd's majority where the log ends, and says when that is applied.
 ///
 /// Reads that arrive while a question is in transit are answered by the next one. When there are no
-/// reads, it still asks once per pulse, which shows whether this member is up to date.
+/// reads, it still asks once per pulse, which shows whether this member is up to date. No read
+/// waits for such a question.
 ///
 /// Limits:  tokens_max reads at once.
 /// Threads: the io_context's.
@@ -75,6 +76,7 @@ class Reads {
   };
 
   void ask();
+  [[nodiscard]] Patience patience() const;
   struct Question {
     Time asked;
     Tokens tokens;
@@ -92,7 +94,12 @@ class Reads {
   Scope scope_;
   Timer timer_;
   Tokens next_;
-  bool is_asking_ = false;
+  /// The questions in transit.
+  bool is_pulsing_ = false;
+  bool is_reading_ = false;
+  /// The longest time that a recent question took, and when it ended.
+  Duration slowest_{};
+  Time slowest_at_;
   std::deque<Pending> pending_;
   std::size_t tokens_ = 0;
   std::uint64_t applied_ = 0;
