@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <csignal>
 #include <functional>
 #include <ranges>
 #include <stdexcept>
@@ -145,6 +146,38 @@ TEST_F(EtcdLogLibraryTest, GoesOnWhileOneServerIsAway) {
 
   EXPECT_GT(read(some_follower()), 0U);
   expect_same_everywhere();
+}
+
+TEST_F(EtcdLogLibraryTest, AnotherLeadsWhenTheLeaderAndTheWatchedServerFallSilent) {
+  start_three();
+  ASSERT_TRUE(commit(await_leader(), "before"));
+
+  end(await_leader());
+  etcd.signal(0, SIGSTOP);  // its connections stay open, as after a loss of power
+
+  ASSERT_TRUE(until([&] { return leader() != nullptr; }));
+  EXPECT_TRUE(commit(some_follower(), "after"));
+}
+
+TEST_F(EtcdLogLibraryTest, ALeaderThatCannotApplyTheLogHandsOver) {
+  lease_ttl = 60s;
+  start_three();
+  EtcdMember& first = await_leader();
+
+  first.can_apply = false;
+
+  EXPECT_TRUE(until([&] { return !first.leads && leader() != nullptr; }));
+}
+
+TEST_F(EtcdLogLibraryTest, ALeaderThatReachesOnlyEtcdIsDeposed) {
+  lease_ttl = 60s;
+  start_three();
+  EtcdMember& first = await_leader();
+
+  first.is_mute = true;
+
+  ASSERT_TRUE(until([&] { return !first.leads && leader() != nullptr; }));
+  EXPECT_TRUE(commit(await_leader(), "after"));
 }
 
 TEST_F(EtcdLogLibraryTest, LosesNothingWhenAllServersStopAndStart) {

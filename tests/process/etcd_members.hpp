@@ -64,6 +64,8 @@ class EtcdMember final : public LogHost {
   registry::Registry registry{test_cluster};
   bool leads = false;
   bool can_apply = true;
+  /// Its frames to other members are lost.
+  bool is_mute = false;
 
  private:
   EtcdMembers& members_;
