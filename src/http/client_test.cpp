@@ -201,6 +201,20 @@ TEST(HttpClient, EndsASilentStream) {
   EXPECT_EQ(end.error().code, ClientErrorCode::timeout);
 }
 
+TEST(HttpClient, EndsASilentStreamSoonerIfItsServerPromisedQuickHeartbeats) {
+  const OneAnswer agent(
+      {"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n: heartbeat 1s\n\n"},
+      OneAnswer::Then::hold);
+  const StreamCallbacks callbacks{.opened = {},
+                                  .event = [](const StreamEvent&) { return Flow::go_on; }};
+
+  const auto end = follow(agent.server(), {},
+                          {.open = patience, .silence = 1h, .quick_silence = 50ms}, callbacks);
+
+  ASSERT_FALSE(end.has_value());
+  EXPECT_EQ(end.error().code, ClientErrorCode::timeout);
+}
+
 TEST(HttpClient, EndsAStreamWhenItIsToldTo) {
   const OneAnswer agent(
       {"HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\n\r\n", "data: 1\n\n"},

@@ -632,6 +632,16 @@ TEST_F(StreamTest, SendsAHeartbeatWhenSilent) {
   EXPECT_EQ(socket.read_chunk(), ": heartbeat\n\n");
 }
 
+TEST_F(StreamTest, SendsQuickHeartbeatsToAReaderThatAsksForThem) {
+  start_streams({.heartbeat_interval = std::chrono::hours(1)});
+  RawSocket socket = connect();
+  socket.send("GET /events HTTP/1.1\r\nHost: a\r\nX-Rollcall-Heartbeat: 1s\r\n\r\n");
+  socket.read_head();
+
+  EXPECT_EQ(socket.read_chunk(), ": heartbeat 1s\n\n");
+  EXPECT_EQ(socket.read_chunk(), ": heartbeat\n\n");
+}
+
 TEST_F(StreamTest, CutsOffAReaderThatFallsBehindAndSaysWhy) {
   start_streams({}, 5000);
   RawSocket slow = open_stream();
