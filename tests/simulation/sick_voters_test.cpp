@@ -40,6 +40,15 @@ TEST_P(SickVoter, ALeaderWhoseDiskAloneIsSlowIsReplacedWithinASecond) {
   EXPECT_NE(script.leader(), slow);
 }
 
+TEST_P(SickVoter, ALeaderWhoseDiskHangsYieldsToAMajorityThatItReachesOnlyInPart) {
+  SickVoters script(GetParam());
+  const std::size_t sick = script.leader();
+  script.world.cut(sick, (sick + 1) % 3);
+  script.world.disk(sick)->set_hanging(true);
+
+  EXPECT_TRUE(script.write((sick + 2) % 3, 1, 4s));
+}
+
 TEST_P(SickVoter, ThatCannotStoreFollowsFromMemory) {
   EXPECT_EQ(break_each_disk(GetParam(), &VirtualDisk::set_full), "");
   EXPECT_EQ(break_each_disk(GetParam(), &VirtualDisk::set_hanging), "");

@@ -70,14 +70,14 @@ void Raft::State::hasten_heartbeat() {
   if (role == Role::leader) heartbeat_at_ = now_;
 }
 
-/// Whether other voters are a majority that has stored more than this leader, and that fast.
-bool Raft::State::do_others_store_within(Duration time) const {
+/// How many other voters have stored more than this leader, and that fast.
+std::size_t Raft::State::voters_storing_within(Duration time) const {
   const auto ahead = std::ranges::count_if(peers_, [&](const auto& item) {
     const auto& [id, peer] = item;
     return membership().is_voter(id) && peer.match > stored && peer.store_time(now_) <= time &&
            now_ - peer.heard < election_timeout();
   });
-  return static_cast<std::size_t>(ahead) >= membership().quorum();
+  return static_cast<std::size_t>(ahead);
 }
 
 /// Whether another leader would be faster. To be ahead is no proof of that: disks that are equally
@@ -88,7 +88,12 @@ bool Raft::State::is_disk_outpaced() const {
   const Duration pending = now_ - store_->since;
   if (pending <= std::min(2 * election_timeout(), Timing::store_time_max)) return false;
   if (is_mutant(DiskMutant::slow_leader_steps_down)) return membership().voters.size() > 1;
-  return do_others_store_within(pending / slowness_max);
+  // A voter that this leader cannot reach may form a majority with the fast ones.
+  const auto silent = std::ranges::count_if(peers_, [&](const auto& item) {
+    return membership().is_voter(item.first) && now_ - item.second.heard >= election_timeout();
+  });
+  const std::size_t fast = voters_storing_within(pending / slowness_max);
+  return fast > 0 && fast + static_cast<std::size_t>(silent) >= membership().quorum();
 }
 
 void Raft::State::heartbeat() {
@@ -236,7 +241,9 @@ void Raft::State::advance_commit() {
   Index reached = matches[static_cast<std::size_t>(place)];
   // Reads and renewals wait until this leader has stored what is committed. Among slow disks it
   // stays in office, so it must not commit ahead of its own.
-  if (reached > own && !do_others_store_within(config.contact_window)) reached = own;
+  if (reached > own && voters_storing_within(config.contact_window) < membership().quorum()) {
+    reached = own;
+  }
   // Entries of earlier terms may yet be replaced, however many have them, until one of this term
   // stands behind them (Figure 8 of the Raft papers).
   const bool own_term = log.term_at(reached) == hard.term || is_mutant(Mutant::counts_old_terms);

@@ -158,7 +158,7 @@ class Raft::State {
   bool has_lost_entries(Progress& peer) const;
   void append_own(EntryKind kind, SharedBytes payload);
   void heartbeat();
-  [[nodiscard]] bool do_others_store_within(Duration time) const;
+  [[nodiscard]] std::size_t voters_storing_within(Duration time) const;
   [[nodiscard]] bool is_disk_outpaced() const;
   void send_append(VoterId to, Progress& peer);
   void send_heartbeat(VoterId to, Progress& peer);
