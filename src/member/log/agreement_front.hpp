@@ -49,7 +49,7 @@ class AgreementFront {
   /// Its answer is one consensus::ReadAnswered.
   void set_voters(consensus::RequestToken token, std::uint8_t wanted, Instant until, Instant now,
                   consensus::AgreementEffects& effects);
-  /// As Agreement::read() and heartbeat(), but with the rules of StaleGuard.
+  /// As Agreement::read(), heartbeat() and submit(), but with the rules of StaleGuard.
   void read(consensus::RequestToken token, Instant until, Instant now,
             consensus::AgreementEffects& effects) {
     stale_guard_.read(token, until, {*agreement_, now, effects});
@@ -57,6 +57,10 @@ class AgreementFront {
   void renew(consensus::RequestToken token, registry::MemberName holder, Instant until, Instant now,
              consensus::AgreementEffects& effects) {
     stale_guard_.renew(token, std::move(holder), until, {*agreement_, now, effects});
+  }
+  void submit(consensus::RequestToken token, registry::Action action, Instant until, Instant now,
+              consensus::AgreementEffects& effects) {
+    stale_guard_.submit(token, std::move(action), until, {*agreement_, now, effects});
   }
   /// Its answer is one consensus::Answered.
   void remove(consensus::RequestToken token, const consensus::Removal& removal, Instant until,

@@ -120,12 +120,15 @@ TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {
 
 class StaleFrontTest : public AgreementFrontTest {
  protected:
-  void renew_with_copy_of_age(Duration age) {
+  void age_copy(Duration age) {
     hear_leader();
     confirm_read();
     of_log_.stale_for = age;
     front_.on_status(of_log_, {}, effects_);
     effects_.clear();
+  }
+  void renew_with_copy_of_age(Duration age) {
+    age_copy(age);
     front_.renew(front_.next_token(), {"nightly-backup", "worker-1"}, until_, {}, effects_);
     front_.review({}, effects_);
   }
@@ -153,6 +156,24 @@ TEST_F(StaleFrontTest, AStaleMemberRenewsOnlyAfterItHasCaughtUp) {
 
   EXPECT_TRUE(sends_renewal());
   EXPECT_EQ(front_.status(of_log_, {}).stale_for, Duration::zero());
+}
+
+TEST_F(StaleFrontTest, AStaleMemberStartsALeaseOnlyAfterItHasCaughtUp) {
+  const auto proposes = [this] {
+    return std::ranges::any_of(effects_, [](const auto& effect) {
+      return std::holds_alternative<consensus::ProposeToLog>(effect);
+    });
+  };
+  age_copy(std::chrono::seconds(3));
+  const registry::Join join{.group = "nightly-backup",
+                            .member = {.id = "worker-1", .ttl = std::chrono::seconds(10)}};
+
+  front_.submit(front_.next_token(), join, until_, {}, effects_);
+  front_.review({}, effects_);
+  ASSERT_FALSE(proposes());
+
+  confirm_read();
+  EXPECT_TRUE(proposes());
 }
 
 TEST_F(StaleFrontTest, AMemberThatStaysStaleSaysThatNothingWasRenewed) {

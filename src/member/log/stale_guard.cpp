@@ -37,20 +37,35 @@ void StaleGuard::renew(consensus::RequestToken token, registry::MemberName holde
   step.agreement.read(token, until, step.now, step.effects);
 }
 
+void StaleGuard::submit(consensus::RequestToken token, registry::Action action, Instant until,
+                        const Step& step) {
+  const auto* const join = std::get_if<registry::Join>(&action);
+  const bool starts_lease = join != nullptr && join->member.ttl > Duration::zero();
+  if (!starts_lease || !is_stale(step.now)) {
+    return step.agreement.submit(token, std::move(action), until, step.now, step.effects);
+  }
+  open_.emplace(token, OpenRead{.asked_at = step.now, .until = until, .join = std::move(action)});
+  step.agreement.read(token, until, step.now, step.effects);
+}
+
 bool StaleGuard::consume(const consensus::ReadAnswered& answer, const Step& step) {
   using enum consensus::RequestFailure;
   auto found = open_.extract(answer.token);
   if (found.empty()) return false;
   OpenRead& open = found.mapped();
   if (answer.result) proven_at_ = std::max(proven_at_.value_or(open.asked_at), open.asked_at);
-  if (!open.renewal) return false;
-  if (answer.result) {
+  if (!open.renewal && !open.join) return false;
+  if (!answer.result) {
+    // The request was never sent, so its outcome is known.
+    const std::unexpected failure(answer.result.error() == overloaded ? overloaded : no_leader);
+    if (open.join) step.effects.emplace_back(consensus::Answered{answer.token, failure});
+    if (open.renewal)
+      step.effects.emplace_back(consensus::HeartbeatAnswered{answer.token, failure});
+  } else if (open.join) {
+    step.agreement.submit(answer.token, *std::move(open.join), open.until, step.now, step.effects);
+  } else {
     step.agreement.heartbeat(answer.token, *std::move(open.renewal), open.until, step.now,
                              step.effects);
-  } else {
-    // The renewal was never sent, so its outcome is known.
-    const auto failure = answer.result.error() == overloaded ? overloaded : no_leader;
-    step.effects.emplace_back(consensus::HeartbeatAnswered{answer.token, std::unexpected(failure)});
   }
   return true;
 }

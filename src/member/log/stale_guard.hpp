@@ -11,11 +11,11 @@
 
 namespace rollcall::member {
 
-/// Keeps a stale member from renewing leases. The Raft leader might still confirm them, but their
-/// holders would never hear of their turn, and would block everybody behind them.
+/// Keeps a stale member from starting or renewing leases. The Raft leader might still confirm them,
+/// but their holders would never hear of their turn, and would block everybody behind them.
 ///
 /// A member is stale when its copy has been out of date for Timing::stale_max. It then makes a
-/// linearizable read before each renewal, and the renewal fails if that does.
+/// linearizable read before each such request, and the request fails if that does.
 ///
 /// Limits:  one entry for each open read of the agreement.
 /// Threads: none; the caller serialises calls.
@@ -33,6 +33,8 @@ class StaleGuard {
   void read(consensus::RequestToken token, Instant until, const Step& step);
   void renew(consensus::RequestToken token, registry::MemberName holder, Instant until,
              const Step& step);
+  void submit(consensus::RequestToken token, registry::Action action, Instant until,
+              const Step& step);
   /// Returns true if the answer was only for this class.
   bool consume(const consensus::ReadAnswered& answer, const Step& step);
 
@@ -41,6 +43,7 @@ class StaleGuard {
     Instant asked_at{};
     Instant until{};
     std::optional<registry::MemberName> renewal = {};
+    std::optional<registry::Action> join = {};
   };
 
   std::optional<Instant> current_at_;

@@ -363,7 +363,7 @@ void AgreementLoop::submit(registry::Action action, Duration timeout, OnResult d
   const consensus::RequestToken token = front_.next_token();
   results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) {
-    agreement_.submit(token, std::move(action), until(timeout, now), now, effects_);
+    front_.submit(token, std::move(action), until(timeout, now), now, effects_);
   });
 }
 

@@ -274,7 +274,7 @@ void LogProcess::submit(registry::Action action, Duration timeout,
                         Answer<registry::Result> answer) {
   ask(writes_, timeout, std::move(answer),
       [this, action = std::move(action)](auto token, auto&&... rest) {
-        agreement_.submit(token, action, rest...);
+        front_.submit(token, action, rest...);
       });
 }
 
