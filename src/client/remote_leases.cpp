@@ -195,8 +195,13 @@ void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
   const std::vector<lease::Call>& calls = exchange->batch.calls;
   lease::Answers& answers = exchange->answers;
   while (answers.size() < calls.size() && is_beyond_older_agents(calls[answers.size()])) {
-    answers.emplace_back(std::unexpected(
-        Error{ErrorCode::not_allowed, version_5_text("this client's agent"), "group"}));
+    // The refusal ends the program's attempt for good, so it waits until every agent has proved
+    // old.
+    const bool is_final = older_until_.size() >= agents_.distinct_count();
+    const ErrorCode code = is_final ? ErrorCode::not_allowed : ErrorCode::not_ready;
+    agents_.on_failure(exchange->agent, code);
+    answers.emplace_back(
+        std::unexpected(Error{code, version_5_text("this client's agent"), "group"}));
   }
   if (answers.size() == calls.size()) {
     return exchange->done(std::move(exchange->answers));

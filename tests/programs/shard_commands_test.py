@@ -7,7 +7,7 @@ import threading
 import unittest
 
 import rollcall
-from rig import PROGRAM, Rig, eventually
+from rig import PATIENCE, PROGRAM, Rig, eventually
 
 
 class OlderAgent(http.server.BaseHTTPRequestHandler):
@@ -149,4 +149,17 @@ class ShardCommandsTest(unittest.TestCase):
             with rollcall.Client(f"127.0.0.1:{agent.server_port}") as client:
                 self.assertRaisesRegex(rollcall.Error, "upgrade it if it is older",
                                        client.shard_map, "billing")
+            agent.shutdown()
+
+    def test_a_worker_gives_up_only_if_all_its_agents_are_older(self):
+        def work_through(*agents):
+            with rollcall.Client(agents, token=self.machine.token) as client:
+                with client.shards("invoices", 4) as worker:
+                    return [event.type for event in worker.take(PATIENCE)]
+
+        with http.server.ThreadingHTTPServer(("127.0.0.1", 0), OlderAgent) as agent:
+            threading.Thread(target=agent.serve_forever, args=(0.01,), daemon=True).start()
+            older = f"127.0.0.1:{agent.server_port}"
+            self.assertEqual(work_through(older, self.machine.http), ["gained"] * 4)
+            self.assertRaisesRegex(rollcall.NotAllowed, "agent is older", work_through, older)
             agent.shutdown()
