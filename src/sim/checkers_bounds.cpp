@@ -34,6 +34,12 @@ std::uint64_t heartbeat_bytes_max(const core::Node& node) {
   return static_cast<std::uint64_t>(each * fanout / to_seconds(config.gossip_interval));
 }
 
+bool has_one_way_cut(const World& world) {
+  return std::ranges::any_of(world.cuts(), [&world](const auto& path) {
+    return !world.cuts().contains({path.second, path.first});
+  });
+}
+
 /// Name and tags of the longest record that a member has of itself.
 std::uint64_t longest_record_bytes(const World& world) {
   std::size_t longest = 0;
@@ -106,7 +112,8 @@ void BoundsChecker::check_drains(HostId host) {
 void BoundsChecker::check_traffic() {
   if (world_.now() - window_began_ < window_time) return;
   const bool was_quiet =
-      std::max(troubles_.still_since(), commanded_at_) + settle_time <= window_began_;
+      std::max(troubles_.still_since(), commanded_at_) + settle_time <= window_began_ &&
+      !has_one_way_cut(world_);
   const double seconds = to_seconds(world_.now() - window_began_);
   const std::vector<std::uint64_t> before = std::exchange(bytes_before_, {});
   window_began_ = world_.now();

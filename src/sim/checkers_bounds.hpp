@@ -17,8 +17,9 @@ namespace rollcall::sim {
 /// What waits in a member, what it remembers, and what it sends in a quiet cluster is bounded; and
 /// nothing waits for ever: every queue of updates is seen empty at least once a settle_time.
 ///
-/// Quiet: nothing at all has changed for settle_time. What a member sends then is measured over
-/// windows of window_time.
+/// Quiet: nothing at all has changed for settle_time, and no path is cut in one direction only. A
+/// deaf member keeps suspecting the others, and they keep refuting it. What a member of a quiet
+/// cluster sends is measured over windows of window_time.
 class BoundsChecker : public Checker {
  public:
   static constexpr Duration settle_time = std::chrono::seconds(20);
