@@ -30,10 +30,10 @@ std::size_t encoded_bytes(const Call& call) {
 
 // --- Participants --------------------------------------------------------------------------------
 
-void Dispatcher::add(Key key, std::shared_ptr<Participant> participant, Instant now) {
-  const Duration timeout = LeaseTerms{participant->options().ttl}.request_timeout();
+void Dispatcher::add(Key key, Participant& participant, Instant now) {
+  const Duration timeout = LeaseTerms{participant.options().ttl}.request_timeout();
   request_timeouts_.insert(timeout);
-  entries_.emplace(key, Entry{std::move(participant), timeout});
+  entries_.emplace(key, Entry{&participant, timeout});
   update(key, now, [this](Candidacy& candidacy, Instant) {
     if (halted_) candidacy.election().halt(*halted_);
   });

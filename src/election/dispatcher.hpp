@@ -5,7 +5,6 @@
 #include <array>
 #include <functional>
 #include <map>
-#include <memory>
 #include <optional>
 #include <set>
 #include <vector>
@@ -58,7 +57,8 @@ class Dispatcher {
 
   explicit Dispatcher(Hooks hooks) : hooks_(std::move(hooks)) {}
 
-  void add(Key key, std::shared_ptr<Participant> participant, Instant now);
+  /// The participant must live until Hooks::on_ended names it.
+  void add(Key key, Participant& participant, Instant now);
   /// Also call this when the program has changed the candidacy. It ignores one that has ended.
   void update(Key key, Instant now, const Participant::Input& input = {});
   void update_all(Instant now, const Participant::Input& input = {});
@@ -95,7 +95,7 @@ class Dispatcher {
     Instant overdue_at = never;
   };
   struct Entry {
-    std::shared_ptr<Participant> participant;
+    Participant* participant = nullptr;
     Duration request_timeout{};
     Candidacy::Agenda agenda = {};
     std::optional<Subscription> news = {};

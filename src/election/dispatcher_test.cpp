@@ -18,7 +18,7 @@ class DispatcherTest : public testing::Test {
                                    .id = "billing-7f9c4d-x2k8p.4711.1llgox50lp7yy",
                                    .ttl = ttl};
     all_.push_back(std::make_shared<PlainParticipant>(options, "", 2, now_));
-    dispatcher_.add(Dispatcher::Key{all_.size()}, all_.back(), now_);
+    dispatcher_.add(Dispatcher::Key{all_.size()}, *all_.back(), now_);
     return all_.back()->candidacy;
   }
   std::optional<Batch> take(Lane lane) { return dispatcher_.take_batch(lane, {256, 2}, now_); }

@@ -76,11 +76,13 @@ void Scheduler::await_releases(Duration limit) {
 // --- On the loop's thread ------------------------------------------------------------------------
 
 void Scheduler::add(const SeatPtr& seat) {
-  dispatcher_.add(seat->key(), seat, lease_now());
+  seats_.emplace(seat->key(), seat);
+  dispatcher_.add(seat->key(), *seat, lease_now());
   dispatch();
 }
 
 void Scheduler::on_ended(Key key) {
+  seats_.erase(key);
   const std::lock_guard lock(leaving_mutex_);
   leaving_.erase(key);
 }

@@ -51,6 +51,7 @@ class Scheduler {
   runtime::CallbackPool& pool_;
   Backend& backend_;
 
+  std::map<Key, SeatPtr> seats_;  // those that the dispatcher knows
   election::Dispatcher dispatcher_;
   runtime::Alarm dispatch_alarm_;
   std::optional<runtime::ReadableWatch> tether_mark_;

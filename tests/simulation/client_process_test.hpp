@@ -27,7 +27,7 @@ class ClientProcess {
     const Key key{++last_key_};
     const auto added = participants_[key] = std::make_shared<election::PlainParticipant>(
         std::move(options), std::move(claim), link.agents.size(), now_);
-    dispatcher_.add(key, added, now_);
+    dispatcher_.add(key, *added, now_);
     return {added, &added->candidacy};
   }
 
