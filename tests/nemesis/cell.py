@@ -24,8 +24,8 @@ from rig import PROGRAM
 ADDRESSES = {f"db{number}": f"10.0.0.{number}" for number in range(1, 5)}
 LEADER = "db1"
 VICTIMS = {"leader": LEADER, "voter": "db2", "member": "db4"}
-# Each host has a program, which is named after it. Two more share a machine without an agent. The
-# newcomer starts during the fault, so it has no connection and has never reached an agent.
+# Each host has a program, which is named after it. Three more share a machine without an agent.
+# The newcomer starts during the fault, so it has no connection and has never reached an agent.
 REMOTE, NEWCOMER, REMOTE_ADDRESS = "remote", "newcomer", "10.0.0.100"
 PROGRAMS = [*ADDRESSES, REMOTE]
 NAMES = ["/".join(cell) for cell in itertools.product(engines.ALL, lasting_faults.ALL, VICTIMS)]
@@ -41,7 +41,7 @@ def worker_command(name: str, victim: str, history: History) -> list[str]:
     agents = [HTTP] * (name in ADDRESSES) + [f"{ADDRESSES[host]}:{HTTP_PORT}" for host in others]
     # The remote program stands by for the victim's, whose work then goes to the hardest place.
     order = sorted(PROGRAMS, key=lambda program: (program == REMOTE, program == victim))
-    colleague = workload.RESTLESS if name == NEWCOMER else order[order.index(name) - 1]
+    colleague = order[order.index(name) - 1] if name in order else workload.RESTLESS
     return [sys.executable, str(pathlib.Path(__file__).with_name("worker.py")), str(history.path),
             name, ",".join(agents), colleague]
 
@@ -66,9 +66,9 @@ class Cell:
             engines.ALL[engine](self._hosts), hosts[victim],
             [host for host in self._hosts if host.name != victim], victim == LEADER,
             Network(REMOTE, REMOTE_ADDRESS), old_program)
-        self._remote, self._newcomer = (
+        self._remote, self._newcomer, self._router = (
             Daemon(f"{one}-holder", worker_command(one, victim, history), self._scene.remote,
-                   history) for one in (REMOTE, NEWCOMER))
+                   history) for one in (REMOTE, NEWCOMER, workload.ROUTER))
         # Either end of a cut link may be the one that is left out of the healthy majority.
         self._healthy = self._scene.others[1:] if fault == "cut-link" else self._scene.others
         self._writers = loops.Loops(history)
@@ -80,7 +80,7 @@ class Cell:
             self._break(seconds)
         except Exception:
             self._history.add(Error(traceback.format_exc()))
-        remote = [program for program in (self._remote, self._newcomer) if program.has_started]
+        remote = [one for one in (self._remote, self._newcomer, self._router) if one.has_started]
         stop(remote + daemons_of(self._hosts), signal.SIGKILL)
         loops.stop([self._writers])
 
@@ -91,7 +91,7 @@ class Cell:
         healing.wait_out(lambda: healing.unready(self._hosts))
         healing.wait_out(lambda: scene.engine.assign_roles(self._leader, scene.victim))
         self._history.note("starting the programs")
-        for program in [host.holder for host in self._hosts] + [self._remote]:
+        for program in [host.holder for host in self._hosts] + [self._remote, self._router]:
             program.start()
         for host in self._healthy:
             self._writers.start(functools.partial(self._write, host), WRITE_PAUSE_SECONDS)
@@ -113,8 +113,8 @@ class Cell:
             for group in (workload.post_of(program), workload.SHARDS):
                 if (program, group) not in groups:
                     yield f"{program} does not work on {group}"
-            if program not in watching:
-                yield f"{program} sees no changes"
+        for program in {*PROGRAMS, workload.ROUTER} - watching:
+            yield f"{program} sees no changes"
         if self._fault.is_in_effect(self._scene):
             yield "the probe sees the fault before it has begun"
         yield from self._scene.engine.assign_roles(self._leader, self._scene.victim)
@@ -128,9 +128,11 @@ class Cell:
             self._newcomer.start()
             started = [*PROGRAMS, NEWCOMER]
             programs = [one for one in started if self._fault.spares_program or one != victim.name]
+            engine = self._scene.engine
             fault = LastingFault(self._name, start, end, end, programs,
                                  [host.name for host in self._healthy],
-                                 workload.all_work(started), self._scene.engine.write_seconds_max)
+                                 workload.all_work(started), engine.write_seconds_max,
+                                 engine.idle_seconds_max, [workload.ROUTER])
             self._probe("the fault has begun")
             self._observe(fault)
             self._probe("the fault has lasted")
@@ -142,7 +144,7 @@ class Cell:
     def _observe(self, fault: LastingFault) -> None:
         """Goes on after the end, until each wait that had begun is over or longer than allowed."""
         time.sleep(max(0, fault.end - time.monotonic()))
-        while fault.stop <= fault.end + progress.IDLE_SECONDS_MAX:
+        while fault.stop <= fault.end + fault.idle_seconds_max:
             time.sleep(POLL_SECONDS)
             fault.stop = time.monotonic()
             if progress.is_decided(self._history, fault):

@@ -16,6 +16,7 @@ from host import CONNECTION_ERRORS, HTTP, Daemon, Host, stop
 from machines import run
 from network import Network
 from rig import PROGRAM
+from workload import TTL_SECONDS
 
 ETCD_PORT, ETCD_PEER_PORT = 2379, 2380
 CLUSTER = "lasting"
@@ -34,6 +35,7 @@ def _soon(condition: Callable[[], bool]) -> bool:
 class Raft:
     # "A write waits at a member that is otherwise ready" in docs/guarantees.md.
     write_seconds_max = 8
+    idle_seconds_max = TTL_SECONDS + 5
 
     def __init__(self, hosts: list[Host]) -> None:
         self._hosts, self._voters = hosts, hosts[:healing.VOTERS]
@@ -99,6 +101,7 @@ class Etcd:
     """The first three hosts also run an etcd server, so that a host's fault hits both."""
 
     write_seconds_max = 10
+    idle_seconds_max = TTL_SECONDS + 10
 
     def __init__(self, hosts: list[Host]) -> None:
         self._hosts = hosts

@@ -97,6 +97,8 @@ class LastingFault:
     agents: list[str]
     work: list[str]
     write_seconds_max: float
+    idle_seconds_max: float
+    routers: list[str]  # healthy programs that only watch
 
 
 @dataclasses.dataclass(slots=True)

@@ -16,7 +16,6 @@ from checks import Judgements
 from history import Control, Held, History, LastingFault, Lost, PythonView, Started, Write
 from workload import JOB, LOCK, SHARDS, TTL_SECONDS, group_of, post_of, program_of
 
-IDLE_SECONDS_MAX = TTL_SECONDS + 5
 WATCH_SECONDS_MAX = 5
 
 
@@ -73,7 +72,7 @@ def watch_delays(history: History, fault: LastingFault) -> Iterator[Wait]:
     changes = [(write.end, write.view) for write in history.of(Write)
                if write.view is not None and fault.start <= write.end <= fault.end]
     starts = _starts(history, fault)
-    for program in fault.programs:
+    for program in fault.programs + fault.routers:
         seen = [one for one in history.of(PythonView)
                 if one.host == program and one.time <= fault.stop]
         for written, view in changes:
@@ -110,7 +109,7 @@ def _bounded(history: History, waits: Waits, bound: Callable[[LastingFault], flo
 
 
 def work_goes_on(history: History) -> Judgements:
-    return _bounded(history, idle_times, lambda _: IDLE_SECONDS_MAX)
+    return _bounded(history, idle_times, lambda fault: fault.idle_seconds_max)
 
 
 def writes_go_on(history: History) -> Judgements:

@@ -17,7 +17,7 @@ from workload import JOB, LOCK, post_of, shard_name, term_name
 SHARD = shard_name(7)
 # The host db1 breaks at 100 s. The programs db2 and remote are healthy.
 FAULT = LastingFault("raft/power/leader", start=100, end=120, stop=136, programs=["db2", "remote"],
-                     agents=["db2"], write_seconds_max=8,
+                     agents=["db2"], write_seconds_max=8, idle_seconds_max=15, routers=[],
                      work=[JOB, LOCK, SHARD, post_of("db1"), post_of("db2"), post_of("remote")])
 
 

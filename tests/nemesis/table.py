@@ -15,6 +15,7 @@ import sys
 import tempfile
 
 import cell
+import engines
 import freezer
 import progress
 import verdict
@@ -24,8 +25,9 @@ COLUMNS: dict[str, progress.Waits] = {
     "idle": progress.idle_times, "watch": progress.watch_delays, "write": progress.write_breaks}
 # A cell's own waits end sooner, so only a process that hangs runs into this.
 OVERTIME_SECONDS_MAX = 300
+SECONDS_MIN = max(engines.Raft.idle_seconds_max, engines.Etcd.idle_seconds_max)
 # The freezer thaws a disk by itself, which must not happen before the cell's last probe.
-SECONDS_MAX = freezer.FROZEN_SECONDS_MAX - progress.IDLE_SECONDS_MAX - 15
+SECONDS_MAX = freezer.FROZEN_SECONDS_MAX - SECONDS_MIN - 15
 
 
 def choose(arguments: argparse.Namespace) -> list[str]:
@@ -39,8 +41,8 @@ def choose(arguments: argparse.Namespace) -> list[str]:
             sys.exit("these cells need --old")
         print(f"{len(old)} cells are left out, because they need --old")
         chosen.difference_update(old)
-    if not progress.IDLE_SECONDS_MAX <= arguments.seconds <= SECONDS_MAX:
-        sys.exit(f"--seconds must be from {progress.IDLE_SECONDS_MAX} to {SECONDS_MAX} for cells")
+    if not SECONDS_MIN <= arguments.seconds <= SECONDS_MAX:
+        sys.exit(f"--seconds must be from {SECONDS_MIN} to {SECONDS_MAX} for cells")
     return [name for name in cell.NAMES if name in chosen]
 
 

@@ -17,7 +17,8 @@ from collections.abc import Callable
 
 import rollcall
 from history import REGISTERS, Error, Held, History, Lost, PythonView, Started
-from workload import JOB, LOCK, RESTLESS, SHARD_COUNT, SHARDS, post_of, shard_name, term_name
+from workload import (JOB, LOCK, RESTLESS, ROUTER, SHARD_COUNT, SHARDS, post_of, shard_name,
+                      term_name)
 
 SAMPLE_SECONDS = 0.2
 TURN_SECONDS = {JOB: 0.5, LOCK: 0.2}
@@ -32,12 +33,14 @@ class Worker:
 
     def start(self, colleague: str) -> None:
         self._history.add(Started(self._name, time.monotonic()))
+        self._repeat(self._watch)
+        if self._name == ROUTER:
+            return
         self._repeat(lambda: self._lead(post_of(self._name)))
         self._repeat(lambda: self._stand_by(post_of(colleague)))
         self._repeat(lambda: self._lead(JOB))
         self._repeat(self._lock)
         self._repeat(self._work_on_shards)
-        self._repeat(self._watch)
 
     def _repeat(self, action: Callable[[], None]) -> None:
         def repeat() -> None:

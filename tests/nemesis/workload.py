@@ -7,6 +7,8 @@ JOB, LOCK, SHARDS = "job", "orders/42", "billing"
 SHARD_COUNT = 30
 # No cell breaks this program's host.
 RESTLESS = "db3"
+# This program only watches, so no failed call makes its client leave a broken agent.
+ROUTER = "router"
 
 
 def post_of(program: str) -> str:
