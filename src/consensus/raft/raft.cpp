@@ -77,6 +77,10 @@ void Raft::set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effect
   state_->settle();
 }
 
+void Raft::set_down(std::vector<VoterId> replicas) {
+  state_->down = std::move(replicas);
+}
+
 void Raft::hasten_heartbeat(Instant now, Effects& effects) {
   state_->begin(now, effects);
   state_->hasten_heartbeat();

@@ -136,6 +136,9 @@ class Raft {
   /// and vote as usual, but are elected only as a last resort, and are then deposed as soon as they
   /// have passed their log on. Safety does not depend on the list being right.
   void set_unfit(std::vector<VoterId> replicas, Instant now, Effects& effects);
+  /// Names the replicas that the failure detector knows to be down. A leader whose disk hangs does
+  /// not count on them to elect a successor. Safety does not depend on the list being right.
+  void set_down(std::vector<VoterId> replicas);
   /// Makes a leader's next heartbeat due now.
   void hasten_heartbeat(Instant now, Effects& effects);
 

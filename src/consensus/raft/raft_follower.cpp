@@ -119,17 +119,13 @@ void Raft::State::take_entries(Append& append) {
   follower_match_ = std::max(follower_match_, reaches);
   const bool beyond = is_mutant(Mutant::commits_beyond_match);
   commit = std::max(commit, std::min(append.commit, beyond ? log.last().index : follower_match_));
-  if (append.entries.empty() || follower_match_ <= stored ||
-      is_mutant(Mutant::acknowledges_unstored)) {
-    reply_ = AppendReply{.result = AppendResult::accepted};
-  } else {
-    reply_when_stored_ = true;
-    // A leader repeats its probe in place of heartbeats, and must not take a slow disk for silence.
-    const bool is_slow = store_ && now_ - store_->since >= config.heartbeat_interval;
-    if (is_slow && conflict == append.entries.end()) {
-      reply_ = AppendReply{.result = AppendResult::accepted};
-    }
-  }
+  const bool awaits_store = !append.entries.empty() && follower_match_ > stored &&
+                            !is_mutant(Mutant::acknowledges_unstored);
+  reply_when_stored_ |= awaits_store;
+  // A leader repeats its probe in place of heartbeats, and must not take a slow disk for silence.
+  const bool is_slow_repeat = conflict == append.entries.end() && store_ &&
+                              now_ - store_->since >= config.heartbeat_interval;
+  if (!awaits_store || is_slow_repeat) reply_ = AppendReply{.result = AppendResult::accepted};
 }
 
 AppendReply Raft::State::mismatch(const Append& append) const {

@@ -88,9 +88,11 @@ bool Raft::State::is_disk_outpaced() const {
   const Duration pending = now_ - store_->since;
   if (pending <= std::min(2 * election_timeout(), Timing::store_time_max)) return false;
   if (is_mutant(DiskMutant::slow_leader_steps_down)) return membership().voters.size() > 1;
-  // A voter that this leader cannot reach may form a majority with the fast ones.
+  // A voter that runs, but that this leader cannot reach, may form a majority with the fast ones.
   const auto silent = std::ranges::count_if(peers_, [&](const auto& item) {
-    return membership().is_voter(item.first) && now_ - item.second.heard >= election_timeout();
+    const auto& [id, peer] = item;
+    return membership().is_voter(id) && now_ - peer.heard >= election_timeout() &&
+           std::ranges::find(down, id) == down.end();
   });
   const std::size_t fast = voters_storing_within(pending / slowness_max);
   return fast > 0 && fast + static_cast<std::size_t>(silent) >= membership().quorum();

@@ -41,6 +41,7 @@ class RaftRig {
     raft_.on_failed(VoterId{replica}, now_, effects_);
     collect();
   }
+  void set_down(std::uint64_t replica) { raft_.set_down({VoterId{replica}}); }
   /// The store under way is on the disk.
   void stored() {
     const StoreId id = std::exchange(storing_, StoreId::none);

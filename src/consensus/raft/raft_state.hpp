@@ -63,6 +63,7 @@ class Raft::State {
   VoterId leader{};
   bool store_failing = false;
   std::vector<VoterId> unfit;
+  std::vector<VoterId> down;
 
   [[nodiscard]] const Membership& membership() const { return memberships_.back().membership; }
   [[nodiscard]] const Membership& committed_membership() const {

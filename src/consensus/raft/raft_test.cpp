@@ -88,6 +88,7 @@ TEST(RaftElection, ALeaderWhoseDiskHangsStepsDown) {
 TEST(RaftElection, ALeaderWhoseDiskHangsStaysIfTheOthersAreNoMajority) {
   RaftRig rig({});
   rig.lead();
+  rig.set_down(3);
   for (int i = 0; i < 200; ++i) {
     rig.wait(20ms);
     rig.has(2, 2);

@@ -8,6 +8,14 @@
 namespace rollcall::consensus {
 namespace {
 
+std::vector<raft::VoterId> voter_ids_where(const Peers& peers, bool (*holds)(const Peer&)) {
+  std::vector<raft::VoterId> ids;
+  for (const Peer& one : peers) {
+    if (one.voter != 0 && holds(one)) ids.push_back(raft::VoterId{one.voter});
+  }
+  return ids;
+}
+
 /// Names of voters that are no longer in the member list.
 constexpr std::size_t forgotten_kept_max = 256;
 
@@ -141,12 +149,10 @@ void LocalLog::check_invariants() const {
 // --- names -------------------------------------------------------------------------------------
 void LocalLog::on_peers(const std::optional<Life>& leader_before) {
   holders_.clear();
-  std::vector<raft::VoterId> unfit;
   for (const Peer& one : context_.peers) {
     if (!one.log.is_nobody()) holders_.push_back(&one);
     if (one.voter == 0 || one.state == Peer::State::left) continue;
     const raft::VoterId id{one.voter};
-    if (one.cannot_apply && one.is_live()) unfit.push_back(id);
     const bool is_involved = !one.log.is_nobody() || (raft_ && raft_->membership().is_member(id));
     if (!is_involved && !names_.contains(id)) continue;
     std::string& name = names_[id];
@@ -157,7 +163,10 @@ void LocalLog::on_peers(const std::optional<Life>& leader_before) {
                         known->state == Peer::State::alive && one.state != Peer::State::alive;
     if (!stands) name = one.name;
   }
-  input(&raft::Raft::set_unfit, std::move(unfit));
+  const auto is_down = [](const Peer& one) { return !one.is_live(); };
+  const auto is_unfit = [](const Peer& one) { return one.is_live() && one.cannot_apply; };
+  if (raft_) raft_->set_down(voter_ids_where(context_.peers, is_down));
+  input(&raft::Raft::set_unfit, voter_ids_where(context_.peers, is_unfit));
   const bool has_leader_failed = leader_before && leader_life() != leader_before;
   if (has_leader_failed) input(&raft::Raft::on_failed, raft_->leader());
   if (names_.size() <= context_.peers.size() + forgotten_kept_max) return;
