@@ -10,8 +10,21 @@
 
 namespace rollcall::sim {
 
+namespace {
+
+/// Directly, or through a third member.
+bool can_exchange_news(const World& world, HostId one, HostId other) {
+  if (world.cuts().empty() || world.are_connected(one, other)) return true;
+  return std::ranges::any_of(world.running_hosts(), [&](HostId third) {
+    return world.are_connected(one, third) && world.are_connected(third, other);
+  });
+}
+
+}  // namespace
+
 bool GapChecker::are_together(HostId one, HostId other) const {
   return world_.sound_since(one) && world_.sound_since(other) && world_.share_group(one, other) &&
+         can_exchange_news(world_, one, other) &&
          !knows_end_of(world_.node(one), world_.node(other).life().id) &&
          !knows_end_of(world_.node(other), world_.node(one).life().id);
 }

@@ -52,7 +52,7 @@ TEST_F(SettingsCheckerTest, IsSatisfiedWhereAChangeReachesAll) {
 TEST_F(SettingsCheckerTest, ObjectsToAMemberThatAChangeDoesNotReach) {
   // It hears nothing, and is blamed for it: a one-way loss that nobody noticed.
   for (const HostId host : world().hosts()) {
-    if (host != HostId{3}) world().cut(host, HostId{3});
+    if (host != HostId{3}) world().set_pair_link(host, HostId{3}, {.loss = 1});
   }
   run_and_look(100ms);
   change(HostId{0});
