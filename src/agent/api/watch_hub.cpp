@@ -185,7 +185,11 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   }
 
   void send_whole(Kind kind, Consistency consistency) {
-    const auto send = [self = shared_from_this(), kind](auto found) {
+    const auto send = [self = shared_from_this(), kind, consistency](auto found) {
+      // A stale agent does not know whether the group exists.
+      if (!found && consistency == Consistency::local && self->stale_->error()) {
+        return self->send_whole(kind, Consistency::linearizable);
+      }
       if (!found && !self->awaits(found.error())) return self->refuse(found.error());
       if (!found) {
         found =

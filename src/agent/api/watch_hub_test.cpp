@@ -83,6 +83,14 @@ TEST_F(WatchTest, AStaleAgentSendsWhatItHasBeforeItEndsTheStream) {
   EXPECT_THAT(read(watch({{"since", "1"}})), ElementsAre("view 2", "closed"));
 }
 
+TEST_F(WatchTest, AStaleAgentDoesNotSayThatThereIsNoSuchGroup) {
+  groups().state.stale_for = std::chrono::minutes(5);
+  groups().read_error = Error{ErrorCode::no_quorum, "db2 and db3 are silent"};
+
+  EXPECT_EQ(watch()->status, 503U);
+  EXPECT_EQ(watch({{"wait", "true"}})->status, 503U);
+}
+
 TEST_F(WatchTest, NamesNoFormerLeaderOfAForgottenGroup) {
   const auto earlier = watch({{"wait", "true"}});
   ASSERT_THAT(read(earlier), ElementsAre("view 0"));
