@@ -110,6 +110,16 @@ std::string first_denied(const Credentials& agent, const std::string& directory)
   return {};
 }
 
+/// The marks are those of runtime::DamageMark.
+std::string first_damaged(const std::string& directory) {
+  for (const char* const name : {"/rollcall.db", "/raft.db"}) {
+    std::string database = directory + name;
+    const std::string mark = database + ".damaged";
+    if (::access(mark.c_str(), F_OK) == 0 && ::access(database.c_str(), F_OK) == 0) return database;
+  }
+  return {};
+}
+
 }  // namespace
 
 Credentials agent_credentials(const std::string& directory, AgentRuns runs) {
@@ -138,6 +148,7 @@ DirectoryFacts look_at_directory(const std::string& path, const Credentials& age
   }
   if (!facts.trouble.empty()) return facts;
   facts.denied = first_denied(agent, path);
+  facts.damaged = first_damaged(path);
   struct statvfs disk{};
   if (::statvfs(path.c_str(), &disk) == 0) facts.free_bytes = disk.f_bavail * disk.f_frsize;
   return facts;

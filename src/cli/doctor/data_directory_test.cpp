@@ -37,6 +37,14 @@ TEST_F(DataDirectoryTest, IsHealthyIfTheAgentsGroupMayWrite) {
   EXPECT_EQ(facts.user, "74200");
 }
 
+TEST_F(DataDirectoryTest, NamesADamagedDatabaseUntilItIsMovedAway) {
+  std::ofstream(database() + ".damaged").flush();
+  EXPECT_EQ(look_at_directory(path_, agent_).damaged, database());
+
+  std::filesystem::remove(database());
+  EXPECT_EQ(look_at_directory(path_, agent_).damaged, "");
+}
+
 TEST_F(DataDirectoryTest, IsDeniedToAUserOutsideItsGroup) {
   agent_.groups.pop_back();
 

@@ -122,6 +122,8 @@ struct DirectoryFacts {
   std::string user = {};
   /// The directory or a file of the agent's in it, if that user may not write to it.
   std::string denied = {};
+  /// A database that an agent has found damaged, and that is still in its place.
+  std::string damaged = {};
   std::uint64_t free_bytes = 0;
 };
 

@@ -353,6 +353,11 @@ Finding judge_directory(const DirectoryFacts& data) {
     finding.text += ": " + data.trouble;
     finding.advice.push_back({"create it for the user that the agent runs as",
                               "install -d -m 700 -o USER " + data.path});
+  } else if (!data.damaged.empty()) {
+    finding.verdict = Verdict::wrong;
+    finding.text = data.damaged + " is damaged";
+    finding.advice.push_back(
+        {"do not open it with sqlite3; see \"A file is damaged\" in docs/troubleshooting.md"});
   } else if (!data.denied.empty()) {
     finding.verdict = Verdict::wrong;
     finding.text = "the agent's user " + data.user + " may not write to " + data.denied;

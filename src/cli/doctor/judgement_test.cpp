@@ -321,6 +321,8 @@ TEST(DoctorJudgement, LooksAtThisMachine) {
   EXPECT_THAT(complaints(facts), HasSubstr("wrong data directory: /data has only 50 MiB left"));
   facts.data->free_bytes = 500ULL << 20U;
   EXPECT_THAT(complaints(facts), HasSubstr("warning data directory: /data has only 500 MiB left"));
+  facts.data->damaged = "/data/raft.db";
+  EXPECT_THAT(complaints(facts), HasSubstr("wrong data directory: /data/raft.db is damaged"));
   facts.data->trouble = "No such file or directory";
   EXPECT_THAT(complaints(facts), HasSubstr("  install -d -m 700 -o USER /data\n"));
 }

@@ -23,8 +23,9 @@ RaftStore::Owner owner_of(const VotersLogSetup& setup) {
 OpenedDirectory without_a_vote(const Error& error) {
   OpenedDirectory opened;
   opened.is_full = is_disk_full(error);
-  opened.trouble = std::string("this member follows without a vote until ") +
-                   (opened.is_full ? "its disk has room: " : "it is restarted: ") + error.message;
+  std::string until = opened.is_full ? "its disk has room" : "it is restarted";
+  if (!damage_in(error).empty()) until = "a damaged file is moved away";
+  opened.trouble = "this member follows without a vote until " + until + ": " + error.message;
   return opened;
 }
 

@@ -138,7 +138,7 @@ TEST_F(VotersLogTest, FollowsWithoutAVoteWhereTheFileIsDamaged) {
   ASSERT_TRUE(until([&] { return back.has("g", "1"); }));
   EXPECT_EQ(back.engine().standing().voter, 0U);
   ASSERT_EQ(back.warnings.size(), 1U);
-  EXPECT_NE(back.warnings[0].find("follows without a vote"), std::string::npos);
+  EXPECT_NE(back.warnings[0].find("without a vote until a damaged file"), std::string::npos);
   EXPECT_NE(back.warnings[0].find(file.string() + " is damaged"), std::string::npos);
   EXPECT_EQ(to_text(back.engine().status().trouble), back.warnings[0]);
   std::ifstream kept(file, std::ios::binary);

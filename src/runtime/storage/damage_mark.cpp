@@ -4,6 +4,7 @@
 
 #include <fstream>
 
+#include "base/text.hpp"
 #include "os/durable.hpp"
 
 namespace rollcall::runtime {
@@ -23,7 +24,7 @@ std::expected<std::optional<std::string>, std::error_code> DamageMark::check() c
   std::string what(text_bytes_max, '\0');
   std::ifstream(path()).getline(what.data(), text_bytes_max);
   what.resize(what.find('\0'));
-  return what;
+  return printable(what);
 }
 
 std::error_code DamageMark::set(std::string_view what) const {

@@ -55,7 +55,7 @@ constexpr FileAdvice raft_advice = {
     .if_damaged =
         "stop the agent, and move it away with its -wal file: the member comes back as a new voter "
         "and copies everything from the others. "
-        "Never do this to a majority of the voters",
+        "Do this only while the other voters have a majority; otherwise recover one of them",
     .otherwise = "check the disk, or choose another --data-dir"};
 
 /// SQLite would open such a file all the same, and fail later with less to say.

@@ -225,11 +225,12 @@ TEST_F(RaftStoreTest, SaysWhichEntryDecayed) {
   content[place] = 'S';
   write_file(file(), content);
 
-  EXPECT_EQ(refusal(), file().string() +
-                           " is damaged (log entry 2 fails its checksum); stop the agent, and move "
-                           "it away with its -wal file: the member "
-                           "comes back as a new voter and copies everything from the others. Never "
-                           "do this to a majority of the voters");
+  EXPECT_EQ(refusal(),
+            file().string() +
+                " is damaged (log entry 2 fails its checksum); stop the agent, and move "
+                "it away with its -wal file: the member "
+                "comes back as a new voter and copies everything from the others. Do this "
+                "only while the other voters have a majority; otherwise recover one of them");
 }
 
 TEST_F(RaftStoreTest, SaysThatAVoteDecayed) {
