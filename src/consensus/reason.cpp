@@ -128,9 +128,10 @@ std::string no_leader_text(const Reason& reason) {
       if (!reason.absentees.empty()) return missing + "; the others are about to elect one" + other;
       return "no leader: waiting for an election among the voters " + joined(reason.voters) + other;
     case Reason::Kind::election_overdue:
-      return voters +
-             " none is known to lead, although all are listed; this member or they may be cut off: "
-             "run 'rollcall doctor'" +
+      return (reason.absentees.empty() ? voters + " none is known to lead, although all are listed"
+                                       : missing + "; the others have not elected one") +
+             "; this member or they may be cut off, or have a full or damaged disk: run 'rollcall "
+             "doctor' on each voter" +
              other;
     case Reason::Kind::no_quorum:
       return missing + quorum_advice(reason) + other;

@@ -222,7 +222,7 @@ Reason StatusReporter::why_no_leader() const {
                 .log = log_.id(),
                 .has_log = log_.is_member()};
   // A member that is cut off blames its own network, and goes on listing the others.
-  if (voters.missing.empty() && is_election_overdue()) reason.kind = Kind::election_overdue;
+  if (voters.have_quorum() && is_election_overdue()) reason.kind = Kind::election_overdue;
   if (voters.all.empty()) reason.kind = Kind::no_voter_known;
   if (const Peer* const foreign = log_.first_foreign()) {
     reason.subject = foreign->name;
