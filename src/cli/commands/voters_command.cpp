@@ -24,6 +24,9 @@ struct VotersOptions {
 void print_voters(const api::Agreement& agreement, const api::MemberList& list) {
   if (agreement.engine == "etcd") {
     std::cout << "an etcd cluster keeps the log, so etcd's members vote\n";
+    if (agreement.state && !agreement.state->trouble.empty()) {
+      std::cout << printable(agreement.state->trouble) << '\n';
+    }
     return;
   }
   const AgreementStatus log = agreement.state.value_or(AgreementStatus());

@@ -31,8 +31,9 @@ Finding unfit_members(const AgentFacts& agent) {
           .verdict = Verdict::wrong,
           .text = "these members cannot apply the Raft log, so they serve no groups or leases: " +
                   first_few(agent.cannot_apply, "more"),
-          .advice = {{"upgrade those that run an older version; on the others, ask for the reason",
-                      "rollcall doctor"}}};
+          .advice = {{"upgrade those that run an older version first, one at a time; they may be "
+                      "stopped although they are not ready, if the other voters work"},
+                     {"on the others, ask for the reason", "rollcall doctor"}}};
 }
 
 Finding outdated_absentees(const AgentFacts& agent) {
