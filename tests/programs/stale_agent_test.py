@@ -44,12 +44,13 @@ class StaleAgent(unittest.TestCase):
             self.skipTest("namespaces are not allowed here")
         machines = (self.first, *self.others)
         hosts = self.rig.directory / "hosts"
-        hosts.write_text("".join(f"{one.host} agents.corp.test\n" for one in machines))
+        # An agent on loopback answers to no other name.
+        hosts.write_text("".join(f"{one.host} localhost\n" for one in machines))
 
         def run(*words):
             return self.rig.run(
                 "unshare", "--mount", "sh", "-c", f'mount --bind {hosts} /etc/hosts && exec "$@"',
-                "sh", *words, RESOLV_MULTI="on", ROLLCALL_HTTP="agents.corp.test:19480",
+                "sh", *words, RESOLV_MULTI="on", ROLLCALL_HTTP="localhost:19480",
                 ROLLCALL_TOKEN=self.rig.token)
 
         router = run(sys.executable, "-uc", "import rollcall\n"
