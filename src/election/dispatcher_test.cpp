@@ -86,7 +86,7 @@ TEST_F(DispatcherTest, GivesLongLeasesTheirTimeOnceEveryAgentHasFailedTheShortOn
 }
 
 TEST_F(DispatcherTest, IgnoresTheAnswerToABatchThatWasOverdue) {
-  Candidacy& lock = add();
+  const Candidacy& lock = add();
   serve(Lane::claims);
   wait(2500ms);
   ASSERT_TRUE(take(Lane::renewals));

@@ -58,9 +58,11 @@ bool StaleGuard::consume(const consensus::ReadAnswered& answer, const Step& step
   if (!answer.result) {
     // The request was never sent, so its outcome is known.
     const std::unexpected failure(answer.result.error() == overloaded ? overloaded : no_leader);
-    if (open.join) step.effects.emplace_back(consensus::Answered{answer.token, failure});
-    if (open.renewal)
+    if (open.join) {
+      step.effects.emplace_back(consensus::Answered{answer.token, failure});
+    } else {
       step.effects.emplace_back(consensus::HeartbeatAnswered{answer.token, failure});
+    }
   } else if (open.join) {
     step.agreement.submit(answer.token, *std::move(open.join), open.until, step.now, step.effects);
   } else {

@@ -109,10 +109,10 @@ void Candidacy::stand_again_later(const std::string& why) {
   trouble_ = why;
   is_claiming_ = false;
   give_lease_up();
-  if (is_willing_)
-    stand_timer_.after(again_after_failure, [this] {
-      if (!leader_) stand();
-    });
+  if (!is_willing_) return;
+  stand_timer_.after(again_after_failure, [this] {
+    if (!leader_) stand();
+  });
 }
 
 // --- the lease ----------------------------------------------------------------------------------

@@ -160,9 +160,9 @@ Follower::Fed Follower::feed(std::uint64_t first, std::string_view value) {
   const std::uint64_t last = first + entry->commands.size() - 1;
   if (last <= applied_) return Fed::taken;  // known already
   if (first != applied_ + 1) return Fed::gap;
-  for (ByteVector& command : entry->commands) {
-    host_.give_up(consensus::Committed{
-        .term = entry->term, .index = ++applied_, .command = std::move(command)});
+  for (const ByteVector& command : entry->commands) {
+    host_.give_up(
+        consensus::Committed{.term = entry->term, .index = ++applied_, .command = command});
   }
   last_entry_ = first;
   ++since_snapshot_.entries;
