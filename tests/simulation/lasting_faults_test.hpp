@@ -58,6 +58,7 @@ class LastingFaults {
     }
     const Members healthy = heal_a_majority();
     break_the_rest(healthy);
+    if (only_ == Fault::old_release) cause_an_election();
     checker_.demand({.healthy = healthy,
                      .settled_at = world().now() + (is_stormy ? checker_.idle_max() : Duration()),
                      .is_timely = only_ != Fault::all_disks_slow});
@@ -121,6 +122,15 @@ class LastingFaults {
       if (healthy.contains(member) && only_ != Fault::all_disks_slow) continue;
       inflict(only_.value_or(any_fault_before(Fault::all_disks_slow)), member);
     }
+  }
+
+  /// An old voter does harm only if it wins one.
+  void cause_an_election() {
+    run_for(2s);
+    const std::optional<std::size_t> leader = world().leader();
+    if (!leader) return;
+    note("restart", *leader);
+    world().restart(*leader);
   }
 
   Fault any_fault_before(Fault end) {

@@ -41,7 +41,7 @@ void StaleGuard::submit(consensus::RequestToken token, registry::Action action, 
                         const Step& step) {
   const auto* const join = std::get_if<registry::Join>(&action);
   const bool starts_lease = join != nullptr && join->member.ttl > Duration::zero();
-  if (!starts_lease || !is_stale(step.now)) {
+  if (!starts_lease || !is_stale(step.now) || is_mutant(StaleMutant::renews)) {
     return step.agreement.submit(token, std::move(action), until, step.now, step.effects);
   }
   open_.emplace(token, OpenRead{.asked_at = step.now, .until = until, .join = std::move(action)});

@@ -83,7 +83,10 @@ void expect_stalled_work(Mutant mutant, LastingFaults::Fault fault, const std::s
 TEST(BadLiveness, OfStaleAgentsIsObjectedTo) {
   using enum LastingFaults::Fault;
   static_assert(mutant_count<member::StaleMutant> == 2);
-  expect_stalled_work(member::StaleMutant::renews, unreadable_log, "nobody works");
+  // A voter that follows from memory does not become stale, so this needs one that does not.
+  choose_mutant(consensus::LivenessMutant::copy_waits_for_disk);
+  expect_stalled_work(member::StaleMutant::renews, full_disk, "nobody works");
+  choose_mutant(consensus::LivenessMutant::none);
   expect_stalled_work(member::StaleMutant::streams, cut_off, "a watch stays behind");
   expect_stalled_work(election::ChoiceMutant::tries_in_turn, power, "a watch stays behind");
 }
