@@ -11,6 +11,14 @@
 ///
 /// Source: Ongaro 2014, section 3.5.
 namespace rollcall::consensus::raft {
+namespace {
+
+std::optional<Membership> membership_set_by(const Entry& entry) {
+  if (entry.kind != EntryKind::membership) return std::nullopt;
+  return decode_membership(entry.payload);
+}
+
+}  // namespace
 
 /// Whether the sender leads in a term that this replica accepts, which then follows it.
 bool Raft::State::follow(VoterId from, Term of) {
@@ -110,8 +118,7 @@ void Raft::State::take_entries(Append& append) {
     if (log.has(conflict->index)) truncate(conflict->index);
     for (auto entry = conflict; entry != append.entries.end(); ++entry) {
       const Index index = entry->index;
-      std::optional<Membership> found;
-      if (entry->kind == EntryKind::membership) found = decode_membership(entry->payload);
+      std::optional<Membership> found = membership_set_by(*entry);
       log.append(std::move(*entry));
       if (found) note_membership(index, std::move(*found));
     }
