@@ -13,6 +13,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -378,6 +379,9 @@ class Agent {
       const std::string& group, const MembershipOptions& options = {});
   [[nodiscard]] std::expected<ShardWorker, Error> shards(const std::string& group,
                                                          const ShardOptions& options = {});
+  std::expected<void, Error> run_shards(const std::string& group, const ShardWork& work,
+                                        const ShardOptions& options = {},
+                                        const std::stop_token& stop = {});
   [[nodiscard]] std::expected<ShardMap, Error> shard_map(
       const std::string& group, Consistency consistency = Consistency::local) const;
   [[nodiscard]] std::expected<Subscription, Error> watch_shards(const std::string& group,

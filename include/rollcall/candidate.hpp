@@ -72,6 +72,10 @@ struct CandidateOptions {
   std::uint32_t shards = 0;
   std::chrono::nanoseconds hand_over_time = std::chrono::seconds(30);
   std::chrono::nanoseconds balance_after = std::chrono::seconds(10);
+
+  /// Unless this is zero, a leader's lease is not renewed once the program has not called
+  /// leadership() for this long, so a program that hangs is replaced. The time does not count while
+  /// the candidate waits for its turn, or during run(). 100 ms to 24 h.
   std::chrono::nanoseconds progress_timeout{0};
 };
 
@@ -79,7 +83,8 @@ struct CandidateOptions {
 /// its turn, and joins again if the lease is lost. Timing is the same as for `rollcall group lead`.
 ///
 /// If the id is already in the group, for example after a crash, the candidate waits for that lease
-/// to end.
+/// to end. A leader that has lost its lease joins again only after the program has called
+/// leadership(), so a program that hangs does not lead again.
 ///
 /// Threads: any function may be called from any thread. on_change runs on a thread of the library,
 ///          perhaps before create() has returned, and must not destroy the candidate. The lease is

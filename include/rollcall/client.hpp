@@ -10,6 +10,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 
 #include "rollcall/candidate.hpp"
@@ -109,9 +110,9 @@ class Client {
 
   /// Waits until this process holds the lock, first come first served. A name is as for a group.
   ///
-  /// Errors: timeout, with the holder in the message; not_allowed, if the lock is in use with
-  /// another
-  ///         limit, or if a member is too old for that name or limit; invalid_option; denied.
+  /// Errors: timeout, with Error::is_held if others hold the lock; not_allowed, if the lock is in
+  ///         use with another limit, or if a member is too old for that name or limit;
+  ///         invalid_option; denied.
   [[nodiscard]] std::expected<Lock, Error> lock(const std::string& name,
                                                 const LockOptions& options = {});
   /// Waits until this process is in the group. Errors: as for lock().
@@ -120,6 +121,13 @@ class Client {
   /// Waits until this process is a worker of the group. Errors: as for lock().
   [[nodiscard]] std::expected<ShardWorker, Error> shards(const std::string& group,
                                                          const ShardOptions& options = {});
+  /// Joins as shards() does, and calls `work` for each shard that this process owns, on a thread of
+  /// its own. After a stop request, it stops all calls, waits for them, and leaves the group.
+  ///
+  /// Errors: as for shards() and ShardWorker::take(). All calls have returned then, too.
+  std::expected<void, Error> run_shards(const std::string& group, const ShardWork& work,
+                                        const ShardOptions& options = {},
+                                        const std::stop_token& stop = {});
   /// Errors: unknown_member, if there is no such group; not_allowed, if it has no shards.
   [[nodiscard]] std::expected<ShardMap, Error> shard_map(
       const std::string& group, Consistency consistency = Consistency::local) const;

@@ -52,6 +52,9 @@ struct Error {
   /// All problems, for calls that can report several at once (Agent::change_settings); otherwise
   /// empty.
   std::vector<FieldProblem> problems = {};
+  /// After a timeout of lock(): the cluster has answered that others hold the lock. If this is
+  /// false, the cluster could not be asked, and the lock may be free.
+  bool is_held = false;
 };
 
 }  // namespace rollcall

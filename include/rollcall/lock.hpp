@@ -26,6 +26,7 @@ struct LockOptions {
   std::chrono::nanoseconds ttl = std::chrono::seconds(10);
   std::string id = {};
   bool ends_with_process = true;
+  std::chrono::nanoseconds progress_timeout{0};
 };
 
 /// A lock that this process holds; see Client::lock(). The library renews its lease. A lock that is
@@ -41,7 +42,7 @@ class Lock {
 
   /// A fencing token: higher than that of every earlier holder.
   [[nodiscard]] std::uint64_t token() const { return token_; }
-  /// Ask this before each piece of work. Does not wait.
+  /// Ask this before each piece of work. It counts as progress, and does not wait.
   [[nodiscard]] bool is_held() const { return candidate_.leadership().has_value(); }
   /// For its id, the time left, and to run a program under the lock.
   [[nodiscard]] const Candidate& candidate() const { return candidate_; }

@@ -65,6 +65,9 @@ int rollcall_error_code(const rollcall_error* error);
 const char* rollcall_error_message(const rollcall_error* error);
 /// The setting or argument at fault, or "".
 const char* rollcall_error_field(const rollcall_error* error);
+/// After ROLLCALL_TIMEOUT from rollcall_lock(): 1 if others hold the lock, and 0 if the cluster
+/// could not be asked.
+int rollcall_error_is_held(const rollcall_error* error);
 void rollcall_error_free(rollcall_error* error);
 
 // --- Results: lists of members, instances or events, with the fields of the HTTP API -----------
@@ -246,6 +249,14 @@ uint64_t rollcall_shards_token(rollcall_candidate* worker, uint32_t shard);
 int rollcall_shards_release(rollcall_candidate* worker, uint32_t shard, uint64_t token);
 /// Has the worker asked for all its shards, and gives it no more. Does not wait.
 void rollcall_shards_drain(rollcall_candidate* worker);
+/// For a program that works on each shard in a thread of its own. Call this for a gained shard,
+/// before the next rollcall_shards_take(). Until rollcall_shards_end_work(), that shard is not
+/// gained again, and a worker that has lost its lease does not join again.
+void rollcall_shards_begin_work(rollcall_candidate* worker, uint32_t shard, uint64_t token);
+/// The work has stopped. This releases the shard, unless it was reported as lost. If `has_failed`
+/// is not 0 and the shard is not asked for, the worker keeps it, and gains it again after a pause.
+/// Returns that pause in milliseconds, or 0.
+int64_t rollcall_shards_end_work(rollcall_candidate* worker, uint32_t shard, int has_failed);
 
 /// The shard that a key belongs to.
 uint32_t rollcall_shard_of(const void* key, size_t key_size, uint32_t count);

@@ -55,9 +55,44 @@ struct ShardEvent {
   bool operator==(const ShardEvent&) const = default;
 };
 
+namespace lease {
+class ShardThreads;
+}  // namespace lease
+
+/// One ownership of one shard, as the function of Client::run_shards() gets it.
+///
+/// Threads: any, until that function returns.
+class OwnedShard {
+ public:
+  [[nodiscard]] std::uint32_t number() const { return number_; }
+  /// A fencing token: higher than that of every earlier owner of this shard.
+  [[nodiscard]] std::uint64_t token() const { return token_; }
+  /// Ask this before each write. It stays true after the function is asked to stop, so that the
+  /// function can save its work. It counts as progress, and does not wait.
+  [[nodiscard]] bool is_held() const;
+  /// Sleeps until the function should return, and says whether it should. It counts as progress.
+  [[nodiscard]] bool wait_stop(std::chrono::nanoseconds timeout = {}) const;
+
+ private:
+  friend class lease::ShardThreads;
+  OwnedShard(lease::ShardThreads& threads, std::uint32_t number, std::uint64_t token)
+      : threads_(&threads),
+        number_(number),
+        token_(token) {}
+
+  lease::ShardThreads* threads_;
+  std::uint32_t number_;
+  std::uint64_t token_;
+};
+
+/// Works on one shard until wait_stop() is true. Its return releases the shard. If it throws, that
+/// is reported on standard error, and it is called again after a pause that doubles up to 30 s.
+using ShardWork = std::function<void(const OwnedShard&)>;
+
 /// One of the workers that divide a group's shards; see Client::shards(). The library renews its
-/// lease, and joins again if the lease is lost. The destructor leaves the group, which hands all
-/// shards to the others at once, so stop the work first.
+/// lease. If the lease is lost, the worker joins again after the program has called take(), held()
+/// or token(). The destructor leaves the group, which hands all shards to the others at once, so
+/// stop the work first.
 ///
 /// Threads: any.
 class ShardWorker {
@@ -71,14 +106,16 @@ class ShardWorker {
   /// The same for one shard; 0 if the worker must not work on it.
   [[nodiscard]] std::uint64_t token(std::uint32_t shard) const;
 
-  /// What has changed since the last call; empty if nothing does within the timeout. A shard that
-  /// came and went between two calls is not reported.
+  /// What has changed since the last call; empty if nothing does within the timeout. Losses and
+  /// asks come first. Gains come a few at a time, so that a program that loads them sees an ask in
+  /// time. A shard that is asked for before the program has seen it is released, and not reported.
   ///
   /// Errors: closed; or why the worker cannot join again, if waiting will not help.
   [[nodiscard]] std::expected<std::vector<ShardEvent>, Error> take(
       std::chrono::nanoseconds timeout);
   /// Gives up a shard, and does not wait. Without a token, it means the one that take() has
-  /// reported. Returns false if the worker does not own the shard with that token any more.
+  /// reported. Returns false if the worker does not own the shard with that token any more. If a
+  /// shard that was not asked for comes back, the program gets it after a pause, as in ShardWork.
   bool release(std::uint32_t shard, std::uint64_t token = 0);
   /// Has the worker asked for all its shards, and gives it no more. Does not wait.
   void drain();
