@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "base/text.hpp"
+#include "io/system/member_thread.hpp"
 #include "io/system/random_seed.hpp"
 #include "io/system/shielded.hpp"
 #include "lease/unique_id.hpp"
@@ -142,6 +143,7 @@ bool Seat::end_job() {
 }
 
 void Seat::await_leaving(Duration limit) {
+  if (runtime::is_member_thread) return;
   std::unique_lock lock(mutex_);
   changed_.wait_for(lock, resigned_at_ + limit - lease_now(),
                     [this] { return candidacy_.has_left(); });

@@ -64,6 +64,7 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   void begin_job();
   bool end_job();
   /// After resign(): waits until the candidate has left, but not beyond `limit` after resign().
+  /// It does not wait in a callback on a member's own thread.
   void await_leaving(Duration limit);
   /// Waits until the candidate leads, and returns its token. It returns 0 if an attempt is over at
   /// `until`. Errors: those that waiting does not help against.

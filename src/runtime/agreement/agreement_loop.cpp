@@ -10,6 +10,7 @@
 
 #include "base/check.hpp"
 #include "io/system/clock.hpp"
+#include "io/system/member_thread.hpp"
 
 namespace rollcall::runtime {
 namespace {
@@ -55,6 +56,7 @@ void AgreementLoop::start(NodeHooks hooks) {
   hooks_ = std::move(hooks);
   thread_ = Thread("rollcall-agree", Thread::user_stack_bytes,
                    [room = room_, self = shared_from_this()]() mutable {
+                     is_member_thread = true;
                      const std::stop_callback on_failure(room->fail_stop.token(),
                                                          [&self] { self->on_exception(); });
                      room->fail_stop.run(room->io);

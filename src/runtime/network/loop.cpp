@@ -6,6 +6,8 @@
 
 #include <boost/asio/post.hpp>
 
+#include "io/system/member_thread.hpp"
+
 namespace rollcall {
 
 Loop::Loop() : impl_(std::make_unique<Impl>()) {}
@@ -13,8 +15,10 @@ Loop::~Loop() = default;
 
 Loop::Impl::Impl() : state_(std::make_shared<State>()) {
   try {
-    thread_ = runtime::Thread("rollcall-loop", runtime::Thread::user_stack_bytes,
-                              [state = state_] { state->fail_stop.run(state->io); });
+    thread_ = runtime::Thread("rollcall-loop", runtime::Thread::user_stack_bytes, [state = state_] {
+      runtime::is_member_thread = true;
+      state->fail_stop.run(state->io);
+    });
   } catch (const std::system_error&) {
     state_->fail_stop.fail();  // Agent::create() returns the error
   }
