@@ -56,32 +56,39 @@ std::expected<Candidate, Error> lease::Scheduler::stand(std::shared_ptr<Schedule
 }
 
 lease::Seat* lease::Seat::of(const Candidate& candidate) {
-  return candidate.impl_->fork.is_inherited() ? nullptr : candidate.impl_->seat.get();
+  const auto& impl = candidate.impl_;
+  return !impl || impl->fork.is_inherited() ? nullptr : impl->seat.get();
+}
+
+Error lease::Seat::why_missing(const Candidate& candidate) {
+  return candidate.impl_ ? forked_error() : Error{ErrorCode::closed, "this object was moved from"};
 }
 
 Candidate::Candidate(std::shared_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Candidate::Candidate(Candidate&&) noexcept = default;
 Candidate& Candidate::operator=(Candidate&& other) noexcept {
   if (this == &other) return *this;
-  if (impl_ && !impl_->fork.is_inherited()) impl_->seat->close_callbacks();
+  if (lease::Seat* const seat = lease::Seat::of(*this)) seat->close_callbacks();
   impl_ = std::move(other.impl_);
   return *this;
 }
 Candidate::~Candidate() {
   // A running callback may still use this object.
-  if (impl_ && !impl_->fork.is_inherited()) impl_->seat->close_callbacks();
+  if (lease::Seat* const seat = lease::Seat::of(*this)) seat->close_callbacks();
 }
 
 const std::string& Candidate::id() const {
-  return impl_->seat->id();
+  static const std::string none;
+  return impl_ ? impl_->seat->id() : none;
 }
 
 std::optional<Candidate::Leadership> Candidate::leadership() const {
-  return impl_->fork.is_inherited() ? std::nullopt : impl_->seat->leadership();
+  lease::Seat* const seat = lease::Seat::of(*this);
+  return seat == nullptr ? std::nullopt : seat->leadership();
 }
 
 Candidate::Status Candidate::status() const {
-  if (impl_->fork.is_inherited()) return {.has_tried = true, .has_left = true};
+  if (lease::Seat::of(*this) == nullptr) return {.has_tried = true, .has_left = true};
   return impl_->seat->status();
 }
 
@@ -90,17 +97,18 @@ std::string Candidate::trouble() const {
 }
 
 std::optional<Error> Candidate::error() const {
-  return impl_->fork.is_inherited() ? forked_error() : impl_->seat->error();
+  const lease::Seat* const seat = lease::Seat::of(*this);
+  return seat == nullptr ? lease::Seat::why_missing(*this) : seat->error();
 }
 
 void Candidate::resign() {
-  if (!impl_->fork.is_inherited()) impl_->scheduler->resign(impl_->seat);
+  if (lease::Seat::of(*this) != nullptr) impl_->scheduler->resign(impl_->seat);
 }
 
 std::expected<std::shared_ptr<lease::Guard>, Error> lease::Guard::create(
     const Candidate& candidate) {
+  if (Seat::of(candidate) == nullptr) return std::unexpected(Seat::why_missing(candidate));
   const Seat& seat = *candidate.impl_->seat;
-  if (candidate.impl_->fork.is_inherited()) return std::unexpected(forked_error());
   candidate.impl_->seat->begin_job();
   const Tether::Hold job(
       nullptr, [own = candidate.impl_->seat, scheduler = candidate.impl_->scheduler](void*) {

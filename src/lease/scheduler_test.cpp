@@ -7,6 +7,7 @@
 
 #include "io/system/eventually_test.hpp"
 #include "lease/guard.hpp"
+#include "rollcall/lock.hpp"
 
 namespace rollcall::lease {
 namespace {
@@ -71,6 +72,16 @@ TEST_F(SchedulerTest, ReleasesOnlyAfterAGuardedJobHasEnded) {
   EXPECT_FALSE(candidate.status().has_left);
   guard.reset();
   EXPECT_TRUE(eventually([&] { return candidate.status().has_left; }));
+}
+
+TEST_F(SchedulerTest, ALockThatWasMovedFromIsNotHeld) {
+  std::optional<Lock> source(std::in_place, stand(), 1);
+  const Lock target = std::move(*source);
+  ASSERT_TRUE(eventually([&] { return target.is_held(); }));
+
+  EXPECT_FALSE(source->is_held());
+  EXPECT_EQ(source->release().error().message, "this object was moved from");
+  EXPECT_TRUE(target.is_held());
 }
 
 TEST_F(SchedulerTest, RenewsWhileACallbackBlocks) {

@@ -33,8 +33,9 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   /// Errors: invalid_option, with the field.
   static std::optional<Error> check(const CandidateOptions& options);
 
-  /// Null in a forked child.
+  /// Null in a forked child, or after a move. why_missing() then says which.
   static Seat* of(const Candidate& candidate);
+  static Error why_missing(const Candidate& candidate);
   /// Before the seat is shared. The waker has the event loop look at its agenda again.
   void set_waker(std::function<void(const std::shared_ptr<Seat>&)> wake) {
     wake_ = std::move(wake);

@@ -5,7 +5,6 @@
 #include "base/ids.hpp"
 #include "lease/seat.hpp"
 #include "rollcall/shards.hpp"
-#include "schema/errors.hpp"
 
 namespace rollcall {
 namespace {
@@ -35,7 +34,7 @@ std::uint64_t ShardWorker::token(std::uint32_t shard) const {
 
 std::expected<std::vector<ShardEvent>, Error> ShardWorker::take(std::chrono::nanoseconds timeout) {
   lease::Seat* const seat = lease::Seat::of(candidate_);
-  if (seat == nullptr) return std::unexpected(forked_error());
+  if (seat == nullptr) return std::unexpected(lease::Seat::why_missing(candidate_));
   const Instant start = lease::lease_now();
   const Instant end = timeout < never - start ? start + timeout : never;
   for (;;) {

@@ -46,7 +46,7 @@ std::expected<Result, Error> after_first_turn(std::expected<Candidate, Error> ca
 std::expected<std::uint64_t, Error> await_turn(Candidate& candidate,
                                                std::optional<Duration> timeout) {
   Seat* const seat = Seat::of(candidate);
-  if (seat == nullptr) return std::unexpected(forked_error());
+  if (seat == nullptr) return std::unexpected(Seat::why_missing(candidate));
   const Instant now = lease_now();
   auto token = seat->await_turn(timeout && *timeout < never - now ? now + *timeout : never);
   if (token == 0U) return std::unexpected(give_up(candidate, *seat));
@@ -104,7 +104,7 @@ namespace rollcall {
 
 std::expected<void, Error> Lock::release() {
   lease::Seat* const seat = lease::Seat::of(candidate_);
-  if (seat == nullptr) return std::unexpected(forked_error());
+  if (seat == nullptr) return std::unexpected(lease::Seat::why_missing(candidate_));
   const bool was_held = is_held();
   candidate_.resign();
   seat->await_leaving(seat->request_timeout());
