@@ -86,6 +86,10 @@ const char* rollcall_error_field(const rollcall_error* error) {
   return error == nullptr ? "" : error->field.c_str();
 }
 
+int rollcall_error_is_held(const rollcall_error* error) {
+  return error != nullptr && error->is_held ? 1 : 0;
+}
+
 void rollcall_error_free(rollcall_error* error) {
   delete error;
 }

@@ -20,12 +20,17 @@ Error give_up(Candidate& candidate, Seat& seat) {
   const CandidateOptions& options = seat.options();
   const std::string what = (options.needs_turn ? "did not get the lock " : "did not join ") +
                            options.group + " in time: ";
-  if (error) return {ErrorCode::timeout, what + error->message};
+  if (error) {
+    return {.code = ErrorCode::timeout,
+            .message = what + error->message,
+            .is_held = error->code == ErrorCode::name_in_use};
+  }
   const std::string leader = candidate.status().leader;
   const std::string holder = leader.empty() || leader == options.id ? "another process" : leader;
-  if (options.limit == 1) return {ErrorCode::timeout, what + holder + " holds it"};
-  return {ErrorCode::timeout,
-          what + holder + " and " + std::to_string(options.limit - 1) + " more hold it"};
+  const std::string others = options.limit == 1
+                                 ? " holds it"
+                                 : " and " + std::to_string(options.limit - 1) + " more hold it";
+  return {.code = ErrorCode::timeout, .message = what + holder + others, .is_held = true};
 }
 
 template <class Result>
