@@ -62,6 +62,7 @@ Candidacy::Agenda Candidacy::agenda(Instant now) const {
           .lane = next_lane(),
           .hand_over_at = ledger_.next_request_at(),
           .leads_until = election_.token(now) == 0 ? never : election_.deadline(),
+          .has_tried = election_.has_tried(),
           .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
           .has_ended = election_.has_ended()};
 }

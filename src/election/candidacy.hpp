@@ -27,6 +27,7 @@ class Candidacy {
     Instant hand_over_at = never;
     /// When the leadership ends, unless it is renewed.
     Instant leads_until = never;
+    bool has_tried = false;
     bool is_in_group = false;
     bool has_ended = false;
 

@@ -26,6 +26,15 @@ std::size_t encoded_bytes(const Call& call) {
          escape_bytes * text + shard_bytes * call.request.shards.size();
 }
 
+/// The cluster could not be asked, so a call about another group would have failed too.
+bool is_outage(const Answer& answer) {
+  if (answer) return false;
+  const ErrorCode code = answer.error().code;
+  return code == ErrorCode::timeout || code == ErrorCode::unreachable ||
+         code == ErrorCode::no_quorum || code == ErrorCode::overloaded ||
+         code == ErrorCode::not_ready || code == ErrorCode::frozen;
+}
+
 }  // namespace
 
 // --- Participants --------------------------------------------------------------------------------
@@ -34,6 +43,7 @@ void Dispatcher::add(Key key, Participant& participant, Instant now) {
   const Duration timeout = LeaseTerms{participant.options().ttl}.request_timeout();
   request_timeouts_.insert(timeout);
   entries_.emplace(key, Entry{&participant, timeout});
+  untried_.insert(key);
   update(key, now, [this](Candidacy& candidacy, Instant) {
     if (halted_) candidacy.election().halt(*halted_);
   });
@@ -60,6 +70,7 @@ void Dispatcher::update(Key key, Instant now, const Participant::Input& input) {
   state_of(before.lane).due.erase({before.request_at, key});
   state_of(Lane::releases).due.erase({before.hand_over_at, key});
   leaderships_.erase({before.leads_until, key});
+  if (next.has_tried || next.has_ended) untried_.erase(key);
   if (next.has_ended) return remove(key, now);
   if (next.request_at != never) state_of(next.lane).due.emplace(next.request_at, key);
   if (next.hand_over_at != never) state_of(Lane::releases).due.emplace(next.hand_over_at, key);
@@ -125,6 +136,9 @@ std::optional<Batch> Dispatcher::take_batch(Lane lane, const Limits& limits, Ins
 void Dispatcher::on_answers(Lane lane, std::uint64_t number, const Answers& answers, Instant now) {
   LaneState& state = state_of(lane);
   if (number != state.batch_number) return;
+  if (lane == Lane::claims && !answers.empty() && std::ranges::all_of(answers, is_outage)) {
+    fail_waiting_claims(answers.front().error(), now);
+  }
   for (std::size_t i = 0; i < state.open.size(); ++i) {
     const auto [key, action] = state.open[i];
     const auto found = entries_.find(key);
@@ -137,6 +151,14 @@ void Dispatcher::on_answers(Lane lane, std::uint64_t number, const Answers& answ
   state.open.clear();
   state.overdue_at = never;
   ++state.batch_number;
+}
+
+/// Otherwise a caller's timeout would count only once its call had reached the head of the queue.
+void Dispatcher::fail_waiting_claims(const Error& error, Instant now) {
+  const Participant::Input fail = [&error](Candidacy& candidacy, Instant) {
+    candidacy.election().on_failure_ahead(error);
+  };
+  for (auto next = untried_.begin(); next != untried_.end();) update(*next++, now, fail);
 }
 
 void Dispatcher::fail_batch(Lane lane, const Error& error, Instant now) {

@@ -103,12 +103,14 @@ class Dispatcher {
 
   void remove(Key key, Instant now);
   void follow(Key key);
+  void fail_waiting_claims(const Error& error, Instant now);
   LaneState& state_of(Lane lane) { return lanes_.at(static_cast<std::size_t>(lane)); }
 
   Hooks hooks_;
   std::map<Key, Entry> entries_;
   std::array<LaneState, lane_count> lanes_;
   Timetable leaderships_;
+  std::set<Key> untried_;  // their first attempt is not over
   std::multiset<Duration> request_timeouts_;
   std::optional<Error> halted_;
 

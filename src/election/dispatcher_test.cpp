@@ -61,6 +61,32 @@ TEST_F(DispatcherTest, RenewsHundredsOfLeasesInAFewBatches) {
   for (const auto& one : all_) EXPECT_EQ(one->candidacy.election().token(now_ + 9s), 5U);
 }
 
+TEST_F(DispatcherTest, AnOutageEndsTheAttemptOfAllClaimsInTheQueue) {
+  for (int count = 0; count < 2000; ++count) add();
+
+  for (int agent = 0; agent < 2; ++agent) {
+    EXPECT_FALSE(all_.back()->candidacy.election().has_tried());
+    ASSERT_LT(take(Lane::claims).value_or(Batch()).calls.size(), 200U);
+    wait(2500ms);
+    dispatcher_.fail_batch(Lane::claims, {ErrorCode::no_quorum}, now_);
+  }
+
+  for (const auto& one : all_) {
+    ASSERT_TRUE(one->candidacy.election().has_tried());
+    ASSERT_EQ(one->candidacy.election().error().value_or(Error()).code, ErrorCode::no_quorum);
+  }
+}
+
+TEST_F(DispatcherTest, ARefusalOfOneClaimSaysNothingAboutTheNext) {
+  add();
+  ASSERT_TRUE(take(Lane::claims));
+  const Candidacy& next = add();
+
+  dispatcher_.fail_batch(Lane::claims, {ErrorCode::denied}, now_);
+
+  EXPECT_FALSE(next.election().error());
+}
+
 TEST_F(DispatcherTest, ARenewalDoesNotWaitForAJoin) {
   add();
   serve(Lane::claims);

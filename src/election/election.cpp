@@ -76,12 +76,20 @@ void Election::on_answer(Action action, const Answer& answer, Instant now) {
   halt_if_final_leadership_is_lost(now);
 }
 
+void Election::on_failure_ahead(const Error& error) {
+  if (!sent_at_ && incarnation_ == 0 && !has_resigned()) count_failure(error);
+}
+
+void Election::count_failure(const Error& error) {
+  report(error);
+  if (++failures_ >= config_.agents) has_tried_ = true;
+}
+
 void Election::on_failure(Action action, const Error& error, Instant now) {
   const bool is_gone = error.code == ErrorCode::unknown_member;
   const bool names_entry = action == Action::renew || action == Action::release;
   if (is_gone && names_entry) return on_refused(action, now);
-  report(error);
-  if (++failures_ >= config_.agents) has_tried_ = true;
+  count_failure(error);
   if (error.code == ErrorCode::unreachable) is_watched_ = false;
   if (action == Action::join && error.code == ErrorCode::timeout) {
     join_pending_until_ = now + terms_.request_timeout();

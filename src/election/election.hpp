@@ -56,6 +56,9 @@ class Election {
   Request send(Instant now);
   void on_answer(Action action, const Answer& answer, Instant now);
 
+  /// Another candidate's request has failed, and this one's first request waits behind it.
+  void on_failure_ahead(const Error& error);
+
   /// A position that is not the answer to one of these requests: from the candidate's stream, or
   /// after a hand-over. Positions may be missing, late or repeated.
   void on_position(const Position& position, Instant now);
@@ -104,6 +107,7 @@ class Election {
   };
 
   void on_failure(Action action, const Error& error, Instant now);
+  void count_failure(const Error& error);
   void on_id_checked(const Position& position, Instant now);
   void on_joined(const Position& position, Instant now);
   void on_renewed(const Position& position, Instant now);
