@@ -57,18 +57,24 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
 
   [[nodiscard]] Leadership leadership() const {
     const Lock lock = locked();
-    return current();
+    return shown();
+  }
+
+  /// The program reads or awaits the state.
+  void note_shown() const {
+    const Lock lock = locked();
+    if (!is_closed()) seat().note_shown();
   }
 
   void wait_for_change(std::int64_t timeout_ms, std::uint64_t& token) {
     using rollcall::capi::Refusal;
     const std::uint64_t known = std::exchange(token, 0);
     Lock lock = locked();
-    if (!wait(lock, timeout_ms, [&] { return current().token != known; })) {
+    if (!wait(lock, timeout_ms, [&] { return shown().token != known; })) {
       throw Refusal({rollcall::ErrorCode::closed, "the candidate is closed"});
     }
     set_news(false);
-    token = current().token;
+    token = shown().token;
     if (auto error = candidate_->error(); error && token == known) throw Refusal(*std::move(error));
   }
 
@@ -171,7 +177,13 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
   }
 
   [[nodiscard]] Leadership current() const {
-    const auto found = is_closed() ? std::nullopt : candidate_->leadership();
+    return noted(is_closed() ? std::nullopt : seat().peek_leadership());
+  }
+  /// The same for the program, so it counts as progress.
+  [[nodiscard]] Leadership shown() const {
+    return noted(is_closed() ? std::nullopt : candidate_->leadership());
+  }
+  [[nodiscard]] Leadership noted(const std::optional<Leadership>& found) const {
     has_led_ = has_led_ || found;
     return found.value_or(Leadership());
   }

@@ -44,8 +44,9 @@ const char* rollcall_candidate_id(const rollcall_candidate* candidate) {
 
 uint32_t rollcall_candidate_state(rollcall_candidate* candidate, uint32_t awaited,
                                   int64_t timeout_ms) {
-  return is_own(candidate) ? candidate->await_state(awaited, timeout_ms)
-                           : rollcall_candidate::final_state;
+  if (!is_own(candidate)) return rollcall_candidate::final_state;
+  rollcall_error_free(guarded([candidate] { candidate->note_shown(); }));
+  return candidate->await_state(awaited, timeout_ms);
 }
 
 rollcall_error* rollcall_candidate_status(const rollcall_candidate* candidate,
@@ -56,7 +57,10 @@ rollcall_error* rollcall_candidate_status(const rollcall_candidate* candidate,
 
 rollcall_error* rollcall_poller_add_candidate(rollcall_poller* poller,
                                               rollcall_candidate* candidate, uint32_t awaited) {
-  return guarded([&] { own(candidate, "candidate").add_to(own(poller, "poller"), awaited); });
+  return guarded([&] {
+    own(candidate, "candidate").note_shown();
+    candidate->add_to(own(poller, "poller"), awaited);
+  });
 }
 
 void rollcall_candidate_resign(rollcall_candidate* candidate) {

@@ -4,20 +4,24 @@
 
 #include <utility>
 
+#include "base/check.hpp"
+
 namespace rollcall::election {
 
 Candidacy::Candidacy(CandidateOptions options, std::string claim, std::size_t agents, Instant now)
     : options_(std::move(options)),
       claim_(std::move(claim)),
-      election_({.group = options_.group,
-                 .id = options_.id,
-                 .ttl = options_.ttl,
-                 .is_id_unique = claim_.empty(),
-                 .agents = agents,
-                 .needs_turn = options_.needs_turn,
-                 .progress_timeout = options_.progress_timeout,
-                 .is_semaphore = options_.limit > 1},
-                now) {}
+      election_(
+          {.group = options_.group,
+           .id = options_.id,
+           .ttl = options_.ttl,
+           .is_id_unique = claim_.empty(),
+           .agents = agents,
+           .needs_turn = options_.needs_turn,
+           .progress_timeout = options_.progress_timeout,
+           .is_semaphore = options_.limit > 1,
+           .must_show_loss = (options_.needs_turn || options_.shards > 0) && !options_.leads_once},
+          now) {}
 
 // --- For the program -----------------------------------------------------------------------------
 
@@ -25,6 +29,24 @@ std::uint64_t Candidacy::take_token(Instant now) {
   if (is_resigning_) return 0;
   if (options_.leads_once) election_.make_leadership_final(now);
   return election_.token(now);
+}
+
+std::uint64_t Candidacy::show_token(Instant now) {
+  election_.on_shown(now);
+  election_.on_progress(now);
+  return take_token(now);
+}
+
+void Candidacy::begin_job() {
+  ++jobs_;
+  election_.excuse_progress(true);
+}
+
+bool Candidacy::end_job(Instant now) {
+  ROLLCALL_CHECK(jobs_ > 0);
+  election_.excuse_progress(--jobs_ > 0);
+  election_.on_progress(now);
+  return jobs_ == 0 && is_resigning_;
 }
 
 bool Candidacy::resign(Instant now) {

@@ -50,11 +50,13 @@ class Candidacy {
   // For the program.
   /// Returns the fencing token, or 0. With `leads_once`, the program never gets a second one.
   std::uint64_t take_token(Instant now);
+  /// The same when the program itself asks, which counts as progress.
+  std::uint64_t show_token(Instant now);
   /// False if it had resigned before, or has to wait for jobs. The leadership ends in any case.
   bool resign(Instant now);
   /// The lease is renewed while a job runs. end_job() returns whether resign() has waited for it.
-  void begin_job() { ++jobs_; }
-  bool end_job() { return --jobs_ == 0 && is_resigning_; }
+  void begin_job();
+  bool end_job(Instant now);
   /// It has resigned, and the group has no entry that is known to be its own.
   [[nodiscard]] bool has_left() const;
   /// An error that waiting does not help against.

@@ -171,7 +171,8 @@ void Dispatcher::fail_batch(Lane lane, const Error& error, Instant now) {
 
 void Dispatcher::on_deadline(Instant now) {
   while (!leaderships_.empty() && leaderships_.begin()->first <= now) {
-    update(leaderships_.begin()->second, now);
+    update(leaderships_.begin()->second, now,
+           [](Candidacy& candidacy, Instant at) { candidacy.election().on_deadline(at); });
   }
   for (const Lane lane : all_lanes) {
     if (state_of(lane).overdue_at > now) continue;

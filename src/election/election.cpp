@@ -5,21 +5,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/text.hpp"
 #include "election/mutants.hpp"
 
 namespace rollcall::election {
-namespace {
-
-Error removal_error(const Election::Config& config) {
-  return {ErrorCode::unknown_member, config.id + " was removed from " + config.group};
-}
-
-Error condemnation_error(const Election::Config& config) {
-  return {ErrorCode::unknown_member,
-          config.id + " did not release its shards in time, or was removed from " + config.group};
-}
-
-}  // namespace
 
 Election::Election(Config config, Instant now)
     : config_(std::move(config)),
@@ -29,8 +18,8 @@ Election::Election(Config config, Instant now)
 
 Instant Election::next_request_at() const {
   const bool is_too_late = final_token_ != 0 && due_at_ >= deadline();
-  const bool is_hung = due_at_ > progress_until_;
-  const bool is_idle = has_ended_ || ((is_halted_ || is_too_late || is_hung) && !has_resigned());
+  const bool is_held_back = is_halted_ || is_too_late || is_hung(due_at_) || has_unseen_loss_;
+  const bool is_idle = has_ended_ || (is_held_back && !has_resigned());
   return sent_at_ || is_idle ? never : due_at_;
 }
 
@@ -107,13 +96,10 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
 /// The incarnation has ended, but a recovery may have given the entry a new one. Or the entry is a
 /// condemned worker, which keeps its shards for the rest of its lease. The read tells which.
 void Election::on_refused(Action action, Instant now) {
-  const bool was_asked = std::ranges::any_of(position_.shards, &HeldShard::is_asked);
+  if (action == Action::renew) report(loss_error(now));
   if (action == Action::release || position_.shards.empty()) {
     token_ = 0;
     position_ = {};
-  }
-  if (action == Action::renew) {
-    report(was_asked ? condemnation_error(config_) : removal_error(config_));
   }
   // Once a release was sent, an entry with an id that others may have could be a successor's.
   if (action == Action::release && !config_.is_id_unique) return on_released(now);
@@ -211,10 +197,17 @@ std::uint64_t Election::token_in(std::uint64_t view) const {
   return config_.is_semaphore ? incarnation_ : view;
 }
 
+void Election::begin_turn(std::uint64_t token, Instant now) {
+  token_ = token;
+  if (!config_.needs_turn) is_token_shown_ = true;  // it gets work whether it asks or not
+  if (config_.needs_turn || progress_until_ == never) on_progress(now);
+}
+
 /// The entry is the candidate's own. It cannot lead before confirm().
 void Election::hold(std::uint64_t incarnation, Instant now) {
   incarnation_ = incarnation;
   token_ = 0;
+  has_unseen_loss_ = false;
   if (incarnation != created_view_) expires_at_ = {};
   position_ = {};
   created_view_ = 0;
@@ -227,8 +220,7 @@ void Election::confirm(const Position& position, Instant now) {
   if (is_halted_) return;
   const bool is_ignored = position_.view != 0 && is_mutant(Mutant::ignores_leads);
   const bool has_turn = position.leads || !config_.needs_turn;
-  if (has_turn && token_ == 0 && !is_ignored) token_ = token_in(position.view);
-  if (progress_until_ == never) on_progress(now);
+  if (has_turn && token_ == 0 && !is_ignored) begin_turn(token_in(position.view), now);
   if (position.view >= position_.view) position_ = position;
   has_tried_ = true;
   error_.reset();
@@ -240,11 +232,13 @@ void Election::confirm(const Position& position, Instant now) {
 }
 
 void Election::lose_entry(Instant now) {
+  report(loss_error(now));
+  has_unseen_loss_ = config_.must_show_loss && (is_token_shown_ || is_hung(now)) &&
+                     !is_mutant(ProgramMutant::rejoins_unseen);
   incarnation_ = 0;
   token_ = 0;
   renewed_until_.reset();
   stream_ = {};
-  report(removal_error(config_));
   halt_if_final_leadership_is_lost(now);
 }
 
@@ -293,28 +287,56 @@ void Election::apply_stream(Instant now) {
   }
   const bool is_unbroken = position_.view != 0 && stream_.from <= position_.view;
   if (token_ == 0 && !is_halted_ && is_unbroken && stream_.leads_in > position_.view) {
-    token_ = stream_.leads_in;
+    begin_turn(stream_.leads_in, now);
   }
-  apply_latest_position();
+  apply_latest_position(now);
 }
 
 /// It counts only once an answer has confirmed the lease.
-void Election::apply_latest_position() {
+void Election::apply_latest_position(Instant now) {
   const Position& latest = stream_.latest;
   if (position_.view == 0 || latest.view <= position_.view || latest.incarnation != incarnation_) {
     return;
   }
   position_ = latest;
-  if (token_ == 0 && !is_halted_ && latest.leads) token_ = token_in(latest.view);
-}
-
-void Election::on_progress(Instant now) {
-  if (config_.progress_timeout > Duration::zero()) progress_until_ = now + config_.progress_timeout;
+  if (token_ == 0 && !is_halted_ && latest.leads) begin_turn(token_in(latest.view), now);
 }
 
 void Election::renew_soon(Instant now) {
   is_renewal_wanted_ = true;
   if (action_ == Action::renew) due_at_ = std::min(due_at_, now);
+}
+
+// --- The program ---------------------------------------------------------------------------------
+
+void Election::on_shown(Instant now) {
+  on_deadline(now);
+  is_token_shown_ = token(now) != 0;
+  has_unseen_loss_ = false;
+}
+
+void Election::on_progress(Instant at) {
+  if (config_.progress_timeout > Duration::zero()) progress_until_ = at + config_.progress_timeout;
+}
+
+void Election::on_deadline(Instant now) {
+  if (token_ != 0 && now >= deadline() && is_hung(now) && !has_resigned()) report(loss_error(now));
+}
+
+bool Election::is_hung(Instant at) const {
+  const bool is_waiting = config_.needs_turn && token_ == 0;
+  return at > progress_until_ && !is_waiting && !is_progress_excused_;
+}
+
+Error Election::loss_error(Instant now) const {
+  std::string what = " was removed from " + config_.group;
+  if (is_hung(now)) {
+    what = " made no progress for " + duration_text(config_.progress_timeout) +
+           ", so its lease in " + config_.group + " was not renewed";
+  } else if (std::ranges::any_of(position_.shards, &HeldShard::is_asked)) {
+    what = " did not release its shards in time, or" + what;
+  }
+  return {ErrorCode::unknown_member, config_.id + what};
 }
 
 // --- The end -------------------------------------------------------------------------------------

@@ -39,9 +39,13 @@ class Election {
     /// If this is false, the candidate has a token for as long as it is in the group.
     bool needs_turn = true;
     /// Unless this is zero, the candidate neither renews nor joins this long after on_progress().
+    /// The time does not count while it waits for its turn.
     Duration progress_timeout{};
     /// Several candidates may lead at once. Their token is then their incarnation.
     bool is_semaphore = false;
+    /// After it has lost an entry that the program may work under, it waits for on_shown(). A
+    /// program that hangs thus gets no new work.
+    bool must_show_loss = false;
   };
 
   /// For how long a candidate that has resigned tries to remove its entry. This is not the TTL,
@@ -67,8 +71,14 @@ class Election {
   void on_change(const Change& change, Instant now);
   /// Asks for a renewal at once, for example because views were missed.
   void renew_soon(Instant now);
-  /// The program has shown that it does not hang.
-  void on_progress(Instant now);
+  /// The program has been told whether it has a token.
+  void on_shown(Instant now);
+  /// The program did not hang at that time.
+  void on_progress(Instant at);
+  /// While this is set, the program need not show progress.
+  void excuse_progress(bool is_excused) { is_progress_excused_ = is_excused; }
+  /// Call this at deadline(), so that error() says why a lease has run out.
+  void on_deadline(Instant now);
 
   /// Once the present leadership is lost, the candidate neither renews nor joins again.
   void make_leadership_final(Instant now);
@@ -85,6 +95,8 @@ class Election {
   [[nodiscard]] std::uint64_t incarnation() const { return incarnation_; }
   /// One whole attempt to lead is over: the candidate leads, waits for its turn, or has an error.
   [[nodiscard]] bool has_tried() const { return has_tried_; }
+  /// It joins again only after on_shown().
+  [[nodiscard]] bool has_unseen_loss() const { return has_unseen_loss_; }
   [[nodiscard]] bool has_resigned() const { return give_up_at_ != never; }
   /// It has resigned, and has nothing left to do.
   [[nodiscard]] bool has_ended() const { return has_ended_; }
@@ -117,10 +129,13 @@ class Election {
 
   [[nodiscard]] bool is_own(const Position& position) const;
   [[nodiscard]] std::uint64_t token_in(std::uint64_t view) const;
+  [[nodiscard]] bool is_hung(Instant at) const;
+  [[nodiscard]] Error loss_error(Instant now) const;
+  void begin_turn(std::uint64_t token, Instant now);
   void hold(std::uint64_t incarnation, Instant now);
   void confirm(const Position& position, Instant now);
   void apply_stream(Instant now);
-  void apply_latest_position();
+  void apply_latest_position(Instant now);
   void lose_entry(Instant now);
   void forget_settled_join();
   void report(Error error);
@@ -135,6 +150,9 @@ class Election {
   std::optional<Instant> sent_at_;  // of the open request
   bool is_renewal_wanted_ = false;
   Instant progress_until_ = never;
+  bool is_progress_excused_ = false;
+  bool is_token_shown_ = false;  // by the latest on_shown()
+  bool has_unseen_loss_ = false;
 
   std::uint64_t incarnation_ = 0;
   std::uint64_t token_ = 0;

@@ -29,4 +29,9 @@ enum class LedgerMutant : std::uint8_t {
   ignores_lease,    // and also after the lease has run out
 };
 
+enum class ProgramMutant : std::uint8_t {
+  none,
+  rejoins_unseen,  // a worker that hangs joins again
+};
+
 }  // namespace rollcall::election

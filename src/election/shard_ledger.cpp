@@ -64,6 +64,7 @@ std::uint64_t ShardLedger::token(std::uint32_t shard, Instant now) const {
 
 std::vector<ShardEvent> ShardLedger::take(Instant now) {
   using enum ShardEvent::Type;
+  election_.on_shown(now);
   const Shards before = std::exchange(told_, working_set(now));
   std::vector<ShardEvent> events;
   for (const HeldShard& grant : before) {

@@ -36,7 +36,9 @@ class ShardLedger {
   [[nodiscard]] std::map<std::uint32_t, std::uint64_t> held(Instant now) const;
   /// 0 if the worker must not work on the shard.
   [[nodiscard]] std::uint64_t token(std::uint32_t shard, Instant now) const;
-  [[nodiscard]] bool has_events(Instant now) const { return working_set(now) != told_; }
+  [[nodiscard]] bool has_events(Instant now) const {
+    return election_.has_unseen_loss() || working_set(now) != told_;
+  }
   /// The losses come first.
   std::vector<ShardEvent> take(Instant now);
   /// As ShardWorker::release().

@@ -89,9 +89,34 @@ Seat::Seat(CandidateOptions options, Candidate::OnChange on_change, runtime::Cal
 
 // --- For the program -----------------------------------------------------------------------------
 
+void Seat::change(const std::function<void(Instant)>& change) {
+  std::unique_lock lock(mutex_);
+  const Instant now = lease_now();
+  const auto due = [this] { return std::pair(election_.next_request_at(), ledger_.orders()); };
+  const auto before = due();
+  change(now);
+  if (has_published_events_) has_published_events_ = ledger_.has_events(now);
+  if (due() == before) return;
+  lock.unlock();
+  wake_(shared_from_this());
+}
+
 std::optional<Candidate::Leadership> Seat::leadership() {
+  std::optional<Candidate::Leadership> found;
+  change([&](Instant now) { found = leadership_of(candidacy_.show_token(now)); });
+  return found;
+}
+
+std::optional<Candidate::Leadership> Seat::peek_leadership() {
   const std::lock_guard lock(mutex_);
-  const std::uint64_t token = candidacy_.take_token(lease_now());
+  return leadership_of(candidacy_.take_token(lease_now()));
+}
+
+void Seat::note_shown() {
+  if (!has_shards()) change([this](Instant now) { election_.on_shown(now); });
+}
+
+std::optional<Candidate::Leadership> Seat::leadership_of(std::uint64_t token) const {
   if (token == 0) return std::nullopt;
   return {{token, LeaseClock::time_point(election_.deadline().time_since_epoch())}};
 }
@@ -133,13 +158,12 @@ bool Seat::resign() {
 }
 
 void Seat::begin_job() {
-  const std::lock_guard lock(mutex_);
-  candidacy_.begin_job();
+  change([this](Instant) { candidacy_.begin_job(); });
 }
 
 bool Seat::end_job() {
   const std::lock_guard lock(mutex_);
-  return candidacy_.end_job();
+  return candidacy_.end_job(lease_now());
 }
 
 void Seat::await_leaving(Duration limit) {
@@ -155,23 +179,21 @@ std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
   for (;;) {
     const Instant now = lease_now();
     if (auto error = candidacy_.final_error(now)) return std::unexpected(*std::move(error));
-    if (const std::uint64_t token = candidacy_.take_token(now)) return token;
+    if (const std::uint64_t token = candidacy_.take_token(now)) {
+      election_.on_shown(now);
+      return token;
+    }
     if (now >= until && election_.has_tried()) return 0;
     changed_.wait_for(lock, now < until ? std::min(until - now, wait_max) : wait_max);
   }
 }
 
 void Seat::use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use) {
-  std::unique_lock lock(mutex_);
-  const Instant now = lease_now();
-  const auto due = [this] { return std::pair(election_.next_request_at(), ledger_.orders()); };
-  const auto before = due();
-  election_.on_progress(now);
-  use(ledger_, now);
-  has_published_events_ = has_published_events_ && ledger_.has_events(now);
-  if (due() == before) return;
-  lock.unlock();
-  wake_(shared_from_this());
+  change([&](Instant now) {
+    election_.on_shown(now);
+    election_.on_progress(now);
+    use(ledger_, now);
+  });
 }
 
 bool Seat::has_shard_news() const {

@@ -56,7 +56,12 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   }
 
   // For the program.
+  /// Counts as progress, and as having seen a loss.
   [[nodiscard]] std::optional<Candidate::Leadership> leadership();
+  /// The same for the library's own use, which counts as neither.
+  [[nodiscard]] std::optional<Candidate::Leadership> peek_leadership();
+  /// The program is told of the leadership in another way.
+  void note_shown();
   [[nodiscard]] Candidate::Status status() const;
   [[nodiscard]] std::optional<Error> error() const;
   /// False if it had resigned before, or has to wait for jobs. The leadership ends in any case.
@@ -90,7 +95,11 @@ class Seat final : public election::Participant, public std::enable_shared_from_
     Candidate::OnChange on_status;
   };
 
+  /// Calls `change(now)` under the lock, and wakes the event loop if that has more to do.
+  void change(const std::function<void(Instant)>& change);
+
   // These need the lock.
+  [[nodiscard]] std::optional<Candidate::Leadership> leadership_of(std::uint64_t token) const;
   [[nodiscard]] Candidate::Status status_locked() const;
   [[nodiscard]] std::string loss_text(const std::string& error) const;
   void publish(Instant now);

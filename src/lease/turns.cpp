@@ -70,7 +70,8 @@ std::expected<Lock, Error> take_lock(const Stand& stand, const std::string& name
                                        .ttl = options.ttl,
                                        .ends_with_process = options.ends_with_process,
                                        .leads_once = true,
-                                       .limit = options.limit}),
+                                       .limit = options.limit,
+                                       .progress_timeout = options.progress_timeout}),
                                 options.timeout);
 }
 

@@ -53,7 +53,7 @@ class BusyProgram {
     work_.clear();
     for (std::size_t place = 0; place < leases_.size(); ++place) {
       Lease& lease = leases_[place];
-      const std::uint64_t token = lease.candidacy->take_token(now());
+      const std::uint64_t token = lease.candidacy->show_token(now());
       const bool is_lost = lease.token != 0 && token != lease.token;
       if (is_lost) lost_at = now();
       lease.token = token;
