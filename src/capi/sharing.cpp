@@ -65,8 +65,8 @@ rollcall_error* rollcall_shards_take(rollcall_candidate* worker, int64_t timeout
 rollcall_error* rollcall_shards_held(rollcall_candidate* worker, rollcall_result** out) {
   return produce(out, [&] {
     std::vector<HeldShard> held;
-    const auto list = [&held](const election::ShardLedger& ledger, Instant now) {
-      for (const auto& [shard, token] : ledger.held(now)) held.push_back({shard, token});
+    const auto list = [&held](election::ShardLedger& ledger, Instant now) {
+      for (const auto& [shard, token] : ledger.show_held(now)) held.push_back({shard, token});
     };
     if (is_own(given(worker, "worker"))) worker->use_ledger(list);
     return result_of(R"({"shards":)" + api::to_json(held) + "}", "shards");
@@ -77,7 +77,7 @@ uint64_t rollcall_shards_token(rollcall_candidate* worker, uint32_t shard) {
   std::uint64_t token = 0;
   rollcall_error_free(guarded([&] {
     own(worker, "worker").use_ledger([&](auto& ledger, Instant now) {
-      token = ledger.token(shard, now);
+      token = ledger.show_token(shard, now);
     });
   }));
   return token;
@@ -86,8 +86,8 @@ uint64_t rollcall_shards_token(rollcall_candidate* worker, uint32_t shard) {
 int rollcall_shards_release(rollcall_candidate* worker, uint32_t shard, uint64_t token) {
   bool is_released = false;
   rollcall_error_free(guarded([&] {
-    own(worker, "worker").use_ledger([&](auto& ledger, Instant) {
-      is_released = ledger.release(shard, token);
+    own(worker, "worker").use_ledger([&](auto& ledger, Instant now) {
+      is_released = ledger.release(shard, token, now);
     });
   }));
   return is_released ? 1 : 0;
@@ -96,6 +96,25 @@ int rollcall_shards_release(rollcall_candidate* worker, uint32_t shard, uint64_t
 void rollcall_shards_drain(rollcall_candidate* worker) {
   rollcall_error_free(guarded(
       [&] { own(worker, "worker").use_ledger([](auto& ledger, Instant) { ledger.drain(); }); }));
+}
+
+void rollcall_shards_begin_work(rollcall_candidate* worker, uint32_t shard, uint64_t token) {
+  rollcall_error_free(guarded([&] {
+    own(worker, "worker").use_ledger([&](auto& ledger, Instant now) {
+      ledger.begin_work(shard, token, now);
+    });
+  }));
+}
+
+int64_t rollcall_shards_end_work(rollcall_candidate* worker, uint32_t shard, int has_failed) {
+  using enum election::ShardLedger::Outcome;
+  Duration backoff{};
+  rollcall_error_free(guarded([&] {
+    own(worker, "worker").use_ledger([&](auto& ledger, Instant now) {
+      backoff = ledger.end_work(shard, has_failed == 0 ? returned : failed, now);
+    });
+  }));
+  return std::chrono::ceil<std::chrono::milliseconds>(backoff).count();
 }
 
 uint32_t rollcall_shard_of(const void* key, size_t key_size, uint32_t count) {

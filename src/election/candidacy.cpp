@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "election/candidacy.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.hpp"
@@ -74,16 +75,24 @@ std::optional<Error> Candidacy::final_error(Instant now) const {
 
 // --- For the dispatcher --------------------------------------------------------------------------
 
+/// A function that still works on a lost shard has not seen the loss.
+Instant Candidacy::next_request_at() const {
+  const bool is_out = election_.incarnation() == 0 && !election_.has_resigned();
+  return is_out && ledger_.has_work() ? never : election_.next_request_at();
+}
+
 Lane Candidacy::next_lane() const {
   if (election_.next_action() == Action::release) return Lane::releases;
   return election_.incarnation() == 0 ? Lane::claims : Lane::renewals;
 }
 
 Candidacy::Agenda Candidacy::agenda(Instant now) const {
-  return {.request_at = election_.next_request_at(),
+  const Instant leads_until = election_.token(now) == 0 ? never : election_.deadline();
+  return {.request_at = next_request_at(),
           .lane = next_lane(),
           .hand_over_at = ledger_.next_request_at(),
-          .leads_until = election_.token(now) == 0 ? never : election_.deadline(),
+          .leads_until = leads_until,
+          .news_at = std::min(leads_until, ledger_.next_event_at(now)),
           .has_tried = election_.has_tried(),
           .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
           .has_ended = election_.has_ended()};
@@ -95,7 +104,7 @@ std::optional<Call> Candidacy::take_call(Lane lane, Instant now) {
     call.request = ledger_.send();
     return call;
   }
-  if (election_.next_request_at() > now || next_lane() != lane) return std::nullopt;
+  if (next_request_at() > now || next_lane() != lane) return std::nullopt;
   const Action action = election_.next_action();
   if (action == Action::join) {
     call.member = {.id = options_.id,

@@ -27,6 +27,8 @@ class Candidacy {
     Instant hand_over_at = never;
     /// When the leadership ends, unless it is renewed.
     Instant leads_until = never;
+    /// The next time at which the program must be told something: that one, or a backoff's end.
+    Instant news_at = never;
     bool has_tried = false;
     bool is_in_group = false;
     bool has_ended = false;
@@ -70,12 +72,13 @@ class Candidacy {
   void on_news(const News& news, Instant now);
 
  private:
+  [[nodiscard]] Instant next_request_at() const;
   [[nodiscard]] Lane next_lane() const;
 
   CandidateOptions options_;
   std::string claim_;
   Election election_;
-  ShardLedger ledger_{election_, options_.ttl};
+  ShardLedger ledger_{election_, options_};
   std::size_t jobs_ = 0;
   bool is_resigning_ = false;
 };

@@ -70,6 +70,23 @@ TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterItsProgramHasTakenEvents) {
   }
 }
 
+TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterAllItsFunctionsHaveReturned) {
+  position_.shards = {{7, 5}};
+  stand({.needs_turn = false, .shards = 64});
+  ShardLedger& ledger = candidacy_->ledger();
+  ledger.take(now_);
+  ledger.begin_work(7, 5, now_);
+
+  remove();
+  ASSERT_EQ(ledger.take(now_).size(), 1U);
+  run_for(1h);
+  EXPECT_FALSE(is_in_group());
+
+  ledger.end_work(7, ShardLedger::Outcome::returned, now_);
+  run_for(1s);
+  EXPECT_TRUE(is_in_group());
+}
+
 TEST_F(CandidacyTest, AStandbyJoinsAgainByItself) {
   position_.leads = false;
   stand({.progress_timeout = 1s});

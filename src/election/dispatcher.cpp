@@ -69,12 +69,12 @@ void Dispatcher::update(Key key, Instant now, const Participant::Input& input) {
   const Candidacy::Agenda before = std::exchange(entry.agenda, next);
   state_of(before.lane).due.erase({before.request_at, key});
   state_of(Lane::releases).due.erase({before.hand_over_at, key});
-  leaderships_.erase({before.leads_until, key});
+  news_due_.erase({before.news_at, key});
   if (next.has_tried || next.has_ended) untried_.erase(key);
   if (next.has_ended) return remove(key, now);
   if (next.request_at != never) state_of(next.lane).due.emplace(next.request_at, key);
   if (next.hand_over_at != never) state_of(Lane::releases).due.emplace(next.hand_over_at, key);
-  if (next.leads_until != never) leaderships_.emplace(next.leads_until, key);
+  if (next.news_at != never) news_due_.emplace(next.news_at, key);
   if (!next.is_in_group || before.is_in_group) return;
   if (next.leads_until == never || entry.participant->options().shards > 0) return follow(key);
   to_follow_.insert(key);
@@ -170,8 +170,8 @@ void Dispatcher::fail_batch(Lane lane, const Error& error, Instant now) {
 // --- Time ----------------------------------------------------------------------------------------
 
 void Dispatcher::on_deadline(Instant now) {
-  while (!leaderships_.empty() && leaderships_.begin()->first <= now) {
-    update(leaderships_.begin()->second, now,
+  while (!news_due_.empty() && news_due_.begin()->first <= now) {
+    update(news_due_.begin()->second, now,
            [](Candidacy& candidacy, Instant at) { candidacy.election().on_deadline(at); });
   }
   for (const Lane lane : all_lanes) {
@@ -188,7 +188,7 @@ void Dispatcher::review_streams(Instant now) {
 }
 
 Instant Dispatcher::next_deadline() const {
-  Instant next = std::min(review_at_, leaderships_.empty() ? never : leaderships_.begin()->first);
+  Instant next = std::min(review_at_, news_due_.empty() ? never : news_due_.begin()->first);
   for (const LaneState& lane : lanes_) {
     const bool can_send = lane.open.empty() && !lane.due.empty();
     next = std::min(next, can_send ? lane.due.begin()->first : lane.overdue_at);

@@ -109,7 +109,7 @@ class Dispatcher {
   Hooks hooks_;
   std::map<Key, Entry> entries_;
   std::array<LaneState, lane_count> lanes_;
-  Timetable leaderships_;
+  Timetable news_due_;
   std::set<Key> untried_;  // their first attempt is not over
   std::multiset<Duration> request_timeouts_;
   std::optional<Error> halted_;

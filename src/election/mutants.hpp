@@ -27,11 +27,14 @@ enum class LedgerMutant : std::uint8_t {
   none,
   forgets_release,  // a shard counts as held until a position without it comes
   ignores_lease,    // and also after the lease has run out
+  releases_seen,    // an asked shard is released although the program has seen it
 };
 
 enum class ProgramMutant : std::uint8_t {
   none,
-  rejoins_unseen,  // a worker that hangs joins again
+  rejoins_unseen,     // a worker that hangs joins again
+  gains_all_at_once,  // a program that loads its shards cannot see an ask
+  retries_at_once,    // a shard that has failed comes back without a backoff
 };
 
 }  // namespace rollcall::election

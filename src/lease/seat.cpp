@@ -189,11 +189,7 @@ std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
 }
 
 void Seat::use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use) {
-  change([&](Instant now) {
-    election_.on_shown(now);
-    election_.on_progress(now);
-    use(ledger_, now);
-  });
+  change([&](Instant now) { use(ledger_, now); });
 }
 
 bool Seat::has_shard_news() const {

@@ -75,8 +75,7 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   /// Waits until the candidate leads, and returns its token. It returns 0 if an attempt is over at
   /// `until`. Errors: those that waiting does not help against.
   std::expected<std::uint64_t, Error> await_turn(Instant until);
-  /// Calls `use(ledger, now)`, which counts as progress. Without shards, the ledger is always
-  /// empty.
+  /// Calls `use(ledger, now)`. Without shards, the ledger is always empty.
   void use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use);
   /// Whether await_shard_events() would not wait. False without shards.
   [[nodiscard]] bool has_shard_news() const;

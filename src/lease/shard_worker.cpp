@@ -21,14 +21,15 @@ void with_ledger(const Candidate& candidate,
 
 std::map<std::uint32_t, std::uint64_t> ShardWorker::held() const {
   std::map<std::uint32_t, std::uint64_t> tokens;
-  with_ledger(candidate_, [&](ShardLedger& ledger, Instant now) { tokens = ledger.held(now); });
+  with_ledger(candidate_,
+              [&](ShardLedger& ledger, Instant now) { tokens = ledger.show_held(now); });
   return tokens;
 }
 
 std::uint64_t ShardWorker::token(std::uint32_t shard) const {
   std::uint64_t found = 0;
   with_ledger(candidate_,
-              [&](ShardLedger& ledger, Instant now) { found = ledger.token(shard, now); });
+              [&](ShardLedger& ledger, Instant now) { found = ledger.show_token(shard, now); });
   return found;
 }
 
@@ -49,8 +50,9 @@ std::expected<std::vector<ShardEvent>, Error> ShardWorker::take(std::chrono::nan
 
 bool ShardWorker::release(std::uint32_t shard, std::uint64_t token) {
   bool is_released = false;
-  with_ledger(candidate_,
-              [&](ShardLedger& ledger, Instant) { is_released = ledger.release(shard, token); });
+  with_ledger(candidate_, [&](ShardLedger& ledger, Instant now) {
+    is_released = ledger.release(shard, token, now);
+  });
   return is_released;
 }
 

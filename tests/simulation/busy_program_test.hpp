@@ -93,11 +93,12 @@ class BusyProgram {
   }
 
   void work_on_shards(election::ShardLedger& ledger) {
-    for (const ShardEvent& event : ledger.take(now())) {
-      if (event.type == ShardEvent::Type::asked) ledger.release(event.shard, event.token);
+    for (const ShardEvent& event : take_all(ledger, now())) {
+      if (event.type == ShardEvent::Type::asked) ledger.release(event.shard, event.token, now());
     }
     for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-      if (const std::uint64_t token = ledger.token(shard, now())) work_.push_back({shard, token});
+      if (const std::uint64_t token = ledger.show_token(shard, now()))
+        work_.push_back({shard, token});
     }
   }
 

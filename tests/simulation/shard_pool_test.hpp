@@ -134,7 +134,7 @@ class ShardPool {
 
   void work(Program& one) {
     election::ShardLedger& ledger = one.client.ledger();
-    for (const ShardEvent& event : ledger.take(now())) {
+    for (const ShardEvent& event : take_all(ledger, now())) {
       const bool is_known = one.believed.contains(event.shard);
       if (is_known == (event.type == ShardEvent::Type::gained)) object("an event is out of order");
       if (event.type == ShardEvent::Type::gained) one.believed[event.shard] = event.token;
@@ -145,7 +145,7 @@ class ShardPool {
     }
     while (!one.never_releases && !one.saving.empty() && one.saving.begin()->first <= now()) {
       const ShardEvent asked = one.saving.extract(one.saving.begin()).mapped();
-      if (ledger.release(asked.shard, asked.token)) one.believed.erase(asked.shard);
+      if (ledger.release(asked.shard, asked.token, now())) one.believed.erase(asked.shard);
     }
   }
 

@@ -157,7 +157,7 @@ TEST_F(ShardsTest, StayWithASlowWorkerThatKeepsReleasing) {
 
   for (const auto& [due, asked] : std::exchange(worker(0).saving, {})) {
     pool_->run_for(20s);
-    EXPECT_TRUE(worker(0).client.ledger().release(asked.shard, 0));
+    EXPECT_TRUE(worker(0).client.ledger().release(asked.shard, 0, pool_->now()));
   }
 
   EXPECT_TRUE(pool_->run_until([this] { return worker(1).believed.size() == 8; }, 50ms));

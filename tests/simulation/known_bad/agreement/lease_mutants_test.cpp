@@ -51,12 +51,13 @@ TEST(BadSharing, IsObjectedTo) {
   using enum registry::SharingMutant;
   using election::LedgerMutant;
   static_assert(mutant_count<registry::SharingMutant> == 4);
-  static_assert(mutant_count<LedgerMutant> == 2);
+  static_assert(mutant_count<LedgerMutant> == 3);
   expect_objection(releases_any_token, run_sharing_swarm, "two owners");
   expect_objection(timeout_moves, run_sharing_swarm, "two owners");
   expect_objection(removes_at_once, run_sharing_swarm, "two owners");
   expect_objection(one_more_holder, run_sharing_swarm, "more holders");
   expect_objection(LedgerMutant::forgets_release, run_sharing_swarm, "two owners");
+  expect_objection(LedgerMutant::releases_seen, run_sharing_swarm, "two owners");
   expect_objection(LedgerMutant::ignores_lease, run_sharing_swarm, "two owners");
 }
 
