@@ -297,6 +297,13 @@ std::expected<ShardWorker, Error> Client::shards(const std::string& group,
   return lease::join_as_worker([this](const auto& given) { return lead(given); }, group, options);
 }
 
+std::expected<void, Error> Client::run_shards(const std::string& group, const ShardWork& work,
+                                              const ShardOptions& options,
+                                              const std::stop_token& stop) {
+  return lease::run_shards([this](const auto& given) { return lead(given); }, group, work, options,
+                           stop);
+}
+
 std::expected<ShardMap, Error> Client::shard_map(const std::string& group,
                                                  Consistency consistency) const {
   if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));

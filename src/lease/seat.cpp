@@ -173,8 +173,14 @@ void Seat::await_leaving(Duration limit) {
                     [this] { return candidacy_.has_left(); });
 }
 
-std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
+void Seat::notify_waiters() {
+  const std::lock_guard lock(mutex_);
+  changed_.notify_all();
+}
+
+std::expected<std::uint64_t, Error> Seat::await_turn(Instant until, const std::stop_token& stop) {
   constexpr Duration wait_max = std::chrono::hours(1);
+  const std::stop_callback on_stop(stop, [this] { notify_waiters(); });
   std::unique_lock lock(mutex_);
   for (;;) {
     const Instant now = lease_now();
@@ -183,7 +189,7 @@ std::expected<std::uint64_t, Error> Seat::await_turn(Instant until) {
       election_.on_shown(now);
       return token;
     }
-    if (now >= until && election_.has_tried()) return 0;
+    if (stop.stop_requested() || (now >= until && election_.has_tried())) return 0;
     changed_.wait_for(lock, now < until ? std::min(until - now, wait_max) : wait_max);
   }
 }
@@ -198,11 +204,13 @@ bool Seat::has_shard_news() const {
   return ledger_.has_events(lease_now()) || candidacy_.final_error(lease_now());
 }
 
-std::expected<void, Error> Seat::await_shard_events(Instant until) {
+std::expected<void, Error> Seat::await_shard_events(Instant until, const std::stop_token& stop) {
+  const std::stop_callback on_stop(stop, [this] { notify_waiters(); });
   std::unique_lock lock(mutex_);
   const auto has_events = [this] { return ledger_.has_events(lease_now()); };
   const auto final_error = [this] { return candidacy_.final_error(lease_now()); };
-  changed_.wait_for(lock, until - lease_now(), [&] { return has_events() || final_error(); });
+  changed_.wait_for(lock, until - lease_now(),
+                    [&] { return has_events() || final_error() || stop.stop_requested(); });
   if (auto error = final_error(); error && !has_events()) return std::unexpected(*std::move(error));
   return {};
 }

@@ -6,6 +6,7 @@
 #include <csignal>
 #include <memory>
 #include <mutex>
+#include <stop_token>
 
 #include "election/dispatcher.hpp"
 #include "io/system/callback_pool.hpp"
@@ -73,14 +74,14 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   /// It does not wait in a callback on a member's own thread.
   void await_leaving(Duration limit);
   /// Waits until the candidate leads, and returns its token. It returns 0 if an attempt is over at
-  /// `until`. Errors: those that waiting does not help against.
-  std::expected<std::uint64_t, Error> await_turn(Instant until);
+  /// `until`, or after a stop request. Errors: those that waiting does not help against.
+  std::expected<std::uint64_t, Error> await_turn(Instant until, const std::stop_token& stop = {});
   /// Calls `use(ledger, now)`. Without shards, the ledger is always empty.
   void use_ledger(const std::function<void(election::ShardLedger&, Instant)>& use);
   /// Whether await_shard_events() would not wait. False without shards.
   [[nodiscard]] bool has_shard_news() const;
-  /// Waits until the ledger has events or `until` has come. Errors: as for await_turn().
-  std::expected<void, Error> await_shard_events(Instant until);
+  /// Waits for events in the ledger, `until`, or a stop request. Errors: as for await_turn().
+  std::expected<void, Error> await_shard_events(Instant until, const std::stop_token& stop = {});
   /// No callback runs after this returns.
   void close_callbacks();
 
@@ -96,6 +97,7 @@ class Seat final : public election::Participant, public std::enable_shared_from_
 
   /// Calls `change(now)` under the lock, and wakes the event loop if that has more to do.
   void change(const std::function<void(Instant)>& change);
+  void notify_waiters();
 
   // These need the lock.
   [[nodiscard]] std::optional<Candidate::Leadership> leadership_of(std::uint64_t token) const;

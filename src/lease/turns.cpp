@@ -5,7 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "io/system/exceptions.hpp"
 #include "lease/seat.hpp"
+#include "lease/shard_threads.hpp"
 #include "registry/limits.hpp"
 #include "schema/errors.hpp"
 
@@ -46,14 +48,30 @@ std::expected<Result, Error> after_first_turn(std::expected<Candidate, Error> ca
   }
 }
 
+std::expected<Candidate, Error> stand_as_worker(const Stand& stand, const std::string& group,
+                                                const ShardOptions& options) {
+  if (auto error = shard_count_error(options.count)) return std::unexpected(*std::move(error));
+  return stand({.group = group,
+                .id = options.id,
+                .address = options.address,
+                .meta = options.meta,
+                .ttl = options.ttl,
+                .ends_with_process = options.ends_with_process,
+                .shards = options.count,
+                .hand_over_time = options.hand_over_time,
+                .balance_after = options.balance_after,
+                .progress_timeout = options.progress_timeout});
+}
+
 }  // namespace
 
 std::expected<std::uint64_t, Error> await_turn(Candidate& candidate,
-                                               std::optional<Duration> timeout) {
+                                               std::optional<Duration> timeout,
+                                               const std::stop_token& stop) {
   Seat* const seat = Seat::of(candidate);
   if (seat == nullptr) return std::unexpected(Seat::why_missing(candidate));
   const Instant now = lease_now();
-  auto token = seat->await_turn(timeout && *timeout < never - now ? now + *timeout : never);
+  auto token = seat->await_turn(timeout && *timeout < never - now ? now + *timeout : never, stop);
   if (token == 0U) return std::unexpected(give_up(candidate, *seat));
   return token;
 }
@@ -90,18 +108,21 @@ std::expected<GroupMembership, Error> join_as_member(const Stand& stand, const s
 
 std::expected<ShardWorker, Error> join_as_worker(const Stand& stand, const std::string& group,
                                                  const ShardOptions& options) {
-  if (auto error = shard_count_error(options.count)) return std::unexpected(*std::move(error));
-  return after_first_turn<ShardWorker>(stand({.group = group,
-                                              .id = options.id,
-                                              .address = options.address,
-                                              .meta = options.meta,
-                                              .ttl = options.ttl,
-                                              .ends_with_process = options.ends_with_process,
-                                              .shards = options.count,
-                                              .hand_over_time = options.hand_over_time,
-                                              .balance_after = options.balance_after,
-                                              .progress_timeout = options.progress_timeout}),
-                                       options.timeout);
+  return after_first_turn<ShardWorker>(stand_as_worker(stand, group, options), options.timeout);
+}
+
+std::expected<void, Error> run_shards(const Stand& stand, const std::string& group,
+                                      const ShardWork& work, const ShardOptions& options,
+                                      const std::stop_token& stop) {
+  if (!work) return std::unexpected(invalid_option("work", "it must not be empty"));
+  return runtime::or_error([&]() -> std::expected<void, Error> {
+    auto worker = stand_as_worker(stand, group, options);
+    if (!worker) return std::unexpected(std::move(worker).error());
+    const auto joined = await_turn(*worker, options.timeout, stop);
+    if (stop.stop_requested()) return {};
+    if (!joined) return std::unexpected(joined.error());
+    return ShardThreads(*Seat::of(*worker), work).run(stop);
+  });
 }
 
 }  // namespace rollcall::lease

@@ -5,6 +5,7 @@
 #include <expected>
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
 
 #include "base/time.hpp"
@@ -24,10 +25,14 @@ std::expected<GroupMembership, Error> join_as_member(const Stand& stand, const s
                                                      const MembershipOptions& options);
 std::expected<ShardWorker, Error> join_as_worker(const Stand& stand, const std::string& group,
                                                  const ShardOptions& options);
+std::expected<void, Error> run_shards(const Stand& stand, const std::string& group,
+                                      const ShardWork& work, const ShardOptions& options,
+                                      const std::stop_token& stop);
 
-/// Returns the candidate's token. After a timeout, the candidate has resigned.
+/// Returns the candidate's token. After a timeout or a stop request, the candidate has resigned.
 std::expected<std::uint64_t, Error> await_turn(Candidate& candidate,
-                                               std::optional<Duration> timeout);
+                                               std::optional<Duration> timeout,
+                                               const std::stop_token& stop = {});
 /// In CandidateOptions, 0 would mean a group without shards.
 std::optional<Error> shard_count_error(std::uint64_t count);
 

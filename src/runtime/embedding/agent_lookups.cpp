@@ -260,6 +260,12 @@ std::expected<ShardWorker, Error> Agent::shards(const std::string& group,
   return lease::join_as_worker(stand_at(*this, impl_->may_wait()), group, options);
 }
 
+std::expected<void, Error> Agent::run_shards(const std::string& group, const ShardWork& work,
+                                             const ShardOptions& options,
+                                             const std::stop_token& stop) {
+  return lease::run_shards(stand_at(*this, impl_->may_wait()), group, work, options, stop);
+}
+
 std::expected<ShardMap, Error> Agent::shard_map(const std::string& group,
                                                 Consistency consistency) const {
   if (groups() == nullptr) return std::unexpected(without_agreement());
