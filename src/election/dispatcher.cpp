@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.hpp"
+
 namespace rollcall::election {
 namespace {
 
@@ -40,6 +42,7 @@ bool is_outage(const Answer& answer) {
 // --- Participants --------------------------------------------------------------------------------
 
 void Dispatcher::add(Key key, Participant& participant, Instant now) {
+  ROLLCALL_CHECK(!entries_.contains(key));
   const Duration timeout = LeaseTerms{participant.options().ttl}.request_timeout();
   request_timeouts_.insert(timeout);
   entries_.emplace(key, Entry{&participant, timeout});
@@ -59,6 +62,15 @@ void Dispatcher::remove(Key key, Instant now) {
   request_timeouts_.erase(request_timeouts_.find(entry.request_timeout));
   entries_.erase(key);
   hooks_.on_ended(key);
+}
+
+/// An exception may have left an entry out of these, but none has one that is gone.
+void Dispatcher::check_invariants() const {
+  ROLLCALL_CHECK(untried_.size() <= entries_.size());
+  ROLLCALL_CHECK(news_due_.size() <= entries_.size());
+  ROLLCALL_CHECK(to_follow_.size() <= entries_.size());
+  // A worker's ledger has a request of its own in the lane of releases.
+  for (const LaneState& lane : lanes_) ROLLCALL_CHECK(lane.due.size() <= 2 * entries_.size());
 }
 
 void Dispatcher::update(Key key, Instant now, const Participant::Input& input) {
@@ -170,6 +182,7 @@ void Dispatcher::fail_batch(Lane lane, const Error& error, Instant now) {
 // --- Time ----------------------------------------------------------------------------------------
 
 void Dispatcher::on_deadline(Instant now) {
+  check_invariants();
   while (!news_due_.empty() && news_due_.begin()->first <= now) {
     update(news_due_.begin()->second, now,
            [](Candidacy& candidacy, Instant at) { candidacy.election().on_deadline(at); });

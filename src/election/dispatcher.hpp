@@ -104,6 +104,7 @@ class Dispatcher {
   void remove(Key key, Instant now);
   void follow(Key key);
   void fail_waiting_claims(const Error& error, Instant now);
+  void check_invariants() const;
   LaneState& state_of(Lane lane) { return lanes_.at(static_cast<std::size_t>(lane)); }
 
   Hooks hooks_;

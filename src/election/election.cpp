@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/check.hpp"
 #include "base/text.hpp"
 #include "election/mutants.hpp"
 
@@ -28,7 +29,17 @@ std::uint64_t Election::token(Instant at) const {
   return at < deadline() && !has_resigned() && !is_replaced ? token_ : 0;
 }
 
+void Election::check_invariants(Instant now) const {
+  ROLLCALL_CHECK(token_ == 0 || incarnation_ != 0);
+  ROLLCALL_CHECK(!has_unseen_loss_ || incarnation_ == 0);
+  ROLLCALL_CHECK(!has_ended_ || has_resigned());
+  // A lease is counted from a request that has been sent.
+  ROLLCALL_CHECK(expires_at_ <= now + config_.ttl);
+  ROLLCALL_CHECK(renewed_until_.value_or(now) <= now + config_.ttl);
+}
+
 Request Election::send(Instant now) {
+  ROLLCALL_CHECK(!sent_at_);
   sent_at_ = now;
   if (action_ == Action::join) stream_ = {};
   if (action_ != Action::read) is_renewal_wanted_ = false;
@@ -63,6 +74,7 @@ void Election::on_answer(Action action, const Answer& answer, Instant now) {
   sent_at_.reset();
   apply_stream(now);
   halt_if_final_leadership_is_lost(now);
+  check_invariants(now);
 }
 
 void Election::on_failure_ahead(const Error& error) {
@@ -198,6 +210,8 @@ std::uint64_t Election::token_in(std::uint64_t view) const {
 }
 
 void Election::begin_turn(std::uint64_t token, Instant now) {
+  ROLLCALL_CHECK(incarnation_ != 0);
+  ROLLCALL_CHECK(!is_halted_);
   token_ = token;
   if (!config_.needs_turn) is_token_shown_ = true;  // it gets work whether it asks or not
   if (config_.needs_turn || progress_until_ == never) on_progress(now);
@@ -259,6 +273,7 @@ void Election::on_position(const Position& position, Instant now) {
   if (position.view == 0 || position.is_renumbered) return renew_soon(now);
   if (position.view > stream_.latest.view) stream_.latest = position;
   apply_stream(now);
+  check_invariants(now);
 }
 
 void Election::on_change(const Change& change, Instant now) {
@@ -274,6 +289,7 @@ void Election::on_change(const Change& change, Instant now) {
   apply_stream(now);
   // After missed views, the leader may be another candidate with the same id.
   if (change.leads && token_ == 0 && action_ != Action::join) renew_soon(now);
+  check_invariants(now);
 }
 
 void Election::apply_stream(Instant now) {

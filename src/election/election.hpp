@@ -141,6 +141,7 @@ class Election {
   void report(Error error);
   void halt_if_final_leadership_is_lost(Instant now);
   void schedule(Action action, Instant at);
+  void check_invariants(Instant now) const;
 
   Config config_;
   LeaseTerms terms_;
