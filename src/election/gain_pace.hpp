@@ -14,33 +14,45 @@ namespace rollcall::election {
 ///
 /// A backlog begins with one shard. The number doubles while the program comes back quickly, so a
 /// loop that does other work between its calls still gets all shards in about 20 rounds.
+///
+/// A small group gives all its gains at once until the program has been slow, because programs and
+/// their tests rely on that.
 class GainPace {
  public:
+  static constexpr std::size_t small_group_max = 8;
+
   GainPace(std::size_t shard_count, Duration hand_over_time)
       : size_max_(std::max<std::size_t>(4, shard_count / 16)),
-        quick_time_(hand_over_time / 4) {}
+        quick_time_(hand_over_time / 4),
+        gives_all_(shard_count <= small_group_max) {}
 
   /// Returns how many of the waiting gains to report now.
   std::size_t take(std::size_t waiting, Instant now) {
-    if (backlog_at_ == never) {
+    const bool was_slow = given_at_ != never && now - given_at_ > quick_time_;
+    gives_all_ = gives_all_ && !was_slow;
+    if (!has_backlog_) {
       size_ = 1;
-      was_slow_ = false;
-    } else if (now - backlog_at_ > quick_time_) {
+      may_grow_ = true;
+    } else if (was_slow) {
       size_ = std::max<std::size_t>(1, size_ / 2);
-      was_slow_ = true;
-    } else if (!was_slow_) {
+      may_grow_ = false;
+    } else if (may_grow_) {
       size_ = std::min(2 * size_, size_max_);
     }
-    backlog_at_ = waiting > size_ ? now : never;
-    return std::min(waiting, size_);
+    const std::size_t given = gives_all_ ? waiting : std::min(waiting, size_);
+    given_at_ = given > 0 ? now : never;
+    has_backlog_ = given < waiting;
+    return given;
   }
 
  private:
   std::size_t size_max_;
   Duration quick_time_;
+  bool gives_all_;
   std::size_t size_ = 1;
-  Instant backlog_at_ = never;  // the previous call, if it left gains waiting
-  bool was_slow_ = false;
+  Instant given_at_ = never;  // the previous call, if it gave a gain
+  bool has_backlog_ = false;
+  bool may_grow_ = true;
 };
 
 }  // namespace rollcall::election
