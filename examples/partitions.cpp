@@ -2,25 +2,27 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <chrono>
 #include <iostream>
+#include <syncstream>
 
 #include <rollcall/rollcall.hpp>
 
+namespace {
+
+/// Runs on a thread of its own for each shard. Its return hands the shard over.
+void consume(const rollcall::OwnedShard& shard) {
+  std::osyncstream(std::cout) << "gained " << shard.number() << std::endl;
+  while (!shard.wait_stop(std::chrono::seconds(1))) {
+    // Consume a batch of this partition, and pass shard.token() to your storage.
+  }
+  std::osyncstream(std::cout) << "stopped " << shard.number() << std::endl;
+}
+
+}  // namespace
+
 int main() {
   auto client = rollcall::Client::create();
-  auto worker = client ? client->shards("clicks", {.count = 6}) : std::unexpected(client.error());
-  if (!worker) {
-    std::cerr << worker.error().message << "\n";
-    return 1;
-  }
-  for (;;) {
-    const auto events = worker->take(std::chrono::seconds(1));
-    if (!events) {
-      std::cerr << events.error().message << "\n";
-      return 1;
-    }
-    for (const rollcall::ShardEvent& event : *events) {
-      if (event.type == rollcall::ShardEvent::Type::asked) worker->release(event.shard);
-    }
-    if (!events->empty()) std::cout << "owns " << worker->held().size() << " shards" << std::endl;
-  }
+  const auto ended = client ? client->run_shards("clicks", consume, {.count = 6})
+                            : std::unexpected(client.error());
+  if (!ended) std::cerr << ended.error().message << "\n";
+  return ended ? 0 : 1;
 }

@@ -91,10 +91,10 @@ class Examples(unittest.TestCase):
         router.says("user:7 goes to db1:80")
         others = [self.run_example(1, BUILD / "rollcall_example_partitions"),
                   self.run_example(2, program)]
-        others[0].says("owns 2 shards")
+        others[0].says(r"gained \d\ngained")
         others[1].says(r"gained \d\ngained")
         first.terminate()
-        others[0].says("owns 3 shards")
+        others[0].says(r"(gained \d\n){3}")
         self.assertEqual(first.wait(), 0)
 
     def test_the_pytest_example_passes(self):
