@@ -10,7 +10,7 @@ def bill(cluster, customer):
     try:
         with cluster.lock(f"customers/{customer}", timeout=0):
             return "billed"
-    except rollcall.Timeout:
+    except rollcall.Held:  # an outage raises a plain Timeout, and must not skip the customer
         return "skipped"
 
 

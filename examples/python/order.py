@@ -9,5 +9,5 @@ with rollcall.Client() as cluster:
         with cluster.lock("orders/42", timeout=5) as lease:
             print("changing order 42 with token", lease.token, flush=True)
             input("press Enter to finish\n")
-    except rollcall.Timeout as error:
+    except rollcall.Held as error:
         sys.exit(str(error))

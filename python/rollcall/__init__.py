@@ -11,7 +11,7 @@ import typing as _typing
 from ._library import lib as _lib
 from .cluster import Agent, Client, Cluster
 from .errors import (
-    AddressInUse, CannotBind, Closed, Denied, Error, Frozen, Gone, InvalidOption, JoinFailed,
+    AddressInUse, CannotBind, Closed, Denied, Error, Frozen, Gone, Held, InvalidOption, JoinFailed,
     LeadershipLost, NameInUse, NoQuorum, NotAllowed, NotReady, Overloaded, StorageError, Timeout,
     UnknownMember, Unreachable, VersionMismatch)
 from .lease import Lease
@@ -30,7 +30,7 @@ __all__ = [
     "ShardEvent", "ShardMap", "ShardOwner",
     "Watch", "Event", "Group", "GroupChange", "GroupMember",
     "Instance", "Instances", "Member", "UserEvent", "AddressInUse", "CannotBind", "Closed",
-    "Denied", "Error", "Frozen", "Gone", "InvalidOption", "JoinFailed", "LeadershipLost",
+    "Denied", "Error", "Frozen", "Gone", "Held", "InvalidOption", "JoinFailed", "LeadershipLost",
     "NameInUse", "NoQuorum", "NotAllowed", "NotReady", "Overloaded", "StorageError", "Timeout",
     "UnknownMember", "Unreachable", "VersionMismatch", "Check", "NamedCheck", "Serving"]
 

@@ -12,7 +12,7 @@ from ._children import report_children
 from ._library import (
     CLOSED, FAILING, LEADING, LEFT, SPENT, TRIED, UNWATCHED, WATCHED, Owned, Result, call, quick)
 from ._waiting import Deadline, is_transient, log, wait_for
-from .errors import Error, NotAllowed, Timeout
+from .errors import Error, Held, NameInUse, NotAllowed, Timeout
 
 # Bits of the candidate's state, and for how many seconds to wait for one of them.
 Wait = tuple[int, float]
@@ -91,6 +91,7 @@ class Candidacy:
 
     def _stand(self) -> None:
         self._candidate = self._plan.stand()
+        self._release_deadline: Deadline | None = None
         self.id = quick.rollcall_candidate_id(self._candidate).decode()
 
     def _waits_to_lead(self, deadline: Deadline) -> Iterator[Wait]:
@@ -128,8 +129,11 @@ class Candidacy:
         holder = leader if words.holds and (error or leader != self.id) else ""
         holds = f"and {others} more hold it" if others else words.holds
         why = error or f"{holder or 'another candidate'} {holds}"
-        timeout = Timeout(f"{words.timeout} {self.group} in time: {why}")
+        is_held = words.holds and (not error or isinstance(error, NameInUse))
+        timeout = (Held if is_held else Timeout)(f"{words.timeout} {self.group} in time: {why}")
         timeout.holder, timeout.__cause__ = holder, error
+        if not is_held:  # a program that catches Timeout may take it for Held, and skip its work
+            log.warning("%s", timeout)
         return timeout
 
     def _is_lost(self) -> bool:
@@ -157,8 +161,9 @@ class Candidacy:
     def _waits_to_leave(self) -> Iterator[Wait]:
         """As long as closing the candidate would block. The client keeps trying after that."""
         quick.rollcall_candidate_resign(self._candidate)
-        deadline = Deadline(min(self._plan.ttl / 4, RELEASE_SECONDS_MAX))
-        while not self._state() & LEFT and (left := deadline.left()):
+        if not self._release_deadline:
+            self._release_deadline = Deadline(min(self._plan.ttl / 4, RELEASE_SECONDS_MAX))
+        while not self._state() & LEFT and (left := self._release_deadline.left()):
             yield LEFT, left
 
     def _enter(self) -> None:

@@ -25,7 +25,7 @@ from ._library import NOT_LEADING, Owned, lib
 from ._poller import Poller
 from ._threads import running_calls
 from ._waiting import Deadline, in_thread, log
-from .errors import Closed, Timeout
+from .errors import Closed, Held
 from .records import Event, Group, GroupMember, Instance, Instances
 from .serving import Serving as _Serving
 from .shards import ShardMap
@@ -300,8 +300,8 @@ class Lock(lock.BaseLock[Lease]):
         taken = Lease(self._plan_for(blocking, timeout), self._late_releases)
         try:
             await _enter(taken)
-        except Timeout as error:
-            if blocking or error.__cause__:
+        except Held:
+            if blocking:
                 raise
             return False
         self._acquisitions.grant(acquisition, taken)

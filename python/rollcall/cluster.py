@@ -194,9 +194,10 @@ class Cluster:
     def lead(self, group: str, id: str | None = None, *, ttl: Duration = 10,
              timeout: Duration | None = None, address: str = "", meta: dict[str, str] | None = None,
              ends_with_process: bool = True, ends_with_member: bool = False) -> Lease:
-        """Entering it waits until this process leads the group, or raises Timeout.
+        """Entering it waits until this process leads the group.
 
-        Without an id, a unique one is made. Any timeout, even 0, allows one whole attempt.
+        After the timeout it raises Held, or a plain Timeout if the cluster could not be asked. Any
+        timeout, even 0, allows one whole attempt. Without an id, a unique one is made.
 
         Turn ends_with_process off if work goes on elsewhere, such as in another service. Turn
         ends_with_member on only if storage checks the token: the lease can then end while this
@@ -210,8 +211,8 @@ class Cluster:
              ttl: Duration = 10, id: str | None = None, ends_with_process: bool = True) -> Lock:
         """A lock to enter, or to acquire() and release(). Waiters are served in order.
 
-        With a limit above 1 it is a semaphore, and all its users must give the same limit. Any
-        timeout, even 0, allows one whole attempt. The other arguments are as for lead().
+        With a limit above 1 it is a semaphore, and all its users must give the same limit. The
+        timeout and the other arguments are as for lead().
         """
         text("name", name)
         return Lock(self._plan(

@@ -44,6 +44,10 @@ class Timeout(Error, TimeoutError):
     holder = ""
 
 
+class Held(Timeout):
+    """Another process has the lock or leads. After any other Timeout, the lock may be free."""
+
+
 class UnknownMember(Error, LookupError):
     """There is no such group or member."""
 

@@ -8,7 +8,7 @@ from ._acquisitions import Acquisitions
 from ._arguments import Duration
 from ._candidacy import Plan
 from ._waiting import log
-from .errors import InvalidOption, LeadershipLost, Timeout
+from .errors import Held, InvalidOption, LeadershipLost
 from .lease import BaseLease, Lease
 
 L = TypeVar("L", bound=BaseLease)
@@ -83,15 +83,15 @@ class Lock(BaseLock[Lease]):
     """
 
     def acquire(self, blocking: bool = True, timeout: Duration | None = None) -> bool:
-        """Waits for the lock, and returns True. After the timeout, it raises Timeout.
+        """Waits for the lock, and returns True. After the timeout, it raises Held.
 
-        With blocking=False, it returns False if others hold the lock. It still raises Timeout if it
-        cannot find out.
+        With blocking=False, it returns False if others hold the lock. Either way, it raises a plain
+        Timeout if it cannot find out.
         """
         try:
             self._take(self._plan_for(blocking, timeout), is_block=False)
-        except Timeout as error:
-            if blocking or error.__cause__:
+        except Held:
+            if blocking:
                 raise
             return False
         return True

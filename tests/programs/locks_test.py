@@ -10,7 +10,9 @@ import json
 import signal
 import sys
 import threading
+import time
 import unittest
+import unittest.mock
 
 import rollcall
 from rig import PATIENCE, Rig, eventually
@@ -103,9 +105,38 @@ class LocksTest(unittest.TestCase):
 
     def test_a_try_does_not_take_an_outage_for_a_holder(self):
         with rollcall.Client(f"{self.machine.host}:1") as nowhere:
-            with self.assertRaises(rollcall.Timeout) as raised:
+            with self.assertLogs("rollcall") as logs, self.assertRaises(rollcall.Timeout) as raised:
                 nowhere.lock(self.name).acquire(blocking=False)
+        self.assertIs(type(raised.exception), rollcall.Timeout)
         self.assertIsInstance(raised.exception.__cause__, rollcall.Unreachable)
+        self.assertIn(f"did not get the lock {self.name} in time", logs.output[-1])
+
+    def test_a_holder_with_the_same_id_counts_as_another_process(self):
+        async def try_in_task():
+            async with rollcall.aio.Client(self.machine.http, token=self.machine.token) as client:
+                return await client.lock(self.name, id="db1").acquire(blocking=False)
+
+        with self.client.lock(self.name, id="db1") as lease, self.assertNoLogs("rollcall"):
+            self.assertIs(self.client.lock(self.name, id="db1").acquire(blocking=False), False)
+            self.assertIs(asyncio.run(try_in_task()), False)
+            with self.assertRaises(rollcall.Held), self.client.lead(self.name, "db1", timeout=0):
+                pass
+            self.assertTrue(lease.held)
+
+    @unittest.mock.patch("rollcall._candidacy.RELEASE_SECONDS_MAX", 2)
+    def test_a_waiter_that_gives_up_waits_only_once_for_a_silent_agent(self):
+        self.enterContext(self.client.lock(self.name, ttl="1h"))
+        lease = self.other.client().lead(self.name, id="impatient", ttl="1h", timeout=1)
+        self.addCleanup(self.other.agent.send_signal, signal.SIGCONT)
+        started = time.monotonic()
+        waiter = self.pool.submit(lease.__enter__)
+        eventually(lambda: "impatient" in self.ids() or waiter.done())
+        eventually(lambda: lease._state() & rollcall._library.TRIED)
+
+        self.other.agent.send_signal(signal.SIGSTOP)
+
+        self.assertIsInstance(waiter.exception(PATIENCE), rollcall.Timeout)
+        self.assertLess(time.monotonic() - started, 1 + 2 * 2)
 
     def test_a_timeout_names_the_present_holder(self):
         done = threading.Event()
@@ -113,7 +144,7 @@ class LocksTest(unittest.TestCase):
         with self.client.lock(self.name, id="first"):
             self.queue_up(lambda _: done.wait(), "second")
             impatient = self.queue_up(None, "third", timeout=3)
-        with self.assertRaisesRegex(rollcall.Timeout, "second holds it") as raised:
+        with self.assertRaisesRegex(rollcall.Held, "second holds it") as raised:
             impatient.result(PATIENCE)
         self.assertEqual(raised.exception.holder, "second")
 
@@ -134,7 +165,7 @@ class LocksTest(unittest.TestCase):
         holders = [self.client.lock(self.name, limit=3, ttl="1h") for _ in range(3)]
         for holder in holders:
             holder.acquire()
-        with self.assertRaisesRegex(rollcall.Timeout, "and 2 more hold it"):
+        with self.assertRaisesRegex(rollcall.Held, "and 2 more hold it"):
             self.client.lock(self.name, 0, 3).acquire()
         waiter = self.queue_up(lambda lease: (lease.token, [one.held for one in holders]), "fourth",
                                limit=3)
