@@ -18,6 +18,7 @@ from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 from . import cluster, lease, lock, membership, shards, watch
 from ._acquisitions import Acquisition
 from ._arguments import Duration, Path
+from ._blocks import Block, beginning_block, with_block
 from ._candidacy import RELEASE_SECONDS_MAX, Candidacy, Plan
 from ._children import Command, Job, with_run_keywords
 from ._compat import Self
@@ -203,7 +204,7 @@ class Lease(lease.BaseLease):
         self._late_releases = late_releases
         self._jobs: dict[Job, concurrent.futures.Future[Any]] = {}
         self._listening = contextlib.ExitStack()
-        self._has_cancelled = False
+        self._has_cancelled = self._is_release_late = False
         self._body: _Scope | None = None
 
     async def __aenter__(self) -> Self:
@@ -222,7 +223,9 @@ class Lease(lease.BaseLease):
         return self
 
     def _cancel_if_lost(self) -> None:
-        if not self._is_lost():
+        if not self._is_active:  # abandoned, so the task has left the body
+            self._listening.close()
+        elif not self._is_lost():
             _poller().add(self._candidate, NOT_LEADING)
         elif not self._has_cancelled:
             self._has_cancelled = self._task.cancel()
@@ -260,9 +263,14 @@ class Lease(lease.BaseLease):
             concurrent.futures.wait(work)
             lib.rollcall_candidate_close(self._candidate)
 
+        self._is_release_late = True
         release = in_thread(leave)
         self._late_releases.add(release)
         release.add_done_callback(self._late_releases.discard)
+
+    def _abandon(self) -> None:
+        if not self._is_release_late:
+            super()._abandon()
 
     @with_run_keywords
     async def run(self, args: Command, **options: Any) -> "CompletedProcess[Any]":
@@ -309,18 +317,28 @@ class Lock(lock.BaseLock[Lease]):
 
     async def release(self) -> None:
         """Hands the lock to the next in line. Raises LeadershipLost if it was lost before."""
-        taken = self._acquisitions.end(is_block=False)
+        taken = self._acquisitions.release()
         if await taken._release(None):
             raise taken._loss()
 
     async def __aenter__(self) -> Lease:
+        frame = sys._getframe().f_back
+        block = beginning_block(self, frame)
         taken = await Lease(self._plan, self._late_releases).__aenter__()
-        return self._acquisitions.grant(self._acquisitions.begin(is_block=True), taken)
+        return self._acquisitions.enter(taken, block, frame)
 
-    async def __aexit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        taken = self._acquisitions.end(is_block=True)
-        if await taken._release(kind) and kind is None:
-            raise taken._loss()
+    @with_block
+    async def __aexit__(self, kind: type[BaseException] | None, *_: object,
+                        block: Block | None = None) -> None:
+        async def release(taken: Lease) -> None:
+            if await taken._release(kind) and kind is None:
+                raise taken._loss()
+
+        async with contextlib.AsyncExitStack() as releases:
+            for one in self._acquisitions.exit(block, sys._getframe().f_back):
+                releases.push_async_callback(release, one)
+        if block:
+            block.finish()
 
 
 class Membership(membership.BaseMembership):

@@ -48,6 +48,11 @@ class BaseLease(Candidacy):
         if not self.held:
             raise self._loss()
 
+    def _abandon(self) -> None:
+        """Its block is over, but the release was cut short. This does not wait."""
+        self._is_active = False
+        quick.rollcall_candidate_resign(self._candidate)
+
     def _loss(self) -> LeadershipLost:
         if not self.token:
             return LeadershipLost(f"this process has not led {self.group}; use lead() in `with`")

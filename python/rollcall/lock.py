@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """Locks and semaphores."""
 
+import sys
 from typing import Generic, TypeVar
 
 from ._acquisitions import Acquisitions
 from ._arguments import Duration
+from ._blocks import Block, beginning_block, with_block
 from ._candidacy import Plan
 from ._waiting import log
 from .errors import Held, InvalidOption, LeadershipLost
@@ -79,7 +81,8 @@ class Lock(BaseLock[Lease]):
     """`with` waits for the lock and gives a Lease. It raises LeadershipLost if that was lost.
 
     Threads can share one Lock, and use it again and again. As threading.Lock, it is not re-entrant.
-    An acquisition belongs to its caller, and to the threads, tasks and calls that it starts.
+    An acquisition belongs to its block or caller, and to the threads, tasks and calls that this
+    starts. A block may end on another thread than it began on.
     """
 
     def acquire(self, blocking: bool = True, timeout: Duration | None = None) -> bool:
@@ -88,8 +91,10 @@ class Lock(BaseLock[Lease]):
         With blocking=False, it returns False if others hold the lock. Either way, it raises a plain
         Timeout if it cannot find out.
         """
+        plan = self._plan_for(blocking, timeout)
         try:
-            self._take(self._plan_for(blocking, timeout), is_block=False)
+            self._acquisitions.grant(self._acquisitions.begin(is_block=False),
+                                     Lease(plan).__enter__())
         except Held:
             if blocking:
                 raise
@@ -102,17 +107,22 @@ class Lock(BaseLock[Lease]):
         Raises LeadershipLost if the lock was lost before. A caller that has lost the lock cannot
         release it for its successor.
         """
-        lease = self._acquisitions.end(is_block=False)
+        lease = self._acquisitions.release()
         if lease._release():
             raise lease._loss()
 
-    def _take(self, plan: Plan, is_block: bool) -> Lease:
-        return self._acquisitions.grant(self._acquisitions.begin(is_block), Lease(plan).__enter__())
-
     def __enter__(self) -> Lease:
-        return self._take(self._plan, is_block=True)
+        frame = sys._getframe().f_back
+        block = beginning_block(self, frame)
+        return self._acquisitions.enter(Lease(self._plan).__enter__(), block, frame)
 
-    def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
-        lease = self._acquisitions.end(is_block=True)
-        if lease._release() and kind is None:
-            raise lease._loss()
+    def _exit(self, kind: type[BaseException] | None, *_: object,
+              block: Block | None = None) -> None:
+        leases = self._acquisitions.exit(block, sys._getframe().f_back)
+        lost = [lease for lease in leases if lease._release()]
+        if block:
+            block.finish()
+        if lost and kind is None:
+            raise lost[0]._loss()
+
+    __exit__ = with_block(_exit)

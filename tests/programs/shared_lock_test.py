@@ -6,6 +6,7 @@ import concurrent.futures
 import contextlib
 import gc
 import queue
+import sys
 import threading
 import unittest
 import unittest.mock
@@ -38,6 +39,26 @@ def lose(lease):
     path = f"/v1/groups/{lease.group.replace('/', '%2F')}/members/{lease.id}?cause=removed"
     assert machine.ask("DELETE", path)[0] == 200
     eventually(lambda: not lease.held)
+
+
+class TimeLimit(Exception):
+    pass
+
+
+@contextlib.contextmanager
+def time_limit_at(method):
+    """Raises as the lock's method begins, as a signal handler can."""
+    def strike(frame, event, _):
+        if event == "call" and frame.f_code is method.__code__:
+            raise TimeLimit
+
+    sys.setprofile(strike)
+    try:
+        with contextlib.suppress(TimeLimit):
+            yield
+            raise AssertionError("the time limit did not strike")
+    finally:
+        sys.setprofile(None)
 
 
 class Helper:
@@ -219,6 +240,56 @@ class Threads(unittest.TestCase):
                                      (None, 0, True, "check passes"))
             self.assertEqual(self.thread().does(answers, self.semaphore), holding(outer))
 
+    def assert_each_request_ends_its_own_lease(self, request):
+        one, other = self.thread().does, self.thread().does
+        for enters_second, leaves_first in ((one, one), (other, other), (one, other)):
+            first, second = request(), request()
+            leases = one(next, first), enters_second(next, second)
+
+            leaves_first(next, first, None)
+
+            self.assertEqual([lease.held for lease in leases], [False, True])
+            one(next, second, None)
+            self.assertFalse(leases[1].held)
+
+    def test_a_block_ends_its_own_lease_on_any_thread(self):
+        def request():
+            with self.semaphore as lease:
+                yield lease
+        self.assert_each_request_ends_its_own_lease(request)
+
+    def test_an_exit_stack_ends_its_own_lease_on_any_thread(self):
+        def request():
+            with contextlib.ExitStack() as stack:
+                yield stack.enter_context(self.semaphore)
+        self.assert_each_request_ends_its_own_lease(request)
+
+    def test_an_exit_that_fits_two_holders_ends_neither_until_both_have_left(self):
+        leases = [self.thread().does(self.semaphore.__enter__) for _ in range(2)]
+
+        with self.assertLogs("rollcall") as logs:
+            self.semaphore.__exit__(None, None, None)
+
+        self.assertIn("cannot tell which holder", logs.output[0])
+        self.assertEqual([lease.held for lease in leases], [True, True])
+        self.semaphore.__exit__(None, None, None)
+        self.assertEqual([lease.held for lease in leases], [False, False])
+
+    def test_a_stray_exit_does_not_end_a_block(self):
+        with self.lock as lease:
+            self.assertRaises(rollcall.NotAllowed, self.lock.__exit__, None, None, None)
+            self.assertTrue(lease.held)
+
+    def test_a_signal_at_the_end_of_a_block_does_not_leak_the_lock(self):
+        with time_limit_at(rollcall.Lock.__exit__), self.lock as lease:
+            pass
+        gc.collect()
+
+        self.assertFalse(lease.held)
+        self.assertEqual(answers(self.lock), NOTHING)
+        with self.lock as later:
+            self.assertEqual(answers(self.lock), holding(later))
+
     def test_a_new_lock_object_inherits_nothing_from_a_collected_one(self):
         client.lock("orders/41").acquire()
         lock = client.lock("orders/42")
@@ -244,6 +315,7 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
         cluster = rollcall.aio.Client(machine.http, token=machine.token)
         self.addAsyncCleanup(cluster.close)
         self.lock = cluster.lock(f"ledger/{self._testMethodName}", ttl="1h")
+        self.semaphore = cluster.lock(f"exports/{self._testMethodName}", limit=2, ttl="1h")
 
     async def assert_work_of_a_lost_block_gets_nothing(self, start):
         helper, entered = Helper(self), asyncio.Queue()
@@ -312,6 +384,35 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
 
         self.assertGreater(self.lock.token, first.token)
         await self.lock.release()
+
+    async def test_a_block_ends_its_own_lease_whichever_began_last(self):
+        async def plain():
+            async with self.semaphore as lease:
+                yield lease
+
+        async def stacked():
+            async with contextlib.AsyncExitStack() as stack:
+                yield await stack.enter_async_context(self.semaphore)
+
+        for request in (plain, stacked):
+            first, second = request(), request()
+            leases = await anext(first), await anext(second)
+
+            await anext(first, None)
+
+            self.assertEqual([lease.held for lease in leases], [False, True])
+            await second.aclose()
+            self.assertFalse(leases[1].held)
+
+    async def test_a_signal_at_the_end_of_a_block_neither_leaks_the_lock_nor_cancels(self):
+        with time_limit_at(rollcall.aio.Lock.__aexit__):
+            async with self.lock as lease:
+                pass
+        gc.collect()
+
+        self.assertFalse(lease.held)
+        async with self.lock as later:
+            self.assertEqual(answers(self.lock), holding(later))
 
     async def test_a_mock_of_acquire_can_be_awaited(self):
         mock = unittest.mock.create_autospec(rollcall.aio.Lock, instance=True)
