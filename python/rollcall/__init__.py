@@ -21,13 +21,13 @@ from .records import (
     Check, Event, Group, GroupChange, GroupMember, Instance, Instances, Member, NamedCheck,
     UserEvent)
 from .serving import Serving
-from .shards import Shard, ShardEvent, ShardMap, ShardOwner, Worker, shard_of
+from .shards import OwnedShard, Shard, ShardEvent, ShardMap, ShardOwner, Worker, shard_of
 from .watch import Watch
 
 __version__: str = _lib.rollcall_version().decode()
 __all__ = [
     "Agent", "Client", "Cluster", "Lease", "Lock", "Membership", "Worker", "shard_of", "Shard",
-    "ShardEvent", "ShardMap", "ShardOwner",
+    "ShardEvent", "ShardMap", "ShardOwner", "OwnedShard",
     "Watch", "Event", "Group", "GroupChange", "GroupMember",
     "Instance", "Instances", "Member", "UserEvent", "AddressInUse", "CannotBind", "Closed",
     "Denied", "Error", "Frozen", "Gone", "Held", "InvalidOption", "JoinFailed", "LeadershipLost",

@@ -67,6 +67,8 @@ PROTOTYPES: dict[str, tuple[Any, ...]] = {
     "shards_token": (c_uint64, _P, c_uint32),
     "shards_release": (c_int, _P, c_uint32, c_uint64),
     "shards_drain": (None, _P),
+    "shards_begin_work": (None, _P, c_uint32, c_uint64),
+    "shards_end_work": (c_int64, _P, c_uint32, c_int),
     "shard_of": (c_uint32, _P, c_size_t, c_uint32),
     "shard_map": (_P, _P, _S, c_int, _P),
     "watch_shards": (_P, _P, _S, _P),

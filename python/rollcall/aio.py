@@ -10,20 +10,22 @@ import contextvars
 import functools
 import inspect
 import sys
+import threading
 import weakref
-from collections.abc import Callable, Coroutine, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from subprocess import CompletedProcess
 from typing import Any, Concatenate, Generic, ParamSpec, TypeVar, overload
 
 from . import cluster, lease, lock, membership, shards, watch
 from ._acquisitions import Acquisition
-from ._arguments import Duration, Path
+from ._arguments import Duration, Path, wrong_type
 from ._blocks import Block, beginning_block, with_block
 from ._candidacy import RELEASE_SECONDS_MAX, Candidacy, Plan
 from ._children import Command, Job, with_run_keywords
 from ._compat import Self
 from ._library import NOT_LEADING, Owned, lib
 from ._poller import Poller
+from ._supervisor import POLL_SECONDS, Supervisor
 from ._threads import running_calls
 from ._waiting import Deadline, in_thread, log
 from .errors import Closed, Held
@@ -373,6 +375,68 @@ class Worker(shards.BaseWorker):
         return events
 
 
+class OwnedShard(shards.BaseOwnedShard):
+    """As rollcall.OwnedShard. A loss cancels nothing: it ends wait_stop(), and fails check()."""
+
+    _stop: asyncio.Event
+
+    def __init__(self, worker: shards.BaseWorker, number: int, token: int) -> None:
+        super().__init__(worker, number, token)
+        self._stop = asyncio.Event()
+
+    async def wait_stop(self, timeout: Duration | None = None) -> bool:
+        deadline = Deadline(timeout)
+        await asyncio.sleep(0)  # a loop of wait_stop(0) must let other tasks run
+        while not self._must_stop():
+            if not (left := deadline.left()):
+                return False
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(self._stop.wait(),
+                                       min(left, self._worker._progress_interval()))
+        return True
+
+
+async def _run_in_tasks(worker: Worker, work: Callable[[OwnedShard], Awaitable[object]],
+                        stop: asyncio.Event | threading.Event | None) -> None:
+    """As _supervisor.run_in_threads()."""
+    tasks: dict[asyncio.Task[None], OwnedShard] = {}
+
+    async def call(shard: OwnedShard) -> None:
+        await work(shard)
+
+    def on_done(task: asyncio.Task[None]) -> None:
+        try:
+            task.result()
+        except BaseException as error:
+            # A cancellation from outside, as at the end of asyncio.run(), is not a failure.
+            is_failure = not (task.cancelled() and _cancels(task))
+            supervisor.on_end(tasks.pop(task), error if is_failure else None)
+        else:
+            supervisor.on_end(tasks.pop(task), None)
+
+    def start(shard: OwnedShard) -> None:
+        task = asyncio.create_task(call(shard), name=f"{worker.group}-{shard.number}")
+        tasks[task] = shard
+        task.add_done_callback(on_done)
+
+    supervisor = Supervisor(worker, OwnedShard, start)
+    _poller()  # first, because it can fail
+    deadline = worker._begin()
+    try:
+        for wait in supervisor.waits_to_work(deadline, lambda: stop is not None and stop.is_set()):
+            await _wait_for(worker._candidate, *wait)
+    finally:
+        cancellation = None
+        while supervisor.wind_down():
+            try:
+                await asyncio.sleep(POLL_SECONDS)
+            except asyncio.CancelledError as error:  # leaving now would hand over running shards
+                cancellation = error
+        await worker.__aexit__()
+        if cancellation:
+            raise cancellation
+
+
 def _awaited(method: Callable[Concatenate[Any, P], T]
              ) -> Callable[Concatenate[Any, P], Coroutine[Any, Any, T]]:
     @functools.wraps(method)
@@ -445,6 +509,24 @@ class Cluster:
     member_of = _as_membership(cluster.Cluster.member_of)
     shards = _as_worker(cluster.Cluster.shards)
     shard_map = _awaited(cluster.Cluster.shard_map)
+
+    async def run_shards(
+            self, group: str, work: Callable[[OwnedShard], Awaitable[object]], count: int = 64, *,
+            stop: asyncio.Event | threading.Event | None = None,
+            id: str | None = None, ttl: Duration = 10, timeout: Duration | None = None,
+            address: str = "", meta: dict[str, str] | None = None, hand_over_time: Duration = 30,
+            balance_after: Duration = 10, progress_timeout: Duration | None = None,
+            ends_with_process: bool = True) -> None:
+        """As rollcall.Cluster.run_shards(), with an async function and a task for each shard.
+
+        If it is cancelled, it tells the functions to stop and waits for them, but cancels none.
+        """
+        if not callable(work):
+            wrong_type("work", work, "an async function")
+        await _run_in_tasks(self.shards(
+            group, count, id=id, ttl=ttl, timeout=timeout, address=address, meta=meta,
+            hand_over_time=hand_over_time, balance_after=balance_after,
+            progress_timeout=progress_timeout, ends_with_process=ends_with_process), work, stop)
 
     @overload
     async def owner_of(self, key: str | bytes, *, service: str) -> Instance | None: ...

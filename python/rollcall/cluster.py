@@ -4,6 +4,8 @@
 
 import atexit
 import contextlib
+import inspect
+import threading
 import weakref
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, TypeVar, overload
@@ -13,6 +15,7 @@ from ._arguments import (
 from ._candidacy import JOIN, LEAD, LOCK, Plan, Words
 from ._compat import Never, Self
 from ._library import Owned, Result, call, lib, quick
+from ._supervisor import run_in_threads
 from ._waiting import interruptible
 from .errors import Error, InvalidOption
 from .lease import Lease
@@ -22,7 +25,7 @@ from .records import (
     Check, Event, Group, GroupChange, GroupMember, Health, Instance, Instances, Member, NamedCheck,
     events_in)
 from .serving import Serving
-from .shards import SHARDS_MAX, ShardMap, Worker
+from .shards import SHARDS_MAX, OwnedShard, ShardMap, Worker
 from .watch import Watch
 
 T = TypeVar("T")
@@ -247,6 +250,30 @@ class Cluster:
             hand_over_time=hand_over_time, balance_after=balance_after,
             progress_timeout=progress_timeout, ends_with_process=ends_with_process)
         return Worker(plan, count, seconds("progress_timeout", progress_timeout or 0))
+
+    def run_shards(
+            self, group: str, work: Callable[[OwnedShard], object], count: int = 64, *,
+            stop: threading.Event | None = None,
+            id: str | None = None, ttl: Duration = 10, timeout: Duration | None = None,
+            address: str = "", meta: dict[str, str] | None = None, hand_over_time: Duration = 30,
+            balance_after: Duration = 10, progress_timeout: Duration | None = None,
+            ends_with_process: bool = True) -> None:
+        """Calls work(shard) for each shard that this process owns, in a thread of its own.
+
+        The function should work until shard.wait_stop() is true. Its return releases the shard. If
+        it raises, that is logged, and it is called again after a pause that doubles up to 30 s.
+
+        This call ends after an exception such as KeyboardInterrupt, or when the event `stop` is
+        set. It first stops all functions, waits for them, and leaves the group. With a
+        progress_timeout, the worker loses its lease if one function neither checks its shard nor
+        waits in wait_stop() for that long. The other arguments are as for shards().
+        """
+        if not callable(work) or inspect.iscoroutinefunction(work):
+            wrong_type("work", work, "a plain function; rollcall.aio takes an async one")
+        run_in_threads(self.shards(
+            group, count, id=id, ttl=ttl, timeout=timeout, address=address, meta=meta,
+            hand_over_time=hand_over_time, balance_after=balance_after,
+            progress_timeout=progress_timeout, ends_with_process=ends_with_process), work, stop)
 
     def shard_map(self, group: str, *, linearizable: bool = False) -> ShardMap:
         """Who owns each shard. Raises UnknownMember if nobody has ever joined the group."""

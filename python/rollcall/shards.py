@@ -3,16 +3,17 @@
 """Shards with one owner each: the workers that own them, and the map for routers."""
 
 import math
+import threading
 from collections.abc import Iterator
 from dataclasses import field
-from typing import Literal
+from typing import Literal, Protocol
 
 from ._arguments import Duration, key_bytes, number
 from ._candidacy import Candidacy, Plan, Wait
 from ._compat import Self
 from ._library import CLOSED, SHARD_NEWS, Result, quick
 from ._waiting import Deadline, wait_for
-from .errors import NotAllowed
+from .errors import LeadershipLost, NotAllowed
 from .records import Record, dataclass
 
 SHARDS_MAX = 4096
@@ -96,6 +97,7 @@ class BaseWorker(Candidacy):
         #: How many shards the group has.
         self.count: int = count
         self._progress_seconds = progress_seconds
+        self._runs_functions = False
 
     def held(self) -> dict[int, int]:
         """The shards that this worker may work on now, as {shard: token}.
@@ -128,6 +130,13 @@ class BaseWorker(Candidacy):
         self._expect_entered()
         quick.rollcall_shards_drain(self._candidate)
 
+    def _why_lost(self) -> object:
+        # To ask for the error counts as progress, and would revive the lease of a hung function.
+        if self._runs_functions and self._progress_seconds:
+            return ("its lease was not renewed in time, perhaps because a function made no "
+                    f"progress for {self._progress_seconds:g} s")
+        return super()._why_lost()
+
     def _expect_entered(self) -> None:
         if not self._first_token:
             raise NotAllowed(f"this process has not joined {self.group}; use shards() in `with`")
@@ -137,19 +146,28 @@ class BaseWorker(Candidacy):
         """Fills `events`."""
         self._expect_entered()
         deadline = Deadline(timeout)
-        while not (result := Result(quick.rollcall_shards_take, self._candidate, 0)):
+        while not (taken := self._take_now()):
             if not (left := deadline.left()):
                 return
-            # A program that waits here makes progress, and each call tells the library so.
-            yield SHARD_NEWS | CLOSED, min(left, self._progress_seconds / 4 or math.inf)
-        events += map(ShardEvent._from_json, result.consume()["events"])
+            yield SHARD_NEWS | CLOSED, min(left, self._progress_interval())
+        events += taken
+
+    def _progress_interval(self) -> float:
+        """A program that waits for this worker makes progress, and must tell the library so."""
+        return self._progress_seconds / 4 or math.inf
+
+    def _take_now(self) -> list[ShardEvent]:
+        if not (result := Result(quick.rollcall_shards_take, self._candidate, 0)):
+            return []
+        events = [ShardEvent._from_json(one) for one in result.consume()["events"]]
         self._log_news(self._state())
+        return events
 
 
 class Worker(BaseWorker):
     """`with` joins the group. Its end hands all shards to the others, so stop the work first.
 
-    After a lost lease, the worker joins again.
+    After a lost lease, the worker joins again once the program calls take(), held() or token().
     """
 
     def __enter__(self) -> Self:
@@ -161,8 +179,65 @@ class Worker(BaseWorker):
         self._leave_now()
 
     def take(self, timeout: Duration | None = None) -> list[ShardEvent]:
-        """What has changed since the last call; empty if nothing did in time."""
+        """What has changed since the last call; empty if nothing did in time.
+
+        Losses and asks come first, and gains come a few at a time.
+        """
         events: list[ShardEvent] = []
         for wait in self._waits_for_events(timeout, events):
             wait_for(self._candidate, *wait)
         return events
+
+
+class _Event(Protocol):
+    def set(self) -> None: ...
+
+    def is_set(self) -> bool: ...
+
+
+class BaseOwnedShard:
+    """What does not wait."""
+
+    _stop: _Event
+
+    def __init__(self, worker: BaseWorker, number: int, token: int) -> None:
+        #: From 0 to count - 1.
+        self.number: int = number
+        #: The fencing token: higher than that of every earlier owner of this shard.
+        self.token: int = token
+        self._worker = worker
+        self._is_over = False
+
+    def check(self) -> None:
+        """Raises LeadershipLost once the shard is lost, or its function has ended.
+
+        It still passes after the function is asked to stop, so that the function can save its work.
+        """
+        if not self._is_held():
+            raise LeadershipLost(
+                f"this process does not own shard {self.number} of {self._worker.group} any more")
+
+    def _is_held(self) -> bool:
+        return not self._is_over and self._worker.token(self.number) == self.token
+
+    def _must_stop(self) -> bool:
+        return not self._is_held() or self._stop.is_set()
+
+
+class OwnedShard(BaseOwnedShard):
+    """One ownership of one shard, as the function of run_shards() gets it."""
+
+    _stop: threading.Event
+
+    def __init__(self, worker: BaseWorker, number: int, token: int) -> None:
+        super().__init__(worker, number, token)
+        self._stop = threading.Event()
+
+    def wait_stop(self, timeout: Duration | None = None) -> bool:
+        """Sleeps until the function should return. False if the timeout passes first."""
+        deadline = Deadline(timeout)
+        while not self._must_stop():
+            if not (left := deadline.left()):
+                return False
+            self._stop.wait(min(left, self._worker._progress_interval()))
+        return True

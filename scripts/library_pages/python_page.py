@@ -125,10 +125,12 @@ class Reference:
         for module in self.public:
             for name, one in module.exports().items():
                 self.titles.setdefault(one, f"{module.name.partition('.')[2]}.{name}")
-        self.results = {name for owner in self.titles
-                        for one in [owner, *owner.members().values()]
-                        if isinstance(one.node, FUNCTION)
-                        for name in re.findall(r"\w+", annotation(one.node.returns))}
+        functions = [one.node for owner in self.titles for one in [owner, *owner.members().values()]
+                     if isinstance(one.node, FUNCTION)]
+        #: The names of what functions return, or pass to a callback.
+        self.results = {name for one in functions for text in [
+            annotation(one.returns), *re.findall(r"Callable\[\[(.*?)\]", ast.unparse(one.args))]
+            for name in re.findall(r"\w+", text)}
 
     def members(self, owner: Definition) -> tuple[dict[str, Definition], list[str]]:
         """Those to describe here, and the titles of those that a public base describes."""
