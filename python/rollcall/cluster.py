@@ -196,7 +196,8 @@ class Cluster:
 
     def lead(self, group: str, id: str | None = None, *, ttl: Duration = 10,
              timeout: Duration | None = None, address: str = "", meta: dict[str, str] | None = None,
-             ends_with_process: bool = True, ends_with_member: bool = False) -> Lease:
+             ends_with_process: bool = True, ends_with_member: bool = False,
+             progress_timeout: Duration | None = None) -> Lease:
         """Entering it waits until this process leads the group.
 
         After the timeout it raises Held, or a plain Timeout if the cluster could not be asked. Any
@@ -205,13 +206,18 @@ class Cluster:
         Turn ends_with_process off if work goes on elsewhere, such as in another service. Turn
         ends_with_member on only if storage checks the token: the lease can then end while this
         process works.
+
+        With a progress_timeout, the lease is not renewed once the program has not used check(),
+        held or time_left for that long. Time in run() does not count, but time in wait_lost() does.
         """
         return Lease(self._plan(
             LEAD, group, id, timeout, ttl=ttl, address=address, meta=meta, leads_once=True,
-            ends_with_process=ends_with_process, ends_with_member=ends_with_member))
+            ends_with_process=ends_with_process, ends_with_member=ends_with_member,
+            progress_timeout=progress_timeout))
 
     def lock(self, name: str, timeout: Duration | None = None, limit: int = 1, *,
-             ttl: Duration = 10, id: str | None = None, ends_with_process: bool = True) -> Lock:
+             ttl: Duration = 10, id: str | None = None, ends_with_process: bool = True,
+             progress_timeout: Duration | None = None) -> Lock:
         """A lock to enter, or to acquire() and release(). Waiters are served in order.
 
         With a limit above 1 it is a semaphore, and all its users must give the same limit. The
@@ -220,7 +226,8 @@ class Cluster:
         text("name", name)
         return Lock(self._plan(
             LOCK, name, id, timeout, ttl=ttl, limit=number("limit", limit, 1, HOLDERS_MAX),
-            leads_once=True, ends_with_process=ends_with_process))
+            leads_once=True, ends_with_process=ends_with_process,
+            progress_timeout=progress_timeout))
 
     def member_of(self, /, group: str, id: str | None = None, *, ttl: Duration = 10,
                   timeout: Duration | None = None, address: str = "",

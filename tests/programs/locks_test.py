@@ -161,6 +161,17 @@ class LocksTest(unittest.TestCase):
             lease.wait_lost(PATIENCE)
             raise KeyError
 
+    def test_only_holders_that_check_keep_a_lease_with_a_progress_timeout(self):
+        options = {"ttl": 2, "progress_timeout": 1}
+        with (self.client.lock(f"{self.name}/busy", **options) as busy,
+              self.client.lead(f"{self.name}/leader", **options) as leader,
+              self.assertRaises(rollcall.LeadershipLost),
+              self.client.lock(self.name, **options) as holder):
+            end = time.monotonic() + PATIENCE
+            while not (leader.wait_lost(0.05) and holder.wait_lost(0.05)):
+                self.assertLess(time.monotonic(), end)
+                self.assertTrue(busy.held)
+
     def test_a_semaphore_admits_its_limit(self):
         holders = [self.client.lock(self.name, limit=3, ttl="1h") for _ in range(3)]
         for holder in holders:
