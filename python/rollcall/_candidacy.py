@@ -12,7 +12,7 @@ from ._children import report_children
 from ._library import (
     CLOSED, FAILING, LEADING, LEFT, SPENT, TRIED, UNWATCHED, WATCHED, Owned, Result, call, quick)
 from ._waiting import Deadline, is_transient, log, wait_for
-from .errors import Error, Held, NameInUse, NotAllowed, Timeout
+from .errors import Denied, Error, Held, NameInUse, NotAllowed, Timeout, UnknownMember
 
 # Bits of the candidate's state, and for how many seconds to wait for one of them.
 Wait = tuple[int, float]
@@ -96,6 +96,7 @@ class Candidacy:
 
     def _waits_to_lead(self, deadline: Deadline) -> Iterator[Wait]:
         error: Error | None = None
+        was_in_line = False
         while True:
             state = self._state()
             if state & LEADING and (token := quick.rollcall_candidate_token(self._candidate, None)):
@@ -105,7 +106,11 @@ class Candidacy:
                 self._stand()
                 continue
             before, error = error, self._error() if state & (FAILING | CLOSED) else None
-            if error and not is_transient(error):
+            # A token that has got this candidate in line may be wrong only while it is rotated.
+            if error and not was_in_line:
+                was_in_line = (isinstance(error, (NameInUse, UnknownMember))
+                               or self._status()["incarnation"] != 0)
+            if error and not (is_transient(error) or (was_in_line and isinstance(error, Denied))):
                 raise error
             left = deadline.left()
             if not left and state & TRIED:
