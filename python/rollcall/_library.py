@@ -143,6 +143,10 @@ class Owned:
     def __bool__(self) -> bool:
         return bool(self._as_parameter_)
 
+    def __reduce__(self) -> tuple[Any, ...]:
+        raise TypeError("a rollcall client, agent, lease or watch cannot be pickled; create the "
+                        "Client in the child process, and pass only its settings")
+
 
 class Result(Owned):
     def __init__(self, create: Any, *arguments: object) -> None:

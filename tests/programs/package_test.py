@@ -59,6 +59,11 @@ class Vocabulary:
         self.assertEqual((member.address, member.state), (machine.bind, "alive"))
         self.assertEqual(set(vars(member)), set(rollcall.Member.__annotations__))
 
+    def test_pickling_says_what_to_do_instead(self):
+        for one in (self.it, rollcall.aio.Cluster(self.it)):
+            with self.assertRaisesRegex(TypeError, "create the Client in the child"):
+                pickle.dumps(one)
+
     def test_events_from_an_index(self):
         events = self.it.events()
         for payload in ("größe=1", "größe=2"):
