@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The examples, as their comments say to run them."""
 import contextlib
+import os
 import sqlite3
 import subprocess
 import sys
@@ -96,6 +97,43 @@ class Examples(unittest.TestCase):
         first.terminate()
         others[0].says(r"(gained \d\n){3}")
         self.assertEqual(first.wait(), 0)
+
+    def test_the_worker_bills_each_order_once_and_is_fenced(self):
+        path = self.rig.directory / "shop.db"
+        database = self.enterContext(contextlib.closing(
+            sqlite3.connect(path, timeout=PATIENCE, isolation_level=None)))
+        database.executescript((PYTHON / "invoices.sql").read_text())
+
+        def start(number):
+            return self.run_example(
+                number, "env", f"PGDATABASE={path}",
+                f"PYTHONPATH={os.environ['PYTHONPATH']}:{ROOT}/tests/programs/on_sqlite",
+                sys.executable, "-B", PYTHON / "invoices.py")
+
+        def order(position, *shards):
+            database.executemany("INSERT INTO orders VALUES (?, ?, ?)", [
+                (shard, position, "free" if shard == 7 else "12.50") for shard in shards])
+
+        def billed():
+            return sorted(database.execute("SELECT shard, position FROM invoices"))
+
+        order(1, 0, 7, 31)
+        first = start(0)
+        first.says("shard 7 of orders has failed")
+        eventually(lambda: billed() == [(0, 1), (31, 1)], billed)
+        first.kill()
+        second = start(1)
+        order(2, 0, 31)
+        eventually(lambda: billed() == [(0, 1), (0, 2), (31, 1), (31, 2)], billed)
+
+        database.execute("UPDATE offsets SET token = token + 1000 WHERE shard = 0")
+        order(3, 0, 31)
+
+        second.says("has a later owner\n(?s:.*)has a later owner, or no row")
+        eventually(lambda: (31, 3) in billed())
+        second.terminate()
+        self.assertEqual(second.wait(), 0)
+        self.assertEqual(billed(), [(0, 1), (0, 2), (31, 1), (31, 2), (31, 3)])
 
     def test_the_pytest_example_passes(self):
         test = self.run_example(0, sys.executable, "-B", "-m", "pytest", "-W", "error",
