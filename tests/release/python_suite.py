@@ -9,7 +9,8 @@ import unittest
 from collections.abc import Iterator
 from typing import Any
 
-MODULES = ["children_test", "client_test", "founding_test", "package_test", "shared_lock_test"]
+MODULES = ["children_test", "client_test", "founding_test", "locks_test", "package_test",
+           "run_shards_test", "shared_lock_test"]
 
 
 def enter(manager: Any, add_cleanup: Any) -> Any:
