@@ -193,6 +193,7 @@ class ShardsTest(unittest.TestCase):
 
     def test_a_removed_worker_keeps_its_shards_until_its_lease_ends(self):
         removed, other = self.worker(id="removed"), self.worker(balance_after="1h")
+        eventually(lambda: len(removed.held()) == 12)  # those that it has not seen move at once
 
         self.machine.ask("DELETE", f"{self.path}/members/removed?cause=removed")
 
