@@ -10,7 +10,7 @@
 #include "agent/auth/service_access.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/random_seed.hpp"
-#include "member/services/service_holds.hpp"
+#include "schema/service_fields.hpp"
 
 /// Services that last while a program keeps a stream open. The kernel closes the stream when the
 /// program ends, so that needs no pid and works from any container. member/services has the rules.
@@ -66,7 +66,7 @@ HoldService read_hold(Call& call, std::string holder, std::string key) {
   call.expect_no_command(wanted.service.check);
   for (const NamedCheck& one : wanted.service.checks) call.expect_no_command(one.check);
   Service served = wanted.service;
-  served.id = member::serving_id(served);
+  served.id = serving_id(served);
   call.deny_if(objection_to_registration(call.token->scope, call.context.agent.members(), served));
   return {std::move(holder), std::move(key), wanted.service, wanted.port_check()};
 }
@@ -79,7 +79,7 @@ void post_serving(const OpenHolders& open, Call& call) {
   }
   const HoldService hold = read_hold(call, names.holder, "0");
   if (call.is_refused) return;
-  names.id = member::serving_id(hold.service);
+  names.id = serving_id(hold.service);
   agent.change_services(
       hold, [&agent, open, names, token = call.token, to = call.responder](const auto& done) {
         if (!done) return to.respond(failure_response(done.error()));
@@ -100,8 +100,7 @@ void put_hold(const OpenHolders& open, Call& call) {
   expect_open_holder(open, call);
   const HoldService hold = read_hold(call, call.path.at(0), call.path.at(1));
   if (call.is_refused) return;
-  call.context.agent.change_services(
-      hold, call.confirm(api::Registered{member::serving_id(hold.service)}));
+  call.context.agent.change_services(hold, call.confirm(api::Registered{serving_id(hold.service)}));
 }
 
 void delete_hold(const OpenHolders& open, Call& call) {

@@ -28,7 +28,7 @@ runtime::CommandPlan handler_command(const Handler& handler, HandlerInput input,
 std::string handler_warning(const Handler& handler, const std::string& what,
                             const std::string& detail) {
   return "handler " + handler.on + ": '" + shown(redacted_action(handler.action)) + "' " + what +
-         ": " + member::fitting_note(detail);
+         ": " + fitting_note(detail);
 }
 
 HandlerCaller::HandlerCaller(const std::atomic<Duration>& timeout)

@@ -187,23 +187,6 @@ bool fits(const Service& service) {
          wire::encode_tags(annotations, service_bytes_max);
 }
 
-std::string fitting_note(std::string_view text) {
-  constexpr int character_bytes_max = 4;
-  std::string note(text.substr(0, service_note_bytes_max));
-  for (char& c : note) {
-    if (c == '\n' || c == '\r' || c == '\t') c = ' ';
-    const bool is_control = static_cast<unsigned char>(c) < ' ' || c == 0x7F;
-    if (is_control) c = '?';
-  }
-  // The last character may have been cut.
-  if (is_utf8(text)) {
-    for (int i = 1; i < character_bytes_max && !is_utf8(note); ++i) note.pop_back();
-    return note;
-  }
-  std::ranges::replace_if(note, [](char c) { return static_cast<unsigned char>(c) > '~'; }, '?');
-  return note;
-}
-
 std::string encode_service(const Service& service, Reader reader) {
   auto encoded =
       wire::encode_tags(to_tags(service, reader),

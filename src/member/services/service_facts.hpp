@@ -15,6 +15,7 @@
 #include "core/membership/member_table.hpp"
 #include "rollcall/error.hpp"
 #include "rollcall/service.hpp"
+#include "schema/service_fields.hpp"
 
 /// Services as members tell them to one another: a fact each, under core::Topic::services.
 ///
@@ -26,8 +27,6 @@ using Services = std::map<std::string, Service, std::less<>>;
 
 /// One service, encoded.
 inline constexpr std::size_t service_bytes_max = std::size_t{4} << 10U;
-/// Service::note.
-inline constexpr std::size_t service_note_bytes_max = 256;
 /// Of service_bytes_max, what its program may fill: its health and a note come later.
 inline constexpr std::size_t service_content_bytes_max = 3800;
 /// All services of a member.
@@ -50,9 +49,6 @@ bool fits(const Service& service);
 std::size_t essential_bytes(const Service& service);
 Error too_many_services();
 Error too_many_checks();
-
-/// What somebody else wrote, cut to what a note may have.
-std::string fitting_note(std::string_view text);
 
 /// The service must fit. Others are not told how it is checked. In brief, they are told only what
 /// lookups need: no notes, single checks or annotations.

@@ -6,14 +6,6 @@
 
 namespace rollcall::member {
 
-std::string serving_id(const Service& service) {
-  if (!service.id.empty()) return service.id;
-  std::string id = service.name;
-  if (!service.address.empty()) id += "-" + service.address;
-  if (service.port != 0) id += "-" + std::to_string(service.port);
-  return id;
-}
-
 void ServiceHolds::put(const Key& key, Hold hold, Instant now) {
   const Key stand_in{"", hold.id};
   if (holds_.contains(stand_in)) erase(stand_in);

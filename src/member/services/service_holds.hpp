@@ -14,9 +14,6 @@
 
 namespace rollcall::member {
 
-/// The id of a held service. By default it differs for each address and port.
-std::string serving_id(const Service& service);
-
 /// Which holds keep which services registered, and when each hold lapses.
 ///
 /// A service whose holders may come back has a stand-in: a hold without a holder, which lasts
@@ -26,8 +23,6 @@ std::string serving_id(const Service& service);
 class ServiceHolds {
  public:
   static constexpr std::size_t holds_max = 4096;
-  static constexpr Duration ttl_min = std::chrono::seconds(1);
-  static constexpr Duration ttl_max = std::chrono::hours(24);
   /// A client tries to reconnect at least twice a second.
   static constexpr Duration return_time = std::chrono::seconds(5);
 

@@ -6,8 +6,8 @@
 
 #include "io/system/exceptions.hpp"
 #include "io/system/random_seed.hpp"
-#include "member/services/service_holds.hpp"
 #include "runtime/embedding/agent_impl.hpp"
+#include "schema/service_fields.hpp"
 
 /// Services that an embedded member holds for its own program.
 namespace rollcall {
@@ -34,7 +34,7 @@ std::expected<Serving, Error> Agent::serving(const Service& service, PortCheck p
       runtime::report_exception("a service may stay registered");
     }
   };
-  Serving held(member::serving_id(service), std::shared_ptr<void>(nullptr, release));
+  Serving held(serving_id(service), std::shared_ptr<void>(nullptr, release));
   if (auto done = change_services(hold); !done) return std::unexpected(std::move(done).error());
   return held;
 }

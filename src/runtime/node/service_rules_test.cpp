@@ -11,7 +11,6 @@ namespace {
 
 using member::decode_service;
 using member::encode_service;
-using member::fitting_note;
 using member::Reader;
 using testing::HasSubstr;
 
