@@ -74,6 +74,7 @@ void LocalServices::start() {
 /// A restart is no report, and what a check found before an unplanned one may be long out of date.
 void LocalServices::resume_checks(OwnService& own, bool was_planned) {
   for (OwnCheck& one : own.checks) {
+    one.is_reported = !one.is_active();
     if (one.is_active()) {
       context_.add(check_start(own, one));
       if (one.note != OwnService::unchecked_note &&
@@ -162,6 +163,7 @@ void LocalServices::inherit(OwnService& next, const OwnService* before, Says say
     const OwnCheck* const old = before == nullptr ? nullptr : next.predecessor(one, *before);
     if (old != nullptr && (one.is_active() || !one.id.empty() || says != Says::health)) {
       one.health = old->health;
+      one.is_reported = old->is_reported;
       if (one.is_active() || one.note.empty()) one.note = old->note;
     } else if (one.is_active()) {
       if (one.id.empty()) one.health = Health::critical;
@@ -222,6 +224,7 @@ void LocalServices::remove(const std::string& id) {
   essential_bytes_ -= essential_bytes(own.mapped().service);
   removals_.stop(id);
   holds_.erase_service(id);
+  lapsed_holds_.save_reports(own.mapped());
   waiting_drains_.keep(own.mapped().service);
   if (store_.erase(id)) owes_write_ = true;
   announcer_.erase(id);
@@ -265,10 +268,25 @@ bool LocalServices::renew_ttl(OwnCheck& one) const {
 }
 
 void LocalServices::report(OwnService& own, OwnCheck& one, Health health, const std::string& note) {
+  one.is_reported = true;
   const bool has_moved = one.has_ttl() && renew_ttl(one);
   ttls_.set({own.service.id, one.id}, one.due);
   if (set_health(own, one, health, note)) owes_write_ = true;
   if (has_moved) store_.put(own);
+}
+
+/// A report that the service has had meanwhile is newer. A TTL runs on from the old report.
+void LocalServices::restore_report(OwnService& own, const OwnCheck& old) {
+  OwnCheck* const one = own.find(old.id);
+  if (one == nullptr || one->is_active() || one->is_reported || one->ttl != old.ttl) return;
+  if (own.checks.size() > 1 && !one->has_ttl()) return;  // no report could change it again
+  one->is_reported = true;
+  one->stored_due = one->due = old.due;
+  const bool has_expired = old.due <= context_.now;
+  ttls_.set({own.service.id, one->id}, has_expired ? never : old.due);
+  set_health(own, *one, has_expired ? Health::critical : old.health,
+             has_expired ? expiry_note(*one) : old.note);
+  store_.put(own);
 }
 
 void LocalServices::on_check_result(const CheckResult& result) {

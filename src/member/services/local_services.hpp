@@ -10,6 +10,7 @@
 
 #include "consensus/coordinator/alarms.hpp"
 #include "member/extension.hpp"
+#include "member/services/lapsed_holds.hpp"
 #include "member/services/removal_timers.hpp"
 #include "member/services/service_announcer.hpp"
 #include "member/services/service_holds.hpp"
@@ -80,6 +81,7 @@ class LocalServices final : public Extension {
 
   [[nodiscard]] Result refuse_if_held(const std::string& id) const;
   [[nodiscard]] Result may_hold(const Service& service) const;
+  Result begin_hold(const HoldService& change);
   void end_lapsed_holds();
 
   void resume_checks(OwnService& own, bool was_planned);
@@ -99,6 +101,7 @@ class LocalServices final : public Extension {
   void stop_check(const CheckKey& key);
   bool renew_ttl(OwnCheck& one) const;
   void report(OwnService& own, OwnCheck& one, Health health, const std::string& note);
+  void restore_report(OwnService& own, const OwnCheck& old);
   bool set_health(OwnService& own, OwnCheck& one, Health health, const std::string& note);
   void publish(const OwnService& own);
   void flush();
@@ -118,6 +121,7 @@ class LocalServices final : public Extension {
   consensus::Alarms<CheckKey> ttls_;
   RemovalTimers removals_;
   ServiceHolds holds_;
+  LapsedHolds lapsed_holds_;
 };
 
 }  // namespace rollcall::member

@@ -48,18 +48,27 @@ LocalServices::Result LocalServices::may_hold(const Service& service) const {
                                "id"});
 }
 
+LocalServices::Result LocalServices::begin_hold(const HoldService& change) {
+  if (auto allowed = may_hold(change.service); !allowed) return allowed;
+  const std::string& id = change.service.id;
+  Service service = change.service;
+  service.ttl = {};
+  OwnService next(std::move(service), false);
+  next.tenure = change.outlasts_restart ? Tenure::held : Tenure::held_in_process;
+  const Says says = services_.contains(id) ? Says::nothing : Says::health;
+  if (auto done = enrol(std::move(next), says); !done) return done;
+  for (const OwnCheck& old : lapsed_holds_.take({change.holder, change.key}, id)) {
+    restore_report(*find(id), old);
+  }
+  return {};
+}
+
 /// A renewal leaves the definition alone, or workers of two versions would change it in turn.
 LocalServices::Result LocalServices::apply(const HoldService& change) {
   const ServiceHolds::Key key{change.holder, change.key};
   const std::string& id = change.service.id;
   if (const auto* const known = holds_.find(key); known == nullptr) {
-    if (auto allowed = may_hold(change.service); !allowed) return allowed;
-    Service service = change.service;
-    service.ttl = {};
-    OwnService next(std::move(service), false);
-    next.tenure = change.outlasts_restart ? Tenure::held : Tenure::held_in_process;
-    const Says says = services_.contains(id) ? Says::nothing : Says::health;
-    if (auto done = enrol(std::move(next), says); !done) return done;
+    if (auto done = begin_hold(change); !done) return done;
   } else if (known->id != id) {
     return std::unexpected(Error{
         ErrorCode::not_allowed,
@@ -71,6 +80,7 @@ LocalServices::Result LocalServices::apply(const HoldService& change) {
 
 LocalServices::Result LocalServices::apply(const ReleaseService& change) {
   if (change.holder.empty()) return {};
+  lapsed_holds_.erase({change.holder, change.key});
   for (const ServiceHolds::Key& key : holds_.matching({change.holder, change.key})) {
     const std::string id = holds_.find(key)->id;
     if (change.may_return) holds_.await_return(id, context_.now);
@@ -88,7 +98,10 @@ void LocalServices::end_lapsed_holds() {
     const bool keeps_drain = !key.is_stand_in() && services_.at(hold.id).service.drained;
     if (was_stopped || keeps_drain) {
       holds_.put(key, hold, context_.now);
-    } else if (holds_.erase(key)) {
+      continue;
+    }
+    lapsed_holds_.add(key, hold.id);
+    if (holds_.erase(key)) {
       context_.warn("no program has renewed the service '" + hold.id + "' for " +
                     duration_text(hold.ttl) + ", so this member no longer offers it");
       remove(hold.id);

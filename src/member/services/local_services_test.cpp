@@ -430,6 +430,54 @@ TEST_F(HeldServiceTest, LapsesWithoutRenewalsAndReturnsWithTheNext) {
   EXPECT_TRUE(is_offered());
 }
 
+TEST_F(HeldServiceTest, ReturnsFromALapseAsLastReported) {
+  hold("worker-1");
+  run_for(5s);
+  hold("worker-2");
+  run_for(6s);
+  give(ReportService{"checkout-api", Health::critical, "database is down"});
+  run_for(1min);
+  EXPECT_FALSE(is_offered());
+
+  hold("worker-1");
+  EXPECT_EQ(state(), "critical: database is down");
+  give(ReportService{"checkout-api", Health::passing, "recovered"});
+  hold("worker-2");
+  EXPECT_EQ(state(), "passing: recovered");
+}
+
+TEST_F(HeldServiceTest, ALapseIsNoReportToATtl) {
+  const Service service{.ttl = 10s, .checks = {{.id = "queue", .ttl = 1min}}};
+  hold("worker", service);
+  give(ReportService{"checkout-api", Health::passing, ""});
+
+  run_for(55s);
+  hold("worker", service);
+  EXPECT_EQ(health(), Health::passing);
+  run_for(5s);
+  EXPECT_EQ(health(), Health::critical);
+
+  give(ReportService{"checkout-api", Health::passing, ""});
+  run_for(61s);
+  hold("worker", service);
+  EXPECT_EQ(state(), "critical: no report from it for 1m");
+}
+
+TEST_F(HeldServiceTest, ANewProgramDoesNotInheritTheReportOfALapsedOne) {
+  for (const bool has_ended : {false, true}) {
+    hold("before");
+    give(ReportService{"checkout-api", Health::passing, "warm"});
+    run_for(1min);
+    if (has_ended) give(ReleaseService{"before"});
+
+    const std::string holder = has_ended ? "before" : "after";
+    hold(holder, {.port = 8443, .health = Health::critical, .note = "loading"});
+
+    EXPECT_EQ(state(), "critical: loading");
+    give(ReleaseService{holder});
+  }
+}
+
 TEST_F(HeldServiceTest, DoesNotLapseWhileItsAgentIsPaused) {
   hold("worker");
 

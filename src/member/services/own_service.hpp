@@ -19,6 +19,8 @@ struct OwnCheck : NamedCheck {
   Instant stored_due = never;
   /// Before this, a new note alone is not published.
   Instant quiet_until = {};
+  /// Whether its health comes from a report, or from the disk, and not from a definition.
+  bool is_reported = false;
 
   /// Whether the member runs it; otherwise the service reports.
   [[nodiscard]] bool is_active() const { return check.type != CheckType::none; }

@@ -45,9 +45,8 @@ const ServiceHolds::Hold* ServiceHolds::find(const Key& key) const {
 std::vector<ServiceHolds::Key> ServiceHolds::matching(const Key& pattern) const {
   std::vector<Key> keys;
   for (auto at = holds_.lower_bound(pattern); at != holds_.end(); ++at) {
-    const Key& key = at->first;
-    if (pattern.key.empty() ? key.holder != pattern.holder : key != pattern) break;
-    keys.push_back(key);
+    if (!at->first.matches(pattern)) break;
+    keys.push_back(at->first);
   }
   return keys;
 }

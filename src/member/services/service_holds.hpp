@@ -31,6 +31,10 @@ class ServiceHolds {
     std::string key;
 
     [[nodiscard]] bool is_stand_in() const { return holder.empty(); }
+    /// An empty key in the pattern stands for all of its holder's.
+    [[nodiscard]] bool matches(const Key& pattern) const {
+      return holder == pattern.holder && (pattern.key.empty() || key == pattern.key);
+    }
     auto operator<=>(const Key&) const = default;
   };
   struct Hold {
