@@ -148,6 +148,14 @@ AgentLink::Result<Serving> AgentLink::serve(api::ServedService wanted) {
   });
 }
 
+AgentLink::Result<void> AgentLink::report(const std::string& id, const api::Report& body) {
+  return parts_->servings.report(id, body, [&]() -> Result<void> {
+    const auto answer = call(api::report_service, {.path = {id}, .body = body});
+    if (!answer) return std::unexpected(answer.error());
+    return {};
+  });
+}
+
 // --- Calls that wait -----------------------------------------------------------------------------
 
 AgentLink::Result<std::string> AgentLink::Attempts::conclude(Result<std::string> last) const {

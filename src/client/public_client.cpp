@@ -241,7 +241,7 @@ std::expected<void, Error> Client::deregister_service(const std::string& id) {
 std::expected<void, Error> Client::report_service(const std::string& id, Health health,
                                                   const std::string& note) {
   if (id.empty()) return missing_value("id");
-  return without_value(impl_->call(api::report_service, {.path = {id}, .body = {health, note}}));
+  return impl_->with_link([&](auto& link) { return link.report(id, {health, note}); });
 }
 
 std::expected<Serving, Error> Client::serving(const Service& service, PortCheck port_check) {

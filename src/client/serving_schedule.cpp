@@ -12,9 +12,18 @@ void ServingSchedule::add(Key key, Duration ttl) {
 }
 
 bool ServingSchedule::remove(Key key) {
+  reports_.erase(key);
   if (entries_.erase(key) == 0 || stream_ != Stream::open) return false;
   releases_.insert(key);
   return true;
+}
+
+void ServingSchedule::renew_now(Key key) {
+  if (const auto entry = entries_.find(key); entry != entries_.end()) entry->second.due = {};
+}
+
+void ServingSchedule::add_report(Key key) {
+  if (entries_.contains(key)) reports_.insert(key);
 }
 
 void ServingSchedule::on_connected() {
@@ -25,6 +34,7 @@ void ServingSchedule::on_connected() {
 void ServingSchedule::on_disconnected(Instant now) {
   stream_ = Stream::closed;
   releases_.clear();
+  reports_.clear();
   backoff_ = std::clamp(2 * backoff_, backoff_min, backoff_max);
   connect_at_ = now + backoff_;
 }
@@ -55,6 +65,10 @@ ServingSchedule::Step ServingSchedule::take_step(Instant now) {
   if (!releases_.empty()) {
     in_flight_ = releases_.extract(releases_.begin()).value();
     return {Action::release, *in_flight_};
+  }
+  if (!reports_.empty()) {
+    in_flight_ = reports_.extract(reports_.begin()).value();
+    return {Action::report, *in_flight_};
   }
   auto& [key, entry] =
       *std::ranges::min_element(entries_, {}, [](const auto& one) { return one.second.due; });

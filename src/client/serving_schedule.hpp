@@ -26,7 +26,8 @@ class ServingSchedule {
     connect,     // then call on_connected() or on_disconnected()
     disconnect,  // nothing is left to hold
     renew,       // then call on_answer()
-    release      // likewise
+    release,     // likewise
+    report       // likewise
   };
   struct Step {
     Action action = Action::wait;
@@ -38,8 +39,11 @@ class ServingSchedule {
   void add(Key key, Duration ttl);
   /// Returns whether a release follows. Without a stream, the agent has no hold to release.
   bool remove(Key key);
+  void renew_now(Key key);
+  /// The agent holds the service, but lacks a report. If that fails, a renewal follows soon.
+  void add_report(Key key);
   void on_connected();
-  /// Cancels the releases.
+  /// Cancels the releases and reports.
   void on_disconnected(Instant now);
   void on_answer(Outcome outcome, Instant now);
 
@@ -55,6 +59,7 @@ class ServingSchedule {
 
   std::map<Key, Entry> entries_;
   std::set<Key> releases_;
+  std::set<Key> reports_;
   std::optional<Key> in_flight_;
   Stream stream_ = Stream::closed;
   Instant connect_at_{};

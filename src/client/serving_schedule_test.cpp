@@ -21,6 +21,7 @@ class ServingScheduleTest : public testing::Test {
     const ServingSchedule::Step next = schedule_.take_step(now_);
     if (next.action == connect) return "connect";
     if (next.action == disconnect) return "disconnect";
+    if (next.action == report) return "report " + std::to_string(next.key);
     if (next.action != wait) {
       return (next.action == renew ? "renew " : "release ") + std::to_string(next.key);
     }
@@ -88,6 +89,28 @@ TEST_F(ServingScheduleTest, ReconnectsWithBackoffAndThenRenewsAllAtOnce) {
   EXPECT_EQ(answered_step(), "renew 2");
   schedule_.on_disconnected(now_);
   EXPECT_EQ(step(), "wait 10ms");
+}
+
+TEST_F(ServingScheduleTest, AFailedReportIsFollowedByARenewal) {
+  hold_two();
+  schedule_.renew_now(2);
+  EXPECT_EQ(answered_step(), "renew 2");
+
+  schedule_.add_report(2);
+
+  EXPECT_EQ(answered_step(Outcome::failed), "report 2");
+  EXPECT_EQ(step(), "wait 500ms");
+  EXPECT_EQ(answered_step(), "renew 2");
+}
+
+TEST_F(ServingScheduleTest, NothingIsReportedForAServiceThatHasEnded) {
+  hold_two();
+  schedule_.add_report(2);
+
+  schedule_.remove(2);
+
+  EXPECT_EQ(answered_step(), "release 2");
+  EXPECT_EQ(step(), "wait 2500ms");
 }
 
 TEST_F(ServingScheduleTest, NothingIsReleasedWithoutAStream) {

@@ -2,12 +2,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/servings.hpp"
 
+#include <algorithm>
 #include <condition_variable>
 #include <cstdio>
 #include <mutex>
 #include <utility>
 
 #include "client/client.hpp"
+#include "client/served_health.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/forks.hpp"
@@ -23,16 +25,41 @@ bool is_lasting_refusal(ErrorCode code) {
          code == ErrorCode::not_allowed || code == ErrorCode::denied;
 }
 
+/// A report came while the hold had lapsed, or before it was repeated at a new agent.
+bool is_service_absent(const Error& error) {
+  return error.code == ErrorCode::invalid_option &&
+         error.message.starts_with("this member offers no service");
+}
+
+/// After a storage error, the report is in effect.
+bool is_report_worth_repeating(const Error& error) {
+  return is_service_absent(error) ||
+         (!is_lasting_refusal(error.code) && error.code != ErrorCode::storage &&
+          error.code != ErrorCode::closed);
+}
+
 }  // namespace
 
 /// What the program's thread and the event loop share about one service.
 class Servings::Ticket {
  public:
   Ticket(api::ServedService wanted, std::shared_ptr<runtime::CallbackPool::Queue> warnings)
-      : wanted_(std::move(wanted)),
-        warnings_(std::move(warnings)) {}
+      : ttl_(wanted.service.ttl),
+        warnings_(std::move(warnings)),
+        health_(std::move(wanted)) {}
 
-  [[nodiscard]] const api::ServedService& wanted() const { return wanted_; }
+  [[nodiscard]] Duration ttl() const { return ttl_; }
+
+  /// Calls a function of ServedHealth under the lock.
+  template <class Function, class... Arguments>
+  auto with_health(Function function, const Arguments&... arguments) {
+    const std::lock_guard lock(mutex_);
+    return std::invoke(function, health_, arguments...);
+  }
+
+  std::optional<ServedHealth::Report> undelivered_report() {
+    return with_health(&ServedHealth::next_undelivered, runtime::current_instant());
+  }
 
   void on_held(std::string id) {
     const std::lock_guard lock(mutex_);
@@ -79,10 +106,11 @@ class Servings::Ticket {
   }
 
  private:
-  api::ServedService wanted_;
+  Duration ttl_;
   std::shared_ptr<runtime::CallbackPool::Queue> warnings_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
+  ServedHealth health_;
   std::optional<std::string> id_;
   std::optional<Error> error_;  // of the latest attempt
   bool is_released_ = false;
@@ -122,17 +150,56 @@ std::expected<Serving, Error> Servings::serve(api::ServedService wanted,
   return Serving(*std::move(id), std::move(hold));
 }
 
+std::map<Servings::Key, Servings::TicketPtr> Servings::tickets_taking(
+    const std::string& report_id) {
+  const std::lock_guard lock(held_mutex_);
+  std::map<Key, TicketPtr> tickets;
+  for (const auto& [key, ticket] : held_) {
+    if (ticket->with_health(&ServedHealth::takes, report_id)) tickets.emplace(key, ticket);
+  }
+  return tickets;
+}
+
+std::expected<void, Error> Servings::report(const std::string& id, const api::Report& body,
+                                            const SendReport& send) {
+  const auto tickets = tickets_taking(id);
+  ServedHealth::Report latest{id, body, runtime::current_instant()};
+  // The loop may be repeating an older report, which could arrive after this one.
+  const bool may_be_overtaken = std::ranges::any_of(
+      tickets, [](const auto& one) { return one.second->undelivered_report().has_value(); });
+  auto sent = send();
+  const bool is_missed = !sent && is_report_worth_repeating(sent.error());
+  if (!sent && !is_missed && sent.error().code != ErrorCode::storage) return sent;
+  latest.is_delivered = !is_missed && !may_be_overtaken;
+  for (const auto& one : tickets) {
+    one.second->with_health(&ServedHealth::record, latest);
+    if (latest.is_delivered) continue;
+    agents_.loop().post([this, key = one.first] {
+      schedule_.renew_now(key);
+      advance();
+    });
+  }
+  if (is_missed && !tickets.empty() && is_service_absent(sent.error())) return {};
+  return sent;
+}
+
 // --- On the event loop ---------------------------------------------------------------------------
 
 void Servings::add(Key key, const TicketPtr& ticket) {
   if (is_closed_) return;
-  held_[key] = ticket;
-  schedule_.add(key, ticket->wanted().service.ttl);
+  {
+    const std::lock_guard lock(held_mutex_);
+    held_[key] = ticket;
+  }
+  schedule_.add(key, ticket->ttl());
   advance();
 }
 
 void Servings::remove(Key key, const TicketPtr& ticket) {
-  held_.erase(key);
+  {
+    const std::lock_guard lock(held_mutex_);
+    held_.erase(key);
+  }
   if (schedule_.remove(key)) {
     leaving_[key] = ticket;
   } else {
@@ -145,8 +212,9 @@ void Servings::close() {
   is_closed_ = true;
   drop_stream();
   requests_.reset();
-  held_.clear();
   schedule_ = {};
+  const std::lock_guard lock(held_mutex_);
+  held_.clear();
 }
 
 void Servings::advance() {
@@ -162,6 +230,8 @@ void Servings::advance() {
       connect();
     } else if (step.action == Action::disconnect) {
       drop_stream();
+    } else if (step.action == Action::report) {
+      send_report(step.key);
     } else {
       send(step);
     }
@@ -173,7 +243,7 @@ void Servings::connect() {
   if (!requests_) requests_ = std::make_unique<Channel>(agents_, Use::reserved);
   const auto on_event = [this](const http::StreamEvent& event) {
     if (event.type != "serving") return;
-    holder_ = api::answer_or_default<api::Holder>(event.data).holder;
+    holder_ = api::answer_or_default<api::Holder>(event.data);
     schedule_.on_connected();
     alarm_.ring_within({});
   };
@@ -189,7 +259,7 @@ void Servings::connect() {
 
 void Servings::drop_stream() {
   stream_.reset();
-  holder_.clear();
+  holder_ = {};
   for (const auto& [key, ticket] : std::exchange(leaving_, {})) ticket->on_released();
 }
 
@@ -208,18 +278,40 @@ void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
 }
 
 void Servings::send(const ServingSchedule::Step& step) {
-  const std::vector<std::string> path{holder_, std::to_string(step.key)};
-  auto request =
-      step.action == ServingSchedule::Action::release
-          ? encode(api::release_service, {.path = path})
-          : encode(api::hold_service, {.path = path, .body = held_.at(step.key)->wanted()});
+  const std::vector<std::string> path{holder_.holder, std::to_string(step.key)};
+  const auto definition = [&] {
+    auto served =
+        held_.at(step.key)->with_health(&ServedHealth::definition, runtime::current_instant());
+    served.reported = served.reported && holder_.takes_reported;
+    return served;
+  };
+  auto request = step.action == ServingSchedule::Action::release
+                     ? encode(api::release_service, {.path = path})
+                     : encode(api::hold_service, {.path = path, .body = definition()});
   requests_->fetch(
-      0, std::move(request), renewal_timeout, [this, step, holder = holder_](Reply reply) {
+      0, std::move(request), renewal_timeout, [this, step, holder = holder_.holder](Reply reply) {
         using Outcome = ServingSchedule::Outcome;
         schedule_.on_answer(reply ? Outcome::done : Outcome::failed, runtime::current_instant());
         alarm_.ring_within({});
-        if (holder == holder_) on_reply(step.key, step.action, reply);
+        if (holder == holder_.holder) on_reply(step.key, step.action, reply);
       });
+}
+
+void Servings::send_report(Key key) {
+  using Outcome = ServingSchedule::Outcome;
+  const TicketPtr ticket = held_.at(key);
+  const auto report = ticket->undelivered_report();
+  if (!report) return schedule_.on_answer(Outcome::done, runtime::current_instant());
+  const auto on_answer = [this, key, ticket, serial = report->serial](const Reply& reply) {
+    const bool is_missed = !reply && is_report_worth_repeating(reply.error().error);
+    schedule_.on_answer(is_missed ? Outcome::failed : Outcome::done, runtime::current_instant());
+    alarm_.ring_within({});
+    if (is_missed) return;
+    ticket->with_health(&ServedHealth::on_delivered, serial);
+    if (ticket->undelivered_report()) schedule_.add_report(key);
+  };
+  requests_->fetch(0, encode(api::report_service, {.path = {report->id}, .body = report->body}),
+                   renewal_timeout, on_answer);
 }
 
 /// A release that fails is not repeated: its hold lapses, or ends with the stream.
@@ -228,8 +320,9 @@ void Servings::on_reply(Key key, ServingSchedule::Action action, const Reply& re
   if (action == ServingSchedule::Action::release) {
     if (const auto left = leaving_.extract(key)) left.mapped()->on_released();
   } else if (const auto held = held_.find(key); held != held_.end()) {
-    reply ? held->second->on_held(api::answer_or_default<api::Registered>(*reply).id)
-          : held->second->on_error(reply.error().error);
+    if (!reply) return held->second->on_error(reply.error().error);
+    held->second->on_held(api::answer_or_default<api::Registered>(*reply).id);
+    if (held->second->undelivered_report()) schedule_.add_report(key);
   }
 }
 

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -21,7 +22,7 @@ namespace rollcall::client {
 /// The services that a client holds at its first agent. They share one stream, whose end tells the
 /// agent that this process has ended, and one connection for renewals.
 ///
-/// Threads: serve() from any other than the event loop's; the rest is the loop's.
+/// Threads: serve() and report() from any other than the event loop's; the rest is the loop's.
 class Servings {
  public:
   static constexpr Duration ttl_default = std::chrono::seconds(10);
@@ -32,6 +33,11 @@ class Servings {
   /// `owner` keeps this object and its loop alive.
   std::expected<Serving, Error> serve(api::ServedService wanted, std::shared_ptr<void> owner,
                                       const std::stop_token& closing, Duration timeout);
+  using SendReport = std::function<std::expected<void, Error>()>;
+  /// Calls `send`. If the report is about one of these services, it is remembered, and repeated
+  /// until the agent has it.
+  std::expected<void, Error> report(const std::string& id, const api::Report& body,
+                                    const SendReport& send);
   /// Ends all services, and ignores later ones.
   void close();
 
@@ -40,6 +46,7 @@ class Servings {
   class Ticket;
   using TicketPtr = std::shared_ptr<Ticket>;
 
+  std::map<Key, TicketPtr> tickets_taking(const std::string& report_id);
   void add(Key key, const TicketPtr& ticket);
   void remove(Key key, const TicketPtr& ticket);
   void advance();
@@ -47,17 +54,19 @@ class Servings {
   void drop_stream();
   void on_stream_end(const std::optional<Refusal>& refusal);
   void send(const ServingSchedule::Step& step);
+  void send_report(Key key);
   void on_reply(Key key, ServingSchedule::Action action, const Reply& reply);
 
   Agents& agents_;
   runtime::CallbackPool& pool_;
   std::atomic<Key> last_key_ = 0;
   ServingSchedule schedule_;
+  std::mutex held_mutex_;  // the loop changes held_ under it, and other threads read it
   std::map<Key, TicketPtr> held_;
   std::map<Key, TicketPtr> leaving_;
   std::unique_ptr<Channel> stream_;
   std::unique_ptr<Channel> requests_;
-  std::string holder_;  // empty until the stream is open
+  api::Holder holder_;  // empty until the stream is open
   bool is_closed_ = false;
   runtime::Alarm alarm_;
 };

@@ -23,7 +23,14 @@ class Proxy(socketserver.ThreadingTCPServer):
         self.refused: dict[bytes, int] = {}
         #: The next request that contains this text is done, but its answer is lost.
         self.lost: bytes | None = None
+        self.sockets: list[socket.socket] = []
         threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
+
+    def cut(self) -> None:
+        """Ends all open connections."""
+        for one in list(self.sockets):
+            with contextlib.suppress(OSError):
+                one.shutdown(socket.SHUT_RDWR)
 
     def server_close(self) -> None:
         self.shutdown()
@@ -35,6 +42,7 @@ class _Connection(socketserver.BaseRequestHandler):
 
     def handle(self) -> None:
         self.server.connections += 1
+        self.server.sockets.append(self.request)
         host, port = self.server.agent.split(":")
         with contextlib.suppress(OSError), socket.create_connection((host, int(port))) as agent:
             while True:
@@ -47,7 +55,7 @@ class _Connection(socketserver.BaseRequestHandler):
 
     def forward(self, data: bytes, agent: socket.socket) -> bool:
         self.server.requests.append(data)
-        for text, status in self.server.refused.items():
+        for text, status in list(self.server.refused.items()):
             if text in data:
                 self.request.sendall(b"HTTP/1.1 %d No\r\nContent-Length: 0\r\n\r\n" % status)
                 return True

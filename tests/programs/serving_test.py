@@ -112,6 +112,15 @@ class Ending(Case):
         program.send_signal(signal.SIGCONT)
         eventually(self.listed)
 
+    def test_it_returns_as_another_process_has_last_reported(self):
+        program = self.start(ttl=1)
+        eventually(lambda: self.machine.ask("PUT", f"/v1/self/services/{self.service_id}/health",
+                                            {"health": "critical"})[0] == 200)
+        program.send_signal(signal.SIGSTOP)
+        eventually(lambda: self.listed() == {} and self.has_lapsed())
+        program.send_signal(signal.SIGCONT)
+        self.assertEqual(eventually(self.listed)[self.service_id]["health"], "critical")
+
     def test_closing_the_client_ends_it(self):
         client = self.machine.client()
         with client.serving(self.name, 8443, ttl=3600):
@@ -206,6 +215,35 @@ class Calls(Case):
     def test_needs_a_token(self):
         with rollcall.Client(self.machine.http, token="wrong", timeout=PATIENCE) as client:
             self.assertRaises(rollcall.Denied, client.serving(self.name).__enter__)
+
+    def test_returns_as_last_reported_after_its_connection_was_cut(self):
+        proxy = self.enterContext(Proxy(self.machine.http))
+        client = self.enterContext(
+            rollcall.Client(proxy.http, token=self.machine.token, timeout=PATIENCE))
+        warm, sick, queue = (
+            self.enterContext(client.serving(self.name, port, check_port=False, ttl=3600, **fields))
+            for port, fields in enumerate(
+                [{"health": "critical"}, {}, {"checks": [{"id": "queue", "ttl": "1h"}]}], 8001))
+        client.report_service(warm.id, "passing")
+        client.report_service(sick.id, "critical", "database\nis down")
+        client.report_service(f"{queue.id}:queue", "passing")
+        before = self.listed()
+
+        proxy.refused[b"/v1/self/serving"] = 503
+        proxy.cut()
+        eventually(lambda: self.listed() == {})
+        proxy.refused.clear()
+        eventually(lambda: len(self.listed()) == 3)
+        self.assertEqual(self.listed(), before)
+
+    def test_a_report_that_the_agent_has_missed_is_repeated(self):
+        proxy = self.enterContext(Proxy(self.machine.http))
+        with (rollcall.Client(proxy.http, token=self.machine.token, timeout=PATIENCE) as client,
+              client.serving(self.name, 8443, check_port=False, ttl=3600) as serving):
+            proxy.refused[b"/health"] = 503
+            self.assertRaises(rollcall.Error, client.report_service, serving.id, "critical")
+            proxy.refused.clear()
+            eventually(lambda: self.listed()[serving.id]["health"] == "critical")
 
     def test_an_older_agent_is_named_as_the_reason(self):
         proxy = self.enterContext(Proxy(self.machine.http))

@@ -10,6 +10,7 @@
 #include "agent/auth/service_access.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/random_seed.hpp"
+#include "member/services/service_holds.hpp"
 #include "schema/service_fields.hpp"
 
 /// Services that last while a program keeps a stream open. The kernel closes the stream when the
@@ -61,13 +62,14 @@ class HolderStream final : public http::StreamSource {
 };
 
 HoldService read_hold(Call& call, std::string holder, std::string key) {
-  const auto wanted = call.read<api::ServedService>(
+  auto wanted = call.read<api::ServedService>(
       call.json(R"(expected {"name":"web","port":80}, and optional fields)"));
   call.expect_no_command(wanted.service.check);
   for (const NamedCheck& one : wanted.service.checks) call.expect_no_command(one.check);
   Service served = wanted.service;
   served.id = serving_id(served);
   call.deny_if(objection_to_registration(call.token->scope, call.context.agent.members(), served));
+  if (wanted.reported) wanted.service.annotations.emplace(member::reported_annotation, "true");
   return {std::move(holder), std::move(key), wanted.service, wanted.port_check()};
 }
 
@@ -75,6 +77,7 @@ void post_serving(const OpenHolders& open, Call& call) {
   AgentPort& agent = call.context.agent;
   api::Holder names{.holder = random_word() + random_word()};
   if (call.request.body.empty()) {
+    names.takes_reported = true;
     return call.responder.stream(std::make_unique<HolderStream>(agent, open, names, call.token));
   }
   const HoldService hold = read_hold(call, names.holder, "0");

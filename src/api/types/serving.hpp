@@ -18,8 +18,11 @@ struct ServedService {
 
   Service service = {};
   bool check_port = true;
+  /// The health and note are the program's last report. They then also apply to a shared service
+  /// that has had no report since it was registered.
+  bool reported = false;
 };
-BOOST_DESCRIBE_STRUCT(ServedService, (), (service, check_port));
+BOOST_DESCRIBE_STRUCT(ServedService, (), (service, check_port, reported));
 ROLLCALL_API_FIELD(ServedService::service, .is_flat = true);
 template <>
 inline constexpr bool is_sparse<ServedService> = true;
@@ -28,8 +31,11 @@ inline constexpr bool is_sparse<ServedService> = true;
 struct Holder {
   std::string holder = {};
   std::string id = {};
+  /// Only without an id: the agent accepts ServedService::reported. Older ones refuse that field.
+  bool takes_reported = false;
 };
-BOOST_DESCRIBE_STRUCT(Holder, (), (holder, id));
+BOOST_DESCRIBE_STRUCT(Holder, (), (holder, id, takes_reported));
 ROLLCALL_API_FIELD(Holder::id, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Holder::takes_reported, .if_default = Default::omitted);
 
 }  // namespace rollcall::api

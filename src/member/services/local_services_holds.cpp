@@ -53,6 +53,9 @@ LocalServices::Result LocalServices::begin_hold(const HoldService& change) {
   const std::string& id = change.service.id;
   Service service = change.service;
   service.ttl = {};
+  const bool is_report = service.annotations.erase(reported_annotation) > 0;
+  const OwnCheck report{{.health = service.health, .note = service.note}};
+  if (is_report) service.note.clear();  // it must not replace the note of a newer report
   OwnService next(std::move(service), false);
   next.tenure = change.outlasts_restart ? Tenure::held : Tenure::held_in_process;
   const Says says = services_.contains(id) ? Says::nothing : Says::health;
@@ -60,6 +63,7 @@ LocalServices::Result LocalServices::begin_hold(const HoldService& change) {
   for (const OwnCheck& old : lapsed_holds_.take({change.holder, change.key}, id)) {
     restore_report(*find(id), old);
   }
+  if (is_report) restore_report(*find(id), report);
   return {};
 }
 

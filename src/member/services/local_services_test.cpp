@@ -478,6 +478,25 @@ TEST_F(HeldServiceTest, ANewProgramDoesNotInheritTheReportOfALapsedOne) {
   }
 }
 
+TEST_F(HeldServiceTest, TakesAReturningHoldersReportUnlessItHasOne) {
+  const auto reported = [](Health health, const std::string& note) {
+    return Service{.port = 8443,
+                   .health = health,
+                   .note = note,
+                   .annotations = {{reported_annotation, "true"}}};
+  };
+  hold("silent");
+
+  hold("reporter", reported(Health::critical, "database is down"));
+  EXPECT_EQ(state(), "critical: database is down");
+  EXPECT_TRUE(member_->services().at("checkout-api").annotations.empty());
+
+  give(ReportService{"checkout-api", Health::passing, "recovered"});
+  restart_after(1s);
+  hold("reporter", reported(Health::critical, "database is down"));
+  EXPECT_EQ(state(), "passing: recovered");
+}
+
 TEST_F(HeldServiceTest, DoesNotLapseWhileItsAgentIsPaused) {
   hold("worker");
 

@@ -14,6 +14,10 @@
 
 namespace rollcall::member {
 
+/// The annotation of a HoldService whose health and note are its program's last report. It is
+/// neither stored nor published.
+inline constexpr const char* reported_annotation = "rollcall.reported";
+
 /// Which holds keep which services registered, and when each hold lapses.
 ///
 /// A service whose holders may come back has a stand-in: a hold without a holder, which lasts
