@@ -63,6 +63,8 @@ class TeamsTest(unittest.TestCase):
                            "--read-prefix", "postgres")
         cls.payments = Team(machine, "payments team", "write", "--prefix", "payments")
         cls.shouting = Team(machine, "PAY team", "write", "--prefix", "PAY")
+        cls.rotated = Team(machine, "payments team", "write", "--prefix", "payments")
+        cls.narrow = Team(machine, "payments job", "write", "--prefix", "payments-job")
         cls.viewer = Team(machine, "viewer", "read")
         cls.operator = Team(machine, "on call", "operate")
         with (machine.directory / "rollcall.yaml").open("a") as config:
@@ -126,6 +128,15 @@ class TeamsTest(unittest.TestCase):
         self.billing.ask(patch, {"add": [{"key": 2, "type": "events", "since": 0}]})
         self.billing.ask("POST /v1/user-events/billing-deploy")
         self.assertNotIn("payments", read_until(stream, "billing-deploy"))
+
+    def test_a_stream_belongs_to_every_token_that_covers_its_openers_names(self):
+        watches = read_until(self.payments.stream("GET /v1/watches"), '"id"')
+        holder = read_until(self.payments.stream("POST /v1/self/serving"), '"holder"')
+        for team, status in ((self.rotated, 200), (self.narrow, 404), (self.billing, 404)):
+            team.ask("PATCH /v1/watches/" + re.search(r'"id":"(\w+)', watches)[1],
+                     {"remove": [1]}, status=status)
+            team.ask("DELETE /v1/self/serving/" + re.search(r'"holder":"(\w+)', holder)[1] + "/1",
+                     status=status)
 
     def test_a_stream_ends_when_its_token_is_narrowed(self):
         stream = self.viewer.stream("GET /v1/services/payments/watch")

@@ -24,8 +24,9 @@ struct Token {
   std::string hash = {};
   std::string name = {};
 
+  /// The scope decides and not the hash, so that a client can rotate its token.
   [[nodiscard]] bool may_use_stream_of(const Token& opener) const {
-    return !scope.is_limited() || hash == opener.hash;
+    return scope.includes(opener.scope);
   }
 };
 using SharedToken = std::shared_ptr<const Token>;
