@@ -200,6 +200,7 @@ void Servings::remove(Key key, const TicketPtr& ticket) {
     const std::lock_guard lock(held_mutex_);
     held_.erase(key);
   }
+  on_moved(key);
   if (schedule_.remove(key)) {
     leaving_[key] = ticket;
   } else {
@@ -211,6 +212,7 @@ void Servings::remove(Key key, const TicketPtr& ticket) {
 void Servings::close() {
   is_closed_ = true;
   drop_stream();
+  former_stream_.reset();
   requests_.reset();
   schedule_ = {};
   const std::lock_guard lock(held_mutex_);
@@ -241,8 +243,11 @@ void Servings::advance() {
 void Servings::connect() {
   using Use = http::ClientConnection::Use;
   if (!requests_) requests_ = std::make_unique<Channel>(agents_, Use::reserved);
-  const auto on_event = [this](const http::StreamEvent& event) {
-    if (event.type != "serving") return;
+  const auto on_end = [this, number = stream_number_](const std::optional<Refusal>& refusal) {
+    if (number == stream_number_) on_stream_end(refusal);
+  };
+  const auto on_event = [this, number = stream_number_](const http::StreamEvent& event) {
+    if (number != stream_number_ || event.type != "serving") return;
     holder_ = api::answer_or_default<api::Holder>(event.data);
     schedule_.on_connected();
     alarm_.ring_within({});
@@ -250,17 +255,31 @@ void Servings::connect() {
   // Renewals find a dead stream. After a pause of this process, a timer would end a live one.
   const http::FollowTimeouts timeouts{.silence = std::chrono::hours(24)};
   stream_ = std::make_unique<Channel>(agents_, Use::once);
-  stream_->follow(
-      0,
-      {.method = std::string(api::open_serving.method),
-       .target = std::string(api::open_serving.pattern)},
-      timeouts, {.on_event = on_event, .on_end = std::bind_front(&Servings::on_stream_end, this)});
+  stream_->follow(0,
+                  {.method = std::string(api::open_serving.method),
+                   .target = std::string(api::open_serving.pattern)},
+                  timeouts, {.on_event = on_event, .on_end = on_end});
 }
 
 void Servings::drop_stream() {
   stream_.reset();
+  ++stream_number_;
   holder_ = {};
   for (const auto& [key, ticket] : std::exchange(leaving_, {})) ticket->on_released();
+}
+
+/// The agent has disowned a stream that may still be open, as after a change of the token.
+void Servings::replace_stream() {
+  if (!former_stream_ && !held_.empty()) {
+    former_stream_ = std::move(stream_);
+    for (const auto& [key, ticket] : held_) unmoved_.insert(key);
+  }
+  on_stream_end(std::nullopt);
+}
+
+void Servings::on_moved(Key key) {
+  unmoved_.erase(key);
+  if (unmoved_.empty()) former_stream_.reset();
 }
 
 void Servings::on_stream_end(const std::optional<Refusal>& refusal) {
@@ -316,10 +335,11 @@ void Servings::send_report(Key key) {
 
 /// A release that fails is not repeated: its hold lapses, or ends with the stream.
 void Servings::on_reply(Key key, ServingSchedule::Action action, const Reply& reply) {
-  if (!reply && reply.error().status == 404) return on_stream_end(std::nullopt);
+  if (!reply && reply.error().status == 404) return replace_stream();
   if (action == ServingSchedule::Action::release) {
     if (const auto left = leaving_.extract(key)) left.mapped()->on_released();
   } else if (const auto held = held_.find(key); held != held_.end()) {
+    if (reply || is_lasting_refusal(reply.error().error.code)) on_moved(key);
     if (!reply) return held->second->on_error(reply.error().error);
     held->second->on_held(api::answer_or_default<api::Registered>(*reply).id);
     if (held->second->undelivered_report()) schedule_.add_report(key);

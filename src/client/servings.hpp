@@ -9,6 +9,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <stop_token>
 #include <string>
 
@@ -52,6 +53,8 @@ class Servings {
   void advance();
   void connect();
   void drop_stream();
+  void replace_stream();
+  void on_moved(Key key);
   void on_stream_end(const std::optional<Refusal>& refusal);
   void send(const ServingSchedule::Step& step);
   void send_report(Key key);
@@ -65,6 +68,10 @@ class Servings {
   std::map<Key, TicketPtr> held_;
   std::map<Key, TicketPtr> leaving_;
   std::unique_ptr<Channel> stream_;
+  std::uint64_t stream_number_ = 0;  // tells its callbacks from those of former_stream_
+  /// It stays open until the new one holds these services, or the agent would end them.
+  std::unique_ptr<Channel> former_stream_;
+  std::set<Key> unmoved_;
   std::unique_ptr<Channel> requests_;
   api::Holder holder_;  // empty until the stream is open
   bool is_closed_ = false;

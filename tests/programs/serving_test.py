@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Services that end with their process. Unless a test says so, their TTL never runs out."""
 import asyncio
+import concurrent.futures
 import contextlib
 import http.client
 import json
@@ -244,6 +245,26 @@ class Calls(Case):
             self.assertRaises(rollcall.Error, client.report_service, serving.id, "critical")
             proxy.refused.clear()
             eventually(lambda: self.listed()[serving.id]["health"] == "critical")
+
+    def test_has_no_gap_when_the_agent_disowns_its_stream(self):
+        """An agent of 0.3 does so after each change of a limited token."""
+        proxy = self.enterContext(Proxy(self.machine.http))
+        client = self.enterContext(
+            rollcall.Client(proxy.http, token=self.machine.token, timeout=PATIENCE))
+        with client.serving(self.name, 8443, check_port=False, ttl=3600):
+            renewal = next(one for one in proxy.requests if one.startswith(b"PUT "))
+            proxy.refused[renewal.split()[1].rpartition(b"/")[0]] = 404
+            proxy.refused[b"POST /v1/self/serving"] = 503
+            proxy.requests.clear()
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                second = client.serving(self.name, 8444, check_port=False, ttl=3600)
+                entered = pool.submit(second.__enter__)
+                eventually(lambda: sum(one.startswith(b"POST ") for one in proxy.requests) >= 3)
+                meanwhile = self.listed()
+                del proxy.refused[b"POST /v1/self/serving"]
+                self.addCleanup(entered.result().__exit__)
+            self.assertEqual(list(meanwhile), [self.service_id])
+        eventually(lambda: list(self.listed()) == [second.id])
 
     def test_an_older_agent_is_named_as_the_reason(self):
         proxy = self.enterContext(Proxy(self.machine.http))
