@@ -6,6 +6,7 @@
 #ifdef ROLLCALL_HAS_CXX23
 
 #include <chrono>
+#include <cstdint>
 #include <expected>
 #include <functional>
 #include <memory>
@@ -38,6 +39,13 @@ struct ClientOptions {
   std::string cert_key_file = {};
   /// For each request, and for an agent that restarts: 100 ms to 1 min.
   std::chrono::nanoseconds timeout = std::chrono::seconds(5);
+};
+
+/// What Client::serving() does if the agent cannot be reached. In C, the details of
+/// rollcall_serving_create() choose the second with "wait_for_agent":true.
+enum class AbsentAgent : std::uint8_t {
+  fail,  // it returns an error after the client's timeout
+  wait  // it warns on standard error and returns; the service is registered when the agent is there
 };
 
 /// Uses the agent on this host. It is no member: it needs no cluster key, and never votes. See
@@ -87,15 +95,20 @@ class Client {
   /// The service belongs to the agent, and outlives this process: give it a check or a TTL.
   std::expected<void, Error> register_service(const Service& service);
   std::expected<void, Error> deregister_service(const std::string& id);
+  /// A report about a service from this client's serving() is remembered, and repeated if the agent
+  /// has missed it. With AbsentAgent::wait, that is not an error.
   std::expected<void, Error> report_service(const std::string& id, Health health,
                                             const std::string& note = {});
   /// Registers a service until the result is destroyed, the client is closed or this process ends.
   /// The client renews it, also after a restart of the agent. If this process is paused or cut off,
-  /// the service ends after Service::ttl (1 s to 24 h; zero means 10 s) and returns afterwards.
-  /// Waits up to the timeout for the agent. Later refusals are reported on standard error.
+  /// the service ends after Service::ttl (1 s to 24 h; zero means 10 s) and returns afterwards, as
+  /// last reported. Later refusals are reported on standard error.
+  /// With AbsentAgent::wait, it waits only for the first attempt, and at most 2 s. Bad fields are
+  /// still refused, but only the agent judges a service's checks and size.
   /// Errors: also not_allowed, at an agent before version 0.3.
   [[nodiscard]] std::expected<Serving, Error> serving(const Service& service,
-                                                      PortCheck port_check = PortCheck::tcp);
+                                                      PortCheck port_check = PortCheck::tcp,
+                                                      AbsentAgent absent_agent = AbsentAgent::fail);
 
   [[nodiscard]] std::expected<Group, Error> group(
       const std::string& name, Consistency consistency = Consistency::local) const;

@@ -136,17 +136,20 @@ class Cluster:
             note: str | None = None, check: str | Check | None = None,
             checks: Sequence[str | NamedCheck] | None = None, ttl: Duration | None = None,
             weight: int | None = None, warning_weight: int | None = None,
-            check_port: bool = True, **others: Never) -> Serving:
+            check_port: bool = True, wait_for_agent: bool = False, **others: Never) -> Serving:
         """For `with`: registers a service until the body or this process ends.
 
         Processes that give the same name and port share the service. If a client's process is
         paused or cut off, the service ends after `ttl` (10 s) and returns afterwards. Without a
         check, it is offered while its port accepts TCP connections, unless check_port is False.
+
+        If the agent is away, `with` raises Unreachable. With wait_for_agent, it warns on standard
+        error and goes on, and the service is registered when the agent is there.
         """
         return Serving(self._handle, text("name", name), details(
             port=port, id=id, address=address, tags=tags, meta=meta, health=health, note=note,
             check=check, checks=checks, ttl=ttl, weight=weight, warning_weight=warning_weight,
-            check_port=check_port, **others))
+            check_port=check_port, wait_for_agent=wait_for_agent, **others))
 
     def deregister_service(self, id: str) -> None:
         """Removes a service. Its id is its name, unless it was given another."""

@@ -141,10 +141,11 @@ AgentLink::Result<Subscription> AgentLink::follow(Feed feed) {
   });
 }
 
-AgentLink::Result<Serving> AgentLink::serve(api::ServedService wanted) {
+AgentLink::Result<Serving> AgentLink::serve(api::ServedService wanted, AbsentAgent absent_agent) {
   if (auto closed = why_closed()) return std::unexpected(*std::move(closed));
   return runtime::or_error([&] {
-    return parts_->servings.serve(std::move(wanted), shared_from_this(), closing(), timeout_);
+    return parts_->servings.serve(std::move(wanted), absent_agent, shared_from_this(), closing(),
+                                  timeout_);
   });
 }
 

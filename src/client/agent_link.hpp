@@ -56,7 +56,7 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
   }
 
   [[nodiscard]] Result<Subscription> follow(Feed feed);
-  [[nodiscard]] Result<Serving> serve(api::ServedService wanted);
+  [[nodiscard]] Result<Serving> serve(api::ServedService wanted, AbsentAgent absent_agent);
   [[nodiscard]] Result<void> report(const std::string& id, const api::Report& body);
   [[nodiscard]] Result<Candidate> lead(const CandidateOptions& options,
                                        Candidate::OnChange on_change);

@@ -15,6 +15,7 @@
 #include "lease/turns.hpp"
 #include "rollcall/client.hpp"
 #include "schema/errors.hpp"
+#include "schema/service_fields.hpp"
 
 namespace rollcall {
 namespace {
@@ -36,6 +37,19 @@ auto converted(const std::expected<client::Answer<T>, Error>& answer)
 /// In a path, an empty value would name another operation.
 std::unexpected<Error> missing_value(std::string_view field) {
   return std::unexpected(invalid_option(field, "it must not be empty"));
+}
+
+/// What the agent would refuse, as far as a client can tell.
+std::optional<Error> serving_error(Service service) {
+  const auto is_command = [](const auto& one) { return one.check.type == CheckType::command; };
+  if (is_command(service) || std::ranges::any_of(service.checks, is_command)) {
+    const std::string allowed(api::annotation<&GroupCheck::type>.allowed);
+    return value_refusal("check.type", "command", allowed).error();
+  }
+  if (const auto times = check_serving_times(service); !times) return times.error();
+  service.id = serving_id(service);
+  const auto checked = with_checked_fields(std::move(service));
+  return checked ? std::nullopt : std::optional(checked.error());
 }
 
 }  // namespace
@@ -244,10 +258,15 @@ std::expected<void, Error> Client::report_service(const std::string& id, Health 
   return impl_->with_link([&](auto& link) { return link.report(id, {health, note}); });
 }
 
-std::expected<Serving, Error> Client::serving(const Service& service, PortCheck port_check) {
+std::expected<Serving, Error> Client::serving(const Service& service, PortCheck port_check,
+                                              AbsentAgent absent_agent) {
   if (service.name.empty()) return missing_value("name");
-  return impl_->with_link(
-      [&](auto& link) { return link.serve({service, port_check == PortCheck::tcp}); });
+  if (absent_agent == AbsentAgent::wait) {
+    if (auto error = serving_error(service)) return std::unexpected(*std::move(error));
+  }
+  return impl_->with_link([&](auto& link) {
+    return link.serve({service, port_check == PortCheck::tcp}, absent_agent);
+  });
 }
 
 std::expected<Group, Error> Client::group(const std::string& name, Consistency consistency) const {

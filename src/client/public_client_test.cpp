@@ -73,6 +73,20 @@ TEST_F(OlderAgentTest, AWatchSkipsAReplayButFollowsANewLog) {
   EXPECT_THAT(views, testing::ElementsAre(3, 2));
 }
 
+TEST(AbsentAgentTest, AServingThatWaitsStillRefusesBadFields) {
+  auto program = rollcall::Client::create({.http = "unix:/nonexistent/rollcall.sock"}).value();
+  const auto outcome = [&program](const Service& service) {
+    const auto serving = program.serving(service, PortCheck::tcp, AbsentAgent::wait);
+    return serving ? "serves " + serving->id() : serving.error().field;
+  };
+
+  EXPECT_EQ(outcome({.name = "web", .port = 80}), "serves web-80");
+  EXPECT_EQ(outcome({.name = "web shop"}), "service");
+  EXPECT_EQ(outcome({.name = "web", .address = "db1:80"}), "address");
+  EXPECT_EQ(outcome({.name = "web", .ttl = std::chrono::milliseconds(5)}), "ttl");
+  EXPECT_EQ(outcome({.name = "web", .check = {CheckType::command, "true"}}), "check.type");
+}
+
 TEST_F(OlderAgentTest, AWriteToAnAgentThatStopsHasAnUnknownOutcome) {
   auto program = rollcall::Client::create(
                      {.http = agent_->address(), .timeout = std::chrono::milliseconds(100)})

@@ -13,6 +13,7 @@
 #include "io/system/clock.hpp"
 #include "io/system/exceptions.hpp"
 #include "io/system/forks.hpp"
+#include "schema/service_fields.hpp"
 
 namespace rollcall::client {
 namespace {
@@ -43,12 +44,17 @@ bool is_report_worth_repeating(const Error& error) {
 /// What the program's thread and the event loop share about one service.
 class Servings::Ticket {
  public:
-  Ticket(api::ServedService wanted, std::shared_ptr<runtime::CallbackPool::Queue> warnings)
-      : ttl_(wanted.service.ttl),
+  Ticket(api::ServedService wanted, AbsentAgent absent_agent,
+         std::shared_ptr<runtime::CallbackPool::Queue> warnings)
+      : id_(serving_id(wanted.service)),
+        ttl_(wanted.service.ttl),
+        absent_agent_(absent_agent),
         warnings_(std::move(warnings)),
         health_(std::move(wanted)) {}
 
+  [[nodiscard]] const std::string& id() const { return id_; }
   [[nodiscard]] Duration ttl() const { return ttl_; }
+  [[nodiscard]] bool waits_for_agent() const { return absent_agent_ == AbsentAgent::wait; }
 
   /// Calls a function of ServedHealth under the lock.
   template <class Function, class... Arguments>
@@ -61,9 +67,10 @@ class Servings::Ticket {
     return with_health(&ServedHealth::next_undelivered, runtime::current_instant());
   }
 
-  void on_held(std::string id) {
+  void on_held() {
     const std::lock_guard lock(mutex_);
-    id_ = std::move(id);
+    if (stage_ == Stage::late) warn("the service " + id_ + " is now registered");
+    stage_ = Stage::confirmed;
     error_.reset();
     changed_.notify_all();
   }
@@ -75,10 +82,9 @@ class Servings::Ticket {
     const bool is_news = !error_ || error_->code != error.code;
     error_ = error;
     changed_.notify_all();
-    if (!id_ || !is_news || error.code == ErrorCode::unreachable) return;
-    warnings_->post([text = "rollcall: cannot renew the service " + *id_ + ": " + error.message] {
-      std::fprintf(stderr, "%s\n", text.c_str());  // this may block, so not on the loop
-    });
+    if (stage_ == Stage::starting || !is_news || error.code == ErrorCode::unreachable) return;
+    warn((stage_ == Stage::late ? "cannot register the service " : "cannot renew the service ") +
+         id_ + ": " + error.message);
   }
 
   void on_released() {
@@ -87,31 +93,52 @@ class Servings::Ticket {
     changed_.notify_all();
   }
 
-  std::expected<std::string, Error> await_id(const std::stop_token& closing, Duration timeout) {
+  std::expected<void, Error> await_start(const std::stop_token& closing, Duration timeout) {
     std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, closing, timeout,
-                      [this] { return id_ || (error_ && is_lasting_refusal(error_->code)); });
+    if (waits_for_agent()) timeout = std::min(timeout, renewal_timeout);
+    changed_.wait_for(lock, closing, timeout, [this] {
+      return stage_ == Stage::confirmed ||
+             (error_ && (waits_for_agent() || is_lasting_refusal(error_->code)));
+    });
     if (closing.stop_requested()) {
       return std::unexpected(Error{ErrorCode::closed, "the client is closed"});
     }
-    if (id_) return *id_;
-    return std::unexpected(
-        error_.value_or(Error{ErrorCode::unreachable, "the agent did not answer in time"}));
+    if (stage_ == Stage::confirmed) return {};
+    const Error error =
+        error_.value_or(Error{ErrorCode::unreachable, "the agent did not answer in time"});
+    if (!waits_for_agent() || is_lasting_refusal(error.code)) return std::unexpected(error);
+    stage_ = Stage::late;
+    warn("the service " + id_ + " is not registered yet: " + error.message + "; trying again");
+    return {};
   }
 
   /// A service that was never confirmed is not worth a second timeout.
   void await_release(Duration timeout) {
     std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, timeout, [this] { return is_released_ || !id_; });
+    changed_.wait_for(lock, timeout, [this] { return is_released_ || stage_ != Stage::confirmed; });
   }
 
  private:
+  enum class Stage : std::uint8_t {
+    starting,  // serve() has not returned
+    late,      // it has returned without the agent
+    confirmed  // the agent has held the service at least once
+  };
+
+  void warn(const std::string& message) const {
+    warnings_->post([text = "rollcall: " + message] {
+      std::fprintf(stderr, "%s\n", text.c_str());  // this may block, so not on the loop
+    });
+  }
+
+  std::string id_;
   Duration ttl_;
+  AbsentAgent absent_agent_;
   std::shared_ptr<runtime::CallbackPool::Queue> warnings_;
   std::mutex mutex_;
   std::condition_variable_any changed_;
   ServedHealth health_;
-  std::optional<std::string> id_;
+  Stage stage_ = Stage::starting;
   std::optional<Error> error_;  // of the latest attempt
   bool is_released_ = false;
 };
@@ -121,12 +148,12 @@ Servings::Servings(Agents& agents, runtime::CallbackPool& pool)
       pool_(pool),
       alarm_(agents.loop(), [this] { advance(); }) {}
 
-std::expected<Serving, Error> Servings::serve(api::ServedService wanted,
+std::expected<Serving, Error> Servings::serve(api::ServedService wanted, AbsentAgent absent_agent,
                                               std::shared_ptr<void> owner,
                                               const std::stop_token& closing, Duration timeout) {
   if (wanted.service.ttl == Duration::zero()) wanted.service.ttl = ttl_default;
   const Key key = ++last_key_;
-  const auto ticket = std::make_shared<Ticket>(std::move(wanted), pool_.make_queue());
+  const auto ticket = std::make_shared<Ticket>(std::move(wanted), absent_agent, pool_.make_queue());
   struct Hold {
     std::shared_ptr<void> owner;
     std::function<void()> release;
@@ -145,9 +172,9 @@ std::expected<Serving, Error> Servings::serve(api::ServedService wanted,
   };
   auto hold = runtime::owned_by_this_process(new Hold{std::move(owner), release});
   agents_.loop().post([this, key, ticket] { add(key, ticket); });
-  auto id = ticket->await_id(closing, timeout);
-  if (!id) return std::unexpected(std::move(id).error());
-  return Serving(*std::move(id), std::move(hold));
+  auto started = ticket->await_start(closing, timeout);
+  if (!started) return std::unexpected(std::move(started).error());
+  return Serving(ticket->id(), std::move(hold));
 }
 
 std::map<Servings::Key, Servings::TicketPtr> Servings::tickets_taking(
@@ -179,7 +206,10 @@ std::expected<void, Error> Servings::report(const std::string& id, const api::Re
       advance();
     });
   }
-  if (is_missed && !tickets.empty() && is_service_absent(sent.error())) return {};
+  const auto tolerates_miss = [&sent](const auto& one) {
+    return one.second->waits_for_agent() || is_service_absent(sent.error());
+  };
+  if (is_missed && std::ranges::any_of(tickets, tolerates_miss)) return {};
   return sent;
 }
 
@@ -341,7 +371,7 @@ void Servings::on_reply(Key key, ServingSchedule::Action action, const Reply& re
   } else if (const auto held = held_.find(key); held != held_.end()) {
     if (reply || is_lasting_refusal(reply.error().error.code)) on_moved(key);
     if (!reply) return held->second->on_error(reply.error().error);
-    held->second->on_held(api::answer_or_default<api::Registered>(*reply).id);
+    held->second->on_held();
     if (held->second->undelivered_report()) schedule_.add_report(key);
   }
 }

@@ -17,6 +17,7 @@
 #include "client/agents.hpp"
 #include "client/serving_schedule.hpp"
 #include "io/system/callback_pool.hpp"
+#include "rollcall/client.hpp"
 
 namespace rollcall::client {
 
@@ -31,9 +32,11 @@ class Servings {
   Servings(Agents& agents, runtime::CallbackPool& pool);
 
   /// Waits for the first answer. Errors that may pass are waited out, up to the timeout.
+  /// With AbsentAgent::wait, the call returns at the first of them, and the attempts go on.
   /// `owner` keeps this object and its loop alive.
-  std::expected<Serving, Error> serve(api::ServedService wanted, std::shared_ptr<void> owner,
-                                      const std::stop_token& closing, Duration timeout);
+  std::expected<Serving, Error> serve(api::ServedService wanted, AbsentAgent absent_agent,
+                                      std::shared_ptr<void> owner, const std::stop_token& closing,
+                                      Duration timeout);
   using SendReport = std::function<std::expected<void, Error>()>;
   /// Calls `send`. If the report is about one of these services, it is remembered, and repeated
   /// until the agent has it.

@@ -25,6 +25,15 @@ with cluster.serving({name!r}, 8443, check_port=False, ttl={ttl}):
     print("serving", flush=True)
     sys.stdin.read()
 """
+LATE_SERVER = """
+import sys, rollcall
+cluster = rollcall.Client(timeout=60)
+with cluster.serving({name!r}, 8443, check_port=False, health="critical",
+                     wait_for_agent=True) as serving:
+    cluster.report_service(serving.id, "passing", "warm")
+    print("serving", serving.id, flush=True)
+    sys.stdin.read()
+"""
 
 
 class Case(unittest.TestCase):
@@ -204,13 +213,29 @@ class Calls(Case):
         server.listen()
         eventually(lambda: self.client.lookup(self.name))
 
+    def test_only_a_serving_that_waits_does_without_its_agent(self):
+        nowhere = f"{self.machine.host}:{self.closed_port()[1]}"
+        with rollcall.Client(nowhere, timeout=0.1) as client:
+            self.assertRaises(rollcall.Unreachable, client.serving(self.name).__enter__)
+
+        async def serve():
+            async with (rollcall.aio.Client(nowhere) as cluster,
+                        cluster.serving(self.name, 8443, wait_for_agent=True) as serving):
+                return serving.id
+
+        self.assertEqual(asyncio.run(serve()), self.service_id)
+
     def test_bad_input(self):
+        alone = self.enterContext(rollcall.Client(f"{self.machine.host}:{self.closed_port()[1]}"))
         for fields, words in [({"ttl": 0.5}, "ttl: found '500ms'; allowed: 1s to 24h"),
                               ({"remove_after": 60}, "ends with its program"),
+                              ({"check": {"type": "tcp", "interval": "1ms"}}, "check.interval"),
                               ({"prot": 1}, "prot"), ({"id": "rollcall.member"}, "id: found"),
                               ({"check": {"type": "command", "target": "true"}}, "command")]:
             with self.assertRaisesRegex(rollcall.Error, words):
                 self.client.serving(self.name, 8443, **fields).__enter__()
+            with self.assertRaisesRegex(rollcall.Error, words):
+                alone.serving(self.name, 8443, wait_for_agent=True, **fields).__enter__()
         self.assertEqual(self.listed(), {})
 
     def test_needs_a_token(self):
@@ -288,6 +313,18 @@ class Restarts(Case):
             eventually(self.is_held)
         program.kill()
         eventually(lambda: self.listed() == {})
+
+    def test_can_wait_for_its_agent(self):
+        self.machine.stop(signal.SIGUSR2)
+        program = self.machine.run(sys.executable, "-c", LATE_SERVER.format(name=self.name))
+        self.addCleanup(program.end)
+        try:
+            program.says(f"serving {self.service_id}\n")
+            program.says("is not registered yet: no agent answers")
+        finally:
+            self.machine.start()
+        self.assertEqual(eventually(self.listed)[self.service_id]["note"], "warm")
+        program.says("is now registered")
 
     def test_ends_if_its_program_dies_while_the_agent_is_down(self):
         program = self.start()
