@@ -21,6 +21,18 @@ constexpr Duration remove_after_max = std::chrono::hours(720);
 constexpr Duration serving_ttl_min = std::chrono::seconds(1);
 constexpr Duration serving_ttl_max = std::chrono::hours(24);
 
+// A closed port refuses at once, so it is critical after two intervals. The port of an overloaded
+// server is silent, so that takes two timeouts.
+constexpr Duration port_check_interval = std::chrono::seconds(1);
+constexpr Duration port_check_timeout = std::chrono::seconds(6);
+constexpr std::uint16_t port_check_misses = 2;
+
+bool has_default_times(const GroupCheck& check) {
+  const GroupCheck usual;
+  return check.interval == usual.interval && check.timeout == usual.timeout &&
+         check.misses == usual.misses;
+}
+
 bool is_visible(char c) {
   return c > ' ' && c < 0x7F;
 }
@@ -73,6 +85,11 @@ Service with_port_check(Service service, PortCheck port_check) {
   const bool has_check = is_run(service) || std::ranges::any_of(service.checks, is_run);
   if (port_check == PortCheck::tcp && service.port != 0 && !has_check) {
     service.check.type = CheckType::tcp;
+    if (has_default_times(service.check)) {
+      service.check.interval = port_check_interval;
+      service.check.timeout = port_check_timeout;
+      service.check.misses = port_check_misses;
+    }
   }
   return service;
 }
