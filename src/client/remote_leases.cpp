@@ -162,7 +162,8 @@ void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswe
       continue;
     }
     const Error error = error_of(one.status, one.error.value_or(api::ErrorDetail()));
-    agents_.on_failure(exchange->agent, error.code);
+    // As for a whole request, a 403 is about the token and not about the agent.
+    if (one.status != 403) agents_.on_failure(exchange->agent, error.code);
     exchange->answers.emplace_back(failed_call({error, one.status}));
   }
   if (!told.offer) return exchange->done(std::move(exchange->answers));

@@ -9,6 +9,7 @@ import subprocess
 import unittest
 
 import rollcall
+from proxy import Proxy
 from rig import PATIENCE, PROGRAM, Rig, eventually
 
 
@@ -190,6 +191,14 @@ class TeamsTest(unittest.TestCase):
                  for group in ("payments", "billing", "payments", "payments", "billing")]
         answers = json.loads(self.billing.ask("POST /v1/leases", {"calls": calls}))["answers"]
         self.assertEqual([one.get("status", 200) for one in answers], [403, 200, 403, 403, 200])
+
+    def test_a_denied_lock_does_not_move_the_client(self):
+        second = self.enterContext(Proxy(self.machine.http))
+        with rollcall.Client(f"{self.machine.http},{second.http}", token=self.billing.token,
+                             timeout=PATIENCE) as client:
+            self.assertRaises(rollcall.Denied, client.lock("payments/43").acquire)
+            client.lookup("billing-api")
+        self.assertEqual(second.connections, 0)
 
     def test_an_odd_prefix_makes_no_unlimited_token(self):
         for prefix in ("", "[]", "{}", "*", "a b", "a,"):
