@@ -31,7 +31,8 @@ struct ClientOptions {
   /// "[https://]HOST:PORT" or "unix:PATH" of the agent; by default 127.0.0.1:7480. With several,
   /// separated by commas, the client moves on when one fails. Its services belong to the first.
   std::string http = {};
-  /// The token, or "@FILE" for a file that begins with it and is read for each request.
+  /// The token, or "@FILE" for a file that begins with it and is read for each request. While
+  /// that file is missing or empty, the last token is used.
   std::string token = {};
   /// PEM files for https.
   std::string ca_file = {};

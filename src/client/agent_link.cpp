@@ -92,14 +92,16 @@ AgentLink::Result<std::shared_ptr<AgentLink>> AgentLink::open(const ClientOption
   }
   const auto servers = servers_of(options);
   if (!servers) return std::unexpected(servers.error());
-  if (const auto token = token_of(options.token); !token) {
+  const Token token = token_of(options.token);
+  if (!token) {
     if (token.error().code == http::ClientErrorCode::exhausted) {
       return std::unexpected(Error{ErrorCode::overloaded, token.error().message});
     }
     return std::unexpected(invalid_option("token", token.error().message));
   }
   return runtime::or_error([&]() -> Result<std::shared_ptr<AgentLink>> {
-    auto parts = std::make_unique<Parts>(Agents::Config{*servers, options.token, fallback_token});
+    auto parts =
+        std::make_unique<Parts>(Agents::Config{*servers, options.token, fallback_token, *token});
     return runtime::owned_by_this_process(new AgentLink(std::move(parts), options.timeout));
   });
 }

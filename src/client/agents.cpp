@@ -78,6 +78,7 @@ Agents::Agents(runtime::EventLoop& loop, Config config, std::function<void()> on
       config_(std::move(config)),
       list_(std::make_shared<runtime::ServerList>(config_.servers.size())),
       on_working_(std::move(on_working)),
+      latest_token_(config_.first_token),
       trim_alarm_(loop,
                   [this] {
                     while (idle_.size() > idle_connections_max) idle_.pop_back();
@@ -140,10 +141,9 @@ void Agents::send_probes() {
 
 Token Agents::token_for(std::size_t agent, const std::optional<std::string>& in_use) {
   if (config_.token.empty()) return in_use ? *in_use : config_.fallback_token(server(agent));
-  Token token = token_of(config_.token);
-  if (token) return latest_token_ = *token;
-  const bool is_short_of_descriptors = token.error().code == http::ClientErrorCode::exhausted;
-  return is_short_of_descriptors && !latest_token_.empty() ? latest_token_ : token;
+  // An unreadable file may be in the middle of its replacement. Only the agent revokes a token.
+  if (Token token = token_of(config_.token)) latest_token_ = *std::move(token);
+  return latest_token_;
 }
 
 void Agents::fetch(std::size_t agent, http::ClientRequest request, Duration timeout, OnReply done) {

@@ -43,6 +43,8 @@ class Agents {
     /// As in ClientOptions. If it is empty, `fallback_token` is asked for each connection.
     std::string token;
     TokenSource fallback_token;
+    /// What `token` gave when the client was created.
+    std::string first_token;
   };
 
   /// `on_working`: current() has served a request. Watches move only then, so that they stay where

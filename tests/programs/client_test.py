@@ -162,6 +162,16 @@ class ClientTest(unittest.TestCase):
             client = self.enterContext(rollcall.Client(self.here.http, token="@token"))
         self.assertEqual(len(client.members()), 3)
 
+    def test_a_token_file_that_is_missing_or_empty_keeps_the_last_token(self):
+        file = self.rig.directory / "replaced.token"
+        file.write_text(self.here.token)
+        client = self.enterContext(rollcall.Client(self.here.http, token=f"@{file}"))
+        for spoil in (file.unlink, file.touch):
+            spoil()
+            self.assertEqual(len(client.members()), 3)
+        file.write_text("wrong")
+        self.assertRaises(rollcall.Denied, client.members)
+
     def test_the_socket_asks_for_the_same_tokens(self):
         self.assertEqual(len(self.connect(f"unix:{self.here.socket}").members()), 3)
         with self.assertRaises(rollcall.Denied):

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <mutex>
 #include <vector>
 
 #include <sys/stat.h>
@@ -55,6 +57,18 @@ std::expected<std::string, std::string> token_in_file(const std::filesystem::pat
   return token;
 }
 
+/// A command that runs for long keeps its last token while the file is being replaced.
+std::expected<std::string, std::string> latest_token_in(const std::string& file) {
+  static std::mutex mutex;
+  static std::map<std::string, std::string> by_file;
+  auto token = token_in_file(file);
+  const std::lock_guard lock(mutex);
+  if (token) return by_file[file] = *token;
+  const auto last = by_file.find(file);
+  if (last != by_file.end()) return last->second;
+  return token;
+}
+
 bool is_local_agent(const http::ServerAddress& server) {
   const auto own = http::parse_server(local_agent().settings.http);
   if (!own) return false;
@@ -94,7 +108,7 @@ std::string advice_on_start() {
 
 std::expected<std::string, http::ClientError> token_for(const http::ServerAddress& server,
                                                         const std::string& given) {
-  if (given.starts_with('@')) return token_in_file(given.substr(1)).value_or("");
+  if (given.starts_with('@')) return latest_token_in(given.substr(1)).value_or("");
   if (!given.empty()) return given;
   const auto token = token_in_file(local_agent().paths.operator_token);
   if (!token || !is_local_agent(server)) return "";
@@ -103,7 +117,7 @@ std::expected<std::string, http::ClientError> token_for(const http::ServerAddres
 
 std::string token_file_problem(const std::string& given) {
   if (!given.starts_with('@')) return "";
-  const auto token = token_in_file(given.substr(1));
+  const auto token = latest_token_in(given.substr(1));
   return token ? "" : given.substr(1) + " " + token.error();
 }
 
