@@ -82,6 +82,7 @@ class LocalServices final : public Extension {
   [[nodiscard]] Result refuse_if_held(const std::string& id) const;
   [[nodiscard]] Result may_hold(const Service& service) const;
   Result begin_hold(const HoldService& change);
+  bool end_hold(const ServiceHolds::Key& key);
   void end_lapsed_holds();
 
   void resume_checks(OwnService& own, bool was_planned);

@@ -1,5 +1,6 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <memory>
 #include <tuple>
 #include <utility>
 
@@ -58,27 +59,50 @@ LocalServices::Result LocalServices::begin_hold(const HoldService& change) {
   if (is_report) service.note.clear();  // it must not replace the note of a newer report
   OwnService next(std::move(service), false);
   next.tenure = change.outlasts_restart ? Tenure::held : Tenure::held_in_process;
+  const auto definition = std::make_shared<OwnService>(next);
+  for (OwnCheck& one : definition->checks) one.note.clear();
   const Says says = services_.contains(id) ? Says::nothing : Says::health;
   if (auto done = enrol(std::move(next), says); !done) return done;
   for (const OwnCheck& old : lapsed_holds_.take({change.holder, change.key}, id)) {
     restore_report(*find(id), old);
   }
   if (is_report) restore_report(*find(id), report);
+  holds_.put({change.holder, change.key}, {id, change.service.ttl, definition}, context_.now);
   return {};
+}
+
+/// Returns whether that has ended the service. Otherwise it gets the fields of its newest holder.
+bool LocalServices::end_hold(const ServiceHolds::Key& key) {
+  const ServiceHolds::Hold ended = *holds_.find(key);
+  if (holds_.erase(key)) {
+    remove(ended.id);
+    return true;
+  }
+  const ServiceHolds::Hold* const newest = holds_.newest(ended.id);
+  if (newest == nullptr || newest->number > ended.number) return false;
+  const OwnService& wanted = *newest->definition;
+  const bool is_same = wanted.tenure == ended.definition->tenure &&
+                       wanted.definition() == ended.definition->definition();
+  if (is_same) return false;
+  if (const Result done = replace(wanted, Says::nothing); !done) {
+    context_.warn("the service '" + ended.id +
+                  "' keeps the fields of a program that has ended: " + done.error().message);
+  }
+  return false;
 }
 
 /// A renewal leaves the definition alone, or workers of two versions would change it in turn.
 LocalServices::Result LocalServices::apply(const HoldService& change) {
   const ServiceHolds::Key key{change.holder, change.key};
   const std::string& id = change.service.id;
-  if (const auto* const known = holds_.find(key); known == nullptr) {
-    if (auto done = begin_hold(change); !done) return done;
-  } else if (known->id != id) {
+  const ServiceHolds::Hold* const known = holds_.find(key);
+  if (known == nullptr) return begin_hold(change);
+  if (known->id != id) {
     return std::unexpected(Error{
         ErrorCode::not_allowed,
         "the key '" + shown(change.key) + "' holds '" + known->id + "'; choose another", "key"});
   }
-  holds_.put(key, {id, change.service.ttl}, context_.now);
+  holds_.put(key, {id, change.service.ttl, known->definition}, context_.now);
   return {};
 }
 
@@ -88,7 +112,7 @@ LocalServices::Result LocalServices::apply(const ReleaseService& change) {
   for (const ServiceHolds::Key& key : holds_.matching({change.holder, change.key})) {
     const std::string id = holds_.find(key)->id;
     if (change.may_return) holds_.await_return(id, context_.now);
-    if (holds_.erase(key)) remove(id);
+    end_hold(key);
   }
   return {};
 }
@@ -105,10 +129,9 @@ void LocalServices::end_lapsed_holds() {
       continue;
     }
     lapsed_holds_.add(key, hold.id);
-    if (holds_.erase(key)) {
+    if (end_hold(key)) {
       context_.warn("no program has renewed the service '" + hold.id + "' for " +
                     duration_text(hold.ttl) + ", so this member no longer offers it");
-      remove(hold.id);
     }
   }
 }

@@ -530,6 +530,20 @@ TEST_F(HeldServiceTest, HasTheFieldsOfTheNewestHolderWhateverOthersRenew) {
   EXPECT_THAT(member_->services().at("checkout-api").tags, ElementsAre("v2"));
 }
 
+TEST_F(HeldServiceTest, GetsTheFieldsOfAnOlderHolderBackButKeepsItsHealth) {
+  const auto tags = [this] { return member_->services().at("checkout-api").tags; };
+  hold("worker-1", {.port = 8443, .tags = {"v1"}, .note = "starting"});
+  hold("worker-2", {.port = 8443, .tags = {"v2"}, .ttl = 10s});
+  hold("worker-3", {.port = 8443, .tags = {"v3"}});
+  give(ReportService{"checkout-api", Health::warning, "slow"});
+
+  give(ReleaseService{"worker-3"});
+  EXPECT_THAT(tags(), ElementsAre("v2"));
+  run_for(10s);
+  EXPECT_THAT(tags(), ElementsAre("v1"));
+  EXPECT_EQ(state(), "warning: slow");
+}
+
 TEST_F(HeldServiceTest, WaitsAWhileForItsHolderAfterARestart) {
   for (const bool is_crash : {false, true}) {
     hold("before", {.port = 8443});

@@ -9,7 +9,12 @@ namespace rollcall::member {
 void ServiceHolds::put(const Key& key, Hold hold, Instant now) {
   const Key stand_in{"", hold.id};
   if (holds_.contains(stand_in)) erase(stand_in);
-  by_service_[hold.id].insert(key);
+  if (const Hold* const known = find(key)) {
+    hold.number = known->number;
+  } else {
+    hold.number = key.is_stand_in() ? 0 : ++last_number_;
+  }
+  by_service_[hold.id].emplace(hold.number, key);
   lapses_.set(key, hold.ttl == Duration::zero() ? never : now + hold.ttl);
   holds_.insert_or_assign(key, std::move(hold));
 }
@@ -21,8 +26,8 @@ void ServiceHolds::await_return(const std::string& id, Instant now) {
 bool ServiceHolds::erase(const Key& key) {
   const auto keys = by_service_.find(holds_.at(key).id);
   lapses_.remove(key);
+  keys->second.erase(holds_.at(key).number);
   holds_.erase(key);
-  keys->second.erase(key);
   if (!keys->second.empty()) return false;
   by_service_.erase(keys);
   return true;
@@ -31,7 +36,7 @@ bool ServiceHolds::erase(const Key& key) {
 void ServiceHolds::erase_service(const std::string& id) {
   const auto keys = by_service_.extract(id);
   if (keys.empty()) return;
-  for (const Key& key : keys.mapped()) {
+  for (const auto& [number, key] : keys.mapped()) {
     lapses_.remove(key);
     holds_.erase(key);
   }
@@ -51,9 +56,11 @@ std::vector<ServiceHolds::Key> ServiceHolds::matching(const Key& pattern) const 
   return keys;
 }
 
-bool ServiceHolds::has_holder(const std::string& id) const {
+const ServiceHolds::Hold* ServiceHolds::newest(const std::string& id) const {
   const auto keys = by_service_.find(id);
-  return keys != by_service_.end() && !keys->second.rbegin()->is_stand_in();  // it sorts first
+  if (keys == by_service_.end()) return nullptr;
+  const Key& key = keys->second.rbegin()->second;
+  return key.is_stand_in() ? nullptr : find(key);
 }
 
 }  // namespace rollcall::member

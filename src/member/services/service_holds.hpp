@@ -3,14 +3,15 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "consensus/coordinator/alarms.hpp"
-#include "rollcall/service.hpp"
+#include "member/services/own_service.hpp"
 
 namespace rollcall::member {
 
@@ -45,6 +46,10 @@ class ServiceHolds {
     std::string id;
     /// Zero: it never lapses.
     Duration ttl{};
+    /// The service as this holder gave it, without its note. Null for a stand-in.
+    std::shared_ptr<const OwnService> definition = nullptr;
+    /// A hold that began later has a higher one, and a stand-in has 0. put() sets it.
+    std::uint64_t number = 0;
   };
 
   /// Adds the hold or renews it. A key must stay with its service.
@@ -60,14 +65,16 @@ class ServiceHolds {
   [[nodiscard]] const Hold* find(const Key& key) const;
   /// The holder's hold with this key, or all of them if the key is empty.
   [[nodiscard]] std::vector<Key> matching(const Key& pattern) const;
-  /// A stand-in does not count.
-  [[nodiscard]] bool has_holder(const std::string& id) const;
+  /// The service's hold that began last, or null. A stand-in does not count.
+  [[nodiscard]] const Hold* newest(const std::string& id) const;
+  [[nodiscard]] bool has_holder(const std::string& id) const { return newest(id) != nullptr; }
   [[nodiscard]] bool is_full() const { return holds_.size() >= holds_max; }
   [[nodiscard]] Instant next_deadline() const { return lapses_.next(); }
 
  private:
   std::map<Key, Hold> holds_;
-  std::map<std::string, std::set<Key>> by_service_;  // no set is empty
+  std::map<std::string, std::map<std::uint64_t, Key>> by_service_;  // by number; none is empty
+  std::uint64_t last_number_ = 0;
   consensus::Alarms<Key> lapses_;
 };
 
