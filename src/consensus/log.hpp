@@ -207,6 +207,8 @@ struct Peer {
   bool applies_version_4 = false;
   /// It can apply version 5 of the commands.
   bool applies_version_5 = false;
+  /// It can apply version 6 of the commands.
+  bool applies_version_6 = false;
   /// Its registry has stopped, while its Raft may go on. Members say so since 0.4; for older ones,
   /// see Peers::judged_by().
   bool cannot_apply = false;

@@ -124,6 +124,17 @@ TEST_F(ElectionTest, DoesNotLeadWithAnIdThatAnotherClaimedAtTheSameTime) {
   EXPECT_EQ(election_.incarnation(), 0U);
 }
 
+TEST_F(ElectionTest, WaitsForTheWinnerIfItsClaimIsRefused) {
+  enter(failure(name_in_use));
+  EXPECT_TRUE(election_.has_tried());
+  serve(read, created_by(Creator::other, 3));
+  EXPECT_EQ(error(), name_in_use);
+
+  enter(leading());
+
+  EXPECT_EQ(token(), 5U);
+}
+
 TEST_F(ElectionTest, AdoptsTheEntryOfAJoinWhoseAnswerWasLost) {
   enter(failure(timeout));
 

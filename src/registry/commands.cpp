@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <set>
+#include <type_traits>
 
 #include "base/check.hpp"
+#include "base/leading.hpp"
 #include "registry/limits.hpp"
 #include "registry/member_codec.hpp"
 #include "registry/rules.hpp"
@@ -32,6 +34,7 @@ constexpr std::uint8_t version_of(Kind kind) {
 
 /// Later versions have further forms of some kinds.
 constexpr bool has_version(Kind kind, std::uint8_t version) {
+  if (version == 6) return kind == Kind::join;
   if (version == 4) return kind == Kind::join || kind == Kind::change_cluster;
   const bool is_of_cluster = kind == Kind::change_cluster || kind == Kind::renumber;
   if (version == 5) return !is_of_cluster;
@@ -71,9 +74,9 @@ std::string_view read_group(Reader& in) {
   return group;
 }
 
-void write_fields(Writer& out, const Join& join) {
+void write_fields(Writer& out, const Join& join, std::uint8_t version) {
   out.text(join.group);
-  if (needs_version_5(join.group, join.terms)) write(out, join.terms);
+  if (version >= 5) write(out, join.terms);
   write(out, join.member);
 }
 void write_fields(Writer& out, const Leave& leave) {
@@ -127,7 +130,7 @@ void write_fields(Writer& out, const Rebalance& rebalance) {
 
 void read_join(Reader& in, std::uint8_t version, Join& join) {
   join.group = read_group(in);
-  join.terms = version == 5 ? read_terms(in) : Terms();
+  join.terms = version >= 5 ? read_terms(in) : Terms();
   read_spec(in, join.member);
   in.require(!problem_with_terms(join));
 }
@@ -216,6 +219,7 @@ Kind kind_of(const Command& command) {
 }
 
 std::uint8_t version_of(const Command& command) {
+  if (command.begins_version_6) return 6;
   if (needs_version_5(command.action)) return 5;
   if (command.is_wide) return 4;
   const auto* const change = std::get_if<ChangeCluster>(&command.action);
@@ -239,6 +243,7 @@ void read_command(Reader& in, std::uint8_t version, Command& command) {
   in.require(has_version(kind, version));
   command.request = read_request(in);
   command.is_wide = version == 4;
+  command.begins_version_6 = version == 6;
   switch (kind) {
     case Kind::join:
       if (kind_of(command) != kind) command.action = Join();
@@ -266,7 +271,8 @@ void read_command(Reader& in, std::uint8_t version, Command& command) {
       command.action = Rebalance{std::string(read_group(in))};
       break;
   }
-  in.require((version == 5) == needs_version_5(command.action));
+  in.require(version == 6 ? wants_version_6(command.action)
+                          : (version == 5) == needs_version_5(command.action));
 }
 
 }  // namespace
@@ -285,6 +291,16 @@ bool needs_version_5(const Action& action) {
                                [](const LeaseName& one) { return needs_version_5(one.group); });
   }
   return static_cast<Kind>(action.index()) > Kind::renumber;
+}
+
+std::string_view claim_of(const Join& join) {
+  const auto entry = std::ranges::find(join.member.meta, claim_meta_key, &MetaEntry::key);
+  return entry == join.member.meta.end() ? std::string_view() : entry->value;
+}
+
+bool wants_version_6(const Action& action) {
+  const auto* const join = std::get_if<Join>(&action);
+  return join != nullptr && !claim_of(*join).empty();
 }
 
 std::uint64_t renumber_floor(Duration since_1970) {
@@ -342,12 +358,20 @@ bool concerns_all_members(Bytes command) {
 void encode(const Command& command, ByteVector& bytes) {
   bytes.clear();
   Writer out(bytes);
-  out.word(version_of(command));
+  const std::uint8_t version = version_of(command);
+  out.word(version);
   out.choice(kind_of(command));
   out.life_id(command.request.client);
   out.word(command.request.sequence);
   out.word(command.request.answered_below);
-  std::visit([&](const auto& action) { write_fields(out, action); }, command.action);
+  const auto write_action = [&]<class One>(const One& action) {
+    if constexpr (std::is_same_v<One, Join>) {
+      write_fields(out, action, version);
+    } else {
+      write_fields(out, action);
+    }
+  };
+  std::visit(write_action, command.action);
 }
 
 ByteVector encode(const Command& command) {

@@ -25,7 +25,7 @@ namespace rollcall::registry {
 /// The latest version of the layout, of the limits and of what the commands do. A command carries
 /// the first version that has it. A replica that meets a later one must not guess; see
 /// Registry::apply().
-inline constexpr std::uint8_t command_version = 5;
+inline constexpr std::uint8_t command_version = 6;
 
 /// Identifies one request of one client, so that a retry is answered without being executed again.
 ///
@@ -162,6 +162,13 @@ using Action =
 bool needs_version_5(const Action& action);
 bool needs_version_5(std::string_view group, const Terms& terms = {});
 
+/// The claim in a join's meta (base/leading.hpp); empty if it has none.
+std::string_view claim_of(const Join& join);
+
+/// Whether the rules of version 6 matter to it; see Registry::has_version_6(). It also works
+/// without them.
+bool wants_version_6(const Action& action);
+
 struct Command {
   RequestId request;
   Action action;
@@ -169,6 +176,9 @@ struct Command {
   /// releases stop at it, so it is used only after the ordinary command has met a limit. A join
   /// of version 5 always has the higher limits, and does not set this.
   bool is_wide = false;
+  /// Version 6, which switches the registry to the rules of that version for good. Only for an
+  /// action that wants_version_6(), and only if all members can apply it.
+  bool begins_version_6 = false;
 
   auto operator<=>(const Command&) const = default;
 };

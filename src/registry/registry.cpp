@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/leading.hpp"
 #include "registry/limits.hpp"
 #include "registry/member_codec.hpp"
 #include "registry/mutants.hpp"
@@ -30,6 +31,13 @@ Result granted(Status status, std::uint64_t index) {
 /// Whether the life that is meant is the one that is there.
 bool is_meant(const Life& meant, const Life& present) {
   return meant.id.is_nobody() || meant == present;
+}
+
+/// Whether a candidate claims an id that another has.
+bool is_claimed_in_vain(const Group& group, const Join& join) {
+  const std::string_view claim = claim_of(join);
+  const Member* const holder = claim.empty() ? nullptr : group.find(join.member.id);
+  return holder != nullptr && holder->spec.meta(claim_meta_key) != claim;
 }
 
 /// Whether a member that goes for this cause has certainly stopped working.
@@ -63,9 +71,14 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
   }
   needed_version_ = std::max(needed_version_, std::to_integer<std::uint8_t>(entry.command.front()));
   has_version_5_ = has_version_5_ || needs_version_5(command_.action);
+  if (command_.begins_version_6 && !has_version_6_) begin_version_6();
   Applied applied = run(command_);
   if (!std::holds_alternative<Join>(command_.action)) command_ = {};  // batches can be large
   return applied;
+}
+
+void Registry::begin_version_6() {
+  has_version_5_ = has_version_6_ = true;
 }
 
 Applied Registry::run(const Command& command) {
@@ -118,6 +131,7 @@ std::optional<Status> Registry::refusal_of(const Group& group, const Join& join)
   if (terms.limit != join.terms.limit || terms.shards != join.terms.shards) {
     return Status::other_terms;
   }
+  if (has_version_6_ && is_claimed_in_vain(group, join)) return Status::id_in_use;
   if (terms.shards == 0) return std::nullopt;
   // Joining again would renew a condemned lease, or let a second process take over the shards.
   if (group.find(join.member.id) != nullptr) return Status::id_in_use;
@@ -368,8 +382,8 @@ void Registry::make_view(Group& group, ViewDelta& draft, Applied& applied) {
 
 Group* Registry::find_or_make(std::string_view name) {
   if (Group* const group = groups_.find(name)) return group;
-  const bool may_widen =
-      command_.is_wide || needs_version_5(command_.action) || groups_.size() > narrow_groups_max;
+  const bool may_widen = command_.is_wide || command_.begins_version_6 ||
+                         needs_version_5(command_.action) || groups_.size() > narrow_groups_max;
   const std::size_t limit = may_widen ? groups_max : narrow_groups_max;
   if (groups_.size() >= limit && !forget_an_empty_group()) return nullptr;
   return &groups_.add(Group(std::string(name), forgotten_number_));

@@ -111,9 +111,12 @@ class Registry {
   [[nodiscard]] Usage usage() const;
   /// Whether it has more than members of earlier releases can read.
   [[nodiscard]] bool is_wide() const;
-  /// Whether a command of version 5 was ever applied. Members of earlier releases then cannot
-  /// follow.
+  /// Whether a command of version 5 or later was ever applied. Members of earlier releases then
+  /// cannot follow.
   [[nodiscard]] bool has_version_5() const { return has_version_5_; }
+  /// Whether a command of version 6 was ever applied. From that command on, a join with a claim
+  /// only creates, whatever its own version.
+  [[nodiscard]] bool has_version_6() const { return has_version_6_; }
   /// The highest version of the snapshot and the commands that this state was built from. A member
   /// must know that version to follow the same log.
   [[nodiscard]] std::uint8_t needed_version() const { return needed_version_; }
@@ -181,6 +184,7 @@ class Registry {
  private:
   struct SnapshotReader;
 
+  void begin_version_6();
   Applied run(const Command& command);
   Result run(const Join& join, Applied& applied);
   Result run(const Leave& leave, Applied& applied);
@@ -225,6 +229,7 @@ class Registry {
   /// The highest number of any group that was forgotten; new ones begin above it.
   std::uint64_t forgotten_number_ = 0;
   bool has_version_5_ = false;
+  bool has_version_6_ = false;
   std::uint8_t needed_version_ = 0;  // no result depends on it, so members may differ
   History cluster_history_;
   History history_;

@@ -35,7 +35,7 @@ enum class Status : std::uint8_t {
   malformed,          // the bytes in the log are no command
   // Since version 5.
   other_terms,      // the group has another limit, or another number of shards
-  id_in_use,        // another worker has the id
+  id_in_use,        // another worker or candidate has the id
   too_many_shards,  // shards_max or sharded_groups_max
   needs_upgrade,    // not proposed, because a member could not apply the command
 };

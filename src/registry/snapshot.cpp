@@ -21,7 +21,8 @@ constexpr std::string_view magic = "rcregist";
 /// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
 /// Version 4 has the same layout, and goes beyond the limits of version 3.
 /// Version 5 adds the terms and shards of groups, and names with '/' and ':'.
-constexpr std::uint8_t snapshot_version = 5;
+/// Version 6 says that the rules of that version apply.
+constexpr std::uint8_t snapshot_version = 6;
 constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
 
@@ -37,6 +38,7 @@ constexpr std::size_t group_name_bytes_max = 128;
 
 /// As low as possible, so that members of the release before can read it.
 std::uint8_t version_for(const Registry& registry, const History& of_cluster) {
+  if (registry.has_version_6()) return 6;
   if (registry.has_version_5()) return 5;
   if (registry.is_wide()) return 4;
   return of_cluster.has_promotion() ? 3 : 2;
@@ -306,6 +308,7 @@ struct Registry::SnapshotReader {
 
   void read_all(std::uint8_t version) {
     registry.has_version_5_ = version >= 5;
+    registry.has_version_6_ = version >= 6;
     registry.needed_version_ = version;
     registry.term_ = in.word<std::uint64_t>();
     registry.index_ = in.word<std::uint64_t>();

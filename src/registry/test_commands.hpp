@@ -10,6 +10,7 @@
 
 #include <rapidcheck.h>
 
+#include "base/leading.hpp"
 #include "base/samples.hpp"
 #include "registry/commands.hpp"
 #include "registry/registry.hpp"
@@ -28,6 +29,11 @@ inline MemberSpec client(std::string id, Duration ttl = 0s) {
   spec.id = std::move(id);
   spec.address = "10.0.0.1:80";
   spec.ttl = ttl;
+  return spec;
+}
+inline MemberSpec candidate(std::string id, std::string claim, Duration ttl = 10s) {
+  MemberSpec spec = client(std::move(id), ttl);
+  spec.meta = {{std::string(claim_meta_key), std::move(claim)}};
   return spec;
 }
 inline MemberSpec server(std::string id, std::uint64_t boot) {

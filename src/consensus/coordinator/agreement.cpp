@@ -372,6 +372,10 @@ const Peer* Agreement::member_before_version_5() const {
   return peer != nullptr && peer->takes_part && !peer->applies_version_5 ? peer : nullptr;
 }
 
+bool Agreement::begins_version_6(const registry::Action& action) const {
+  return state_->may_begin_version_6() && registry::wants_version_6(action);
+}
+
 Instant Agreement::stuck_since(const std::string& group, std::uint64_t worker) const {
   return state_->shards().stuck_since(group, worker);
 }

@@ -203,6 +203,9 @@ class Agreement {
   [[nodiscard]] std::size_t groups_max() const;
   /// A known member that cannot apply version 5 of the commands, until the next input; or null.
   [[nodiscard]] const Peer* member_before_version_5() const;
+  /// Whether submit() would now give this action version 6, which shuts older members out. While
+  /// one is known, the action keeps its earlier version. read() before, to know them all.
+  [[nodiscard]] bool begins_version_6(const registry::Action& action) const;
   /// See ShardKeeper.
   [[nodiscard]] Instant stuck_since(const std::string& group, std::uint64_t worker) const;
   /// How many leases it watches; 0 while another leads.

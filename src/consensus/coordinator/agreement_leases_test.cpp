@@ -473,5 +473,29 @@ TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
   EXPECT_EQ(world.answer(later), "done");
 }
 
+TEST(AgreementVersionsTest, BeginsVersion6WithAClaimOnceAllMembersCanApplyIt) {
+  AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
+  const std::string agent = AgreementWorld::name(1);
+  const auto join = [&](const registry::MemberSpec& spec) {
+    const RequestToken token = world.join(agent, "jobs", spec);
+    world.run(1s);
+    return world.answer(token);
+  };
+  for (auto& entry : world.peers) entry.second.applies_version_6 = true;
+  world.peers.at(AgreementWorld::name(2)).applies_version_6 = false;
+  world.tell_peers();
+  world.lead(AgreementWorld::name(0));
+  world.run(1s);
+
+  EXPECT_EQ(join(registry::candidate("a", "first")), "done");
+  EXPECT_EQ(join(registry::candidate("a", "second")), "done");
+
+  world.peers.at(AgreementWorld::name(2)).applies_version_6 = true;
+  world.tell_peers();
+  EXPECT_EQ(join(client("b")), "done");
+  EXPECT_EQ(world.registry(agent).needed_version(), 1);
+  EXPECT_EQ(join(registry::candidate("a", "third")), "id-in-use");
+}
+
 }  // namespace
 }  // namespace rollcall::consensus

@@ -71,6 +71,9 @@ class Agreement::State {
   [[nodiscard]] const HistoryArchive& archive() const { return archive_; }
   [[nodiscard]] const ShardKeeper& shards() const { return shards_; }
   [[nodiscard]] bool allows_version_5() const;
+  [[nodiscard]] bool may_begin_version_6() const {
+    return !registry_.has_version_6() && picture_.allows_version_6();
+  }
   [[nodiscard]] bool releases_by_incarnation() const;
   void check_invariants() const;
 
@@ -84,7 +87,8 @@ class Agreement::State {
             .leadership = leadership_,
             .is_leading = leads(),
             .effects = effects,
-            .leader_reads_incarnations = leader != nullptr && leader->applies_version_3};
+            .leader_reads_incarnations = leader != nullptr && leader->applies_version_3,
+            .may_begin_version_6 = may_begin_version_6()};
   }
   void stop(std::string why, AgreementEffects& effects);
   void begin_anew(const Moment& moment);

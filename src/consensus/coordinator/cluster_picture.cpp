@@ -89,6 +89,7 @@ void ClusterPicture::compare(Instant now) {
   for (; known != end; ++known) join_or_say_why_not(**known);
   if (joining_.empty()) joining_.shrink_to_fit();
   allows_version_4_ = outdated_member(&Peer::applies_version_4).empty();
+  allows_version_6_ = outdated_member(&Peer::applies_version_6).empty();
   alive_hashes_.clear();
   for (const std::string_view name : alive_) alive_hashes_.push_back(hash_bytes(name));
 }

@@ -56,8 +56,9 @@ class ClusterPicture {
   [[nodiscard]] std::string_view outdated_member(
       bool Peer::* applies = &Peer::applies_version_3) const;
 
-  /// Whether no member is outdated for version 4.
+  /// Whether no member is outdated for that version.
   [[nodiscard]] bool allows_version_4() const { return allows_version_4_; }
+  [[nodiscard]] bool allows_version_6() const { return allows_version_6_; }
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }
   /// Sentences that name the members whose details keep them out of the view; empty if there are
@@ -89,6 +90,7 @@ class ClusterPicture {
   std::optional<Life> own_life_;
   std::string trouble_;
   bool allows_version_4_ = false;
+  bool allows_version_6_ = false;
 };
 
 }  // namespace rollcall::consensus

@@ -143,6 +143,8 @@ void Requests::begin(Waiting waiting, const Moment& moment) {
   const auto removal = removal_of(waiting.action);
   command.action = std::move(waiting.action);
   command.is_wide = waiting.is_wide;
+  command.begins_version_6 =
+      moment.may_begin_version_6 && registry::wants_version_6(command.action);
   registry::encode(command, encoded_);
   if (!registry::is_small_enough(encoded_)) {
     return answer(waiting.token, std::unexpected(RequestFailure::too_large), moment);

@@ -36,6 +36,7 @@ void read_advertisement(const core::Record& record, consensus::Peer& peer) {
   peer.applies_version_3 = vote->applies_version_3;
   peer.applies_version_4 = vote->applies_version_4;
   peer.applies_version_5 = vote->applies_version_5;
+  peer.applies_version_6 = vote->applies_version_6;
   peer.avoids_leading = vote->avoids_leading;
 }
 

@@ -59,6 +59,7 @@ Advertisement with_agreement(Advertisement of_log, const consensus::AgreementCon
   of_log.applies_version_3 = true;
   of_log.applies_version_4 = true;
   of_log.applies_version_5 = true;
+  of_log.applies_version_6 = true;
   of_log.avoids_leading = config.avoids_leading;
   if (agreement.stopped_at() != never) of_log.cannot_apply = true;
   if (agreement.registry().groups().size() > 1) of_log.written_log = log;

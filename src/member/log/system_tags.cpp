@@ -52,6 +52,7 @@ std::string advertisement_text(const Advertisement& vote) {
   if (vote.applies_version_3) text += '3';
   if (vote.applies_version_4) text += '4';
   if (vote.applies_version_5) text += '5';
+  if (vote.applies_version_6) text += '6';
   if (vote.avoids_leading) text += 'n';
   if (vote.cannot_store) text += 'd';
   if (vote.has_seen_fork) text += 'f';
@@ -85,6 +86,7 @@ std::optional<Advertisement> parse_advertisement(std::string_view text) {
                        .applies_version_3 = flags.contains('3'),
                        .applies_version_4 = flags.contains('4'),
                        .applies_version_5 = flags.contains('5'),
+                       .applies_version_6 = flags.contains('6'),
                        .avoids_leading = flags.contains('n'),
                        .cannot_store = flags.contains('d'),
                        .has_seen_fork = flags.contains('f'),

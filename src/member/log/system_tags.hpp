@@ -31,6 +31,7 @@ struct Advertisement {
   bool applies_version_3 = false;
   bool applies_version_4 = false;
   bool applies_version_5 = false;
+  bool applies_version_6 = false;
   bool avoids_leading = false;
   bool cannot_store = false;
   bool has_seen_fork = false;

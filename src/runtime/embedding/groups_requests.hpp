@@ -125,11 +125,13 @@ inline void attend_soon(AgreementLoop& loop) {
   });
 }
 
-/// On the agreement's thread. Whether all members can apply a command of version 5 depends on who
-/// is in the cluster, so the first such command waits for a read.
+/// On the agreement's thread. Whether all members can apply a command of version 5 or 6 depends on
+/// who is in the cluster, so the first such command waits for a read.
 inline void submit_when_known(AgreementLoop& loop, registry::Action action, Duration timeout,
                               AgreementLoop::OnResult done) {
-  if (loop.registry().has_version_5() || !registry::needs_version_5(action)) {
+  const bool begins_version_5 =
+      !loop.registry().has_version_5() && registry::needs_version_5(action);
+  if (!begins_version_5 && !loop.agreement().begins_version_6(action)) {
     return loop.submit(std::move(action), timeout, std::move(done));
   }
   loop.read(timeout, [&loop, action = std::move(action), start = current_instant(), timeout,

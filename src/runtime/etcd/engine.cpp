@@ -148,7 +148,9 @@ void EtcdLog::depose_outdated_leader() {
   const registry::Registry* const state = host_.applied_state();
   if (!leader_ || term_ != 0 || !is_willing() || state == nullptr) return;
   const consensus::Peer* const peer = peers_.find(leader_->claim.name);
-  if (state->has_version_5() && peer != nullptr && !peer->applies_version_5) {
+  if (peer == nullptr) return;
+  if ((state->has_version_5() && !peer->applies_version_5) ||
+      (state->has_version_6() && !peer->applies_version_6)) {
     candidacy_.depose(leader_->term);
   }
 }

@@ -91,7 +91,9 @@ void LogProcess::advertise() {
       member::advertisement_of(replica_, member::members_expected(setup_.replica),
                                setup_.votes_from_memory),
       setup_.agreement, replica_.log(), agreement_);
-  if (setup_.defect == Defect::old_release) now.applies_version_5 = now.cannot_apply = false;
+  if (setup_.defect == Defect::old_release) {
+    now.applies_version_5 = now.applies_version_6 = now.cannot_apply = false;
+  }
   if (std::exchange(advertised_, now) != now) around_.command(now);
 }
 
