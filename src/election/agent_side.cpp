@@ -2,7 +2,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "election/agent_side.hpp"
 
+#include <algorithm>
+#include <utility>
+
+#include "base/leading.hpp"
 #include "election/position.hpp"
+#include "registry/rules.hpp"
 
 namespace rollcall::election {
 
@@ -16,6 +21,26 @@ Position position_after(Action action, const registry::Registry* copy,
 
 bool is_release_repeated(ErrorCode failure) {
   return failure == ErrorCode::no_quorum || failure == ErrorCode::timeout;
+}
+
+bool would_strip_lease(const registry::Join& join, const registry::Registry& copy) {
+  if (join.member.ttl != Duration::zero()) return false;
+  const registry::Member* const member = copy.find_member({join.group, join.member.id});
+  return member != nullptr && member->spec.meta(claim_meta_key);
+}
+
+void keep_lease(registry::Join& join, const registry::Registry& copy) {
+  if (!would_strip_lease(join, copy)) return;
+  const registry::Record& present = copy.find_member({join.group, join.member.id})->spec;
+  join.member.ttl = present.ttl();
+  registry::MemberSpec whole = join.member;
+  for (const std::string_view key : {auto_meta_key, claim_meta_key, ends_with_meta_key}) {
+    const auto value = present.meta(key);
+    const auto at = std::ranges::lower_bound(whole.meta, key, {}, &registry::MetaEntry::key);
+    if (!value || (at != whole.meta.end() && at->key == key)) continue;
+    whole.meta.insert(at, {std::string(key), std::string(*value)});
+  }
+  if (!registry::problem_with(whole)) join.member = std::move(whole);
 }
 
 std::optional<Position> PositionFilter::next(const registry::Registry* copy) {

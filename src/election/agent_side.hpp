@@ -20,6 +20,12 @@ Position position_after(Action action, const registry::Registry* copy,
 /// Whether the agent repeats a failed release by itself, because its caller may exit.
 bool is_release_repeated(ErrorCode failure);
 
+/// Whether this join has no ttl, and names an entry that a candidate has made.
+bool would_strip_lease(const registry::Join& join, const registry::Registry& copy);
+/// Gives such a join the entry's ttl, and the candidate's own keys if the meta has room for them.
+/// Without a lease, the entry would outlive its candidate.
+void keep_lease(registry::Join& join, const registry::Registry& copy);
+
 /// Decides which positions the stream of one candidate carries.
 class PositionFilter {
  public:

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "election/agent_side.hpp"
 #include "io/system/always_answered.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
@@ -126,12 +127,15 @@ inline void attend_soon(AgreementLoop& loop) {
 }
 
 /// On the agreement's thread. Whether all members can apply a command of version 5 or 6 depends on
-/// who is in the cluster, so the first such command waits for a read.
+/// who is in the cluster, so the first such command waits for a read. So does a join that would
+/// keep the lease of a candidate, which may have left by now.
 inline void submit_when_known(AgreementLoop& loop, registry::Action action, Duration timeout,
                               AgreementLoop::OnResult done) {
   const bool begins_version_5 =
       !loop.registry().has_version_5() && registry::needs_version_5(action);
-  if (!begins_version_5 && !loop.agreement().begins_version_6(action)) {
+  const auto* const join = std::get_if<registry::Join>(&action);
+  const bool keeps_lease = join != nullptr && election::would_strip_lease(*join, loop.registry());
+  if (!begins_version_5 && !keeps_lease && !loop.agreement().begins_version_6(action)) {
     return loop.submit(std::move(action), timeout, std::move(done));
   }
   loop.read(timeout, [&loop, action = std::move(action), start = current_instant(), timeout,
@@ -139,7 +143,11 @@ inline void submit_when_known(AgreementLoop& loop, registry::Action action, Dura
     if (!read || loop.is_stopped()) {
       return done(std::unexpected(consensus::RequestFailure::no_leader));
     }
-    loop.submit(action, timeout - (current_instant() - start), done);
+    registry::Action known = action;
+    if (auto* const one = std::get_if<registry::Join>(&known)) {
+      election::keep_lease(*one, loop.registry());
+    }
+    loop.submit(std::move(known), timeout - (current_instant() - start), done);
   });
 }
 

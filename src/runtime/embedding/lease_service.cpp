@@ -88,9 +88,9 @@ class ServedCall {
     });
   }
 
-  /// Without the claim if the meta has no room for it.
+  /// Even an empty claim marks the entry as a candidate's. It is left out if the meta has no room.
   [[nodiscard]] GroupMemberSpec claimed_spec() const {
-    if (call_.claim.empty() || member_ == nullptr) return call_.member;
+    if (member_ == nullptr) return call_.member;
     GroupMemberSpec spec = call_.member;
     spec.meta[std::string(claim_meta_key)] = call_.claim;
     if (spec.ends_with_member) spec.meta[std::string(ends_with_meta_key)] = loop()->self();
