@@ -121,7 +121,7 @@ void Election::on_refused(Action action, Instant now) {
 /// A join that timed out earlier may still arrive, and create another entry.
 void Election::on_released(Instant now) {
   lose_entry(now);
-  has_ended_ = !join_pending_until_;
+  has_ended_ = has_resigned() && !join_pending_until_;
   if (has_ended_) error_.reset();
   schedule(Action::read, now);
 }
@@ -189,7 +189,10 @@ void Election::on_entry_checked(const Position& position, Instant now) {
       expires_at_ = *renewed_until;
       return confirm(position, now);
     }
-    // The renewal was refused, so the cluster is about to evict the entry.
+    // The renewal was refused, so the cluster is about to evict the entry. It never does if another
+    // join has taken the lease away. The candidate then removes it, once its work must have ended.
+    replace_at_ = std::min(replace_at_, std::max(expires_at_, now + terms_.request_timeout()));
+    if (now >= replace_at_) return schedule(Action::release, now);
     if (position_.shards.empty()) {
       expires_at_ = {};
     } else if (position.view >= position_.view) {
@@ -222,6 +225,7 @@ void Election::hold(std::uint64_t incarnation, Instant now) {
   incarnation_ = incarnation;
   token_ = 0;
   has_unseen_loss_ = false;
+  replace_at_ = never;
   if (incarnation != created_view_) expires_at_ = {};
   position_ = {};
   created_view_ = 0;
@@ -231,6 +235,7 @@ void Election::hold(std::uint64_t incarnation, Instant now) {
 /// A member leads until it leaves, so even an old view in which it leads is still right.
 void Election::confirm(const Position& position, Instant now) {
   forget_settled_join();
+  replace_at_ = never;
   if (is_halted_) return;
   const bool is_ignored = position_.view != 0 && is_mutant(Mutant::ignores_leads);
   const bool has_turn = position.leads || !config_.needs_turn;

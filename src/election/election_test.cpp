@@ -224,6 +224,20 @@ TEST_F(ElectionTest, DoesNotLeadWithAnEntryThatIsBeingEvicted) {
   EXPECT_EQ(election_.next_request_at(), now_ + 250ms);
 }
 
+TEST_F(ElectionTest, ReplacesAnEntryWithoutALeaseOnceItsOwnTimeIsOver) {
+  enter(leading());
+
+  while (election_.next_action() == renew && now_ < at(60s)) {
+    serve(renew, failure(unknown_member));
+    serve(read, leading());
+  }
+  EXPECT_EQ(now_, at(10s));
+  EXPECT_EQ(serve(release).incarnation, 5U);
+  enter(created_by(Creator::self, 8));
+
+  EXPECT_EQ(token(), 8U);
+}
+
 TEST_F(ElectionTest, LeadsWithoutAGapIfEveryOtherRenewalTimesOut) {
   for (const Duration ttl : {Duration(1s), Duration(10s), Duration(24h)}) {
     restart(ttl);
