@@ -60,7 +60,7 @@ TEST_F(ClaimsTest, DoNotStopTheirOwnRepeatOrAPlainJoin) {
   EXPECT_EQ(join(candidate("primary", "first")), Status::id_in_use);
 }
 
-TEST_F(ClaimsTest, AreTheOnlyPlainJoinsOfVersion6) {
+TEST_F(ClaimsTest, AreTheOnlyJoinsOfVersion6WithoutShards) {
   const Command claim{.action = Join{"jobs", candidate("a", "first")}, .begins_version_6 = true};
   EXPECT_EQ(decode_command(encode(claim)).value(), claim);
 

@@ -34,7 +34,7 @@ constexpr std::uint8_t version_of(Kind kind) {
 
 /// Later versions have further forms of some kinds.
 constexpr bool has_version(Kind kind, std::uint8_t version) {
-  if (version == 6) return kind == Kind::join;
+  if (version == 6) return kind == Kind::join || kind == Kind::release_shards;
   if (version == 4) return kind == Kind::join || kind == Kind::change_cluster;
   const bool is_of_cluster = kind == Kind::change_cluster || kind == Kind::renumber;
   if (version == 5) return !is_of_cluster;
@@ -300,7 +300,8 @@ std::string_view claim_of(const Join& join) {
 
 bool wants_version_6(const Action& action) {
   const auto* const join = std::get_if<Join>(&action);
-  return join != nullptr && !claim_of(*join).empty();
+  if (join == nullptr) return std::holds_alternative<ReleaseShards>(action);
+  return join->terms.shards > 0 || !claim_of(*join).empty();
 }
 
 std::uint64_t renumber_floor(Duration since_1970) {

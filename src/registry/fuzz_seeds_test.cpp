@@ -64,6 +64,22 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion5AreWhatIsWritten) {
   expect_seed("registry_snapshot_fuzz", "shards", registry.snapshot());
 }
 
+TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion6AreWhatIsWritten) {
+  const Terms terms{.shards = 4, .hand_over_time = 30s, .balance_after = 10s};
+  const std::vector<std::pair<std::string, Action>> actions = {
+      {"join-claim", Join{"jobs", candidate("a", "c91e")}},
+      {"join-shards-6", Join{"orders/42", client("a", 10s), terms}},
+      {"release-shards-6", ReleaseShards{"orders/42", "a", {{2, 1}}}}};
+  Registry registry(LifeId{7, 7});
+  for (const auto& [name, action] : actions) {
+    const ByteVector bytes = encode({.action = action, .begins_version_6 = true});
+    expect_seed("registry_command_fuzz", name, bytes);
+    ASSERT_TRUE(
+        registry.apply({.term = 2, .index = registry.index() + 1, .command = bytes}).has_value());
+  }
+  expect_seed("registry_snapshot_fuzz", "shards-6", registry.snapshot());
+}
+
 TEST(FuzzSeedsTest, CommandsAreWhatTheEncoderWrites) {
   for (const auto& [name, command] : commands()) {
     expect_seed("registry_command_fuzz", name, encode(command));

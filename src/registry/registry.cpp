@@ -79,6 +79,9 @@ std::expected<Applied, CommandError> Registry::apply(const Committed& entry) {
 
 void Registry::begin_version_6() {
   has_version_5_ = has_version_6_ = true;
+  for (const std::string_view name : groups_.sharded()) {
+    if (ShardTable* const shards = groups_.find(name)->shards()) shards->use_version_6(name);
+  }
 }
 
 Applied Registry::run(const Command& command) {
@@ -105,6 +108,7 @@ Result Registry::run(const Join& join, Applied& applied) {
   ViewDelta draft;
   const auto refusal = refusal_of(*group, join);
   if (!refusal) group->set_terms(join.terms);
+  if (has_version_6_ && group->shards() != nullptr) group->shards()->use_version_6(group->name());
   Result result = refusal ? result_of(*refusal) : join_group(*group, join.member, draft);
   if (result.status == Status::unchanged) {
     applied.renewed = {.group = group->name(), .id = join.member.id, .granted = result.granted};

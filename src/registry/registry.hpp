@@ -115,7 +115,7 @@ class Registry {
   /// cannot follow.
   [[nodiscard]] bool has_version_5() const { return has_version_5_; }
   /// Whether a command of version 6 was ever applied. From that command on, a join with a claim
-  /// only creates, whatever its own version.
+  /// only creates, and shards are placed as ShardTable::use_version_6() says.
   [[nodiscard]] bool has_version_6() const { return has_version_6_; }
   /// The highest version of the snapshot and the commands that this state was built from. A member
   /// must know that version to follow the same log.

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <queue>
+#include <tuple>
 #include <utility>
 
 #include "registry/mutants.hpp"
@@ -15,8 +16,12 @@ ShardTable::ShardTable(std::uint32_t count) : shards_(count) {
   for (std::uint32_t number = 0; number < count; ++number) free_.insert(free_.end(), number);
 }
 
-void ShardTable::add_worker(std::uint64_t worker, WorkerState state) {
-  workers_[worker].state = state;
+void ShardTable::use_version_6(std::string_view group) {
+  seed_ = hash_bytes(group);
+}
+
+void ShardTable::add_worker(std::uint64_t worker, WorkerState state, std::uint64_t gave_up_in) {
+  workers_[worker] = {.state = state, .shards = {}, .gave_up_in = gave_up_in};
 }
 
 void ShardTable::remove_worker(std::uint64_t worker) {
@@ -30,6 +35,7 @@ bool ShardTable::release(std::uint64_t worker, const Grant& grant) {
   const Shard& shard = shards_[grant.shard];
   if (shard.owner != worker) return false;
   if (shard.token != grant.token && !is_mutant(SharingMutant::releases_any_token)) return false;
+  if (has_version_6() && !shard.is_asked) giving_up_ = worker;
   take_away(grant.shard);
   return true;
 }
@@ -46,24 +52,45 @@ bool ShardTable::set_state(std::uint64_t worker, WorkerState state) {
   return true;
 }
 
-std::vector<std::uint32_t> ShardTable::next_asks() const {
-  std::vector<const Worker*> fullest_first;
+std::vector<std::uint64_t> ShardTable::ranked_workers() const {
+  std::vector<std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>> ranks;
   for (const auto& [standing, worker] : workers_) {
-    if (worker.state == WorkerState::active) fullest_first.push_back(&worker);
+    if (worker.state != WorkerState::active) continue;
+    ranks.emplace_back(worker.gave_up_in, seed_ ? hash_combine(*seed_, standing) : 0, standing);
   }
-  std::ranges::stable_sort(fullest_first, std::greater(), &Worker::kept);
+  std::ranges::sort(ranks);
+  std::vector<std::uint64_t> ranked;
+  ranked.reserve(ranks.size());
+  for (const auto& [gave_up_in, hash, standing] : ranks) ranked.push_back(standing);
+  return ranked;
+}
+
+std::vector<std::uint32_t> ShardTable::in_order_of_asking(const Worker& worker) const {
+  std::vector<std::uint32_t> numbers(worker.shards.rbegin(), worker.shards.rend());
+  if (has_version_6()) {
+    std::ranges::stable_sort(numbers, {}, [this](std::uint32_t one) { return shards_[one].token; });
+  }
+  return numbers;
+}
+
+std::vector<std::uint32_t> ShardTable::next_asks() const {
+  std::vector<const Worker*> order;
+  for (const std::uint64_t standing : ranked_workers()) order.push_back(&workers_.at(standing));
+  // The remainder stays with the fullest workers, which spares moves. But if there is nothing else
+  // to share, the oldest workers would then keep the shards of all groups.
+  if (!has_version_6() || shards_.size() >= order.size()) {
+    std::ranges::stable_sort(order, std::greater(), &Worker::kept);
+  }
   const std::size_t asks_max = std::max<std::size_t>(1, shards_.size() / 10);
   std::vector<std::uint32_t> asks;
-  for (std::size_t rank = 0; rank < fullest_first.size(); ++rank) {
-    const Worker& worker = *fullest_first[rank];
-    if (worker.asked > 0) continue;
-    // The remainder stays with the fullest workers, which spares moves.
-    const std::size_t share = shards_.size() / fullest_first.size() +
-                              (rank < shards_.size() % fullest_first.size() ? 1 : 0);
-    auto next = worker.shards.rbegin();
-    for (std::size_t kept = worker.kept(); kept > share && asks.size() < asks_max; --kept) {
-      asks.push_back(*next++);
-    }
+  for (std::size_t rank = 0; rank < order.size() && asks.size() < asks_max; ++rank) {
+    const Worker& worker = *order[rank];
+    const std::size_t share =
+        shards_.size() / order.size() + (rank < shards_.size() % order.size() ? 1 : 0);
+    if (worker.asked > 0 || worker.kept() <= share) continue;
+    std::vector<std::uint32_t> surplus = in_order_of_asking(worker);
+    surplus.resize(std::min(worker.kept() - share, asks_max - asks.size()));
+    asks.insert(asks.end(), surplus.begin(), surplus.end());
   }
   return asks;
 }
@@ -76,18 +103,22 @@ bool ShardTable::rebalance() {
 
 void ShardTable::place(std::uint64_t token) {
   if (free_.empty()) return;
-  using Load = std::pair<std::size_t, std::uint64_t>;  // shards kept, and the worker
+  const std::uint64_t giver = std::exchange(giving_up_, 0);
+  if (giver != 0) workers_.at(giver).gave_up_in = token;
+  std::vector<std::uint64_t> takers = ranked_workers();
+  if (takers.size() > 1) std::erase(takers, giver);
+  if (takers.empty()) return;
+  using Load = std::pair<std::size_t, std::size_t>;  // shards kept, and the place in `takers`
   std::priority_queue<Load, std::vector<Load>, std::greater<>> emptiest;
-  for (const auto& [standing, worker] : workers_) {
-    if (worker.state == WorkerState::active) emptiest.emplace(worker.kept(), standing);
+  for (std::size_t rank = 0; rank < takers.size(); ++rank) {
+    emptiest.emplace(workers_.at(takers[rank]).kept(), rank);
   }
-  if (emptiest.empty()) return;
   std::map<std::uint64_t, std::size_t> gains;
   for (std::size_t left = free_.size(); left > 0; --left) {
-    const auto [kept, standing] = emptiest.top();
+    const auto [kept, rank] = emptiest.top();
     emptiest.pop();
-    emptiest.emplace(kept + 1, standing);
-    ++gains[standing];
+    emptiest.emplace(kept + 1, rank);
+    ++gains[takers[rank]];
   }
   // Each worker gets a run of neighbouring shards, which keeps a map readable.
   for (auto [standing, count] : gains) {

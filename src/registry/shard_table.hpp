@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
+#include <string_view>
 #include <vector>
 
 #include "registry/types.hpp"
@@ -18,7 +20,7 @@ namespace rollcall::registry {
 /// place() then grants it to the active worker with the fewest shards. That happens in the same
 /// view, so a shard is without an owner only while no worker is active.
 ///
-/// Limits: a change costs O(workers), plus O(log workers) for each shard that it touches.
+/// Limits: a change costs O(workers log workers), plus O(log workers) for each shard that it touches.
 class ShardTable {
  public:
   struct Shard {
@@ -32,12 +34,24 @@ class ShardTable {
     WorkerState state = WorkerState::active;
     std::set<std::uint32_t> shards;
     std::size_t asked = 0;
+    /// The latest view in which it released a shard without an ask; 0 before version 6.
+    std::uint64_t gave_up_in = 0;
 
     /// Its share once it has released what it was asked for.
     [[nodiscard]] std::size_t kept() const { return shards.size() - asked; }
   };
 
   explicit ShardTable(std::uint32_t count);
+
+  /// Changes these rules for good:
+  /// - A shard that is released without an ask goes to another active worker, if there is one.
+  /// - Ties between workers go by a hash of the group's name, and no longer to the oldest. Workers
+  ///   that have given up a shard come last.
+  /// - If there are fewer shards than workers, the first in that order get them.
+  /// - A worker is asked first for the shards that it has had for longest, so one that was passed
+  ///   on to it does not go straight back.
+  void use_version_6(std::string_view group);
+  [[nodiscard]] bool has_version_6() const { return seed_.has_value(); }
 
   [[nodiscard]] const std::vector<Shard>& shards() const { return shards_; }
   [[nodiscard]] const std::map<std::uint64_t, Worker>& workers() const { return workers_; }
@@ -48,14 +62,15 @@ class ShardTable {
   /// worker that has not yet released the last ones.
   [[nodiscard]] std::vector<std::uint32_t> next_asks() const;
 
-  void add_worker(std::uint64_t worker, WorkerState state = WorkerState::active);
+  void add_worker(std::uint64_t worker, WorkerState state = WorkerState::active,
+                  std::uint64_t gave_up_in = 0);
   void remove_worker(std::uint64_t worker);
   // These return whether anything has changed.
   bool release(std::uint64_t worker, const Grant& grant);
   /// A condemned worker stays condemned.
   bool set_state(std::uint64_t worker, WorkerState state);
   bool rebalance();
-  /// Grants all shards that have no owner.
+  /// Grants all shards that have no owner. It ends each change; `token` is the new view's number.
   void place(std::uint64_t token);
   /// Gives all shards this token.
   void renumber(std::uint64_t token);
@@ -65,6 +80,9 @@ class ShardTable {
   void restore_moves(std::uint64_t moves) { moves_ = moves; }
 
  private:
+  /// The active workers, in the order that breaks ties.
+  [[nodiscard]] std::vector<std::uint64_t> ranked_workers() const;
+  [[nodiscard]] std::vector<std::uint32_t> in_order_of_asking(const Worker& worker) const;
   void ask(std::uint32_t number);
   void take_away(std::uint32_t number);
 
@@ -72,6 +90,9 @@ class ShardTable {
   std::map<std::uint64_t, Worker> workers_;
   std::set<std::uint32_t> free_;
   std::uint64_t moves_ = 0;
+  std::optional<std::uint64_t> seed_;  // of the ties, since version 6
+  /// From release() until place(): the worker that has released a shard without an ask, or 0.
+  std::uint64_t giving_up_ = 0;
 };
 
 }  // namespace rollcall::registry

@@ -19,10 +19,9 @@ Terms shards_of(std::uint32_t count) {
 /// Workers are named by one letter.
 class SharedGroup {
  public:
-  static constexpr const char* name = "billing/partitions";
-
-  Status apply(Action action) {
-    const ByteVector bytes = encode({.request = {}, .action = std::move(action)});
+  Status apply(const Action& action) {
+    const ByteVector bytes =
+        encode({.action = action, .begins_version_6 = is_upgraded && wants_version_6(action)});
     return registry.apply({.term = 1, .index = registry.index() + 1, .command = bytes})
         ->result.status;
   }
@@ -36,16 +35,28 @@ class SharedGroup {
   Status set(const std::string& id, WorkerState state) {
     return apply(SetWorker{{name, id}, state});
   }
+  void release(std::uint32_t number) {
+    const ShardTable::Shard shard = group().shards()->shards()[number];
+    apply(ReleaseShards{name, id_of(shard), {{number, shard.token}}});
+  }
   void release_asked() {
     for (std::uint32_t number = 0; number < group().terms().shards; ++number) {
-      const ShardTable::Shard shard = group().shards()->shards()[number];
-      if (shard.is_asked) apply(ReleaseShards{name, id_of(shard), {{number, shard.token}}});
+      if (group().shards()->shards()[number].is_asked) release(number);
     }
+  }
+  /// Returns the number of moves.
+  std::uint64_t balance() {
+    const std::uint64_t before = group().shards()->moves();
+    while (apply(Rebalance{name}) == Status::done) release_asked();
+    return group().shards()->moves() - before;
   }
 
   [[nodiscard]] const Group& group() const { return *registry.find(name); }
   [[nodiscard]] std::string id_of(const ShardTable::Shard& shard) const {
     return shard.owner == 0 ? "-" : std::string(group().members().at(shard.owner).spec.id());
+  }
+  [[nodiscard]] std::string owner(std::uint32_t number) const {
+    return id_of(group().shards()->shards()[number]);
   }
   /// Each shard's owner and token, and '?' if it is asked for.
   [[nodiscard]] std::string map() const {
@@ -58,6 +69,9 @@ class SharedGroup {
     return text;
   }
 
+  std::string name = "billing/partitions";
+  /// All members can apply version 6.
+  bool is_upgraded = false;
   Registry registry{sharing_cluster};
 };
 
@@ -214,27 +228,124 @@ TEST_F(SharingTest, UsesVersion5OnlyWhenItMust) {
   EXPECT_EQ(registry.snapshot()[version_place], std::byte{5});
 }
 
+TEST_F(SharingTest, GivesAShardBackToTheEmptiestWorkerBeforeVersion6) {
+  for (const char* const id : {"a", "b"}) join(id, shards_of(4));
+  balance();
+  ASSERT_EQ(owner(3), "b");
+
+  release(3);
+  EXPECT_EQ(owner(3), "b");
+
+  is_upgraded = true;
+  release(3);
+  EXPECT_EQ(owner(3), "a");
+}
+
+class UpgradedSharingTest : public SharingTest {
+ protected:
+  UpgradedSharingTest() { is_upgraded = true; }
+
+  void start(std::string_view workers, std::uint32_t shards) {
+    for (const char id : workers) join(std::string(1, id), shards_of(shards));
+    balance();
+  }
+};
+
+TEST_F(UpgradedSharingTest, KeepsAShardAwayFromTheWorkerThatGaveItUp) {
+  for (std::uint32_t shards = 1; shards <= 9; ++shards) {
+    for (const std::string_view workers : {"ab", "abc", "abcdef"}) {
+      name = std::string(workers) + std::to_string(shards);
+      start(workers, shards);
+      const std::string giver = owner(shards - 1);
+
+      release(shards - 1);
+      EXPECT_NE(owner(shards - 1), giver) << name;
+      EXPECT_LE(balance(), 1U) << name;
+      EXPECT_NE(owner(shards - 1), giver) << name;
+    }
+  }
+}
+
+TEST_F(UpgradedSharingTest, OffersAShardThatAllGiveUpToEachWorker) {
+  start("abcd", 8);
+
+  std::set<std::string> owners;
+  for (int turn = 0; turn < 6; ++turn) {
+    release(0);
+    balance();
+    owners.insert(owner(0));
+  }
+
+  EXPECT_EQ(owners.size(), 4U);
+}
+
+TEST_F(UpgradedSharingTest, GivesAShardBackIfNoOtherWorkerIsActive) {
+  start("ab", 2);
+  set("b", WorkerState::draining);
+  release_asked();
+
+  release(0);
+
+  EXPECT_EQ(owner(0), "a");
+}
+
+TEST_F(UpgradedSharingTest, SpreadsSmallGroupsOverAllWorkersWithOneMoveForEachJoin) {
+  std::map<std::string, std::size_t> owned;
+  for (int topic = 0; topic < 120; ++topic) {
+    name = "topic" + std::to_string(topic);
+    for (const char* const id : {"a", "b", "c", "d", "e", "f"}) {
+      join(id, shards_of(2));
+      EXPECT_LE(balance(), 1U);
+    }
+    ++owned[owner(0)];
+    ++owned[owner(1)];
+  }
+
+  ASSERT_EQ(owned.size(), 6U);
+  for (const auto& [id, count] : owned) EXPECT_NEAR(static_cast<double>(count), 40, 15) << id;
+}
+
+TEST_F(UpgradedSharingTest, MovesOnlyTheNewcomersShareAndOnlyADeadWorkersShards) {
+  for (const std::uint32_t shards : {2U, 5U, 7U, 64U}) {
+    name = "of-" + std::to_string(shards);
+    start("abcd", shards);
+
+    join("e", shards_of(shards));
+    const std::uint64_t moves = balance();
+    EXPECT_EQ(moves, group().shards()->workers().rbegin()->second.shards.size()) << shards;
+    EXPECT_LE(moves, std::max(shards / 5, 1U)) << shards;
+
+    end(owner(0), Cause::expired);
+    EXPECT_EQ(group().shards()->unowned(), 0U) << shards;
+    EXPECT_EQ(balance(), 0U) << shards;
+  }
+}
+
 RC_GTEST_PROP(SharingPropertyTest, SurvivesSnapshotsAndEndsInEvenShares, ()) {
   SharedGroup shared;
   const Terms terms = shards_of(*rc::gen::inRange<std::uint32_t>(1, 50));
   shared.join("z", terms);
   for (int steps = *rc::gen::inRange(0, 40); steps > 0; --steps) {
     const std::string id(1, *rc::gen::inRange('a', 'h'));
-    const int kind = *rc::gen::inRange(0, 5);
-    if (kind == 0) shared.apply(Rebalance{SharedGroup::name});
+    shared.is_upgraded = shared.is_upgraded || *rc::gen::inRange(0, 20) == 0;
+    const int kind = *rc::gen::inRange(-1, 5);
+    if (kind == -1) shared.release(*rc::gen::inRange<std::uint32_t>(0, terms.shards));
+    if (kind == 0) shared.apply(Rebalance{shared.name});
     if (kind == 1) shared.release_asked();
     if (kind == 2) shared.set(id, *rc::gen::element(WorkerState::active, WorkerState::draining));
     if (kind > 2 && shared.join(id, terms) == Status::id_in_use) {
       shared.end(id, *rc::gen::element(Cause::left, Cause::expired, Cause::removed));
     }
     const std::string map = shared.map();
+    const std::vector<std::uint32_t> asks = shared.group().shards()->next_asks();
     const ByteVector snapshot = shared.registry.snapshot();
     shared.registry = Registry::restore(snapshot, sharing_cluster).value();
     RC_ASSERT(shared.map() == map && shared.registry.snapshot() == snapshot);
+    RC_ASSERT(shared.group().shards()->next_asks() == asks);
   }
 
   shared.release_asked();
-  for (int batches = 0; shared.apply(Rebalance{SharedGroup::name}) == Status::done; ++batches) {
+  for (int batches = 0; shared.apply(Rebalance{shared.name}) == Status::done; ++batches) {
     RC_ASSERT(batches < 20);
     shared.release_asked();
   }

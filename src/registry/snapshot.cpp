@@ -21,7 +21,7 @@ constexpr std::string_view magic = "rcregist";
 /// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
 /// Version 4 has the same layout, and goes beyond the limits of version 3.
 /// Version 5 adds the terms and shards of groups, and names with '/' and ':'.
-/// Version 6 says that the rules of that version apply.
+/// Version 6 says that the rules of that version apply, and adds Worker::gave_up_in.
 constexpr std::uint8_t snapshot_version = 6;
 constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
@@ -67,7 +67,10 @@ void write_sharing(Writer& out, const Group& group) {
   if (!group.terms().is_plain()) write(out, group.terms());
   if (group.shards() == nullptr) return;
   out.word(group.shards()->moves());
-  for (const auto& [standing, worker] : group.shards()->workers()) out.choice(worker.state);
+  for (const auto& [standing, worker] : group.shards()->workers()) {
+    out.choice(worker.state);
+    if (group.shards()->has_version_6()) out.word(worker.gave_up_in);
+  }
   for (const ShardTable::Shard& shard : group.shards()->shards()) {
     out.word(shard.owner);
     out.word(shard.token);
@@ -75,7 +78,7 @@ void write_sharing(Writer& out, const Group& group) {
   }
 }
 
-void read_sharing(Reader& in, Group& group) {
+void read_sharing(Reader& in, Group& group, const Registry& registry) {
   if (!in.flag()) return;
   const Terms terms = read_terms(in);
   in.require(!terms.is_plain() && group.name() != cluster_group);
@@ -84,8 +87,12 @@ void read_sharing(Reader& in, Group& group) {
   ShardTable* const shards = group.shards();
   if (shards == nullptr) return;
   shards->restore_moves(in.word<std::uint64_t>());
+  if (registry.has_version_6()) shards->use_version_6(group.name());
   for (const auto& [standing, member] : group.members()) {
-    shards->add_worker(standing, in.choice(WorkerState::condemned));
+    const WorkerState state = in.choice(WorkerState::condemned);
+    const std::uint64_t gave_up_in = registry.has_version_6() ? in.word<std::uint64_t>() : 0;
+    in.require(gave_up_in <= group.number());
+    shards->add_worker(standing, state, gave_up_in);
   }
   for (std::uint32_t number = 0; number < terms.shards && in.is_good(); ++number) {
     ShardTable::Shard shard;
@@ -230,7 +237,7 @@ struct Registry::SnapshotReader {
       in.require(group.restore(std::move(member)));
     }
     registry.member_count_ += count;
-    if (registry.has_version_5_) read_sharing(in, group);
+    if (registry.has_version_5_) read_sharing(in, group, registry);
     in.require(registry.groups().empty() || registry.groups().rbegin()->first < name);
     const bool is_kept = !group.is_empty() || name == cluster_group;
     if (is_mutant(Mutant::empty_groups_lost_in_snapshot) && !is_kept) return;

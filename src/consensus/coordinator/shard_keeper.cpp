@@ -5,6 +5,17 @@
 #include <utility>
 
 namespace rollcall::consensus {
+namespace {
+
+/// In the present view. Balancing then waits as after a join, or a shard that no worker can serve
+/// would move another one each time that it is passed on.
+bool was_shard_given_up(const registry::Group& group) {
+  return std::ranges::any_of(group.shards()->workers(), [&group](const auto& worker) {
+    return worker.second.gave_up_in == group.number();
+  });
+}
+
+}  // namespace
 
 void ShardKeeper::restart(const Moment& moment) {
   on_following();
@@ -34,7 +45,7 @@ void ShardKeeper::review(const std::string& name, bool have_workers_changed, con
     return alarms_.remove(name);
   }
   Times& times = groups_[name];
-  if (have_workers_changed) {
+  if (have_workers_changed || was_shard_given_up(group)) {
     times.first_change = std::min(times.first_change, moment.now);
     times.last_change = moment.now;
   }

@@ -45,7 +45,7 @@ void submit_for_worker(const std::shared_ptr<AgreementLoop>& shared, const Lease
     if (!loop.registry().has_version_5()) {
       return answer(std::unexpected(no_shards_error(worker.group)));
     }
-    loop.submit(action, timeout, [&loop, worker, answer](const auto& result) {
+    submit_when_known(loop, action, timeout, [&loop, worker, answer](const auto& result) {
       if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
       if (result->status == registry::Status::other_terms) {
         return answer(std::unexpected(no_shards_error(worker.group)));
