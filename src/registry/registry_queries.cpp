@@ -34,22 +34,16 @@ View view_of(const ViewDelta& delta, const Ids& ids) {
 }
 
 /// Returns their number.
-std::size_t check_shards(const Group& group) {
+std::size_t check_shards(const Group& group, const Registry& registry) {
   const ShardTable& table = *group.shards();
   ROLLCALL_CHECK(table.workers().size() == group.size());
-  std::size_t count = table.unowned();
+  ROLLCALL_CHECK(table.shards().size() == group.terms().shards);
+  ROLLCALL_CHECK(table.has_version_6() == registry.has_version_6());
   for (const auto& [standing, worker] : table.workers()) {
-    std::size_t asked = 0;
-    for (const std::uint32_t number : worker.shards) {
-      const ShardTable::Shard& shard = table.shards().at(number);
-      ROLLCALL_CHECK(shard.owner == standing && shard.token <= group.number());
-      if (shard.is_asked) ++asked;
-    }
-    ROLLCALL_CHECK(group.members().contains(standing) && asked == worker.asked);
-    count += worker.shards.size();
+    ROLLCALL_CHECK(group.members().contains(standing));
   }
-  ROLLCALL_CHECK(count == group.terms().shards);
-  return count;
+  table.check_invariants(group.number());
+  return table.shards().size();
 }
 
 }  // namespace
@@ -118,7 +112,7 @@ void Registry::check_invariants() const {
     largest = std::max(largest, group.size());
     ROLLCALL_CHECK((group.shards() != nullptr) == (group.terms().shards > 0 && !group.is_empty()));
     ROLLCALL_CHECK(groups_.sharded().contains(name) == (group.terms().shards > 0));
-    if (group.shards() != nullptr) shards += check_shards(group);
+    if (group.shards() != nullptr) shards += check_shards(group, *this);
     for (const auto& [standing, member] : group.members()) {
       bytes += member.spec.content_bytes();
       ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id()) == &member);

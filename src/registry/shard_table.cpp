@@ -8,11 +8,13 @@
 #include <tuple>
 #include <utility>
 
+#include "base/check.hpp"
 #include "registry/mutants.hpp"
 
 namespace rollcall::registry {
 
 ShardTable::ShardTable(std::uint32_t count) : shards_(count) {
+  ROLLCALL_CHECK(count > 0);
   for (std::uint32_t number = 0; number < count; ++number) free_.insert(free_.end(), number);
 }
 
@@ -21,16 +23,20 @@ void ShardTable::use_version_6(std::string_view group) {
 }
 
 void ShardTable::add_worker(std::uint64_t worker, WorkerState state, std::uint64_t gave_up_in) {
+  ROLLCALL_CHECK(worker != 0);
+  ROLLCALL_CHECK(!workers_.contains(worker));
   workers_[worker] = {.state = state, .shards = {}, .gave_up_in = gave_up_in};
 }
 
 void ShardTable::remove_worker(std::uint64_t worker) {
   const std::set<std::uint32_t>& own = workers_.at(worker).shards;
   while (!own.empty()) take_away(*own.begin());
+  ROLLCALL_CHECK(workers_.at(worker).asked == 0);
   workers_.erase(worker);
 }
 
 bool ShardTable::release(std::uint64_t worker, const Grant& grant) {
+  ROLLCALL_CHECK(workers_.contains(worker));
   if (grant.shard >= shards_.size()) return false;
   const Shard& shard = shards_[grant.shard];
   if (shard.owner != worker) return false;
@@ -102,6 +108,7 @@ bool ShardTable::rebalance() {
 }
 
 void ShardTable::place(std::uint64_t token) {
+  ROLLCALL_CHECK(token != 0);
   if (free_.empty()) return;
   const std::uint64_t giver = std::exchange(giving_up_, 0);
   if (giver != 0) workers_.at(giver).gave_up_in = token;
@@ -124,26 +131,63 @@ void ShardTable::place(std::uint64_t token) {
   for (auto [standing, count] : gains) {
     for (; count > 0; --count) {
       const std::uint32_t number = free_.extract(free_.begin()).value();
+      ROLLCALL_CHECK(shards_[number].owner == 0);
+      ROLLCALL_CHECK(shards_[number].token <= token);
       if (shards_[number].token != 0) ++moves_;
       shards_[number] = {.owner = standing, .token = token};
       workers_.at(standing).shards.insert(number);
     }
   }
+  ROLLCALL_CHECK(free_.empty());
 }
 
 void ShardTable::renumber(std::uint64_t token) {
-  for (Shard& shard : shards_) shard.token = token;
+  for (Shard& shard : shards_) {
+    ROLLCALL_CHECK(shard.token < token);
+    shard.token = token;
+  }
 }
 
 bool ShardTable::restore(std::uint32_t number, const Shard& shard) {
   shards_[number] = shard;
-  if (shard.owner == 0) return !shard.is_asked;
+  if (shard.owner == 0) {
+    const auto is_active = [](const auto& one) { return one.second.state == WorkerState::active; };
+    return !shard.is_asked && std::ranges::none_of(workers_, is_active);
+  }
   const auto owner = workers_.find(shard.owner);
   if (owner == workers_.end()) return false;
   free_.erase(number);
   owner->second.shards.insert(number);
   if (shard.is_asked) ++owner->second.asked;
   return shard.token != 0 && (shard.is_asked || owner->second.state == WorkerState::active);
+}
+
+void ShardTable::check_invariants(std::uint64_t view) const {
+  ROLLCALL_CHECK(giving_up_ == 0);
+  for (const std::uint32_t number : free_) {
+    const Shard& shard = shards_.at(number);
+    ROLLCALL_CHECK(shard.owner == 0 && !shard.is_asked && shard.token <= view);
+  }
+  std::size_t count = free_.size();
+  for (const auto& [standing, worker] : workers_) {
+    check_worker(standing, view);
+    ROLLCALL_CHECK(worker.state != WorkerState::active || free_.empty());
+    count += worker.shards.size();
+  }
+  ROLLCALL_CHECK(count == shards_.size());
+}
+
+void ShardTable::check_worker(std::uint64_t standing, std::uint64_t view) const {
+  const Worker& worker = workers_.at(standing);
+  std::size_t asked = 0;
+  for (const std::uint32_t number : worker.shards) {
+    const Shard& shard = shards_.at(number);
+    ROLLCALL_CHECK(shard.owner == standing && shard.token != 0 && shard.token <= view);
+    if (shard.is_asked) ++asked;
+  }
+  ROLLCALL_CHECK(asked == worker.asked);
+  ROLLCALL_CHECK(worker.state == WorkerState::active || worker.kept() == 0);
+  ROLLCALL_CHECK(worker.gave_up_in <= (has_version_6() ? view : 0));
 }
 
 void ShardTable::ask(std::uint32_t number) {
@@ -157,6 +201,7 @@ void ShardTable::take_away(std::uint32_t number) {
   if (std::exchange(shard.is_asked, false)) --owner.asked;
   owner.shards.erase(number);
   free_.insert(number);
+  ROLLCALL_CHECK(owner.asked <= owner.shards.size());
 }
 
 }  // namespace rollcall::registry

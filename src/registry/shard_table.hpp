@@ -79,10 +79,14 @@ class ShardTable {
   bool restore(std::uint32_t number, const Shard& shard);
   void restore_moves(std::uint64_t moves) { moves_ = moves; }
 
+  /// Whole-state facts that hold after each place(), for tests and simulation; O(shards).
+  void check_invariants(std::uint64_t view) const;
+
  private:
   /// The active workers, in the order that breaks ties.
   [[nodiscard]] std::vector<std::uint64_t> ranked_workers() const;
   [[nodiscard]] std::vector<std::uint32_t> in_order_of_asking(const Worker& worker) const;
+  void check_worker(std::uint64_t standing, std::uint64_t view) const;
   void ask(std::uint32_t number);
   void take_away(std::uint32_t number);
 
