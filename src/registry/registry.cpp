@@ -40,6 +40,18 @@ bool is_claimed_in_vain(const Group& group, const Join& join) {
   return holder != nullptr && holder->spec.meta(claim_meta_key) != claim;
 }
 
+enum class Condemned : std::uint8_t { removed, stuck };
+
+/// Returns whether that is news. The caller then makes the group's next view.
+bool condemn(Group& group, const Member& worker, Condemned why, Applied& applied) {
+  if (!group.shards()->set_state(worker.standing, WorkerState::condemned)) return false;
+  applied.condemned.push_back({.group = group.name(),
+                               .id = std::string(worker.spec.id()),
+                               .view = group.number() + 1,
+                               .was_stuck = why == Condemned::stuck});
+  return true;
+}
+
 /// Whether a member that goes for this cause has certainly stopped working.
 bool ends_work(Cause cause) {
   return cause == Cause::left || cause == Cause::expired ||
@@ -239,9 +251,8 @@ Result Registry::run(const Leave& leave, Applied& applied) {
   if (member == nullptr || !is_meant(leave.life, member->spec.life())) {
     return result_of(Status::no_such_member, group->number());
   }
-  if (ShardTable* const shards = group->shards()) {
-    return commit_shards(*group, shards->set_state(member->standing, WorkerState::condemned),
-                         applied);
+  if (group->shards() != nullptr) {
+    return commit_shards(*group, condemn(*group, *member, Condemned::removed, applied), applied);
   }
   ViewDelta draft;
   remove(*group, *member, Cause::left, draft);
@@ -261,8 +272,7 @@ Result Registry::run(const Evict& evict, Applied& applied) {
     } else if (member->granted != lease.granted && !is_mutant(Mutant::evicts_whoever_is_there)) {
       status = Status::lease_renewed;
     } else if (group->shards() != nullptr && !ends_work(cause)) {
-      const bool is_new = group->shards()->set_state(member->standing, WorkerState::condemned);
-      if (is_new) drafts.try_emplace(group->name());
+      if (condemn(*group, *member, Condemned::removed, applied)) drafts.try_emplace(group->name());
     } else {
       remove(*group, *member, cause, drafts[group->name()]);
     }
@@ -345,9 +355,11 @@ Result Registry::run(const SetWorker& change, Applied& applied) {
   if (member == nullptr) return result_of(Status::no_such_member, group->number());
   ShardTable* const shards = group->shards();
   if (shards == nullptr) return result_of(Status::other_terms, group->number());
-  const bool is_spared =
-      change.state == WorkerState::condemned && shards->workers().at(member->standing).asked == 0;
-  return commit_shards(*group, !is_spared && shards->set_state(member->standing, change.state),
+  if (change.state != WorkerState::condemned) {
+    return commit_shards(*group, shards->set_state(member->standing, change.state), applied);
+  }
+  const bool is_stuck = shards->workers().at(member->standing).asked > 0;
+  return commit_shards(*group, is_stuck && condemn(*group, *member, Condemned::stuck, applied),
                        applied);
 }
 

@@ -35,6 +35,15 @@ struct Committed {
   Bytes command;
 };
 
+/// A worker's lease is not renewed any more.
+struct Condemnation {
+  std::string group;
+  std::string id;
+  std::uint64_t view = 0;
+  /// It did not release its shards in time. Otherwise somebody has removed it.
+  bool was_stuck = false;
+};
+
 /// The result of one command: the answer for the proposer, and the changes for watchers.
 struct Applied {
   Result result;
@@ -43,6 +52,8 @@ struct Applied {
   std::optional<LeaseName> renewed;
   /// All groups have other numbers, with gaps: readers must look anew.
   bool is_renumbered = false;
+  /// Each worker is named only once in its life.
+  std::vector<Condemnation> condemned;
 };
 
 enum class RestoreError : std::uint8_t {

@@ -11,16 +11,25 @@ namespace rollcall::agent {
 Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& log) {
   using Kind = member::GroupNote::Kind;
   return runtime::on_group_notes(groups, [log](const member::GroupNote& note) {
-    constexpr std::array messages = {"group-leader", "group-workers", "group-removal"};
+    constexpr std::array messages = {"group-leader", "group-workers", "group-removal",
+                                     "worker-condemned"};
     LogFields fields = {{"group", note.group}, {"view", note.view}, {"cause", note.cause}};
     if (!note.left.empty()) fields["left"] = note.left;
     if (note.kind == Kind::leader) fields["leader"] = note.leader;
     if (note.kind == Kind::workers && !note.joined.empty()) fields["joined"] = note.joined;
+    if (note.kind == Kind::condemnation) {
+      fields["worker"] = note.worker;
+      fields["note"] = std::string(note.cause == "stuck"
+                                       ? "it released no shard within hand_over_time of an ask"
+                                       : "it was removed, but may still be working") +
+                       "; its lease is not renewed any more";
+    }
     if (note.is_busy) {
       fields["note"] = "this group is busy; only removals are logged until it is calm for a minute";
     }
     if (note.omitted > 0) fields["omitted"] = note.omitted;
-    log->add({LogLevel::info, messages.at(std::to_underlying(note.kind)), std::move(fields)});
+    const LogLevel level = note.cause == "stuck" ? LogLevel::warn : LogLevel::info;
+    log->add({level, messages.at(std::to_underlying(note.kind)), std::move(fields)});
   });
 }
 

@@ -94,6 +94,7 @@ struct HeartbeatAnswered {
 /// Views that came to be, in order; each group's numbers without a gap, except after Reset.
 struct Changed {
   std::vector<registry::ViewDelta> changes;
+  std::vector<registry::Condemnation> condemned = {};  // in these views
 };
 /// The whole registry was replaced by a later one: readers that resume must look anew.
 struct Reset {};

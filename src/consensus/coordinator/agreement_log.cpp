@@ -46,7 +46,9 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
     shards_.on_committed(committed.command, moment);
     keeper_.on_committed(committed.command, picture_, moment);
   }
-  if (!applied->changes.empty()) effects.emplace_back(Changed{std::move(applied->changes)});
+  if (!applied->changes.empty()) {
+    effects.emplace_back(Changed{std::move(applied->changes), std::move(applied->condemned)});
+  }
   if (is_view) tell_first_view(moment);
   if (applied->result.status == registry::Status::too_many_groups && picture_.allows_version_4()) {
     auto join = registry::decode_command(committed.command);

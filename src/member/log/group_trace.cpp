@@ -77,6 +77,20 @@ std::optional<GroupNote> GroupTrace::on_change(const registry::ViewDelta& delta,
   return note;
 }
 
+std::optional<GroupNote> GroupTrace::on_condemned(const registry::Condemnation& condemnation,
+                                                  Instant now) {
+  if (!removals_.allow(now)) {
+    ++omitted_;
+    return std::nullopt;
+  }
+  return GroupNote{.kind = GroupNote::Kind::condemnation,
+                   .group = condemnation.group,
+                   .view = condemnation.view,
+                   .cause = condemnation.was_stuck ? "stuck" : "removed",
+                   .worker = condemnation.id,
+                   .omitted = std::exchange(omitted_, 0)};
+}
+
 std::size_t GroupTrace::count_change(const std::string& group, Instant now) {
   const auto found = paces_.find(group);
   if (found == paces_.end()) return 1;

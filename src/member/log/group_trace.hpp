@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/rate_limit.hpp"
-#include "registry/group.hpp"
+#include "registry/registry.hpp"
 
 namespace rollcall::member {
 
@@ -20,7 +20,8 @@ struct GroupNote {
   enum class Kind : std::uint8_t {
     leader,   // another member leads, or none does
     workers,  // a worker has joined or left, so shards move
-    removal   // another member was removed against its will
+    removal,  // another member was removed against its will
+    condemnation  // a worker's lease is not renewed any more
   };
   Kind kind = {};
   std::string group = {};
@@ -30,6 +31,8 @@ struct GroupNote {
   /// The first few ids of each.
   std::string left = {};
   std::string joined = {};
+  /// The condemned one.
+  std::string worker = {};
   /// The group's next voluntary changes get no note until it has been calm.
   bool is_busy = false;
   /// How many notes of any group the rate limits have dropped since the last one.
@@ -54,6 +57,8 @@ class GroupTrace {
   /// `group` is as the change has left it, or null if it is gone.
   std::optional<GroupNote> on_change(const registry::ViewDelta& delta, const registry::Group* group,
                                      Instant now);
+  /// It counts as a removal.
+  std::optional<GroupNote> on_condemned(const registry::Condemnation& condemnation, Instant now);
 
  private:
   struct Pace {

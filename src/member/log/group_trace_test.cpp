@@ -21,6 +21,9 @@ class GroupTraceTest : public testing::Test {
         notes_.push_back(*note);
       }
     }
+    for (const registry::Condemnation& one : applied->condemned) {
+      notes_.push_back(trace_.on_condemned(one, now_).value());
+    }
   }
   void join(const std::string& group, std::size_t client) {
     apply(registry::Join{group, {.id = sample::client_id(client)}});
@@ -54,6 +57,31 @@ TEST_F(GroupTraceTest, NotesLeadersAndRemovalsButNotWaiters) {
   EXPECT_EQ(notes_[2].kind, GroupNote::Kind::leader);
   EXPECT_EQ(notes_[2].left, sample::client_id(1));
   EXPECT_EQ(notes_[2].leader, sample::client_id(2));
+}
+
+TEST_F(GroupTraceTest, NotesEachCondemnationOnceWithItsCause) {
+  constexpr std::chrono::seconds time(10);
+  for (std::size_t client = 1; client <= 3; ++client) {
+    apply(registry::Join{job_,
+                         {.id = sample::client_id(client), .ttl = time},
+                         {.shards = 4, .hand_over_time = time}});
+  }
+  apply(registry::Rebalance{job_});
+  notes_.clear();
+
+  for (int repeat = 0; repeat < 2; ++repeat) {
+    apply(registry::SetWorker{{job_, sample::client_id(1)}, registry::WorkerState::condemned});
+    evict(job_, 2, registry::Cause::removed);
+    leave(job_, 3);
+  }
+
+  ASSERT_EQ(notes_.size(), 3U);
+  for (std::size_t i = 0; i < 3; ++i) {
+    EXPECT_EQ(notes_[i].kind, GroupNote::Kind::condemnation);
+    EXPECT_EQ(notes_[i].worker, sample::client_id(i + 1));
+    EXPECT_EQ(notes_[i].view, 5 + i);
+    EXPECT_EQ(notes_[i].cause, i == 0 ? "stuck" : "removed");
+  }
 }
 
 TEST_F(GroupTraceTest, NotesOnlyTheRemovalsOfABusyLockUntilItIsCalm) {

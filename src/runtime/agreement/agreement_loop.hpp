@@ -244,6 +244,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   void note_changes(Instant now);
   void note_change(const registry::ViewDelta& delta, Instant now);
+  void note_condemnation(const registry::Condemnation& condemnation, Instant now);
   void announce(const member::AgreementFront::News& news);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);

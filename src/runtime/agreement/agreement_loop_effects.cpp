@@ -37,6 +37,7 @@ void AgreementLoop::note_changes(Instant now) {
     if (!front_.is_open()) continue;
     if (const auto* const changed = std::get_if<consensus::Changed>(&effects_[noted_])) {
       for (const registry::ViewDelta& delta : changed->changes) note_change(delta, now);
+      for (const registry::Condemnation& one : changed->condemned) note_condemnation(one, now);
     } else if (std::holds_alternative<consensus::Reset>(effects_[noted_])) {
       calls_.emplace_back(read_again);
     }
@@ -52,6 +53,12 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
   if (!board_.changes.wants(delta.group)) return;
   const std::shared_ptr<const ViewChange> change = to_public(delta, registry());
   calls_.emplace_back([this, change] { board_.changes.call(change); });
+}
+
+void AgreementLoop::note_condemnation(const registry::Condemnation& condemnation, Instant now) {
+  if (auto note = trace_.on_condemned(condemnation, now)) {
+    calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
+  }
 }
 
 void AgreementLoop::announce(const member::AgreementFront::News& news) {
