@@ -58,6 +58,8 @@ struct Position {
   std::vector<HeldShard> shards = {};
   /// It gets no more shards.
   bool is_draining = false;
+  /// The leader is known not to be a candidate, so it takes no turn and gives none up.
+  bool is_leader_plain = false;
 };
 
 /// Errors: unknown_member, if the incarnation has ended; timeout, if the outcome is unknown;

@@ -43,6 +43,23 @@ TEST_F(PositionTest, NamesTheViewTheIncarnationAndTheLeader) {
   EXPECT_EQ(position("c").leader, "a");
 }
 
+TEST_F(PositionTest, SaysWhetherTheLeaderIsKnownToBeAPlainMember) {
+  const auto is_plain = [this](Duration ttl, registry::Meta meta) {
+    apply(registry::Join{"jobs", {.id = "a", .ttl = ttl, .meta = std::move(meta)}});
+    EXPECT_FALSE(position("a").is_leader_plain);
+    return position("b").is_leader_plain;
+  };
+  const registry::MetaEntry mark{std::string(claim_meta_key), ""};
+  constexpr std::chrono::seconds ttl(10);
+  join("a");
+  join("b");
+
+  EXPECT_TRUE(is_plain(ttl, {mark})) << "member_of";
+  EXPECT_TRUE(is_plain({}, {})) << "join_group";
+  EXPECT_FALSE(is_plain(ttl, {{"auto", "off"}, mark})) << "lead";
+  EXPECT_FALSE(is_plain(ttl, {})) << "perhaps a candidate that uses HTTP";
+}
+
 TEST_F(PositionTest, IsEmptyWithoutTheGroupOrTheIncarnation) {
   EXPECT_EQ(position("a").view, 0U);
 

@@ -39,6 +39,18 @@ std::atomic<std::uint64_t> last_seat_key = 0;
 /// A process hears of a missing witness once, however many leases it takes.
 std::atomic<bool> has_warned_of_witness = false;
 
+/// Also once in a process, because each use of a lock has a new seat.
+std::atomic<bool> has_warned_of_plain_leader = false;
+
+/// Empty unless the candidate waits behind a member that will never give up its place.
+std::string plain_leader_warning(const CandidateOptions& options, const election::Position& seen) {
+  if (!options.needs_turn || !seen.is_leader_plain) return {};
+  if (has_warned_of_plain_leader.exchange(true)) return {};
+  return options.id + " cannot lead " + options.group + " while " + seen.leader +
+         " is first in it: that is a plain member, which takes no turn; use one group for "
+         "member_of or join_group, and another for lead or lock";
+}
+
 }  // namespace
 
 std::optional<Error> Seat::check(const CandidateOptions& options) {
@@ -259,10 +271,14 @@ void Seat::publish(Instant now) {
   }
   if (!options().is_quiet && !election_.has_resigned()) {
     if (before != 0 && token == 0) {
-      warning_ = loss_text(error);
+      warnings_.push_back(loss_text(error));
     } else if (!status.why_unwatched.empty() && !has_warned_of_witness.exchange(true)) {
-      warning_ = "if this process dies, its leases last until their TTL: " + status.why_unwatched;
+      warnings_.push_back("if this process dies, its leases last until their TTL: " +
+                          status.why_unwatched);
     }
+  }
+  if (auto text = plain_leader_warning(options(), election_.position()); !text.empty()) {
+    warnings_.push_back(std::move(text));
   }
   has_new_token_ = has_new_token_ || token != before;
   published_deadline_ = deadline;
@@ -270,7 +286,7 @@ void Seat::publish(Instant now) {
   published_error_ = std::move(error);
   changed_.notify_all();
   if (is_callback_posted_ || !callbacks_) return;
-  if (!has_new_token_ && warning_.empty() && !callbacks_->on_status) return;
+  if (!has_new_token_ && warnings_.empty() && !callbacks_->on_status) return;
   queue_->post([self = shared_from_this()] { self->run_callbacks(); });
   is_callback_posted_ = true;
 }
@@ -281,7 +297,7 @@ void Seat::run_callbacks() {
   is_callback_posted_ = false;
   const auto callbacks = callbacks_;
   const bool has_new_token = std::exchange(has_new_token_, false);
-  const std::string warning = std::exchange(warning_, {});
+  const std::vector<std::string> warnings = std::exchange(warnings_, {});
   lock.unlock();
   if (callbacks->on_status) runtime::call_shielded(callbacks->on_status);
   if (has_new_token && callbacks->on_change) {
@@ -291,7 +307,7 @@ void Seat::run_callbacks() {
     runtime::call_shielded(callbacks->on_change);
     ::pthread_sigmask(SIG_SETMASK, &own, nullptr);
   }
-  if (!warning.empty()) std::fprintf(stderr, "rollcall: %s\n", warning.c_str());
+  for (const std::string& text : warnings) std::fprintf(stderr, "rollcall: %s\n", text.c_str());
 }
 
 }  // namespace rollcall::lease

@@ -129,7 +129,7 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   Instant published_deadline_{};
   Candidate::Status published_status_;
   std::string published_error_;
-  std::string warning_;
+  std::vector<std::string> warnings_;
   bool has_published_events_ = false;
   bool has_new_token_ = false;
   bool is_callback_posted_ = false;

@@ -17,7 +17,7 @@ BOOST_DESCRIBE_ENUM(Action, read, join, renew, release, hand_over, drain);
 BOOST_DESCRIBE_ENUM(Creator, unknown, self, other);
 BOOST_DESCRIBE_STRUCT(Position, (),
                       (view, incarnation, leads, leader, creator, is_renumbered, is_watched, shards,
-                       is_draining));
+                       is_draining, is_leader_plain));
 
 }  // namespace rollcall::election
 
@@ -29,6 +29,8 @@ inline constexpr bool is_sparse<election::Position> = true;
 ROLLCALL_API_FIELD(election::Position::is_renumbered, .name = "renumbered");
 ROLLCALL_API_FIELD(election::Position::is_watched, .name = "watched");
 ROLLCALL_API_FIELD(election::Position::is_draining, .name = "draining");
+ROLLCALL_API_FIELD(election::Position::is_leader_plain, .name = "leader_plain",
+                   .help = "The leader has joined as a plain member, and takes no turn.");
 
 struct LeaseCall {
   election::Action action = {};
