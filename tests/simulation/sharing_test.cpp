@@ -191,18 +191,59 @@ TEST_F(ShardsTest, AreReportedLostBeforeAWorkerThatIsCutOffIsReplaced) {
 
 TEST_F(ShardsTest, AreBalancedAlthoughWorkersKeepComing) {
   start(1, 8);
-  const Program& second = pool_->start_worker();
   const Instant begun = pool_->now();
 
-  while (second.believed.empty() && pool_->now() - begun < 6min) {
-    Program& passing = pool_->start_worker();
-    pool_->run_for(1s);
-    pool_->stop(passing);
-    pool_->run_for(8s);
+  while (pool_->moves == 0 && pool_->now() - begun < 6min) {
+    pool_->start_worker();
+    pool_->run_for(9s);
   }
 
   EXPECT_NEAR(to_seconds(pool_->now() - begun),
               to_seconds(consensus::ShardKeeper::balance_delay_max), 10);
+}
+
+TEST_F(ShardsTest, AreBalancedAmongThoseThatStayWhileOneWorkerCrashesInALoop) {
+  for (const bool has_witness : {true, false}) {
+    start(1, 60);
+    const auto crash_for = [&](Duration time) {
+      for (const Instant end = pool_->now() + time; pool_->now() < end;) {
+        Program& crashing = pool_->start_worker();
+        pool_->run_for(6s);
+        pool_->kill(crashing, has_witness);
+        pool_->run_for(100ms);
+      }
+    };
+    crash_for(12s);
+    const Program& second = pool_->start_worker();
+    const Program& third = pool_->start_worker();
+
+    crash_for(50s);
+    EXPECT_EQ(second.believed.size(), 20U) << has_witness;
+    EXPECT_EQ(third.believed.size(), 20U) << has_witness;
+
+    pool_->moves = 0;
+    crash_for(1min);
+    EXPECT_EQ(pool_->moves, 0U) << has_witness;
+    EXPECT_EQ(pool_->objection, "") << has_witness;
+  }
+}
+
+TEST_F(ShardsTest, MoveOnceInASlowRollingUpdateBesideAWorkerThatCrashes) {
+  start(8, 128);
+
+  for (std::size_t old = 0; old < 8; ++old) {
+    pool_->start_worker();
+    Program& crashing = pool_->start_worker();
+    pool_->run_for(1s);
+    pool_->kill(crashing, /*has_witness=*/true);
+    pool_->run_for(7s);
+    pool_->stop(worker(old));
+    pool_->run_for(100ms);
+  }
+  pool_->run_for(11s);
+
+  EXPECT_TRUE(pool_->is_balanced());
+  EXPECT_EQ(pool_->moves, 128U);
 }
 
 }  // namespace

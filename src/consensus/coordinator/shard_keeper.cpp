@@ -15,6 +15,18 @@ bool was_shard_given_up(const registry::Group& group) {
   });
 }
 
+/// Among the active workers with a standing below `end`.
+bool are_shares_uneven(const registry::ShardTable& table, std::uint64_t end) {
+  std::size_t least = SIZE_MAX;
+  std::size_t most = 0;
+  for (const auto& [standing, worker] : table.workers()) {
+    if (standing >= end || worker.state != registry::WorkerState::active) continue;
+    least = std::min(least, worker.kept());
+    most = std::max(most, worker.kept());
+  }
+  return most > least && most - least > 1;
+}
+
 }  // namespace
 
 void ShardKeeper::restart(const Moment& moment) {
@@ -34,7 +46,18 @@ void ShardKeeper::on_following() {
 void ShardKeeper::on_applied(const registry::Applied& applied, const Moment& moment) {
   if (moment.registry.sharded_groups().empty()) return;
   for (const registry::ViewDelta& view : applied.changes) {
+    note_departures(view);
     review(view.group, !view.joined.empty() || !view.left.empty(), moment);
+  }
+}
+
+void ShardKeeper::note_departures(const registry::ViewDelta& view) {
+  const auto found = groups_.find(view.group);
+  if (found == groups_.end()) return;
+  Times& times = found->second;
+  for (const registry::Departure& one : view.left) {
+    if (one.standing < times.youngest_gone) times.uneven_since = never;
+    times.youngest_gone = std::max(times.youngest_gone, one.standing);
   }
 }
 
@@ -55,6 +78,13 @@ void ShardKeeper::review(const std::string& name, bool have_workers_changed, con
     const Duration quiet = group.terms().balance_after;
     times.balance_at = std::min(times.last_change + quiet,
                                 times.first_change + std::max(quiet, balance_delay_max));
+  }
+  if (are_shares_uneven(*group.shards(), times.youngest_gone)) {
+    times.uneven_since = std::min(times.uneven_since, moment.now);
+    const Instant due = times.uneven_since + group.terms().balance_after;
+    times.balance_at = std::min(times.balance_at, std::max(due, moment.now + batch_interval));
+  } else {
+    times.uneven_since = never;
   }
   const auto before = std::exchange(times.waits, {});
   for (const auto& [standing, worker] : group.shards()->workers()) {

@@ -18,6 +18,10 @@ namespace rollcall::consensus {
 /// condemn a worker that does not release what it was asked for. Only the leader proposes them, but
 /// every member keeps the times, so that it can say what is stuck.
 ///
+/// Joins and leaves put balancing off, so that a rolling update moves each shard once. A worker
+/// that crashes in a loop must not: the workers that have outlasted a younger one are *stayers*,
+/// and uneven shares among them wait only for Terms::balance_after since a stayer last left.
+///
 /// Limits:  one proposal a group at a time. A group that is at rest has no deadline.
 /// Threads: none; the caller serialises calls.
 class ShardKeeper {
@@ -60,11 +64,16 @@ class ShardKeeper {
     Instant last_change = never;
     /// When to look for uneven shares; never if nothing has happened since the last look.
     Instant balance_at = never;
+    /// The highest standing that has left. The stayers have lower ones.
+    std::uint64_t youngest_gone = 0;
+    /// Since when the stayers' shares have been uneven, and no stayer has left.
+    Instant uneven_since = never;
     std::map<std::uint64_t, Wait> waits;  // by standing
     bool is_proposing = false;
   };
 
   void review(const std::string& name, bool have_workers_changed, const Moment& moment);
+  void note_departures(const registry::ViewDelta& view);
   void set_alarm(const std::string& name, const Moment& moment);
   static std::optional<registry::Action> decide(const registry::Group& group, Times& times,
                                                 Instant now);
