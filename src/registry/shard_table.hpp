@@ -20,7 +20,8 @@ namespace rollcall::registry {
 /// place() then grants it to the active worker with the fewest shards. That happens in the same
 /// view, so a shard is without an owner only while no worker is active.
 ///
-/// Limits: a change costs O(workers log workers), plus O(log workers) for each shard that it touches.
+/// Limits: a change costs O(workers log workers), plus O(log workers) for each shard that it
+/// touches.
 class ShardTable {
  public:
   struct Shard {

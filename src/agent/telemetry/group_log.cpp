@@ -19,10 +19,10 @@ Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& 
     if (note.kind == Kind::workers && !note.joined.empty()) fields["joined"] = note.joined;
     if (note.kind == Kind::condemnation) {
       fields["worker"] = note.worker;
-      fields["note"] = std::string(note.cause == "stuck"
-                                       ? "it released no shard within hand_over_time of an ask"
-                                       : "it was removed, but may still be working") +
-                       "; its lease is not renewed any more";
+      fields["note"] =
+          std::string(note.cause == "stuck" ? "it released no shard within hand_over_time of an ask"
+                                            : "it was removed, but may still be working") +
+          "; its lease is not renewed any more";
     }
     if (note.is_busy) {
       fields["note"] = "this group is busy; only removals are logged until it is calm for a minute";

@@ -18,9 +18,9 @@ namespace rollcall::member {
 /// A change of a group that an operator may look for in the log.
 struct GroupNote {
   enum class Kind : std::uint8_t {
-    leader,   // another member leads, or none does
-    workers,  // a worker has joined or left, so shards move
-    removal,  // another member was removed against its will
+    leader,       // another member leads, or none does
+    workers,      // a worker has joined or left, so shards move
+    removal,      // another member was removed against its will
     condemnation  // a worker's lease is not renewed any more
   };
   Kind kind = {};
