@@ -191,7 +191,7 @@ void Election::on_entry_checked(const Position& position, Instant now) {
     }
     // The renewal was refused, so the cluster is about to evict the entry. It never does if another
     // join has taken the lease away. The candidate then removes it, once its work must have ended.
-    replace_at_ = std::min(replace_at_, std::max(expires_at_, now + terms_.request_timeout()));
+    replace_at_ = std::min(replace_at_, now + config_.ttl);
     if (now >= replace_at_) return schedule(Action::release, now);
     if (position_.shards.empty()) {
       expires_at_ = {};

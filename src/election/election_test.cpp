@@ -231,7 +231,7 @@ TEST_F(ElectionTest, ReplacesAnEntryWithoutALeaseOnceItsOwnTimeIsOver) {
     serve(renew, failure(unknown_member));
     serve(read, leading());
   }
-  EXPECT_EQ(now_, at(10s));
+  EXPECT_EQ(now_, at(2500ms + 10s));
   EXPECT_EQ(serve(release).incarnation, 5U);
   enter(created_by(Creator::self, 8));
 
