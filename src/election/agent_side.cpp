@@ -10,13 +10,26 @@
 #include "registry/rules.hpp"
 
 namespace rollcall::election {
+namespace {
+
+/// The libraries' candidates set `auto`. Any other member with a lease may be a candidate that uses
+/// HTTP, unless a library has made it.
+bool is_plain_member(const registry::Record& spec) {
+  return !spec.meta(auto_meta_key) && (spec.ttl() == Duration::zero() || spec.meta(claim_meta_key));
+}
+
+}  // namespace
 
 Position position_after(Action action, const registry::Registry* copy,
                         const registry::MemberName& name) {
   if (copy == nullptr) return {};
   // A waiter that gives up tells its program who holds the lock.
   if (action == Action::release) return position_in(*copy, {.group = name.group, .id = {}});
-  return name.incarnation == 0 ? Position() : position_in(*copy, name);
+  Position position = name.incarnation == 0 ? Position() : position_in(*copy, name);
+  if (position.view == 0 || position.leads) return position;
+  const registry::Group& group = *copy->find(name.group);
+  position.is_leader_plain = group.terms().is_plain() && is_plain_member(group.leader()->spec);
+  return position;
 }
 
 bool is_release_repeated(ErrorCode failure) {

@@ -58,7 +58,7 @@ struct Position {
   std::vector<HeldShard> shards = {};
   /// It gets no more shards.
   bool is_draining = false;
-  /// The leader is known not to be a candidate, so it takes no turn and gives none up.
+  /// After a join or a renewal: the leader is known not to be a candidate, so it takes no turn.
   bool is_leader_plain = false;
 };
 

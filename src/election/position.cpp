@@ -7,15 +7,6 @@
 #include "base/leading.hpp"
 
 namespace rollcall::election {
-namespace {
-
-/// The libraries' candidates set `auto`. Any other member with a lease may be a candidate that uses
-/// HTTP, unless a library has made it.
-bool is_plain_member(const registry::Record& spec) {
-  return !spec.meta(auto_meta_key) && (spec.ttl() == Duration::zero() || spec.meta(claim_meta_key));
-}
-
-}  // namespace
 
 Position position_in(const registry::Registry& registry, const registry::MemberName& name) {
   const registry::Group* const group = registry.find(name.group);
@@ -27,8 +18,6 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
                     .leads = member != nullptr && group->is_holder(*member),
                     .leader = leader == nullptr ? "" : std::string(leader->spec.id()),
                     .is_renumbered = group->cause() == registry::Cause::renumbered};
-  position.is_leader_plain = member != nullptr && member != leader && group->terms().is_plain() &&
-                             is_plain_member(leader->spec);
   if (member == nullptr || group->shards() == nullptr) return position;
   const registry::ShardTable::Worker& worker = group->shards()->workers().at(member->standing);
   position.is_draining = worker.state != registry::WorkerState::active;

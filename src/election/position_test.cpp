@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "base/leading.hpp"
+#include "election/agent_side.hpp"
 
 namespace rollcall::election {
 namespace {
@@ -46,8 +47,8 @@ TEST_F(PositionTest, NamesTheViewTheIncarnationAndTheLeader) {
 TEST_F(PositionTest, SaysWhetherTheLeaderIsKnownToBeAPlainMember) {
   const auto is_plain = [this](Duration ttl, registry::Meta meta) {
     apply(registry::Join{"jobs", {.id = "a", .ttl = ttl, .meta = std::move(meta)}});
-    EXPECT_FALSE(position("a").is_leader_plain);
-    return position("b").is_leader_plain;
+    EXPECT_FALSE(position_after(Action::renew, &registry_, {"jobs", "a", 1}).is_leader_plain);
+    return position_after(Action::renew, &registry_, {"jobs", "b", 2}).is_leader_plain;
   };
   const registry::MetaEntry mark{std::string(claim_meta_key), ""};
   constexpr std::chrono::seconds ttl(10);
