@@ -23,6 +23,12 @@ with rollcall.Client().member_of("crawlers", "crawler-7", ttl="1h", address="10.
     print("joined", flush=True)
     sys.stdin.read()
 """
+MEMBER_THAT_LEADS = """
+import rollcall, sys
+with rollcall.Client() as cluster, cluster.member_of(sys.argv[1]):
+    with cluster.lead(sys.argv[1], "waiter"):
+        pass
+"""
 
 
 class LocksTest(unittest.TestCase):
@@ -277,6 +283,29 @@ class LocksTest(unittest.TestCase):
 
             eventually(lambda: self.ids() == ["first", member.id] and member.held)
         self.assertEqual((self.ids(), member.held), ([], False))
+
+    def test_a_losing_claim_leaves_the_holders_entry_alone(self):
+        with self.client.lead(self.name, "primary", address="10.0.0.1:80", ttl="1h"):
+            _, told = self.other.ask("POST", "/v1/leases", {"calls": [{
+                "action": "join", "group": self.name, "id": "primary", "claim": "c91e",
+                "member": {"address": "10.0.0.2:80", "ttl": "2s"}}]})
+
+            self.assertEqual(told["answers"][0].get("status"), 409, told)
+            holder, = self.client.group(self.name, linearizable=True).members
+            self.assertEqual(holder.address, "10.0.0.1:80")
+
+    def test_a_change_of_meta_keeps_the_lease_of_a_membership(self):
+        with self.client.member_of(self.name, ttl="1h") as member:
+            self.client.join_group(self.name, member.id, meta={"state": "warm"})
+
+            entry, = self.machine.ask("GET", f"/v1/groups/{self.path}")[1]["members"]
+            self.assertEqual((entry["ttl"], entry["meta"]), ("1h", {"state": "warm"}))
+
+    def test_a_candidate_behind_a_plain_member_is_warned(self):
+        program = self.other.run(sys.executable, "-c", MEMBER_THAT_LEADS, self.name)
+        self.addCleanup(program.end)
+
+        program.says("waiter cannot lead .* plain member")
 
     def test_a_membership_ends_with_its_process(self):
         program = self.other.run(sys.executable, "-c", MEMBER)

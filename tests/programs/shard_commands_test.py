@@ -122,6 +122,7 @@ class ShardCommandsTest(unittest.TestCase):
 
         self.assertIn("cannot be undone", self.group_command("resume", "w1", status=1))
         self.assertIn("They move when its lease ends", self.group_command("shards"))
+        self.machine.agent.says(f"worker-condemned .*{self._testMethodName}.* worker=w1")
 
     def test_the_other_commands_take_such_names_too(self):
         self.group_command("join", "w1", "--ttl", "1h")
