@@ -10,6 +10,14 @@
 #include "election/mutants.hpp"
 
 namespace rollcall::election {
+namespace {
+
+/// The entry is there, but another join has taken its lease away.
+bool has_no_lease(Action action, const Error& error) {
+  return action == Action::renew && error.code == ErrorCode::not_allowed && error.field == "id";
+}
+
+}  // namespace
 
 Election::Election(Config config, Instant now)
     : config_(std::move(config)),
@@ -98,6 +106,8 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
   // If the release took effect, the id may name a successor's lease from now on.
   const bool may_be_released = action == Action::release && error.code == ErrorCode::timeout;
   if (may_be_released && !config_.is_id_unique) expires_at_ = {};
+  // Nobody else would ever remove it. That waits until the candidate's work must have ended.
+  if (has_no_lease(action, error) && now >= expires_at_) action = Action::release;
   schedule(incarnation_ == 0 ? Action::read : action, now + terms_.retry_interval());
   if (!has_resigned()) return;
   const bool may_have_entry = incarnation_ != 0 || join_pending_until_;
@@ -189,10 +199,7 @@ void Election::on_entry_checked(const Position& position, Instant now) {
       expires_at_ = *renewed_until;
       return confirm(position, now);
     }
-    // The renewal was refused, so the cluster is about to evict the entry. It never does if another
-    // join has taken the lease away. The candidate then removes it, once its work must have ended.
-    replace_at_ = std::min(replace_at_, now + config_.ttl);
-    if (now >= replace_at_) return schedule(Action::release, now);
+    // The renewal was refused, so the cluster is about to evict the entry.
     if (position_.shards.empty()) {
       expires_at_ = {};
     } else if (position.view >= position_.view) {
@@ -225,7 +232,6 @@ void Election::hold(std::uint64_t incarnation, Instant now) {
   incarnation_ = incarnation;
   token_ = 0;
   has_unseen_loss_ = false;
-  replace_at_ = never;
   if (incarnation != created_view_) expires_at_ = {};
   position_ = {};
   created_view_ = 0;
@@ -235,7 +241,6 @@ void Election::hold(std::uint64_t incarnation, Instant now) {
 /// A member leads until it leaves, so even an old view in which it leads is still right.
 void Election::confirm(const Position& position, Instant now) {
   forget_settled_join();
-  replace_at_ = never;
   if (is_halted_) return;
   const bool is_ignored = position_.view != 0 && is_mutant(Mutant::ignores_leads);
   const bool has_turn = position.leads || !config_.needs_turn;

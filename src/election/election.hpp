@@ -160,8 +160,6 @@ class Election {
   Instant expires_at_{};
   /// What expires_at_ becomes once a read shows that the latest renewal was of the right entry.
   std::optional<Instant> renewed_until_;
-  /// Since a renewal was refused: from when the candidate removes the entry itself.
-  Instant replace_at_ = never;
   std::uint64_t created_view_ = 0;  // by a join whose answer had no incarnation
   /// Until then, a join whose outcome is unknown may still take effect.
   std::optional<Instant> join_pending_until_;

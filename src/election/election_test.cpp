@@ -228,10 +228,9 @@ TEST_F(ElectionTest, ReplacesAnEntryWithoutALeaseOnceItsOwnTimeIsOver) {
   enter(leading());
 
   while (election_.next_action() == renew && now_ < at(60s)) {
-    serve(renew, failure(unknown_member));
-    serve(read, leading());
+    serve(renew, std::unexpected(Error{not_allowed, "it has no lease", "id"}));
   }
-  EXPECT_EQ(now_, at(2500ms + 10s));
+  EXPECT_EQ(now_, at(10s));
   EXPECT_EQ(serve(release).incarnation, 5U);
   enter(created_by(Creator::self, 8));
 
