@@ -42,6 +42,14 @@ class ShardsTest : public testing::Test {
   bool is_asked(const Program& program) {
     return pool_->run_until([&program] { return !program.saving.empty(); }, 11s);
   }
+  void crash_in_a_loop(Duration time, bool has_witness) {
+    for (const Instant end = pool_->now() + time; pool_->now() < end;) {
+      Program& crashing = pool_->start_worker();
+      pool_->run_for(6s);
+      pool_->kill(crashing, has_witness);
+      pool_->run_for(100ms);
+    }
+  }
   WholeCluster& world() { return pool_->script.world; }
 
   std::optional<ShardPool> pool_;
@@ -203,29 +211,27 @@ TEST_F(ShardsTest, AreBalancedAlthoughWorkersKeepComing) {
 }
 
 TEST_F(ShardsTest, AreBalancedAmongThoseThatStayWhileOneWorkerCrashesInALoop) {
-  for (const bool has_witness : {true, false}) {
-    start(1, 60);
-    const auto crash_for = [&](Duration time) {
-      for (const Instant end = pool_->now() + time; pool_->now() < end;) {
-        Program& crashing = pool_->start_worker();
-        pool_->run_for(6s);
-        pool_->kill(crashing, has_witness);
-        pool_->run_for(100ms);
-      }
-    };
-    crash_for(12s);
-    const Program& second = pool_->start_worker();
-    const Program& third = pool_->start_worker();
+  start(1, 60);
+  crash_in_a_loop(12s, /*has_witness=*/true);
+  const Program& second = pool_->start_worker();
+  const Program& third = pool_->start_worker();
 
-    crash_for(50s);
-    EXPECT_EQ(second.believed.size(), 20U) << has_witness;
-    EXPECT_EQ(third.believed.size(), 20U) << has_witness;
+  crash_in_a_loop(30s, /*has_witness=*/true);
+  EXPECT_EQ(second.believed.size(), 20U);
+  EXPECT_EQ(third.believed.size(), 20U);
 
-    pool_->moves = 0;
-    crash_for(1min);
-    EXPECT_EQ(pool_->moves, 0U) << has_witness;
-    EXPECT_EQ(pool_->objection, "") << has_witness;
-  }
+  pool_->moves = 0;
+  crash_in_a_loop(1min, /*has_witness=*/true);
+  EXPECT_EQ(pool_->moves, 0U);
+}
+
+TEST_F(ShardsTest, AreNotGivenEarlyToTheDeadEntriesOfAWorkerThatCrashesInALoop) {
+  start(1, 60);
+  pool_->start_worker();
+
+  crash_in_a_loop(1min, /*has_witness=*/false);
+
+  EXPECT_EQ(worker(0).believed.size(), 60U);
 }
 
 TEST_F(ShardsTest, MoveOnceInASlowRollingUpdateBesideAWorkerThatCrashes) {

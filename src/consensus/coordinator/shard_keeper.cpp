@@ -46,17 +46,21 @@ void ShardKeeper::on_following() {
 void ShardKeeper::on_applied(const registry::Applied& applied, const Moment& moment) {
   if (moment.registry.sharded_groups().empty()) return;
   for (const registry::ViewDelta& view : applied.changes) {
-    note_departures(view);
+    note_departures(view, *moment.registry.find(view.group));
     review(view.group, !view.joined.empty() || !view.left.empty(), moment);
   }
 }
 
-void ShardKeeper::note_departures(const registry::ViewDelta& view) {
+/// Without a witness, a crashed worker's entry overlaps with that of its next start, which then
+/// inherits its shards. What balancing gave it would stay out of use, so such a loop does not
+/// count.
+void ShardKeeper::note_departures(const registry::ViewDelta& view, const registry::Group& group) {
   const auto found = groups_.find(view.group);
-  if (found == groups_.end()) return;
+  if (found == groups_.end() || group.is_empty()) return;
   Times& times = found->second;
   for (const registry::Departure& one : view.left) {
     if (one.standing < times.youngest_gone) times.uneven_since = never;
+    if (one.standing < group.members().rbegin()->first) continue;
     times.youngest_gone = std::max(times.youngest_gone, one.standing);
   }
 }

@@ -64,7 +64,7 @@ class ShardKeeper {
     Instant last_change = never;
     /// When to look for uneven shares; never if nothing has happened since the last look.
     Instant balance_at = never;
-    /// The highest standing that has left. The stayers have lower ones.
+    /// Of the latest worker that was the youngest when it left. The stayers have lower standings.
     std::uint64_t youngest_gone = 0;
     /// Since when the stayers' shares have been uneven, and no stayer has left.
     Instant uneven_since = never;
@@ -73,7 +73,7 @@ class ShardKeeper {
   };
 
   void review(const std::string& name, bool have_workers_changed, const Moment& moment);
-  void note_departures(const registry::ViewDelta& view);
+  void note_departures(const registry::ViewDelta& view, const registry::Group& group);
   void set_alarm(const std::string& name, const Moment& moment);
   static std::optional<registry::Action> decide(const registry::Group& group, Times& times,
                                                 Instant now);
