@@ -296,6 +296,26 @@ TEST_F(GroupLeadTest, AJobThatFailedIsDoneByTheNext) {
   EXPECT_EQ(third.token(), 0U);
 }
 
+TEST_F(GroupLeadTest, AJobThatWasToldToStopIsDoneByTheNextEvenIfItExitsWithZero) {
+  const Agents agents = start_voters(1);
+  const auto stopped_by = [&](const std::string& id, int signal) {
+    const Leader leader =
+        lead(id, *agents[0], "trap 'exit 0' TERM INT QUIT USR1; echo ready 1; sleep 60 & wait",
+             {"--once-for", "1h"}, {"env", "--default-signal"});
+    EXPECT_TRUE(eventually([&] { return number_after("ready", leader.said()) != 0; }));
+    leader.child->signal(signal);
+    EXPECT_EQ(leader.child->wait(), 0);
+    return read_file(leader.err);
+  };
+
+  EXPECT_THAT(stopped_by("a"_id, SIGTERM), HasSubstr("does not count"));
+  EXPECT_THAT(stopped_by("b"_id, SIGINT), HasSubstr("does not count"));
+  EXPECT_THAT(stopped_by("c"_id, SIGQUIT), HasSubstr("does not count"));
+  EXPECT_THAT(stopped_by("d"_id, SIGUSR1), IsEmpty());
+
+  EXPECT_THAT(ids(group(*agents[0], "job.done", "linearizable")), ElementsAre("last"));
+}
+
 TEST_F(GroupLeadTest, AJobThatTookLongerThanItCountsIsNotDoneAgainByWhoeverWaited) {
   const Agents agents = start_voters(1);
   const std::vector<std::string> once{"--once-for", "1s"};

@@ -42,6 +42,16 @@ void nudge() {
   kill(getpid(), SIGRTMIN);
 }
 
+/// A command may answer these by stopping half-way, and still exit with 0.
+constexpr std::array stop_signals{SIGTERM, SIGINT, SIGQUIT};
+
+/// A service manager signals all processes at once, so the command can end before this one reads.
+bool is_stop_pending() {
+  sigset_t pending;
+  sigpending(&pending);
+  return std::ranges::any_of(stop_signals, [&](int one) { return sigismember(&pending, one) == 1; });
+}
+
 /// Runs in the guard after `group lead` was killed. If it fails, the lease runs out.
 void end_lease(const LeadPlan& plan, std::uint64_t incarnation) {
   ::close(STDOUT_FILENO);  // a reader of the job's output must not wait for this
@@ -323,6 +333,7 @@ class Leading {
       const auto signal = next_signal(next, guardian_.reports());
       if (signal) guardian_.signal(*signal);
       if (signal == SIGTERM || signal == SIGINT) is_told_to_end_ = true;
+      if (signal && std::ranges::count(stop_signals, *signal) > 0) was_interrupted_ = true;
     }
   }
 
@@ -365,6 +376,9 @@ class Leading {
 
   /// Before the next one leads.
   void remember(WallTime began) {
+    if (was_interrupted_ || is_stop_pending()) {
+      return remark("the command was told to stop, so this run does not count for --once-for");
+    }
     const GoodRun run{.by = plan_.place.id, .view = token_, .began = began};
     for (;;) {
       const auto kept = memory_.keep(run, *plan_.once_for);
@@ -399,6 +413,7 @@ class Leading {
   std::string last_remark_;
   bool has_warned_ = false;
   bool is_told_to_end_ = false;
+  bool was_interrupted_ = false;             // the command got one of stop_signals
   std::optional<std::uint64_t> run_before_;  // the view of the last good run before this wait
   std::uint64_t token_ = 0;                  // of the leadership that the command runs in
   std::string loss_;                         // why the command has to end
