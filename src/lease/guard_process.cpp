@@ -75,9 +75,9 @@ class GuardProcess {
   /// kernel send the other end's signal. That kills the job's whole process group.
   void tie_job_to_guard() const {
     for (const int end : tripwire_) {
-      ::fcntl(end, F_SETOWN, target(::getpid()));
+      ::fcntl(end, F_SETFL, O_ASYNC);  // first: gVisor signals a writable pipe's owner right here
       ::fcntl(end, F_SETSIG, SIGKILL);
-      ::fcntl(end, F_SETFL, O_ASYNC);
+      ::fcntl(end, F_SETOWN, target(::getpid()));
       ::close(end);
     }
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
