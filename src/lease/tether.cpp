@@ -5,6 +5,7 @@
 #include <array>
 #include <cerrno>
 #include <system_error>
+#include <utility>
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -55,11 +56,16 @@ Tether& Tether::of_this_process() {
   return process_tether.compare_exchange_strong(known, made.get()) ? *made.release() : *known;
 }
 
+Tether* Tether::if_created() noexcept {
+  return process_tether;
+}
+
 void Tether::note_child() noexcept {
   Tether* const tether = process_tether;
   if (tether == nullptr || is_starting_guard) return;
-  const std::lock_guard lock(tether->mutex_);
+  std::unique_lock lock(tether->mutex_);
   tether->set_mark(true);
+  tether->run_hooks(std::move(lock));
 }
 
 void Tether::set_starting_guard(bool is_starting) noexcept {
@@ -81,8 +87,28 @@ Tether::Hold Tether::hold_for_leadership() {
 
 Tether::Hold Tether::hold_for_guard() {
   refresh();
+  std::unique_lock lock(mutex_);
+  Hold hold = counted_in(guards_);
+  run_hooks(std::move(lock));
+  return hold;
+}
+
+Tether::Hold Tether::before_each_child(std::function<void()> hook) {
+  auto kept = std::make_shared<std::function<void()>>(std::move(hook));
   const std::lock_guard lock(mutex_);
-  return counted_in(guards_);
+  Hooks hooks = *hooks_;
+  std::erase_if(hooks, [](const auto& one) { return one.expired(); });
+  hooks.emplace_back(kept);
+  hooks_ = std::make_shared<Hooks>(std::move(hooks));
+  return kept;
+}
+
+void Tether::run_hooks(std::unique_lock<std::mutex> lock) const noexcept {
+  const auto hooks = hooks_;
+  lock.unlock();
+  for (const auto& one : *hooks) {
+    if (const auto hook = one.lock()) (*hook)();
+  }
 }
 
 void Tether::set_mark(bool is_marked) noexcept {

@@ -4,8 +4,10 @@
 
 #include <atomic>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <mutex>
+#include <vector>
 
 #include "io/system/unique_fd.hpp"
 
@@ -29,6 +31,8 @@ class Tether {
 
   /// Created at the first call, and again in a forked child. Throws if descriptors are short.
   static Tether& of_this_process();
+  /// Null if this process has had no candidate.
+  static Tether* if_created() noexcept;
   /// Call this before starting a child; fork() does so by itself.
   static void note_child() noexcept;
 
@@ -42,13 +46,23 @@ class Tether {
   /// The next fork() clears it.
   static void set_starting_guard(bool is_starting) noexcept;
 
+  /// Until the result is destroyed, `hook` runs before each noted child and each guard, on the
+  /// thread that starts it. may_be_outlived() is true by then. It may block, but must not throw.
+  [[nodiscard]] Hold before_each_child(std::function<void()> hook);
+
+  /// Whether work may go on after this process has ended, if only until a guard has stopped it.
+  [[nodiscard]] bool may_be_outlived() const { return is_marked() || has_guards(); }
   [[nodiscard]] bool is_marked() const { return is_marked_; }
   [[nodiscard]] bool has_guards() const { return guards_ > 0; }
   [[nodiscard]] int reading_end() const { return reading_end_.get(); }
   [[nodiscard]] int writing_end() const { return writing_end_.get(); }
 
  private:
+  using Hooks = std::vector<std::weak_ptr<const std::function<void()>>>;
+
   Tether();
+  /// Unlocks first, so that a hook that blocks delays no renewal.
+  void run_hooks(std::unique_lock<std::mutex> lock) const noexcept;
   void set_mark(bool is_marked) noexcept;
 
   runtime::UniqueFd reading_end_;
@@ -57,6 +71,8 @@ class Tether {
   std::atomic<bool> is_marked_ = false;
   std::atomic<std::size_t> leaderships_ = 0;
   std::atomic<std::size_t> guards_ = 0;
+  /// Replaced as a whole, so that fork() can take a copy without allocating.
+  std::shared_ptr<const Hooks> hooks_ = std::make_shared<Hooks>();
 };
 
 }  // namespace rollcall::lease

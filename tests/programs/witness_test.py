@@ -275,15 +275,43 @@ class Witnesses(unittest.TestCase):
         self.assertGreater(self.hold(access=access).token(), token)
 
     def test_a_member_restarts_but_ends_no_lease_while_its_child_lives(self):
-        first, access, directory = self.hold_as_member(
+        first, access, _ = self.hold_as_member(
             then="input(); os.fork() or print('child leads:', lease.held, flush=True)")
         os.write(first.stdin.fileno(), b"\n")
         first.says("child leads: False")
-        eventually(lambda: FIRST not in (directory / "own-leases").read_text())
         first.kill()
         first.wait()
         self.hold(NEXT, access)
         self.expect_kept()
+
+    def test_a_member_has_no_list_of_own_leases_when_a_child_starts(self):
+        note = self.rig.directory / self.group / "own-leases"
+        check = f"test -e {note} || echo gone"
+        first, _, _ = self.hold_as_member(then=(
+            f"input(); lease.run('{check} 1', shell=True); input(); cluster.lock('more').acquire();"
+            f"input(); os.system('{check} 2'); print('done', flush=True)"))
+        os.write(first.stdin.fileno(), b"\n\n")
+        first.says("gone 1")
+        eventually(lambda: note.exists() and "more" in note.read_text())
+
+        os.write(first.stdin.fileno(), b"\n")
+
+        first.says("done")
+        self.assertIn("gone 2", first.said())
+
+    def test_a_member_with_many_locks_lists_the_last_one(self):
+        _, _, directory = self.hold_as_member(then=(
+            "import concurrent.futures as f; "
+            "list(f.ThreadPoolExecutor(8).map(lambda n: cluster.lock(f'tenant-{n}', ttl=3600)"
+            ".acquire(), range(200)))"))
+        eventually(lambda: (directory / "own-leases").read_text().count("\ntenant-") == 200)
+
+    def test_a_member_says_when_it_cannot_remove_its_list_of_own_leases(self):
+        first, _, directory = self.hold_as_member(then="input(); os.system('true')")
+        (directory / "own-leases").unlink()
+        (directory / "own-leases" / "obstacle").mkdir(parents=True)
+        os.write(first.stdin.fileno(), b"\n")
+        first.says("cannot remove .*own-leases: ")
 
     def test_a_copy_of_the_data_directory_ends_no_lease(self):
         first, access, directory = self.hold_as_member()

@@ -61,7 +61,7 @@ void LeaseWitness::set_own(const registry::MemberName& holder, bool ends_with_re
   const bool is_changed = ends_with_restart
                               ? own_.size() < OwnLeases::count_max && own_.insert(holder).second
                               : own_.erase(holder) > 0;
-  if (is_changed) note_.note(log_, own_);
+  if (is_changed || (ends_with_restart && note_.is_withdrawn())) note_.note(log_, own_);
 }
 
 void LeaseWitness::on_log(const consensus::LogId& log) {

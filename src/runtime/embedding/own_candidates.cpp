@@ -28,8 +28,7 @@ class OwnCandidates final : public lease::Backend {
 
   void send(lease::Lane, lease::Batch batch, lease::OnAnswers done) override {
     // A restart of this process says nothing about its children.
-    const lease::Tether& tether = lease::Tether::of_this_process();
-    if (tether.is_marked() || tether.has_guards()) {
+    if (lease::Tether::of_this_process().may_be_outlived()) {
       for (lease::Call& call : batch.calls) call.wants_witness = false;
     }
     runtime::serve_leases(groups_, batch, {.is_self = true},
