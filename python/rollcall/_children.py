@@ -6,6 +6,7 @@ import contextlib
 import ctypes
 import functools
 import os
+import re
 import subprocess
 import sys
 from collections.abc import Callable, Collection, Mapping, Sequence
@@ -41,6 +42,13 @@ class _Signature(Generic[P]):
 with_run_keywords = _Signature(_run)
 
 
+def _is_resource_tracker(args: Any) -> bool:
+    """It runs none of the program's code. src/lease/children.cpp knows the same command."""
+    code = r"from multiprocessing\.resource_tracker import main;main\(\d+\)"
+    return (isinstance(args, list) and args[-2:-1] == ["-c"] and isinstance(args[-1], str)
+            and re.fullmatch(code, args[-1]) is not None)
+
+
 @functools.cache
 def report_children() -> None:
     """From now on, tells the library before a child starts. It sees only fork() by itself."""
@@ -57,9 +65,10 @@ def report_children() -> None:
     fork_exec = module.fork_exec
 
     @functools.wraps(fork_exec)
-    def noted_fork_exec(*arguments: object) -> object:
-        note()
-        return fork_exec(*arguments)
+    def noted_fork_exec(args: object, *others: object) -> object:
+        if not _is_resource_tracker(args):
+            note()
+        return fork_exec(args, *others)
 
     module.fork_exec = noted_fork_exec
 

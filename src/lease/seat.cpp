@@ -148,7 +148,7 @@ Candidate::Status Seat::status_locked() const {
   if (!election_.is_watched()) {
     status.why_unwatched = why_unwatched_;
   } else if (tether_.is_marked() && ::getpid() != 1) {  // the kernel ends all others with process 1
-    status.why_unwatched = "it has started child processes, which could go on working";
+    status.why_unwatched = tether_.why_marked();
   } else {
     status.is_watched = true;
   }

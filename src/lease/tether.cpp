@@ -9,7 +9,6 @@
 
 #include <fcntl.h>
 #include <pthread.h>
-#include <sys/wait.h>
 
 namespace rollcall::lease {
 namespace {
@@ -18,10 +17,9 @@ namespace {
 std::atomic<Tether*> process_tether = nullptr;
 thread_local bool is_starting_guard = false;
 
-bool has_children() {
-  siginfo_t child{};
-  return ::waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 || errno != ECHILD;
-}
+/// A child is noted before it exists, so the first searches may not find it. But every lease's status
+/// asks for its name, so the searches must end.
+constexpr int child_searches_max = 100;
 
 Tether::Hold counted_in(std::atomic<std::size_t>& count) {
   ++count;
@@ -65,6 +63,7 @@ void Tether::note_child() noexcept {
   if (tether == nullptr || is_starting_guard) return;
   std::unique_lock lock(tether->mutex_);
   tether->set_mark(true);
+  tether->searches_ = 0;
   tether->run_hooks(std::move(lock));
 }
 
@@ -75,8 +74,29 @@ void Tether::set_starting_guard(bool is_starting) noexcept {
 void Tether::refresh() {
   const std::lock_guard lock(mutex_);
   if (has_guards()) return;  // waitid() cannot tell them from other children
-  if (has_children()) return set_mark(true);
-  if (leaderships_ == 0) set_mark(false);
+  if (is_marked_ && leaderships_ > 0 && has_named_child()) return;
+  if (find_child()) return set_mark(true);
+  if (leaderships_ > 0) return;
+  set_mark(false);
+  child_ = {};
+  searches_ = 0;
+}
+
+std::string Tether::why_marked() {
+  const std::lock_guard lock(mutex_);
+  if (!has_named_child() && !has_guards() && searches_ < child_searches_max) {
+    ++searches_;
+    find_child();
+  }
+  const std::string why = "it has started child processes, which could go on working";
+  if (child_.command.empty()) return why;
+  return why + ", such as pid " + std::to_string(child_.pid) + " (" + child_.command + ")";
+}
+
+bool Tether::find_child() {
+  const auto child = find_working_child(child_.pid);
+  if (child && !child->command.empty()) child_ = *child;
+  return child.has_value();
 }
 
 Tether::Hold Tether::hold_for_leadership() {

@@ -7,9 +7,11 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include "io/system/unique_fd.hpp"
+#include "lease/children.hpp"
 
 namespace rollcall::lease {
 
@@ -38,6 +40,8 @@ class Tether {
 
   /// Looks for children, and sets or clears the mark.
   void refresh();
+  /// For a message. It names a child, unless each had ended before it could be seen.
+  [[nodiscard]] std::string why_marked();
   /// For as long as work may run under a lease.
   [[nodiscard]] Hold hold_for_leadership();
   /// For the life of a guard: a child that keeps the writing end until all its work has ended.
@@ -63,6 +67,9 @@ class Tether {
   Tether();
   /// Unlocks first, so that a hook that blocks delays no renewal.
   void run_hooks(std::unique_lock<std::mutex> lock) const noexcept;
+  /// Returns whether there is a working child, and remembers it.
+  bool find_child();
+  [[nodiscard]] bool has_named_child() const { return !child_.command.empty() && !child_.is_copy; }
   void set_mark(bool is_marked) noexcept;
 
   runtime::UniqueFd reading_end_;
@@ -71,6 +78,10 @@ class Tether {
   std::atomic<bool> is_marked_ = false;
   std::atomic<std::size_t> leaderships_ = 0;
   std::atomic<std::size_t> guards_ = 0;
+  /// The last child that was seen since the mark was set.
+  WorkingChild child_;
+  /// How often why_marked() has searched since a child was last noted.
+  int searches_ = 0;
   /// Replaced as a whole, so that fork() can take a copy without allocating.
   std::shared_ptr<const Hooks> hooks_ = std::make_shared<Hooks>();
 };

@@ -69,6 +69,43 @@ class Children(unittest.TestCase):
         self.assertEqual(holder.wait(PATIENCE), 0, holder.said())
         self.assertEqual(holder.said().count("its leases last until their TTL"), 1)
 
+    def test_the_resource_tracker_of_multiprocessing_does_not_dismiss_the_witness(self):
+        holder = self.start("""
+            import multiprocessing
+            with client.lead(GROUP, ttl=3600) as lease:
+                bar = multiprocessing.get_context("forkserver").RLock()
+                print("started within:", lease.watched)
+            with client.lead(GROUP, ttl=3600) as lease:
+                print("started before:", lease.watched)
+                input()
+        """)
+        self.assertEqual(holder.says(r"within: (\w+)\n")[1], "True")
+        self.assertEqual(holder.says(r"before: (\w+)\n")[1], "True")
+        holder.kill()
+        eventually(lambda: not machine.ids(self.group))
+
+    def test_the_fork_server_dismisses_the_witness_and_the_warning_names_it(self):
+        holder = self.start("""
+            import multiprocessing
+            with multiprocessing.get_context("forkserver").Pool(1) as pool:
+                pool.map(abs, [1])
+            with client.lead(GROUP, ttl=3600) as lease:
+                assert not lease.watched
+        """)
+        self.assertEqual(holder.wait(PATIENCE), 0, holder.said())
+        self.assertRegex(holder.said(), r"such as pid \d+ \(python.* multiprocessing.forkserver")
+
+    def test_the_warning_names_a_child_that_starts_under_the_lease(self):
+        holder = self.start("""
+            with client.lead(GROUP, ttl=3600) as lease:
+                child = subprocess.Popen(["/bin/sh", "-c", "echo; read x"], stdin=-1, stdout=-1)
+                child.stdout.readline()
+                lease.check()
+                print("child", child.pid)
+        """)
+        pid = holder.says(r"child (\d+)\n")[1]
+        self.assertIn(f"such as pid {pid} (sh -c echo; read x)", holder.said())
+
     def test_the_lease_of_a_killed_parent_stays(self):
         holder = self.start("""
             with client.lead(GROUP, "holder", ttl=3600):
