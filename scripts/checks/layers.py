@@ -53,7 +53,7 @@ ROOMS = {
     "terminal": {"base", "documents", "terminal"},
     "cli": {
         "base", "schema", "agent", "charts", "cli", "documents", "http", "launcher", "rollcall",
-        "os", "seal", "terminal", "api", "client"},
+        "os", "seal", "terminal", "api", "client", "lease"},
     "lab_cli": {"base", "lab", "lab_cli", "terminal"},
     "rollcall": {"rollcall"},
 }

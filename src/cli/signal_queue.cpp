@@ -3,7 +3,6 @@
 #include "cli/signal_queue.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include <poll.h>
 #include <sys/signalfd.h>
@@ -38,14 +37,13 @@ std::optional<int> SignalQueue::next() const {
   return static_cast<int>(signal.ssi_signo);
 }
 
-std::optional<int> SignalQueue::wait(std::chrono::nanoseconds time, int other) const {
+std::optional<int> SignalQueue::wait(std::chrono::nanoseconds time) const {
   using namespace std::chrono_literals;
   const auto left = std::clamp<std::chrono::nanoseconds>(time, 0ns, 1h);
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(left);
   const timespec timeout{.tv_sec = seconds.count(), .tv_nsec = (left - seconds).count()};
-  std::array<pollfd, 2> both{{{.fd = queue_.get(), .events = POLLIN, .revents = 0},
-                              {.fd = other, .events = POLLIN, .revents = 0}}};
-  return ppoll(both.data(), both.size(), &timeout, nullptr) > 0 ? next() : std::nullopt;
+  pollfd queue{.fd = queue_.get(), .events = POLLIN, .revents = 0};
+  return ppoll(&queue, 1, &timeout, nullptr) > 0 ? next() : std::nullopt;
 }
 
 }  // namespace rollcall::cli

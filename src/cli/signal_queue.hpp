@@ -30,8 +30,8 @@ class SignalQueue {
   [[nodiscard]] int descriptor() const { return queue_.get(); }
   /// The next one that has come, if any.
   [[nodiscard]] std::optional<int> next() const;
-  /// The next one. Nothing when the time, or an hour, is over, or when `other` can be read.
-  [[nodiscard]] std::optional<int> wait(std::chrono::nanoseconds time, int other = -1) const;
+  /// The next one. Nothing when the time, or an hour, is over.
+  [[nodiscard]] std::optional<int> wait(std::chrono::nanoseconds time) const;
   /// What was blocked before.
   [[nodiscard]] const sigset_t& before() const { return before_; }
 

@@ -31,7 +31,6 @@ struct ProcessIdentity {
 
 using os::ProcStat;
 using os::read_stat;
-using os::stat_fields;
 std::vector<int> all_pids();
 
 enum class ProcessState : std::uint8_t {

@@ -4,13 +4,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <new>
 #include <system_error>
 #include <thread>
 #include <utility>
 
 #include <sys/eventfd.h>
-#include <sys/mman.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -24,19 +22,6 @@ namespace {
 constexpr Duration guard_tick_min = std::chrono::milliseconds(1);
 constexpr Duration guard_tick_max = std::chrono::milliseconds(25);
 
-std::shared_ptr<GuardPage> map_guard_page() {
-  void* const memory =
-      ::mmap(nullptr, sizeof(GuardPage), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (memory == MAP_FAILED) throw std::bad_alloc();
-  return {new (memory) GuardPage, [](GuardPage* page) { ::munmap(page, sizeof *page); }};
-}
-
-std::vector<char*> exec_list(std::vector<std::string>& texts) {
-  std::vector<char*> list(texts.size() + 1);
-  std::ranges::transform(texts, list.begin(), [](std::string& text) { return text.data(); });
-  return list;
-}
-
 Error start_error(int code) {
   return {ErrorCode::overloaded,
           "cannot start a process: " + std::generic_category().message(code)};
@@ -44,20 +29,24 @@ Error start_error(int code) {
 
 }  // namespace
 
-Guard::Guard(std::string group, std::string id, Candidate::Leadership leadership, Duration grace)
+Guard::Guard(std::string group, std::string id, Duration grace, GuardExtension* extension)
     : group_(std::move(group)),
       id_(std::move(id)),
-      token_(leadership.token),
-      page_(map_guard_page()),
+      page_(make_fork_shared<GuardPage>()),
       wakeup_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   if (!wakeup_.is_open()) throw std::system_error(errno, std::generic_category(), "eventfd");
-  Tether& tether = Tether::of_this_process();
-  page_->deadline = leadership.until;
   plan_ = {.page = page_.get(),
            .holder = ::getpid(),
            .grace = grace,
            .wakeup = wakeup_.get(),
-           .tether = tether.writing_end()};
+           .extension = extension};
+}
+
+Guard::Guard(std::string group, std::string id, Candidate::Leadership leadership, Duration grace)
+    : Guard(std::move(group), std::move(id), grace, nullptr) {
+  Tether& tether = Tether::of_this_process();
+  plan_.tether = tether.writing_end();
+  start(leadership);
   hold_ = tether.hold_for_guard();
   Tether::set_starting_guard(true);
 }
@@ -76,15 +65,29 @@ void Guard::release_tether() {
   job_.reset();
 }
 
+void Guard::start(Candidate::Leadership leadership) {
+  page_->deadline = leadership.until;
+  page_->token = leadership.token;
+  wake();
+}
+
 void Guard::update(const std::optional<Candidate::Leadership>& leadership) {
-  if (!leadership || leadership->token != token_) return stop();
-  if (page_->deadline.exchange(leadership->until) > leadership->until) {
-    ::eventfd_write(wakeup_.get(), 1);
-  }
+  if (!leadership || leadership->token != page_->token) return stop();
+  if (page_->deadline.exchange(leadership->until) > leadership->until) wake();
 }
 
 void Guard::stop() {
-  if (!page_->should_stop.exchange(true)) ::eventfd_write(wakeup_.get(), 1);
+  if (!page_->should_stop.exchange(true)) wake();
+}
+
+void Guard::dismiss() {
+  page_->is_dismissed = true;
+  page_->should_stop = true;
+  wake();
+}
+
+void Guard::wake() const {
+  ::eventfd_write(wakeup_.get(), 1);
 }
 
 void Guard::await_end() const {
@@ -117,19 +120,19 @@ std::vector<std::string> Guard::job_environment() const {
   };
   set("ROLLCALL_GROUP=", group_);
   set("ROLLCALL_ID=", id_);
-  set("ROLLCALL_VIEW=", std::to_string(token_));
+  set("ROLLCALL_VIEW=", std::to_string(page_->token));
   return variables;
 }
 
-std::expected<int, Error> Guard::run(std::vector<std::string> command,
+std::expected<int, Error> Guard::run(const std::vector<std::string>& command,
                                      const std::function<void()>& on_tick) {
   if (command.empty()) {
     release_tether();
     return std::unexpected(invalid_option("command", "it is empty; name a program"));
   }
-  std::vector<std::string> variables = job_environment();
-  const std::vector<char*> arguments = exec_list(command);
-  const std::vector<char*> environment = exec_list(variables);
+  const std::vector<std::string> variables = job_environment();
+  const std::vector<char*> arguments = os::pointers_to(command);
+  const std::vector<char*> environment = os::pointers_to(variables);
   const pid_t guard = ::fork();
   if (guard < 0) return std::unexpected(start_error(errno));
   if (guard == 0) {

@@ -35,17 +35,20 @@ class GuardProcess {
     sigset_t holder_mask;
     sigfillset(&all);
     ::sigprocmask(SIG_SETMASK, &all, &holder_mask);
-    std::signal(SIGCHLD, SIG_DFL);
     ::prctl(PR_SET_CHILD_SUBREAPER, 1);
     ::prctl(PR_SET_PDEATHSIG, SIGCHLD);
     page_.stage = Stage::running;
-    if (must_stop()) finish(Stage::stopped, 0);
+    wake_on_sigchld();
 
     // Only the holder's process group may read from its terminal, and gets Ctrl-C.
-    if (::getpgrp() != self_ && has_terminal()) shared_group_ = ::getpgrp();
+    if (extension_ == nullptr && ::getpgrp() != self_ && has_terminal())
+      shared_group_ = ::getpgrp();
     ::setpgid(0, 0);
     timer_ = ::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
     if (timer_ < 0 || ::pipe2(tripwire_.data(), O_CLOEXEC) != 0) finish(Stage::failed, errno);
+    await_token();
+    if (must_stop()) finish(Stage::stopped, 0);
+
     job_ = os::fork_without_handlers();
     if (job_ < 0) finish(Stage::failed, errno);
     ::setpgid(job_, shared_group_);  // in both, because either may run first
@@ -63,6 +66,17 @@ class GuardProcess {
   static constexpr Duration kill_interval = std::chrono::milliseconds(20);
   /// Most jobs end within this time, and a search through /proc would only delay the handover.
   static constexpr Duration search_delay = std::chrono::milliseconds(10);
+
+  static constexpr LeaseClock::time_point never{};  // it disarms the timer
+
+  /// So that killing the holder by name spares the guard.
+  static void take_own_name() { rename_this_process("lease-guard"); }
+
+  void await_token() const {
+    if (page_.token != 0) return;  // this job may still need the holder's argv
+    take_own_name();
+    while (page_.token == 0 && !page_.should_stop && has_holder()) sleep_until(never);
+  }
 
   static bool has_terminal() {
     return os::UniqueFd(::open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC)).is_open();
@@ -85,11 +99,11 @@ class GuardProcess {
   }
 
   [[noreturn]] void supervise() {
-    rename_this_process("lease-guard");  // so that killing the holder by name spares the guard
-    close_other_descriptors();
-    wake_on_sigchld();
+    take_own_name();
+    if (extension_ == nullptr) close_other_descriptors();
     while (reap() && !status_ && !must_stop()) sleep_until(term_at());
 
+    is_stopping_ = true;
     const Stage result = status_ ? Stage::ended : Stage::stopped;
     const auto kill_at = std::min(LeaseClock::now() + plan_.grace, page_.deadline.load());
     if (reap()) signal_all(SIGTERM);
@@ -124,17 +138,29 @@ class GuardProcess {
     return page_.deadline.load() - plan_.grace;
   }
 
+  [[nodiscard]] bool has_holder() const { return ::getppid() == plan_.holder; }
+
   [[nodiscard]] bool must_stop() const {
-    return page_.should_stop || ::getppid() != plan_.holder || LeaseClock::now() >= term_at();
+    return page_.should_stop || !has_holder() || LeaseClock::now() >= term_at();
   }
 
   /// Returns whether any child is left.
   bool reap() {
     for (;;) {
       int status = 0;
-      const pid_t pid = ::waitpid(-1, &status, WNOHANG | __WALL);
+      const pid_t pid = ::waitpid(-1, &status, WNOHANG | WUNTRACED | __WALL);
       if (pid <= 0) return pid == 0;
-      if (pid == job_ && !status_) status_ = status;
+      if (pid == job_ && !status_) on_job_status(status);
+    }
+  }
+
+  void on_job_status(int status) {
+    if (!WIFSTOPPED(status)) status_ = status;
+    if (extension_ == nullptr) return;
+    if (status_) {
+      extension_->on_job_reaped();
+    } else if (!is_stopping_) {
+      extension_->on_job_suspended(job_, WSTOPSIG(status));
     }
   }
 
@@ -152,6 +178,7 @@ class GuardProcess {
 
   /// Or until the holder or a child has news. The time that the host sleeps counts.
   void sleep_until(LeaseClock::time_point time) const {
+    if (extension_ != nullptr && job_ > 0 && !status_) extension_->on_wakeup(job_);
     const auto since = time.time_since_epoch();
     const auto seconds = std::chrono::floor<std::chrono::seconds>(since);
     const itimerspec setting{{}, {seconds.count(), (since - seconds).count()}};
@@ -166,11 +193,21 @@ class GuardProcess {
     page_.status = status;
     page_.stage = stage;
     ::close(plan_.tether);  // exiting would first free the copy of the holder's memory
+    if (extension_ != nullptr) await_dismissal();
     ::_exit(0);
+  }
+
+  /// The holder may still be killed before it has released its lease.
+  void await_dismissal() const {
+    if (has_holder()) ::kill(plan_.holder, SIGCHLD);
+    while (!page_.is_dismissed && has_holder()) sleep_until(never);
+    std::signal(SIGCHLD, SIG_DFL);  // so that it interrupts no call of the extension
+    if (!page_.is_dismissed) extension_->on_holder_died();
   }
 
   const GuardPlan& plan_;
   GuardPage& page_;
+  GuardExtension* extension_ = plan_.extension;
   pid_t self_ = ::getpid();
   pid_t job_ = 0;
   /// The holder's process group, if the job stays in it.
@@ -179,6 +216,7 @@ class GuardProcess {
   std::array<int, 2> tripwire_{};
   /// Of the job, once it has been reaped.
   std::optional<int> status_;
+  bool is_stopping_ = false;
 };
 
 }  // namespace

@@ -4,13 +4,25 @@
 
 #include <atomic>
 #include <cstdint>
+#include <memory>
+#include <new>
 
+#include <sys/mman.h>
 #include <sys/types.h>
 
 #include "base/time.hpp"
 #include "rollcall/candidate.hpp"
 
 namespace rollcall::lease {
+
+/// A T that this process shares with the children that it forks later.
+template <class T>
+std::shared_ptr<T> make_fork_shared() {
+  void* const memory =
+      ::mmap(nullptr, sizeof(T), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (memory == MAP_FAILED) throw std::bad_alloc();
+  return {new (memory) T, [](T* shared) { ::munmap(shared, sizeof(T)); }};
+}
 
 /// Memory that the holder of a lease shares with a guard.
 struct GuardPage {
@@ -24,7 +36,11 @@ struct GuardPage {
 
   // The holder writes these.
   std::atomic<LeaseClock::time_point> deadline;
+  /// The job starts once this is not 0.
+  std::atomic<std::uint64_t> token = 0;
   std::atomic<bool> should_stop = false;
+  /// A guard with an extension exits only after this, or after the holder's death.
+  std::atomic<bool> is_dismissed = false;
 
   // The guard writes these. After `running`, no process of the job is left.
   std::atomic<Stage> stage = Stage::unstarted;
@@ -35,6 +51,28 @@ struct GuardPage {
 };
 static_assert(std::atomic<LeaseClock::time_point>::is_always_lock_free);
 
+/// What a holder adds to a guard that it has forked before its first thread. All of this runs in
+/// the guard, and need not be async-signal-safe.
+///
+/// Such a guard keeps the holder's descriptors, always gives the job its own process group, and
+/// sends the holder SIGCHLD when nothing of the job is left.
+class GuardExtension {
+ public:
+  GuardExtension() = default;
+  GuardExtension(const GuardExtension&) = delete;
+  GuardExtension& operator=(const GuardExtension&) = delete;
+  virtual ~GuardExtension() = default;
+
+  /// After Guard::wake() and at other times, until the job is reaped.
+  virtual void on_wakeup(pid_t job) = 0;
+  /// Not once the guard has begun to stop the job.
+  virtual void on_job_suspended(pid_t job, int signal) = 0;
+  /// Its descendants may still run.
+  virtual void on_job_reaped() = 0;
+  /// Nothing of the job is left. Only this call may block.
+  virtual void on_holder_died() = 0;
+};
+
 struct GuardPlan {
   GuardPage* page = nullptr;
   pid_t holder = 0;
@@ -44,6 +82,7 @@ struct GuardPlan {
   int wakeup = -1;
   /// The tether's writing end.
   int tether = -1;
+  GuardExtension* extension = nullptr;
 };
 
 /// Turns a forked child of the holder into the guard, which forks again. Returns only in that new

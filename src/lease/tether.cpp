@@ -17,8 +17,8 @@ namespace {
 std::atomic<Tether*> process_tether = nullptr;
 thread_local bool is_starting_guard = false;
 
-/// A child is noted before it exists, so the first searches may not find it. But every lease's status
-/// asks for its name, so the searches must end.
+/// A child is noted before it exists, so the first searches may not find it. But every lease's
+/// status asks for its name, so the searches must end.
 constexpr int child_searches_max = 100;
 
 Tether::Hold counted_in(std::atomic<std::size_t>& count) {

@@ -8,7 +8,6 @@
 #include <string_view>
 
 #include <fcntl.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -22,21 +21,11 @@ namespace {
 constexpr int not_executable_code = 126;
 constexpr int not_found_code = 127;
 
-/// The texts as exec(3) wants them; they must outlive the list.
-std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
-  std::vector<char*> list;
-  list.reserve(texts.size() + 1);
-  for (const std::string& text : texts) list.push_back(const_cast<char*>(text.c_str()));
-  list.push_back(nullptr);
-  return list;
-}
-
 /// All that the child needs, prepared by the parent.
 struct ChildSetup {
   const SpawnOptions& options;
   std::vector<char*> arguments;
   std::vector<char*> environment;
-  pid_t parent;
   /// The ends of a socket pair, which carries the approval to the child and its errno back.
   int parent_end;
   int child_end;
@@ -53,8 +42,7 @@ bool receive_approval(const ChildSetup& setup) {
 
 void enter_group(ProcessGroup group) {
   if (group == ProcessGroup::session) ::setsid();
-  if (group == ProcessGroup::own || group == ProcessGroup::foreground) ::setpgid(0, 0);
-  if (group == ProcessGroup::foreground) ::tcsetpgrp(STDIN_FILENO, ::getpid());
+  if (group == ProcessGroup::own) ::setpgid(0, 0);
 }
 
 bool redirect(int from, int to) {
@@ -82,7 +70,6 @@ void reset_signals(const ChildSetup& setup) {
   }
   sigset_t mask = setup.parent_mask;
   if (is_isolated) sigemptyset(&mask);
-  mask = setup.options.blocked_signals.value_or(mask);
   ::sigprocmask(SIG_SETMASK, &mask, nullptr);
 }
 
@@ -92,15 +79,11 @@ void print_error(std::string_view text) {
 
 [[noreturn]] void exit_with_errno(const ChildSetup& setup, int channel) {
   const int error = errno;
-  if (setup.options.exec_failure == ExecFailure::returned) {
-    ::send(channel, &error, sizeof error, MSG_NOSIGNAL);
-  } else {
-    print_error(setup.arguments.front());
-    print_error(": ");
-    print_error(error == ENOENT ? "no such command" : describe_errno(error));
-    print_error("\n");
+  if (setup.options.exec_failure == ExecFailure::printed) {
+    exit_unexecuted(setup.arguments.front(), error);
   }
-  ::_exit(error == ENOENT ? not_found_code : not_executable_code);
+  ::send(channel, &error, sizeof error, MSG_NOSIGNAL);
+  ::_exit(not_executable_code);
 }
 
 /// Not inlined, so that after vfork(2) it cannot overwrite the frame that the parent returns to.
@@ -108,10 +91,6 @@ void print_error(std::string_view text) {
   const SpawnOptions& options = setup.options;
   if (options.approve && !receive_approval(setup)) ::_exit(not_found_code);
   enter_group(options.group);
-  if (options.dies_with_parent) {
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::getppid() != setup.parent) ::_exit(not_found_code);  // it has exited already
-  }
   int channel = setup.child_end;
   if (!redirect(options.input, STDIN_FILENO) || !redirect(options.output, STDOUT_FILENO) ||
       !redirect(options.error, STDERR_FILENO) ||
@@ -139,7 +118,7 @@ bool can_share_memory(const SpawnOptions& options) {
 }
 
 [[gnu::noinline]] pid_t fork_child(const ChildSetup& setup) {
-  // posix_spawn(3) has neither approval nor PR_SET_PDEATHSIG.
+  // posix_spawn(3) has no approval.
   // NOLINTBEGIN(bugprone-unsafe-functions,*vfork,*Vfork)
   const pid_t pid = can_share_memory(setup.options) ? ::vfork() : ::fork();
   if (pid == 0) run_child(setup);
@@ -152,7 +131,6 @@ std::expected<pid_t, int> start_child(const SpawnOptions& options, int parent_en
   ChildSetup setup{.options = options,
                    .arguments = pointers_to(options.arguments),
                    .environment = pointers_to(options.environment),
-                   .parent = ::getpid(),
                    .parent_end = parent_end,
                    .child_end = child_end,
                    .parent_mask = {}};
@@ -190,6 +168,22 @@ std::vector<std::string> current_environment() {
   return variables;
 }
 
+std::vector<char*> pointers_to(const std::vector<std::string>& texts) {
+  std::vector<char*> list;
+  list.reserve(texts.size() + 1);
+  for (const std::string& text : texts) list.push_back(const_cast<char*>(text.c_str()));
+  list.push_back(nullptr);
+  return list;
+}
+
+void exit_unexecuted(const char* program, int error) {
+  print_error(program);
+  print_error(": ");
+  print_error(error == ENOENT ? "no such command" : describe_errno(error));
+  print_error("\n");
+  ::_exit(error == ENOENT ? not_found_code : not_executable_code);
+}
+
 std::expected<pid_t, int> spawn(const SpawnOptions& options) {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
@@ -201,9 +195,7 @@ std::expected<pid_t, int> spawn(const SpawnOptions& options) {
   if (!child) return child;
   child_end.reset();
   // The child does this too, but the caller may signal the group before the child has run.
-  if (options.group == ProcessGroup::own || options.group == ProcessGroup::foreground) {
-    ::setpgid(*child, *child);
-  }
+  if (options.group == ProcessGroup::own) ::setpgid(*child, *child);
   const int error = await_exec(options, *child, parent_end.get());
   if (error == 0) return child;
   ::shutdown(parent_end.get(), SHUT_WR);  // ends a child that waits for approval

@@ -18,6 +18,12 @@ namespace rollcall::os {
 /// This program's environment, as "NAME=value".
 std::vector<std::string> current_environment();
 
+/// The texts as exec(3) wants them; they must outlive the list.
+std::vector<char*> pointers_to(const std::vector<std::string>& texts);
+
+/// In a child whose exec(3) has failed: says why, and exits with 127 or 126, as a shell does.
+[[noreturn]] void exit_unexecuted(const char* program, int error);
+
 /// In place of a descriptor in SpawnOptions.
 inline constexpr int inherited_fd = -1;
 inline constexpr int null_fd = -2;  // /dev/null
@@ -25,8 +31,7 @@ inline constexpr int null_fd = -2;  // /dev/null
 enum class ProcessGroup : std::uint8_t {
   inherited,
   own,
-  foreground,  // its own, which takes over the terminal on standard input
-  session      // its own, in a new session without a terminal
+  session  // its own, in a new session without a terminal
 };
 
 enum class Isolation : std::uint8_t {
@@ -54,10 +59,6 @@ struct SpawnOptions {
 
   ProcessGroup group = ProcessGroup::inherited;
   Isolation isolation = Isolation::none;
-  /// Replaces the signal mask that the child would get.
-  std::optional<sigset_t> blocked_signals = {};
-  /// The child gets SIGKILL when the calling thread exits.
-  bool dies_with_parent = false;
 
   ExecFailure exec_failure = ExecFailure::returned;
   /// Called with the new process, which executes the program only once this has returned true. It

@@ -197,6 +197,20 @@ TEST_F(GroupLeadTest, WhenItsGuardianIsStoppedItEndsEverythingItselfBeforeAnothe
   agents[0]->signal(SIGCONT);
 }
 
+TEST_F(GroupLeadTest, WhenItIsKilledTogetherWithItsGuardTheChildrenOfItsCommandEndToo) {
+  const Agents agents = start_voters(1);
+  const Leader leader =
+      lead("a"_id, *agents[0], "trap '' TERM HUP; sleep 90 & echo stray $!; wait");
+  ASSERT_TRUE(eventually([&] { return leader.stray() != 0; }));
+  const int guard = children_of(leader.child->pid()).at(0);
+
+  leader.child->signal(SIGSTOP);  // so that it cannot act on the guard's death
+  kill(guard, SIGKILL);
+  leader.child->signal(SIGKILL);
+
+  EXPECT_TRUE(eventually([&] { return has_ended(leader.stray()); }));
+}
+
 TEST_F(GroupLeadTest, WhatACommandLeavesBehindEndsWithIt) {
   const Agents agents = start_voters(1);
 

@@ -6,19 +6,17 @@
 #include <array>
 #include <csignal>
 #include <cstring>
-#include <thread>
+#include <system_error>
 #include <utility>
 
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "agent/config/config_sources.hpp"
 #include "base/leading.hpp"
 #include "base/phrases.hpp"
 #include "cli/client/local_agent.hpp"
-#include "cli/lead/descendants.hpp"
-#include "cli/lead/group_lead_guardian.hpp"
 #include "cli/lead/group_lead_memory.hpp"
+#include "cli/lead/guarded_command.hpp"
 #include "cli/signal_queue.hpp"
 #include "client/agent_link.hpp"
 #include "os/spawn.hpp"
@@ -31,11 +29,6 @@ using namespace std::chrono_literals;
 
 /// Between two looks at the clock while the command runs.
 constexpr auto look_pause = 500ms;
-/// Between two looks at what a killed guardian left behind.
-constexpr auto orphan_pause = 10ms;
-
-/// The longest that a release is retried once the command has ended.
-constexpr Duration release_wait_max = 1min;
 
 /// Ends a wait for signals; from any thread.
 void nudge() {
@@ -49,19 +42,8 @@ constexpr std::array stop_signals{SIGTERM, SIGINT, SIGQUIT};
 bool is_stop_pending() {
   sigset_t pending;
   sigpending(&pending);
-  return std::ranges::any_of(stop_signals, [&](int one) { return sigismember(&pending, one) == 1; });
-}
-
-/// Runs in the guard after `group lead` was killed. If it fails, the lease runs out.
-void end_lease(const LeadPlan& plan, std::uint64_t incarnation) {
-  ::close(STDOUT_FILENO);  // a reader of the job's output must not wait for this
-  ::close(STDERR_FILENO);
-  const auto end = LeaseClock::now() + std::min(plan.place.spec.ttl, release_wait_max);
-  for (; LeaseClock::now() < end; std::this_thread::sleep_for(LeaseTerms::claim_pause)) {
-    const auto ended = give_up_place(plan.agent, plan.place, incarnation, ReleaseCause::expired);
-    if (ended) return;
-    if (ended.error().code != ExitCode::no_agent && !may_be_granted_later(ended.error())) return;
-  }
+  return std::ranges::any_of(stop_signals,
+                             [&](int one) { return sigismember(&pending, one) == 1; });
 }
 
 auto open_link(const AgentOptions& agent) {
@@ -89,27 +71,16 @@ CandidateOptions candidate_options(const GroupPlace& place) {
           .limit = place.spec.limit};
 }
 
-/// What the command finds, but for the view.
-std::vector<std::string> command_environment(const GroupPlace& place) {
-  constexpr std::array<std::string_view, 3> own = {
-      "ROLLCALL_GROUP=", "ROLLCALL_VIEW=", "ROLLCALL_ID="};
-  std::vector<std::string> list = os::current_environment();
-  std::erase_if(list, [&own](const std::string& text) {
-    return std::ranges::any_of(own, [&](std::string_view name) { return text.starts_with(name); });
-  });
-  list.push_back("ROLLCALL_GROUP=" + place.group);
-  list.push_back("ROLLCALL_ID=" + place.id);
-  return list;
+Outcome<ExitCode> start_failure(const LeadPlan& plan, int error) {
+  return refused(plan.place.what, std::string("cannot start a process: ") + std::strerror(error));
 }
 
 class Leading {
  public:
-  Leading(const LeadPlan& plan, const SignalQueue& signals, Guardian& guardian,
-          std::vector<pid_t> others)
+  Leading(const LeadPlan& plan, const SignalQueue& signals, GuardedCommand& command)
       : plan_(plan),
         signals_(signals),
-        guardian_(guardian),
-        others_(std::move(others)),
+        command_(command),
         margin_(LeaseTerms{.ttl = plan.place.spec.ttl}.margin()),
         give_up_at_(plan.wait ? LeaseClock::now() + *plan.wait : LeaseClock::time_point::max()),
         memory_(plan.agent, plan.place.what, plan.place.group) {}
@@ -125,6 +96,7 @@ class Leading {
 
  private:
   using Ended = std::optional<Outcome<ExitCode>>;
+  using Stage = lease::GuardPage::Stage;
 
   /// An agent that has answered comes back, but one that never did may have another address.
   Ended meet_agent() {
@@ -202,7 +174,7 @@ class Leading {
   /// good.
   Ended report_progress(const Candidate::Status& status) {
     const std::uint64_t before = std::exchange(incarnation_, status.incarnation);
-    if (before != incarnation_) guardian_.witness(incarnation_);
+    if (before != incarnation_) command_.set_incarnation(incarnation_);
     if (before != incarnation_ && before != 0) remark("the lease has ended; joining again");
     if (::getpid() == 1 && !status.why_unwatched.empty() && !std::exchange(has_warned_, true)) {
       remark("if this container is killed, the lease lasts until its TTL: " + status.why_unwatched);
@@ -222,7 +194,7 @@ class Leading {
   /// Waits for an agent that restarts, unless a signal has asked this process to end.
   void leave() {
     candidate_->resign();
-    const auto end = LeaseClock::now() + std::min(plan_.place.spec.ttl, release_wait_max);
+    const auto end = LeaseClock::now() + plan_.release_wait();
     while (!is_told_to_end_ && !candidate_->status().has_left && LeaseClock::now() < end) {
       if (const auto error = candidate_->error()) {
         remark_once("the lease is not released yet: " + error->message + "; trying again");
@@ -259,16 +231,11 @@ class Leading {
     return names;
   }
 
-  /// The next signal for the command. As the first process of a container, or in the place of a
-  /// shell that had children, this one has some to wait for that are none of its own.
-  std::optional<int> next_signal(LeaseClock::time_point until, int other = -1) {
-    const auto signal = signals_.wait(until - LeaseClock::now(), other);
-    if (signal == SIGCHLD) reap_others();
+  /// The next signal for the command.
+  std::optional<int> next_signal(LeaseClock::time_point until) {
+    const auto signal = signals_.wait(until - LeaseClock::now());
+    if (signal == SIGCHLD) command_.reap();
     return signal == SIGCHLD || signal == SIGRTMIN ? std::nullopt : signal;
-  }
-  static void reap_others() {
-    while (waitpid(-1, nullptr, WNOHANG | __WALL) > 0) {
-    }
   }
 
   /// What the command may be begun with; 0: it may not.
@@ -287,51 +254,48 @@ class Leading {
 
   Outcome<ExitCode> run_command() {
     const WallTime began = std::chrono::system_clock::now();
-    guardian_.hold_until(kill_at());
-    guardian_.witness(candidate_->status().incarnation);
-    guardian_.run(token_);
-    const GuardianReport end = supervise();
-    if (end.kind == GuardianReport::Kind::lost) end_orphans();
+    command_.set_incarnation(candidate_->status().incarnation);
+    guard_.start({token_, kill_at()});
+    supervise();
+    if (!guard_.has_finished()) {
+      remark("the process that guards the command was killed, so the command is killed too");
+      command_.kill_orphans();
+    }
+    const Stage stage = guard_.page().stage;
+    if (stage == Stage::stopped && loss_.empty()) loss_ = lapse_text();
     if (!loss_.empty()) {
       return std::unexpected(Failure{.code = static_cast<ExitCode>(leadership_lost),
                                      .what = plan_.place.what,
                                      .why = loss_ + ", so the command was ended"});
     }
-    const bool has_failed = end.kind == GuardianReport::Kind::failed;
-    if (plan_.once_for && !has_failed && end.status == 0) remember(began);
+    const int status = guard_.page().status;
+    if (plan_.once_for && stage == Stage::ended && status == 0) remember(began);
     leave();
-    if (!has_failed) return code(end.status);
-    return refused(plan_.place.what,
-                   std::string("cannot start a process: ") + std::strerror(end.status));
+    if (stage == Stage::failed) return start_failure(plan_, status);
+    return code(stage == Stage::ended ? os::exit_code_of(status) : 128 + SIGKILL);
   }
 
   /// Until the command and everything that it started have ended; loss_ says why they had to.
-  GuardianReport supervise() {
+  void supervise() {
     auto gone_by = LeaseClock::time_point::max();  // after a loss
-    for (;;) {
-      const auto report = guardian_.report();
-      if (report && report->kind == GuardianReport::Kind::stopped) {
-        stop_with_command();
-      } else if (report) {
-        if (report->kind == GuardianReport::Kind::timed_out && loss_.empty()) loss_ = lapse_text();
-        return *report;
-      }
+    while (!command_.is_over()) {
+      if (command_.take_suspension()) stop_with_command();
       if (loss_.empty()) {
         loss_ = loss_now();
         if (loss_.empty()) {
-          guardian_.hold_until(kill_at());
+          guard_.update({{token_, kill_at()}});
         } else {
-          guardian_.end();
+          guard_.stop();
           gone_by = std::min(LeaseClock::now() + plan_.grace, kill_at()) + margin_ / 2;
         }
       }
       if (LeaseClock::now() >= gone_by) {
-        guardian_.kill();
+        command_.kill_guard();
         gone_by = LeaseClock::time_point::max();
       }
       const auto next = std::min(LeaseClock::now() + look_pause, gone_by);
-      const auto signal = next_signal(next, guardian_.reports());
-      if (signal) guardian_.signal(*signal);
+      const auto signal = next_signal(next);
+      if (signal) command_.signal(*signal);
       if (signal == SIGTERM || signal == SIGINT) is_told_to_end_ = true;
       if (signal && std::ranges::count(stop_signals, *signal) > 0) was_interrupted_ = true;
     }
@@ -361,17 +325,7 @@ class Leading {
     std::signal(SIGTSTP, SIG_DFL);
     (void)raise(SIGTSTP);
     std::signal(SIGTSTP, before);
-    guardian_.resume();
-  }
-
-  /// The guardian was killed, and the command with it. What that had started are children of this
-  /// process now.
-  void end_orphans() {
-    remark("the process that guards the command was killed, so the command is killed too");
-    while (kill_children(others_)) {
-      static_cast<void>(signals_.wait(orphan_pause));
-      reap_others();
-    }
+    command_.resume();
   }
 
   /// Before the next one leads.
@@ -401,8 +355,8 @@ class Leading {
 
   const LeadPlan& plan_;
   const SignalQueue& signals_;
-  Guardian& guardian_;
-  std::vector<pid_t> others_;  // children that were there before
+  GuardedCommand& command_;
+  lease::Guard& guard_ = command_.guard();
   std::chrono::nanoseconds margin_;
   LeaseClock::time_point give_up_at_;
   RunMemory memory_;
@@ -426,21 +380,16 @@ Outcome<ExitCode> lead(const LeadPlan& plan) {
   std::signal(SIGCHLD, SIG_DFL);
   // A nudge may still come when nobody waits for it any more.
   std::signal(SIGRTMIN, [](int) {});
-  // Before any thread is started: signals are left to this one, and the guardian is a copy of it.
+  // Before any thread is started: signals are left to this one, and the guard is a copy of it.
   const SignalQueue signals(
       {SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGUSR1, SIGUSR2, SIGCHLD, SIGRTMIN});
-  adopt_orphans();
-  std::vector<pid_t> others = own_children();
-  Guardian guardian({.command = plan.command,
-                     .environment = command_environment(plan.place),
-                     .blocked = signals.before(),
-                     .grace = plan.grace,
-                     .end_lease = std::bind_front(end_lease, std::cref(plan))});
-  if (guardian.error() != 0) {
-    return refused(plan.place.what,
-                   std::string("cannot start a process: ") + std::strerror(guardian.error()));
+  std::optional<GuardedCommand> command;
+  try {
+    command.emplace(plan, signals.before());
+  } catch (const std::system_error& error) {
+    return start_failure(plan, error.code().value());
   }
-  return Leading(plan, signals, guardian, std::move(others)).run();
+  return Leading(plan, signals, *command).run();
 }
 
 }  // namespace rollcall::cli

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <string>
@@ -28,6 +29,11 @@ struct LeadPlan {
   /// A run that ended well takes the place of every other that would begin within this time of its
   /// beginning, or that waited for its end.
   std::optional<std::chrono::nanoseconds> once_for = std::nullopt;
+
+  /// The longest that a release is retried once the command has ended.
+  [[nodiscard]] Duration release_wait() const {
+    return std::min<Duration>(place.spec.ttl, std::chrono::minutes(1));
+  }
 };
 
 /// Runs the command once this client leads its group, and ends it, with everything that it started,

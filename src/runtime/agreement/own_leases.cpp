@@ -66,7 +66,8 @@ class OwnLeases::File {
   /// An empty file is as good as none, and needs no right to change the directory.
   void remove() noexcept {
     if (!may_exist_) return;
-    may_exist_ = ::unlink(path_.c_str()) != 0 && errno != ENOENT && ::truncate(path_.c_str(), 0) != 0;
+    may_exist_ =
+        ::unlink(path_.c_str()) != 0 && errno != ENOENT && ::truncate(path_.c_str(), 0) != 0;
     if (!may_exist_ || std::exchange(has_warned_, true)) return;
     std::fprintf(stderr,
                  "rollcall: cannot remove %s: %s; delete it before this program restarts, or its "
@@ -122,7 +123,8 @@ void OwnLeases::note(const consensus::LogId& log, const Holders& holders) {
   }
   if (!note_) note_ = std::make_shared<File>(file_);
   if (!writer_) writer_.emplace("rollcall-leases", 1, Worker::AtEnd::finish);
-  if (lease::Tether* const tether = lease::Tether::if_created(); tether != nullptr && !child_hook_) {
+  if (lease::Tether* const tether = lease::Tether::if_created();
+      tether != nullptr && !child_hook_) {
     child_hook_ = tether->before_each_child([file = note_] { file->withdraw(); });
   }
   note_->set_pending(lines.str());
