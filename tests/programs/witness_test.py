@@ -299,12 +299,19 @@ class Witnesses(unittest.TestCase):
         first.says("done")
         self.assertIn("gone 2", first.said())
 
-    def test_a_member_with_many_locks_lists_the_last_one(self):
-        _, _, directory = self.hold_as_member(then=(
-            "import concurrent.futures as f; "
-            "list(f.ThreadPoolExecutor(8).map(lambda n: cluster.lock(f'tenant-{n}', ttl=3600)"
-            ".acquire(), range(200)))"))
-        eventually(lambda: (directory / "own-leases").read_text().count("\ntenant-") == 200)
+    def test_a_member_lists_its_latest_leases_after_its_disk_has_hung(self):
+        first, _, directory = self.hold_as_member(then=(
+            "input(); [cluster.lock(f'tenant-{n}', ttl=3600).acquire() for n in range(80)]; "
+            "print('locked', flush=True)"))
+        note, hung = directory / "own-leases", directory / "hung"
+        note.unlink()
+        os.mkfifo(note)  # opening it blocks until it has a reader
+        os.write(first.stdin.fileno(), b"\n")
+        first.says("locked")
+
+        self.addCleanup(os.close, os.open(note.rename(hung), os.O_RDONLY | os.O_NONBLOCK))
+
+        eventually(lambda: note.exists() and note.read_text().count("\ntenant-") == 80)
 
     def test_a_member_says_when_it_cannot_remove_its_list_of_own_leases(self):
         first, _, directory = self.hold_as_member(then="input(); os.system('true')")
