@@ -35,7 +35,7 @@ class GuardProcess {
     sigset_t holder_mask;
     sigfillset(&all);
     ::sigprocmask(SIG_SETMASK, &all, &holder_mask);
-    ::prctl(PR_SET_CHILD_SUBREAPER, 1);
+    adopts_orphans_ = ::prctl(PR_SET_CHILD_SUBREAPER, 1) == 0;
     ::prctl(PR_SET_PDEATHSIG, SIGCHLD);
     page_.stage = Stage::running;
     wake_on_sigchld();
@@ -166,6 +166,7 @@ class GuardProcess {
 
   void signal_all(int signal) {
     const pid_t job = status_ ? 0 : job_;  // the pid may be reused after reaping
+    if (!adopts_orphans_) signal_descendants(signal, job);  // while their parents still live
     if (job != 0) {
       const pid_t whom = ::getpgid(job) == job ? -job : job;
       ::kill(whom, signal);
@@ -173,7 +174,7 @@ class GuardProcess {
       const auto search_at = std::min(LeaseClock::now() + search_delay, page_.deadline.load());
       while (reap() && LeaseClock::now() < search_at) sleep_until(search_at);
     }
-    if (reap()) signal_descendants(signal, job);
+    if (adopts_orphans_ && reap()) signal_descendants(signal, job);
   }
 
   /// Or until the holder or a child has news. The time that the host sleeps counts.
@@ -212,6 +213,8 @@ class GuardProcess {
   pid_t job_ = 0;
   /// The holder's process group, if the job stays in it.
   pid_t shared_group_ = 0;
+  /// Some versions of gVisor refuse that.
+  bool adopts_orphans_ = false;
   int timer_ = -1;
   std::array<int, 2> tripwire_{};
   /// Of the job, once it has been reaped.

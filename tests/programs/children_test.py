@@ -4,6 +4,7 @@
 import asyncio
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -161,6 +162,28 @@ class Children(unittest.TestCase):
         line = pathlib.Path(f"/proc/{guard}/cmdline")
         eventually(lambda: line.read_text().rstrip("\0") == "lease-guard")
         holder.kill()
+
+    def test_under_gvisor_a_job_runs_and_its_detached_child_is_stopped(self):
+        sandbox = ["unshare", "--net", "--mount", "runsc", f"--root={machine.directory}/runsc",
+                   "--network=none", "--ignore-cgroups", "do"]
+        if not shutil.which("runsc") or machine.rig.run(*sandbox, "true").wait(PATIENCE) != 0:
+            self.skipTest("gVisor does not run here")
+        code = textwrap.dedent("""
+            import os, subprocess, rollcall
+            job = "setsid sh -c 'echo runs; exec sleep 600' & wait"
+            with rollcall.Agent(bind="127.0.0.1:7420", is_introducer=True) as agent:
+                with agent.lock("job") as lease:
+                    print("code", lease.run(["true"]).returncode, flush=True)
+                    reading, writing = os.pipe()
+                    try:
+                        lease.run(job, shell=True, stdout=writing, timeout=1)
+                    except subprocess.TimeoutExpired:
+                        os.close(writing)
+                        print("ended after", open(reading).read(), flush=True)
+        """)
+        holder = machine.rig.run(*sandbox, sys.executable, "-c", code)
+        self.assertEqual(holder.says(r"code (\S+)\n")[1], "0")
+        holder.says("ended after")
 
     def test_a_cancelled_run_stops_its_job(self):
         async def run():
