@@ -165,7 +165,7 @@ class GuardProcess {
   }
 
   void signal_all(int signal) {
-    const pid_t job = status_ ? 0 : job_;  // the pid may be reused after reaping
+    const pid_t job = status_ ? 0 : job_;                   // the pid may be reused after reaping
     if (!adopts_orphans_) signal_descendants(signal, job);  // while their parents still live
     if (job != 0) {
       const pid_t whom = ::getpgid(job) == job ? -job : job;

@@ -200,7 +200,8 @@ TEST_F(GroupLeadTest, WhenItsGuardianIsStoppedItEndsEverythingItselfBeforeAnothe
 TEST_F(GroupLeadTest, WhenItIsKilledTogetherWithItsGuardTheChildrenOfItsCommandEndToo) {
   const Agents agents = start_voters(1);
   const Leader leader =
-      lead("a"_id, *agents[0], "trap '' TERM HUP; sleep 90 & echo stray $!; wait");
+      lead("a"_id, *agents[0],
+           "trap '' TERM HUP; while [ -e $LOCK ]; do sleep 0.05; done & echo stray $!; wait");
   ASSERT_TRUE(eventually([&] { return leader.stray() != 0; }));
   const int guard = children_of(leader.child->pid()).at(0);
 
