@@ -26,6 +26,10 @@ class AgentLink : public std::enable_shared_from_this<AgentLink> {
     /// Called before each start, after all earlier events. It may wait.
     std::function<Result<api::Watch>(const std::stop_token&)> resume;
     std::function<void(const http::StreamEvent&)> on_event;
+    /// Called after all events that had come while the program was busy.
+    std::function<void()> on_caught_up = {};
+    /// An event of this type has the whole state, so those that wait before it are dropped.
+    std::optional<std::string> whole_type = {};
     /// The watch works again after on_error was called.
     std::function<void()> on_recovery = {};
     rollcall::Client::OnError on_error = {};

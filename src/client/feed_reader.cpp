@@ -2,16 +2,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/feed_reader.hpp"
 
-#include <atomic>
+#include <mutex>
 #include <utility>
+#include <vector>
 
 #include "io/system/exceptions.hpp"
 #include "io/system/forks.hpp"
+#include "io/system/shielded.hpp"
 
 namespace rollcall::client {
 namespace {
 
-/// Of the events that wait for one watch's callback.
+/// Of the events that wait for one watch. Its callback may be working through as many.
 constexpr std::size_t backlog_bytes_max = std::size_t{1} << 20U;
 
 /// The program's side of a watch. The event loop never owns it, so no destructor of the program
@@ -34,6 +36,7 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
         watches_(state->host.watches),
         queue_(state->host.pool.make_queue()),
         state_(state),
+        whole_type_(state->feed.whole_type),
         stop_(std::move(stop)) {
     on_due = [this] { pass_on(std::bind_front(&FeedReader::resume, this, agents_.current())); };
     on_open = [this] {
@@ -50,6 +53,11 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
   void close() { queue_->close(); }
 
  private:
+  struct Backlog {
+    std::vector<http::StreamEvent> events = {};
+    std::size_t bytes = 0;
+  };
+
   void pass_on(std::function<void(FeedState&)> job) {
     queue_->post([self = shared_from_this(), job = std::move(job)] {
       const auto state = self->state_.lock();
@@ -58,12 +66,30 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
   }
 
   void take(const http::StreamEvent& event) {
-    if (backlog_bytes_ > backlog_bytes_max) return watches_.restart_later(shared_from_this());
-    backlog_bytes_ += event.data.size();
-    pass_on([this, event](FeedState& it) {
-      backlog_bytes_ -= event.data.size();
-      it.feed.on_event(event);
-    });
+    if (!add_to_backlog(event)) watches_.restart_later(shared_from_this());
+  }
+
+  /// False if it is full.
+  bool add_to_backlog(const http::StreamEvent& event) {
+    const std::lock_guard lock(mutex_);
+    if (backlog_.events.empty()) pass_on(std::bind_front(&FeedReader::catch_up, this));
+    if (event.type == whole_type_) backlog_ = {};
+    if (backlog_.bytes > backlog_bytes_max) return false;
+    backlog_.events.push_back(event);
+    backlog_.bytes += event.data.size();
+    return true;
+  }
+
+  /// On a callback thread.
+  void catch_up(const FeedState& state) {
+    std::unique_lock lock(mutex_);
+    const Backlog taken = std::exchange(backlog_, {});
+    lock.unlock();
+    for (const http::StreamEvent& event : taken.events) {
+      runtime::call_shielded(state.feed.on_event, event);
+      if (stop_.stop_requested()) return;
+    }
+    if (state.feed.on_caught_up) state.feed.on_caught_up();
   }
 
   /// On a callback thread. Where a feed resumes can depend on the agent, so that must not change.
@@ -80,8 +106,12 @@ class FeedReader : public Watches::Reader, public std::enable_shared_from_this<F
   Watches& watches_;
   std::shared_ptr<runtime::CallbackPool::Queue> queue_;
   std::weak_ptr<FeedState> state_;
+  std::optional<std::string> whole_type_;
   std::stop_token stop_;
-  std::atomic<std::size_t> backlog_bytes_ = 0;
+
+  std::mutex mutex_;
+  /// While it has events, a call of catch_up() is in the queue.
+  Backlog backlog_;
 };
 
 class FeedSubscription {

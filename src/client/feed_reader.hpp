@@ -18,9 +18,9 @@ struct FeedHost {
   runtime::CallbackPool& pool;
 };
 
-/// Runs a program's watch: takes its events from the event loop to a callback thread. If the
-/// program falls behind, the watch stops and later resumes, so memory stays bounded and other
-/// watches go on.
+/// Runs a program's watch: takes its events from the event loop to a callback thread, all that have
+/// come at a time. If too many wait, the watch stops and later resumes, so memory stays bounded and
+/// other watches go on.
 ///
 /// Errors: throws if the callback thread cannot start.
 Subscription read_feed(AgentLink::Feed feed, const FeedHost& host);

@@ -7,8 +7,8 @@
 #include <set>
 
 #include "api/conversions.hpp"
-#include "base/watch_order.hpp"
 #include "io/system/shielded.hpp"
+#include "io/system/state_reader.hpp"
 
 namespace rollcall::client {
 namespace {
@@ -76,6 +76,59 @@ void apply_change(const ViewChange& change, Group& group) {
   group.view.members = std::move(order);
 }
 
+// Each of these returns whether the frame has changed the copy, which is empty at a stream's start.
+
+bool apply_frame(const http::StreamEvent& frame, std::optional<ServiceInstances>& copy) {
+  auto found = api::from_answer<api::InstanceList>(frame.data);
+  if (frame.type != "service" || !found) return false;
+  copy = std::move(found->instances);
+  return true;
+}
+
+bool apply_frame(const http::StreamEvent& frame, std::optional<Group>& copy) {
+  if (frame.type == "reset") {
+    copy = api::from_api(api::answer_or_default<api::Group>(frame.data));
+    return true;
+  }
+  if (frame.type != "view") return false;
+  // An exception must not leave half a group for the program.
+  Group group = std::exchange(copy, std::nullopt).value_or(Group());
+  const auto change = api::answer_or_default<api::ViewChange>(frame.data);
+  apply_change(api::from_api(change), group);
+  group.stale_for = api::staleness_in(change.freshness);
+  copy = std::move(group);
+  return true;
+}
+
+bool apply_frame(const http::StreamEvent& frame, std::optional<ShardMap>& copy) {
+  auto map = api::from_answer<ShardMap>(frame.data);
+  if (frame.type != "shards" || !map) return false;
+  copy = std::move(map);
+  return true;
+}
+
+/// Applies every frame to a copy of the state, from which the program gets the latest.
+template <class State>
+AgentLink::Feed state_feed(api::Watch watch, std::string whole_type,
+                           std::function<void(const State&)> callback) {
+  const auto copy = std::make_shared<std::optional<State>>();
+  const auto reader =
+      std::make_shared<runtime::StateReader<State>>([copy] { return *copy; }, std::move(callback));
+  auto resume = [watch = std::move(watch), copy, reader](const std::stop_token&) mutable {
+    copy->reset();  // the agent may follow another log by now
+    if constexpr (std::same_as<State, Group>) watch.since = reader->seen().since();
+    return watch;
+  };
+  auto on_event = [copy, reader](const http::StreamEvent& frame) {
+    if (apply_frame(frame, *copy)) reader->on_change();
+  };
+  return {.resume = std::move(resume),
+          .on_event = std::move(on_event),
+          .on_caught_up = [reader] { reader->deliver(); },
+          .whole_type = std::move(whole_type),
+          .on_recovery = [reader] { reader->repeat(); }};
+}
+
 }  // namespace
 
 AgentLink::Result<AgentLink::Feed> event_feed(
@@ -96,49 +149,16 @@ AgentLink::Result<AgentLink::Feed> event_feed(
 }
 
 AgentLink::Feed service_feed(const std::string& service, OnInstances callback) {
-  const auto resume = [service](const std::stop_token&) {
-    return api::Watch{.type = api::WatchType::service, .name = service};
-  };
-  const auto told = std::make_shared<std::optional<ServiceInstances>>();
-  auto on_event = [callback = std::move(callback), told](const http::StreamEvent& frame) {
-    auto found = api::from_answer<api::InstanceList>(frame.data);
-    if (frame.type != "service" || !found || found->instances == *told) return;
-    callback(told->emplace(std::move(found->instances)));
-  };
-  return {resume, std::move(on_event), [told] { told->reset(); }};
+  return state_feed({.type = api::WatchType::service, .name = service}, "service",
+                    std::move(callback));
 }
 
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback) {
-  const auto group = std::make_shared<Group>();
-  const auto cursor = std::make_shared<WatchCursor>();
-  const auto resume = [name, group, cursor](const std::stop_token&) {
-    *group = {};  // the agent may follow another log by now
-    return api::Watch{.type = api::WatchType::group, .name = name, .since = cursor->since()};
-  };
-  auto on_event = [group, cursor, callback = std::move(callback)](const http::StreamEvent& frame) {
-    if (frame.type == "reset") {
-      *group = api::from_api(api::answer_or_default<api::Group>(frame.data));
-    } else if (frame.type == "view") {
-      const auto change = api::answer_or_default<api::ViewChange>(frame.data);
-      apply_change(api::from_api(change), *group);
-      group->stale_for = api::staleness_in(change.freshness);
-    } else {
-      return;
-    }
-    if (cursor->advance({group->view.number, group->view.index})) callback(*group);
-  };
-  return {resume, std::move(on_event), [cursor] { cursor->repeat(); }};
+  return state_feed({.type = api::WatchType::group, .name = name}, "reset", std::move(callback));
 }
 
 AgentLink::Feed shard_feed(const std::string& group, OnShardMap callback) {
-  const auto resume = [group](const std::stop_token&) {
-    return api::Watch{.type = api::WatchType::shards, .name = group};
-  };
-  auto on_event = [callback = std::move(callback)](const http::StreamEvent& frame) {
-    const auto map = api::from_answer<ShardMap>(frame.data);
-    if (frame.type == "shards" && map) callback(*map);
-  };
-  return {resume, std::move(on_event)};
+  return state_feed({.type = api::WatchType::shards, .name = group}, "shards", std::move(callback));
 }
 
 }  // namespace rollcall::client

@@ -12,8 +12,9 @@ namespace rollcall::client {
 AgentLink::Result<AgentLink::Feed> event_feed(
     AgentLink& link, std::optional<std::uint64_t> since,
     std::function<void(const std::string& json)> callback);
+
+// These give a slow callback only the latest state.
 AgentLink::Feed service_feed(const std::string& service, OnInstances callback);
-/// The whole group after each view.
 AgentLink::Feed group_feed(const std::string& name, OnGroup callback);
 AgentLink::Feed shard_feed(const std::string& group, OnShardMap callback);
 

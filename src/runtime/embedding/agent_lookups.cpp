@@ -2,9 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <future>
 
-#include "base/watch_order.hpp"
 #include "io/system/background.hpp"
 #include "io/system/shielded.hpp"
+#include "io/system/state_reader.hpp"
 #include "lease/turns.hpp"
 #include "member/log/stale_guard.hpp"
 #include "member/readiness.hpp"
@@ -41,11 +41,14 @@ void report_instances(runtime::NoticeBoard& board, const std::string& service,
                       const OnInstances& callback, const std::stop_token& stop) {
   runtime::Wakeup news;
   const Subscription waker = board.events().on_append([&news] { news.notify(); });
-  std::optional<ServiceInstances> told;
+  const auto read = [&]() -> std::optional<ServiceInstances> {
+    if (!board.knows_services()) return std::nullopt;
+    return runtime::usable_instances(board.members(), service);
+  };
+  runtime::StateReader<ServiceInstances> reader(read, std::cref(callback));
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
-    if (!board.knows_services()) continue;
-    ServiceInstances found = runtime::usable_instances(board.members(), service);
-    if (found != told) runtime::call_shielded(callback, told.emplace(std::move(found)));
+    reader.on_change();
+    reader.deliver();
   }
 }
 
@@ -70,48 +73,6 @@ void report_events(runtime::EventLog& log, std::uint64_t& since,
   }
 }
 
-/// A member's own watch has no errors. It repeats its state, which has `stale_for`, when the member
-/// becomes stale and when that ends.
-class StalenessChange {
- public:
-  bool take(const Groups& groups) {
-    const auto age = groups.status().stale_for;
-    const bool is_stale = age && member::is_too_stale_to_stream(age);
-    return std::exchange(was_stale_, is_stale) != is_stale;
-  }
-
- private:
-  bool was_stale_ = false;
-};
-
-void report_group(Groups& groups, const std::string& name, const OnGroup& callback,
-                  const std::stop_token& stop) {
-  runtime::Wakeup news;
-  std::atomic<bool> is_due = true;
-  const Subscription waker = groups.on_change_of(name, [&](const auto&) {
-    is_due = true;
-    news.notify();
-  });
-  WatchCursor cursor;
-  StalenessChange staleness;
-  for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
-    if (staleness.take(groups)) {
-      cursor.repeat();
-      is_due = true;
-    }
-    if (!is_due.exchange(false)) continue;
-    auto group = groups.get(name, Consistency::local, Groups::Timeout::zero());
-    if (!group && group.error().code == ErrorCode::unknown_member) {
-      group = Group{.view = {.group = name}};
-    }
-    if (!group) {
-      is_due = true;
-    } else if (cursor.advance({group->view.number, group->view.index})) {
-      runtime::call_shielded(callback, *group);
-    }
-  }
-}
-
 Error must_not_wait() {
   return {ErrorCode::not_allowed,
           "this call waits, so it cannot be made on the member's own threads"};
@@ -126,26 +87,47 @@ std::expected<ShardMap, Error> await_shard_map(Groups& groups, const std::string
   return answer->get_future().get();
 }
 
-void report_shards(Groups& groups, const std::string& name, const OnShardMap& callback,
-                   const std::stop_token& stop) {
-  runtime::Wakeup news;
-  std::atomic<bool> is_due = true;
-  const Subscription waker = groups.on_change_of(name, [&](const auto&) {
-    is_due = true;
-    news.notify();
-  });
-  StalenessChange staleness;
-  for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
-    if (staleness.take(groups)) is_due = true;
-    if (!is_due.exchange(false)) continue;
-    const auto map =
-        await_shard_map(groups, name, Consistency::local, runtime::ShardService::IfNone::empty_map);
-    if (map) {
-      runtime::call_shielded(callback, *map);
-    } else {
-      is_due = true;
+std::expected<Group, Error> watched_group(Groups& groups, const std::string& name) {
+  auto group = groups.get(name, Consistency::local, Groups::Timeout::zero());
+  if (group || group.error().code != ErrorCode::unknown_member) return group;
+  return Group{.view = {.group = name}};
+}
+
+std::expected<ShardMap, Error> watched_shard_map(Groups& groups, const std::string& name) {
+  return await_shard_map(groups, name, Consistency::local,
+                         runtime::ShardService::IfNone::empty_map);
+}
+
+/// The work of a watch that reads a state of one group. A member's own watch has no errors. It
+/// repeats its state, which has `stale_for`, when the member becomes stale and when that ends.
+template <class State>
+auto group_watch(std::shared_ptr<runtime::AgreementLoop> loop, const std::string& name,
+                 std::expected<State, Error> (*read)(Groups&, const std::string&),
+                 std::function<void(const State&)> callback) {
+  return [loop = std::move(loop), name, read,
+          callback = std::move(callback)](const std::stop_token& stop) {
+    runtime::GroupsImpl own(loop, [] { return true; });
+    Groups& groups = own;
+    const auto read_now = [&] {
+      auto state = read(groups, name);
+      return state ? std::optional(*std::move(state)) : std::nullopt;
+    };
+    runtime::StateReader<State> reader(read_now, std::cref(callback));
+    runtime::Wakeup news;
+    const Subscription waker = groups.on_change_of(name, [&](const auto&) {
+      reader.on_change();
+      news.notify();
+    });
+    for (bool was_stale = false; !stop.stop_requested(); news.wait(stop, watch_interval)) {
+      const auto age = groups.status().stale_for;
+      const bool is_stale = age && member::is_too_stale_to_stream(age);
+      if (std::exchange(was_stale, is_stale) != is_stale) {
+        reader.repeat();
+        reader.on_change();
+      }
+      reader.deliver();
     }
-  }
+  };
 }
 
 /// `may_wait` is that of the calling thread.
@@ -213,11 +195,7 @@ std::expected<Subscription, Error> Agent::watch_group(const std::string& name, O
   if (groups() == nullptr) return std::unexpected(without_agreement());
   if (auto error = group_name_error(name)) return std::unexpected(*std::move(error));
   return runtime::in_background(
-      impl_->closing(),
-      [loop = impl_->agreement(), name, callback = std::move(callback)](const auto& stop) {
-        runtime::GroupsImpl own(loop, [] { return true; });
-        report_group(own, name, callback, stop);
-      });
+      impl_->closing(), group_watch(impl_->agreement(), name, watched_group, std::move(callback)));
 }
 
 std::expected<Group, Error> Agent::group(const std::string& name, Consistency consistency) const {
@@ -281,10 +259,7 @@ std::expected<Subscription, Error> Agent::watch_shards(const std::string& group,
   if (auto error = group_name_error(group)) return std::unexpected(*std::move(error));
   return runtime::in_background(
       impl_->closing(),
-      [loop = impl_->agreement(), group, callback = std::move(callback)](const auto& stop) {
-        runtime::GroupsImpl own(loop, [] { return true; });
-        report_shards(own, group, callback, stop);
-      });
+      group_watch(impl_->agreement(), group, watched_shard_map, std::move(callback)));
 }
 
 }  // namespace rollcall
