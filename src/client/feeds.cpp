@@ -7,6 +7,7 @@
 #include <set>
 
 #include "api/conversions.hpp"
+#include "client/event_origin.hpp"
 #include "io/system/shielded.hpp"
 #include "io/system/state_reader.hpp"
 
@@ -17,10 +18,7 @@ namespace {
 struct EventCursor {
   std::function<void(const std::string& json)> callback;
   std::uint64_t since = 0;
-  std::string agent;
-  /// The agent's life, and when it was last seen with that.
-  std::string life;
-  LeaseClock::time_point seen = LeaseClock::now();
+  EventOrigin origin;
 
   void warn(std::uint64_t index, std::string message) {
     since = index;
@@ -31,19 +29,10 @@ struct EventCursor {
     runtime::call_shielded(callback, api::to_json(api::to_api(warning)));
   }
 
-  /// A new process may already have more events than the old one. A member that has only joined
-  /// again has a new life too, but counts on.
-  void on_status(const api::Status& status) {
-    const auto now = LeaseClock::now();
-    const bool is_younger =
-        std::chrono::duration<double>(status.uptime_s) < now - std::exchange(seen, now);
-    const bool is_new_life = std::exchange(life, status.id) != status.id;
-    const bool is_other = std::exchange(agent, status.name) != status.name;
-    if (is_other) {
-      warn(status.event_index, "events now come from " + agent +
-                                   ", which has its own event numbers; some may be missing");
-    } else if (is_new_life && is_younger) {
-      warn(0, "the agent was restarted, and its event numbers start at 1 again");
+  void on_status(const api::Status& status, LeaseClock::time_point asked_at) {
+    const EventOrigin before = std::exchange(origin, {status, asked_at});
+    if (auto why = before.why_renumbered(status)) {
+      warn(before.is_other_agent(status) ? status.event_index : 0, *std::move(why));
     }
   }
 
@@ -134,15 +123,17 @@ AgentLink::Feed state_feed(api::Watch watch, std::string whole_type,
 AgentLink::Result<AgentLink::Feed> event_feed(
     AgentLink& link, std::optional<std::uint64_t> since,
     std::function<void(const std::string& json)> callback) {
+  const auto began = LeaseClock::now();
   const auto first = link.call(api::get_status);
   if (!first) return std::unexpected(first.error());
   const auto cursor = std::make_shared<EventCursor>(
-      EventCursor{std::move(callback), since.value_or(first->event_index), first->name, first->id});
+      EventCursor{std::move(callback), since.value_or(first->event_index), {*first, began}});
   const auto resume = [&link,
                        cursor](const std::stop_token& stop) -> AgentLink::Result<api::Watch> {
+    const auto asked_at = LeaseClock::now();
     const auto status = link.call_once(api::get_status, {.stop = stop});
     if (!status) return std::unexpected(status.error());
-    cursor->on_status(*status);
+    cursor->on_status(*status, asked_at);
     return api::Watch{.type = api::WatchType::events, .since = cursor->since};
   };
   return AgentLink::Feed{resume, std::bind_front(&EventCursor::on_frame, cursor)};

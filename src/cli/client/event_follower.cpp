@@ -10,14 +10,12 @@
 
 #include "base/unicode_controls.hpp"
 #include "cli/output/event_text.hpp"
+#include "client/event_origin.hpp"
 
 namespace rollcall::cli {
 namespace {
 
 using namespace std::chrono_literals;
-
-/// Agents tell their uptime in milliseconds.
-constexpr auto uptime_rounding = 1ms;
 
 class EventFollower {
  public:
@@ -53,29 +51,20 @@ class EventFollower {
 
   /// Learns how far the agent is, and whether it is still the same process.
   Outcome<void> look() {
-    const Clock::time_point asked = Clock::now();
+    const auto asked_at = LeaseClock::now();
     const auto status = ask(agent_, "events", api::get_status, {.timeout = 5s});
     if (!status) return std::unexpected(status.error());
-    const auto uptime = std::chrono::duration_cast<Clock::duration>(
-        std::chrono::duration<double>(status->uptime_s));
-    const Span began{.earliest = asked - uptime - uptime_rounding, .latest = Clock::now() - uptime};
     newest_ = status->event_index;
-    const bool is_another = agent_began_ && began.earliest > agent_began_->latest;
-    if (agent_began_ && status->name != agent_name_) {
-      remark("events", "events now come from " + status->name +
-                           ", which has its own event numbers; some may be missing");
-      last_ = began.earliest > looked_at_ ? 0 : newest_;
-    } else if (is_another || newest_ < last_) {
-      remark("events", is_another
-                           ? "the agent was restarted, and its event numbers start at 1 again"
-                           : "the newest event is " + std::to_string(newest_) + ", not " +
-                                 std::to_string(last_) +
-                                 ": after a restart, event numbers start at 1 again");
+    if (const auto why = origin_ ? origin_->why_renumbered(*status) : std::nullopt) {
+      remark("events", *why);
+      last_ = origin_->is_new_process(*status) ? 0 : newest_;
+    } else if (newest_ < last_) {
+      remark("events", "the newest event is " + std::to_string(newest_) + ", not " +
+                           std::to_string(last_) +
+                           ": after a restart, event numbers start at 1 again");
       last_ = 0;
     }
-    agent_began_ = began;
-    agent_name_ = status->name;
-    looked_at_ = asked;
+    origin_.emplace(*status, asked_at);
     return {};
   }
 
@@ -117,15 +106,7 @@ class EventFollower {
   Colours colours_ = stdout_colours();
   std::uint64_t last_ = 0;
   std::uint64_t newest_ = 0;
-  /// Between when and when the agent began, by this program's clock: its answer was on its way
-  /// for a while. A later one that cannot be the same moment tells a restart.
-  struct Span {
-    Clock::time_point earliest;
-    Clock::time_point latest;
-  };
-  std::optional<Span> agent_began_;
-  std::string agent_name_;
-  Clock::time_point looked_at_;
+  std::optional<client::EventOrigin> origin_;
 };
 
 }  // namespace

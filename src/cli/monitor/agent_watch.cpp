@@ -97,12 +97,13 @@ Outcome<void> AgentWatch::look() {
     wishes = std::exchange(wishes_, {.services = wishes_.services});
     known = index_;
   }
+  const auto asked_at = LeaseClock::now();
   const auto status = get(api::get_status);
   if (!status) return std::unexpected(status.error());
-  auto learned = is_restarted(*status, known) ? begin(*status) : ask_for_more(*status, wishes);
+  const bool is_new = !origin_ || status->event_index < known || origin_->is_new_process(*status);
+  auto learned = is_new ? begin(*status) : ask_for_more(*status, wishes);
   if (!learned) return learned;
-  life_ = status->id;
-  answered_at_ = Clock::now();
+  origin_.emplace(*status, asked_at);
   tell(*status);
 
   const std::scoped_lock lock(mutex_);
@@ -113,12 +114,6 @@ Outcome<void> AgentWatch::look() {
   return {};
 }
 
-bool AgentWatch::is_restarted(const api::Status& status, std::uint64_t known) const {
-  if (life_.empty() || status.event_index < known) return true;
-  const std::chrono::duration<double> uptime(status.uptime_s);
-  return status.id != life_ && uptime < Clock::now() - answered_at_;
-}
-
 /// Of an agent that was not known, or was restarted.
 Outcome<void> AgentWatch::begin(const api::Status& status) {
   listener_ = {};  // it may still hear the life before
@@ -127,7 +122,7 @@ Outcome<void> AgentWatch::begin(const api::Status& status) {
   auto past =
       get(api::follow_events, {.query = {{"follow", "false"}, {"since", std::to_string(since)}}});
   if (!past) return std::unexpected(past.error());
-  if (!std::exchange(life_, "").empty()) {
+  if (std::exchange(origin_, std::nullopt)) {
     tell(Restarted{std::chrono::duration<double>(status.uptime_s)});
   }
   {

@@ -15,6 +15,7 @@
 
 #include "cli/client/agent_client.hpp"
 #include "cli/monitor/news.hpp"
+#include "client/event_origin.hpp"
 #include "launcher/system.hpp"
 
 namespace rollcall::cli::monitor {
@@ -57,9 +58,6 @@ class AgentWatch {
 
   void run(const std::stop_token& stop);
   Outcome<void> look();
-  /// Whether this is another process than the one that answered last. A new id alone does not say
-  /// so: a member that was declared failed by mistake comes back with one, and its events go on.
-  [[nodiscard]] bool is_restarted(const api::Status& status, std::uint64_t known) const;
   Outcome<void> begin(const api::Status& status);
   Outcome<void> ask_for_more(const api::Status& status, const Wishes& wishes);
   Outcome<void> ask_members();
@@ -81,8 +79,7 @@ class AgentWatch {
 
   // Of the thread that asks.
   std::stop_token stop_;
-  std::string life_;
-  Clock::time_point answered_at_;
+  std::optional<client::EventOrigin> origin_;
   std::size_t size_ = 0;
   bool has_leader_ = false;
   bool has_suspects_ = false;
