@@ -50,8 +50,8 @@ class SeenState<ShardMap> {
 };
 
 /// Gives a program's callback the latest state of a service, group or shard map, for a Client and
-/// for an Agent. Changes only mark the state as due. It is read when the callback is free, so a slow
-/// callback skips states, and none pile up.
+/// for an Agent. Changes only mark the state as due. It is read when the callback is free, so a
+/// slow callback skips states, and none pile up.
 ///
 /// Errors:  a state that cannot be read stays due. The callback's exceptions are reported.
 /// Threads: one at a time, but on_change() may be called from any.
