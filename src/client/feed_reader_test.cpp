@@ -32,6 +32,45 @@ class LargeEvents final : public http::StreamSource {
   std::atomic<int>& closed_;
 };
 
+/// Lists of 64 KiB whose only instance has a rising port: more than the sockets' buffers hold.
+class LargeStates final : public http::StreamSource {
+ public:
+  static constexpr int count = 400;
+
+  explicit LargeStates(std::atomic<int>& sent) : sent_(sent) {}
+
+  http::StreamState fill(std::string& out, std::size_t) override {
+    if (sent_ == count) return http::StreamState::waiting;
+    const std::string list = R"({"instances":[{"port":)" + std::to_string(++sent_) + "}]}";
+    http::append_frame(out, {.event = "service", .data = list + std::string(65'536, ' ')});
+    return http::StreamState::more;
+  }
+
+ private:
+  std::atomic<int>& sent_;
+};
+
+TEST(FeedReaderTest, WholeStatesReplaceEachOtherSoThatASlowCallbackKeepsItsStream) {
+  std::atomic<int> streams = 0;
+  std::atomic<int> sent = 0;
+  const auto agent = http::Server::bind("127.0.0.1:0", {}).value();
+  agent->start([&](const http::Request& request, const http::Responder& responder) {
+    if (request.raw_path == "/v1/watches") return responder.respond(http::json_response(404, "{}"));
+    ++streams;
+    responder.stream(std::make_unique<LargeStates>(sent));
+  });
+  auto program = rollcall::Client::create({.http = agent->address()}).value();
+  std::atomic<int> port = 0;
+
+  const auto watch = program.watch("ledger", [&](const ServiceInstances& instances) {
+    EXPECT_TRUE(eventually([&] { return sent == LargeStates::count; }));
+    port = instances.at(0).port;
+  });
+
+  EXPECT_TRUE(eventually([&] { return port == LargeStates::count; }));
+  EXPECT_EQ(streams, 1);
+}
+
 TEST(FeedReaderTest, AWatchPausesForASlowCallbackAndLosesNothing) {
   std::atomic<int> closed = 0;
   const auto agent = http::Server::bind("127.0.0.1:0", {}).value();
