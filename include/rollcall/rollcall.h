@@ -166,8 +166,8 @@ void rollcall_watch_free(rollcall_watch* watch);
 // --- Leadership --------------------------------------------------------------------------------
 
 /// Joins the group in the background, renews the lease, and joins again if it is lost. `details`
-/// may have the fields of CandidateOptions in candidate.hpp, such as address, meta, ttl and limit,
-/// but no check. If `id` is NULL, a unique one is made.
+/// may have the fields of CandidateOptions in candidate.hpp, such as address, meta, ttl, limit and
+/// check. If `id` is NULL, a unique one is made.
 rollcall_error* rollcall_lead(rollcall_handle* handle, const char* group, const char* id,
                               const char* details, rollcall_candidate** out);
 const char* rollcall_candidate_id(const rollcall_candidate* candidate);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include "api/types/checks.hpp"
 #include "capi/results.hpp"
 #include "capi/waitable.hpp"
 #include "lease/guard.hpp"
@@ -12,7 +13,7 @@ namespace rollcall {
 
 BOOST_DESCRIBE_STRUCT(CandidateOptions, (),
                       (id, address, meta, ttl, ends_with_process, ends_with_member, leads_once,
-                       is_quiet, limit, needs_turn, shards, hand_over_time, balance_after,
+                       is_quiet, check, limit, needs_turn, shards, hand_over_time, balance_after,
                        progress_timeout));
 BOOST_DESCRIBE_STRUCT(Candidate::Status, (), (incarnation, leader, why_unwatched));
 
