@@ -136,7 +136,7 @@ endif()
 function(rollcall_real_tests kind)
   file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/${kind}/*.cpp")
   rollcall_test_executable(rollcall_${kind}_tests ASIO SOURCES ${sources} ${ARGN}
-                           LINKS rollcall_launcher rollcall_client rollcall_runtime Boost::headers
+                           LINKS rollcall_launcher rollcall_capi Boost::headers
                                  nlohmann_json::nlohmann_json Threads::Threads)
   add_dependencies(rollcall_${kind}_tests rollcall rollcall-lab)
 endfunction()
