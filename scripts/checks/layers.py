@@ -169,7 +169,8 @@ def problem_with(room: str, folder: str, is_test: bool, bracket: str, header: st
             is_test and any(keeper.startswith(f"{room}/") for keeper in keepers))
         return None if allowed else f"{folder} must not include the third party {first}"
     if room in PURE and not is_test:
-        if header in WORLDLY:
+        # Public calls take a std::stop_token, which starts and waits for nothing.
+        if header in WORLDLY and (room, header) != ("rollcall", "stop_token"):
             return f"{room} is pure: no <{header}>"
         if header in COMPUTING:
             return None
