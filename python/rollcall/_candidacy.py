@@ -146,16 +146,13 @@ class Candidacy:
         self._log_news(state)
         return not state & LEADING
 
-    def _why_lost(self) -> object:
-        return self._error() or "its lease was not renewed in time"
-
     def _log_news(self, state: int) -> None:
         if state & LEADING:
             self._is_loss_logged = False
         elif not state & CLOSED and not self._is_loss_logged:
             self._is_loss_logged = True
             log.warning("%s %s %s: %s", self.id, self._plan.words.lost, self.group,
-                        self._why_lost())
+                        self._error() or "its lease was not renewed in time")
         if state & UNWATCHED and Candidacy._warned_pid != os.getpid():
             if why := self._status()["why_unwatched"]:
                 Candidacy._warned_pid = os.getpid()

@@ -29,7 +29,6 @@ class Supervisor(Generic[S]):
 
     def __init__(self, worker: BaseWorker, kind: type[S], start: Callable[[S], None]) -> None:
         self._worker, self._kind, self._start = worker, kind, start
-        worker._runs_functions = True
         self._latest: dict[int, S] = {}
         self._running: set[S] = set()
         # When to warn of each function that was told to stop.

@@ -97,7 +97,6 @@ class BaseWorker(Candidacy):
         #: How many shards the group has.
         self.count: int = count
         self._progress_seconds = progress_seconds
-        self._runs_functions = False
 
     def held(self) -> dict[int, int]:
         """The shards that this worker may work on now, as {shard: token}.
@@ -129,13 +128,6 @@ class BaseWorker(Candidacy):
         """Has this worker asked for all its shards, and gives it no more. Does not wait."""
         self._expect_entered()
         quick.rollcall_shards_drain(self._candidate)
-
-    def _why_lost(self) -> object:
-        # To ask for the error counts as progress, and would revive the lease of a hung function.
-        if self._runs_functions and self._progress_seconds:
-            return ("its lease was not renewed in time, perhaps because a function made no "
-                    f"progress for {self._progress_seconds:g} s")
-        return super()._why_lost()
 
     def _expect_entered(self) -> None:
         if not self._first_token:

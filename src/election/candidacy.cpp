@@ -34,7 +34,7 @@ std::uint64_t Candidacy::take_token(Instant now) {
 
 std::uint64_t Candidacy::show_token(Instant now) {
   election_.on_shown(now);
-  election_.on_progress(now);
+  if (!ledger_.has_work()) election_.on_progress(now);
   return take_token(now);
 }
 

@@ -52,7 +52,7 @@ class Candidacy {
   // For the program.
   /// Returns the fencing token, or 0. With `leads_once`, the program never gets a second one.
   std::uint64_t take_token(Instant now);
-  /// The same when the program itself asks, which counts as progress.
+  /// The same when the program itself asks, which counts as progress unless functions run.
   std::uint64_t show_token(Instant now);
   /// False if it had resigned before, or has to wait for jobs. The leadership ends in any case.
   bool resign(Instant now);

@@ -57,6 +57,7 @@ TEST_F(CandidacyTest, ALeaderJoinsAgainOnlyAfterItsProgramHasSeenTheLoss) {
 
 TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterItsProgramHasTakenEvents) {
   stand({.needs_turn = false, .shards = 64});
+  ASSERT_NE(candidacy_->show_token(now_), 0U);
 
   for (int removal = 0; removal < 2; ++removal) {
     remove();
@@ -85,6 +86,29 @@ TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterAllItsFunctionsHaveReturned) {
   ledger.end_work(7, ShardLedger::Outcome::returned, now_);
   run_for(1s);
   EXPECT_TRUE(is_in_group());
+}
+
+TEST_F(CandidacyTest, AWorkerWhoseProgramStillWaitsForTheJoinJoinsAgainByItself) {
+  stand({.needs_turn = false, .shards = 64});
+
+  remove();
+  run_for(1s);
+
+  EXPECT_TRUE(is_in_group());
+}
+
+TEST_F(CandidacyTest, AskingForTheLeaseDoesNotExcuseAFunctionThatHangs) {
+  position_.shards = {{7, 5}};
+  stand({.needs_turn = false, .shards = 64, .progress_timeout = 5s});
+  candidacy_->ledger().take(now_);
+  candidacy_->ledger().begin_work(7, 5, now_);
+
+  for (int second = 0; second < 15; ++second) {
+    candidacy_->show_token(now_);
+    run_for(1s);
+  }
+
+  EXPECT_FALSE(leads());
 }
 
 TEST_F(CandidacyTest, AStandbyJoinsAgainByItself) {

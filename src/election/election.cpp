@@ -223,7 +223,8 @@ void Election::begin_turn(std::uint64_t token, Instant now) {
   ROLLCALL_CHECK(incarnation_ != 0);
   ROLLCALL_CHECK(!is_halted_);
   token_ = token;
-  if (!config_.needs_turn) is_token_shown_ = true;  // it gets work whether it asks or not
+  // Once its program has begun, a worker gets shards whether that asks or not.
+  if (!config_.needs_turn) is_token_shown_ = has_shown_token_;
   if (config_.needs_turn || progress_until_ == never) on_progress(now);
 }
 
@@ -338,6 +339,7 @@ void Election::renew_soon(Instant now) {
 void Election::on_shown(Instant now) {
   on_deadline(now);
   is_token_shown_ = token(now) != 0;
+  has_shown_token_ = has_shown_token_ || is_token_shown_;
   has_unseen_loss_ = false;
 }
 

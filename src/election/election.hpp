@@ -152,7 +152,8 @@ class Election {
   bool is_renewal_wanted_ = false;
   Instant progress_until_ = never;
   bool is_progress_excused_ = false;
-  bool is_token_shown_ = false;  // by the latest on_shown()
+  bool is_token_shown_ = false;   // by the latest on_shown()
+  bool has_shown_token_ = false;  // by any
   bool has_unseen_loss_ = false;
 
   std::uint64_t incarnation_ = 0;
