@@ -149,11 +149,12 @@ class BaseWorker(Candidacy):
         return self._progress_seconds / 4 or math.inf
 
     def _take_now(self) -> list[ShardEvent]:
+        # First, because the library joins again as soon as the program has taken a loss.
+        if (state := self._state()) & SHARD_NEWS:
+            self._log_news(state)
         if not (result := Result(quick.rollcall_shards_take, self._candidate, 0)):
             return []
-        events = [ShardEvent._from_json(one) for one in result.consume()["events"]]
-        self._log_news(self._state())
-        return events
+        return [ShardEvent._from_json(one) for one in result.consume()["events"]]
 
 
 class Worker(BaseWorker):
