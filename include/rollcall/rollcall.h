@@ -127,7 +127,8 @@ rollcall_error* rollcall_report_service(rollcall_handle* handle, const char* id,
                                         const char* details);
 /// Registers a service until *out is freed, the handle is closed or this process ends, as
 /// serving() in client.hpp does. `details` is as for rollcall_register_service(), and may have
-/// "check_port":false. Several processes can share the service. It stays with the parent of a fork.
+/// "check_port":false and "wait_for_agent":true. Several processes can share the service. It stays
+/// with the parent of a fork.
 rollcall_error* rollcall_serving_create(rollcall_handle* handle, const char* name,
                                         const char* details, rollcall_serving** out);
 const char* rollcall_serving_id(const rollcall_serving* serving);
@@ -172,7 +173,8 @@ rollcall_error* rollcall_lead(rollcall_handle* handle, const char* group, const 
                               const char* details, rollcall_candidate** out);
 const char* rollcall_candidate_id(const rollcall_candidate* candidate);
 /// The fencing token, or 0 if this process must not act as the leader now. Unless it is NULL,
-/// `left_ns` gets the time for which it may act without asking again.
+/// `left_ns` gets the time for which it may act without asking again. This and
+/// rollcall_candidate_wait() count as progress, for the option progress_timeout.
 uint64_t rollcall_candidate_token(const rollcall_candidate* candidate, int64_t* left_ns);
 /// Waits until the token differs from *token, and stores it there. If the time ends first, returns
 /// why the candidate cannot join or renew, or NULL if nothing is wrong. It keeps trying either way.
@@ -220,6 +222,8 @@ void rollcall_candidate_free(rollcall_candidate* candidate);
 
 // --- Locks, membership and shards --------------------------------------------------------------
 
+// A signal does not end the waits in this section.
+
 /// Waits until this process holds the lock. Even a timeout of 0 allows one whole attempt, and the
 /// message of ROLLCALL_TIMEOUT names the holder. `details` is as for rollcall_lead(), and may have
 /// an id; "limit" makes a semaphore. rollcall_candidate_token() is 0 for good once the lock is
@@ -235,7 +239,7 @@ rollcall_error* rollcall_member_of(rollcall_handle* handle, const char* group, c
 /// free the worker, because that hands all its shards to the others.
 rollcall_error* rollcall_shards(rollcall_handle* handle, const char* group, uint32_t count,
                                 const char* details, int64_t timeout_ms, rollcall_candidate** out);
-/// What has changed since the last call, as items with "type" (gained, asked or lost), "shard" and
+/// Losses and asks, and then a few gains, as items with "type" (gained, asked or lost), "shard" and
 /// "token"; *out is NULL if nothing did in time. rollcall_candidate_fd() is readable while this
 /// would not wait.
 rollcall_error* rollcall_shards_take(rollcall_candidate* worker, int64_t timeout_ms,

@@ -71,7 +71,7 @@ class OwnedShard {
   /// function can save its work. It counts as progress, and does not wait.
   [[nodiscard]] bool is_held() const;
   /// Sleeps until the function should return, and says whether it should. It counts as progress.
-  [[nodiscard]] bool wait_stop(std::chrono::nanoseconds timeout = {}) const;
+  [[nodiscard]] bool wait_stop(std::chrono::nanoseconds timeout) const;
 
  private:
   friend class lease::ShardThreads;
