@@ -22,14 +22,22 @@ void ShardTable::use_version_6(std::string_view group) {
   seed_ = hash_bytes(group);
 }
 
-void ShardTable::add_worker(std::uint64_t worker, WorkerState state, std::uint64_t gave_up_in) {
+void ShardTable::add_worker(std::uint64_t worker, WorkerState state, std::uint64_t gave_up_in,
+                            std::uint64_t replaces) {
   ROLLCALL_CHECK(worker != 0);
   ROLLCALL_CHECK(!workers_.contains(worker));
-  workers_[worker] = {.state = state, .shards = {}, .gave_up_in = gave_up_in};
+  workers_[worker] = {.state = state, .shards = {}, .gave_up_in = gave_up_in, .replaces = replaces};
 }
 
 void ShardTable::remove_worker(std::uint64_t worker) {
   const std::set<std::uint32_t>& own = workers_.at(worker).shards;
+  if (has_version_6() && !own.empty()) {
+    causes_.leaver = std::max(causes_.leaver, worker);
+    const std::uint64_t replaced = workers_.at(worker).replaces;
+    if (replaced != 0 && (causes_.replaced == 0 || replaced < causes_.replaced)) {
+      causes_.replaced = replaced;
+    }
+  }
   while (!own.empty()) take_away(*own.begin());
   ROLLCALL_CHECK(workers_.at(worker).asked == 0);
   workers_.erase(worker);
@@ -41,7 +49,7 @@ bool ShardTable::release(std::uint64_t worker, const Grant& grant) {
   const Shard& shard = shards_[grant.shard];
   if (shard.owner != worker) return false;
   if (shard.token != grant.token && !is_mutant(SharingMutant::releases_any_token)) return false;
-  if (has_version_6() && !shard.is_asked) giving_up_ = worker;
+  if (has_version_6() && !shard.is_asked) causes_.giver = worker;
   take_away(grant.shard);
   return true;
 }
@@ -107,13 +115,20 @@ bool ShardTable::rebalance() {
   return !asks.empty();
 }
 
+std::vector<std::uint64_t> ShardTable::takers() const {
+  std::vector<std::uint64_t> ranked = ranked_workers();
+  if (ranked.size() > 1) std::erase(ranked, causes_.giver);
+  const auto is_newer = [this](std::uint64_t worker) { return worker > causes_.replaced; };
+  if (!std::ranges::all_of(ranked, is_newer)) std::erase_if(ranked, is_newer);
+  return ranked;
+}
+
 void ShardTable::place(std::uint64_t token) {
   ROLLCALL_CHECK(token != 0);
   if (free_.empty()) return;
-  const std::uint64_t giver = std::exchange(giving_up_, 0);
-  if (giver != 0) workers_.at(giver).gave_up_in = token;
-  std::vector<std::uint64_t> takers = ranked_workers();
-  if (takers.size() > 1) std::erase(takers, giver);
+  if (causes_.giver != 0) workers_.at(causes_.giver).gave_up_in = token;
+  const std::vector<std::uint64_t> takers = this->takers();
+  const std::uint64_t leaver = std::exchange(causes_, {}).leaver;
   if (takers.empty()) return;
   using Load = std::pair<std::size_t, std::size_t>;  // shards kept, and the place in `takers`
   std::priority_queue<Load, std::vector<Load>, std::greater<>> emptiest;
@@ -129,13 +144,15 @@ void ShardTable::place(std::uint64_t token) {
   }
   // Each worker gets a run of neighbouring shards, which keeps a map readable.
   for (auto [standing, count] : gains) {
+    Worker& taker = workers_.at(standing);
+    if (leaver != 0 && leaver < standing && count > taker.shards.size()) taker.replaces = leaver;
     for (; count > 0; --count) {
       const std::uint32_t number = free_.extract(free_.begin()).value();
       ROLLCALL_CHECK(shards_[number].owner == 0);
       ROLLCALL_CHECK(shards_[number].token <= token);
       if (shards_[number].token != 0) ++moves_;
       shards_[number] = {.owner = standing, .token = token};
-      workers_.at(standing).shards.insert(number);
+      taker.shards.insert(number);
     }
   }
   ROLLCALL_CHECK(free_.empty());
@@ -163,7 +180,7 @@ bool ShardTable::restore(std::uint32_t number, const Shard& shard) {
 }
 
 void ShardTable::check_invariants(std::uint64_t view) const {
-  ROLLCALL_CHECK(giving_up_ == 0);
+  ROLLCALL_CHECK(causes_ == Causes());
   for (const std::uint32_t number : free_) {
     const Shard& shard = shards_.at(number);
     ROLLCALL_CHECK(shard.owner == 0 && !shard.is_asked && shard.token <= view);
@@ -188,6 +205,7 @@ void ShardTable::check_worker(std::uint64_t standing, std::uint64_t view) const 
   ROLLCALL_CHECK(asked == worker.asked);
   ROLLCALL_CHECK(worker.state == WorkerState::active || worker.kept() == 0);
   ROLLCALL_CHECK(worker.gave_up_in <= (has_version_6() ? view : 0));
+  ROLLCALL_CHECK(worker.replaces < (has_version_6() ? standing : 1));
 }
 
 void ShardTable::ask(std::uint32_t number) {

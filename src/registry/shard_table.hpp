@@ -37,6 +37,8 @@ class ShardTable {
     std::size_t asked = 0;
     /// The latest view in which it released a shard without an ask; 0 before version 6.
     std::uint64_t gave_up_in = 0;
+    /// The older worker whose departure gave it most of its shards; 0 before version 6.
+    std::uint64_t replaces = 0;
 
     /// Its share once it has released what it was asked for.
     [[nodiscard]] std::size_t kept() const { return shards.size() - asked; }
@@ -51,6 +53,8 @@ class ShardTable {
   /// - If there are fewer shards than workers, the first in that order get them.
   /// - A worker is asked first for the shards that it has had for longest, so one that was passed
   ///   on to it does not go straight back.
+  /// - If a worker that has replaced another leaves too, its shards go to workers older than that
+  ///   one. Otherwise a program that crashes in a loop would pass them from each life to the next.
   void use_version_6(std::string_view group);
   [[nodiscard]] bool has_version_6() const { return seed_.has_value(); }
 
@@ -64,7 +68,7 @@ class ShardTable {
   [[nodiscard]] std::vector<std::uint32_t> next_asks() const;
 
   void add_worker(std::uint64_t worker, WorkerState state = WorkerState::active,
-                  std::uint64_t gave_up_in = 0);
+                  std::uint64_t gave_up_in = 0, std::uint64_t replaces = 0);
   void remove_worker(std::uint64_t worker);
   // These return whether anything has changed.
   bool release(std::uint64_t worker, const Grant& grant);
@@ -84,9 +88,20 @@ class ShardTable {
   void check_invariants(std::uint64_t view) const;
 
  private:
+  /// Why shards are free. The next place() uses it up. The numbers are workers, or 0.
+  struct Causes {
+    std::uint64_t giver = 0;   // has released a shard without an ask
+    std::uint64_t leaver = 0;  // the youngest that has left with shards
+    /// The oldest that such a worker had replaced.
+    std::uint64_t replaced = 0;
+
+    bool operator==(const Causes&) const = default;
+  };
+
   /// The active workers, in the order that breaks ties.
   [[nodiscard]] std::vector<std::uint64_t> ranked_workers() const;
   [[nodiscard]] std::vector<std::uint32_t> in_order_of_asking(const Worker& worker) const;
+  [[nodiscard]] std::vector<std::uint64_t> takers() const;
   void check_worker(std::uint64_t standing, std::uint64_t view) const;
   void ask(std::uint32_t number);
   void take_away(std::uint32_t number);
@@ -96,8 +111,7 @@ class ShardTable {
   std::set<std::uint32_t> free_;
   std::uint64_t moves_ = 0;
   std::optional<std::uint64_t> seed_;  // of the ties, since version 6
-  /// From release() until place(): the worker that has released a shard without an ask, or 0.
-  std::uint64_t giving_up_ = 0;
+  Causes causes_;
 };
 
 }  // namespace rollcall::registry

@@ -279,6 +279,30 @@ TEST_F(UpgradedSharingTest, OffersAShardThatAllGiveUpToEachWorker) {
   EXPECT_EQ(owners.size(), 4U);
 }
 
+TEST_F(UpgradedSharingTest, TakesShardsAwayFromAProgramThatCrashesInALoop) {
+  start("abc", 9);
+  join("d", shards_of(9));
+  end("c", Cause::expired);
+  ASSERT_EQ(std::ranges::count(map(), 'd'), 3);
+
+  join("e", shards_of(9));
+  end("d", Cause::expired);
+
+  EXPECT_EQ(std::ranges::count(map(), 'e'), 0);
+}
+
+TEST_F(UpgradedSharingTest, MovesEachShardOnceInEveryRollingUpdate) {
+  start("abc", 9);
+
+  for (const std::string step : {"dc", "eb", "fa", "ge", "hf", "id"}) {
+    const std::uint64_t before = group().shards()->moves();
+    join(step.substr(0, 1), shards_of(9));
+    end(step.substr(1), Cause::left);
+    EXPECT_EQ(group().shards()->moves() - before, 3U) << step;
+    EXPECT_EQ(balance(), 0U) << step;
+  }
+}
+
 TEST_F(UpgradedSharingTest, GivesAShardBackIfNoOtherWorkerIsActive) {
   start("ab", 2);
   set("b", WorkerState::draining);

@@ -21,7 +21,7 @@ constexpr std::string_view magic = "rcregist";
 /// Version 1 ends before the logs that were met. Version 3 adds ViewDelta::promoted.
 /// Version 4 has the same layout, and goes beyond the limits of version 3.
 /// Version 5 adds the terms and shards of groups, and names with '/' and ':'.
-/// Version 6 says that the rules of that version apply, and adds Worker::gave_up_in.
+/// Version 6 says that the rules of that version apply, and adds two numbers to each worker.
 constexpr std::uint8_t snapshot_version = 6;
 constexpr std::size_t checksum_bytes = SnapshotImage::checksum_bytes;
 constexpr std::size_t head_bytes = magic.size() + 1;
@@ -69,7 +69,9 @@ void write_sharing(Writer& out, const Group& group) {
   out.word(group.shards()->moves());
   for (const auto& [standing, worker] : group.shards()->workers()) {
     out.choice(worker.state);
-    if (group.shards()->has_version_6()) out.word(worker.gave_up_in);
+    if (!group.shards()->has_version_6()) continue;
+    out.word(worker.gave_up_in);
+    out.word(worker.replaces);
   }
   for (const ShardTable::Shard& shard : group.shards()->shards()) {
     out.word(shard.owner);
@@ -91,8 +93,9 @@ void read_sharing(Reader& in, Group& group, const Registry& registry) {
   for (const auto& [standing, member] : group.members()) {
     const WorkerState state = in.choice(WorkerState::condemned);
     const std::uint64_t gave_up_in = registry.has_version_6() ? in.word<std::uint64_t>() : 0;
-    in.require(gave_up_in <= group.number());
-    shards->add_worker(standing, state, gave_up_in);
+    const std::uint64_t replaces = registry.has_version_6() ? in.word<std::uint64_t>() : 0;
+    in.require(gave_up_in <= group.number() && replaces < standing);
+    shards->add_worker(standing, state, gave_up_in, replaces);
   }
   for (std::uint32_t number = 0; number < terms.shards && in.is_good(); ++number) {
     ShardTable::Shard shard;
