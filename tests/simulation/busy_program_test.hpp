@@ -9,6 +9,7 @@
 
 #include "base/samples.hpp"
 #include "client_process_test.hpp"
+#include "shard_program_test.hpp"
 
 namespace rollcall::sim::agreement {
 
@@ -16,7 +17,10 @@ namespace rollcall::sim::agreement {
 /// watches the groups as a router does.
 class BusyProgram {
  public:
-  static constexpr std::uint32_t shard_count = 8;
+  static constexpr std::uint32_t shard_count = 10;
+  /// These two are for workers that stay.
+  static constexpr Duration hand_over_time = 6s;
+  static constexpr Duration balance_after = 7s;
 
   struct Options {
     std::vector<std::size_t> agents;
@@ -24,6 +28,11 @@ class BusyProgram {
     Duration ttl{};
     /// Of leaderships and locks. Without any, the program only watches.
     std::size_t turn_count = 0;
+    ShardProgram::Habits habits = {};
+    /// Otherwise the worker leaves now and then, and joins with a new id.
+    bool stays_worker = false;
+    Duration turn_progress_timeout{};
+    Duration worker_progress_timeout{};
   };
   /// The shards are the first pieces, and the leadership and locks follow.
   struct Work {
@@ -33,36 +42,49 @@ class BusyProgram {
 
   BusyProgram(LogScript& script, const Options& options)
       : client(script, options.agents, options.seed),
+        shards(options.habits, options.seed + 1),
         prng_(options.seed),
-        ttl_(options.ttl) {
+        ttl_(options.ttl),
+        stays_worker_(options.stays_worker) {
     client.stream.watch_groups();
     if (options.turn_count == 0) return;
     leases_.push_back(stand({.group = "billing/partitions",
                              .needs_turn = false,
                              .shards = shard_count,
-                             .balance_after = 1s}));
-    leases_.push_back(stand({.group = std::string(leased_group)}));
+                             .hand_over_time = options.stays_worker ? hand_over_time : 30s,
+                             .balance_after = options.stays_worker ? balance_after : 1s,
+                             .progress_timeout = options.worker_progress_timeout}));
+    leases_.push_back(stand(
+        {.group = std::string(leased_group), .progress_timeout = options.turn_progress_timeout}));
     while (leases_.size() <= options.turn_count) {
-      leases_.push_back(
-          stand({.group = "orders/" + std::to_string(leases_.size()), .leads_once = true}));
+      leases_.push_back(stand({.group = "orders/" + std::to_string(leases_.size()),
+                               .leads_once = true,
+                               .progress_timeout = options.turn_progress_timeout}));
     }
   }
 
   void step() {
     client.step();
     work_.clear();
+    if (is_hung) return;
     for (std::size_t place = 0; place < leases_.size(); ++place) {
       Lease& lease = leases_[place];
-      const std::uint64_t token = lease.candidacy->show_token(now());
+      const bool is_worker = place == 0;
+      const std::uint64_t token =
+          is_worker ? lease.candidacy->take_token(now()) : lease.candidacy->show_token(now());
       const bool is_lost = lease.token != 0 && token != lease.token;
       if (is_lost) lost_at = now();
       lease.token = token;
-      if (token != 0 && lease.ends_at == never) lease.ends_at = now() + prng_.between({}, 25s);
+      if (token != 0 && lease.ends_at == never && !(is_worker && stays_worker_)) {
+        lease.ends_at = now() + prng_.between({}, 25s);
+      }
       if (lease.ends_at <= now() || (is_lost && lease.candidacy->options().leads_once)) {
         lease.candidacy->resign(now());
         lease = stand(lease.candidacy->options());
-      } else if (place == 0) {
-        work_on_shards(lease.candidacy->ledger());
+      } else if (is_worker) {
+        for (const auto& [shard, own] : shards.step(lease.candidacy->ledger(), now())) {
+          work_.push_back({shard, own});
+        }
       } else if (token != 0) {
         work_.push_back({shard_count + place - 1, token});
       }
@@ -71,11 +93,24 @@ class BusyProgram {
 
   /// What it did in the latest step.
   [[nodiscard]] const std::vector<Work>& work() const { return work_; }
+  /// The worker's comes first.
+  [[nodiscard]] std::vector<registry::MemberName> entries() const {
+    std::vector<registry::MemberName> names;
+    for (const Lease& lease : leases_) {
+      const CandidateOptions& options = lease.candidacy->options();
+      names.push_back({options.group, options.id, lease.candidacy->election().incarnation()});
+    }
+    return names;
+  }
 
   ClientProcess client;
+  ShardProgram shards;
+  Instant started_at = now();
   /// When it last lost a lease that it was working under.
   Instant lost_at{};
   bool is_dead = false;
+  /// Its library goes on.
+  bool is_hung = false;
 
  private:
   struct Lease {
@@ -92,18 +127,9 @@ class BusyProgram {
     return {client.stand(std::move(options))};
   }
 
-  void work_on_shards(election::ShardLedger& ledger) {
-    for (const ShardEvent& event : take_all(ledger, now())) {
-      if (event.type == ShardEvent::Type::asked) ledger.release(event.shard, event.token, now());
-    }
-    for (std::uint32_t shard = 0; shard < shard_count; ++shard) {
-      if (const std::uint64_t token = ledger.show_token(shard, now()))
-        work_.push_back({shard, token});
-    }
-  }
-
   Prng prng_;
   Duration ttl_;
+  bool stays_worker_;
   std::vector<Lease> leases_;
   std::vector<Work> work_;
 };

@@ -10,13 +10,6 @@
 
 namespace rollcall::sim::agreement {
 
-/// What a program that needs no time to load a shard takes in one step.
-inline std::vector<ShardEvent> take_all(election::ShardLedger& ledger, Instant now) {
-  std::vector<ShardEvent> events;
-  while (ledger.has_events(now)) std::ranges::move(ledger.take(now), std::back_inserter(events));
-  return events;
-}
-
 /// A client with any number of leases. It drives the Dispatcher that ships, as lease::Scheduler
 /// does. Between two calls of step() it hears and sends nothing.
 class ClientProcess {

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "simulation_test.hpp"
+#include "unruly_programs_test.hpp"
 
 namespace rollcall::sim::agreement {
 namespace {
@@ -13,6 +14,10 @@ class Liveness : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(Liveness, WorkGoesOnWhileAMajorityIsHealthy) {
   EXPECT_EQ(LastingFaults(GetParam()).run(), "");
+}
+
+TEST_P(Liveness, WorkGoesOnBesideUnrulyPrograms) {
+  EXPECT_EQ(UnrulyPrograms(GetParam()).run(), "");
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Liveness, testing::ValuesIn(seeds(50)), seed_name);

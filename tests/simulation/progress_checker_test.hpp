@@ -25,6 +25,10 @@ class ProgressChecker {
     Instant settled_at{};
     /// False if the majority's own disks are slow. Then only the leases are promised.
     bool is_timely = true;
+    /// What the programs themselves add to the bound, by loading or hanging.
+    Duration own_delay{};
+    /// No program can work on this one.
+    std::optional<std::size_t> poison = {};
   };
 
   ProgressChecker(const LogScript& script, Duration ttl, std::size_t pieces)
@@ -48,8 +52,9 @@ class ProgressChecker {
       if (promise_ && now() > promise_->settled_at) check_program(one);
     }
     if (!promise_ || !promise_->is_timely) return;
+    if (promise_->poison) pieces_[*promise_->poison].worked_at = now();
     const Instant idle_since = std::ranges::min(pieces_, {}, &Piece::worked_at).worked_at;
-    expect(now() - idle_since <= idle_max(), "nobody works");
+    expect(now() - idle_since <= idle_max() + promise_->own_delay, "nobody works");
   }
 
   /// The first objection of each kind, a line each.
@@ -87,7 +92,11 @@ class ProgressChecker {
     if (one.lost_at == now() && ttl_ == default_ttl) {
       expect(!is_healthy(), "a healthy holder has lost its lease");
     }
-    const Instant missed_at = script_.checkers.next_commit(one.client.stream.index());
+    // Backoffs of 0.1 s to 25.6 s, and then of 30 s.
+    const auto attempts_max = 12 + static_cast<int>((now() - promise_->settled_at) / 20s);
+    expect(one.shards.poison_attempts <= attempts_max, "a shard is tried too often");
+    const Instant missed_at =
+        std::max(one.started_at, script_.checkers.next_commit(one.client.stream.index()));
     if (missed_at == never || !promise_->is_timely) return;
     if (now() - missed_at <= script_.checkers.allowed(script_.checkers.bounds().watch)) return;
     expect(!is_healthy(), "a watch stays behind");

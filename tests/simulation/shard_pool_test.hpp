@@ -132,6 +132,13 @@ class ShardPool {
                                          .has_shards = terms.shards > 0});
   }
 
+  /// What a program that needs no time to load a shard takes in one step.
+  static std::vector<ShardEvent> take_all(election::ShardLedger& ledger, Instant now) {
+    std::vector<ShardEvent> events;
+    while (ledger.has_events(now)) std::ranges::move(ledger.take(now), std::back_inserter(events));
+    return events;
+  }
+
   void work(Program& one) {
     election::ShardLedger& ledger = one.client.ledger();
     for (const ShardEvent& event : take_all(ledger, now())) {

@@ -6,6 +6,7 @@
 #include "../../holders_test.hpp"
 #include "../../lasting_faults_test.hpp"
 #include "../../sharing_swarm_test.hpp"
+#include "../../unruly_programs_test.hpp"
 #include "consensus/mutants.hpp"
 #include "consensus/raft/mutants.hpp"
 #include "election/mutants.hpp"
@@ -59,6 +60,15 @@ TEST(BadSharing, IsObjectedTo) {
   expect_objection(LedgerMutant::forgets_release, run_sharing_swarm, "two owners");
   expect_objection(LedgerMutant::releases_seen, run_sharing_swarm, "two owners");
   expect_objection(LedgerMutant::ignores_lease, run_sharing_swarm, "two owners");
+}
+
+TEST(BadLiveness, OfProgramsIsObjectedTo) {
+  using enum election::ProgramMutant;
+  static_assert(mutant_count<election::ProgramMutant> == 3);
+  const auto story = [](std::uint64_t seed) { return UnrulyPrograms(seed).run(); };
+  expect_objection(rejoins_unseen, story, "nobody works");
+  expect_objection(gains_all_at_once, story, "has lost its lease");
+  expect_objection(retries_at_once, story, "tried too often");
 }
 
 TEST(BadWitnesses, AreObjectedTo) {
