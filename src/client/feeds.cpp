@@ -98,7 +98,7 @@ bool apply_frame(const http::StreamEvent& frame, std::optional<ShardMap>& copy) 
 
 /// Applies every frame to a copy of the state, from which the program gets the latest.
 template <class State>
-AgentLink::Feed state_feed(api::Watch watch, std::string whole_type,
+AgentLink::Feed state_feed(api::Watch watch, const char* whole_type,
                            std::function<void(const State&)> callback) {
   const auto copy = std::make_shared<std::optional<State>>();
   const auto reader =
@@ -114,7 +114,7 @@ AgentLink::Feed state_feed(api::Watch watch, std::string whole_type,
   return {.resume = std::move(resume),
           .on_event = std::move(on_event),
           .on_caught_up = [reader] { reader->deliver(); },
-          .whole_type = std::move(whole_type),
+          .whole_type = whole_type,
           .on_recovery = [reader] { reader->repeat(); }};
 }
 
