@@ -41,8 +41,9 @@ class GuardProcess {
     wake_on_sigchld();
 
     // Only the holder's process group may read from its terminal, and gets Ctrl-C.
-    if (extension_ == nullptr && ::getpgrp() != self_ && has_terminal())
+    if (extension_ == nullptr && ::getpgrp() != self_ && has_terminal()) {
       shared_group_ = ::getpgrp();
+    }
     ::setpgid(0, 0);
     timer_ = ::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
     if (timer_ < 0 || ::pipe2(tripwire_.data(), O_CLOEXEC) != 0) finish(Stage::failed, errno);
@@ -67,7 +68,7 @@ class GuardProcess {
   /// Most jobs end within this time, and a search through /proc would only delay the handover.
   static constexpr Duration search_delay = std::chrono::milliseconds(10);
 
-  static constexpr LeaseClock::time_point never{};  // it disarms the timer
+  static constexpr LeaseClock::time_point no_timer{};
 
   /// So that killing the holder by name spares the guard.
   static void take_own_name() { rename_this_process("lease-guard"); }
@@ -75,7 +76,7 @@ class GuardProcess {
   void await_token() const {
     if (page_.token != 0) return;  // this job may still need the holder's argv
     take_own_name();
-    while (page_.token == 0 && !page_.should_stop && has_holder()) sleep_until(never);
+    while (page_.token == 0 && !page_.should_stop && has_holder()) sleep_until(no_timer);
   }
 
   static bool has_terminal() {
@@ -201,7 +202,7 @@ class GuardProcess {
   /// The holder may still be killed before it has released its lease.
   void await_dismissal() const {
     if (has_holder()) ::kill(plan_.holder, SIGCHLD);
-    while (!page_.is_dismissed && has_holder()) sleep_until(never);
+    while (!page_.is_dismissed && has_holder()) sleep_until(no_timer);
     std::signal(SIGCHLD, SIG_DFL);  // so that it interrupts no call of the extension
     if (!page_.is_dismissed) extension_->on_holder_died();
   }

@@ -88,7 +88,7 @@ std::string Tether::why_marked() {
     ++searches_;
     find_child();
   }
-  const std::string why = "it has started child processes, which could go on working";
+  std::string why = "it has started child processes, which could go on working";
   if (child_.command.empty()) return why;
   return why + ", such as pid " + std::to_string(child_.pid) + " (" + child_.command + ")";
 }
