@@ -339,7 +339,8 @@ class LeaseOptionsTest : public AgreementTest {
     Json found = read_back(group(agent_, claim.group()), recorder.join_of(claim.group()));
     const Json given = claim.fields();
     for (const auto& [name, value] : given.items()) {
-      if (!stays_in_process.contains(name)) EXPECT_EQ(found[name], value) << name;
+      if (stays_in_process.contains(name)) continue;
+      EXPECT_EQ(found[name], value) << name;
     }
     // An option that is turned off must not look like one that is never sent.
     EXPECT_EQ(found["ends_with_process"], given.value("ends_with_process", true));

@@ -45,7 +45,8 @@ void report_instances(runtime::NoticeBoard& board, const std::string& service,
     if (!board.knows_services()) return std::nullopt;
     return runtime::usable_instances(board.members(), service);
   };
-  runtime::StateReader<ServiceInstances> reader(read, std::cref(callback));
+  runtime::StateReader<ServiceInstances> reader(read,
+                                                [&](const auto& latest) { callback(latest); });
   for (; !stop.stop_requested(); news.wait(stop, watch_interval)) {
     reader.on_change();
     reader.deliver();
@@ -112,7 +113,7 @@ auto group_watch(std::shared_ptr<runtime::AgreementLoop> loop, const std::string
       auto state = read(groups, name);
       return state ? std::optional(*std::move(state)) : std::nullopt;
     };
-    runtime::StateReader<State> reader(read_now, std::cref(callback));
+    runtime::StateReader<State> reader(read_now, [&](const auto& latest) { callback(latest); });
     runtime::Wakeup news;
     const Subscription waker = groups.on_change_of(name, [&](const auto&) {
       reader.on_change();
