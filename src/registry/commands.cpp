@@ -301,7 +301,7 @@ std::string_view claim_of(const Join& join) {
 bool wants_version_6(const Action& action) {
   const auto* const join = std::get_if<Join>(&action);
   if (join == nullptr) return std::holds_alternative<ReleaseShards>(action);
-  return join->terms.shards > 0 || !claim_of(*join).empty();
+  return join->terms.shards > 0;
 }
 
 std::uint64_t renumber_floor(Duration since_1970) {

@@ -67,7 +67,6 @@ TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion5AreWhatIsWritten) {
 TEST(FuzzSeedsTest, CommandsAndSnapshotsOfVersion6AreWhatIsWritten) {
   const Terms terms{.shards = 4, .hand_over_time = 30s, .balance_after = 10s};
   const std::vector<std::pair<std::string, Action>> actions = {
-      {"join-claim", Join{"jobs", candidate("a", "c91e")}},
       {"join-shards-6", Join{"orders/42", client("a", 10s), terms}},
       {"release-shards-6", ReleaseShards{"orders/42", "a", {{2, 1}}}}};
   Registry registry(LifeId{7, 7});

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "base/leading.hpp"
 #include "registry/limits.hpp"
 #include "registry/member_codec.hpp"
 #include "registry/mutants.hpp"
@@ -31,13 +30,6 @@ Result granted(Status status, std::uint64_t index) {
 /// Whether the life that is meant is the one that is there.
 bool is_meant(const Life& meant, const Life& present) {
   return meant.id.is_nobody() || meant == present;
-}
-
-/// Whether a candidate claims an id that another has.
-bool is_claimed_in_vain(const Group& group, const Join& join) {
-  const std::string_view claim = claim_of(join);
-  const Member* const holder = claim.empty() ? nullptr : group.find(join.member.id);
-  return holder != nullptr && holder->spec.meta(claim_meta_key) != claim;
 }
 
 enum class Condemned : std::uint8_t { removed, stuck };
@@ -147,7 +139,6 @@ std::optional<Status> Registry::refusal_of(const Group& group, const Join& join)
   if (terms.limit != join.terms.limit || terms.shards != join.terms.shards) {
     return Status::other_terms;
   }
-  if (has_version_6_ && is_claimed_in_vain(group, join)) return Status::id_in_use;
   if (terms.shards == 0) return std::nullopt;
   // Joining again would renew a condemned lease, or let a second process take over the shards.
   if (group.find(join.member.id) != nullptr) return Status::id_in_use;

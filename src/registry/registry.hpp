@@ -125,8 +125,8 @@ class Registry {
   /// Whether a command of version 5 or later was ever applied. Members of earlier releases then
   /// cannot follow.
   [[nodiscard]] bool has_version_5() const { return has_version_5_; }
-  /// Whether a command of version 6 was ever applied. From that command on, a join with a claim
-  /// only creates, and shards are placed as ShardTable::use_version_6() says.
+  /// Whether a command of version 6 was ever applied. From that command on, shards are placed as
+  /// ShardTable::use_version_6() says.
   [[nodiscard]] bool has_version_6() const { return has_version_6_; }
   /// The highest version of the snapshot and the commands that this state was built from. A member
   /// must know that version to follow the same log.
@@ -160,6 +160,7 @@ class Registry {
   /// Whether the answers to this client's requests are kept: its session has begun, and is not
   /// forgotten.
   [[nodiscard]] bool has_session(const LifeId& client) const { return sessions_.contains(client); }
+  [[nodiscard]] const Sessions& sessions() const { return sessions_; }
 
   /// Whether that log would be a reason to lift the numbers; see Renumber.
   [[nodiscard]] bool is_news(const LifeId& log, bool is_led) const;

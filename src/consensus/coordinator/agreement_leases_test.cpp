@@ -5,6 +5,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/leading.hpp"
 #include "consensus/coordinator/agreement.hpp"
 #include "consensus/coordinator/agreement_world_test.hpp"
 
@@ -473,28 +474,56 @@ TEST(AgreementVersionsTest, RefusesVersion5WhileAMemberCannotApplyIt) {
   EXPECT_EQ(world.answer(later), "done");
 }
 
-TEST(AgreementVersionsTest, BeginsVersion6WithAClaimOnceAllMembersCanApplyIt) {
+TEST(AgreementVersionsTest, BeginsVersion6WithAWorkerOnceAllMembersCanApplyIt) {
   AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
   const std::string agent = AgreementWorld::name(1);
-  const auto join = [&](const registry::MemberSpec& spec) {
-    const RequestToken token = world.join(agent, "jobs", spec);
+  const auto version_after = [&](const registry::MemberSpec& spec, const registry::Terms& terms) {
+    const std::string group = terms.is_plain() ? "jobs" : "clicks";
+    const RequestToken token = world.join(agent, group, spec, 5s, terms);
     world.run(1s);
-    return world.answer(token);
+    EXPECT_EQ(world.answer(token), "done");
+    return world.registry(agent).needed_version();
   };
-  for (auto& entry : world.peers) entry.second.applies_version_6 = true;
+  const registry::Terms shards{.shards = 64, .hand_over_time = 30s};
+  for (auto& [name, peer] : world.peers) peer.applies_version_5 = peer.applies_version_6 = true;
   world.peers.at(AgreementWorld::name(2)).applies_version_6 = false;
   world.tell_peers();
   world.lead(AgreementWorld::name(0));
   world.run(1s);
-
-  EXPECT_EQ(join(registry::candidate("a", "first")), "done");
-  EXPECT_EQ(join(registry::candidate("a", "second")), "done");
+  EXPECT_EQ(version_after(client("a"), shards), 5);
 
   world.peers.at(AgreementWorld::name(2)).applies_version_6 = true;
   world.tell_peers();
-  EXPECT_EQ(join(client("b")), "done");
-  EXPECT_EQ(world.registry(agent).needed_version(), 1);
-  EXPECT_EQ(join(registry::candidate("a", "third")), "id-in-use");
+
+  EXPECT_EQ(version_after(registry::candidate("a", "first"), {}), 5);
+  EXPECT_EQ(version_after(client("b"), shards), 6);
+}
+
+TEST(AgreementClaimsTest, OfClaimsAtTheSameMomentOnlyOneHasAnEffect) {
+  AgreementWorld world;  // NOLINT(misc-const-correctness): the lines below change it
+  world.lead(AgreementWorld::name(0));
+  world.run(1s);
+  const registry::Registry& registry = world.registry(AgreementWorld::name(0));
+
+  for (int election = 0; election < 3; ++election) {
+    std::map<std::string, RequestToken> tokens;
+    for (const std::size_t agent : {1U, 2U, 2U, 0U}) {
+      const std::string claim = std::to_string(election) + "-" + std::to_string(tokens.size());
+      tokens[claim] =
+          world.join(AgreementWorld::name(agent), "jobs", registry::candidate("primary", claim));
+    }
+    world.run(1s);
+
+    const auto winner = registry.find("jobs")->leader()->spec.meta(claim_meta_key);
+    for (const auto& [claim, token] : tokens) {
+      EXPECT_EQ(world.answer(token), claim == winner ? "done" : "id-in-use") << claim;
+    }
+    world.leave(AgreementWorld::name(1), "jobs", "primary");
+    world.run(1s);
+  }
+
+  EXPECT_EQ(registry.find("jobs")->number(), 6U) << "three joins and three leaves";
+  EXPECT_EQ(registry.needed_version(), 1);
 }
 
 }  // namespace

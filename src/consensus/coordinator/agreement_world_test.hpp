@@ -171,9 +171,9 @@ class AgreementWorld {
 
   // --- clients ---
   RequestToken join(const std::string& at, const std::string& group, registry::MemberSpec spec,
-                    Duration within = 5s) {
+                    Duration within = 5s, const registry::Terms& terms = {}) {
     return ask(at, [&](Agreement& it, RequestToken token, AgreementEffects& out) {
-      it.submit(token, registry::Join{group, std::move(spec)}, now + within, now, out);
+      it.submit(token, registry::Join{group, std::move(spec), terms}, now + within, now, out);
     });
   }
   RequestToken leave(const std::string& at, const std::string& group, const std::string& id,

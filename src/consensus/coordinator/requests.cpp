@@ -87,6 +87,7 @@ void Requests::widen(registry::Command join, const Moment& moment) {
   const auto at = open_.find({join.request.client, join.request.sequence});
   if (at == open_.end()) return;
   const Open open = take(at);
+  if (open.claim) join.action = open.claim->join();  // the command may be another's with that id
   enqueue(
       {.token = open.token, .action = std::move(join.action), .until = open.until, .is_wide = true},
       moment);
@@ -140,6 +141,14 @@ void Requests::begin(Waiting waiting, const Moment& moment) {
   command.request = {.client = session_,
                      .sequence = last_sequence_ + 1,
                      .answered_below = is_established_ ? lowest_open() : 1};
+  auto claim = Claim::of(waiting.action, moment.registry);
+  if (claim) command.request = claim->request_id(moment.registry);
+  const Key key{command.request.client, command.request.sequence};
+  if (claim && (claim->is_in_vain(moment.registry) || open_.contains(key))) {
+    registry::Result result;
+    result.status = registry::Status::id_in_use;
+    return answer(waiting.token, std::move(result), moment);
+  }
   const auto removal = removal_of(waiting.action);
   command.action = std::move(waiting.action);
   command.is_wide = waiting.is_wide;
@@ -149,12 +158,13 @@ void Requests::begin(Waiting waiting, const Moment& moment) {
   if (!registry::is_small_enough(encoded_)) {
     return answer(waiting.token, std::unexpected(RequestFailure::too_large), moment);
   }
-  const Key key{session_, ++last_sequence_};
+  if (!claim) ++last_sequence_;
   open_alarms_.set(key, waiting.until);
   open_.emplace(key, Open{.token = waiting.token,
                           .proposal = proposals_.add(encoded_, moment),
                           .until = waiting.until,
-                          .removal = removal});
+                          .removal = removal,
+                          .claim = std::move(claim)});
   if (is_mutant(Mutant::proposal_is_answer)) {
     registry::Result result;
     result.number = 1;
@@ -183,6 +193,7 @@ void Requests::on_committed(const registry::RequestId& id, registry::Result resu
   const auto at = open_.find({id.client, id.sequence});
   if (at == open_.end()) return;
   const Open open = take(at);
+  if (open.claim) result = open.claim->result(std::move(result), moment.registry);
   if (!was_asked_again(open, result, moment)) answer(open.token, std::move(result), moment);
   pump(moment);
 }

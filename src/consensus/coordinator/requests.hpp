@@ -11,6 +11,7 @@
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
 #include "consensus/coordinator/alarms.hpp"
+#include "consensus/coordinator/claim.hpp"
 #include "consensus/coordinator/proposals.hpp"
 #include "registry/commands.hpp"
 
@@ -23,6 +24,8 @@ namespace rollcall::consensus {
 /// knows the session, every request says that nothing was answered before, so whichever arrives
 /// first begins the session. If other sessions have displaced it, a new session begins before the
 /// next request is numbered: nothing was proposed under the new name, so nothing can be done twice.
+///
+/// A Claim is numbered in a session of its own.
 ///
 /// The window limits the range of numbers, not their count: while the lowest request is open, the
 /// registry holds at most requests_open_max results.
@@ -63,6 +66,7 @@ class Requests {
     /// The member that an operator removes, under the name of its new lease if the old one is gone
     /// in the meantime.
     std::optional<registry::LeaseName> removal;
+    std::optional<Claim> claim;
   };
   struct Waiting {
     RequestToken token{};

@@ -415,7 +415,7 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
   if (result.status == Status::other_terms && found != nullptr) {
     return std::unexpected(other_terms_error(group, found->terms()));
   }
-  if (result.status == Status::id_in_use && found != nullptr && found->terms().shards == 0) {
+  if (result.status == Status::id_in_use && (found == nullptr || found->terms().shards == 0)) {
     return std::unexpected(Error{ErrorCode::name_in_use,
                                  id + " is in " + group + " already; waiting for its lease to end",
                                  "id"});
