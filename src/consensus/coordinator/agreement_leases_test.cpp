@@ -490,13 +490,13 @@ TEST(AgreementVersionsTest, BeginsVersion6WithAWorkerOnceAllMembersCanApplyIt) {
   world.tell_peers();
   world.lead(AgreementWorld::name(0));
   world.run(1s);
-  EXPECT_EQ(version_after(client("a"), shards), 5);
+  EXPECT_EQ(version_after(client("a", 1min), shards), 5);
 
   world.peers.at(AgreementWorld::name(2)).applies_version_6 = true;
   world.tell_peers();
 
   EXPECT_EQ(version_after(registry::candidate("a", "first"), {}), 5);
-  EXPECT_EQ(version_after(client("b"), shards), 6);
+  EXPECT_EQ(version_after(client("b", 1min), shards), 6);
 }
 
 TEST(AgreementClaimsTest, OfClaimsAtTheSameMomentOnlyOneHasAnEffect) {
