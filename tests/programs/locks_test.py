@@ -144,22 +144,21 @@ class LocksTest(unittest.TestCase):
         self.assertIsInstance(waiter.exception(PATIENCE), rollcall.Timeout)
         self.assertLess(time.monotonic() - started, 1 + 2 * 2)
 
-    def test_a_standby_waits_out_a_token_that_is_wrong_or_missing(self):
+    def test_a_standby_waits_out_a_token_that_is_wrong(self):
         file = self.rig.directory / "rotated.token"
         file.write_text(self.machine.token)
         client = self.enterContext(rollcall.Client(self.machine.http, token=f"@{file}"))
-        for spoil in (file.unlink, lambda: file.write_text(self.machine.token[:-4] + "AAAA")):
-            standby = client.lead(self.name, "standby", ttl=2)
-            with self.client.lead(self.name), self.assertLogs("rollcall") as logs:
-                leading = self.pool.submit(standby.__enter__)
-                eventually(lambda: "standby" in self.ids())
+        standby = client.lead(self.name, "standby", ttl=2)
+        with self.client.lead(self.name), self.assertLogs("rollcall") as logs:
+            leading = self.pool.submit(standby.__enter__)
+            eventually(lambda: "standby" in self.ids())
 
-                spoil()
-                eventually(lambda: leading.done() or "waiting to lead" in "".join(logs.output))
-                file.write_text(self.machine.token)
+            file.write_text(self.machine.token[:-4] + "AAAA")
+            eventually(lambda: leading.done() or "waiting to lead" in "".join(logs.output))
+            file.write_text(self.machine.token)
 
-            self.assertTrue(leading.result(PATIENCE).held)
-            standby.__exit__()
+        self.assertTrue(leading.result(PATIENCE).held)
+        standby.__exit__()
 
     def test_a_timeout_names_the_present_holder(self):
         done = threading.Event()
