@@ -48,7 +48,8 @@ TEST_F(AllowTest, WhoIsNotListedIsDroppedUnreadAndCounted) {
   }));
   EXPECT_EQ(strict.get("/v1/members")["count"], 1);
   EXPECT_NE(other.phase(), "joined");
-  EXPECT_THAT(strict.log(), HasSubstr("own address is not in its --allow list"));
+  EXPECT_TRUE(
+      eventually([&] { return strict.log().contains("own address is not in its --allow list"); }));
   EXPECT_TRUE(eventually([&] { return strict.log().contains("dropped traffic from 127.0.0."); }));
 }
 
