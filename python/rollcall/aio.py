@@ -43,7 +43,7 @@ _scope: contextvars.ContextVar["_Scope | None"] = contextvars.ContextVar("rollca
 
 
 class _Scope:
-    """The body of one `async with lease`."""
+    """The body of one `async with lease`, or one function of run_shards()."""
 
     def __init__(self) -> None:
         self.is_open: bool = True
@@ -402,7 +402,16 @@ async def _run_in_tasks(worker: Worker, work: Callable[[OwnedShard], Awaitable[o
     tasks: dict[asyncio.Task[None], OwnedShard] = {}
 
     async def call(shard: OwnedShard) -> None:
-        await work(shard)
+        scope = _Scope()
+        try:
+            await work(shard)
+        except BaseException:
+            # A cancelled asyncio.to_thread() goes on, and must not meet a retry or a successor.
+            calls = [one for context, one in running_calls() if scope.contains(context)]
+            while not all(one.done() for one in calls):
+                with contextlib.suppress(asyncio.CancelledError):
+                    await asyncio.sleep(POLL_SECONDS)
+            raise
 
     def on_done(task: asyncio.Task[None]) -> None:
         try:

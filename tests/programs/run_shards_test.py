@@ -305,6 +305,26 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
         stop.set()
         await running
 
+    async def test_a_retry_waits_for_the_thread_that_a_time_limit_has_left_behind(self):
+        may_end, stop = threading.Event(), asyncio.Event()
+        self.addCleanup(may_end.set)
+
+        async def work(shard):
+            self.calls.append(shard)
+            await asyncio.wait_for(asyncio.to_thread(may_end.wait), 0.1)
+            await shard.wait_stop()
+
+        with self.assertLogs("rollcall", "ERROR"):
+            running = self.run_shards(work, 1, stop=stop)
+            await self.until(lambda: self.calls)
+            await asyncio.sleep(0.7)  # in which it must not be tried again
+            self.assertEqual(len(self.calls), 1)
+
+            may_end.set()
+            await self.until(lambda: len(self.calls) == 2)
+        stop.set()
+        await running
+
     async def test_a_function_that_raises_is_tried_again_while_the_others_go_on(self):
         errors, stop = [asyncio.CancelledError(), KeyError("bad record")], asyncio.Event()
         self.may_return.set()
