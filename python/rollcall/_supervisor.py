@@ -8,6 +8,7 @@ tells them to stop, and reports their ends.
 
 import concurrent.futures
 import contextlib
+import inspect
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -122,7 +123,9 @@ def run_in_threads(worker: Worker, work: Callable[[OwnedShard], object],
 
     def call(shard: OwnedShard) -> None:
         try:
-            work(shard)
+            if inspect.iscoroutine(result := work(shard)):
+                result.close()
+                raise TypeError("work: it has returned a coroutine; use rollcall.aio for those")
         except BaseException as error:
             supervisor.on_end(shard, error)
         else:
