@@ -117,7 +117,13 @@ bool ShardTable::rebalance() {
 
 std::vector<std::uint64_t> ShardTable::takers() const {
   std::vector<std::uint64_t> ranked = ranked_workers();
-  if (ranked.size() > 1) std::erase(ranked, causes_.giver);
+  if (causes_.giver != 0 && !ranked.empty()) {
+    // The emptiest worker may be another that cannot serve it, or one that is about to crash.
+    const auto order = [this](std::uint64_t one) {
+      return std::pair(workers_.at(one).gave_up_in, one);
+    };
+    return {std::ranges::min(ranked, {}, order)};
+  }
   const auto is_newer = [this](std::uint64_t worker) { return worker > causes_.replaced; };
   if (!std::ranges::all_of(ranked, is_newer)) std::erase_if(ranked, is_newer);
   return ranked;

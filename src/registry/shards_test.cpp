@@ -279,6 +279,18 @@ TEST_F(UpgradedSharingTest, OffersAShardThatAllGiveUpToEachWorker) {
   EXPECT_EQ(owners.size(), 4U);
 }
 
+TEST_F(UpgradedSharingTest, KeepsTwoWorkersThatGiveUpEverythingFromSharingTheShards) {
+  start("abc", 12);
+
+  for (int round = 0; round < 2; ++round) {
+    for (std::uint32_t shard = 0; shard < 12; ++shard) {
+      if (owner(shard) != "c") release(shard);
+    }
+  }
+
+  EXPECT_EQ(std::ranges::count(map(), 'c'), 12);
+}
+
 TEST_F(UpgradedSharingTest, TakesShardsAwayFromAProgramThatCrashesInALoop) {
   start("abc", 9);
   join("d", shards_of(9));
