@@ -95,6 +95,7 @@ Candidacy::Agenda Candidacy::agenda(Instant now) const {
           .news_at = std::min(leads_until, ledger_.next_event_at(now)),
           .has_tried = election_.has_tried(),
           .is_in_group = election_.incarnation() != 0 && !election_.has_resigned(),
+          .is_abandoned = election_.has_resigned() && election_.error() && !election_.has_ended(),
           .has_ended = election_.has_ended()};
 }
 

@@ -31,6 +31,8 @@ class Candidacy {
     Instant news_at = never;
     bool has_tried = false;
     bool is_in_group = false;
+    /// It has resigned after an error, so its entry may stay for a while.
+    bool is_abandoned = false;
     bool has_ended = false;
 
     bool operator==(const Agenda&) const = default;

@@ -47,7 +47,12 @@ void Dispatcher::add(Key key, Participant& participant, Instant now) {
   request_timeouts_.insert(timeout);
   entries_.emplace(key, Entry{&participant, timeout});
   untried_.insert(key);
-  update(key, now, [this](Candidacy& candidacy, Instant) {
+  update(key, now, [this](Candidacy& candidacy, Instant at) {
+    const std::string& group = candidacy.options().group;
+    const auto earlier = abandoned_.lower_bound({group, Key()});
+    if (earlier != abandoned_.end() && earlier->first == group) {
+      candidacy.election().on_abandoned_attempt(at);
+    }
     if (halted_) candidacy.election().halt(*halted_);
   });
 }
@@ -83,6 +88,8 @@ void Dispatcher::update(Key key, Instant now, const Participant::Input& input) {
   state_of(Lane::releases).due.erase({before.hand_over_at, key});
   news_due_.erase({before.news_at, key});
   if (next.has_tried || next.has_ended) untried_.erase(key);
+  if (before.is_abandoned) abandoned_.erase({entry.participant->options().group, key});
+  if (next.is_abandoned) abandoned_.emplace(entry.participant->options().group, key);
   if (next.has_ended) return remove(key, now);
   if (next.request_at != never) state_of(next.lane).due.emplace(next.request_at, key);
   if (next.hand_over_at != never) state_of(Lane::releases).due.emplace(next.hand_over_at, key);

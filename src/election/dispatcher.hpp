@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 #include "election/candidacy.hpp"
@@ -111,7 +112,8 @@ class Dispatcher {
   std::map<Key, Entry> entries_;
   std::array<LaneState, lane_count> lanes_;
   Timetable news_due_;
-  std::set<Key> untried_;  // their first attempt is not over
+  std::set<Key> untried_;                            // their first attempt is not over
+  std::set<std::pair<std::string, Key>> abandoned_;  // by group
   std::multiset<Duration> request_timeouts_;
   std::optional<Error> halted_;
 

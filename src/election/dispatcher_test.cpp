@@ -13,10 +13,11 @@ using namespace std::chrono_literals;
 
 class DispatcherTest : public testing::Test {
  protected:
-  Candidacy& add(Duration ttl = 10s) {
-    const CandidateOptions options{.group = "orders/" + std::to_string(all_.size()),
-                                   .id = "billing-7f9c4d-x2k8p.4711.1llgox50lp7yy",
-                                   .ttl = ttl};
+  Candidacy& add(Duration ttl = 10s, const std::string& group = {}) {
+    const CandidateOptions options{
+        .group = group.empty() ? "orders/" + std::to_string(all_.size()) : group,
+        .id = "billing-7f9c4d-x2k8p.4711.1llgox50lp7yy",
+        .ttl = ttl};
     all_.push_back(std::make_shared<PlainParticipant>(options, "", 2, now_));
     dispatcher_.add(Dispatcher::Key{all_.size()}, *all_.back(), now_);
     return all_.back()->candidacy;
@@ -75,6 +76,26 @@ TEST_F(DispatcherTest, AnOutageEndsTheAttemptOfAllClaimsInTheQueue) {
     ASSERT_TRUE(one->candidacy.election().has_tried());
     ASSERT_EQ(one->candidacy.election().error().value_or(Error()).code, ErrorCode::no_quorum);
   }
+}
+
+TEST_F(DispatcherTest, AWaitBehindAnAbandonedAttemptDoesNotShowThatOthersHoldTheLock) {
+  Candidacy& first = add(10s, "backup");
+  ASSERT_TRUE(take(Lane::claims));
+  dispatcher_.fail_batch(Lane::claims, {ErrorCode::timeout}, now_);
+  first.resign(now_);
+  dispatcher_.update_all(now_);
+  Candidacy& second = add(10s, "backup");
+  const Candidacy& unrelated = add();
+
+  const Answers waiting(take(Lane::claims).value_or(Batch()).calls.size(),
+                        Position{.view = 6, .incarnation = 6});
+  dispatcher_.on_answers(Lane::claims, dispatcher_.batch_number(Lane::claims), waiting, now_);
+
+  EXPECT_EQ(second.election().error().value_or(Error()).code, ErrorCode::timeout);
+  EXPECT_FALSE(unrelated.election().error());
+  second.on_news(Position{.view = 7, .incarnation = 6, .leads = true}, now_);
+  EXPECT_EQ(second.take_token(now_), 7U);
+  EXPECT_FALSE(second.election().error());
 }
 
 TEST_F(DispatcherTest, ARefusalOfOneClaimSaysNothingAboutTheNext) {

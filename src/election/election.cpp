@@ -151,6 +151,7 @@ void Election::on_id_checked(const Position& position, Instant now) {
     has_tried_ = true;
     report({ErrorCode::name_in_use,
             config_.id + " is in " + config_.group + " already; waiting for its lease to end"});
+    report_doubt(now);
   }
 }
 
@@ -223,6 +224,7 @@ void Election::begin_turn(std::uint64_t token, Instant now) {
   ROLLCALL_CHECK(incarnation_ != 0);
   ROLLCALL_CHECK(!is_halted_);
   token_ = token;
+  if (std::exchange(doubt_until_, Instant()) != Instant()) error_.reset();
   // Once its program has begun, a worker gets shards whether that asks or not.
   if (!config_.needs_turn) is_token_shown_ = has_shown_token_;
   if (config_.needs_turn || progress_until_ == never) on_progress(now);
@@ -249,6 +251,7 @@ void Election::confirm(const Position& position, Instant now) {
   if (position.view >= position_.view) position_ = position;
   has_tried_ = true;
   error_.reset();
+  if (token_ == 0) report_doubt(now);
   // All leases with the same TTL are due at the same time, and can share a request.
   const Duration interval = terms_.heartbeat_interval();
   const Instant renewed_at = expires_at_ - config_.ttl;
@@ -270,6 +273,12 @@ void Election::lose_entry(Instant now) {
 /// The answer to the open request shows the effect of every join that was over when it was sent.
 void Election::forget_settled_join() {
   if (sent_at_ >= join_pending_until_) join_pending_until_.reset();
+}
+
+void Election::report_doubt(Instant now) {
+  if (now >= doubt_until_) return;
+  report(
+      {ErrorCode::timeout, "an earlier attempt of this process may still hold " + config_.group});
 }
 
 /// Keeps the reason for a halt.

@@ -63,6 +63,10 @@ class Election {
   /// Another candidate's request has failed, and this one's first request waits behind it.
   void on_failure_ahead(const Error& error);
 
+  /// The client has given up an earlier attempt in this group, whose entry may still be there. For
+  /// a while, a wait for the turn thus does not show that others hold it.
+  void on_abandoned_attempt(Instant now) { doubt_until_ = now + config_.ttl; }
+
   /// A position that is not the answer to one of these requests: from the candidate's stream, or
   /// after a hand-over. Positions may be missing, late or repeated.
   void on_position(const Position& position, Instant now);
@@ -120,6 +124,7 @@ class Election {
 
   void on_failure(Action action, const Error& error, Instant now);
   void count_failure(const Error& error);
+  void report_doubt(Instant now);
   void on_id_checked(const Position& position, Instant now);
   void on_joined(const Position& position, Instant now);
   void on_renewed(const Position& position, Instant now);
@@ -171,6 +176,7 @@ class Election {
   std::uint64_t final_token_ = 0;
   Instant give_up_at_ = never;
   bool is_halted_ = false;
+  Instant doubt_until_{};
   std::size_t failures_ = 0;
   bool has_tried_ = false;
   bool has_ended_ = false;
