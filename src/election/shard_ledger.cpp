@@ -95,8 +95,10 @@ void ShardLedger::note_progress(Instant now) {
 
 std::vector<ShardEvent> ShardLedger::take(Instant now) {
   note_progress(now);
+  ++takes_;
   std::vector<ShardEvent> events;
   take_losses(events, now);
+  if (!events.empty()) pace_.on_loss(now);
   for (const HeldShard& grant : granted()) {
     Record& record = records_[grant.shard];
     if (record.told != 0 && grant.is_asked && !std::exchange(record.is_ask_told, true)) {
@@ -131,6 +133,7 @@ void ShardLedger::take_gains(std::vector<ShardEvent>& events, Instant now) {
     if (record.told != 0 || grant.token == 0) continue;  // an agent's list is input
     record.told = grant.token;
     record.is_ask_told = grant.is_asked;
+    record.gained_in = takes_;
     ++told_count_;
     events.push_back({ShardEvent::Type::gained, grant.shard, grant.token});
     if (grant.is_asked) events.push_back({ShardEvent::Type::asked, grant.shard, grant.token});
@@ -148,7 +151,10 @@ std::uint64_t ShardLedger::show_token(std::uint32_t shard, Instant now) {
   if (shard < records_.size()) records_[shard].progress_at = now;
   note_progress(now);
   const std::uint64_t found = token(shard, now);
-  if (found != 0) records_[shard].shown = found;
+  if (found == 0) return 0;
+  Record& record = records_[shard];
+  record.shown = found;
+  if (record.told == found && record.gained_in != takes_) pace_.on_other_work(now);
   return found;
 }
 

@@ -88,7 +88,8 @@ class ShardLedger {
     /// release, because an agent that is behind may report the grant again.
     std::uint64_t released = 0;
     bool is_ask_told = false;
-    Instant progress_at{};  // of the work
+    std::uint64_t gained_in = 0;  // the number of that take()
+    Instant progress_at{};        // of the work
     Duration backoff{};
     Instant backoff_until{};
 
@@ -116,6 +117,7 @@ class ShardLedger {
   bool has_progress_timeout_;
   GainPace pace_;
   std::vector<Record> records_;  // by shard
+  std::uint64_t takes_ = 0;
   std::size_t told_count_ = 0;
   std::size_t work_count_ = 0;
   std::uint64_t released_by_ = 0;

@@ -176,6 +176,19 @@ TEST_F(ShardLedgerTest, GivesALoopWithOtherWorkAllShardsInAFewRounds) {
   EXPECT_EQ(batches(0s, 5s).size(), 17U);
 }
 
+TEST_F(ShardLedgerTest, DoesNotTakeALongRoundOfOtherWorkForASlowLoad) {
+  grant_all();
+
+  int rounds = 0;
+  for (; ledger_.has_events(now_); ++rounds) {
+    ledger_.take(now_);
+    ledger_.show_token(0, now_);
+    wait(16s);
+  }
+
+  EXPECT_EQ(rounds, 17);
+}
+
 TEST_F(ShardLedgerTest, ReleasesAnAskedShardThatTheProgramHasNotSeen) {
   election_.on_position(owning(7, {{0, 5}, {1, 5, true}, {2, 6, true}}), now_);
 
