@@ -109,7 +109,7 @@ class Supervisor(Generic[S]):
                             if shard in self._running}
         if overdue := [shard for shard, at in self._overdue_at.items() if at <= now]:
             log.warning("the work on these shards of %s has not returned %g s after it was told to "
-                        "stop: %s; until it does, this worker can neither leave nor join again",
+                        "stop: %s; until it does, this worker can neither leave nor serve them",
                         self._worker.group, self._worker._plan.ttl,
                         ", ".join(map(str, sorted(shard.number for shard in overdue))))
         for shard in overdue:

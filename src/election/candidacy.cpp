@@ -75,10 +75,10 @@ std::optional<Error> Candidacy::final_error(Instant now) const {
 
 // --- For the dispatcher --------------------------------------------------------------------------
 
-/// A function that still works on a lost shard has not seen the loss.
+/// A program whose functions all go on has not seen the loss.
 Instant Candidacy::next_request_at() const {
   const bool is_out = election_.incarnation() == 0 && !election_.has_resigned();
-  return is_out && ledger_.has_work() ? never : election_.next_request_at();
+  return is_out && ledger_.may_hang() ? never : election_.next_request_at();
 }
 
 Lane Candidacy::next_lane() const {

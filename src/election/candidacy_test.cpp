@@ -71,7 +71,7 @@ TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterItsProgramHasTakenEvents) {
   }
 }
 
-TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterAllItsFunctionsHaveReturned) {
+TEST_F(CandidacyTest, AWorkerJoinsAgainOnlyAfterAFunctionHasReturned) {
   position_.shards = {{7, 5}};
   stand({.needs_turn = false, .shards = 64});
   ShardLedger& ledger = candidacy_->ledger();

@@ -49,6 +49,13 @@ bool ShardLedger::may_work(const HeldShard& grant, Instant now) const {
          (record.is_seen() || (!grant.is_asked && now >= record.backoff_until));
 }
 
+/// A function of an earlier ownership hangs, so this worker cannot serve the shard.
+bool ShardLedger::is_blocked(const HeldShard& grant, Instant now) const {
+  const Record& record = records_[grant.shard];
+  return record.is_lingering() && !is_released(grant) && now >= record.backoff_until &&
+         now - std::max(record.lost_at, record.progress_at) >= terms_.ttl;
+}
+
 // --- Queries -------------------------------------------------------------------------------------
 
 ShardLedger::Tokens ShardLedger::held(Instant now) const {
@@ -73,7 +80,7 @@ bool ShardLedger::has_events(Instant now) const {
     if (!may_work(grant, now)) continue;
     const Record& record = records_[grant.shard];
     if (record.told != grant.token) {
-      if (record.working == 0) return true;
+      if (record.working == 0 || is_blocked(grant, now)) return true;
     } else if (record.is_ask_told || !grant.is_asked) {
       ++unchanged;
     }
@@ -87,19 +94,21 @@ void ShardLedger::note_progress(Instant now) {
   election_.on_shown(now);
   if (!has_progress_timeout_) return;
   Instant slowest = now;
-  for (const Record& record : records_) {
-    if (record.working != 0) slowest = std::min(slowest, record.progress_at);
+  for (Record& record : records_) {
+    if (has_heeded_loss_ && record.is_lingering()) record.is_excused = true;
+    if (record.working != 0 && !record.is_excused) slowest = std::min(slowest, record.progress_at);
   }
   election_.on_progress(slowest);
 }
 
 std::vector<ShardEvent> ShardLedger::take(Instant now) {
-  note_progress(now);
   ++takes_;
   std::vector<ShardEvent> events;
   take_losses(events, now);
+  note_progress(now);
   if (!events.empty()) pace_.on_loss(now);
   for (const HeldShard& grant : granted()) {
+    if (is_blocked(grant, now)) release(grant.shard, grant.token, now);
     Record& record = records_[grant.shard];
     if (record.told != 0 && grant.is_asked && !std::exchange(record.is_ask_told, true)) {
       events.push_back({ShardEvent::Type::asked, grant.shard, grant.token});
@@ -115,6 +124,7 @@ void ShardLedger::take_losses(std::vector<ShardEvent>& events, Instant now) {
     const std::uint64_t told = records_[shard].told;
     if (told == 0 || told == token(shard, now)) continue;
     events.push_back({ShardEvent::Type::lost, shard, told});
+    records_[shard].lost_at = now;
     forget(shard, told);
   }
 }
@@ -182,6 +192,7 @@ void ShardLedger::begin_work(std::uint32_t shard, std::uint64_t token, Instant n
   if (shard >= records_.size() || token == 0) return;
   if (std::exchange(records_[shard].working, token) == 0) ++work_count_;
   records_[shard].progress_at = now;
+  has_heeded_loss_ = false;
   check_invariants();
 }
 
@@ -190,9 +201,11 @@ Duration ShardLedger::end_work(std::uint32_t shard, Outcome outcome, Instant now
   const std::uint64_t worked = std::exchange(records_[shard].working, 0);
   --work_count_;
   ++orders_;
-  note_progress(now);
   const HeldShard* const grant = grant_of(shard);
   const bool is_valid = records_[shard].told == worked && token(shard, now) == worked;
+  records_[shard].is_excused = false;
+  if (!is_valid) has_heeded_loss_ = true;
+  note_progress(now);
   Duration backoff{};
   if (is_valid && outcome == Outcome::failed && !grant->is_asked) {
     backoff = back_off(shard, now);

@@ -53,7 +53,8 @@ class ShardLedger {
   /// This also applies after the worker has joined again.
   void drain();
   /// Around a function that works on a gained shard. Meanwhile that shard is not gained again, and
-  /// the program makes progress only if each such function calls show_token().
+  /// the program makes progress only if each such function calls show_token(). A function that
+  /// outlasts the loss of its shard by a TTL hangs, and its shard is given up if it comes back.
   void begin_work(std::uint32_t shard, std::uint64_t token, Instant now);
   /// Releases the shard, or returns the backoff after which it is gained again.
   Duration end_work(std::uint32_t shard, Outcome outcome, Instant now);
@@ -64,6 +65,8 @@ class ShardLedger {
   /// Whether the program should call take().
   [[nodiscard]] bool has_events(Instant now) const;
   [[nodiscard]] bool has_work() const { return work_count_ > 0; }
+  /// Functions run, and none has returned after a loss. So the whole program may hang.
+  [[nodiscard]] bool may_hang() const { return has_work() && !has_heeded_loss_; }
   /// Counts what the program has ordered, so that a driver can tell cheaply that it has more to do.
   [[nodiscard]] std::uint64_t orders() const { return orders_; }
 
@@ -88,12 +91,17 @@ class ShardLedger {
     /// release, because an agent that is behind may report the grant again.
     std::uint64_t released = 0;
     bool is_ask_told = false;
+    /// Its function hangs, but others have returned, so the worker goes on without it.
+    bool is_excused = false;
     std::uint64_t gained_in = 0;  // the number of that take()
     Instant progress_at{};        // of the work
+    Instant lost_at{};
     Duration backoff{};
     Instant backoff_until{};
 
     [[nodiscard]] bool is_seen() const { return told != 0 || shown != 0 || working != 0; }
+    /// The function goes on, although it was told of a loss.
+    [[nodiscard]] bool is_lingering() const { return working != 0 && told != working; }
   };
 
   /// What the latest position grants, whether or not the lease is valid. Sorted by number.
@@ -103,6 +111,7 @@ class ShardLedger {
   [[nodiscard]] bool must_release(const HeldShard& grant) const;
   [[nodiscard]] bool may_work(const HeldShard& grant, Instant now) const;
   [[nodiscard]] bool must_drain() const;
+  [[nodiscard]] bool is_blocked(const HeldShard& grant, Instant now) const;
 
   void note_progress(Instant now);
   void take_losses(std::vector<ShardEvent>& events, Instant now);
@@ -121,6 +130,7 @@ class ShardLedger {
   std::size_t told_count_ = 0;
   std::size_t work_count_ = 0;
   std::uint64_t released_by_ = 0;
+  bool has_heeded_loss_ = false;
   bool wants_drain_ = false;
   std::uint64_t orders_ = 0;
   Instant due_at_{};  // never while a request is open

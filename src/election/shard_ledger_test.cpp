@@ -275,6 +275,27 @@ TEST_F(ShardLedgerTest, OneFunctionThatHangsIsALackOfProgress) {
   }
 }
 
+TEST_F(ShardLedgerTest, GoesOnWithoutOneFunctionThatHangsAndGivesItsShardUp) {
+  ledger_.begin_work(0, 5, now_);
+  ledger_.begin_work(1, 5, now_);
+  wait(70s);
+  ASSERT_EQ(ledger_.take(now_), (Events{{lost, 0, 5}, {lost, 1, 5}}));
+  ASSERT_TRUE(ledger_.may_hang());
+
+  ledger_.end_work(0, returned, now_);
+  EXPECT_FALSE(ledger_.may_hang());
+  wait(1s);
+  EXPECT_EQ(ledger_.take(now_), (Events{{gained, 0, 5}}));
+  ledger_.begin_work(0, 5, now_);
+  for (int round = 0; round < 20; ++round) {
+    wait(5s);
+    ASSERT_EQ(ledger_.show_token(0, now_), 5U);
+    ASSERT_EQ(ledger_.take(now_), Events());
+  }
+
+  EXPECT_EQ(ledger_.send().shards, (std::vector<HeldShard>{{1, 5}}));
+}
+
 TEST_F(ShardLedgerTest, IgnoresAShardNumberThatTheGroupCannotHave) {
   election_.on_position(owning(6, {{4096, 6}}), now_);
 

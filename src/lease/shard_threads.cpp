@@ -114,7 +114,7 @@ void ShardThreads::review_tasks() {
     if (task.stopped_at < overdue && !std::exchange(task.has_warned, true)) {
       std::fprintf(stderr,
                    "rollcall: the work on shard %u of %s was told to stop, but has not returned; "
-                   "after a lost lease, this worker gets no shards until it does\n",
+                   "until it does, this worker can neither leave nor serve that shard\n",
                    shard, seat_.group().c_str());
     }
     ++next;

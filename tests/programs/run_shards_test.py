@@ -171,12 +171,12 @@ class Threads(unittest.TestCase):
         running.result(PATIENCE)
         eventually(lambda: len(other.held()) == 2)
 
-    def test_one_function_that_hangs_costs_the_lease_but_one_that_waits_does_not(self):
+    def test_one_function_that_hangs_costs_the_lease_once_but_one_that_waits_does_not(self):
         options, hung_group = {"ttl": 2, "progress_timeout": 1}, self.group
         begun = []
 
         def work(shard):
-            begun.append(shard)
+            begun.append(shard.number)
             return shard.wait_stop() if shard.number else self.may_return.wait()
 
         self.run_shards(work, 2, id="hung", **options)
@@ -184,10 +184,10 @@ class Threads(unittest.TestCase):
         self.group += ".healthy"
         self.run_shards(self.work, 2, **options)
 
-        eventually(lambda: not machine.ids(hung_group))
+        eventually(lambda: len(begun) == 3)
 
-        time.sleep(1)  # the healthy worker has begun a little later
-        self.assertEqual((len(begun), len(self.calls), self.stopped), (2, 2, []))
+        time.sleep(3)  # in which neither worker must lose its lease
+        self.assertEqual((sorted(begun), len(self.calls), self.stopped), ([0, 1, 1], 2, []))
 
     def test_a_signal_lets_the_functions_save_before_the_program_ends(self):
         program = machine.run(sys.executable, "-c", WORKER, self.group)
