@@ -505,7 +505,8 @@ TEST(AgreementClaimsTest, OfClaimsAtTheSameMomentOnlyOneHasAnEffect) {
   world.run(1s);
   const registry::Registry& registry = world.registry(AgreementWorld::name(0));
 
-  for (int election = 0; election < 3; ++election) {
+  for (const int election : {1, 2, 3}) {
+    // NOLINTNEXTLINE(misc-const-correctness): the loop below fills it
     std::map<std::string, RequestToken> tokens;
     for (const std::size_t agent : {1U, 2U, 2U, 0U}) {
       const std::string claim = std::to_string(election) + "-" + std::to_string(tokens.size());
