@@ -76,7 +76,7 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     }
     set_news(false);
     token = shown().token;
-    if (auto error = candidate_->error(); error && token == known) throw Refusal(*std::move(error));
+    if (auto error = seat().error(); error && token == known) throw Refusal(*std::move(error));
   }
 
   /// Only before the program has the candidate, because this waits without the lock.
@@ -165,7 +165,7 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     const rollcall::Candidate::Status status = candidate_->status();
     unsigned bits = current().token != 0 ? ROLLCALL_STATE_LEADING : ROLLCALL_STATE_NOT_LEADING;
     if (status.has_tried) bits |= ROLLCALL_STATE_TRIED;
-    if (candidate_->error()) bits |= ROLLCALL_STATE_FAILING;
+    if (seat().error()) bits |= ROLLCALL_STATE_FAILING;
     if (status.is_watched) bits |= ROLLCALL_STATE_WATCHED;
     if (!status.why_unwatched.empty()) bits |= ROLLCALL_STATE_UNWATCHED;
     if (is_closed()) bits |= ROLLCALL_STATE_CLOSED;

@@ -97,8 +97,10 @@ std::string Candidate::trouble() const {
 }
 
 std::optional<Error> Candidate::error() const {
-  const lease::Seat* const seat = lease::Seat::of(*this);
-  return seat == nullptr ? lease::Seat::why_missing(*this) : seat->error();
+  lease::Seat* const seat = lease::Seat::of(*this);
+  if (seat == nullptr) return lease::Seat::why_missing(*this);
+  seat->note_shown();  // a program that reads why it has lost does not hang
+  return seat->error();
 }
 
 void Candidate::resign() {
