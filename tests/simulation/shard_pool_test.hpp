@@ -145,7 +145,13 @@ class ShardPool {
       const bool is_known = one.believed.contains(event.shard);
       if (is_known == (event.type == ShardEvent::Type::gained)) object("an event is out of order");
       if (event.type == ShardEvent::Type::gained) one.believed[event.shard] = event.token;
-      if (event.type == ShardEvent::Type::lost) one.believed.erase(event.shard);
+      if (event.type == ShardEvent::Type::lost) {
+        one.believed.erase(event.shard);
+        // The lease that the shard was granted to is still valid.
+        if (one.client.token() != 0 && one.client.election().incarnation() <= event.token) {
+          object("two owners: a shard has moved before its release");
+        }
+      }
       if (event.type == ShardEvent::Type::asked) {
         one.saving.emplace(now() + prng_.between({}, options_.saving_time_max), event);
       }
