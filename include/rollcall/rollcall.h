@@ -255,7 +255,7 @@ int rollcall_shards_release(rollcall_candidate* worker, uint32_t shard, uint64_t
 void rollcall_shards_drain(rollcall_candidate* worker);
 /// For a program that works on each shard in a thread of its own. Call this for a gained shard,
 /// before the next rollcall_shards_take(). Until rollcall_shards_end_work(), that shard is not
-/// gained again, and a worker that has lost its lease does not join again.
+/// gained again. After a lost lease, the worker joins again once the work on any shard has ended.
 void rollcall_shards_begin_work(rollcall_candidate* worker, uint32_t shard, uint64_t token);
 /// The work has stopped. This releases the shard, unless it was reported as lost. If `has_failed`
 /// is not 0 and the shard is not asked for, the worker keeps it, and gains it again after a pause.
