@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "consensus/frames.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
@@ -40,7 +41,8 @@ enum class Kind : std::uint8_t {
   fetch_reply_all_clear = 19,
   history_request = 20,
   history_reply = 21,
-  paced_fetch = 22
+  paced_fetch = 22,
+  fetch_with_topics = 23
 };
 enum class Fetched : std::uint8_t { entries = 1, piece = 2, elsewhere = 3 };
 
@@ -151,23 +153,32 @@ Frame read_read_reply(Reader& in) {
 }
 
 void write(Writer& out, const Fetch& frame) {
-  out.choice(frame.is_paced ? Kind::paced_fetch : Kind::fetch);
+  ROLLCALL_CHECK(frame.topics.size() <= (frame.is_paced ? topics_max : 0));
+  const Kind paced = frame.topics.empty() ? Kind::paced_fetch : Kind::fetch_with_topics;
+  out.choice(frame.is_paced ? paced : Kind::fetch);
   out.life_id(frame.log);
   out.word(frame.token);
   out.index(frame.after);
   out.word(frame.patience_ms);
   out.position(frame.snapshot);
   out.word(frame.offset);
+  if (frame.topics.empty()) return;
+  out.count<std::uint16_t>(frame.topics.size());
+  for (const Topic topic : frame.topics) out.word(static_cast<std::uint32_t>(topic));
 }
-Frame read_fetch(Reader& in, bool is_paced) {
+Frame read_fetch(Reader& in, Kind kind) {
   Fetch frame;
-  frame.is_paced = is_paced;
+  frame.is_paced = kind != Kind::fetch;
   frame.log = in.life_id();
   frame.token = in.word<std::uint64_t>();
   frame.after = in.index();
   frame.patience_ms = in.word<std::uint32_t>();
   frame.snapshot = in.position();
   frame.offset = in.number();
+  if (kind != Kind::fetch_with_topics) return frame;
+  frame.topics.resize(in.count<std::uint16_t>(topics_max, sizeof(Topic)));
+  for (Topic& topic : frame.topics) topic = Topic{in.word<std::uint32_t>()};
+  in.require(!frame.topics.empty() && std::ranges::is_sorted(frame.topics));
   return frame;
 }
 
@@ -434,7 +445,8 @@ std::optional<Frame> read(Kind kind, Reader& in) {
       return read_read_reply(in);
     case Kind::fetch:
     case Kind::paced_fetch:
-      return read_fetch(in, kind == Kind::paced_fetch);
+    case Kind::fetch_with_topics:
+      return read_fetch(in, kind);
     case Kind::fetch_reply:
     case Kind::fetch_reply_all_clear:
       return read_fetch_reply(in, kind == Kind::fetch_reply_all_clear);

@@ -14,6 +14,7 @@
 #include "consensus/log.hpp"
 #include "consensus/raft/messages.hpp"
 #include "consensus/replica/log_rank.hpp"
+#include "consensus/topic.hpp"
 #include "registry/commands.hpp"
 #include "registry/lease_keeper.hpp"
 
@@ -92,9 +93,11 @@ struct Fetch {
   /// which the voter compares with its own log; or zero.
   raft::Position snapshot;
   std::uint64_t offset = 0;
-  /// Nobody waits at the follower, so clients' writes need not end the wait. Only to a
-  /// Peer::applies_version_4.
+  /// Clients' writes need not end the wait. Only to a Peer::applies_version_4.
   bool is_paced = false;
+  /// Writes to these groups end a paced fetch too. Ascending, at most topics_max, and only to a
+  /// Peer::applies_version_6.
+  std::vector<Topic> topics = {};
 
   bool operator==(const Fetch&) const = default;
 };

@@ -105,6 +105,11 @@ std::vector<std::pair<std::string, Frame>> samples() {
       {"history-request", HistoryRequest{.log = {0x11, 0x22}, .token = 5, .upto = 9}},
       {"history-reply", HistoryReply{.token = 5, .deltas = bytes_of("page")}},
       {"paced-fetch", Fetch{.log = {0x11, 0x22}, .token = 7, .snapshot = {}, .is_paced = true}},
+      {"fetch-with-topics", Fetch{.log = {0x11, 0x22},
+                                  .token = 7,
+                                  .snapshot = {},
+                                  .is_paced = true,
+                                  .topics = {Topic{0x31}, Topic{0x9f000001}}}},
   };
 }
 
@@ -142,6 +147,7 @@ TEST(FramesGolden, EveryKind) {
       "14" + log_hex + "05000000000000000900000000000000",
       "15050000000000000004000000" + hex(bytes_of("page")),
       "16" + log_hex + "07" + std::string(86, '0'),
+      "17" + log_hex + "07" + std::string(86, '0') + "0200" + "31000000" + "0100009f",
   };
   const auto all = samples();
   ASSERT_EQ(all.size(), expected.size());
@@ -202,7 +208,7 @@ TEST(Frames, CutOffOrTooLongAreRefused) {
 }
 
 TEST(Frames, OfALaterVersionAreTold) {
-  for (const unsigned kind : {0U, 23U, 255U}) {
+  for (const unsigned kind : {0U, 24U, 255U}) {
     EXPECT_EQ(decode_frame(ByteVector{std::byte(kind)}).error(), FrameError::unknown_kind);
   }
   EXPECT_EQ(decode_frame({}).error(), FrameError::malformed);

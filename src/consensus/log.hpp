@@ -207,7 +207,7 @@ struct Peer {
   bool applies_version_4 = false;
   /// It can apply version 5 of the commands.
   bool applies_version_5 = false;
-  /// It can apply version 6 of the commands.
+  /// It can apply version 6 of the commands, and knows fetches with topics.
   bool applies_version_6 = false;
   /// Its registry has stopped, while its Raft may go on. Members say so since 0.4; for older ones,
   /// see Peers::judged_by().

@@ -118,9 +118,9 @@ struct Timing {
   static constexpr Duration source_return_time = Seconds(120);
   /// A voter counts as far if its round trip is this much longer than twice the shortest.
   static constexpr Duration near_margin = Millis(10);
-  /// After a request, a follower takes every write at once for this long.
+  /// After a request, a follower takes the writes to that group at once for this long.
   static constexpr Duration attention_time = Seconds(15);
-  /// A follower without users takes writes in batches while they come more often than this.
+  /// A follower takes other writes in batches while they come more often than this.
   static constexpr Duration paced_write_gap = Millis(500);
   static constexpr Duration paced_write_gap_per_member = Millis(5);
   /// A read at such a follower waits at most this long for the writes that it lacks.

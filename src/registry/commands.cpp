@@ -356,6 +356,21 @@ bool concerns_all_members(Bytes command) {
          (kind == Kind::join && ends_with_check(command));
 }
 
+void for_each_group(Bytes command, const std::function<void(std::string_view)>& visit) {
+  Reader in(command);
+  in.word<std::uint8_t>();
+  const Kind kind = in.choice(Kind::rebalance);
+  read_request(in);
+  if (!in.is_good() || kind == Kind::change_cluster || kind == Kind::renumber) return;
+  if (kind != Kind::evict) return visit(in.text(UINT16_MAX));
+  in.choice(Cause::removed);
+  for (auto left = in.count(batch_entries_max, lease_bytes_min); left > 0 && in.is_good(); --left) {
+    visit(in.text(UINT16_MAX));
+    in.text(UINT16_MAX);
+    in.word<std::uint64_t>();
+  }
+}
+
 void encode(const Command& command, ByteVector& bytes) {
   bytes.clear();
   Writer out(bytes);

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <expected>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -203,6 +204,9 @@ std::optional<RequestId> peek_request(Bytes bytes);
 /// Whether a member without users must act on this command: it changes the cluster, or may give the
 /// member a client to check.
 bool concerns_all_members(Bytes command);
+
+/// Visits the groups of clients that a command names, without decoding the rest of it.
+void for_each_group(Bytes command, const std::function<void(std::string_view)>& visit);
 
 /// Checked: what is encoded keeps every rule but the size, which the caller asks with
 /// is_small_enough() when it builds batches.

@@ -99,7 +99,7 @@ class ClientStream {
     bool is_stale = false;
     if (connection_->poll_at <= now()) {
       connection_->poll_at = now() + poll_interval;
-      log.attend();
+      attend(log);
       is_stale = member::is_too_stale_to_stream(log.stale_for());
     }
     if (is_stale) link_.choice.on_stale(now());
@@ -114,6 +114,13 @@ class ClientStream {
     }
     if (phase == Phase::refused || (phase == Phase::open && is_stale)) return fail();
     if (phase == Phase::open) deliver(log);
+  }
+
+  void attend(LogProcess& log) const {
+    if (is_router_) return log.attend();
+    for (const auto& weak : readers_) {
+      if (const auto reader = weak.lock()) log.attend(consensus::topic_of(reader->name.group));
+    }
   }
 
   void deliver(const LogProcess& log) {

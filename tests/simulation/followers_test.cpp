@@ -59,6 +59,44 @@ TEST_F(IdleFollowers, PayLessThanHalfAPacketForAWrite) {
   EXPECT_TRUE(converges(1100ms));
 }
 
+TEST_F(IdleFollowers, PayNoMoreForAForeignWriteWhenTheyUseOtherGroups) {
+  write_twenty_a_second(40);
+  for (std::size_t member = 1; member <= followers; ++member) {
+    world.log(member)->attend(consensus::topic_of("config"));
+    world.log(member)->heartbeat({"nightly-backup", world.name(member)}, 1s, [](const auto&) {});
+  }
+  write_twenty_a_second(20);
+  const auto before = world.world().fabric().cost().packets;
+  write_twenty_a_second(200);
+  EXPECT_LE(world.world().fabric().cost().packets - before, 200 * world.size() / 2);
+}
+
+TEST_F(IdleFollowers, GetEveryKindOfWriteToTheirOwnGroupAtOnce) {
+  const registry::MemberSpec spec{.id = "billing-7f9c4d-x2k8p"};
+  const std::vector<registry::Action> writes = {
+      registry::Join{"config", spec},
+      registry::Leave{"config", spec.id, {}},
+      registry::Evict{registry::Cause::expired, {{"backup", spec.id, 1}, {"config", spec.id, 1}}},
+      registry::ReleaseShards{"config", spec.id, {{1, 1}}},
+      registry::SetWorker{{"config", spec.id}},
+      registry::Join{"auto", spec}};
+  for (const registry::Action& action : writes) {
+    world.log(1)->attend(consensus::topic_of("config"));
+    leave_behind(1);
+    world.log(0)->submit(action, 1s, [](const auto&) {});
+    world.run_for(20ms);
+    EXPECT_EQ(lag_of(1), 0U) << action.index();
+  }
+}
+
+TEST_F(IdleFollowers, ReadLinearizablyWithoutDelay) {
+  leave_behind(1);
+  bool is_read = false;
+  world.log(1)->read(1s, [&](const auto& result) { is_read = result.has_value(); });
+  EXPECT_TRUE(soon([&] { return is_read; }, 20ms));
+  leave_behind(1);
+}
+
 TEST_F(IdleFollowers, GetRareWritesAtOnce) {
   for (int i = 0; i < 40; ++i) {
     ASSERT_TRUE(write(0));

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "consensus/replica/fetch_pace.hpp"
 
+#include <string>
+
 #include <gtest/gtest.h>
 
 namespace rollcall::consensus {
@@ -9,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(FetchPaceTest, BeginsSoonerInALargeClusterButNeverForAMemberInUse) {
+TEST(FetchPaceTest, BeginsSoonerInALargeClusterButNeverForAReaderOfAllGroups) {
   const Instant now(1h);
   for (const auto& [members, burst] :
        {std::pair(5U, 10U), std::pair(100U, 10U), std::pair(1000U, 1U)}) {
@@ -20,9 +22,39 @@ TEST(FetchPaceTest, BeginsSoonerInALargeClusterButNeverForAMemberInUse) {
     EXPECT_TRUE(pace.wants_batches(now));
     pace.on_entries(1'000'000, members, now);
     EXPECT_FALSE(pace.wants_batches(now + 20s));
-    pace.attend(now);
+    pace.attend(Topic::all, now);
     EXPECT_FALSE(pace.wants_batches(now));
   }
+}
+
+TEST(FetchPaceTest, MakesOnlyTheReadersOfANewGroupWait) {
+  const Instant now(1h);
+  FetchPace pace;
+  pace.attend(topic_of("nightly-backup"), now);
+  EXPECT_EQ(pace.on_paced_fetch(now), std::vector{topic_of("nightly-backup")});
+
+  EXPECT_FALSE(pace.attend(topic_of("nightly-backup"), now));
+  EXPECT_TRUE(pace.attend(topic_of("orders/17"), now));
+
+  EXPECT_TRUE(pace.is_catching_up(topic_of("orders/17")));
+  EXPECT_FALSE(pace.is_catching_up(topic_of("nightly-backup")));
+}
+
+TEST(FetchPaceTest, TakesAllWritesOnlyWhileItUsesTooManyGroups) {
+  Instant now(1h);
+  FetchPace pace;
+  for (std::size_t lock = 0; lock <= topics_max; ++lock) {
+    pace.on_entries(100, 5, now);
+    EXPECT_TRUE(pace.wants_batches(now));
+    pace.attend(topic_of("orders/" + std::to_string(lock)), now);
+  }
+  EXPECT_FALSE(pace.wants_batches(now));
+
+  pace.on_entries(100, 5, now += 15s);
+  pace.attend(topic_of("nightly-backup"), now);
+
+  EXPECT_TRUE(pace.wants_batches(now));
+  EXPECT_EQ(pace.on_paced_fetch(now).size(), 1U);
 }
 
 }  // namespace

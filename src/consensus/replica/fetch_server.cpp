@@ -2,6 +2,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "consensus/replica/fetch_server.hpp"
 
+#include <ranges>
+#include <span>
+
 #include "base/check.hpp"
 #include "consensus/mutants.hpp"
 
@@ -15,6 +18,20 @@ constexpr std::int64_t fetch_group = 32;
 /// After a stall, all followers are behind at once. If answering them all took longer than they
 /// wait, they would discard the answers and ask again for ever. So each gets a share of this.
 constexpr std::size_t bytes_for_all_followers = 32U << 20U;
+
+/// The registry chooses the group of such a join, so it may concern any topic.
+constexpr Topic any_topic = topic_of(registry::auto_group);
+
+std::span<const Topic> topics_of(const Fetch& fetch) {
+  static constexpr Topic all = Topic::all;
+  return fetch.is_paced ? std::span(fetch.topics) : std::span(&all, 1);
+}
+
+auto writes_after(raft::Index index, std::span<const std::pair<raft::Index, Topic>> written) {
+  const auto first =
+      std::ranges::upper_bound(written, index, {}, &std::pair<raft::Index, Topic>::first);
+  return std::span(first, written.end());
+}
 
 }  // namespace
 
@@ -44,14 +61,16 @@ void FetchServer::on_fetch(const std::string& from, const Fetch& fetch) {
 }
 
 void FetchServer::hold(const std::string& follower, const Held& held) {
-  held_[follower] = held;
+  const std::string& name = held_.emplace(follower, held).first->first;
   due_.emplace(held.due, follower);
-  if (!held.fetch.is_paced) unpaced_.insert(follower);
+  for (const Topic topic : topics_of(held.fetch)) interested_.emplace(topic, name);
 }
 
 void FetchServer::drop(const std::string& follower) {
-  unpaced_.erase(follower);
-  if (const auto held = held_.extract(follower)) due_.erase({held.mapped().due, follower});
+  const auto held = held_.extract(follower);
+  if (!held) return;
+  due_.erase({held.mapped().due, follower});
+  for (const Topic topic : topics_of(held.mapped().fetch)) interested_.erase({topic, follower});
 }
 
 void FetchServer::release(const std::string& follower) {
@@ -155,7 +174,10 @@ void FetchServer::pass_on_all_clear() {
 void FetchServer::look_at_new_entries() {
   if (!log_.participates()) return;
   const raft::Raft& raft = *log_.raft();
-  if (raft::next(seen_) < raft.first()) urgent_ = seen_ = raft.applied();
+  if (raft::next(seen_) < raft.first()) {
+    urgent_ = seen_ = raft.applied();
+    written_.clear();
+  }
   while (seen_ < raft.applied()) {
     seen_ = raft::next(seen_);
     const raft::Entry& entry = raft.entry(seen_);
@@ -166,12 +188,36 @@ void FetchServer::look_at_new_entries() {
         registry::concerns_all_members(entry.payload)) {
       urgent_ = seen_;
       batch_bytes_ = 0;
+      written_.clear();
+      continue;
     }
+    registry::for_each_group(entry.payload, [this](std::string_view group) {
+      written_.emplace_back(seen_, topic_of(group));
+    });
   }
 }
 
 bool FetchServer::has_news_for(const Fetch& fetch) const {
-  return fetch.after < (fetch.is_paced ? urgent_ : log_.raft()->applied());
+  if (fetch.after < (fetch.is_paced ? urgent_ : log_.raft()->applied())) return true;
+  return !fetch.topics.empty() &&
+         std::ranges::any_of(writes_after(fetch.after, written_), [&fetch](const auto& write) {
+           return write.second == any_topic ||
+                  std::ranges::binary_search(fetch.topics, write.second);
+         });
+}
+
+std::vector<std::string> FetchServer::interested_after(raft::Index index) const {
+  if (interested_.empty()) return {};
+  std::set topics{Topic::all};
+  for (const auto& [at, topic] : writes_after(index, written_)) topics.insert(topic);
+  std::set<std::string_view> followers;
+  for (const Topic topic : topics) {
+    auto one = topic == any_topic ? interested_.begin() : interested_.lower_bound({topic, {}});
+    for (; one != interested_.end() && (one->first == topic || topic == any_topic); ++one) {
+      followers.insert(one->second);
+    }
+  }
+  return {followers.begin(), followers.end()};
 }
 
 void FetchServer::release_served(bool all) {
@@ -182,7 +228,7 @@ void FetchServer::release_served(bool all) {
   if (all || urgent_ > before) {
     for (const auto& [follower, held] : held_) ready.push_back(follower);
   } else {
-    ready.assign(unpaced_.begin(), unpaced_.end());
+    ready = interested_after(before);
   }
   for (const std::string& follower : ready) {
     if (all || has_news_for(held_.at(follower).fetch)) release(follower);

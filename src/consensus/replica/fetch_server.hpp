@@ -4,14 +4,16 @@
 
 #include <map>
 #include <set>
+#include <string_view>
+#include <vector>
 
 #include "consensus/replica/log_merge.hpp"
 
 namespace rollcall::consensus {
 
 /// Serves what is applied here to followers without a vote, and holds a fetch until there is
-/// something new (a long poll). A paced fetch waits for a full batch, or for an entry that
-/// concerns all members.
+/// something new (a long poll). A paced fetch waits for a full batch, a write to one of its
+/// topics, or an entry that concerns all members.
 class FetchServer {
  public:
   FetchServer(ReplicaContext& context, LocalLog& log, const LeaderTracker& leader,
@@ -40,6 +42,7 @@ class FetchServer {
   void pass_on_all_clear();
   void look_at_new_entries();
   [[nodiscard]] bool has_news_for(const Fetch& fetch) const;
+  [[nodiscard]] std::vector<std::string> interested_after(raft::Index index) const;
   void release_served(bool all);
   void hold(const std::string& follower, const Held& held);
   void release(const std::string& follower);
@@ -52,7 +55,9 @@ class FetchServer {
   const LogMerge& merge_;
   std::map<std::string, Held> held_;               // by follower; at most fetches_held_max
   std::set<std::pair<Instant, std::string>> due_;  // one for each of held_
-  std::set<std::string> unpaced_;                  // those of held_ that each entry ends
+  /// Who waits for which topic; an unpaced fetch waits for all. The names point into held_.
+  std::set<std::pair<Topic, std::string_view>> interested_;
+  std::vector<std::pair<raft::Index, Topic>> written_;  // by the entries after urgent_
   raft::Index served_{};         // the held fetches have been compared with the entries up to here
   raft::Index seen_{};           // by look_at_new_entries()
   raft::Index urgent_{};         // the latest entry that ends paced fetches too

@@ -48,16 +48,22 @@ Instant Fetcher::leader_overdue_at() const {
   return log_.raft()->vouched_at() + Timing::fetch_overdue;
 }
 
-bool Fetcher::attend(Instant now) {
-  if (!pace_.attend(now)) return false;
-  timeout_at_ = never;  // a new fetch replaces the one that is held
-  send_at_ = now;
+bool Fetcher::attend(Topic topic, Instant now) {
+  // A voter gets all writes anyway, and need not keep a list.
+  if (!pace_.attend(log_.is_member() ? Topic::all : topic, now)) return false;
+  replace_fetch(now);
   return true;
+}
+
+void Fetcher::replace_fetch(Instant now) {
+  timeout_at_ = never;
+  send_at_ = now;
 }
 
 void Fetcher::tick() {
   if (pace_.take_timeout(context_.now)) leader_.on_catch_up_failed();
   if (context_.now < needed_from()) return stop();
+  if (reads_.waiting_since() != never && pace_.catch_up(context_.now)) replace_fetch(context_.now);
   if (timeout_at_ != never) {
     if (context_.now >= hedge_at_) send_hedge();
     if (context_.now < timeout_at_) return;
@@ -224,13 +230,20 @@ void Fetcher::await_reply() {
   send_at_ = never;
 }
 
+/// A linearizable read waits for the writes to all groups.
+bool Fetcher::may_pace(const Peer& source) const {
+  const bool is_understood =
+      pace_.is_attended(context_.now) ? source.applies_version_6 : source.applies_version_4;
+  return is_understood && !log_.is_member() && reads_.waiting_since() == never &&
+         pace_.wants_batches(context_.now);
+}
+
 void Fetcher::send_fetch() {
   const Peer* const source = context_.peer(source_);
   const bool must_not_wait = std::exchange(needs_prompt_reply_, false) || pace_.is_catching_up();
   const bool may_rest = is_level_ && !must_not_wait && source != nullptr;
-  const bool is_paced = may_rest && source->applies_version_4 && !log_.is_member() &&
-                        pace_.wants_batches(context_.now);
-  if (is_paced) pace_.on_paced_fetch();
+  const bool is_paced = may_rest && may_pace(*source);
+  auto topics = is_paced ? pace_.on_paced_fetch(context_.now) : std::vector<Topic>();
   const bool stands = may_rest && !is_paced && source->applies_version_3;
   stands_after_ = stands ? std::optional(log_.delivered()) : std::nullopt;
   Duration patience = stands ? Timing::standing_fetch_time : Timing::fetch_patience;
@@ -245,7 +258,8 @@ void Fetcher::send_fetch() {
                                .patience_ms = static_cast<std::uint32_t>(wait_ms),
                                .snapshot = download_ ? download_->snapshot : log_.last_fetched(),
                                .offset = download_ ? download_->data.size() : 0,
-                               .is_paced = is_paced});
+                               .is_paced = is_paced,
+                               .topics = std::move(topics)});
 }
 
 /// The source keeps its chance: it may only be slow, and the other voter may be the one that is

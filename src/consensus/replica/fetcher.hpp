@@ -4,6 +4,7 @@
 
 #include "consensus/replica/fetch_pace.hpp"
 #include "consensus/replica/log_merge.hpp"
+#include "consensus/replica/read_index.hpp"
 
 namespace rollcall::consensus {
 
@@ -15,11 +16,13 @@ namespace rollcall::consensus {
 /// Source: KIP-595, "A Raft protocol for the metadata quorum", 2020: followers fetch.
 class Fetcher {
  public:
-  Fetcher(ReplicaContext& context, LocalLog& log, LeaderTracker& leader, const LogMerge& merge)
+  Fetcher(ReplicaContext& context, LocalLog& log, LeaderTracker& leader, const LogMerge& merge,
+          const ReadIndex& reads)
       : context_(context),
         log_(log),
         leader_(leader),
         merge_(merge),
+        reads_(reads),
         token_(context.first_token()) {}
 
   void on_reply(const std::string& from, FetchReply& reply);
@@ -28,8 +31,8 @@ class Fetcher {
     if (peer == source_) fail_source();
   }
   /// As in Replica.
-  bool attend(Instant now);
-  [[nodiscard]] bool is_catching_up() const { return pace_.is_catching_up(); }
+  bool attend(Topic topic, Instant now);
+  [[nodiscard]] bool is_catching_up(Topic topic) const { return pace_.is_catching_up(topic); }
   [[nodiscard]] const std::string& source() const { return source_; }
   void tick();
   void check_invariants() const;
@@ -43,6 +46,8 @@ class Fetcher {
   [[nodiscard]] std::vector<const Peer*> other_sources() const;
   [[nodiscard]] std::string choose_source() const;
   [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
+  [[nodiscard]] bool may_pace(const Peer& source) const;
+  void replace_fetch(Instant now);
   void take_next_source();
   void move_to_preferred();
   void stop();
@@ -60,6 +65,7 @@ class Fetcher {
   LocalLog& log_;
   LeaderTracker& leader_;
   const LogMerge& merge_;
+  const ReadIndex& reads_;
   FetchPace pace_;
   std::string preferred_;   // the first of voter_sources() when they were last compared
   bool has_moved_ = false;  // to preferred_, and has not asked it yet

@@ -29,6 +29,10 @@ class ReadIndex {
   void tick();
   void check_invariants() const;
   [[nodiscard]] Instant next_deadline() const;
+  /// When the oldest open read was sent to the leader; never if there is none.
+  [[nodiscard]] Instant waiting_since() const {
+    return due_.empty() ? never : due_.begin()->first - Timing::forward_timeout;
+  }
 
  private:
   struct Forwarded {

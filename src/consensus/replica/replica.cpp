@@ -33,9 +33,9 @@ class Replica::State final : public LocalLog::Listener {
   LeaderTracker leader{context, log};
   Bootstrap bootstrap{context, log};
   LogMerge merge{context, log, leader};
-  Fetcher fetcher{context, log, leader, merge};
-  FetchServer server{context, log, leader, merge};
   ReadIndex reads{context, log, leader};
+  Fetcher fetcher{context, log, leader, merge, reads};
+  FetchServer server{context, log, leader, merge};
   Autopilot autopilot{context, log, leader};
   StatusReporter reporter{context, log, leader, bootstrap, autopilot};
   DiskWarnings warnings{context, log};
@@ -250,8 +250,9 @@ void Replica::on_snapshot_failed(Instant now, ReplicaEffects& effects) {
 
 void Replica::propose(std::span<const Proposal> proposals, Instant now, ReplicaEffects& effects) {
   state_->input(now, effects, [&] {
-    attend(now);
     for (const auto& [token, command, term] : proposals) {
+      registry::for_each_group(command,
+                               [&](std::string_view group) { attend(topic_of(group), now); });
       const bool leads_that_term = state_->log.leads() && raft()->term() == raft::Term{term};
       if (term == 0 || leads_that_term) state_->propose(token, command);
     }
@@ -260,18 +261,15 @@ void Replica::propose(std::span<const Proposal> proposals, Instant now, ReplicaE
 }
 
 void Replica::read(ReadToken token, Instant now, ReplicaEffects& effects) {
-  state_->input(now, effects, [&] {
-    attend(now);
-    state_->reads.read(token);
-  });
+  state_->input(now, effects, [&] { state_->reads.read(token); });
 }
 
-bool Replica::attend(Instant now) {
-  return state_->fetcher.attend(now);
+bool Replica::attend(Topic topic, Instant now) {
+  return state_->fetcher.attend(topic, now);
 }
 
-bool Replica::is_catching_up() const {
-  return state_->fetcher.is_catching_up();
+bool Replica::is_catching_up(Topic topic) const {
+  return state_->fetcher.is_catching_up(topic);
 }
 void Replica::prepare_to_leave(Instant now, ReplicaEffects& effects, Departure departure) {
   state_->input(now, effects, [&] { state_->autopilot.prepare_to_leave(departure); });

@@ -165,11 +165,11 @@ class Replica {
   /// The leader stores and sends them together.
   void propose(std::span<const Proposal> proposals, Instant now, ReplicaEffects& effects);
   void read(ReadToken token, Instant now, ReplicaEffects& effects);
-  /// Somebody uses this member's copy, so it takes every write at once for Timing::attention_time.
-  /// Proposals and reads imply this. Returns true if next_deadline() has become due.
-  bool attend(Instant now);
+  /// Somebody uses this topic here, so its writes come at once for Timing::attention_time.
+  /// A proposal implies this. Returns true if next_deadline() has become due.
+  bool attend(Topic topic, Instant now);
   /// After attend(): whether local reads must wait for writes that this member had put off.
-  [[nodiscard]] bool is_catching_up() const;
+  [[nodiscard]] bool is_catching_up(Topic topic = Topic::all) const;
   /// This member is about to leave: hands leadership to another voter if it leads; and its vote to
   /// another member, if there is one and this member leaves for good or would end the majority.
   /// has_handed_over() tells when that is done or was not needed.

@@ -127,7 +127,7 @@ void AgreementLoop::refuse_all() {
   }
   refuse(reads_);
   refuse(heartbeats_);
-  for (const auto& call : std::exchange(catching_up_, {})) call();
+  resume_readers();
   for (const auto& [deadline, done] : std::exchange(founders_, {})) done(engine_->founding());
   calls_.clear();  // those of a turn that an exception has ended
   tell_leavers();
@@ -266,8 +266,17 @@ void AgreementLoop::take_turn() {
   if (!news_.empty()) hooks_.tell(std::exchange(news_, {}));
   // Last of all, for they are others' and may do anything.
   for (auto& call : std::exchange(calls_, {})) std::visit([](auto& one) { one(); }, call);
-  if (catching_up_.empty() || engine_->is_catching_up()) return;
-  for (const auto& call : std::exchange(catching_up_, {})) call();
+  resume_readers();
+}
+
+void AgreementLoop::resume_readers() {
+  for (auto& [topic, calls] : std::exchange(catching_up_, {})) {
+    if (is_stopped_ || !engine_->is_catching_up(topic)) {
+      for (const auto& call : calls) call();
+    } else {
+      std::ranges::move(calls, std::back_inserter(catching_up_[topic]));
+    }
+  }
 }
 
 /// What the agreement asks for, and what the engine makes of that and tells the agreement.

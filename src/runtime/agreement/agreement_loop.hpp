@@ -9,6 +9,7 @@
 #include <expected>
 #include <filesystem>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -162,13 +163,13 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] std::optional<Error> stale_error() const;
   /// Why nothing can be decided now, if that is so.
   [[nodiscard]] consensus::Reason trouble() const { return status().trouble; }
-  /// Calls back, usually at once, when this member has the writes that it put off while nobody used
-  /// it. The loop may have stopped by then.
+  /// Calls back, usually at once, when this member has the writes to this topic that it put
+  /// off. The loop may have stopped by then.
   template <class Call>
-  void when_caught_up(Call call) {
-    engine_->attend();
-    if (!engine_->is_catching_up()) return call();
-    catching_up_.emplace_back(std::move(call));
+  void when_caught_up(consensus::Topic topic, Call call) {
+    engine_->attend(topic);
+    if (!engine_->is_catching_up(topic)) return call();
+    catching_up_[topic].emplace_back(std::move(call));
   }
   /// For work in slices: comes back when others have had their turn.
   void run_later(std::function<void()> slice);
@@ -220,6 +221,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_turn();
   void take_round();
   void run_jobs();
+  void resume_readers();
   void take_peers();
   void answer_founders(Instant now);
   void take_frame(const std::string& from, consensus::Frame frame);
@@ -248,6 +250,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void announce(const member::AgreementFront::News& news);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
+  void attend_to_watches(Instant now);
   void publish_standing(const consensus::LogId& log);
 
   void perform(consensus::ProposeToLog& effect);
@@ -307,7 +310,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Waiting<OnHeartbeat> heartbeats_;
   /// Of users, in order; made at the end of a turn.
   std::vector<std::variant<std::function<void()>, WriteAnswer>> calls_;
-  std::vector<std::function<void()>> catching_up_;
+  std::map<consensus::Topic, std::vector<std::function<void()>>> catching_up_;
+  Instant attend_at_{};
   std::vector<AgreementNews> news_;
   std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;
   std::vector<std::function<void()>> leavers_;

@@ -91,9 +91,17 @@ std::optional<Error> AgreementLoop::stale_error() const {
   return member::stale_error(to_text(current.trouble ? current.trouble : current.unready));
 }
 
+/// A new watch has attended to its topic itself.
+void AgreementLoop::attend_to_watches(Instant now) {
+  if (checks_.size() > 0) engine_->attend(consensus::Topic::all);
+  if (now < attend_at_) return;
+  attend_at_ = now + consensus::Timing::attention_time / 4;
+  for (const consensus::Topic topic : board_.changes.topics()) engine_->attend(topic);
+}
+
 void AgreementLoop::publish(Instant now) {
   if (!pacer_.on_turn(front_.is_open(), now)) return;
-  if (board_.changes.has_client_watchers() || checks_.size() > 0) engine_->attend();
+  attend_to_watches(now);
   consensus::LogStatus of_log = engine_->status();
   std::optional<std::uint8_t> wanted;
   if (!is_between_logs_ && !is_stopped_) {

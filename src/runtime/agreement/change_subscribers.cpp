@@ -36,9 +36,14 @@ bool ChangeSubscribers::wants(const std::string& group) const {
   return list_of(every_group) != nullptr || list_of(group) != nullptr;
 }
 
-bool ChangeSubscribers::has_client_watchers() {
+std::vector<consensus::Topic> ChangeSubscribers::topics() {
   const std::lock_guard lock(mutex_);
-  return by_group_.has_other_than(registry::cluster_group);
+  std::vector<consensus::Topic> topics;
+  for (const std::string& group : by_group_.names(2 * consensus::topics_max)) {
+    if (group == every_group) return {consensus::Topic::all};
+    if (group != registry::cluster_group) topics.push_back(consensus::topic_of(group));
+  }
+  return topics;
 }
 
 void ChangeSubscribers::call(const Change& change) {

@@ -5,7 +5,9 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
+#include "consensus/topic.hpp"
 #include "io/system/callback_slot.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/weak_map.hpp"
@@ -23,8 +25,8 @@ class ChangeSubscribers {
   [[nodiscard]] Subscription subscribe(Groups::OnChange callback);
   [[nodiscard]] Subscription subscribe(const std::string& group, Groups::OnChange callback);
   [[nodiscard]] bool wants(const std::string& group) const;
-  /// Whether anybody wants a group other than `cluster`.
-  [[nodiscard]] bool has_client_watchers();
+  /// Of the groups that are wanted, except `cluster`. If they are too many, more than topics_max.
+  [[nodiscard]] std::vector<consensus::Topic> topics();
   /// Null goes to everybody.
   void call(const Change& change);
 

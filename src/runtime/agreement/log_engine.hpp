@@ -72,8 +72,8 @@ class LogEngine {
                                  std::uint64_t term) = 0;
   virtual void read(consensus::ReadToken token) = 0;
   /// As in consensus::Replica. Other engines put no writes off.
-  virtual void attend() {}
-  [[nodiscard]] virtual bool is_catching_up() const { return false; }
+  virtual void attend(consensus::Topic /*topic*/) {}
+  [[nodiscard]] virtual bool is_catching_up(consensus::Topic /*topic*/) const { return false; }
 
   /// As consensus::StoreHistory and LoadHistory, which only voters need. If the disk cannot be
   /// read, `done` is not called.

@@ -146,13 +146,13 @@ void VotersLogImpl::read(consensus::ReadToken token) {
   drive([&](Instant now) { replica_.read(token, now, effects_); });
 }
 
-void VotersLogImpl::attend() {
-  if (replica_.attend(current_instant())) on_due();
+void VotersLogImpl::attend(consensus::Topic topic) {
+  if (replica_.attend(topic, current_instant())) on_due();
 }
 
 /// A follower's host may not have been given the latest batch yet.
-bool VotersLogImpl::is_catching_up() const {
-  return *alive_ && (replica_.is_catching_up() || (!pending_.empty() && !is_reading_));
+bool VotersLogImpl::is_catching_up(consensus::Topic topic) const {
+  return *alive_ && (replica_.is_catching_up(topic) || (!pending_.empty() && !is_reading_));
 }
 
 void VotersLogImpl::prepare_to_leave(consensus::Departure departure, std::function<void()> done) {

@@ -47,8 +47,8 @@ class VotersLogImpl final : public VotersLog {
   void propose_as_leader(consensus::ProposalToken token, SharedBytes command,
                          std::uint64_t term) override;
   void read(consensus::ReadToken token) override;
-  void attend() override;
-  [[nodiscard]] bool is_catching_up() const override;
+  void attend(consensus::Topic topic) override;
+  [[nodiscard]] bool is_catching_up(consensus::Topic topic) const override;
   void store_history(const registry::HistoryPage& page) override {
     if (disk_ && *alive_) disk_->store(page);
   }

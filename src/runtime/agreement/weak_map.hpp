@@ -33,15 +33,16 @@ class WeakMap {
     }
     return alive;
   }
-  [[nodiscard]] bool has_other_than(std::string_view name) {
-    for (auto at = values_.begin(); at != values_.end();) {
+  [[nodiscard]] std::vector<std::string> names(std::size_t count_max) {
+    std::vector<std::string> alive;
+    for (auto at = values_.begin(); at != values_.end() && alive.size() < count_max;) {
       if (at->second.expired()) {
         at = values_.erase(at);
-      } else if ((at++)->first != name) {
-        return true;
+      } else {
+        alive.push_back((at++)->first);
       }
     }
-    return false;
+    return alive;
   }
 
  private:

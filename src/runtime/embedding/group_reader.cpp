@@ -101,7 +101,7 @@ void GroupReader::totals(const Groups::Callback<GroupTotals>& done) const {
     const registry::Usage used = here.registry().usage();
     answer(GroupTotals{used.groups - 1, used.members - used.cluster_members});
   };
-  run_read(loop, {consistency_, timeout_, Subject::cluster}, done, count);
+  run_read(loop, {consistency_, timeout_, cluster_subject}, done, count);
 }
 
 void GroupReader::whole(const std::string& group,

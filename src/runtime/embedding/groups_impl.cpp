@@ -191,13 +191,14 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
         "process", "found '" + shown(holder.process) + "'; allowed: " +
                        std::string(member::process_name_rule) + ", together with an incarnation")));
   }
-  run_caught_up(
-      loop_, std::move(done), [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
-        registry::MemberName name{holder.group, holder.id, holder.incarnation};
-        loop.heartbeat(std::move(name), timeout,
-                       [&loop, holder = std::move(holder), answer = std::move(answer)](
-                           const auto& result) { answer(after_heartbeat(loop, holder, result)); });
-      });
+  run_caught_up(loop_, consensus::topic_of(holder.group), std::move(done),
+                [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
+                  registry::MemberName name{holder.group, holder.id, holder.incarnation};
+                  loop.heartbeat(
+                      std::move(name), timeout,
+                      [&loop, holder = std::move(holder), answer = std::move(answer)](
+                          const auto& result) { answer(after_heartbeat(loop, holder, result)); });
+                });
 }
 
 void GroupsImpl::add_witness(const WitnessedRequest& request,
@@ -279,14 +280,16 @@ void GroupsImpl::backup(Timeout timeout, Callback<std::string> done) {
 
 void GroupsImpl::backup_local(Callback<std::string> done) {
   if (loop_->board().status().engine == "etcd") return backup(default_timeout, std::move(done));
-  run_caught_up(loop_, std::move(done), [](AgreementLoop& loop, const auto& answer) {
-    if (loop.read_gate().has_caught_up()) return answer(loop.backup(Consistency::local));
-    answer(std::unexpected(Error{
-        ErrorCode::no_quorum,
-        "this member has not caught up with the replicated log since it started, so it has no copy "
-        "to save: ask a member that has run for longer, or use 'rollcall recover' on a voter",
-        {}}));
-  });
+  run_caught_up(
+      loop_, consensus::Topic::all, std::move(done), [](AgreementLoop& loop, const auto& answer) {
+        if (loop.read_gate().has_caught_up()) return answer(loop.backup(Consistency::local));
+        answer(std::unexpected(Error{
+            ErrorCode::no_quorum,
+            "this member has not caught up with the replicated log since it started, so it has no "
+            "copy "
+            "to save: ask a member that has run for longer, or use 'rollcall recover' on a voter",
+            {}}));
+      });
 }
 
 // --- Reads -----------------------------------------------------------------------------------
@@ -337,7 +340,7 @@ void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {
     }
     answer(std::move(views));
   };
-  run_read(loop_, {Consistency::local, default_timeout, Subject::cluster}, std::move(done), copy);
+  run_read(loop_, {Consistency::local, default_timeout, cluster_subject}, std::move(done), copy);
 }
 
 void GroupsImpl::changes(const std::string& group, std::uint64_t after,
@@ -366,12 +369,12 @@ AgreementStatus GroupsImpl::status() const {
 // --- News ------------------------------------------------------------------------------------
 
 Subscription GroupsImpl::on_change(OnChange callback) {
-  attend_soon(*loop_);
+  attend_soon(*loop_, consensus::Topic::all);
   return loop_->board().changes.subscribe(std::move(callback));
 }
 
 Subscription GroupsImpl::on_change_of(const std::string& group, OnChange callback) {
-  if (subject_of(group) == Subject::clients) attend_soon(*loop_);
+  if (const Subject subject = subject_of(group)) attend_soon(*loop_, *subject);
   return loop_->board().changes.subscribe(group, std::move(callback));
 }
 

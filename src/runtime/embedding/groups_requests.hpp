@@ -102,27 +102,32 @@ void through_gate(AgreementLoop& loop, Duration timeout, Done done, Work work) {
   loop.read(std::min(timeout, member::ReadGate::wait_max), std::move(answer));
 }
 
-/// Like run(), when this member has the writes that it has put off.
+/// Like run(), when this member has the writes to this topic that it has put off.
 template <class Done, class Work>
-void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
-  run(loop, std::move(done), [work = std::move(work)](AgreementLoop& here, auto answer) mutable {
-    here.when_caught_up([&here, answer = std::move(answer), work = std::move(work)]() mutable {
-      if (here.is_stopped()) return answer(std::unexpected(closed_error()));
-      work(here, std::move(answer));
-    });
-  });
+void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, consensus::Topic topic, Done done,
+                   Work work) {
+  run(loop, std::move(done),
+      [topic, work = std::move(work)](AgreementLoop& here, auto answer) mutable {
+        here.when_caught_up(topic,
+                            [&here, answer = std::move(answer), work = std::move(work)]() mutable {
+                              if (here.is_stopped()) return answer(std::unexpected(closed_error()));
+                              work(here, std::move(answer));
+                            });
+      });
 }
 
-/// Even a member that takes writes in batches has the latest view of the cluster.
-enum class Subject : std::uint8_t { clients, cluster };
+/// The writes that a read must have. Even a member that takes writes in batches has the latest view
+/// of the cluster, so a read of that waits for none.
+using Subject = std::optional<consensus::Topic>;
+inline constexpr Subject cluster_subject = std::nullopt;
 
 inline Subject subject_of(std::string_view group) {
-  return group == registry::cluster_group ? Subject::cluster : Subject::clients;
+  return group == registry::cluster_group ? cluster_subject : consensus::topic_of(group);
 }
 
-inline void attend_soon(AgreementLoop& loop) {
-  loop.post([&loop](AgreementLoop::Standing standing) {
-    if (standing == AgreementLoop::Standing::open) loop.when_caught_up([] {});
+inline void attend_soon(AgreementLoop& loop, consensus::Topic topic) {
+  loop.post([&loop, topic](AgreementLoop::Standing standing) {
+    if (standing == AgreementLoop::Standing::open) loop.when_caught_up(topic, [] {});
   });
 }
 
@@ -154,7 +159,7 @@ inline void submit_when_known(AgreementLoop& loop, registry::Action action, Dura
 struct ReadTerms {
   Consistency consistency;
   Duration timeout;
-  Subject subject = Subject::clients;
+  Subject subject = consensus::Topic::all;
 };
 
 /// Runs work(loop, done) when what is here is as new as was asked for.
@@ -172,10 +177,10 @@ void run_read(const std::shared_ptr<AgreementLoop>& loop, const ReadTerms& terms
         return work(here, std::move(answer));
     }
   };
-  if (terms.subject == Subject::cluster || terms.consistency == Consistency::linearizable) {
+  if (!terms.subject || terms.consistency == Consistency::linearizable) {
     return run(loop, std::move(done), std::move(read));
   }
-  run_caught_up(loop, std::move(done), std::move(read));
+  run_caught_up(loop, *terms.subject, std::move(done), std::move(read));
 }
 
 }  // namespace rollcall::runtime

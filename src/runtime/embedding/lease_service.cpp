@@ -174,7 +174,8 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
       PositionFollower{election::PositionFilter(registry::MemberName{group, id}), slot});
   Subscription views = groups.on_change_of(
       group, [follower, loop = &member->loop()](const auto&) { follower->report(*loop); });
-  run_caught_up(member->shared_loop(), Groups::Callback<void>([slot](const auto& begun) {
+  run_caught_up(member->shared_loop(), consensus::topic_of(group),
+                Groups::Callback<void>([slot](const auto& begun) {
                   if (!begun) slot->call(election::Position());
                 }),
                 [follower](const AgreementLoop& loop, const auto& answer) {

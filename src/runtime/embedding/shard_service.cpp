@@ -151,7 +151,7 @@ void ShardService::map(const std::string& group, Consistency consistency, IfNone
     if (found != nullptr) fill_shard_map(result, *found, loop);
     answer(std::move(result));
   };
-  run_read(shared, {consistency, timeout_}, std::move(done), copy);
+  run_read(shared, {consistency, timeout_, subject_of(group)}, std::move(done), copy);
 }
 
 void ShardService::summaries(Groups::Callback<std::vector<ShardSummary>> done) const {
@@ -164,7 +164,7 @@ void ShardService::summaries(Groups::Callback<std::vector<ShardSummary>> done) c
     }
     answer(std::move(list));
   };
-  run_read(shared, {Consistency::local, timeout_, Subject::cluster}, std::move(done), copy);
+  run_read(shared, {Consistency::local, timeout_, cluster_subject}, std::move(done), copy);
 }
 
 }  // namespace rollcall::runtime

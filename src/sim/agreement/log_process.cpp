@@ -157,7 +157,7 @@ void LogProcess::on_timer() {
 
 void LogProcess::publish() {
   const Instant now = local();
-  if (!checks_.empty()) replica_.attend(now);
+  if (!checks_.empty()) replica_.attend(consensus::Topic::all, now);
   consensus::LogStatus of_log = replica_.status(now);
   std::optional<std::uint8_t> wanted;
   to_agreement([&](auto, auto& effects) { wanted = front_.on_status(of_log, now, effects); });
@@ -317,13 +317,13 @@ void LogProcess::heartbeat(registry::MemberName member, Duration timeout,
                            Answer<registry::Heartbeat> answer) {
   ask(heartbeats_, timeout, std::move(answer),
       [this, member = std::move(member)](auto token, auto&&... rest) {
-        replica_.attend(local());
+        replica_.attend(consensus::topic_of(member.group), local());
         front_.renew(token, member, rest...);
       });
 }
 
-void LogProcess::attend() {
-  if (!is_paused_ && replica_.attend(local())) arm_timer();
+void LogProcess::attend(consensus::Topic topic) {
+  if (!is_paused_ && replica_.attend(topic, local())) arm_timer();
 }
 
 void LogProcess::fail_check(const registry::LeaseName& lease) {

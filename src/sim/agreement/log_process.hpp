@@ -95,7 +95,7 @@ class LogProcess {
   void set_voters(std::uint8_t wanted, Duration timeout, Answer<const registry::Registry*> answer);
   void heartbeat(registry::MemberName member, Duration timeout, Answer<registry::Heartbeat> answer);
   /// As a watcher or a local read does. The replica says when it has caught up.
-  void attend();
+  void attend(consensus::Topic topic = consensus::Topic::all);
   void fail_check(const registry::LeaseName& lease);
 
   [[nodiscard]] const consensus::Replica& replica() const { return replica_; }

@@ -16,7 +16,7 @@ void Watchers::come_and_go() {
   constexpr double goes = 0.1;
   for (Watcher& watcher : watchers_) {
     if (watcher.at && !are_staying_ && prng_.chance(goes)) watcher.at.reset();
-    if (watcher.at) world_.log(watcher.at->member)->attend();
+    if (watcher.at) world_.log(watcher.at->member)->attend(consensus::topic_of(watcher.group));
     if (watcher.at || watcher.opening_at) continue;
     const std::size_t member = prng_.below(world_.size());
     if (world_.log(member) == nullptr || world_.is_paused(member)) continue;
