@@ -114,6 +114,11 @@ struct Timing {
   static constexpr Duration first_hedge_max = Millis(750);
   static constexpr Duration hedge_gap_min = Millis(250);
   static constexpr Duration hedge_gap_per_member = Millis(2);
+  /// While a request waits, a voter has this long to answer, and three round trips more.
+  static constexpr Duration answer_time_min = Millis(75);
+  static constexpr Duration answer_time_per_member = Micros(250);
+  /// Requests that are only slow make a follower probe its source at most this often.
+  static constexpr Duration source_probe_interval = Millis(500);
   /// A follower that had to leave its preferred voter tries it again after this time.
   static constexpr Duration source_return_time = Seconds(120);
   /// A voter counts as far if its round trip is this much longer than twice the shortest.

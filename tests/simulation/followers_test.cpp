@@ -144,6 +144,14 @@ TEST_F(IdleFollowers, GetViewsOfTheClusterAtOnce) {
   EXPECT_TRUE(converges(20ms));
 }
 
+TEST_F(IdleFollowers, DoNotWaitForASilentSourceToSeeTheirWrite) {
+  std::size_t member = 1;
+  while (source_of(member) == world.leader()) ++member;
+  ASSERT_TRUE(write(member));
+  world.crash(source_of(member), Death::host);
+  EXPECT_TRUE(write(member, 1, 250ms));
+}
+
 TEST_F(IdleFollowers, SpreadOverTheVoters) {
   std::map<std::size_t, std::size_t> served;
   for (std::size_t member = 1; member <= followers; ++member) ++served[source_of(member)];

@@ -357,6 +357,10 @@ Instant Agreement::next_deadline() const {
 Instant Agreement::writes_wait_since() const {
   return state_->writes_wait_since();
 }
+Instant Agreement::requests_wait_since() const {
+  return std::min(writes_wait_since(), state_->renewals_wait_since());
+}
+
 Instant Agreement::stopped_at() const {
   return state_->stopped_at();
 }

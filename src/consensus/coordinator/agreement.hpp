@@ -213,6 +213,8 @@ class Agreement {
   [[nodiscard]] std::size_t leases() const;
   /// When the oldest unanswered write was first proposed; never if there is none.
   [[nodiscard]] Instant writes_wait_since() const;
+  /// The same for writes and renewals together.
+  [[nodiscard]] Instant requests_wait_since() const;
   /// When it stopped applying the log for good; never if it has not.
   [[nodiscard]] Instant stopped_at() const;
   /// Whether a proposal may still be given to the log; what may not is to be dropped without a

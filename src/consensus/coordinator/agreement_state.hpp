@@ -63,6 +63,7 @@ class Agreement::State {
   void set_now(Instant now);
   [[nodiscard]] const registry::Registry& registry() const { return registry_; }
   [[nodiscard]] Instant writes_wait_since() const { return requests_.waiting_since(); }
+  [[nodiscard]] Instant renewals_wait_since() const { return heartbeats_.waiting_since(); }
   [[nodiscard]] Instant stopped_at() const { return stopped_at_; }
   [[nodiscard]] std::size_t leases() const { return evictions_.keeper().size(); }
   [[nodiscard]] const Leadership& leadership() const { return leadership_; }

@@ -58,6 +58,7 @@ void Heartbeats::heartbeat(RequestToken token, registry::MemberName member, Inst
   ends_.set(number, until);
   Open& open = open_[number];
   open.token = token;
+  open.added = moment.now;
   open.holder = std::move(member);
   try_one(number, open, keeper, moment);
 }

@@ -55,6 +55,10 @@ class Heartbeats {
     return std::min(
         {ends_.next(), retries_.next(), read_again_, is_gathering() ? confirm_from_ : never});
   }
+  /// When the oldest of this member's open heartbeats came; never if there is none.
+  [[nodiscard]] Instant waiting_since() const {
+    return open_.empty() ? never : open_.begin()->second.added;
+  }
   void check_invariants() const;
 
  private:
@@ -62,6 +66,7 @@ class Heartbeats {
   struct Open {
     RequestToken token{};
     registry::MemberName holder;
+    Instant added{};
     Duration retry{};
     bool was_sent = false;  // it may count, although nobody said so
   };

@@ -18,6 +18,15 @@ Duration hedge_gap(const Peers& peers) {
   return std::max(Timing::hedge_gap_min, Timing::hedge_gap_per_member * std::ssize(peers));
 }
 
+/// A write takes up to three round trips. Only those to members that store the log are known.
+Duration answer_time(const Peers& peers) {
+  Duration longest{};
+  for (const Peer& peer : peers) {
+    if (peer.is_live()) longest = std::max(longest, peer.round_trip);
+  }
+  return Timing::answer_time_min + 3 * longest + Timing::answer_time_per_member * std::ssize(peers);
+}
+
 /// Each member has its own order, which spreads the load. A voter that has lost its disk may be
 /// named twice.
 std::vector<const Peer*> in_order_of(std::string_view member, std::vector<const Peer*> peers) {
@@ -60,10 +69,27 @@ void Fetcher::replace_fetch(Instant now) {
   send_at_ = now;
 }
 
+Instant Fetcher::request_overdue_at() const {
+  const Instant since = std::min(waiting_since_, reads_.waiting_since());
+  if (since == never || timeout_at_ == never || !is_level_) return never;
+  // An election is over within the first hedges. After them, the voters may be overloaded.
+  const auto backoff = std::max<std::int64_t>(static_cast<std::int64_t>(hedges_) - 8, 1);
+  const Instant at = std::max(since, asked_at_) + backoff * answer_time_;
+  return may_be_held_ ? std::max(at, next_probe_) : at;
+}
+
+void Fetcher::on_request_overdue() {
+  if (!may_be_held_) return send_hedge();
+  next_probe_ = context_.now + Timing::source_probe_interval;
+  needs_prompt_reply_ = true;
+  replace_fetch(context_.now);
+}
+
 void Fetcher::tick() {
   if (pace_.take_timeout(context_.now)) leader_.on_catch_up_failed();
   if (context_.now < needed_from()) return stop();
   if (reads_.waiting_since() != never && pace_.catch_up(context_.now)) replace_fetch(context_.now);
+  if (context_.now >= request_overdue_at()) on_request_overdue();
   if (timeout_at_ != never) {
     if (context_.now >= hedge_at_) send_hedge();
     if (context_.now < timeout_at_) return;
@@ -81,7 +107,7 @@ void Fetcher::tick() {
 }
 
 Instant Fetcher::next_deadline() const {
-  Instant at = std::min({send_at_, timeout_at_, pace_.next_deadline()});
+  Instant at = std::min({send_at_, timeout_at_, pace_.next_deadline(), request_overdue_at()});
   if (timeout_at_ != never) at = std::min(at, hedge_at_);
   if (leader_.has_hint()) at = std::min(at, leader_.hint().expires);
   const Instant needed = needed_from();
@@ -89,6 +115,7 @@ Instant Fetcher::next_deadline() const {
 }
 
 void Fetcher::on_peers() {
+  answer_time_ = answer_time(context_.peers);
   const Peer* source = context_.peer(source_);
   if (!source_.empty() && (source == nullptr || !can_serve(*source))) fail_source();
   const bool is_first_log =
@@ -219,7 +246,8 @@ void Fetcher::take_next_source() {
 
 void Fetcher::await_reply() {
   timeout_at_ = context_.now + Timing::fetch_patience + Timing::fetch_timeout;
-  awaits_since_ = context_.now;
+  asked_at_ = awaits_since_ = context_.now;
+  may_be_held_ = !has_turned_;
   hedges_ = 0;
   const Duration held = has_turned_ ? Duration() : Timing::fetch_patience;
   const Duration wait =
@@ -252,6 +280,7 @@ void Fetcher::send_fetch() {
       std::chrono::ceil<std::chrono::milliseconds>(patience).count(), 0, UINT32_MAX);
   sent_at_ = context_.now;
   await_reply();
+  if (must_not_wait) may_be_held_ = false;
   context_.send(source_, Fetch{.log = log_.id(),
                                .token = ++token_,
                                .after = log_.delivered(),
@@ -265,6 +294,8 @@ void Fetcher::send_fetch() {
 /// The source keeps its chance: it may only be slow, and the other voter may be the one that is
 /// gone.
 void Fetcher::send_hedge() {
+  asked_at_ = context_.now;
+  may_be_held_ = false;
   auto voters = voter_sources();
   std::erase_if(voters, [this](const Peer* peer) { return peer->name == source_; });
   hedge_at_ = ++hedges_ < hedges_max ? context_.now + hedge_gap(context_.peers) : never;

@@ -13,6 +13,10 @@ namespace rollcall::consensus {
 /// so they share the work.
 /// It leaves a voter that answers but is itself not up to date.
 ///
+/// A held fetch does not show whether its voter is alive. So when a request is overdue, the fetch
+/// is replaced by one that must be answered at once. If that is overdue too, other voters are
+/// asked.
+///
 /// Source: KIP-595, "A Raft protocol for the metadata quorum", 2020: followers fetch.
 class Fetcher {
  public:
@@ -32,6 +36,7 @@ class Fetcher {
   }
   /// As in Replica.
   bool attend(Topic topic, Instant now);
+  void set_waiting_since(Instant since) { waiting_since_ = since; }
   [[nodiscard]] bool is_catching_up(Topic topic) const { return pace_.is_catching_up(topic); }
   [[nodiscard]] const std::string& source() const { return source_; }
   void tick();
@@ -48,6 +53,8 @@ class Fetcher {
   [[nodiscard]] bool is_from_stale_source(const FetchReply& reply) const;
   [[nodiscard]] bool may_pace(const Peer& source) const;
   void replace_fetch(Instant now);
+  [[nodiscard]] Instant request_overdue_at() const;
+  void on_request_overdue();
   void take_next_source();
   void move_to_preferred();
   void stop();
@@ -67,8 +74,13 @@ class Fetcher {
   const LogMerge& merge_;
   const ReadIndex& reads_;
   FetchPace pace_;
-  std::string preferred_;   // the first of voter_sources() when they were last compared
-  bool has_moved_ = false;  // to preferred_, and has not asked it yet
+  Instant waiting_since_ = never;  // of the oldest unanswered write or renewal
+  Duration answer_time_ = Timing::answer_time_min;
+  Instant asked_at_{};  // awaits_since_, or the latest hedge
+  Instant next_probe_{};
+  bool may_be_held_ = false;  // the source's silence means nothing yet
+  std::string preferred_;     // the first of voter_sources() when they were last compared
+  bool has_moved_ = false;    // to preferred_, and has not asked it yet
   Instant compare_at_{};
   Instant return_at_{};
   Instant hedge_at_ = never;  // when another voter is asked too, while the source is silent

@@ -268,6 +268,10 @@ bool Replica::attend(Topic topic, Instant now) {
   return state_->fetcher.attend(topic, now);
 }
 
+void Replica::set_waiting_since(Instant since) {
+  state_->fetcher.set_waiting_since(since);
+}
+
 bool Replica::is_catching_up(Topic topic) const {
   return state_->fetcher.is_catching_up(topic);
 }

@@ -170,6 +170,8 @@ class Replica {
   bool attend(Topic topic, Instant now);
   /// After attend(): whether local reads must wait for writes that this member had put off.
   [[nodiscard]] bool is_catching_up(Topic topic = Topic::all) const;
+  /// Takes Agreement::requests_wait_since(). It may move next_deadline().
+  void set_waiting_since(Instant since);
   /// This member is about to leave: hands leadership to another voter if it leads; and its vote to
   /// another member, if there is one and this member leaves for good or would end the majority.
   /// has_handed_over() tells when that is done or was not needed.

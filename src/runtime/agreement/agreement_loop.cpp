@@ -291,7 +291,9 @@ void AgreementLoop::take_round() {
   effects.clear();
   if (effects_.empty() && effects.capacity() <= kept_effects_max) effects_ = std::move(effects);
   wants_turn_ = false;
-  if (!is_between_logs_) engine_->take_turn();
+  if (is_between_logs_) return;
+  engine_->set_waiting_since(agreement_.requests_wait_since());
+  engine_->take_turn();
 }
 
 void AgreementLoop::arm_timer() {

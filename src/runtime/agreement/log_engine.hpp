@@ -74,6 +74,8 @@ class LogEngine {
   /// As in consensus::Replica. Other engines put no writes off.
   virtual void attend(consensus::Topic /*topic*/) {}
   [[nodiscard]] virtual bool is_catching_up(consensus::Topic /*topic*/) const { return false; }
+  /// As in consensus::Replica; call take_turn() next.
+  virtual void set_waiting_since(Instant /*since*/) {}
 
   /// As consensus::StoreHistory and LoadHistory, which only voters need. If the disk cannot be
   /// read, `done` is not called.

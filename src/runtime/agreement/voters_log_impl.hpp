@@ -48,6 +48,7 @@ class VotersLogImpl final : public VotersLog {
                          std::uint64_t term) override;
   void read(consensus::ReadToken token) override;
   void attend(consensus::Topic topic) override;
+  void set_waiting_since(Instant since) override { replica_.set_waiting_since(since); }
   [[nodiscard]] bool is_catching_up(consensus::Topic topic) const override;
   void store_history(const registry::HistoryPage& page) override {
     if (disk_ && *alive_) disk_->store(page);

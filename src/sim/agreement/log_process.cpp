@@ -79,6 +79,7 @@ void LogProcess::to_agreement(Call call) {
 void LogProcess::settle() {
   give_events();
   if (pacer_.on_turn(front_.is_open(), local())) publish();
+  replica_.set_waiting_since(agreement_.requests_wait_since());
   replica_.check_invariants();
   agreement_.check_invariants();
   advertise();
