@@ -157,6 +157,8 @@ struct Timing {
   static constexpr Duration detour_lifetime = Seconds(30);
   /// With many leases, the leader confirms renewals at most this often, so that they share rounds.
   static constexpr Duration renewal_gathering = Millis(5);
+  /// While many members renew, a renewal waits at most this long for others.
+  static constexpr Duration renewal_delay_max = Millis(50);
   /// A new leader first notes the leases that nobody has renewed after this time in office.
   static constexpr Duration lease_note_interval = Seconds(1);
 

@@ -68,10 +68,9 @@ void Heartbeats::try_one(Number number, Open& open, registry::LeaseKeeper& keepe
   retries_.remove(number);
   if (moment.is_leading) {
     const auto outcome = note_heartbeat(open.holder, keeper, moment);
-    gathering_.push_back(
-        {.member = {}, .token = number, .holder = open.holder, .outcome = outcome});
     open.was_sent = true;
-    return confirm(moment);
+    return gather({.member = {}, .token = number, .holder = open.holder, .outcome = outcome},
+                  moment);
   }
   // This member, about to lead, cannot take it yet; on_leadership() tells when it can.
   if (!moment.has_leader() || moment.leadership.leader == self_) return;
@@ -116,8 +115,19 @@ void Heartbeats::on_renew(const std::string& from, const Renew& renew,
         SendToMember{.to = from, .frame = RenewReply{.token = renew.token, .outcome = outcome}});
     return;
   }
-  gathering_.push_back(
-      {.member = from, .token = renew.token, .holder = std::move(holder), .outcome = outcome});
+  gather({.member = from, .token = renew.token, .holder = std::move(holder), .outcome = outcome},
+         moment);
+}
+
+void Heartbeats::gather(Noted noted, const Moment& moment) {
+  if (gathering_.empty()) gathered_at_ = never;
+  if (gathered_at_ > moment.now) {
+    const registry::Member* const member = moment.registry.find_member(noted.holder);
+    const Duration ttl = member == nullptr ? Duration() : member->spec.ttl();
+    gathered_at_ =
+        std::min(gathered_at_, moment.now + pace_.delay_for(noted.member, ttl, moment.now));
+  }
+  gathering_.push_back(std::move(noted));
   confirm(moment);
 }
 
@@ -130,7 +140,7 @@ void Heartbeats::on_reply(const RenewReply& reply, const Moment& moment) {
 }
 
 void Heartbeats::confirm(const Moment& moment) {
-  if (!is_gathering() || moment.now < confirm_from_) return;
+  if (moment.now < confirm_at()) return;
   // A lone client that renews one lease after another is not held up.
   constexpr std::size_t many_members = 5000;
   if (gathering_.size() > 1 && moment.registry.member_count() >= many_members) {
@@ -157,6 +167,7 @@ void Heartbeats::on_ready(ReadToken token, const Moment& moment) {
 }
 
 void Heartbeats::answer(Noted noted, const Moment& moment) {
+  pace_.on_answered(noted.member, moment.now);
   const RenewReply reply{
       .token = noted.token,
       .outcome = confirmed(noted.outcome, has_lease(moment.registry.find_member(noted.holder)))};
@@ -216,7 +227,7 @@ void Heartbeats::on_deadline(registry::LeaseKeeper& keeper, const Moment& moment
 
 void Heartbeats::check_invariants() const {
   ROLLCALL_CHECK(open_.size() <= count_max_);
-  ROLLCALL_CHECK(!is_gathering() || confirm_from_ != Instant::min());
+  ROLLCALL_CHECK(!is_gathering() || confirm_at() != never);
   // Whoever waits for a confirmation waits for a read, or for when it is asked again.
   ROLLCALL_CHECK(confirming_.empty() == (!read_ && read_again_ == never));
 }

@@ -14,6 +14,7 @@
 #include "base/time.hpp"
 #include "consensus/coordinator/agreement_parts.hpp"
 #include "consensus/coordinator/alarms.hpp"
+#include "consensus/coordinator/renewal_pace.hpp"
 #include "consensus/frames.hpp"
 #include "registry/lease_keeper.hpp"
 
@@ -52,8 +53,7 @@ class Heartbeats {
   void on_deadline(registry::LeaseKeeper& keeper, const Moment& moment);
 
   [[nodiscard]] Instant next_deadline() const {
-    return std::min(
-        {ends_.next(), retries_.next(), read_again_, is_gathering() ? confirm_from_ : never});
+    return std::min({ends_.next(), retries_.next(), read_again_, confirm_at()});
   }
   /// When the oldest of this member's open heartbeats came; never if there is none.
   [[nodiscard]] Instant waiting_since() const {
@@ -83,6 +83,10 @@ class Heartbeats {
               const Moment& moment);
   void retry_later(Number number, const Moment& moment);
   [[nodiscard]] bool is_gathering() const { return confirming_.empty() && !gathering_.empty(); }
+  [[nodiscard]] Instant confirm_at() const {
+    return is_gathering() ? std::max(gathered_at_, confirm_from_) : never;
+  }
+  void gather(Noted noted, const Moment& moment);
   void confirm(const Moment& moment);
   void ask(const Moment& moment);
   void answer(Noted noted, const Moment& moment);
@@ -104,6 +108,8 @@ class Heartbeats {
   Instant read_again_ = never;
   Duration read_retry_{};
   Instant confirm_from_ = Instant::min();
+  Instant gathered_at_ = never;  // when the first of gathering_ has waited long enough
+  RenewalPace pace_;
 };
 
 }  // namespace rollcall::consensus

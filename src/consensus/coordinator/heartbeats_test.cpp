@@ -169,5 +169,24 @@ TEST_F(HeartbeatsTest, AMemberWithoutALeaseIsNotAskedToWait) {
   EXPECT_EQ(told(), Heartbeat::no_such_lease);
 }
 
+TEST_F(HeartbeatsTest, ManyMembersShareARoundButNoneWaitsTwiceInARow) {
+  join();
+  int rounds = 0;
+  for (int member = 0; member < 200; ++member) {
+    effects_.clear();
+    now_ += 2ms;
+    heartbeats_.on_renew("db" + std::to_string(member), {7, "jobs", "x"}, keeper_, at());
+    if (effects_.empty()) continue;
+    confirm();
+    ++rounds;
+  }
+  EXPECT_LE(rounds, 40);
+  EXPECT_LE(heartbeats_.next_deadline(), now_ + 20ms);
+
+  heartbeats_.on_renew("db100", {8, "jobs", "x"}, keeper_, at());
+  confirm();
+  EXPECT_EQ(told(), Heartbeat::renewed);
+}
+
 }  // namespace
 }  // namespace rollcall::consensus
