@@ -262,6 +262,20 @@ TEST_F(WindowTest, HoldsRequestsBackAndRefusesBeyondTheQueue) {
   for (int i = 0; i < 7; ++i) EXPECT_EQ(world.answer(asked[static_cast<std::size_t>(i)]), "done");
 }
 
+TEST_F(WindowTest, AReleasePassesAFullQueue) {
+  joins(0, 0);
+  world.run(100ms);
+  joins(1, 3);
+  world.lose_next = 1;
+  const auto asked = joins(4, 7);
+
+  const RequestToken release = world.remove("m01"_host, "jobs", id_named("c0"));
+  world.run(500ms);
+
+  EXPECT_EQ(world.answer(release), "done");
+  EXPECT_EQ(world.answer(asked.back()), "");
+}
+
 TEST_F(WindowTest, HoldsRequestsBackWhileTheLowestIsOpen) {
   joins(0, 0);
   world.run(100ms);

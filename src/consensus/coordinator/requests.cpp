@@ -53,6 +53,12 @@ bool is_allowed(const registry::Renumber&) {
   return false;
 }
 
+/// Whether a successor may be waiting for it.
+bool is_release(const Requests::Action& action) {
+  return std::holds_alternative<registry::Evict>(action) ||
+         std::holds_alternative<registry::ReleaseShards>(action);
+}
+
 /// Only of an operator.
 std::optional<registry::LeaseName> removal_of(const Requests::Action& action) {
   const auto* const evict = std::get_if<registry::Evict>(&action);
@@ -96,11 +102,14 @@ void Requests::widen(registry::Command join, const Moment& moment) {
 
 void Requests::enqueue(Waiting waiting, const Moment& moment) {
   if (waiting_.empty() && has_room(moment.registry)) return begin(std::move(waiting), moment);
-  if (waiting_.size() >= waiting_max_) {
+  const bool goes_first = is_release(waiting.action);
+  if (waiting_.size() >= (goes_first ? 2 : 1) * waiting_max_) {
     return answer(waiting.token, std::unexpected(RequestFailure::overloaded), moment);
   }
-  waiting_alarms_.set(++last_waiting_, waiting.until);
-  waiting_.emplace(last_waiting_, std::move(waiting));
+  constexpr std::uint64_t behind_releases = std::uint64_t{1} << 63U;
+  const std::uint64_t place = ++last_waiting_ + (goes_first ? 0 : behind_releases);
+  waiting_alarms_.set(place, waiting.until);
+  waiting_.emplace(place, std::move(waiting));
 }
 
 void Requests::pump(const Moment& moment) {
@@ -251,7 +260,7 @@ Instant Requests::next_deadline() const {
 }
 
 void Requests::check_invariants() const {
-  ROLLCALL_CHECK(open_.size() <= open_max_ && waiting_.size() <= waiting_max_);
+  ROLLCALL_CHECK(open_.size() <= open_max_ && waiting_.size() <= 2 * waiting_max_);
   ROLLCALL_CHECK(open_.size() == proposals_.size());
   ROLLCALL_CHECK(lowest_open() <= last_sequence_ + 1);
   // Whoever waits is waited for by somebody under way.

@@ -31,6 +31,7 @@ namespace rollcall::consensus {
 /// registry holds at most requests_open_max results.
 ///
 /// Limits:  requests_open_max in progress, and requests_waiting_max waiting, in order.
+///          Releases go first, and have as many places again.
 /// Threads: none; the caller serialises calls.
 /// Source:  Ongaro, "Consensus: bridging theory and practice", 2014, section 6.3.
 class Requests {

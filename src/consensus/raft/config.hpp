@@ -44,7 +44,7 @@ struct Config {
   std::size_t uncommitted_entries_max = 16'384;
   std::size_t uncommitted_bytes_max = 16U << 20U;
   /// Reads that wait for confirmation.
-  std::size_t reads_max = 16'384;
+  std::size_t reads_max = 131'072;
 
   /// A learner that lacks no more entries than this can become a voter.
   std::uint64_t promote_gap_max = 256;

@@ -42,7 +42,10 @@ void ReadIndex::fail(ReadToken token, LogRefusal why) {
 
 // --- on the leader -----------------------------------------------------------------------------
 void ReadIndex::on_request(const std::string& from, const ReadFrame& frame) {
-  const bool refused = !log_.accepts(frame.log) || !log_.leads() || confirm({from, frame.token});
+  // The rest has room for this member's own readers, and for the read that confirms all renewals.
+  const bool is_full = readers_.size() >= context_.config.raft.reads_max / 8;
+  const bool refused =
+      is_full || !log_.accepts(frame.log) || !log_.leads() || confirm({from, frame.token});
   if (refused) context_.send(from, ReadReply{.token = frame.token, .confirmed = false});
 }
 
