@@ -57,7 +57,7 @@ struct ReplicaConfig {
 
   // --- following without a vote ---
   std::size_t fetch_bytes_max = 256U << 10U;
-  std::size_t fetches_held_max = 4096;
+  std::size_t fetches_held_max = 32'768;
 };
 
 /// What the data directory gave back; empty for a new one or where there is none.

@@ -14,12 +14,6 @@
 namespace rollcall::runtime {
 namespace {
 
-int descriptor_limit() {
-  rlimit limit{.rlim_cur = RLIM_INFINITY};
-  ::getrlimit(RLIMIT_NOFILE, &limit);
-  return static_cast<int>(std::min<rlim_t>(limit.rlim_cur, INT_MAX));
-}
-
 std::string descriptor_limit_text() {
   return "this process has too few file descriptors left (limit " +
          std::to_string(descriptor_limit()) +
@@ -27,6 +21,12 @@ std::string descriptor_limit_text() {
 }
 
 }  // namespace
+
+int descriptor_limit() {
+  rlimit limit{.rlim_cur = RLIM_INFINITY};
+  ::getrlimit(RLIMIT_NOFILE, &limit);
+  return static_cast<int>(std::min<rlim_t>(limit.rlim_cur, INT_MAX));
+}
 
 std::optional<std::string> limit_text(int error) {
   switch (error) {

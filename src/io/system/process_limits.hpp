@@ -20,4 +20,7 @@ std::optional<std::string> limit_text(int error);
 /// An `overloaded` error if fewer than free_descriptors_min descriptors are free. Opens none.
 std::optional<Error> descriptor_shortage();
 
+/// How many files this process may open.
+int descriptor_limit();
+
 }  // namespace rollcall::runtime

@@ -340,6 +340,18 @@ void AgreementLoop::warn(std::string message) {
   want_turn();
 }
 
+void AgreementLoop::warn_of_overload(const std::string& message) {
+  const Instant now = current_instant();
+  if (now < next_overload_warning_) return;
+  next_overload_warning_ = now + consensus::Timing::warning_interval;
+  warn("overloaded: " + message);
+}
+
+void AgreementLoop::on_links_full(std::size_t count) {
+  warn_of_overload("all " + std::to_string(count) +
+                   " streams to other members are in use; raise the limit of open files");
+}
+
 void AgreementLoop::on_peer_frame(const std::string& from, consensus::Frame frame) {
   if (is_stopped_) return;
   auto verdict = detour_.on_frame(from, std::move(frame), current_instant());

@@ -173,6 +173,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   }
   /// For work in slices: comes back when others have had their turn.
   void run_later(std::function<void()> slice);
+  /// At most once in each Timing::warning_interval.
+  void warn_of_overload(const std::string& message);
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
 
  private:
@@ -210,6 +212,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   // PeerLinksHost
   void on_peer_frame(const std::string& from, consensus::Frame frame) override;
   void on_peer_unreachable(const std::string& peer) override;
+  void on_links_full(std::size_t count) override;
   // ClientChecksHost, which has warn() too
   void on_check_failed(const registry::LeaseName& lease) override;
 
@@ -312,6 +315,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   std::vector<std::variant<std::function<void()>, WriteAnswer>> calls_;
   std::map<consensus::Topic, std::vector<std::function<void()>>> catching_up_;
   Instant attend_at_{};
+  Instant next_overload_warning_{};
   std::vector<AgreementNews> news_;
   std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;
   std::vector<std::function<void()>> leavers_;

@@ -10,6 +10,7 @@
 
 #include "base/free_memory.hpp"
 #include "io/system/clock.hpp"
+#include "io/system/process_limits.hpp"
 #include "runtime/network/peer_link.hpp"
 
 namespace rollcall::runtime {
@@ -52,6 +53,10 @@ bool append_frame(const consensus::Frame& frame, ByteVector& out) {
 }
 
 }  // namespace
+
+std::size_t default_links_max() {
+  return static_cast<std::size_t>(std::max(descriptor_limit() / 2, 4096));
+}
 
 PeerLinks::PeerLinks(asio::io_context& io, const Setup& setup, PeerLinksHost& host)
     : io_(io),
@@ -182,7 +187,7 @@ void PeerLinks::tell_unreachable(const std::string& name) {
 
 void PeerLinks::open(Peer& peer) {
   const auto address = address_of(peer);
-  if (!address || !make_room()) return on_open_failed(peer);
+  if (!address || !make_room_for(peer.name)) return on_open_failed(peer);
   peer.mine = std::make_shared<Link>(*this, peer.name, *address);
   peer.mine->open();
 }
@@ -215,7 +220,7 @@ void PeerLinks::open_later(Peer& peer) {
 
 void PeerLinks::adopt(AgreementStream stream) {
   if (!*alive_) return;
-  if (stream.name == setup_.self || !make_room()) return;
+  if (stream.name == setup_.self || !make_room_for(stream.name)) return;
   Peer& peer = peer_of(stream.name);
   peer.seen_at = stream.address;
   if (peer.replacement) end(*peer.replacement);
@@ -266,7 +271,7 @@ void PeerLinks::end(Link& link) {
 void PeerLinks::on_stalled(const Link& link) {
   Peer& peer = peer_of(link.peer());
   const Instant now = current_instant();
-  if (peer.replacement || now < peer.next_replacement || links_ >= links_max) return;
+  if (peer.replacement || now < peer.next_replacement || links_ >= setup_.links_max) return;
   peer.next_replacement = now + member::StallDetector::stall_min;
   peer.replacement =
       std::make_shared<Link>(*this, peer.name, address_of(peer).value_or(link.address()));
@@ -307,15 +312,21 @@ void PeerLinks::probe_others(const Peer& except) {
 
 // --- Limits ----------------------------------------------------------------------------------
 
-bool PeerLinks::make_room() {
-  if (links_ < links_max) return true;
+bool PeerLinks::make_room_for(const std::string& newcomer) {
+  const consensus::Peer* const known = known_.find(newcomer);
+  if (links_ < setup_.links_max || (known != nullptr && !known->log.is_nobody())) return true;
   Link* oldest = nullptr;
   for (const auto& [name, peer] : peers_) {
     for (Link* const link : {peer.mine.get(), peer.theirs.get()}) {
       if (link != nullptr && (oldest == nullptr || link->used() < oldest->used())) oldest = link;
     }
   }
-  if (oldest == nullptr || oldest->used() + evicted_after_min > current_instant()) return false;
+  if (oldest == nullptr || oldest->used() + evicted_after_min > current_instant()) {
+    asio::post(io_, [this, alive = alive_] {
+      if (*alive) host_.on_links_full(setup_.links_max);
+    });
+    return false;
+  }
   end(*oldest);
   return true;
 }

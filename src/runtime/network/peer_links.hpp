@@ -37,10 +37,15 @@ class PeerLinksHost {
   virtual void on_peer_frame(const std::string& from, consensus::Frame frame) = 0;
   /// No link to the member is left, or none could be opened: what was on its way to it is lost.
   virtual void on_peer_unreachable(const std::string& peer) = 0;
+  /// A link was refused, because there are this many.
+  virtual void on_links_full(std::size_t /*count*/) {}
 
  protected:
   ~PeerLinksHost() = default;
 };
+
+/// Half of the files that this process may open, and at least 4,096.
+std::size_t default_links_max();
 
 /// Streams of agreement frames to other members, by name: one connection per peer, used in both
 /// directions, and opened by either side when it has something to send.
@@ -62,7 +67,6 @@ class PeerLinksHost {
 /// Threads: none; the io_context's thread only. The host must live until close_all().
 class PeerLinks {
  public:
-  static constexpr std::size_t links_max = 4096;
   static constexpr std::size_t waiting_bytes_max = std::size_t{8} << 20U;
   static constexpr std::size_t waiting_piece_bytes_max = std::size_t{4} << 20U;
   /// Sockets that stay open because their peer must not see them end: a fault cuts it off.
@@ -88,6 +92,8 @@ class PeerLinks {
     /// What streams are sealed with; null: they are open.
     std::shared_ptr<KeysInForce> keys;
     StreamIdentity identity;
+    /// Beyond this, only members that store the log get a link. Others relay through a voter.
+    std::size_t links_max = default_links_max();
   };
 
   struct Counters {
@@ -133,7 +139,7 @@ class PeerLinks {
   void open_later(Peer& peer);
   void on_open_failed(Peer& peer);
   [[nodiscard]] Link* link_for_writing(const Peer& peer) const;
-  [[nodiscard]] bool make_room();
+  [[nodiscard]] bool make_room_for(const std::string& newcomer);
   void lose_waiting(Peer& peer);
   void tell_unreachable(const std::string& name);
   void arm_sweep();

@@ -29,7 +29,7 @@ constexpr PeerLinks::Times quick = {
 class Party final : public PeerLinksHost {
  public:
   Party(boost::asio::io_context& io, const std::string& name, PeerLinks::Times times,
-        BoundSockets sockets)
+        BoundSockets sockets, std::size_t links_max = default_links_max())
       : address(sockets.address),
         links(io,
               {.cluster = test_envelope.cluster,
@@ -37,7 +37,8 @@ class Party final : public PeerLinksHost {
                .life = {1, 2},
                .from = {},
                .seed = 1,
-               .times = times},
+               .times = times,
+               .links_max = links_max},
               *this) {
     streams_host.when_agreed = [this](AgreementStream stream) { links.adopt(std::move(stream)); };
     streams_host.admits = [](const wire::Envelope&,
@@ -55,6 +56,7 @@ class Party final : public PeerLinksHost {
     heard.emplace_back(from, std::move(frame));
   }
   void on_peer_unreachable(const std::string& peer) override { unreachable.push_back(peer); }
+  void on_links_full(std::size_t count) override { full_at = count; }
 
   Address address;
   RecordingHost streams_host;
@@ -62,6 +64,7 @@ class Party final : public PeerLinksHost {
   std::optional<InboundStreams> inbound;
   std::vector<std::pair<std::string, Frame>> heard;
   std::vector<std::string> unreachable;
+  std::size_t full_at = 0;
 };
 
 consensus::Peer known(const std::string& name, const Address& address) {
@@ -391,6 +394,22 @@ TEST_F(PeerLinksTest, LetsNobodySeeAnEndAcrossACut) {
 
   b_->links.set_faults({});
   EXPECT_TRUE(run_until(io_, [&] { return peer.is_ended(); }));
+}
+
+TEST_F(PeerLinksTest, AtItsLimitAMemberWarnsAndStillAdmitsVoters) {
+  a_.emplace(io_, "a"_host, quick, bound());
+  b_.emplace(io_, "b"_host, quick, bound(), /*links_max=*/1);
+  introduce();
+  const RawPeer first = hello_to_b();
+
+  a_->links.send("b"_host, renew(1));
+  ASSERT_TRUE(run_until(io_, [&] { return !a_->unreachable.empty() && b_->full_at == 1; }));
+
+  consensus::Peer voter = known("a"_host, a_->address);
+  voter.log = {1, 1};
+  b_->links.on_peers({voter});
+  a_->links.send("b"_host, renew(2));
+  EXPECT_TRUE(until_heard(*b_, 1));
 }
 
 }  // namespace
