@@ -110,12 +110,9 @@ void AgreementLoop::stop() {
 
 /// Whoever still waits is told.
 void AgreementLoop::refuse_all() {
-  std::vector<Job> jobs;
-  {
-    const std::lock_guard lock(mutex_);
-    std::swap(jobs, jobs_);
+  for (const Priority priority : all_priorities) {
+    while (const auto job = take_job(priority)) (*job)(Standing::closed);
   }
-  for (const Job& job : jobs) job(Standing::closed);
   const auto refuse = [](auto& waiting) {
     for (const auto& [token, done] : std::exchange(waiting, {})) {
       // It is empty if an exception came while it was being answered.
@@ -143,39 +140,55 @@ void AgreementLoop::post_weakly(Call call) {
   });
 }
 
-std::optional<AgreementLoop::Refusal> AgreementLoop::post(Job job) {
+std::optional<AgreementLoop::Refusal> AgreementLoop::post(Job job, Priority priority) {
   if (fork_.is_inherited()) return Refusal::closed;
   if (is_frozen_) return Refusal::frozen;
-  bool is_first = false;
   {
     const std::lock_guard lock(mutex_);
     if (is_closing_) return Refusal::closed;
-    if (jobs_.size() >= jobs_max) return Refusal::overloaded;
-    jobs_.push_back(std::move(job));
-    is_first = !std::exchange(has_woken_, true);
+    if (!jobs_.has_room(priority)) return Refusal::overloaded;
+    jobs_.push(priority, std::move(job));
   }
-  if (is_first) post_turn();
+  post_turn();
   return std::nullopt;
 }
 
+std::optional<AgreementLoop::Job> AgreementLoop::take_job(Priority priority) {
+  const std::lock_guard lock(mutex_);
+  return jobs_.pop(priority);
+}
+
 void AgreementLoop::run_jobs() {
-  constexpr std::size_t usual_jobs = 32;
-  std::vector<Job> jobs;
-  {
-    const std::lock_guard lock(mutex_);
-    if (!jobs_.empty()) {
-      std::swap(jobs, jobs_);
-      jobs_.reserve(usual_jobs);
+  bool is_first = true;
+  for (const Priority priority : all_priorities) {
+    const Instant end = current_instant() + job_time_max;
+    while (const auto job = take_job(priority)) {
+      if (std::exchange(is_first, false) && !is_stopped_ && !pacer_.has_published_open()) {
+        publish(current_instant());
+      }
+      (*job)(is_stopped_ ? Standing::closed : Standing::open);
+      if (current_instant() >= end) break;
     }
-    has_woken_ = false;
   }
-  if (jobs.empty()) return;
-  if (!is_stopped_ && !pacer_.has_published_open()) publish(current_instant());
-  for (const Job& job : jobs) job(is_stopped_ ? Standing::closed : Standing::open);
+}
+
+bool AgreementLoop::has_jobs() {
+  const std::lock_guard lock(mutex_);
+  return !jobs_.is_empty();
 }
 
 void AgreementLoop::run_later(std::function<void()> slice) {
-  boost::asio::post(room_->io, [self = shared_from_this(), slice = std::move(slice)] { slice(); });
+  slices_.push_back(std::move(slice));
+  if (slices_.size() == 1) post_slice();
+}
+
+void AgreementLoop::post_slice() {
+  boost::asio::post(room_->io, [self = shared_from_this()] {
+    const std::function<void()> slice = std::move(self->slices_.front());
+    self->slices_.pop_front();
+    if (!self->slices_.empty()) self->post_slice();
+    slice();
+  });
 }
 
 /// Only the latest counts.
@@ -251,7 +264,12 @@ void AgreementLoop::want_turn() {
 }
 
 void AgreementLoop::post_turn() {
-  post_weakly([](AgreementLoop& loop) { loop.take_turn(); });
+  // Several posted turns would each post the next, and multiply the time between two polls.
+  if (is_turn_posted_.exchange(true)) return;
+  post_weakly([](AgreementLoop& loop) {
+    loop.is_turn_posted_ = false;
+    loop.take_turn();
+  });
 }
 
 void AgreementLoop::take_turn() {
@@ -262,7 +280,7 @@ void AgreementLoop::take_turn() {
   publish(current_instant());
   arm_timer();
   has_turn_ = false;
-  if (wants_turn_) want_turn();
+  if (wants_turn_ || has_jobs()) want_turn();
   if (!news_.empty()) hooks_.tell(std::exchange(news_, {}));
   // Last of all, for they are others' and may do anything.
   for (auto& call : std::exchange(calls_, {})) std::visit([](auto& one) { one(); }, call);
@@ -399,10 +417,11 @@ void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, 
 }
 
 void AgreementLoop::end_lease(const registry::MemberName& holder) {
-  post([this, holder, logs = ended_.size()](Standing standing) {
+  const auto end = [this, holder, logs = ended_.size()](Standing standing) {
     if (standing == Standing::closed || is_between_logs_ || logs != ended_.size()) return;
     drive([&](Instant now) { front_.end_lease(holder, now, effects_); });
-  });
+  };
+  post(end, Priority::urgent);
 }
 
 void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnResult done) {

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <expected>
 #include <filesystem>
 #include <functional>
@@ -36,6 +37,7 @@
 #include "runtime/agreement/agreement_news.hpp"
 #include "runtime/agreement/client_checks.hpp"
 #include "runtime/agreement/groups_board.hpp"
+#include "runtime/agreement/job_queue.hpp"
 #include "runtime/agreement/lease_witness.hpp"
 #include "runtime/agreement/log_engine.hpp"
 #include "runtime/agreement/shared_copies.hpp"
@@ -71,9 +73,9 @@ struct AgreementSetup {
 /// engine take turns until neither has anything left to do; then the users' callbacks run. So a
 /// hundred requests cost one wake-up, not a hundred.
 ///
-/// Order:   jobs run in the order of post(). Users are notified of a change before the request that
-///          made it completes, and of both after leader() shows it.
-/// Limits:  jobs_max jobs wait.
+/// Order:   jobs of one priority run in the order of post(). Users are notified of a change before
+///          the request that made it completes, and of both after leader() shows it.
+/// Limits:  those of JobQueue.
 /// Threads: open() and start() once, before all others; what is marked so on the agreement's
 ///          thread; the rest from any.
 class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
@@ -81,7 +83,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
                             private PeerLinksHost,
                             private ClientChecksHost {
  public:
-  static constexpr std::size_t jobs_max = 65'536;
+  /// For the jobs of each priority in one turn. Raft's frames and timers come before the rest.
+  static constexpr Duration job_time_max = std::chrono::milliseconds(2);
   /// So often agreement and engine go on in one turn; streams and timers come before the rest.
   static constexpr int rounds_max = 16;
 
@@ -116,7 +119,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   enum class Refusal : std::uint8_t { closed, frozen, overloaded };
   /// Runs the job on the agreement's thread, soon and once; closed: the loop has ended meanwhile.
   /// Or does not, and says why.
-  std::optional<Refusal> post(Job job);
+  std::optional<Refusal> post(Job job, Priority priority = Priority::ordinary);
   [[nodiscard]] const std::string& self() const { return self_; }
   [[nodiscard]] GroupsBoard& board() { return board_; }
 
@@ -171,7 +174,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
     if (!engine_->is_catching_up(topic)) return call();
     catching_up_[topic].emplace_back(std::move(call));
   }
-  /// For work in slices: comes back when others have had their turn.
+  /// For work in slices: one of all slices runs between two turns.
   void run_later(std::function<void()> slice);
   /// At most once in each Timing::warning_interval.
   void warn_of_overload(const std::string& message);
@@ -224,6 +227,9 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void take_turn();
   void take_round();
   void run_jobs();
+  bool has_jobs();
+  std::optional<Job> take_job(Priority priority);
+  void post_slice();
   void resume_readers();
   void take_peers();
   void answer_founders(Instant now);
@@ -283,8 +289,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
 
   // What other threads leave here.
   std::mutex mutex_;
-  std::vector<Job> jobs_;
-  bool has_woken_ = false;
+  JobQueue<Job> jobs_;
+  std::atomic<bool> is_turn_posted_ = false;
   std::optional<consensus::Peers> new_peers_;
 
   // The agreement's thread only.
@@ -315,6 +321,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   std::vector<std::variant<std::function<void()>, WriteAnswer>> calls_;
   std::map<consensus::Topic, std::vector<std::function<void()>>> catching_up_;
   Instant attend_at_{};
+  std::deque<std::function<void()>> slices_;
   Instant next_overload_warning_{};
   std::vector<AgreementNews> news_;
   std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;

@@ -168,10 +168,11 @@ void GroupsImpl::release(const LeaseHolder& holder, ReleaseCause cause, Timeout 
   const consensus::Removal removal{
       .member = {holder.group, holder.id, holder.incarnation},
       .cause = cause == ReleaseCause::left ? registry::Cause::left : registry::Cause::expired};
-  run(loop_, std::move(done), [removal, timeout](AgreementLoop& loop, auto answer) {
-    loop.remove(removal, timeout,
-                outcome_of(loop, removal.member.group, removal.member.id, std::move(answer)));
-  });
+  run<Priority::urgent>(
+      loop_, std::move(done), [removal, timeout](AgreementLoop& loop, auto answer) {
+        loop.remove(removal, timeout,
+                    outcome_of(loop, removal.member.group, removal.member.id, std::move(answer)));
+      });
 }
 
 void GroupsImpl::heartbeat(const std::string& group, const std::string& id, Timeout timeout,
@@ -191,20 +192,21 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
         "process", "found '" + shown(holder.process) + "'; allowed: " +
                        std::string(member::process_name_rule) + ", together with an incarnation")));
   }
-  run_caught_up(loop_, consensus::topic_of(holder.group), std::move(done),
-                [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
-                  registry::MemberName name{holder.group, holder.id, holder.incarnation};
-                  loop.heartbeat(
-                      std::move(name), timeout,
-                      [&loop, holder = std::move(holder), answer = std::move(answer)](
-                          const auto& result) { answer(after_heartbeat(loop, holder, result)); });
-                });
+  run_caught_up<Priority::urgent>(
+      loop_, consensus::topic_of(holder.group), std::move(done),
+      [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
+        registry::MemberName name{holder.group, holder.id, holder.incarnation};
+        loop.heartbeat(std::move(name), timeout,
+                       [&loop, holder = std::move(holder), answer = std::move(answer)](
+                           const auto& result) { answer(after_heartbeat(loop, holder, result)); });
+      });
 }
 
 void GroupsImpl::add_witness(const WitnessedRequest& request,
                              std::shared_ptr<std::vector<UniqueFd>> descriptors,
                              Callback<void> done) {
-  run(loop_, std::move(done),
+  run<Priority::urgent>(
+      loop_, std::move(done),
       [request, sent = std::move(descriptors)](AgreementLoop& loop, const auto& answer) {
         answer(loop.witness().tethers().add(request, std::move(*sent)));
       });
@@ -326,7 +328,11 @@ void GroupsImpl::read_position(const registry::MemberName& asker, const std::str
       answer(position);
     });
   };
-  run_read(loop_, {Consistency::linearizable, timeout}, std::move(done), locate);
+  const auto read = [timeout, locate](AgreementLoop& loop, const auto& answer) {
+    after_read(loop, timeout, answer, locate);
+  };
+  if (asker.incarnation == 0) return run(loop_, std::move(done), read);
+  run<Priority::urgent>(loop_, std::move(done), read);
 }
 
 void GroupsImpl::views(std::uint64_t since, Callback<std::vector<View>> done) {

@@ -58,7 +58,7 @@ inline Error failed_recall_error(const AgreementLoop& loop) {
 }
 
 /// Runs work(loop, done) on the agreement's thread, or says at once or there why not.
-template <class Done, class Work>
+template <Priority Rank = Priority::ordinary, class Done, class Work>
 void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
   auto answer = always_answered(std::move(done));
   const auto refusal = loop->post(
@@ -67,7 +67,8 @@ void run(const std::shared_ptr<AgreementLoop>& loop, Done done, Work work) {
           return answer(std::unexpected(closed_error()));
         }
         work(loop, std::move(answer));
-      });
+      },
+      Rank);
   if (refusal) answer(std::unexpected(refusal_error(*refusal)));
 }
 
@@ -103,17 +104,17 @@ void through_gate(AgreementLoop& loop, Duration timeout, Done done, Work work) {
 }
 
 /// Like run(), when this member has the writes to this topic that it has put off.
-template <class Done, class Work>
+template <Priority Rank = Priority::ordinary, class Done, class Work>
 void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, consensus::Topic topic, Done done,
                    Work work) {
-  run(loop, std::move(done),
-      [topic, work = std::move(work)](AgreementLoop& here, auto answer) mutable {
-        here.when_caught_up(topic,
-                            [&here, answer = std::move(answer), work = std::move(work)]() mutable {
-                              if (here.is_stopped()) return answer(std::unexpected(closed_error()));
-                              work(here, std::move(answer));
-                            });
-      });
+  run<Rank>(loop, std::move(done),
+            [topic, work = std::move(work)](AgreementLoop& here, auto answer) mutable {
+              here.when_caught_up(
+                  topic, [&here, answer = std::move(answer), work = std::move(work)]() mutable {
+                    if (here.is_stopped()) return answer(std::unexpected(closed_error()));
+                    work(here, std::move(answer));
+                  });
+            });
 }
 
 /// The writes that a read must have. Even a member that takes writes in batches has the latest view

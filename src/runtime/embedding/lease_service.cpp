@@ -83,9 +83,10 @@ class ServedCall {
 
   /// Does not wait for the renewal, which needs a majority.
   void withdraw_own_note() const {
-    loop()->post([here = loop(), own = name()](AgreementLoop::Standing) {
+    const auto withdraw = [here = loop(), own = name()](AgreementLoop::Standing) {
       here->witness().set_own(own, /*ends_with_restart=*/false);
-    });
+    };
+    loop()->post(withdraw, Priority::urgent);
   }
 
   /// Even an empty claim marks the entry as a candidate's. It is left out if the meta has no room.

@@ -58,10 +58,11 @@ void submit_for_worker(const std::shared_ptr<AgreementLoop>& shared, const Lease
       answer(to_outcome(*result, worker.group, worker.id));
     });
   };
-  run(shared, std::move(done), [submit, timeout](AgreementLoop& loop, auto answer) {
-    if (loop.registry().has_version_5()) return submit(loop, answer);
-    after_read(loop, timeout, std::move(answer), submit);
-  });
+  run<Priority::urgent>(shared, std::move(done),
+                        [submit, timeout](AgreementLoop& loop, auto answer) {
+                          if (loop.registry().has_version_5()) return submit(loop, answer);
+                          after_read(loop, timeout, std::move(answer), submit);
+                        });
 }
 
 Duration stuck_time(const AgreementLoop& loop, const registry::Group& group, std::uint64_t worker) {

@@ -187,6 +187,8 @@ void PeerLinks::Link::on_read(const Error& error, std::size_t bytes) {
   end_ += bytes;
   heard_ = current_instant();
   const auto self = shared_from_this();
+  // A link is read once between two turns, so small reads would let a busy peer's frames queue up.
+  if (end_ == buffer_.size() && end_ < kept_bytes_max / 8) buffer_.resize(2 * end_);
   if (take_frames()) read();
 }
 
