@@ -46,6 +46,7 @@ class WatchSource final : public http::StreamSource {
       whole_sent_ += bytes;
       if (whole_sent_ < whole_->size()) return StreamState::within_frame;
       whole_.reset();
+      beginning_.group.reset();  // only now, because its share of the budget covers the text
       if (is_continued) return StreamState::more;
     }
     for (; told_ < beginning_.changes.size(); ++told_) {
@@ -72,7 +73,6 @@ class WatchSource final : public http::StreamSource {
     } else {
       http::append_comment(out, "views after " + std::to_string(beginning_.number));
     }
-    beginning_.group.reset();
   }
 
   StreamState follow(std::string& out, std::size_t bytes) {

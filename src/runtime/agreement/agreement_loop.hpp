@@ -153,6 +153,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Where other members reach this one; empty until the node loop has said so.
   [[nodiscard]] std::string own_address() const;
   [[nodiscard]] SharedCopies& copies() { return copies_; }
+  [[nodiscard]] CopyBudget& copy_budget() { return copy_budget_; }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// Waits up to an hour for a majority. If this fails, the lease runs out.
   void end_lease(const registry::MemberName& holder);
@@ -304,6 +305,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   ClientChecks checks_;
   LeaseWitness witness_;
   SharedCopies copies_;
+  CopyBudget copy_budget_;
   std::unique_ptr<LogEngine> engine_;
   AgreementSetup setup_;
   OpenEngine open_engine_;

@@ -22,14 +22,14 @@ void SharedCopies::start_next(Entry& entry) {
   entry.readers = std::exchange(entry.next_readers, {});
   entry.version = entry.next_version;
   entry.result.reset();
-  std::exchange(entry.copy, nullptr)([&entry](std::expected<Group, Error> group) {
+  std::exchange(entry.copy, nullptr)([&entry](const std::expected<SharedGroup::Ptr, Error>& group) {
     if (group) {
-      entry.result = std::make_shared<const SharedGroup>(std::move(*group));
+      entry.result = *group;
     } else {
       entry.version.reset();
     }
     for (const auto& done : std::exchange(entry.readers, {})) {
-      group ? done(entry.result) : done(std::unexpected(group.error()));
+      done(group);
     }
     if (!entry.next_readers.empty()) start_next(entry);
   });

@@ -34,7 +34,7 @@ class SharedCopies {
     bool operator==(const Version&) const = default;
   };
   /// Copies the group as it is now, and calls back once.
-  using Copy = std::function<void(Groups::Callback<Group>)>;
+  using Copy = std::function<void(Groups::Callback<SharedGroup::Ptr>)>;
 
   void read(const Key& key, const Version& version, Instant now, Copy copy,
             Groups::Callback<SharedGroup::Ptr> done);

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "rollcall/groups.hpp"
+#include "runtime/agreement/copy_budget.hpp"
 
 namespace rollcall::runtime {
 
@@ -21,7 +22,9 @@ class SharedGroup {
   using Ptr = std::shared_ptr<const SharedGroup>;
   using Text = std::shared_ptr<const std::string>;
 
-  explicit SharedGroup(Group group) : group_(std::move(group)) {}
+  explicit SharedGroup(Group group, CopyBudget::Share share = {})
+      : group_(std::move(group)),
+        share_(std::move(share)) {}
 
   [[nodiscard]] const Group& group() const { return group_; }
   /// Calls `write` only for the first reader that asks for this form.
@@ -35,6 +38,7 @@ class SharedGroup {
 
  private:
   Group group_;
+  CopyBudget::Share share_;
   mutable std::mutex mutex_;
   mutable std::map<std::string, Text> texts_;
 };

@@ -55,16 +55,16 @@ SharedGroup::Ptr share_group(Group&& group) {
 
 void read_shared(AgreementLoop& loop, const std::string& group, Consistency consistency,
                  const Groups::Callback<SharedGroup::Ptr>& done) {
-  constexpr std::size_t shared_members_min = 64;
+  constexpr std::size_t shared_members_min = 5;
   const registry::Group* const found = loop.registry().find(group);
   if (found == nullptr || found->size() < shared_members_min) {
-    return copy_group(loop, group, consistency, converted(done, share_group));
+    return share_copy(loop, group, consistency, done);
   }
-  const auto copy = [&loop, group, consistency](const Groups::Callback<Group>& copied) {
+  const auto copy = [&loop, group, consistency](const Groups::Callback<SharedGroup::Ptr>& copied) {
     if (consistency != Consistency::stored && !loop.read_gate().is_open()) {
       return copied(std::unexpected(closed_gate_error(loop)));
     }
-    copy_group(loop, group, consistency, copied);
+    share_copy(loop, group, consistency, copied);
   };
   // The age of a stale copy differs for each reader, who would then share nothing.
   using Tenths = std::chrono::duration<std::int64_t, std::deci>;

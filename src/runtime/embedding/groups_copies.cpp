@@ -20,6 +20,23 @@ Error gone_error(const std::string& group) {
           {}};
 }
 
+std::unexpected<Error> refuse_copy(AgreementLoop& loop) {
+  const std::string why = "readers hold " + std::to_string(CopyBudget::bytes_max >> 20U) +
+                          " MiB of groups and changes that they have not taken yet";
+  loop.warn_of_overload(why);
+  return std::unexpected(Error{ErrorCode::overloaded, why + "; try again later"});
+}
+
+std::size_t copied_bytes(const registry::ViewDelta& delta) {
+  std::size_t bytes = CopyBudget::bytes_of_item(delta.left.size() * sizeof(registry::Departure));
+  for (const auto* const members : {&delta.joined, &delta.updated}) {
+    for (const registry::Member& one : *members) {
+      bytes += sizeof(GroupMember) + one.spec.content_bytes();
+    }
+  }
+  return bytes;
+}
+
 /// One copy under way: step() after step() until it has answered.
 template <class Copy>
 void run_slices(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
@@ -92,6 +109,7 @@ struct ChangesCopy {
   std::uint64_t after = 0;
   Groups::Callback<Changes> done;
   Changes changes = {};
+  std::vector<CopyBudget::Share> shares = {};
 
   bool step(AgreementLoop& loop) {
     const registry::Registry& registry = loop.registry();
@@ -101,17 +119,34 @@ struct ChangesCopy {
       return true;
     }
     const std::size_t count = std::min(deltas->size(), copy_slice_max);
+    const std::size_t size = registry.find(name)->size();
+    const std::size_t told = size > ViewChange::members_told_max
+                                 ? 0
+                                 : std::min(count * size, GroupsImpl::view_members_max);
+    std::size_t bytes = shares.empty() ? 2 * told * sizeof(std::string) : 0;
+    for (const registry::ViewDelta& delta : *deltas) bytes += copied_bytes(delta);
+    if (!shares.emplace_back(loop.copy_budget().take(bytes))) {
+      done(refuse_copy(loop));
+      return true;
+    }
     for (std::size_t i = 0; i < count; ++i) changes.push_back(change_of((*deltas)[i], registry));
     if (count < deltas->size()) {
       after = changes.back()->view.number;
       return false;
     }
     tell_members(registry, loop.recalled());
+    if (!changes.empty()) tie_shares_to(changes.front());
     done(std::move(changes));
     return true;
   }
 
  private:
+  void tie_shares_to(Changes::value_type& change) {
+    const auto both = std::make_shared<std::pair<Changes::value_type, decltype(shares)>>(
+        change, std::move(shares));
+    change = {both, change.get()};
+  }
+
   /// The latest changes say who the members are, as those of on_change() do.
   void tell_members(const registry::Registry& registry, std::span<const registry::History> older) {
     const std::size_t size = std::max<std::size_t>(registry.find(name)->size(), 1);
@@ -185,6 +220,25 @@ void copy_group(AgreementLoop& loop, const std::string& group, Consistency consi
   copy->members.reserve(found->size());
   for (const auto& [standing, member] : found->members()) copy->members.push_back(member);
   run_slices(loop, copy);
+}
+
+void share_copy(AgreementLoop& loop, const std::string& group, Consistency consistency,
+                const Groups::Callback<SharedGroup::Ptr>& done) {
+  const registry::Group* const found = loop.registry().find(group);
+  if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
+  if (!loop.copy_budget().allows(found->size() * CopyBudget::bytes_of_item(0))) {
+    return done(refuse_copy(loop));
+  }
+  std::size_t bytes = 0;
+  for (const auto& [standing, member] : found->members()) {
+    bytes += CopyBudget::bytes_of_item(member.spec.content_bytes());
+  }
+  const CopyBudget::Share share = loop.copy_budget().take(bytes);
+  if (!share) return done(refuse_copy(loop));
+  copy_group(loop, group, consistency, [share, done](std::expected<Group, Error> copy) {
+    if (!copy) return done(std::unexpected(std::move(copy).error()));
+    done(std::make_shared<const SharedGroup>(*std::move(copy), share));
+  });
 }
 
 void copy_summaries(AgreementLoop& loop, Groups::Callback<std::vector<GroupSummary>> done) {

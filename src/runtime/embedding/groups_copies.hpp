@@ -30,6 +30,9 @@ Error missing_group(const AgreementLoop& loop, const std::string& group);
 /// The group as it is at the call.
 void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
                 Groups::Callback<Group> done);
+/// The same within the loop's CopyBudget, for a reader that may hold it for long.
+void share_copy(AgreementLoop& loop, const std::string& group, Consistency consistency,
+                const Groups::Callback<SharedGroup::Ptr>& done);
 /// Each group as it is in its slice.
 void copy_summaries(AgreementLoop& loop, Groups::Callback<std::vector<GroupSummary>> done);
 void copy_views(AgreementLoop& loop, Groups::Callback<std::vector<View>> done);
