@@ -3,7 +3,9 @@
 #pragma once
 
 #include <optional>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "election/messages.hpp"
 #include "registry/registry.hpp"
@@ -25,6 +27,11 @@ bool would_strip_lease(const registry::Join& join, const registry::Registry& cop
 /// Gives such a join the entry's ttl, and the candidate's own keys if the meta has room for them.
 /// Without a lease, the entry would outlive its candidate.
 void keep_lease(registry::Join& join, const registry::Registry& copy);
+
+/// The ids for which a change may be news, or nothing if that may be any. So a hand-over costs the
+/// same however many wait. `group` is as right after the change.
+std::optional<std::vector<std::string_view>> concerned_ids(const registry::ViewDelta& change,
+                                                           const registry::Group* group);
 
 /// Decides which positions the stream of one candidate carries.
 class PositionFilter {

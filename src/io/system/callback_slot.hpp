@@ -72,7 +72,7 @@ class Subscribers {
   [[nodiscard]] Subscription subscribe(Function function) {
     auto slot = std::make_shared<Slot>(std::move(function));
     const std::lock_guard lock(mutex_);
-    forget_ended();
+    if (slots_.size() >= 2 * swept_size_) forget_ended();
     slots_.push_back(slot);
     size_ = slots_.size();
     return Subscription(end_on_release(std::move(slot)));
@@ -93,11 +93,12 @@ class Subscribers {
   }
   void forget_ended() {
     std::erase_if(slots_, [](const auto& slot) { return slot->has_ended(); });
-    size_ = slots_.size();
+    size_ = swept_size_ = slots_.size();
   }
 
   std::mutex mutex_;
   std::vector<std::shared_ptr<Slot>> slots_;
+  std::size_t swept_size_ = 0;  // so that a subscription costs the same however many there are
   std::atomic<std::size_t> size_ = 0;
 };
 

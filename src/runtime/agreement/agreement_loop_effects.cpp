@@ -25,7 +25,10 @@ std::string view_text(const View& view) {
 /// Looks at changes while the registry is as it was right after each of them.
 void AgreementLoop::note_changes(Instant now) {
   const member::AgreementFront::News news = front_.review(now, effects_, noted_);
-  const auto read_again = [this] { board_.changes.call(nullptr); };
+  const auto read_again = [this] {
+    board_.changes.call(nullptr);
+    board_.positions.call_all();
+  };
   if (news.must_read_again) calls_.emplace_back(read_again);
   if (news.is_current_again) pacer_.hurry();
   if (news.has_new_view || news.has_new_leader) announce(news);
@@ -49,6 +52,9 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
     if (auto note = trace_.on_change(delta, registry().find(delta.group), now)) {
       calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
     }
+  }
+  if (board_.positions.note(delta, registry().find(delta.group))) {
+    calls_.emplace_back([this] { board_.positions.call_noted(); });
   }
   if (!board_.changes.wants(delta.group)) return;
   const std::shared_ptr<const ViewChange> change = to_public(delta, registry());
@@ -97,6 +103,7 @@ void AgreementLoop::attend_to_watches(Instant now) {
   if (now < attend_at_) return;
   attend_at_ = now + consensus::Timing::attention_time / 4;
   for (const consensus::Topic topic : board_.changes.topics()) engine_->attend(topic);
+  for (const consensus::Topic topic : board_.positions.topics()) engine_->attend(topic);
 }
 
 void AgreementLoop::publish(Instant now) {

@@ -21,20 +21,19 @@ namespace rollcall::runtime {
 class ChangeSubscribers {
  public:
   using Change = std::shared_ptr<const ViewChange>;
+  using List = Subscribers<const Change&>;
 
   [[nodiscard]] Subscription subscribe(Groups::OnChange callback);
   [[nodiscard]] Subscription subscribe(const std::string& group, Groups::OnChange callback);
   [[nodiscard]] bool wants(const std::string& group) const;
+  /// Null if nobody has subscribed to this group by its name.
+  [[nodiscard]] std::shared_ptr<List> list_of(std::string_view group) const;
   /// Of the groups that are wanted, except `cluster`. If they are too many, more than topics_max.
   [[nodiscard]] std::vector<consensus::Topic> topics();
   /// Null goes to everybody.
   void call(const Change& change);
 
  private:
-  using List = Subscribers<const Change&>;
-
-  [[nodiscard]] std::shared_ptr<List> list_of(std::string_view group) const;
-
   mutable std::mutex mutex_;
   WeakMap<List> by_group_;  // their subscriptions keep them
 };

@@ -15,6 +15,7 @@
 #include "member/log/group_trace.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/change_subscribers.hpp"
+#include "runtime/agreement/position_subscribers.hpp"
 
 namespace rollcall::runtime {
 
@@ -39,6 +40,7 @@ class GroupsBoard {
   }
 
   ChangeSubscribers changes;
+  PositionSubscribers positions;
   Subscribers<const std::optional<ClusterLeader>&> leaders;
   Subscribers<const member::GroupNote&> notes;
 

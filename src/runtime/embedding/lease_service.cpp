@@ -173,8 +173,8 @@ Subscription follow_position(Groups& groups, const std::string& group, const std
   const auto slot = std::make_shared<CallbackSlot<const lease::Backend::News&>>(std::move(on_news));
   const auto follower = std::make_shared<PositionFollower>(
       PositionFollower{election::PositionFilter(registry::MemberName{group, id}), slot});
-  Subscription views = groups.on_change_of(
-      group, [follower, loop = &member->loop()](const auto&) { follower->report(*loop); });
+  Subscription views = member->loop().board().positions.subscribe(
+      group, id, [follower, loop = &member->loop()] { follower->report(*loop); });
   run_caught_up(member->shared_loop(), consensus::topic_of(group),
                 Groups::Callback<void>([slot](const auto& begun) {
                   if (!begun) slot->call(election::Position());
