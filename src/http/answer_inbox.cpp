@@ -20,11 +20,12 @@ Problem unanswered() {
 /// The answer of one connection to one request.
 class ServerTicket final : public Responder::Ticket {
  public:
-  ServerTicket(std::shared_ptr<AnswerInbox> inbox, ConnectionId connection)
+  ServerTicket(std::shared_ptr<AnswerInbox> inbox, ConnectionId connection, const Demand& demand)
       : inbox_(std::move(inbox)),
-        connection_(connection) {}
+        connection_(connection),
+        demand_(demand) {}
   ~ServerTicket() override {
-    if (!is_answered_) inbox_->put({connection_, error_response(unanswered())});
+    if (!is_answered_) inbox_->put({connection_, error_response(unanswered()), demand_});
   }
   ServerTicket(const ServerTicket&) = delete;
   ServerTicket& operator=(const ServerTicket&) = delete;
@@ -37,11 +38,12 @@ class ServerTicket final : public Responder::Ticket {
   template <class What>
   void answer(What what) {
     ROLLCALL_CHECK(!is_answered_.exchange(true));
-    inbox_->put({connection_, std::move(what)});
+    inbox_->put({connection_, std::move(what), demand_});
   }
 
   std::shared_ptr<AnswerInbox> inbox_;
   ConnectionId connection_;
+  Demand demand_;
   std::atomic<bool> is_answered_ = false;
 };
 
@@ -99,8 +101,8 @@ void AnswerInbox::drain() {
 }
 
 std::shared_ptr<Responder::Ticket> make_ticket(std::shared_ptr<AnswerInbox> inbox,
-                                               ConnectionId connection) {
-  return std::make_shared<ServerTicket>(std::move(inbox), connection);
+                                               ConnectionId connection, const Demand& demand) {
+  return std::make_shared<ServerTicket>(std::move(inbox), connection, demand);
 }
 
 }  // namespace rollcall::http

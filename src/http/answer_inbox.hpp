@@ -21,6 +21,7 @@ namespace rollcall::http {
 struct Answer {
   ConnectionId connection{};
   std::variant<Response, std::unique_ptr<StreamSource>, WaitingAnswer> what;
+  Demand demand = {};  // of the request
 };
 
 /// Takes answers on the server's thread.
@@ -72,6 +73,6 @@ class AnswerInbox {
 
 /// The right to answer one request of one connection.
 std::shared_ptr<Responder::Ticket> make_ticket(std::shared_ptr<AnswerInbox> inbox,
-                                               ConnectionId connection);
+                                               ConnectionId connection, const Demand& demand);
 
 }  // namespace rollcall::http

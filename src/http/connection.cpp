@@ -26,6 +26,7 @@ namespace asio = boost::asio;
 namespace beast_http = boost::beast::http;
 
 constexpr std::size_t read_bytes = 4096;
+constexpr std::size_t chunk_framing_bytes = 32;
 constexpr int stalls_while_writing = 10;
 /// Thrown away after an answer that ends a connection, or sent by the reader of a stream.
 constexpr std::size_t drained_bytes_max = std::size_t{1} << 20U;
@@ -71,8 +72,16 @@ void Connection::enter(State state, SteadyTime deadline) {
   deadline_ = deadline;
 }
 
+void Connection::protect_for(std::chrono::seconds time) {
+  protected_until_ = now() + time;
+}
+
+bool Connection::has_client_gone() {
+  return state_ == State::closed || has_hung_up(socket_.native_handle());
+}
+
 std::optional<SteadyTime> Connection::stalled_since(SteadyTime now) const {
-  if (refusal_) return std::nullopt;
+  if (now < protected_until_) return std::nullopt;
   const bool is_silent = state_ == State::greeting || (state_ == State::idle && !has_spoken_);
   // How much of an answer a client has taken does not show here.
   const int patience = state_ == State::writing ? stalls_while_writing : 1;
@@ -85,15 +94,8 @@ std::optional<SteadyTime> Connection::stalled_since(SteadyTime now) const {
 
 // --- Greeting -----------------------------------------------------------------------------------
 
-void Connection::start(std::shared_ptr<runtime::TlsContext> tls, std::optional<Problem> refusal) {
-  refusal_ = std::move(refusal);
-  if (tls) return greet(std::move(tls));
-  begin();
-}
-
-void Connection::begin() {
-  if (refusal_) return refuse(*refusal_);
-  begin_request();
+void Connection::start(std::shared_ptr<runtime::TlsContext> tls) {
+  tls ? greet(std::move(tls)) : begin_request();
 }
 
 /// Looks at the first byte: who speaks plain HTTP here understands an answer in plain HTTP alone.
@@ -116,7 +118,7 @@ void Connection::shake_hands(std::shared_ptr<runtime::TlsContext> tls) {
     if (self->state_ != State::greeting) return;
     // The alert that says why must arrive.
     if (error) return self->linger();
-    self->begin();
+    self->begin_request();
   });
 }
 
@@ -250,15 +252,20 @@ void Connection::dispatch() {
   }
   request_.raw_path = target->raw_path;
   request_.query = std::move(target->query);
-  request_.is_abandoned =
-      std::string_view(request_.method) == "POST" && has_hung_up(socket_.native_handle());
+  only_reads_ = !request_.changes_something();
   request_.listener = listener_;
+  request_.descriptors.reset();  // of a request that was refused
   if (!descriptors_.empty()) {
     request_.descriptors =
         std::make_shared<decltype(descriptors_)>(std::exchange(descriptors_, {}));
   }
   enter(State::handling, SteadyTime::max());
-  host_.on_request(id_, request_);
+  host_.on_arrival(*this, request_);
+}
+
+void Connection::proceed() {
+  request_.is_abandoned = std::string_view(request_.method) == "POST" && has_client_gone();
+  host_.on_request(*this, request_);
   recycle(request_);
 }
 
@@ -274,6 +281,17 @@ void Connection::refuse(const Problem& problem) {
   }
   keep_alive_ = false;
   write(error_response(problem));
+}
+
+void Connection::turn_away(const Response& response) {
+  if (!is_tls_ && (state_ == State::idle || state_ == State::reading)) {
+    keep_alive_ = false;
+    write_head(response);
+    head_ += "\r\nContent-Length: " + std::to_string(response.body->size()) + "\r\n\r\n" +
+             *response.body;
+    ::send(socket_.native_handle(), head_.data(), head_.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
+  }
+  close();
 }
 
 void Connection::deliver(const Response& response) {
@@ -412,10 +430,16 @@ void Connection::begin_stream() {
   last_sent_ = now();
   encoded_ = std::move(head_);
   watch_reader();
-  wants_quick_heartbeats_ ? send_comment(QuickHeartbeats::comment) : pump();
+  wants_quick_heartbeats_ ? send_comment(QuickHeartbeats::comment) : wake();
 }
 
 void Connection::wake() {
+  const bool can_go_on = state_ == State::waiting || (state_ == State::streaming && !sending_);
+  if (can_go_on && !std::exchange(awaits_turn_, true)) host_.on_ready(*this);
+}
+
+void Connection::take_turn() {
+  awaits_turn_ = false;
   if (state_ == State::waiting) look(LateAnswer::Time::left);
   if (state_ == State::streaming) pump();
 }
@@ -427,37 +451,38 @@ void Connection::pump() {
     return end_stream("server-stopping",
                       "this server is stopping; come back with the id of the last event");
   }
-  piece_.clear();
+  std::string piece;
   StreamState state = StreamState::waiting;
   try {
-    state = source_->fill(piece_, host_.limits().stream_piece_bytes);
+    state = source_->fill(piece, host_.limits().stream_piece_bytes);
   } catch (const std::exception& failure) {
     return end_stream("internal-error", failure.what());
   }
-  send_piece(state);
+  send_piece(piece, state);
 }
 
 void Connection::send_comment(std::string_view text) {
-  piece_.clear();
-  append_comment(piece_, text);
-  send_piece(StreamState::waiting);
+  std::string piece;
+  append_comment(piece, text);
+  send_piece(piece, StreamState::waiting);
 }
 
 void Connection::end_stream(std::string_view reason, std::string_view message) {
   if (is_within_frame_) return close();  // readers drop a frame that is cut off
-  piece_.clear();
-  append_closed(piece_, reason, message);
-  send_piece(StreamState::ended);
+  std::string piece;
+  append_closed(piece, reason, message);
+  send_piece(piece, StreamState::ended);
 }
 
-void Connection::send_piece(StreamState state) {
+void Connection::send_piece(std::string_view piece, StreamState state) {
   ended_ = state == StreamState::ended;
   is_within_frame_ = state == StreamState::within_frame;
-  if (!piece_.empty() && !is_http_1_0_) {
-    append_hex(encoded_, piece_.size());
-    encoded_.append("\r\n").append(piece_).append("\r\n");
+  if (!piece.empty() && !is_http_1_0_) {
+    encoded_.reserve(encoded_.size() + piece.size() + chunk_framing_bytes);
+    append_hex(encoded_, piece.size());
+    encoded_.append("\r\n").append(piece).append("\r\n");
   } else {
-    encoded_.append(piece_);
+    encoded_.append(piece);
   }
   if (ended_ && !is_http_1_0_) encoded_.append("0\r\n\r\n");
   if (encoded_.empty()) return;
@@ -477,7 +502,7 @@ void Connection::on_piece_sent(const ErrorCode& error) {
   last_sent_ = now();
   deadline_ = SteadyTime::max();
   if (ended_) return linger();
-  pump();
+  wake();
 }
 
 /// The only way to learn that the reader of a silent stream has gone.
@@ -507,8 +532,8 @@ void Connection::on_tick(SteadyTime now) {
   }
   // Behind its next request or the last words of TLS, watch_client() cannot see that it has gone.
   if (state_ == State::waiting && has_hung_up(socket_.native_handle())) return close();
-  if (state_ == State::streaming) pump();
-  if (state_ != State::streaming || sending_ || ended_) return;
+  if (state_ == State::streaming) wake();
+  if (state_ != State::streaming || sending_ || ended_ || is_within_frame_) return;
   const auto interval =
       wants_quick_heartbeats_ ? QuickHeartbeats::interval : host_.limits().heartbeat_interval;
   if (now - last_sent_ >= interval) send_comment("heartbeat");

@@ -31,7 +31,11 @@ class Connection;
 /// What a connection needs of the server that it belongs to, and which outlives it.
 class ConnectionHost {
  public:
-  virtual void on_request(ConnectionId id, const Request& request) = 0;
+  /// A request has been read. Now or later, the host calls proceed() or delivers a refusal.
+  virtual void on_arrival(Connection& connection, const Request& request) = 0;
+  virtual void on_request(Connection& connection, const Request& request) = 0;
+  /// The host calls take_turn() later.
+  virtual void on_ready(Connection& connection) = 0;
   /// The last call for this connection; the host may let go of it.
   virtual void on_closed(const Connection& connection) = 0;
   /// A late answer has been given, or is not wanted any more.
@@ -55,8 +59,10 @@ class Connection : public std::enable_shared_from_this<Connection> {
   Connection(ConnectionId id, Socket socket, ConnectionHost& host,
              Listener listener = Listener::tcp);
 
-  /// With an identity, the client must use TLS. With a refusal, that is the only answer it gets.
-  void start(std::shared_ptr<runtime::TlsContext> tls, std::optional<Problem> refusal);
+  /// With an identity, the client must use TLS.
+  void start(std::shared_ptr<runtime::TlsContext> tls);
+  /// Gives the request that has arrived to ConnectionHost::on_request().
+  void proceed();
 
   /// The answer to the request that on_request() told of. Ignored when none is awaited.
   void deliver(const Response& response);
@@ -65,6 +71,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   /// The stream's source or the late answer may have more.
   void wake();
+  void take_turn();
   /// Looks at deadlines; to be called a few times in the shortest of them.
   void on_tick(SteadyTime now);
   /// Ends the stream with a last frame, or the connection after the answer under way.
@@ -80,6 +87,17 @@ class Connection : public std::enable_shared_from_this<Connection> {
   [[nodiscard]] std::optional<SteadyTime> stalled_since(SteadyTime now) const;
   /// Closes it for another, whatever its client has not taken yet.
   void make_room() { abort(); }
+  /// Closes it now. The client gets this answer if the kernel takes it, unless it has had one or
+  /// its request may be running.
+  void turn_away(const Response& response);
+  /// Meanwhile it does not count as stalled.
+  void protect_for(std::chrono::seconds time);
+  [[nodiscard]] bool has_client_gone();
+  [[nodiscard]] bool is_lingering() const { return state_ == State::lingering; }
+  [[nodiscard]] bool only_reads() const { return only_reads_; }
+
+  /// Of the request being answered; the host sets it.
+  Demand demand;
 
  private:
   enum class State : std::uint8_t {
@@ -97,8 +115,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void enter(State state, SteadyTime deadline);
   void greet(std::shared_ptr<runtime::TlsContext> tls);
   void shake_hands(std::shared_ptr<runtime::TlsContext> tls);
-  void begin();
-
   void begin_request();
   void read();
   void read_with_descriptors();
@@ -123,7 +139,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   void begin_stream();
   void pump();
   void send_comment(std::string_view text);
-  void send_piece(StreamState state);
+  void send_piece(std::string_view piece, StreamState state);
   void on_piece_sent(const ErrorCode& error);
   void end_stream(std::string_view reason, std::string_view message);
   void watch_reader();
@@ -142,7 +158,8 @@ class Connection : public std::enable_shared_from_this<Connection> {
   std::vector<runtime::UniqueFd> descriptors_;  // of the request being read
 
   State state_ = State::idle;
-  std::optional<Problem> refusal_;
+  SteadyTime protected_until_{};
+  bool awaits_turn_ = false;
   /// When its client last sent something, or its turn began.
   SteadyTime moved_{};
   SteadyTime deadline_ = SteadyTime::max();
@@ -159,6 +176,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   // Of the request being answered.
   bool keep_alive_ = true;
   bool is_head_ = false;
+  bool only_reads_ = false;
   bool is_http_1_0_ = false;
   bool wants_quick_heartbeats_ = false;
 
@@ -171,7 +189,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
 
   // Streams.
   std::unique_ptr<StreamSource> source_;
-  std::string piece_;
   std::string encoded_;
   SteadyTime last_sent_{};
   bool sending_ = false;

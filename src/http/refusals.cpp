@@ -10,6 +10,26 @@
 namespace rollcall::http {
 namespace {
 
+std::string name_of(Work work) {
+  switch (work) {
+    case Work::renewal:
+      return "renewals";
+    case Work::release:
+      return "releases";
+    case Work::write:
+      return "writes";
+    case Work::shard_map:
+      return "reads of shard maps";
+    case Work::listing:
+    case Work::confirmed_listing:
+      return "lists of groups or views";
+    case Work::probe:
+    case Work::other:
+      break;
+  }
+  return "requests";
+}
+
 std::string bytes_text(std::size_t bytes) {
   return std::to_string(bytes) + " bytes";
 }
@@ -51,6 +71,26 @@ Problem too_slow(const Limits& limits) {
           .code = "request-timeout",
           .message = "the request did not arrive completely within " +
                      std::to_string(limits.request_read_max.count()) + " ms"};
+}
+
+Problem too_many_connections(const Limits& limits) {
+  return {.status = 503,
+          .code = "too-many-connections",
+          .message = "all " + std::to_string(limits.connections_max) +
+                     " connections are in use; try again later"};
+}
+
+Problem too_many_waiting(Work work) {
+  return {.status = 503,
+          .code = "overloaded",
+          .message = "more " + name_of(work) + " wait than this agent can serve; try again later"};
+}
+
+Problem too_much_unsent(const Limits& limits) {
+  return {.status = 503,
+          .code = "overloaded",
+          .message = "large answers wait for slow readers; allowed: " +
+                     bytes_text(limits.unsent_bytes_max) + "; try again later"};
 }
 
 }  // namespace rollcall::http

@@ -22,5 +22,8 @@ Problem not_tls();
 
 /// 408, for a request that took too long to arrive.
 Problem too_slow(const Limits& limits);
+Problem too_many_connections(const Limits& limits);
+Problem too_many_waiting(Work work);
+Problem too_much_unsent(const Limits& limits);
 
 }  // namespace rollcall::http

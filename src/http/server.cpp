@@ -6,9 +6,7 @@
 #include <csignal>
 #include <exception>
 #include <map>
-#include <set>
 #include <thread>
-#include <unordered_map>
 #include <utility>
 #include <variant>
 
@@ -21,6 +19,11 @@
 #include "base/address.hpp"
 #include "http/answer_inbox.hpp"
 #include "http/connection.hpp"
+#include "http/connection_table.hpp"
+#include "http/overload_report.hpp"
+#include "http/refusals.hpp"
+#include "http/scheduler.hpp"
+#include "http/unsent_answers.hpp"
 #include "io/system/socket_address.hpp"
 #include "io/system/unix_socket.hpp"
 
@@ -32,9 +35,8 @@ using Tcp = asio::ip::tcp;
 using SystemError = boost::system::error_code;
 using namespace std::chrono_literals;
 
-/// Above the limit of connections, each further one is told so. This many may still be there
-/// while they read that; then the oldest of them goes.
-constexpr std::size_t refusals_max = 256;
+/// What the kernel takes ahead of a slow reader. It counts against the memory of a container.
+constexpr int kernel_unsent_bytes = 128 << 10;
 /// After the system had no descriptor left for a new connection.
 constexpr auto accept_pause = 100ms;
 /// For the last answers to arrive, when the server stops.
@@ -82,6 +84,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
 
   std::expected<void, BindError> listen(const std::string& address);
   std::expected<void, BindError> listen_unix(const std::string& name, mode_t mode) override;
+  void set_policy(Policy policy) override { policy_ = std::move(policy); }
   void start(Handler handler) override;
   void stop(std::chrono::milliseconds grace) override;
   void wake_streams() override { inbox_->wake_streams(); }
@@ -103,15 +106,18 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void accept(Listener listener);
   void pause_accepting(Listener listener);
   void add_connection(Tcp::socket socket, Listener listener);
-  bool close_longest_stalled();
-  void make_room_for_refusal();
+  void accept_waiting(Listener listener);
+  void refuse(Connection& connection, const Problem& problem);
+  void respond(Connection& connection, const Response& response);
   void keep_ticking();
   void begin_stop(std::chrono::milliseconds grace);
   void refuse_waiting();
   void close_all();
   void end_if_done();
 
-  void on_request(ConnectionId id, const Request& request) override;
+  void on_arrival(Connection& connection, const Request& request) override;
+  void on_request(Connection& connection, const Request& request) override;
+  void on_ready(Connection& connection) override { scheduler_.on_ready(connection); }
   void on_closed(const Connection& connection) override;
   [[nodiscard]] const Limits& limits() const override { return limits_; }
   void on_answer(Answer answer) override;
@@ -119,13 +125,11 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   void on_watcher_gone() override;
   bool has_room_for_watcher(Connection& connection);
 
-  template <class Visit>
-  void for_each_connection(Visit visit);
-
   Limits limits_;
   std::string address_;
   std::chrono::milliseconds tick_interval_;
   Handler handler_;
+  Policy policy_;
   std::shared_ptr<runtime::TlsContext> tls_;
   asio::io_context io_{1};
   std::map<Listener, Entrance> entrances_;
@@ -135,9 +139,10 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   bool is_stopping_ = false;
   std::uint64_t last_id_ = 0;
   std::size_t streams_ = 0;  // and late answers
-  std::unordered_map<ConnectionId, std::shared_ptr<Connection>> connections_;
-  /// Those among them that were only told that there is no room, the oldest first.
-  std::set<ConnectionId> refused_;
+  OverloadReport overloads_{policy_};
+  ConnectionTable connections_{limits_, overloads_};
+  Scheduler scheduler_{io_, std::bind_front(&Core::refuse, this)};
+  UnsentAnswers unsent_{limits_.unsent_bytes_max};
   std::shared_ptr<AnswerInbox> inbox_ = std::make_shared<AnswerInbox>(io_, *this);
   std::thread thread_;
 };
@@ -211,7 +216,10 @@ std::expected<void, BindError> Server::Core::listen_unix(const std::string& name
 void Server::Core::start(Handler handler) {
   handler_ = std::move(handler);
   inbox_->open();
-  for (const auto& [listener, entrance] : entrances_) accept(listener);
+  for (auto& [listener, entrance] : entrances_) {
+    entrance.acceptor.non_blocking(true);
+    accept(listener);
+  }
   // The thread inherits the mask: a program's signal handlers run on its own threads.
   sigset_t all;
   sigset_t before;
@@ -233,8 +241,20 @@ void Server::Core::accept(Listener listener) {
         if (is_stopping_) return;
         if (error) return pause_accepting(listener);
         add_connection(std::move(socket), listener);
+        accept_waiting(listener);
         accept(listener);
       });
+}
+
+/// A holder may stand behind thousands in the kernel's queue. But each newcomer must be read before
+/// later ones displace it.
+void Server::Core::accept_waiting(Listener listener) {
+  for (std::size_t left = limits_.reserve_connections / 8; left > 0; --left) {
+    SystemError error;
+    Tcp::socket socket = entrances_.at(listener).acceptor.accept(error);
+    if (error) return;
+    add_connection(std::move(socket), listener);
+  }
 }
 
 void Server::Core::pause_accepting(Listener listener) {
@@ -253,71 +273,57 @@ void Server::Core::add_connection(Tcp::socket socket, Listener listener) {
   constexpr runtime::KeepAlive client_keep_alive{
       .idle_seconds = 30, .interval_seconds = 10, .count = 3, .unacknowledged_ms_max = 60'000};
   if (listener == Listener::tcp) runtime::set_keep_alive(socket.native_handle(), client_keep_alive);
+  runtime::set_socket_option(socket.native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT,
+                             kernel_unsent_bytes);
   if (limits_.send_buffer_bytes > 0) {
     socket.set_option(asio::socket_base::send_buffer_size(limits_.send_buffer_bytes), ignored);
   }
   const auto id = ConnectionId{++last_id_};
-  const bool is_full =
-      connections_.size() - refused_.size() >= limits_.connections_max && !close_longest_stalled();
   const auto connection = std::make_shared<Connection>(id, std::move(socket), *this, listener);
-  connections_.emplace(id, connection);
+  connections_.add(connection);
   keep_ticking();
-  if (!is_full) return connection->start(tls, std::nullopt);
-  make_room_for_refusal();
-  refused_.insert(id);
-  connection->start(tls, Problem{.status = 503,
-                                 .code = "too-many-connections",
-                                 .message = "all " + std::to_string(limits_.connections_max) +
-                                            " connections are in use; try again later"});
-}
-
-/// A client that does not go on makes room for one that may want something: else a few that only
-/// connect, or stop within a request, could keep all others out.
-bool Server::Core::close_longest_stalled() {
-  const SteadyTime now = std::chrono::steady_clock::now();
-  std::shared_ptr<Connection> longest;
-  SteadyTime earliest = SteadyTime::max();
-  for (const auto& [id, connection] : connections_) {
-    const auto since = connection->stalled_since(now);
-    if (!since || *since >= earliest) continue;
-    earliest = *since;
-    longest = connection;
-  }
-  if (longest) longest->make_room();
-  return longest != nullptr;
-}
-
-void Server::Core::make_room_for_refusal() {
-  if (refused_.size() < refusals_max) return;
-  const std::shared_ptr<Connection> oldest = connections_.at(*refused_.begin());
-  oldest->close();
+  connection->start(tls);
 }
 
 /// Ticks only while somebody is connected, so that an idle server costs nothing.
 void Server::Core::keep_ticking() {
-  if (is_ticking_ || connections_.empty()) return;
+  if (is_ticking_ || (connections_.is_empty() && (is_stopping_ || overloads_.is_idle()))) return;
   is_ticking_ = true;
   tick_timer_.expires_after(tick_interval_);
   tick_timer_.async_wait([this](const SystemError& error) {
     is_ticking_ = false;
     if (error) return;
     const SteadyTime now = std::chrono::steady_clock::now();
-    for_each_connection([now](Connection& connection) { connection.on_tick(now); });
+    connections_.for_each([now](Connection& connection) { connection.on_tick(now); });
+    scheduler_.refuse_expired();
+    overloads_.on_tick(now);
     keep_ticking();
   });
 }
 
-/// The visit may close the connection that it is given.
-template <class Visit>
-void Server::Core::for_each_connection(Visit visit) {
-  for (auto at = connections_.begin(); at != connections_.end();) {
-    const std::shared_ptr<Connection> connection = (at++)->second;
-    visit(*connection);
+void Server::Core::on_arrival(Connection& connection, const Request& request) {
+  connection.demand = {policy_.classify ? policy_.classify(request) : Work::other,
+                       request.body.size()};
+  if (connections_.find_place(connection) || is_urgent(connection.demand.work)) {
+    return scheduler_.on_request(connection);
   }
+  refuse(connection, too_many_connections(limits_));
 }
 
-void Server::Core::on_request(ConnectionId id, const Request& request) {
-  const Responder responder(make_ticket(inbox_, id));
+void Server::Core::refuse(Connection& connection, const Problem& problem) {
+  Response response = error_response(problem);
+  response.headers.emplace_back("Retry-After", "1");
+  respond(connection, response);
+}
+
+void Server::Core::respond(Connection& connection, const Response& response) {
+  overloads_.on_answer(response);
+  connections_.on_answer(connection, response.status);
+  connection.deliver(response);
+}
+
+void Server::Core::on_request(Connection& connection, const Request& request) {
+  const Responder responder(make_ticket(inbox_, connection.id(), connection.demand));
   // Whatever a handler throws is our own mistake; it may cost this answer, not the process.
   try {
     handler_(request, responder);
@@ -328,17 +334,18 @@ void Server::Core::on_request(ConnectionId id, const Request& request) {
 
 void Server::Core::on_closed(const Connection& connection) {
   if (connection.was_stream()) on_watcher_gone();
-  connections_.erase(connection.id());
-  refused_.erase(connection.id());
+  connections_.remove(connection.id());
   end_if_done();
 }
 
 void Server::Core::on_answer(Answer answer) {
-  const auto found = connections_.find(answer.connection);
-  if (found == connections_.end()) return;
-  const std::shared_ptr<Connection> connection = found->second;
+  scheduler_.on_answered(answer.demand);
+  const std::shared_ptr<Connection> connection = connections_.find(answer.connection);
+  if (!connection) return;
   if (const auto* const response = std::get_if<Response>(&answer.what)) {
-    return connection->deliver(*response);
+    const bool has_room = !connection->only_reads() || unsent_.admit(response->body);
+    return has_room ? respond(*connection, *response)
+                    : refuse(*connection, too_much_unsent(limits_));
   }
   if (!has_room_for_watcher(*connection)) return;
   if (auto* const waiting = std::get_if<WaitingAnswer>(&answer.what)) {
@@ -351,10 +358,10 @@ void Server::Core::on_answer(Answer answer) {
 /// Counts it if so; else its client is told.
 bool Server::Core::has_room_for_watcher(Connection& connection) {
   if (streams_ >= limits_.streams_max) {
-    connection.deliver(error_response({.status = 503,
-                                       .code = "too-many-streams",
-                                       .message = "all " + std::to_string(limits_.streams_max) +
-                                                  " event streams are in use; try again later"}));
+    refuse(connection, {.status = 503,
+                        .code = "too-many-streams",
+                        .message = "all " + std::to_string(limits_.streams_max) +
+                                   " event streams are in use; try again later"});
     return false;
   }
   if (++streams_ == 1) inbox_->set_has_streams(true);
@@ -366,7 +373,7 @@ void Server::Core::on_watcher_gone() {
 }
 
 void Server::Core::on_wake_streams() {
-  for_each_connection([](Connection& connection) { connection.wake(); });
+  connections_.for_each([](Connection& connection) { connection.wake(); });
 }
 
 void Server::Core::stop(std::chrono::milliseconds grace) {
@@ -388,7 +395,7 @@ void Server::Core::begin_stop(std::chrono::milliseconds grace) {
     if (error) return;
     grace > 0ms ? refuse_waiting() : close_all();
   });
-  for_each_connection([](Connection& connection) { connection.finish(); });
+  connections_.for_each([](Connection& connection) { connection.finish(); });
   end_if_done();
 }
 
@@ -399,7 +406,7 @@ void Server::Core::refuse_waiting() {
                       .code = "stopping",
                       .message = "the agent is stopping; this request may or may not have taken "
                                  "effect, so check at another member"});
-  for_each_connection([&stopping](Connection& connection) { connection.deliver(stopping); });
+  connections_.for_each([&stopping](Connection& connection) { connection.deliver(stopping); });
   grace_timer_.expires_after(last_words);
   grace_timer_.async_wait([this](const SystemError& error) {
     if (!error) close_all();
@@ -408,17 +415,17 @@ void Server::Core::refuse_waiting() {
 
 void Server::Core::disconnect_clients() {
   asio::post(io_, [this] {
-    for_each_connection([](Connection& connection) { connection.disconnect(); });
+    connections_.for_each([](Connection& connection) { connection.disconnect(); });
   });
 }
 
 void Server::Core::close_all() {
-  for_each_connection([](Connection& connection) { connection.close(); });
+  connections_.for_each([](Connection& connection) { connection.close(); });
 }
 
 /// With the last connection gone nothing may be left to wait for, and the thread ends.
 void Server::Core::end_if_done() {
-  if (!is_stopping_ || !connections_.empty()) return;
+  if (!is_stopping_ || !connections_.is_empty()) return;
   grace_timer_.cancel();
   tick_timer_.cancel();
 }

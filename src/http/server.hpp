@@ -14,6 +14,7 @@
 #include "http/event_stream.hpp"
 #include "http/late_answer.hpp"
 #include "http/message.hpp"
+#include "http/work.hpp"
 #include "io/tls/tls_context.hpp"
 
 namespace rollcall::http {
@@ -23,6 +24,8 @@ struct Limits {
   std::size_t header_bytes_max = std::size_t{16} << 10U;
   std::size_t body_bytes_max = std::size_t{64} << 10U;
   std::size_t connections_max = 2048;
+  /// Beyond those, for renewals, releases and probes; see ConnectionTable. At least 1.
+  std::size_t reserve_connections = 256;
   /// When all are taken, one whose client has sent nothing for this long makes room; or has not
   /// taken its answer in ten times as long.
   std::chrono::milliseconds stall_max_when_full{1'000};
@@ -47,6 +50,15 @@ struct Limits {
   std::size_t stream_piece_bytes = std::size_t{32} << 10U;
   /// The kernel's send buffer of each connection; 0 leaves it to the system.
   int send_buffer_bytes = 0;
+  /// Of large answers that clients have not taken yet. Beyond it, large reads are refused.
+  std::size_t unsent_bytes_max = std::size_t{128} << 20U;
+};
+
+/// How a server deals with more work than it can do. Both run on its thread, and may be empty.
+struct Policy {
+  std::function<Work(const Request&)> classify = {};
+  /// This many requests were refused for that reason since it was last reported.
+  std::function<void(const std::string& reason, std::size_t count)> on_overload = {};
 };
 
 struct BindError {
@@ -118,6 +130,8 @@ class Server {
 
   /// Before start(): also listens on a Unix socket (io/system/unix_socket.hpp), without TLS.
   virtual std::expected<void, BindError> listen_unix(const std::string& name, mode_t mode) = 0;
+  /// Before start().
+  virtual void set_policy(Policy policy) = 0;
   virtual void start(Handler handler) = 0;
 
   /// Connections that come from now on speak TLS, and are shown this.

@@ -34,6 +34,12 @@ class ServerTest : public testing::Test {
     auto bound = Server::bind("127.0.0.1:0", limits);
     ASSERT_TRUE(bound.has_value()) << bound.error().message;
     server_ = std::move(*bound);
+    server_->set_policy({.classify =
+                             [](const Request& request) {
+                               if (request.parameter("renewal")) return Work::renewal;
+                               return request.parameter("listing") ? Work::listing : Work::other;
+                             },
+                         .on_overload = [this](const std::string&, std::size_t) { ++warnings_; }});
     server_->start(
         [this](const Request& request, const Responder& responder) { handle(request, responder); });
   }
@@ -74,6 +80,11 @@ class ServerTest : public testing::Test {
   }
 
   RawSocket connect() { return RawSocket(server_->address()); }
+  RawSocket get(const std::string& target) {
+    RawSocket socket = connect();
+    socket.send("GET " + target + " HTTP/1.1\r\nHost: a\r\n\r\n");
+    return socket;
+  }
   /// Sends it and gives everything that comes until the server closes.
   std::string exchange(const std::string& bytes) {
     RawSocket socket = connect();
@@ -82,6 +93,7 @@ class ServerTest : public testing::Test {
   }
 
   std::function<std::unique_ptr<StreamSource>()> make_source_;
+  std::atomic<int> warnings_ = 0;
   std::unique_ptr<Server> server_;
   std::vector<std::thread> threads_;
   std::mutex mutex_;
@@ -384,7 +396,7 @@ TEST_F(ServerTest, TellsConnectionsAboveTheLimit) {
   second.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_EQ(second.read_answer().status, 200);
 
-  RawSocket third = connect();
+  RawSocket third = get("/");
   const Answer answer = third.read_answer();
 
   EXPECT_EQ(answer.status, 503);
@@ -401,11 +413,69 @@ TEST_F(ServerTest, TellsEveryConnectionAboveTheLimit) {
 
   std::vector<RawSocket> refused;
   for (int i = 0; i < 400; ++i) {
-    refused.push_back(connect());
+    refused.push_back(get("/"));
     ASSERT_EQ(refused.back().read_answer().status, 503) << i;
   }
   first.send("GET / HTTP/1.1\r\nHost: a\r\n\r\n");
   EXPECT_EQ(first.read_answer().status, 200);
+}
+
+TEST_F(ServerTest, KeepsHoldersAndServesRenewalsWhenAllConnectionsAreTaken) {
+  start({.connections_max = 1, .reserve_connections = 1, .stall_max_when_full = 0ms});
+  std::vector<RawSocket> holders;
+  for (int i = 0; i < 3; ++i) {
+    EXPECT_EQ(holders.emplace_back(get("/?renewal=1")).read_answer().status, 200);
+    EXPECT_EQ(get("/").read_answer().status, 503);
+  }
+
+  EXPECT_EQ(warnings_, 1);
+  EXPECT_TRUE(holders.back().is_at_end()) << "beyond the reserve";
+  holders.pop_back();
+  for (RawSocket& holder : holders) {
+    holder.send("GET /?renewal=1 HTTP/1.1\r\nHost: a\r\n\r\n");
+    EXPECT_EQ(holder.read_answer().status, 200);
+  }
+}
+
+TEST_F(ServerTest, TellsANewcomerThatALaterOneDisplaces) {
+  start({.connections_max = 1, .reserve_connections = 1});
+  const RawSocket first = connect();
+  RawSocket displaced = connect();
+  const RawSocket later = connect();
+
+  EXPECT_THAT(displaced.read_answer().body, HasSubstr("too-many-connections"));
+  EXPECT_EQ(warnings_, 1);
+}
+
+TEST_F(ServerTest, DoesNoWorkForACallerThatHasGoneWhileItWaited) {
+  start();
+  const std::array running = {get("/keep?listing=1"), get("/keep?listing=1")};
+  const std::array kept = {take_kept(), take_kept()};
+  get("/keep?listing=1");
+  EXPECT_EQ(get("/").read_answer().status, 200);
+  const auto later = std::chrono::steady_clock::now() + 150ms;
+  ASSERT_TRUE(eventually([&] { return std::chrono::steady_clock::now() > later; }));
+
+  kept[0].respond(json_response(200, ""));
+
+  EXPECT_TRUE(eventually([&] { return warnings_ == 1; }));
+  EXPECT_EQ(get("/?listing=1").read_answer().status, 200);
+}
+
+TEST_F(ServerTest, RefusesALargeReadWhileSlowReadersHoldTooMuch) {
+  start({.unsent_bytes_max = 1'000'000});
+  const auto read = [this](std::size_t bytes) {
+    RawSocket socket = get("/keep");
+    take_kept().respond(json_response(200, std::string(bytes, 'x')));
+    return socket;
+  };
+  std::optional slow = read(30'000'000);
+
+  EXPECT_THAT(read(100'000).read_answer().body, HasSubstr("overloaded"));
+  EXPECT_EQ(read(1000).read_answer().status, 200);
+
+  slow.reset();
+  EXPECT_TRUE(eventually([&] { return read(100'000).read_answer().status == 200; }));
 }
 
 TEST_F(ServerTest, LetsSilentConnectionsMakeRoomTheOldestFirst) {

@@ -42,12 +42,14 @@ class Host final : public ConnectionHost {
  public:
   explicit Host(Connection::Socket socket)
       : connection_(std::make_shared<Connection>(ConnectionId{1}, std::move(socket), *this)) {
-    connection_->start(nullptr, std::nullopt);
+    connection_->start(nullptr);
   }
 
-  void on_request(ConnectionId id, const Request& request) override {
+  void on_arrival(Connection& connection, const Request&) override { connection.proceed(); }
+  void on_ready(Connection&) override {}
+  void on_request(Connection& connection, const Request& request) override {
     check(request);
-    ROLLCALL_CHECK(id == ConnectionId{1} && connection_ != nullptr);
+    ROLLCALL_CHECK(connection.id() == ConnectionId{1} && connection_ != nullptr);
     is_head_.push_back(request.method == "HEAD");
     connection_->deliver(json_response(200, request.method + request.raw_path));
   }

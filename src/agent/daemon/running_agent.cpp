@@ -12,6 +12,7 @@
 #include <sys/resource.h>
 
 #include "agent/api/api.hpp"
+#include "agent/api/route_work.hpp"
 #include "agent/auth/key_file_check.hpp"
 #include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
@@ -181,7 +182,8 @@ std::string listen_for_witnesses(http::Server& server) {
   return server.listen_unix(name, 0) ? name : "";
 }
 
-/// Clients of both APIs get at most half of the file descriptors: the member needs the rest.
+/// Clients of both APIs get half of the file descriptors, and a small reserve: the member needs the
+/// rest.
 http::Limits api_limits(const Settings& settings) {
   http::Limits limits;
   rlimit descriptors{};
@@ -190,6 +192,7 @@ http::Limits api_limits(const Settings& settings) {
   limits.connections_max =
       std::min<std::size_t>(limits.connections_max, descriptors.rlim_cur / share);
   limits.streams_max = std::min(limits.streams_max, limits.connections_max * 3 / 4);
+  limits.reserve_connections = std::max<std::size_t>(limits.connections_max / 8, 1);
   return limits;
 }
 
@@ -333,6 +336,11 @@ void RunningAgent::begin_to_answer() {
     group_changes_ = log_group_changes(*groups, queued_log_);
   }
   wakes_ = agent_.on_new_events([this] { wake_readers(); });
+  const auto on_overload = [log = queued_log_](const std::string& reason, std::size_t count) {
+    log->add({LogLevel::warn, "overloaded", {{"refused", count}, {"reason", reason}}});
+  };
+  if (server_) server_->set_policy({work_of, on_overload});
+  if (http::Server* const consul = ports_.consul_server()) consul->set_policy({{}, on_overload});
   ports_.start({.agent = port_,
                 .knows_services = knows_services,
                 .complain = [this](const std::string& trouble) { complain(trouble); },

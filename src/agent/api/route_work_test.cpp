@@ -1,0 +1,39 @@
+// SPDX-FileCopyrightText: The rollcall authors
+// SPDX-License-Identifier: Apache-2.0
+#include "agent/api/route_work.hpp"
+
+#include <gtest/gtest.h>
+
+#include "api/types/leases.hpp"
+
+namespace rollcall::agent {
+namespace {
+
+TEST(RouteWork, ABatchIsAsUrgentAsItsLeastUrgentCall) {
+  using election::Action;
+  for (const auto& [action, work] : {std::pair(Action::read, http::Work::renewal),
+                                     {Action::renew, http::Work::renewal},
+                                     {Action::release, http::Work::release},
+                                     {Action::hand_over, http::Work::release},
+                                     {Action::drain, http::Work::release},
+                                     {Action::join, http::Work::write}}) {
+    const api::LeaseCalls batch{
+        .calls = {{.action = Action::renew, .group = "action", .id = "join"}, {.action = action}}};
+    EXPECT_EQ(work_of({.method = "POST", .raw_path = "/v1/leases", .body = api::to_json(batch)}),
+              work);
+  }
+}
+
+TEST(RouteWork, NamesInAPathDoNotChangeItsKind) {
+  using enum http::Work;
+  EXPECT_EQ(work_of({"POST", "/v1/groups/orders%2F7/members/db1/heartbeat"}), renewal);
+  EXPECT_EQ(work_of({"POST", "/v1/groups/orders/members/heartbeat"}), write);
+  EXPECT_EQ(work_of({"DELETE", "/v1/groups/orders/members/db1"}), release);
+  EXPECT_EQ(work_of({"GET", "/v1/groups/shards"}), other);
+  EXPECT_EQ(work_of({"GET", "/v1/groups/orders/shards"}), shard_map);
+  EXPECT_EQ(work_of({"GET", "/v1/groups"}), listing);
+  EXPECT_EQ(work_of({"GET", "/healthz"}), probe);
+}
+
+}  // namespace
+}  // namespace rollcall::agent
