@@ -55,9 +55,10 @@ void AnswerInbox::open() {
 }
 
 void AnswerInbox::close() {
+  std::vector<Answer> dropped;  // after the lock: a source waits for its callback, which may wake
   const std::lock_guard lock(mutex_);
   is_open_ = false;
-  answers_.clear();
+  dropped.swap(answers_);
   // Its id may be given to a new thread, which is not the server's.
   thread_ = std::thread::id();
 }
@@ -77,6 +78,13 @@ void AnswerInbox::wake_streams() {
   post_drain();
 }
 
+void AnswerInbox::wake(ConnectionId connection) {
+  const std::lock_guard lock(mutex_);
+  if (!is_open_) return;
+  woken_.push_back(connection);
+  post_drain();
+}
+
 void AnswerInbox::set_has_streams(bool has_streams) {
   const std::lock_guard lock(mutex_);
   has_streams_ = has_streams;
@@ -89,14 +97,17 @@ void AnswerInbox::post_drain() {
 
 void AnswerInbox::drain() {
   bool wake = false;
+  std::vector<ConnectionId> woken;
   {
     const std::lock_guard lock(mutex_);
     is_posted_ = false;
     draining_.swap(answers_);
+    woken.swap(woken_);
     wake = std::exchange(wake_streams_, false);
   }
   for (Answer& answer : draining_) sink_.on_answer(std::move(answer));
   draining_.clear();
+  for (const ConnectionId connection : woken) sink_.on_wake(connection);
   if (wake) sink_.on_wake_streams();
 }
 

@@ -29,6 +29,7 @@ class AnswerSink {
  public:
   virtual void on_answer(Answer answer) = 0;
   virtual void on_wake_streams() = 0;
+  virtual void on_wake(ConnectionId connection) = 0;
 
  protected:
   ~AnswerSink() = default;
@@ -36,7 +37,7 @@ class AnswerSink {
 
 /// Brings answers from other threads to the server's, and drops those that come after its end.
 ///
-/// Threads: put() and wake_streams() any, at any time; open() and close() by the server's owner.
+/// Threads: put() and the wake-ups any, at any time; open() and close() by the server's owner.
 class AnswerInbox {
  public:
   AnswerInbox(boost::asio::io_context& io, AnswerSink& sink) : io_(io), sink_(sink) {}
@@ -51,6 +52,7 @@ class AnswerInbox {
   void put(Answer answer);
   /// Costs the server's thread nothing while it has no streams.
   void wake_streams();
+  void wake(ConnectionId connection);
   /// The server's thread: must be true before a stream first looks for news, or it could miss some.
   void set_has_streams(bool has_streams);
 
@@ -67,6 +69,7 @@ class AnswerInbox {
   bool has_streams_ = false;
   bool wake_streams_ = false;
   std::vector<Answer> answers_;
+  std::vector<ConnectionId> woken_;
   /// Only the server's thread uses it. The two lists take turns, and so keep their memory.
   std::vector<Answer> draining_;
 };

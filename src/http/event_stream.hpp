@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -20,9 +21,12 @@ struct QuickHeartbeats {
   static constexpr std::chrono::milliseconds interval{1'000};
 };
 
+/// Has one stream asked again. It may be called on any thread, also after the stream has ended.
+using Wake = std::function<void()>;
+
 enum class StreamState : std::uint8_t {
   within_frame,  // a long frame goes on, and nothing may come between its parts
-  waiting,       // nothing more now: ask again after Server::wake_streams(), or in half a second
+  waiting,       // nothing more now: ask again after a wake-up, or in half a second
   more,          // there is more, ask again when this has been sent
   ended          // the last frame, which says why, has been appended
 };
@@ -47,6 +51,9 @@ class StreamSource {
   virtual StreamState fill(std::string& out, std::size_t bytes) = 0;
   /// The reader has closed the connection, or it broke. Not called if the server ends the stream.
   virtual void on_reader_gone() {}
+  /// Before the first fill(). A source that returns true calls `wake` when it has news, and does
+  /// not need Server::wake_streams().
+  virtual bool wake_with(const Wake& /*wake*/) { return false; }
 };
 
 /// One frame. The data must be one line, as JSON without indentation is; id and event may be

@@ -24,6 +24,7 @@ class GatedStream final : public StreamSource {
     return StreamState::ended;
   }
   void on_reader_gone() override { source_->on_reader_gone(); }
+  bool wake_with(const Wake& wake) override { return source_->wake_with(wake); }
 
  private:
   std::unique_ptr<StreamSource> source_;

@@ -122,6 +122,9 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   [[nodiscard]] const Limits& limits() const override { return limits_; }
   void on_answer(Answer answer) override;
   void on_wake_streams() override;
+  void on_wake(ConnectionId id) override {
+    if (const auto connection = connections_.find(id)) connection->wake();
+  }
   void on_watcher_gone() override;
   bool has_room_for_watcher(Connection& connection);
 
@@ -351,7 +354,9 @@ void Server::Core::on_answer(Answer answer) {
   if (auto* const waiting = std::get_if<WaitingAnswer>(&answer.what)) {
     return connection->deliver(std::move(*waiting));
   }
-  connection->deliver(std::get<std::unique_ptr<StreamSource>>(std::move(answer.what)));
+  auto& source = std::get<std::unique_ptr<StreamSource>>(answer.what);
+  source->wake_with([inbox = inbox_, id = answer.connection] { inbox->wake(id); });
+  connection->deliver(std::move(source));
   if (!connection->was_stream()) on_watcher_gone();
 }
 

@@ -331,10 +331,8 @@ void add_refusals(Routes& routes) {
 
 void add_group_routes(Routes& routes) {
   Groups* const agreed = routes.context().agent.groups();
-  const auto hub = agreed == nullptr
-                       ? nullptr
-                       : std::make_shared<WatchHub>(*agreed, routes.context().wake_streams,
-                                                    routes.stale_streams());
+  const auto hub =
+      agreed == nullptr ? nullptr : std::make_shared<WatchHub>(*agreed, routes.stale_streams());
   routes.add(api::list_views, with_groups(std::bind_front(get_views, hub)),
              {.heeded = {"since", "follow"}});
   routes.add(api::get_current_view, with_groups(get_current_view));

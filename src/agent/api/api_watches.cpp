@@ -1,13 +1,18 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <atomic>
+#include <deque>
 #include <map>
 #include <memory>
+#include <mutex>
+#include <set>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
 #include "agent/api/call.hpp"
+#include "agent/auth/sign_in.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/random_seed.hpp"
 
@@ -29,6 +34,31 @@ struct SharedStreams {
   std::shared_ptr<StaleStreams> stale;
 };
 
+/// The keys of one stream's watches that have news.
+///
+/// Threads: any.
+class WokenWatches {
+ public:
+  void wake_with(http::Wake wake) {
+    const std::lock_guard lock(mutex_);
+    wake_ = std::move(wake);
+  }
+  void add(std::uint64_t key) {
+    const std::lock_guard lock(mutex_);
+    if (keys_.empty() && wake_) wake_();
+    keys_.insert(key);
+  }
+  std::set<std::uint64_t> take() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(keys_, {});
+  }
+
+ private:
+  std::mutex mutex_;
+  std::set<std::uint64_t> keys_;
+  http::Wake wake_;
+};
+
 /// Takes the answer of a watch's route, which may come on any thread.
 class WatchTicket final : public http::Responder::Ticket {
  public:
@@ -40,6 +70,7 @@ class WatchTicket final : public http::Responder::Ticket {
   }
   void stream(std::unique_ptr<http::StreamSource> opened) override {
     source = std::move(opened);
+    wakes_itself = source->wake_with(wake_);
     publish();
   }
   void wait(http::WaitingAnswer) override {
@@ -47,10 +78,11 @@ class WatchTicket final : public http::Responder::Ticket {
   }
 
   bool is_of_group = false;
-  /// The other two may be read once this is set.
+  /// The rest may be read once this is set.
   std::atomic<bool> is_answered = false;
   std::unique_ptr<http::StreamSource> source;
   http::Response refusal;
+  bool wakes_itself = false;
 
  private:
   void publish() {
@@ -65,7 +97,8 @@ class SharedStream final : public http::StreamSource {
  public:
   SharedStream(std::shared_ptr<SharedStreams> all, const Call& call)
       : all_(std::move(all)),
-        opener_(call.token) {
+        opener_(call.token),
+        sign_in_(call.context.sign_in) {
     // Readers from before that header would take the event "stale" for one of a watch.
     if (call.request.header(http::QuickHeartbeats::header)) stale_check_at_ = Instant();
     all_->by_id[id_] = this;
@@ -76,7 +109,10 @@ class SharedStream final : public http::StreamSource {
   }
 
   [[nodiscard]] const Token& opener() const { return *opener_; }
-  void remove(std::uint64_t key) { all_->watches -= watches_.erase(key); }
+  void remove(std::uint64_t key) {
+    all_->watches -= watches_.erase(key);
+    polled_.erase(key);
+  }
 
   [[nodiscard]] bool has_room_for(std::size_t count) const {
     return all_->watches + count <= SharedStreams::watches_max &&
@@ -84,7 +120,9 @@ class SharedStream final : public http::StreamSource {
   }
 
   void add(const api::Watch& watch, const Call& call) {
-    const auto ticket = std::make_shared<WatchTicket>(call.context.wake_streams);
+    const auto ticket =
+        std::make_shared<WatchTicket>([woken = woken_, key = watch.key] { woken->add(key); });
+    tokens_.insert(call.token);
     ticket->is_of_group =
         watch.type == api::WatchType::group || watch.type == api::WatchType::shards;
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
@@ -99,19 +137,21 @@ class SharedStream final : public http::StreamSource {
     all_->routes.at(watch.type)->handler(request, {watch.name}, http::Responder(ticket));
   }
 
+  bool wake_with(const http::Wake& wake) override {
+    woken_->wake_with(wake);
+    return false;
+  }
+
   /// Goes on where it stopped, so that a busy watch does not starve the others.
   http::StreamState fill(std::string& out, std::size_t bytes) override {
     if (!std::exchange(has_begun_, true)) {
       http::append_frame(out, {.event = "stream", .data = api::to_json(api::WatchStream{id_})});
     }
     if (unfinished_) fill_from(std::exchange(unfinished_, nullptr), /*is_marked=*/true, out, bytes);
-    auto next = watches_.upper_bound(last_key_);
-    for (std::size_t left = watches_.size(); left > 0 && out.size() < bytes && !unfinished_;
-         --left) {
-      if (next == watches_.end()) next = watches_.begin();
-      last_key_ = next->first;
-      const Ticket& watch = (next++)->second;
-      if (watch->is_answered) fill_from(watch, /*is_marked=*/false, out, bytes);
+    fill_from_due(out, bytes);
+    if (due_.empty()) {
+      collect_due();
+      fill_from_due(out, bytes);
     }
     if (unfinished_) return http::StreamState::within_frame;
     report_staleness(out);
@@ -123,6 +163,37 @@ class SharedStream final : public http::StreamSource {
 
   static api::ErrorDetail detail_of(const Error& error) {
     return {.code = std::string(to_text(error.code)), .message = error.message};
+  }
+
+  [[nodiscard]] bool have_tokens_kept_scope() {
+    return sign_in_ == nullptr || std::erase_if(tokens_, [this](const SharedToken& token) {
+                                    return !sign_in_->tokens().has_kept_scope(*token);
+                                  }) == 0;
+  }
+
+  /// A silent watch learns only by being asked that the agent is stale, or that its token has
+  /// changed.
+  void collect_due() {
+    constexpr Duration sweep_interval = std::chrono::milliseconds(400);
+    const std::set<std::uint64_t> woken = woken_->take();
+    const Instant now = runtime::current_instant();
+    if (now >= sweep_at_ && (all_->stale->error() || !have_tokens_kept_scope())) {
+      sweep_at_ = now + sweep_interval;
+      for (const auto& [key, watch] : watches_) due_.push_back(key);
+    } else {
+      std::ranges::set_union(woken, polled_, std::back_inserter(due_));
+    }
+  }
+
+  void fill_from_due(std::string& out, std::size_t bytes) {
+    while (!due_.empty() && out.size() < bytes && !unfinished_) {
+      last_key_ = due_.front();
+      due_.pop_front();
+      const auto found = watches_.find(last_key_);
+      if (found == watches_.end() || !found->second->is_answered) continue;
+      if (!found->second->wakes_itself) polled_.insert(last_key_);
+      fill_from(found->second, /*is_marked=*/false, out, bytes);
+    }
   }
 
   /// Watches of services and events go on without a majority, but another agent may know more.
@@ -152,6 +223,7 @@ class SharedStream final : public http::StreamSource {
     if (!frames.empty() && !is_marked) mark({.key = last_key_});
     out += frames;
     if (state == http::StreamState::within_frame) unfinished_ = watch;
+    if (state == http::StreamState::more) woken_->add(last_key_);
     if (state != http::StreamState::ended) return;
     api::WatchMark end{.key = last_key_, .ended = true};
     if (const auto error = watch->is_of_group ? all_->stale->error() : std::nullopt) {
@@ -164,9 +236,15 @@ class SharedStream final : public http::StreamSource {
 
   std::shared_ptr<SharedStreams> all_;
   SharedToken opener_;
+  SignIn* sign_in_;
+  std::set<SharedToken> tokens_;  // that have added watches
   std::string id_ = random_word() + random_word();
   std::map<std::uint64_t, std::shared_ptr<WatchTicket>> watches_;
   std::uint64_t last_key_ = 0;
+  std::shared_ptr<WokenWatches> woken_ = std::make_shared<WokenWatches>();
+  std::set<std::uint64_t> polled_;  // watches of services and events, which do not wake themselves
+  std::deque<std::uint64_t> due_;
+  Instant sweep_at_{};
   Ticket unfinished_;  // the watch whose frame is sent in part
   Instant stale_check_at_ = never;
   bool has_begun_ = false;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "agent/api/sleepers.hpp"
 #include "api/types/leases.hpp"
 #include "api/types/shards.hpp"
 #include "runtime/embedding/lease_service.hpp"
@@ -41,26 +42,36 @@ class Mailbox {
   std::function<void()> wake_;
 };
 
-class PositionSource final : public http::StreamSource {
+class PositionSource final : public SleepingSource {
  public:
-  PositionSource(Groups& groups, const std::string& group, const std::string& id,
-                 std::function<void()> wake)
-      : mailbox_(std::move(wake)),
-        news_(runtime::follow_position(groups, group, id, [this](const lease::Backend::News& news) {
-          const auto* const position = std::get_if<election::Position>(&news);
-          mailbox_.put(position == nullptr ? election::Position() : *position);
-        })) {}
+  PositionSource(Groups& groups, const std::string& group, const std::string& id)
+      : news_(
+            runtime::follow_position(groups, group, id, [this](const auto& news) { put(news); })) {}
 
   http::StreamState fill(std::string& out, std::size_t) override {
-    if (const auto position = mailbox_.take()) {
+    wait_in(sleepers_);
+    if (const auto position = take()) {
       http::append_frame(out, {.event = "position", .data = api::to_json(*position)});
     }
     return http::StreamState::waiting;
   }
 
  private:
-  Mailbox<election::Position> mailbox_;
-  Subscription news_;  // last: no call finds the mailbox gone
+  void put(const lease::Backend::News& news) {
+    const auto* const position = std::get_if<election::Position>(&news);
+    const std::lock_guard lock(mutex_);
+    latest_ = position == nullptr ? election::Position() : *position;
+    sleepers_.wake_all();
+  }
+  std::optional<election::Position> take() {
+    const std::lock_guard lock(mutex_);
+    return std::exchange(latest_, std::nullopt);
+  }
+
+  std::mutex mutex_;
+  std::optional<election::Position> latest_;
+  Sleepers sleepers_;
+  Subscription news_;  // last: no call finds any of the above gone
 };
 
 /// Copies the map only when the reader has taken the last one.
@@ -107,9 +118,8 @@ class ShardMapSource final : public http::StreamSource {
 }  // namespace
 
 std::unique_ptr<http::StreamSource> position_stream(Groups& groups, const std::string& group,
-                                                    const std::string& id,
-                                                    std::function<void()> wake) {
-  return std::make_unique<PositionSource>(groups, group, id, std::move(wake));
+                                                    const std::string& id) {
+  return std::make_unique<PositionSource>(groups, group, id);
 }
 
 std::unique_ptr<http::StreamSource> shard_map_stream(Groups& groups, const std::string& group,

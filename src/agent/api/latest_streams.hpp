@@ -19,8 +19,7 @@ namespace rollcall::agent {
 
 /// "event: position", whenever the group has changed in a way that concerns this id.
 std::unique_ptr<http::StreamSource> position_stream(Groups& groups, const std::string& group,
-                                                    const std::string& id,
-                                                    std::function<void()> wake);
+                                                    const std::string& id);
 
 /// "event: shards", with the whole map, after changes of the group. The first map is this agent's
 /// own, so the caller confirms with a linearizable read that the agent is up to date.

@@ -104,12 +104,11 @@ void ServiceDirectory::answer(const http::Responder& responder, MakeResponse mak
 std::unique_ptr<http::StreamSource> ServiceDirectory::watch(const std::string& name,
                                                             ServiceFilter filter,
                                                             std::optional<std::uint64_t> since) {
-  std::erase_if(answers_, [](const auto& one) { return one.second.expired(); });
-  std::weak_ptr<Answer>& kept = answers_[key_of(name, filter)];
-  auto answer = kept.lock();
+  const std::string key = key_of(name, filter);
+  auto answer = answers_.find(key);
   if (!answer) {
     answer = std::make_shared<Answer>(*this, name, std::move(filter));
-    kept = answer;
+    answers_.set(key, answer);
   }
   return std::make_unique<Source>(std::move(answer), since);
 }

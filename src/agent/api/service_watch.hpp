@@ -4,7 +4,6 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -15,6 +14,7 @@
 #include "discovery/catalog.hpp"
 #include "http/event_stream.hpp"
 #include "http/server.hpp"
+#include "runtime/agreement/weak_map.hpp"
 
 namespace rollcall::agent {
 
@@ -57,7 +57,7 @@ class ServiceDirectory {
   std::function<bool()> is_complete_;
   discovery::Catalog catalog_;
   /// Written once for all who watch the same, by what they asked for.
-  std::map<std::string, std::weak_ptr<Answer>> answers_;
+  runtime::WeakMap<Answer> answers_;
 };
 
 }  // namespace rollcall::agent

@@ -27,6 +27,7 @@ class SourceUntilStale final : public http::StreamSource {
     http::append_closed(out, to_text(error->code), error->message);
     return http::StreamState::ended;
   }
+  bool wake_with(const http::Wake& wake) override { return source_->wake_with(wake); }
 
  private:
   std::shared_ptr<StaleStreams> stale_;

@@ -41,7 +41,7 @@ void WatchFeed::put(Item item) {
     inbox_.push_back(std::move(item));
   }
   has_news_ = true;
-  wake_();
+  sleepers_.wake_all();
 }
 
 void WatchFeed::begin_at(std::uint64_t number) {

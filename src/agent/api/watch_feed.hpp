@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "agent/api/sleepers.hpp"
 #include "rollcall/groups.hpp"
 
 namespace rollcall::agent {
@@ -46,15 +47,14 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
   static constexpr std::size_t frame_bytes_max = std::size_t{4} << 20U;
   static constexpr std::size_t inbox_max = 16'384;
 
-  /// `wake` makes the server ask the watchers' streams again.
-  WatchFeed(Groups& groups, std::string group, std::function<void()> wake)
+  WatchFeed(Groups& groups, std::string group)
       : groups_(groups),
         group_(std::move(group)),
-        wake_(std::move(wake)),
         news_(groups.on_change_of(
             group_, [this](const Change& change) { change ? put(change) : put(Skipped{}); })) {}
 
   void unsubscribe() { news_ = {}; }
+  [[nodiscard]] Sleepers& sleepers() { return sleepers_; }
 
   /// A watcher has got all up to this number.
   void begin_at(std::uint64_t number);
@@ -95,7 +95,7 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
 
   Groups& groups_;
   std::string group_;
-  std::function<void()> wake_;
+  Sleepers sleepers_;
 
   std::mutex mutex_;
   std::vector<Item> inbox_;

@@ -32,13 +32,14 @@ struct Beginning {
 };
 
 /// Follows one group for one watcher.
-class WatchSource final : public http::StreamSource {
+class WatchSource final : public SleepingSource {
  public:
   WatchSource(std::shared_ptr<WatchFeed> feed, Beginning beginning)
       : feed_(std::move(feed)),
         beginning_(std::move(beginning)) {}
 
   StreamState fill(std::string& out, std::size_t bytes) override {
+    wait_in(feed_->sleepers());
     if (std::exchange(is_first_, false)) begin(out);
     if (whole_) {
       const bool is_continued = whole_sent_ > 0;
@@ -220,16 +221,9 @@ class WatchHub::Opening : public std::enable_shared_from_this<Opening> {
   Unknown unknown_;
 };
 
-WatchHub::WatchHub(Groups& groups, const std::function<void()>& wake,
-                   std::shared_ptr<StaleStreams> stale)
+WatchHub::WatchHub(Groups& groups, std::shared_ptr<StaleStreams> stale)
     : groups_(groups),
-      wake_(wake),
       stale_(std::move(stale)) {}
-
-/// Feeds may outlive the hub, and must not wake a server that is gone.
-WatchHub::~WatchHub() {
-  for (const auto& feed : feeds_.all()) feed->unsubscribe();
-}
 
 void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> since,
                      const http::Responder& responder, Unknown unknown) {
@@ -238,8 +232,8 @@ void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> sinc
 
 void WatchHub::watch_position(const std::string& group, const std::string& id,
                               const http::Responder& responder) {
-  const auto begin = [&groups = groups_, wake = wake_, stale = stale_, group, id, responder] {
-    responder.stream(stale->guard(position_stream(groups, group, id, wake)));
+  const auto begin = [&groups = groups_, stale = stale_, group, id, responder] {
+    responder.stream(stale->guard(position_stream(groups, group, id)));
   };
   if (!stale_->error()) return begin();
   runtime::GroupReader(groups_, Consistency::linearizable, Groups::default_timeout)
@@ -253,7 +247,7 @@ std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
   auto feed = feeds_.find(group);
   if (!feed || !feed->failure().empty()) {
     if (feed) feed->unsubscribe();
-    feed = std::make_shared<WatchFeed>(groups_, group, wake_);
+    feed = std::make_shared<WatchFeed>(groups_, group);
     feeds_.set(group, feed);
   }
   return feed;

@@ -22,8 +22,7 @@ namespace rollcall::agent {
 /// Threads: watch() the server's; the news come on the agreement's own.
 class WatchHub {
  public:
-  WatchHub(Groups& groups, const std::function<void()>& wake, std::shared_ptr<StaleStreams> stale);
-  ~WatchHub();
+  WatchHub(Groups& groups, std::shared_ptr<StaleStreams> stale);
   WatchHub(const WatchHub&) = delete;
   WatchHub& operator=(const WatchHub&) = delete;
 
@@ -44,7 +43,6 @@ class WatchHub {
   std::shared_ptr<WatchFeed> feed_of(const std::string& group);
 
   Groups& groups_;
-  std::function<void()> wake_;
   std::shared_ptr<StaleStreams> stale_;
   runtime::WeakMap<WatchFeed> feeds_;
 };

@@ -26,7 +26,10 @@ class WatchTest : public testing::Test {
   WatchTest() { groups().state.stale_for = Duration::zero(); }
 
   Watcher watch(http::Pairs query = {}, http::Pairs headers = {}) {
-    return api_.ask("GET", "/v1/groups/web/watch", std::move(query), {}, std::move(headers));
+    Watcher watcher =
+        api_.ask("GET", "/v1/groups/web/watch", std::move(query), {}, std::move(headers));
+    if (watcher->stream) watcher->stream->wake_with([this] { ++api_.wakes; });
+    return watcher;
   }
   /// "view 3" for each event that the watcher can read now, "closed" and so on for the others.
   std::vector<std::string> read(const Watcher& watcher) {
@@ -299,6 +302,17 @@ TEST_F(WatchTest, WhoWatchesOneGroupHearsNothingOfOthers) {
 
   EXPECT_EQ(api_.wakes, wakes);
   EXPECT_THAT(read(watcher), IsEmpty());
+}
+
+TEST_F(WatchTest, ABurstOfChangesWakesAWatcherOnce) {
+  add(1);
+  const auto watcher = watch();
+  read(watcher);
+
+  add(20);
+
+  EXPECT_EQ(api_.wakes, 1);
+  EXPECT_EQ(read(watcher).size(), 20U);
 }
 
 }  // namespace
