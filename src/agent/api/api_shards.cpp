@@ -4,7 +4,7 @@
 
 #include "agent/api/agreement_json.hpp"
 #include "agent/api/call.hpp"
-#include "agent/api/latest_streams.hpp"
+#include "agent/api/shard_map_hub.hpp"
 #include "runtime/embedding/group_reader.hpp"
 #include "runtime/embedding/shard_service.hpp"
 
@@ -52,16 +52,17 @@ void get_shard_map(Call& call) {
 }
 
 /// The linearizable read keeps a router that reconnects from getting an older map than it had.
-void watch_shard_map(const std::shared_ptr<StaleStreams>& stale, Call& call) {
+void watch_shard_map(const std::shared_ptr<StaleStreams>& stale,
+                     const std::shared_ptr<ShardMapHub>& hub, Call& call) {
   Groups* const groups = call.groups();
   const std::string& name = call.group_name();
   if (call.is_refused) return;
-  const auto begin = [groups, stale, name, to = call.responder,
-                      wake = call.context.wake_streams](const auto& group) {
+  const auto begin = [stale, open = hub->prepare(*groups, name),
+                      to = call.responder](const auto& group) {
     if (!group && group.error().code != ErrorCode::unknown_member) {
       return to.respond(failure_response(group.error()));
     }
-    to.stream(stale->guard(shard_map_stream(*groups, name, wake)));
+    to.stream(stale->guard(open()));
   };
   runtime::GroupReader(*groups, Consistency::linearizable, Groups::default_timeout)
       .summary(name, begin);
@@ -94,7 +95,8 @@ void add_shard_routes(Routes& routes) {
   const http::Route write{.right = http::Right::write, .parameters = {"timeout"}};
   routes.add(api::list_shards, list_shard_groups, {.parameters = {"timeout"}});
   routes.add(api::get_shards, get_shard_map, {.parameters = {"consistency", "timeout"}});
-  routes.add(api::watch_shards, std::bind_front(watch_shard_map, routes.stale_streams()));
+  routes.add(api::watch_shards, std::bind_front(watch_shard_map, routes.stale_streams(),
+                                                std::make_shared<ShardMapHub>()));
   routes.add(api::release_shards, post_shard_release, write);
   routes.add(api::drain_worker, std::bind_front(set_worker_state, draining), write);
   routes.add(api::resume_worker, std::bind_front(set_worker_state, active), write);

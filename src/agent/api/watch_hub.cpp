@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "agent/api/agreement_json.hpp"
-#include "agent/api/latest_streams.hpp"
+#include "agent/api/position_stream.hpp"
 #include "base/free_memory.hpp"
 #include "base/watch_order.hpp"
 #include "runtime/embedding/group_reader.hpp"
