@@ -104,10 +104,11 @@ std::size_t RemoteLeases::calls_max() const {
 
 void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers done) {
   // Before the first join, so that its renewals and its release are sure of their descriptors.
-  while (channels_.size() < lease::lane_count) {
-    channels_.emplace_back(agents_, http::ClientConnection::Use::reserved);
-  }
-  attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done)}));
+  while (channels_.size() < lease::lane_count) channels_.emplace_back(agents_);
+  auto channel =
+      lane == lease::Lane::renewals ? channels_of(lane).take_first() : channels_of(lane).take();
+  attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done),
+                                              std::move(channel), runtime::current_instant()}));
 }
 
 void RemoteLeases::move_to_current_agent() {
@@ -139,15 +140,38 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
     older_until_[exchange->agent] = runtime::current_instant() + version_recheck;
     send_next_singly(exchange);
   };
-  channel_of(*exchange).fetch(exchange->agent, encode(api::call_leases, request),
-                              wait_for(*exchange), on_reply);
+  exchange->channel->fetch(exchange->agent, encode(api::call_leases, request), wait_for(*exchange),
+                           on_reply);
+}
+
+void RemoteLeases::finish(const ExchangePtr& exchange) {
+  channels_of(exchange->lane).give_back(std::move(exchange->channel));
+  exchange->done(std::move(exchange->answers));
+}
+
+/// This process or the agent may have no room for a further connection. A join must not be sent
+/// after the dispatcher may have given it up.
+void RemoteLeases::retry_on_first_channel(const ExchangePtr& exchange, const Refusal& refusal) {
+  exchange->channel.reset();
+  channels_of(exchange->lane).await_first([this, exchange, refusal](LaneChannels::Use first) {
+    exchange->channel = std::move(first);
+    if (runtime::current_instant() - exchange->begun_at < std::chrono::seconds(1)) {
+      return attempt(exchange);
+    }
+    exchange->answers.resize(exchange->batch.calls.size(), failed_call(refusal));
+    finish(exchange);
+  });
 }
 
 void RemoteLeases::on_refusal(const ExchangePtr& exchange, const Refusal& refusal) {
+  if (refusal.error.code == ErrorCode::overloaded && exchange->answers.empty() &&
+      !channels_of(exchange->lane).is_first(exchange->channel)) {
+    return retry_on_first_channel(exchange, refusal);
+  }
   const bool is_untouched = refusal.is_unsent && exchange->answers.empty();
   if (is_untouched && ++exchange->attempts < agents_.count()) return attempt(exchange);
   exchange->answers.resize(exchange->batch.calls.size(), failed_call(refusal));
-  exchange->done(std::move(exchange->answers));
+  finish(exchange);
 }
 
 void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswers& told) {
@@ -166,14 +190,14 @@ void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswe
     if (one.status != 403) agents_.on_failure(exchange->agent, error.code);
     exchange->answers.emplace_back(failed_call({error, one.status}));
   }
-  if (!told.offer) return exchange->done(std::move(exchange->answers));
+  if (!told.offer) return finish(exchange);
   if (std::exchange(exchange->has_seen_offer, true)) {
     why_unwatched_ = "its requests reach different agents";
-    return exchange->done(std::move(exchange->answers));
+    return finish(exchange);
   }
   WitnessLink& witness = witness_at(exchange->agent);
   if (witness.id() != exchange->witness) return on_offer_taken(exchange);  // by another lane
-  witness.accept(*told.offer, channel_of(*exchange).is_local(), exchange->batch.timeout / 4,
+  witness.accept(*told.offer, exchange->channel->is_local(), exchange->batch.timeout / 4,
                  [this, exchange] { on_offer_taken(exchange); });
 }
 
@@ -181,14 +205,14 @@ void RemoteLeases::on_answers(const ExchangePtr& exchange, const api::LeaseAnswe
 void RemoteLeases::on_offer_taken(const ExchangePtr& exchange) {
   const WitnessLink& witness = witness_at(exchange->agent);
   why_unwatched_ = witness.failure();
-  if (witness.id() == exchange->witness) return exchange->done(std::move(exchange->answers));
+  if (witness.id() == exchange->witness) return finish(exchange);
   if (exchange->lane == lease::Lane::renewals) return attempt(exchange);
   for (std::size_t i = 0; i < exchange->answers.size(); ++i) {
     election::Answer& answer = exchange->answers[i];
     if (answer && exchange->batch.calls[i].wants_witness) answer->view = 0;  // it renews at once
   }
   on_witness_();
-  exchange->done(std::move(exchange->answers));
+  finish(exchange);
 }
 
 void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
@@ -205,7 +229,7 @@ void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
         std::unexpected(Error{code, version_5_text("this client's agent"), "group"}));
   }
   if (answers.size() == calls.size()) {
-    return exchange->done(std::move(exchange->answers));
+    return finish(exchange);
   }
   lease::Call& call = exchange->batch.calls[exchange->answers.size()];
   const auto on_reply = [this, exchange, &call](const Reply& reply) {
@@ -222,8 +246,8 @@ void RemoteLeases::send_next_singly(const ExchangePtr& exchange) {
     send_next_singly(exchange);
   };
   const Duration timeout = exchange->batch.timeout;
-  channel_of(*exchange).fetch(exchange->agent, single_request(call, timeout), wait_for(*exchange),
-                              on_reply);
+  exchange->channel->fetch(exchange->agent, single_request(call, timeout), wait_for(*exchange),
+                           on_reply);
 }
 
 Subscription RemoteLeases::follow(const std::string& group, const std::string& id, OnNews on_news) {

@@ -6,13 +6,14 @@
 #include <map>
 #include <memory>
 
+#include "client/lane_channels.hpp"
 #include "client/watches.hpp"
 #include "client/witness_link.hpp"
 #include "lease/backend.hpp"
 
 namespace rollcall::client {
 
-/// Carries the batches of a lease::Scheduler to an agent, with one kept connection for each lane.
+/// Carries the batches of a lease::Scheduler to an agent, with kept connections for each lane.
 /// An agent before version 0.3 gets the calls of a batch one by one.
 class RemoteLeases final : public lease::Backend {
  public:
@@ -32,6 +33,8 @@ class RemoteLeases final : public lease::Backend {
     lease::Lane lane;
     lease::Batch batch;
     lease::OnAnswers done;
+    LaneChannels::Use channel;
+    Instant begun_at{};
     std::size_t agent = 0;
     std::size_t attempts = 0;
     std::string witness = {};
@@ -41,6 +44,8 @@ class RemoteLeases final : public lease::Backend {
   using ExchangePtr = std::shared_ptr<Exchange>;
 
   void attempt(const ExchangePtr& exchange);
+  void finish(const ExchangePtr& exchange);
+  void retry_on_first_channel(const ExchangePtr& exchange, const Refusal& refusal);
   void on_answers(const ExchangePtr& exchange, const api::LeaseAnswers& told);
   void on_offer_taken(const ExchangePtr& exchange);
   void on_refusal(const ExchangePtr& exchange, const Refusal& refusal);
@@ -48,14 +53,14 @@ class RemoteLeases final : public lease::Backend {
   [[nodiscard]] Duration wait_for(const Exchange& exchange) const;
   [[nodiscard]] bool is_older(std::size_t agent) const;
   WitnessLink& witness_at(std::size_t agent);
-  Channel& channel_of(const Exchange& exchange) {
-    return channels_.at(static_cast<std::size_t>(exchange.lane));
+  LaneChannels& channels_of(lease::Lane lane) {
+    return channels_.at(static_cast<std::size_t>(lane));
   }
 
   Agents& agents_;
   Watches& watches_;
   std::function<void()> on_witness_;
-  std::deque<Channel> channels_;
+  std::deque<LaneChannels> channels_;
   ExchangePtr unanswered_renewals_;
   // For each agent.
   std::map<std::size_t, WitnessLink> witnesses_;

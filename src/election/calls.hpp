@@ -30,6 +30,8 @@ struct Call {
 struct Batch {
   std::vector<Call> calls = {};
   Duration timeout{};
+  /// Identifies it to the Dispatcher.
+  std::uint64_t number = 0;
 };
 
 /// How long a client waits for a batch with this timeout. The agent should give up first and say
@@ -42,7 +44,7 @@ inline Duration answer_timeout(Duration timeout, std::size_t agents) {
 /// One answer for each call, in order.
 using Answers = std::vector<Answer>;
 
-/// Each lane has one batch open at a time. A renewal thus never waits for the disk behind a join,
+/// Each lane has its own batches. A renewal thus never waits for the disk behind a join,
 /// and a handover never waits for either.
 enum class Lane : std::uint8_t { renewals, releases, claims };
 inline constexpr std::array all_lanes = {Lane::renewals, Lane::releases, Lane::claims};

@@ -17,6 +17,13 @@ constexpr Duration review_delay = std::chrono::milliseconds(200);
 /// An agent accepts a body of 64 KiB, and the last call of a batch may add 30 KiB to this.
 constexpr std::size_t batch_bytes_max = std::size_t{32} << 10U;
 
+/// A call waits this long for the answer to the batch before it. With distant voters or slow disks,
+/// it then goes in a batch of its own. Each open batch takes a connection.
+constexpr Duration batch_gap = std::chrono::milliseconds(10);
+constexpr std::array<std::size_t, lane_count> open_batches_max = {1, 4, 8};
+/// With this many open calls, more batches would only lengthen the agent's queue.
+constexpr std::size_t busy_calls = 64;
+
 /// An upper bound of a call's size as JSON.
 std::size_t encoded_bytes(const Call& call) {
   constexpr std::size_t fixed_bytes = 200;
@@ -120,18 +127,31 @@ void Dispatcher::on_news(Key key, const News& news, Instant now) {
 
 // --- Batches -------------------------------------------------------------------------------------
 
+Instant Dispatcher::next_batch_at(Lane lane) const {
+  const LaneState& state = lanes_.at(std::to_underlying(lane));
+  if (state.due.empty()) return never;
+  if (state.open.empty()) return state.due.begin()->first;
+  std::size_t calls = 0;
+  for (const auto& [number, batch] : state.open) calls += batch.calls.size();
+  const bool is_full = state.open.size() >= open_batches_max.at(std::to_underlying(lane));
+  if (is_full || calls >= busy_calls || state.failures > 0) return never;
+  return std::max(state.due.begin()->first, state.open.rbegin()->second.sent_at + batch_gap);
+}
+
 std::optional<Batch> Dispatcher::take_batch(Lane lane, const Limits& limits, Instant now) {
   LaneState& state = state_of(lane);
   const auto has_call_due = [&] { return !state.due.empty() && state.due.begin()->first <= now; };
-  if (!state.open.empty() || !has_call_due()) return std::nullopt;
-  state.open.reserve(limits.calls_max);
-  Batch batch;
+  if (next_batch_at(lane) > now) return std::nullopt;
+  Batch batch{.number = ++last_batch_};
+  OpenBatch& open = state.open[batch.number];
+  open.sent_at = open.overdue_at = now;  // if the rest throws, on_deadline() fails its calls
+  open.calls.reserve(std::min(limits.calls_max, 2 * state.due.size()));
   std::size_t bytes = 0;
   Key key{};
   const Participant::Input add_call = [&](Candidacy& candidacy, Instant at) {
     auto call = candidacy.take_call(lane, at);
     if (!call) return;
-    state.open.emplace_back(key, call->request.action);
+    open.calls.emplace_back(key, call->request.action);
     bytes += encoded_bytes(*call);
     batch.timeout = std::max(batch.timeout, entries_.at(key).request_timeout);
     batch.calls.push_back(*std::move(call));
@@ -140,7 +160,10 @@ std::optional<Batch> Dispatcher::take_batch(Lane lane, const Limits& limits, Ins
     key = state.due.begin()->second;
     update(key, now, add_call);
   }
-  if (batch.calls.empty()) return std::nullopt;
+  if (batch.calls.empty()) {
+    state.open.erase(batch.number);
+    return std::nullopt;
+  }
   // The shortest lease may be next in this lane. But if no agent is quick enough for it, the longer
   // leases must not be lost with it.
   if (lane == Lane::renewals && state.failures < limits.attempts_max &&
@@ -148,18 +171,19 @@ std::optional<Batch> Dispatcher::take_batch(Lane lane, const Limits& limits, Ins
     batch.timeout = *request_timeouts_.begin();
   }
   const auto attempts = static_cast<int>(limits.attempts_max);
-  state.overdue_at = now + attempts * (batch.timeout + std::chrono::seconds(2));
+  open.overdue_at = now + attempts * (batch.timeout + std::chrono::seconds(2));
   return batch;
 }
 
 void Dispatcher::on_answers(Lane lane, std::uint64_t number, const Answers& answers, Instant now) {
   LaneState& state = state_of(lane);
-  if (number != state.batch_number) return;
+  const auto open = state.open.find(number);
+  if (open == state.open.end()) return;
   if (lane == Lane::claims && !answers.empty() && std::ranges::all_of(answers, is_outage)) {
     fail_waiting_claims(answers.front().error(), now);
   }
-  for (std::size_t i = 0; i < state.open.size(); ++i) {
-    const auto [key, action] = state.open[i];
+  for (std::size_t i = 0; i < open->second.calls.size(); ++i) {
+    const auto [key, action] = open->second.calls[i];
     const auto found = entries_.find(key);
     if (found == entries_.end()) continue;
     found->second.participant->on_answer(action, answers.at(i));
@@ -167,9 +191,7 @@ void Dispatcher::on_answers(Lane lane, std::uint64_t number, const Answers& answ
   }
   const bool has_success = std::ranges::any_of(answers, &Answer::has_value);
   state.failures = has_success ? 0 : state.failures + 1;
-  state.open.clear();
-  state.overdue_at = never;
-  ++state.batch_number;
+  state.open.erase(open);
 }
 
 /// Otherwise a caller's timeout would count only once its call had reached the head of the queue.
@@ -180,10 +202,10 @@ void Dispatcher::fail_waiting_claims(const Error& error, Instant now) {
   for (auto next = untried_.begin(); next != untried_.end();) update(*next++, now, fail);
 }
 
-void Dispatcher::fail_batch(Lane lane, const Error& error, Instant now) {
-  LaneState& state = state_of(lane);
-  state.overdue_at = now;  // if this throws, it is tried again
-  on_answers(lane, state.batch_number, Answers(state.open.size(), std::unexpected(error)), now);
+void Dispatcher::fail_batch(Lane lane, std::uint64_t number, const Error& error, Instant now) {
+  OpenBatch& open = state_of(lane).open.at(number);
+  open.overdue_at = now;  // if this throws, it is tried again
+  on_answers(lane, number, Answers(open.calls.size(), std::unexpected(error)), now);
 }
 
 // --- Time ----------------------------------------------------------------------------------------
@@ -195,8 +217,11 @@ void Dispatcher::on_deadline(Instant now) {
            [](Candidacy& candidacy, Instant at) { candidacy.election().on_deadline(at); });
   }
   for (const Lane lane : all_lanes) {
-    if (state_of(lane).overdue_at > now) continue;
-    fail_batch(lane, {ErrorCode::timeout, "the request was not answered in time"}, now);
+    for (auto next = state_of(lane).open.begin(); next != state_of(lane).open.end();) {
+      const auto& [number, open] = *next++;
+      if (open.overdue_at > now) continue;
+      fail_batch(lane, number, {ErrorCode::timeout, "the request was not answered in time"}, now);
+    }
   }
 }
 
@@ -209,9 +234,9 @@ void Dispatcher::review_streams(Instant now) {
 
 Instant Dispatcher::next_deadline() const {
   Instant next = std::min(review_at_, news_due_.empty() ? never : news_due_.begin()->first);
+  for (const Lane lane : all_lanes) next = std::min(next, next_batch_at(lane));
   for (const LaneState& lane : lanes_) {
-    const bool can_send = lane.open.empty() && !lane.due.empty();
-    next = std::min(next, can_send ? lane.due.begin()->first : lane.overdue_at);
+    for (const auto& [number, open] : lane.open) next = std::min(next, open.overdue_at);
   }
   return next;
 }

@@ -67,15 +67,11 @@ class Dispatcher {
   /// Ends all joins and renewals, also those of later participants. Releases go on.
   void halt(const Error& why, Instant now);
 
-  /// Nothing if no call is due, or if the lane still waits for an answer.
+  /// Nothing if no call is due, or if the lane must wait for an answer first.
   std::optional<Batch> take_batch(Lane lane, const Limits& limits, Instant now);
-  /// Identifies the lane's open batch.
-  [[nodiscard]] std::uint64_t batch_number(Lane lane) const {
-    return lanes_.at(static_cast<std::size_t>(lane)).batch_number;
-  }
   /// Ignores the answers to a batch that has failed meanwhile.
   void on_answers(Lane lane, std::uint64_t number, const Answers& answers, Instant now);
-  void fail_batch(Lane lane, const Error& error, Instant now);
+  void fail_batch(Lane lane, std::uint64_t number, const Error& error, Instant now);
 
   /// Calling these two early is harmless.
   void on_deadline(Instant now);
@@ -86,14 +82,16 @@ class Dispatcher {
  private:
   using Timetable = std::set<std::pair<Instant, Key>>;
 
+  struct OpenBatch {
+    std::vector<std::pair<Key, Action>> calls;
+    Instant sent_at{};
+    /// The driver should have answered by then. An exception may have kept it from that.
+    Instant overdue_at{};
+  };
   struct LaneState {
     Timetable due;
-    /// The calls of the open batch.
-    std::vector<std::pair<Key, Action>> open;
-    std::uint64_t batch_number = 0;
-    std::size_t failures = 0;  // of whole batches, in a row
-    /// The driver should have answered by then. An exception may have kept it from that.
-    Instant overdue_at = never;
+    std::map<std::uint64_t, OpenBatch> open;  // by number
+    std::size_t failures = 0;                 // of whole batches, in a row
   };
   struct Entry {
     Participant* participant = nullptr;
@@ -102,6 +100,7 @@ class Dispatcher {
     std::optional<Subscription> news = {};
   };
 
+  [[nodiscard]] Instant next_batch_at(Lane lane) const;
   void remove(Key key, Instant now);
   void follow(Key key);
   void fail_waiting_claims(const Error& error, Instant now);
@@ -112,6 +111,7 @@ class Dispatcher {
   std::map<Key, Entry> entries_;
   std::array<LaneState, lane_count> lanes_;
   Timetable news_due_;
+  std::uint64_t last_batch_ = 0;
   std::set<Key> untried_;                            // their first attempt is not over
   std::set<std::pair<std::string, Key>> abandoned_;  // by group
   std::multiset<Duration> request_timeouts_;

@@ -22,13 +22,16 @@ class DispatcherTest : public testing::Test {
     dispatcher_.add(Dispatcher::Key{all_.size()}, *all_.back(), now_);
     return all_.back()->candidacy;
   }
-  std::optional<Batch> take(Lane lane) { return dispatcher_.take_batch(lane, {256, 2}, now_); }
+  std::optional<Batch> take(Lane lane) {
+    auto batch = dispatcher_.take_batch(lane, {256, 2}, now_);
+    if (batch) latest_ = batch->number;
+    return batch;
+  }
   /// Grants all calls that are due, and returns the number of their batches.
   int serve(Lane lane) {
     int batches = 0;
     for (; const auto batch = take(lane); ++batches) {
-      dispatcher_.on_answers(lane, dispatcher_.batch_number(lane),
-                             Answers(batch->calls.size(), leading_), now_);
+      dispatcher_.on_answers(lane, latest_, Answers(batch->calls.size(), leading_), now_);
     }
     return batches;
   }
@@ -41,6 +44,7 @@ class DispatcherTest : public testing::Test {
   Instant now_{24h};
   std::vector<std::shared_ptr<PlainParticipant>> all_;
   int streams_ = 0;
+  std::uint64_t latest_ = 0;
   Dispatcher dispatcher_{{.follow =
                               [this](auto, const auto&) {
                                 ++streams_;
@@ -69,7 +73,7 @@ TEST_F(DispatcherTest, AnOutageEndsTheAttemptOfAllClaimsInTheQueue) {
     EXPECT_FALSE(all_.back()->candidacy.election().has_tried());
     ASSERT_LT(take(Lane::claims).value_or(Batch()).calls.size(), 200U);
     wait(2500ms);
-    dispatcher_.fail_batch(Lane::claims, {ErrorCode::no_quorum}, now_);
+    dispatcher_.fail_batch(Lane::claims, latest_, {ErrorCode::no_quorum}, now_);
   }
 
   for (const auto& one : all_) {
@@ -81,7 +85,7 @@ TEST_F(DispatcherTest, AnOutageEndsTheAttemptOfAllClaimsInTheQueue) {
 TEST_F(DispatcherTest, AWaitBehindAnAbandonedAttemptDoesNotShowThatOthersHoldTheLock) {
   Candidacy& first = add(10s, "backup");
   ASSERT_TRUE(take(Lane::claims));
-  dispatcher_.fail_batch(Lane::claims, {ErrorCode::timeout}, now_);
+  dispatcher_.fail_batch(Lane::claims, latest_, {ErrorCode::timeout}, now_);
   first.resign(now_);
   dispatcher_.update_all(now_);
   Candidacy& second = add(10s, "backup");
@@ -89,7 +93,7 @@ TEST_F(DispatcherTest, AWaitBehindAnAbandonedAttemptDoesNotShowThatOthersHoldThe
 
   const Answers waiting(take(Lane::claims).value_or(Batch()).calls.size(),
                         Position{.view = 6, .incarnation = 6});
-  dispatcher_.on_answers(Lane::claims, dispatcher_.batch_number(Lane::claims), waiting, now_);
+  dispatcher_.on_answers(Lane::claims, latest_, waiting, now_);
 
   EXPECT_EQ(second.election().error().value_or(Error()).code, ErrorCode::timeout);
   EXPECT_FALSE(unrelated.election().error());
@@ -103,7 +107,7 @@ TEST_F(DispatcherTest, ARefusalOfOneClaimSaysNothingAboutTheNext) {
   ASSERT_TRUE(take(Lane::claims));
   const Candidacy& next = add();
 
-  dispatcher_.fail_batch(Lane::claims, {ErrorCode::denied}, now_);
+  dispatcher_.fail_batch(Lane::claims, latest_, {ErrorCode::denied}, now_);
 
   EXPECT_FALSE(next.election().error());
 }
@@ -127,7 +131,7 @@ TEST_F(DispatcherTest, GivesLongLeasesTheirTimeOnceEveryAgentHasFailedTheShortOn
 
   for (const Duration timeout : {250ms, 250ms, 2500ms}) {
     EXPECT_EQ(take(Lane::renewals).value_or(Batch()).timeout, timeout);
-    dispatcher_.fail_batch(Lane::renewals, {ErrorCode::timeout}, now_);
+    dispatcher_.fail_batch(Lane::renewals, latest_, {ErrorCode::timeout}, now_);
     wait(250ms);
   }
 }
@@ -137,7 +141,7 @@ TEST_F(DispatcherTest, IgnoresTheAnswerToABatchThatWasOverdue) {
   serve(Lane::claims);
   wait(2500ms);
   ASSERT_TRUE(take(Lane::renewals));
-  const std::uint64_t overdue = dispatcher_.batch_number(Lane::renewals);
+  const std::uint64_t overdue = latest_;
   wait(9s);
   wait(250ms);
   ASSERT_TRUE(take(Lane::renewals));
@@ -158,6 +162,24 @@ TEST_F(DispatcherTest, OpensNoStreamForAShortTurn) {
   wait(200ms);
 
   EXPECT_EQ(streams_, 1);
+}
+
+TEST_F(DispatcherTest, AClaimWaitsOnlyBrieflyForTheAnswerToAnother) {
+  for (int open = 0; open < 8; ++open) {
+    add();
+    EXPECT_EQ(dispatcher_.next_deadline(), now_ + (open == 0 ? 0ms : 10ms));
+    wait(10ms);
+    ASSERT_TRUE(take(Lane::claims));
+  }
+  add();
+  wait(1s);
+  EXPECT_FALSE(take(Lane::claims));
+
+  dispatcher_.on_answers(Lane::claims, latest_, {leading_}, now_);
+
+  EXPECT_EQ(all_[7]->candidacy.take_token(now_), 5U);
+  EXPECT_EQ(all_[0]->candidacy.take_token(now_), 0U);
+  EXPECT_TRUE(take(Lane::claims));
 }
 
 }  // namespace

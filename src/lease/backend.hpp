@@ -30,7 +30,7 @@ class Backend {
   Backend& operator=(const Backend&) = delete;
   virtual ~Backend() = default;
 
-  /// Replaces the lane's open batch, if there is one.
+  /// Several batches of a lane may be open, but renewals replace the open ones.
   virtual void send(Lane lane, Batch batch, OnAnswers done) = 0;
   /// Reports what becomes of one id in a group.
   [[nodiscard]] virtual Subscription follow(const std::string& group, const std::string& id,

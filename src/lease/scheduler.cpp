@@ -93,31 +93,36 @@ void Scheduler::dispatch() {
   const Instant now = lease_now();
   dispatcher_.on_deadline(now);
   for (const Lane lane : election::all_lanes) {
+    std::uint64_t number = 0;
     try {
-      send_batch(lane);
+      auto batch = dispatcher_.take_batch(lane, {backend_.calls_max(), backend_.attempts_max()},
+                                          lease_now());
+      if (!batch) continue;
+      number = batch->number;
+      send_batch(lane, *std::move(batch));
     } catch (...) {
-      dispatcher_.fail_batch(lane, runtime::exception_error(), lease_now());
+      // A batch that could not be put together is overdue already.
+      if (number != 0) {
+        dispatcher_.fail_batch(lane, number, runtime::exception_error(), lease_now());
+      }
     }
   }
   dispatch_alarm_.ring_within(std::min(dispatcher_.next_deadline(), now + sleep_max) - now);
   dispatcher_.review_streams(now);  // last, so that an exception here delays no renewal
 }
 
-void Scheduler::send_batch(Lane lane) {
-  auto batch =
-      dispatcher_.take_batch(lane, {backend_.calls_max(), backend_.attempts_max()}, lease_now());
-  if (!batch) return;
+void Scheduler::send_batch(Lane lane, Batch batch) {
   if (lane != Lane::releases) {
     Tether& tether = Tether::of_this_process();
     tether.refresh();
     if (!tether_mark_) tether_mark_.emplace(loop_, tether.reading_end(), [this] { renew_all(); });
     if (!tether.is_marked()) tether_mark_->wait();
   }
-  backend_.send(lane, *std::move(batch),
-                [this, lane, number = dispatcher_.batch_number(lane)](const Answers& answers) {
-                  dispatcher_.on_answers(lane, number, answers, lease_now());
-                  dispatch();
-                });
+  const std::uint64_t number = batch.number;
+  backend_.send(lane, std::move(batch), [this, lane, number](const Answers& answers) {
+    dispatcher_.on_answers(lane, number, answers, lease_now());
+    dispatch();
+  });
 }
 
 Subscription Scheduler::follow(Key key, const CandidateOptions& options) {

@@ -44,7 +44,7 @@ class Scheduler {
   void add(const SeatPtr& seat);
   void on_ended(Key key);
   void dispatch();
-  void send_batch(Lane lane);
+  void send_batch(Lane lane, Batch batch);
   Subscription follow(Key key, const CandidateOptions& options);
 
   runtime::EventLoop& loop_;

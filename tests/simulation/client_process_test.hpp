@@ -59,15 +59,13 @@ class ClientProcess {
     const auto batch = dispatcher_.take_batch(lane, {256, link.agents.size()}, now_);
     if (!batch) return;
     const bool is_join = batch->calls[0].request.action == election::Action::join;
-    link.send(lane, *batch,
-              [this, lane, is_join, number = dispatcher_.batch_number(lane)](const auto& answers) {
-                if (lane == election::Lane::claims && !answers[0]) {
-                  ++failed_claims;
-                  if (is_join && answers[0].error().code == ErrorCode::timeout)
-                    join_timed_out_at = now_;
-                }
-                dispatcher_.on_answers(lane, number, answers, now_);
-              });
+    link.send(lane, *batch, [this, lane, is_join, number = batch->number](const auto& answers) {
+      if (lane == election::Lane::claims && !answers[0]) {
+        ++failed_claims;
+        if (is_join && answers[0].error().code == ErrorCode::timeout) join_timed_out_at = now_;
+      }
+      dispatcher_.on_answers(lane, number, answers, now_);
+    });
   }
   Subscription follow(Key key, const CandidateOptions& options) {
     return stream.follow({options.group, options.id},
