@@ -13,6 +13,7 @@ namespace {
 
 constexpr Duration watch_backoff_min = std::chrono::milliseconds(10);
 constexpr Duration watch_backoff_max = std::chrono::milliseconds(500);
+constexpr Duration refusal_backoff = std::chrono::seconds(2);
 /// Of additions and of removals; with the longest names, they still fit into one request.
 constexpr std::size_t watch_changes_max = 150;
 
@@ -39,7 +40,8 @@ std::optional<Error> error_in(const std::optional<Refusal>& refusal) {
 Watches::Watches(Agents& agents)
     : agents_(agents),
       synchronise_alarm_(agents.loop(), [this] { synchronise(); }),
-      pause_alarm_(agents.loop(), [this] { wake_paused(); }) {}
+      pause_alarm_(agents.loop(), [this] { wake_paused(); }),
+      refusal_alarm_(agents.loop(), [this] { retry_refused(1); }) {}
 
 // --- Readers -------------------------------------------------------------------------------------
 
@@ -53,6 +55,7 @@ void Watches::remove(const ReaderPtr& reader) {
   if (!readers_.contains(reader)) return;
   stop(reader);
   paused_.erase(reader);
+  refused_.erase(reader);
   readers_.erase(reader);
 }
 
@@ -88,6 +91,24 @@ void Watches::restart_later(const ReaderPtr& reader) {
 void Watches::wake_paused() {
   backoff_ = std::clamp(2 * backoff_, watch_backoff_min, watch_backoff_max);
   for (const ReaderPtr& reader : std::exchange(paused_, {})) reader->on_due();
+}
+
+void Watches::on_refused(std::uint64_t key, const Error& error) {
+  const auto run = runs_.find(key);
+  if (run == runs_.end()) return;
+  const ReaderPtr reader = run->second.reader;
+  to_add_.insert(key);  // so that the agent is not asked to remove it
+  stop(reader);
+  refused_.insert(reader);
+  refusal_alarm_.ring_within(refusal_backoff);
+  reader->on_error(error);
+}
+
+void Watches::retry_refused(std::size_t count) {
+  for (; count > 0 && !refused_.empty(); --count) {
+    restart_later(refused_.extract(refused_.begin()).value());
+  }
+  if (!refused_.empty()) refusal_alarm_.ring_within(refusal_backoff);
 }
 
 void Watches::move_to_current_agent() {
@@ -184,13 +205,20 @@ void Watches::send_changes() {
   for (; !to_remove_.empty() && changes.remove.size() < watch_changes_max; to_remove_.pop_back()) {
     changes.remove.push_back(to_remove_.back());
   }
-  const auto on_reply = [this, id = stream_id_, added = changes.add](const Reply& reply) {
+  const auto on_reply = [this, id = stream_id_, added = changes.add,
+                         removed = changes.remove](const Reply& reply) {
     if (id != stream_id_) return;
     is_changing_ = false;
-    if (reply) return synchronise();
+    if (reply) {
+      retry_refused((2 * added.size()) + removed.size());
+      return synchronise();
+    }
     // If there was only no room for the new watches, the others go on.
     if (reply.error().error.code != ErrorCode::overloaded) return on_stream_failure(reply.error());
-    for (const api::Watch& watch : added) end_run(watch.key, reply.error().error);
+    for (const api::Watch& watch : added) on_refused(watch.key, reply.error().error);
+    // An agent that is short of time has not made the removals either.
+    to_remove_.insert(to_remove_.end(), removed.begin(), removed.end());
+    synchronise_alarm_.ring_within(watch_backoff_max);
   };
   agents_.fetch(agent_, encode(api::change_watches, request), request.timeout, on_reply);
   is_changing_ = true;

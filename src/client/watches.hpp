@@ -57,6 +57,8 @@ class Watches {
   void on_open(std::uint64_t key);
   void on_event(std::uint64_t key, const http::StreamEvent& event);
   void wake_paused();
+  void on_refused(std::uint64_t key, const Error& error);
+  void retry_refused(std::size_t count);
 
   void synchronise();
   void open_stream();
@@ -73,6 +75,9 @@ class Watches {
   std::uint64_t last_key_ = 0;
   std::set<ReaderPtr> paused_;
   Duration backoff_{};
+  /// The agent had no room for these. One asks again now and then, and more follow while that
+  /// works.
+  std::set<ReaderPtr> refused_;
 
   std::size_t agent_ = 0;  // of all runs
   std::unique_ptr<Channel> stream_;
@@ -86,6 +91,7 @@ class Watches {
 
   runtime::Alarm synchronise_alarm_;
   runtime::Alarm pause_alarm_;
+  runtime::Alarm refusal_alarm_;
 };
 
 }  // namespace rollcall::client

@@ -14,6 +14,9 @@ namespace {
 /// watch. Watches also end about this late, so that the client's stream stays open between two
 /// turns.
 constexpr Duration review_delay = std::chrono::milliseconds(200);
+/// A holder does without a stream beyond this many, and learns of a removal at its next renewal.
+/// The rest of the agent's limit is for waiters, and for the program's own watches.
+constexpr std::size_t holder_streams_max = 12'288;
 /// An agent accepts a body of 64 KiB, and the last call of a batch may add 30 KiB to this.
 constexpr std::size_t batch_bytes_max = std::size_t{32} << 10U;
 
@@ -68,6 +71,7 @@ void Dispatcher::remove(Key key, Instant now) {
   Entry& entry = entries_.at(key);
   if (entry.news) {
     retired_.push_back(*std::move(entry.news));
+    --streams_;
     review_at_ = std::min(review_at_, now + review_delay);
   }
   to_follow_.erase(key);
@@ -118,7 +122,9 @@ void Dispatcher::halt(const Error& why, Instant now) {
 
 void Dispatcher::follow(Key key) {
   Entry& entry = entries_.at(key);
-  if (!entry.news) entry.news = hooks_.follow(key, entry.participant->options());
+  if (entry.news) return;
+  entry.news = hooks_.follow(key, entry.participant->options());
+  ++streams_;
 }
 
 void Dispatcher::on_news(Key key, const News& news, Instant now) {
@@ -228,7 +234,9 @@ void Dispatcher::on_deadline(Instant now) {
 void Dispatcher::review_streams(Instant now) {
   if (review_at_ > now) return;
   review_at_ = never;
-  for (const Key key : std::exchange(to_follow_, {})) follow(key);
+  while (!to_follow_.empty() && streams_ < holder_streams_max) {
+    follow(to_follow_.extract(to_follow_.begin()).value());
+  }
   retired_.clear();
 }
 

@@ -120,6 +120,7 @@ class Dispatcher {
   /// These streams start and end at review_at_.
   std::set<Key> to_follow_;
   std::vector<Subscription> retired_;
+  std::size_t streams_ = 0;  // of entries_
   Instant review_at_ = never;
 };
 

@@ -182,5 +182,18 @@ TEST_F(DispatcherTest, AClaimWaitsOnlyBrieflyForTheAnswerToAnother) {
   EXPECT_TRUE(take(Lane::claims));
 }
 
+TEST_F(DispatcherTest, HoldersLeaveRoomForTheStreamsOfWaiters) {
+  for (int count = 0; count < 13'000; ++count) add();
+  serve(Lane::claims);
+  wait(200ms);
+  EXPECT_EQ(streams_, 12'288);
+
+  add();
+  ASSERT_TRUE(take(Lane::claims));
+  dispatcher_.on_answers(Lane::claims, latest_, {Position{.view = 6, .incarnation = 6}}, now_);
+
+  EXPECT_EQ(streams_, 12'289);
+}
+
 }  // namespace
 }  // namespace rollcall::election
