@@ -211,6 +211,9 @@ uint32_t rollcall_candidate_state(rollcall_candidate* candidate, uint32_t awaite
 /// The whole has "incarnation", "leader" and "why_unwatched", as in candidate.hpp.
 rollcall_error* rollcall_candidate_status(const rollcall_candidate* candidate,
                                           rollcall_result** out);
+/// After a wait of `timeout_ms` for a turn: how many milliseconds more to wait before you resign.
+/// This short random time keeps an overloaded lock from going to waiters that have just given up.
+int64_t rollcall_candidate_overtime(const rollcall_candidate* candidate, int64_t timeout_ms);
 
 /// Begins to leave the group, and does not wait. Stop the work first.
 void rollcall_candidate_resign(rollcall_candidate* candidate);

@@ -7,7 +7,7 @@ import os
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
-from ._arguments import Duration
+from ._arguments import Duration, seconds
 from ._children import report_children
 from ._library import (
     CLOSED, FAILING, LEADING, LEFT, SPENT, TRIED, UNWATCHED, WATCHED, Owned, Result, call, quick)
@@ -96,7 +96,7 @@ class Candidacy:
 
     def _waits_to_lead(self, deadline: Deadline) -> Iterator[Wait]:
         error: Error | None = None
-        was_in_line = False
+        was_in_line = is_in_overtime = False
         while True:
             state = self._state()
             if state & LEADING and (token := quick.rollcall_candidate_token(self._candidate, None)):
@@ -113,6 +113,9 @@ class Candidacy:
             if error and not (is_transient(error) or (was_in_line and isinstance(error, Denied))):
                 raise error
             left = deadline.left()
+            if not left and state & TRIED and not is_in_overtime:
+                deadline, is_in_overtime = self._overtime(), True
+                continue
             if not left and state & TRIED:
                 if not error:  # the answer names the present holder
                     yield from self._waits_to_leave()
@@ -127,6 +130,10 @@ class Candidacy:
                 yield LEADING | SPENT | CLOSED, min(left, ERROR_CHECK_SECONDS)
         self._first_token, self._is_active = token, True
         self._log_news(state)
+
+    def _overtime(self) -> Deadline:
+        timeout_ms = int(1000 * seconds("timeout", self._plan.timeout))
+        return Deadline(quick.rollcall_candidate_overtime(self._candidate, timeout_ms) / 1000)
 
     def _timeout(self, error: Error | None) -> Timeout:
         words, others = self._plan.words, self._plan.limit - 1

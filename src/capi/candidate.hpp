@@ -56,6 +56,11 @@ struct rollcall_candidate final : rollcall::capi::Waitable {
     return candidate_ ? candidate_->status() : rollcall::Candidate::Status();
   }
 
+  [[nodiscard]] rollcall::Duration overtime(rollcall::Duration timeout) const {
+    const Lock lock = locked();
+    return is_closed() ? rollcall::Duration() : seat().overtime(timeout);
+  }
+
   [[nodiscard]] Leadership leadership() const {
     const Lock lock = locked();
     return shown();

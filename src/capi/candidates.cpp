@@ -1,5 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
 #include "capi/candidate.hpp"
 
 // NOLINTNEXTLINE(readability-identifier-naming): a name of rollcall.h
@@ -53,6 +55,12 @@ rollcall_error* rollcall_candidate_status(const rollcall_candidate* candidate,
                                           rollcall_result** out) {
   return produce(out,
                  [&] { return result_of(api::to_json(own(candidate, "candidate").status())); });
+}
+
+int64_t rollcall_candidate_overtime(const rollcall_candidate* candidate, int64_t timeout_ms) {
+  if (!is_own(candidate)) return 0;
+  const std::chrono::milliseconds timeout(std::clamp<int64_t>(timeout_ms, 0, INT32_MAX));
+  return std::chrono::floor<std::chrono::milliseconds>(candidate->overtime(timeout)).count();
 }
 
 rollcall_error* rollcall_poller_add_candidate(rollcall_poller* poller,

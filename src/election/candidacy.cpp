@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/ids.hpp"
+#include "base/prng.hpp"
 
 namespace rollcall::election {
 
@@ -22,7 +24,8 @@ Candidacy::Candidacy(CandidateOptions options, std::string claim, std::size_t ag
            .progress_timeout = options_.progress_timeout,
            .is_semaphore = options_.limit > 1,
            .must_show_loss = (options_.needs_turn || options_.shards > 0) && !options_.leads_once},
-          now) {}
+          now),
+      created_at_(now) {}
 
 // --- For the program -----------------------------------------------------------------------------
 
@@ -61,6 +64,14 @@ bool Candidacy::resign(Instant now) {
 bool Candidacy::has_left() const {
   const bool is_doubtful = election_.incarnation() == 0 && election_.error();
   return election_.has_ended() || (election_.has_resigned() && is_doubtful);
+}
+
+Duration Candidacy::overtime(Duration timeout) const {
+  constexpr int requests = 32;
+  if (!join_time_ || election_.incarnation() == 0 || election_.error()) return {};
+  Prng prng(hash_combine(hash_bytes(options_.id), election_.incarnation()));
+  return prng.between({}, std::clamp<Duration>(std::min(requests * *join_time_, timeout / 4), {},
+                                               std::chrono::seconds(1)));
 }
 
 std::optional<Error> Candidacy::final_error(Instant now) const {
@@ -128,6 +139,7 @@ std::optional<Call> Candidacy::take_call(Lane lane, Instant now) {
 
 void Candidacy::on_answer(Action action, const Answer& answer, Instant now) {
   if (action == Action::hand_over || action == Action::drain) return ledger_.on_answer(answer, now);
+  if (action == Action::join && answer && !join_time_) join_time_ = now - created_at_;
   election_.on_answer(action, answer, now);
 }
 

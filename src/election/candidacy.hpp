@@ -63,6 +63,11 @@ class Candidacy {
   bool end_job(Instant now);
   /// It has resigned, and the group has no entry that is known to be its own.
   [[nodiscard]] bool has_left() const;
+  /// How long a waiter stays in line after its timeout: a random time of a few requests, and at
+  /// most
+  /// a quarter of the timeout. Otherwise the turn at an overloaded lock always reaches a waiter
+  /// that has just given up, because all leave in the order in which they came.
+  [[nodiscard]] Duration overtime(Duration timeout) const;
   /// An error that waiting does not help against.
   [[nodiscard]] std::optional<Error> final_error(Instant now) const;
 
@@ -82,6 +87,8 @@ class Candidacy {
   Election election_;
   ShardLedger ledger_{election_, options_};
   std::size_t jobs_ = 0;
+  Instant created_at_;
+  std::optional<Duration> join_time_;  // until its first join was answered
   bool is_resigning_ = false;
 };
 

@@ -160,6 +160,11 @@ std::optional<Error> Seat::error() const {
   return election_.error();
 }
 
+Duration Seat::overtime(Duration timeout) const {
+  const std::lock_guard lock(mutex_);
+  return candidacy_.overtime(timeout);
+}
+
 bool Seat::resign() {
   const std::lock_guard lock(mutex_);
   if (election_.has_resigned()) return false;

@@ -72,6 +72,9 @@ std::expected<std::uint64_t, Error> await_turn(Candidate& candidate,
   if (seat == nullptr) return std::unexpected(Seat::why_missing(candidate));
   const Instant now = lease_now();
   auto token = seat->await_turn(timeout && *timeout < never - now ? now + *timeout : never, stop);
+  if (token == 0U && timeout) {
+    token = seat->await_turn(lease_now() + seat->overtime(*timeout), stop);
+  }
   if (token == 0U) return std::unexpected(give_up(candidate, *seat));
   return token;
 }
