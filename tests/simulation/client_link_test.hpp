@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "election/agent_choice.hpp"
+#include "flooded_agent_test.hpp"
 #include "lease_agent_test.hpp"
 #include "log_script_test.hpp"
 
@@ -27,6 +28,8 @@ struct ClientFaults {
   double mishap_chance = 0;
   /// These agents refuse every request, as with 401 or 503.
   std::map<std::size_t, ErrorCode> refusals;
+  /// At these agents, requests queue with those of a greedy client.
+  std::map<std::size_t, FloodedAgent*> flooded;
 };
 
 /// The network between one client and its agents. It carries batches and probes to the agent that
@@ -99,6 +102,7 @@ class ClientLink {
     election::Answers answers;
     std::size_t missing = 0;
     Instant at = never;
+    FloodedAgent::Slot slot = {};
   };
   struct Exchange {
     std::size_t place = 0;
@@ -140,6 +144,7 @@ class ClientLink {
         prng_.chance(faults.mishap_chance) ? static_cast<Mishap>(prng_.below(4)) : Mishap::none;
     const Duration delay = prng_.between({}, 3 * batch.timeout);
     exchange.has_mishap = mishap != Mishap::none;
+    std::vector<std::shared_ptr<LeaseCall>> queued;
     for (std::size_t i = 0; i < count; ++i) {
       const election::Call& call = batch.calls[i];
       if (call.request.action == election::Action::release) {
@@ -153,9 +158,22 @@ class ClientLink {
       exchange.call =
           std::make_shared<LeaseCall>(world, agents[place], call, batch.timeout, gather);
       if (mishap == Mishap::request_lost) continue;
+      if (faults.flooded.contains(agents[place])) {
+        queued.push_back(exchange.call);
+        continue;
+      }
       world.after(mishap == Mishap::request_late ? delay : Duration(),
                   [served = exchange.call] { served->serve(); });
     }
+    if (queued.empty()) return exchange;
+    const auto start = [&cluster = world, reply, queued](const FloodedAgent::Slot& slot) {
+      reply->slot = slot;
+      if (!slot) *reply = {failures(queued.size(), ErrorCode::overloaded), 0, cluster.now()};
+      for (const auto& call : queued) {
+        if (slot) call->serve();
+      }
+    };
+    faults.flooded.at(agents[place])->offer(batch.calls[0].request.action, count, start);
     return exchange;
   }
 

@@ -45,6 +45,12 @@ class LastingFaults {
                  .drift_ppm_max = 10'000,
                  .has_real_limits = true}) {}
 
+  /// Once the majority is healthy, a greedy client also floods each of its agents.
+  LastingFaults& with_greedy_client(FloodedAgent::Order order = FloodedAgent::Order::shipped) {
+    flood_order_ = order;
+    return *this;
+  }
+
   /// Returns what went wrong and the faults before it, or nothing.
   std::string run() {
     if (!start_cluster()) return "no cluster";
@@ -58,6 +64,7 @@ class LastingFaults {
     }
     const Members healthy = heal_a_majority();
     break_the_rest(healthy);
+    if (flood_order_) flood(healthy, *flood_order_);
     if (only_ == Fault::old_release) cause_an_election();
     checker_.demand({.healthy = healthy,
                      .settled_at = world().now() + (is_stormy ? checker_.idle_max() : Duration()),
@@ -121,6 +128,15 @@ class LastingFaults {
     for (std::size_t member = 0; member < world().size(); ++member) {
       if (healthy.contains(member) && only_ != Fault::all_disks_slow) continue;
       inflict(only_.value_or(any_fault_before(Fault::all_disks_slow)), member);
+    }
+  }
+
+  void flood(const Members& agents, FloodedAgent::Order order) {
+    const auto greed = static_cast<election::Action>(prng_.below(4));
+    for (const std::size_t agent : agents) {
+      note("flood of action " + std::to_string(std::to_underlying(greed)), agent);
+      FloodedAgent& flooded = flooded_.emplace_back(world(), agent, greed, order);
+      for (BusyProgram& one : programs_) one.client.link.faults.flooded[agent] = &flooded;
     }
   }
 
@@ -195,6 +211,7 @@ class LastingFaults {
     for (const Instant end = world().now() + time;
          world().now() < end && checker_.objections().empty();) {
       world().run_for(tick);
+      for (FloodedAgent& agent : flooded_) agent.run_for(tick);
       for (BusyProgram& one : programs_) {
         if (!one.is_dead) one.step();
       }
@@ -211,6 +228,8 @@ class LastingFaults {
   LogScript script_;
   ProgressChecker checker_{script_, ttl_, BusyProgram::shard_count + turn_count_};
   std::deque<BusyProgram> programs_;
+  std::optional<FloodedAgent::Order> flood_order_;
+  std::deque<FloodedAgent> flooded_;
   std::string story_ = std::to_string(voter_count_) + " voters, ttl " + duration_text(ttl_) + "\n";
 };
 
