@@ -1,11 +1,15 @@
 # SPDX-FileCopyrightText: The rollcall authors
 # SPDX-License-Identifier: Apache-2.0
-"""Writes benchmarks.md and its plot: report.py RESULTS.jsonl DIRECTORY [HEADING...]
+"""Writes benchmarks.md and its plot: report.py RESULTS.jsonl DIRECTORY [HEADING... | --update]
 
 With headings, it writes only those sections, and keeps the others and the plot:
 
     bench/failover/run containers locks >build/results.jsonl
     /usr/bin/python3 bench/report.py build/results.jsonl docs Containers Locks
+
+With --update, it writes all text and the figures in RESULTS, and keeps the other figures and the
+plot. It can keep a figure only if its table or paragraph is unchanged in page.txt. It lists those
+that are still missing.
 
 In page.txt, {FIGURE:SUBJECT@MEMBERS} stands for a result; the subject rollcall and the members may
 be left out. {A/B} is the ratio of two, and {!A} the worst sample.
@@ -21,6 +25,8 @@ from typing import Any
 from matplotlib import pyplot  # type: ignore[import]
 
 Line = dict[str, Any]
+FIELD = re.compile(r"\{(.*?)\}")
+MISSING = "gave up"
 PLOTS = {"join": "Joining at once: seconds until all list all",
          "join-bytes": "Joining at once: bytes for each pair",
          "rest-bytes": "At rest: bytes a second for each agent",
@@ -60,7 +66,7 @@ def fill(lines: list[Line], field: str) -> str:
     try:
         first, *peers = (find(lines, key) for key in field.lstrip("!").split("/"))
     except IndexError:
-        return "" if "/" in field else "gave up"
+        return "" if "/" in field else MISSING
     if peers:
         ratio = float(f"{first['value'] / peers[0]['value']:.2g}")
         return f"{number(ratio)} ×"
@@ -91,11 +97,39 @@ def sections(page: str) -> dict[str, str]:
             for text in re.split(r"(?m)^(?=## )", page)}
 
 
+def update_paragraph(lines: list[Line], template: str, old_section: str) -> str:
+    parts = FIELD.split(template.rstrip("\n"))
+    old = re.search("(?m)^" + "([^|\n]*?)".join(map(re.escape, parts[::2])) + "$", old_section)
+    kept: dict[str, str] = dict(zip(parts[1::2], old.groups())) if old else {}
+
+    def value(field: str) -> str:
+        new = fill(lines, field)
+        if field == "machine":
+            known = kept.get(field, new)
+            return known if new in known else f"{known} or, for later figures, {new}"
+        if new in ("", MISSING):
+            new = kept.get(field, new)
+        if new == MISSING:
+            print(f"missing: {field}", file=sys.stderr)
+        return new
+    return FIELD.sub(lambda field: value(field[1]), template)
+
+
+def update(lines: list[Line], template: str, old_page: str) -> str:
+    old = sections(old_page)
+    return "".join("\n\n".join(update_paragraph(lines, paragraph, old.get(heading, ""))
+                               for paragraph in text.split("\n\n"))
+                   for heading, text in sections(template).items())
+
+
 def main(results: pathlib.Path, directory: pathlib.Path, headings: list[str]) -> None:
     lines = [json.loads(text) for text in results.read_text().splitlines()]
     template = pathlib.Path(__file__).with_name("page.txt").read_text()
-    page = sections(re.sub(r"\{(.*?)\}", lambda field: fill(lines, field[1]), template))
     path = directory / "benchmarks.md"
+    if headings == ["--update"]:
+        path.write_text(update(lines, template, path.read_text()))
+        return
+    page = sections(FIELD.sub(lambda field: fill(lines, field[1]), template))
     if unknown := set(headings) - set(page):
         sys.exit(f"page.txt has no section {', '.join(sorted(unknown))}")
     if headings:
