@@ -86,8 +86,26 @@ class Process:
         return int(status.partition("VmHWM:")[2].split()[0]) * 1024
 
     def cpu_seconds(self) -> float:
-        """Time on a processor so far, of all threads, to the nanosecond."""
-        return time.clock_gettime(~self.id << 3 | 2)  # as clock_getcpuclockid(3) makes it
+        return cpu_seconds(self.id)
+
+    def threads(self) -> dict[int, str]:
+        """Their names by id."""
+        names = {}
+        for task in pathlib.Path(f"/proc/{self.id}/task").iterdir():
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has just ended
+                names[int(task.name)] = (task / "comm").read_text().strip()
+        return names
+
+    def give_priority(self) -> None:
+        """It then gets a core whenever it wants one, as on a host of its own."""
+        for thread in self.threads():
+            with contextlib.suppress(ProcessLookupError):
+                os.sched_setscheduler(thread, os.SCHED_RR, os.sched_param(1))
+
+
+def cpu_seconds(pid: int) -> float:
+    """Time on a processor so far, of all threads, to the nanosecond."""
+    return time.clock_gettime(~pid << 3 | 2)  # as clock_getcpuclockid(3) makes it
 
 
 def kill_all(processes: Sequence[Process]) -> None:
