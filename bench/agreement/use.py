@@ -6,7 +6,7 @@
 resume       200 up-to-date watchers connect to a group of SIZE (10,000) at the Raft leader
 aged         memory, and the bytes for a newcomer, SECONDS after SIZE (70,000) changes among ten
 names        CPU time for a new lock name, at first and after SIZE (300,000) used ones
-held         SIZE (100,000) locks are renewed for SECONDS, through two members without a vote
+held         two clients hold SIZE (100,000) locks for SECONDS, at two members without a vote
 allocations  of three voters for each of SIZE (64,000) writes, with 64 clients
 bystanders   what 20 writes a second cost MEMBERS that do not read them, over SECONDS
 busy         MEMBERS agents and 100 writes a second, for SECONDS
@@ -16,11 +16,11 @@ SECONDS is 30 by default.
 """
 import argparse
 import collections
-import concurrent.futures
+import contextlib
 import pathlib
+import re
 import statistics
 import sys
-import threading
 import time
 from collections.abc import Callable, Iterator, Sequence
 
@@ -33,14 +33,15 @@ import agents  # noqa: E402
 import allocations  # noqa: E402
 import command_line  # noqa: E402
 import figures  # noqa: E402
-import holders  # noqa: E402
 import processes  # noqa: E402
+import remote  # noqa: E402
 import wire  # noqa: E402
 import writers  # noqa: E402
 
 WATCHERS = 200
 SMALL_GROUP = 10
 SMALL_CLUSTER = 10
+HOLDER = "worker-7c9d8f6b5d-x2x4z"
 CORE = "% of a core"
 
 
@@ -135,6 +136,11 @@ def megabytes(agent: agents.Agent) -> float:
     return agent.process.memory()[0] / 1e6
 
 
+def lock_name(number: int) -> str:
+    """Distinct for each number, and in no order."""
+    return f"job-{number * 2654435761 % 2**32:08x}"
+
+
 def paced(rate: int, seconds: float) -> Iterator[writers.Request]:
     """Changes in a small group. Those that are late follow at once, until the time is over."""
     meter = Meter()
@@ -205,7 +211,7 @@ def names(arguments: argparse.Namespace) -> None:
             with cluster.pool(clients) as pool:
                 meter = Meter([member, leader])
                 for first in range(0, len(numbers), clients):
-                    paths = [f"/v1/groups/{holders.lock_name(number)}/members/{holders.ID}"
+                    paths = [f"/v1/groups/{lock_name(number)}/members/{HOLDER}"
                              for number in numbers[first:first + clients]]
                     pool.run(("PUT", path, '{"ttl":"10s"}') for path in paths)
                     pool.run(("DELETE", path, "") for path in paths)
@@ -221,37 +227,44 @@ def names(arguments: argparse.Namespace) -> None:
         measure("later", size)
 
 
-def hold(cluster: Cluster, clients: Sequence[holders.Holder],
-         arguments: argparse.Namespace) -> None:
-    (leader, *_), members = cluster.roles()
-    term = cluster.term()
-    processes.wait_until("the locks", lambda: not any(one.wanted for one in clients), step=0.5)
-    time.sleep(holders.RENEWAL_SECONDS)
-    before, meter = sum(one.renewals for one in clients), Meter(cluster.agents)
-    time.sleep(arguments.seconds)
-    emit(arguments, "rate", (sum(one.renewals for one in clients) - before) / meter.seconds(), "/s")
-    emit(arguments, "leader-cpu", meter.percent(leader), CORE)
-    emit(arguments, "agents-cpu", sum(map(meter.percent, members)), CORE)
-    emit(arguments, "leader-memory", megabytes(leader), "MB")
-    emit(arguments, "at-end", sum(sum(one.held.values()) for one in clients), "locks")
-    emit(arguments, "elections", cluster.term() - term, "elections")
+def count_refusals(agent: agents.Agent, token: str) -> float:
+    with writers.Connection(agent.http_address, token) as connection:
+        connection.send("GET", "/metrics")
+        found = re.search(rb'(?m)^rollcall_http_answers_total{status="5xx"} (\S+)',
+                          connection.receive())
+    if not found:
+        raise processes.GaveUp(f"{agent.name} does not count its answers")
+    return float(found[1])
 
 
 def held(arguments: argparse.Namespace) -> None:
-    size, threads, stop = arguments.size or 100_000, 8, threading.Event()
-    with Cluster(arguments.binary, later=2) as cluster:
+    size = arguments.size or 100_000
+    with Cluster(arguments.binary, later=2) as cluster, contextlib.ExitStack() as stack:
         cluster.form()
         members = [cluster.add_without_vote() for _ in range(2)]
-        clients = [holders.Holder(writers.Connection(members[n % 2].http_address, cluster.token),
-                                  range(n, size, threads)) for n in range(threads)]
-        with concurrent.futures.ThreadPoolExecutor(threads) as executor:
-            runs = [executor.submit(client.run, stop) for client in clients]
-            try:
-                hold(cluster, clients, arguments)
-            finally:
-                stop.set()
-                for run in runs:
-                    run.result()
+        clients = [stack.enter_context(remote.python(
+            "agreement/holders.py", arguments.binary, cluster.token, member.http_address))
+            for member in members]
+
+        def totals() -> tuple[float, float]:
+            return (sum(count_refusals(member, cluster.token) for member in members),
+                    sum(processes.cpu_seconds(client.id) for client in clients))
+        term = cluster.term()
+        for first, client in enumerate(clients):
+            client.send("take", [lock_name(number) for number in range(first, size, 2)], "10s")
+        for client in clients:
+            client.receive(patience=600)
+        time.sleep(2.5)  # until all have been renewed once
+        leader, before, meter = cluster.leader(), totals(), Meter(cluster.agents)
+        time.sleep(arguments.seconds)
+        refusals, cpu = ((new - old) / meter.seconds() for old, new in zip(before, totals()))
+        emit(arguments, "leader-cpu", meter.percent(leader), CORE)
+        emit(arguments, "agents-cpu", sum(map(meter.percent, members)), CORE)
+        emit(arguments, "clients-cpu", cpu * 100, CORE)
+        emit(arguments, "refusals", refusals, "/s")
+        emit(arguments, "leader-memory", megabytes(leader), "MB")
+        emit(arguments, "at-end", sum(remote.call_all(clients, "count_held")), "locks")
+        emit(arguments, "elections", cluster.term() - term, "elections")
 
 
 def count_allocations(arguments: argparse.Namespace) -> None:
