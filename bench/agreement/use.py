@@ -9,7 +9,7 @@ names        CPU time for a new lock name, at first and after SIZE (300,000) use
 held         two clients hold SIZE (100,000) locks for SECONDS, at two members without a vote
 allocations  of three voters for each of SIZE (64,000) writes, with 64 clients
 bystanders   what 20 writes a second cost MEMBERS that do not read them, over SECONDS
-busy         MEMBERS agents and 100 writes a second, for SECONDS
+busy         MEMBERS agents and 100 writes a second, for SECONDS; the voters have priority
 one-more     memory for each known member, and the packets when one joins MEMBERS (more than 10)
 
 SECONDS is 30 by default.
@@ -311,9 +311,14 @@ def bystanders(arguments: argparse.Namespace) -> None:
 def busy(arguments: argparse.Namespace) -> None:
     with LargeCluster(arguments.binary, arguments.members) as cluster:
         cluster.form()
+        favoured, _ = cluster.roles()
+        for voter in favoured:
+            voter.process.give_priority()
         time.sleep(min(30, arguments.seconds))
         with processes.ahead_of_others(), cluster.pool(100) as pool:
             voters, members = cluster.roles()
+            if set(voters) != set(favoured):
+                raise processes.GaveUp("a voter was replaced by an agent without priority")
             term, meter = cluster.term(), Meter(cluster.agents)
             refused = pool.run(paced(100, arguments.seconds), may_fail=True)
             seconds = meter.seconds()
