@@ -151,15 +151,19 @@ def paced(rate: int, seconds: float) -> Iterator[writers.Request]:
         time.sleep(max(0, (number + 1) / rate - meter.seconds()))
 
 
-def extra_packets(work: Callable[[], object], idle_seconds: float) -> float:
+def extra_packets(work: Callable[[], object], idle_seconds: float,
+                  count: Callable[[], int] = lambda: wire.sent()[0]) -> float:
     """Beyond those of the idle cluster, which is measured before and after."""
+    def during(action: Callable[[], object]) -> tuple[int, float]:
+        packets, begin = count(), time.monotonic()
+        action()
+        return count() - packets, time.monotonic() - begin
+
     def idle_rate() -> float:
-        idle = Meter()
-        time.sleep(idle_seconds)
-        return idle.packets() / idle.seconds()
-    before, meter = idle_rate(), Meter()
-    work()
-    packets, seconds = meter.packets(), meter.seconds()
+        packets, seconds = during(lambda: time.sleep(idle_seconds))
+        return packets / seconds
+    before = idle_rate()
+    packets, seconds = during(work)
     return packets - (before + idle_rate()) / 2 * seconds
 
 

@@ -5,7 +5,7 @@ import contextlib
 import pathlib
 import socket
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 import processes
 
@@ -13,7 +13,8 @@ PORTS = (2180, 2181, 2182)
 ADDRESSES = [f"127.0.0.1:{port}" for port in PORTS]
 
 
-def configure(directory: pathlib.Path) -> Iterator[list[str]]:
+def configure(directory: pathlib.Path,
+              hosts: Sequence[str] = ("127.0.0.1",) * 3) -> Iterator[list[str]]:
     """Writes the files of each server, and yields the command that runs it."""
     for number, port in enumerate(PORTS):
         home = directory / f"zookeeper{number}"
@@ -22,7 +23,7 @@ def configure(directory: pathlib.Path) -> Iterator[list[str]]:
         (home / "zoo.cfg").write_text(
             f"tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={home}\n"
             f"clientPort={port}\nadmin.enableServer=false\n"
-            + "".join(f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in range(3)))
+            + "".join(f"server.{n}={hosts[n]}:288{n}:388{n}\n" for n in range(3)))
         yield ["java", "-cp", "/usr/share/java/zookeeper.jar",
                "org.apache.zookeeper.server.quorum.QuorumPeerMain", str(home / "zoo.cfg")]
 
