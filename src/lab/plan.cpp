@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "lab/plan.hpp"
 
+#include <algorithm>
 #include <cmath>
 
 #include "base/check.hpp"
@@ -21,6 +22,14 @@ using formulas::number;
 constexpr double compare_share = 0.75;
 constexpr double hour = 3600;
 constexpr double year = 365.25 * 24 * hour;
+
+/// From "Members with programs" in docs/benchmarks.md. A part of that cost is fixed, so it is not
+/// scaled down.
+double leader_processor_share(std::size_t members) {
+  constexpr double measured_members = 300;
+  constexpr double measured_share = 0.025;
+  return measured_share * std::max(1.0, number(members) / measured_members);
+}
 
 template <class Model>
 Traffic traffic_of(const PlanQuestion& question, const Model& model) {
@@ -47,6 +56,7 @@ Plan plan_of(const PlanQuestion& question, const Model& model) {
           .bytes_per_second = sent.bytes,
           .all_bytes_per_second = with_key_and_log(sent, question.members),
           .processor_share = datagrams_both_ways * to_seconds(time_per_datagram),
+          .leader_processor_share = leader_processor_share(question.members),
           .suspicions_per_member_hour = suspicions * hour,
           .failures_per_member_year = suspicions * model.failures_per_suspicion() * year,
           .pause_tolerated = model.pause_tolerated()};

@@ -61,6 +61,9 @@ struct Plan {
   double all_bytes_per_second = 0;
   /// Of one core, by the cost of a datagram that docs/benchmarks.md measured.
   double processor_share = 0;
+  /// The same for the Raft leader at most, if every member has a lease and a watch, and the cluster
+  /// takes ten writes a second.
+  double leader_processor_share = 0;
 
   /// How often a live member comes under suspicion, which it refutes.
   double suspicions_per_member_hour = 0;

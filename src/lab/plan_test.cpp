@@ -172,5 +172,12 @@ TEST(PlanTraffic, CountsWhatTheCodecWrites) {
   EXPECT_GT(updates_per_datagram(), 15);
 }
 
+TEST(PlanForTheRaftLeader, GrowsWithTheMembersBeyondTheMeasuredCluster) {
+  const double measured = predict({.members = 300}).leader_processor_share;
+  EXPECT_GT(measured, 0);
+  EXPECT_DOUBLE_EQ(predict({.members = 3000}).leader_processor_share, 10 * measured);
+  EXPECT_DOUBLE_EQ(predict({.members = 30}).leader_processor_share, measured);
+}
+
 }  // namespace
 }  // namespace rollcall::lab

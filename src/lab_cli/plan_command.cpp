@@ -191,6 +191,7 @@ void show_json(const PlanQuestion& question, const PlanOptions& options, const P
         {"bytes_per_s", plan.bytes_per_second},
         {"bytes_per_s_with_key_and_log", plan.all_bytes_per_second}}},
       {"processor_share_per_member", plan.processor_share},
+      {"processor_share_of_raft_leader", plan.leader_processor_share},
       {"suspicions_per_member_hour", plan.suspicions_per_member_hour},
       {"false_failures_per_member_hour_at_most", plan.failures_per_member_year / (365.25 * 24)},
       {"false_failures_per_member_year_at_most", plan.failures_per_member_year},
@@ -223,6 +224,11 @@ void show_text(const PlanQuestion& question, const PlanOptions& options, const P
   costs.add({"wrongly failed, at most", rate_text(plan.failures_per_member_year, "a year")});
   costs.add({"may pause for", time_text(plan.pause_tolerated)});
   std::cout << costs.text(stdout_colours()) << '\n';
+
+  Table leader({{"THE RAFT LEADER"}, {"CPU TIME", Align::right}});
+  leader.add({"a lease and a watch at each member, 10 writes/s",
+              "up to " + digits(100 * plan.leader_processor_share) + " % of a core"});
+  std::cout << leader.text(stdout_colours()) << '\n';
 
   Table advice({{"RECOMMENDED"}, {"VALUE", Align::right}, {"WHY"}});
   for (const lab::Advice& item : plan.advice) advice.add({item.key, item.value, item.why});
