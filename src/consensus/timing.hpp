@@ -155,6 +155,9 @@ struct Timing {
   static constexpr Duration retry_max = Millis(200);
   /// A detour ends with a direct frame, or this long after the last sign that it is needed.
   static constexpr Duration detour_lifetime = Seconds(30);
+  /// A detour also begins when a renewal or read has had no reply for this long, and the time that
+  /// its round trips and the size of the cluster explain.
+  static constexpr Duration detour_after = Millis(200);
   /// With many leases, the leader confirms renewals at most this often, so that they share rounds.
   static constexpr Duration renewal_gathering = Millis(5);
   /// While many members renew, a renewal waits at most this long for others.

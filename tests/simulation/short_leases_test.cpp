@@ -43,6 +43,16 @@ class ShortLeases : public testing::TestWithParam<std::uint64_t>, public LogScri
     }
   }
 
+  testing::AssertionResult all_hold_for(Duration time) {
+    for (const Instant end = world.now() + time; world.now() < end; run_for(5ms)) {
+      for (std::size_t host = 0; host < hosts; ++host) {
+        if (!world.is_running(host) || holders_[host]->take_token(world.now()) != 0) continue;
+        return testing::AssertionFailure() << "host " << host << " has lost its lease";
+      }
+    }
+    return testing::AssertionSuccess();
+  }
+
   std::deque<ClientProcess> clients_;
   std::vector<std::shared_ptr<election::Candidacy>> holders_;
 };
@@ -54,15 +64,27 @@ TEST_P(ShortLeases, SurviveTheRaftLeadersHostWhoseJobMovesWithinTwoSeconds) {
 
   world.crash(lost, Death::host);
 
-  for (const Instant end = world.now() + 2200ms; world.now() < end; run_for(5ms)) {
-    for (std::size_t host = 0; host < hosts; ++host) {
-      ASSERT_TRUE(host == lost || holders_[host]->take_token(world.now()) != 0) << host;
-    }
-  }
+  EXPECT_TRUE(all_hold_for(2200ms));
   EXPECT_NE(successor->take_token(world.now()), 0U);
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, ShortLeases, testing::ValuesIn(seeds(100)), seed_name);
+
+class ShortLeasesWithoutAVote : public ShortLeases {};
+
+TEST_P(ShortLeasesWithoutAVote, SurviveACutLinkToTheRaftLeader) {
+  const std::size_t leader = world.leader().value_or(0);
+  run_for(Prng(GetParam()).between({}, 1s));
+
+  for (std::size_t host = 3; host < hosts; ++host) {
+    if (GetParam() % 3 != 0) world.cut(host, leader);
+    if (GetParam() % 3 != 1) world.cut(leader, host);
+  }
+
+  EXPECT_TRUE(all_hold_for(6s));
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, ShortLeasesWithoutAVote, testing::ValuesIn(seeds(12)), seed_name);
 
 }  // namespace
 }  // namespace rollcall::sim::agreement

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "member/log/detour.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "member/mutants.hpp"
@@ -42,9 +43,15 @@ Detour::Verdict Detour::on_frame(const std::string& from, consensus::Frame frame
   if (auto* const relay = std::get_if<consensus::Relay>(&frame)) {
     return on_relay(from, std::move(*relay), now);
   }
-  paths_.erase(from);
+  if (const auto path = paths_.find(from); path != paths_.end()) {
+    // Only the way back may be cut, so a relayed request still gets a relayed reply.
+    Instant& until = path->second.cut_until;
+    until = std::min(until, now + consensus::Timing::forward_timeout);
+    if (path->second.asks_through.empty() || until <= now) paths_.erase(path);
+  }
+  if (from == asked_ && is_relayed_reply(frame)) reply_due_ = never;
   const auto* const reply = std::get_if<consensus::FetchReply>(&frame);
-  if (reply != nullptr && reply->stale_ms == 0 &&
+  if (reply != nullptr && reply->stale_ms == 0 && !is_overdue(from, now) &&
       std::holds_alternative<consensus::FetchedEntries>(reply->what)) {
     source_ = from;
   }
@@ -70,12 +77,20 @@ Detour::Verdict Detour::on_relay(const std::string& from, consensus::Relay relay
 }
 
 std::optional<consensus::SendFrame> Detour::copy_of(const std::string& to,
-                                                    const consensus::Frame& frame,
-                                                    Instant now) const {
+                                                    const consensus::Frame& frame, Instant now) {
   const bool is_request = is_relayed_request(frame);
   if (!is_request && !is_relayed_reply(frame)) return std::nullopt;
+  const bool gets_reply = is_request && !std::holds_alternative<consensus::ProposeFrame>(frame);
+  if (gets_reply && (reply_due_ == never || to != asked_) && relays(to)) {
+    using consensus::Timing;
+    asked_ = to;
+    reply_due_ = now + Timing::detour_after + 3 * peers_.find(to)->round_trip +
+                 Timing::answer_time_per_member * std::ssize(peers_);
+  }
   const auto path = paths_.find(to);
-  if (path == paths_.end() || now >= path->second.cut_until) return std::nullopt;
+  const bool has_failed = path != paths_.end() && now < path->second.cut_until;
+  const bool is_silent = is_request && is_overdue(to, now) && !is_mutant(Mutant::takes_no_detour);
+  if (!has_failed && !is_silent) return std::nullopt;
   const std::string& through = is_request ? source_ : path->second.asks_through;
   if (through == to || !relays(through)) return std::nullopt;
   consensus::Relay relay{.member = to, .frame = {}};

@@ -14,6 +14,7 @@ namespace rollcall::member {
 
 /// Takes writes, reads and heartbeats round a cut path to the log's leader, through the voter that
 /// this member reads the log from. Each still goes the direct way too: frames may be duplicated.
+/// A path counts as cut when its stream has failed, or while a renewal or read is overdue.
 ///
 /// Only frames whose sender does not matter are relayed, and their replies. So no member can vote,
 /// or report a failure, in another's name.
@@ -37,7 +38,7 @@ class Detour {
   /// What to send beside that frame.
   [[nodiscard]] std::optional<consensus::SendFrame> copy_of(const std::string& to,
                                                             const consensus::Frame& frame,
-                                                            Instant now) const;
+                                                            Instant now);
 
  private:
   struct Path {
@@ -49,8 +50,14 @@ class Detour {
   [[nodiscard]] bool relays(const std::string& name) const;
   [[nodiscard]] Verdict on_relay(const std::string& from, consensus::Relay relay, Instant now);
 
+  [[nodiscard]] bool is_overdue(const std::string& peer, Instant now) const {
+    return peer == asked_ && now >= reply_due_;
+  }
+
   std::string self_;
   consensus::Peers peers_;
+  std::string asked_;                  // got the latest renewal or read
+  Instant reply_due_ = never;          // never once it has replied directly
   std::map<std::string, Path> paths_;  // those that were cut, to members that relay
   std::string source_;                 // the latest voter that gave the log and was up to date
 };

@@ -35,9 +35,20 @@ class DetourTest : public testing::Test {
 };
 
 TEST_F(DetourTest, GoesThroughTheSourceUntilTheLeaderIsHeardDirectly) {
-  EXPECT_EQ(detour_.copy_of(leader_, consensus::Renew(), now_).value().to, source_);
+  EXPECT_EQ(detour_.copy_of(leader_, consensus::ProposeFrame(), now_).value().to, source_);
   EXPECT_FALSE(
       detour_.copy_of(leader_, consensus::Renew(), now_ + consensus::Timing::detour_lifetime));
+  (void)detour_.on_frame(leader_, consensus::RenewReply(), now_);
+  EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_));
+}
+
+TEST_F(DetourTest, AlsoGoesThroughTheSourceWhileARenewalIsOverdue) {
+  (void)detour_.on_frame(leader_, consensus::RenewReply(), now_);
+  EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_));
+
+  now_ += 2 * consensus::Timing::detour_after;
+  EXPECT_EQ(detour_.copy_of(leader_, consensus::Renew(), now_).value().to, source_);
+
   (void)detour_.on_frame(leader_, consensus::RenewReply(), now_);
   EXPECT_FALSE(detour_.copy_of(leader_, consensus::Renew(), now_));
 }

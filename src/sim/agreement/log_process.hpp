@@ -175,7 +175,7 @@ class LogProcess {
   void perform(consensus::StoreHistory& store) { put(std::move(store.page)); }
   void perform(consensus::LoadHistory& load);
   void perform(consensus::BeginNewLife& begin) const;
-  void send(const std::string& to, const consensus::Frame& frame) const;
+  void send(const std::string& to, const consensus::Frame& frame);
   void save_snapshot(const raft::TakeSnapshot& take);
   void put(DiskWrite write);
   void serve_disk();

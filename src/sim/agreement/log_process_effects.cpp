@@ -18,7 +18,7 @@ void LogProcess::perform_all(consensus::AgreementEffects& effects) {
 
 // --- Streams -----------------------------------------------------------------------------------
 
-void LogProcess::send(const std::string& to, const consensus::Frame& frame) const {
+void LogProcess::send(const std::string& to, const consensus::Frame& frame) {
   ByteVector bytes;
   consensus::encode_frame(frame, bytes);
   if (bytes.size() > consensus::frame_bytes_max) {
