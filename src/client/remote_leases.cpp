@@ -107,13 +107,21 @@ void RemoteLeases::send(lease::Lane lane, lease::Batch batch, lease::OnAnswers d
   while (channels_.size() < lease::lane_count) channels_.emplace_back(agents_);
   auto channel =
       lane == lease::Lane::renewals ? channels_of(lane).take_first() : channels_of(lane).take();
-  attempt(std::make_shared<Exchange>(Exchange{lane, std::move(batch), std::move(done),
-                                              std::move(channel), runtime::current_instant()}));
+  const auto exchange = std::make_shared<Exchange>(Exchange{
+      lane, std::move(batch), std::move(done), std::move(channel), runtime::current_instant()});
+  std::erase_if(movable_, [](const auto& one) { return one.expired(); });
+  if (lane != lease::Lane::claims) movable_.push_back(exchange);
+  attempt(exchange);
 }
 
 void RemoteLeases::move_to_current_agent() {
-  if (!unanswered_renewals_ || unanswered_renewals_->agent == agents_.current()) return;
-  attempt(std::exchange(unanswered_renewals_, nullptr));
+  for (const auto& weak : movable_) {
+    const ExchangePtr exchange = weak.lock();
+    if (!exchange || !exchange->awaits_reply || exchange->agent == agents_.current()) continue;
+    // If a release has taken effect, its id may name a successor's lease by now.
+    for (lease::Call& call : exchange->batch.calls) call.request.is_unexpired = false;
+    attempt(exchange);
+  }
 }
 
 Duration RemoteLeases::wait_for(const Exchange& exchange) const {
@@ -123,6 +131,7 @@ Duration RemoteLeases::wait_for(const Exchange& exchange) const {
 void RemoteLeases::attempt(const ExchangePtr& exchange) {
   exchange->agent = agents_.current();
   exchange->answers.clear();
+  exchange->awaits_reply = false;
   // No answer may come within this call, so a call that needs a newer agent asks it again.
   if (is_older(exchange->agent) && !is_beyond_older_agents(exchange->batch.calls.front())) {
     return send_next_singly(exchange);
@@ -132,9 +141,9 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
   for (const lease::Call& call : exchange->batch.calls) {
     request.body.calls.push_back(shown_call(call));
   }
-  if (exchange->lane == lease::Lane::renewals) unanswered_renewals_ = exchange;
+  exchange->awaits_reply = true;
   const auto on_reply = [this, exchange](const Reply& reply) {
-    if (unanswered_renewals_ == exchange) unanswered_renewals_.reset();
+    exchange->awaits_reply = false;
     if (reply) return on_answers(exchange, api::answer_or_default<api::LeaseAnswers>(*reply));
     if (reply.error().status != 404) return on_refusal(exchange, reply.error());
     older_until_[exchange->agent] = runtime::current_instant() + version_recheck;

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "client/lane_channels.hpp"
 #include "client/watches.hpp"
@@ -25,7 +26,7 @@ class RemoteLeases final : public lease::Backend {
   [[nodiscard]] std::size_t calls_max() const override;
   [[nodiscard]] std::size_t attempts_max() const override { return agents_.count(); }
   [[nodiscard]] std::string why_unwatched() const override { return why_unwatched_; }
-  /// The current agent works, so renewals do not wait any longer for one that was given up.
+  /// The current agent works, so renewals and releases do not wait for one that was given up.
   void move_to_current_agent();
 
  private:
@@ -39,6 +40,7 @@ class RemoteLeases final : public lease::Backend {
     std::size_t attempts = 0;
     std::string witness = {};
     bool has_seen_offer = false;
+    bool awaits_reply = false;
     lease::Answers answers = {};
   };
   using ExchangePtr = std::shared_ptr<Exchange>;
@@ -61,7 +63,7 @@ class RemoteLeases final : public lease::Backend {
   Watches& watches_;
   std::function<void()> on_witness_;
   std::deque<LaneChannels> channels_;
-  ExchangePtr unanswered_renewals_;
+  std::vector<ExchangePtr::weak_type> movable_;  // renewals and releases, which may be repeated
   // For each agent.
   std::map<std::size_t, WitnessLink> witnesses_;
   std::map<std::size_t, Instant> older_until_;

@@ -17,7 +17,7 @@ namespace rollcall::election {
 /// answer soon either, the client searches: it probes all others at once, and takes the quickest.
 ///
 /// The driver sends take_probes() at next_probe_at(), as linearizable reads. Whenever the current
-/// agent has worked, it repeats there a renewal that still waits at another one.
+/// agent has worked, it repeats there the renewals and releases that still wait at another one.
 class AgentChoice {
  public:
   /// Between two probes of the first agent while another one is in use, and between two searches

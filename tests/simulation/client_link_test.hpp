@@ -49,7 +49,7 @@ class ClientLink {
     for (auto one = open_.begin(); one != open_.end();) {
       one = conclude(*one) ? open_.erase(one) : std::next(one);
     }
-    if (std::exchange(moves_renewals_, false)) move_renewals();
+    if (std::exchange(moves_batches_, false)) move_batches();
     if (choice.next_probe_at() > world.now()) return;
     for (const auto probe : choice.take_probes(agents.size(), world.now())) {
       const election::Batch read{{{.group = "rollcall.probe"}},
@@ -57,7 +57,7 @@ class ClientLink {
       send_to(probe.agent, read, [this, probe](const election::Answers& answers) {
         if (!answers[0]) return;
         choice.on_probe_passed(probe, world.now());
-        has_worked = moves_renewals_ = true;
+        has_worked = moves_batches_ = true;
       }).has_mishap = false;
     }
   }
@@ -68,7 +68,7 @@ class ClientLink {
       fail(choice.current(), ErrorCode::unreachable);
     }
     Exchange& exchange = send_to(choice.current(), batch, std::move(done));
-    if (lane == election::Lane::renewals) exchange.renewals = batch;
+    if (lane != election::Lane::claims) exchange.movable = batch;
   }
   void fail(std::size_t place, ErrorCode code) {
     choice.on_failure(place, code, (place + 1) % agents.size(), world.now());
@@ -111,16 +111,17 @@ class ClientLink {
     std::shared_ptr<Reply> reply;
     std::shared_ptr<LeaseCall> call = {};
     bool has_mishap = false;
-    std::optional<election::Batch> renewals = {};
+    std::optional<election::Batch> movable = {};
   };
 
-  void move_renewals() {
+  void move_batches() {
     const auto waiting = std::ranges::find_if(open_, [this](const Exchange& one) {
-      return one.renewals && one.place != choice.current();
+      return one.movable && one.place != choice.current();
     });
     if (waiting == open_.end()) return;
-    send(election::Lane::renewals, *waiting->renewals, std::move(waiting->done));
+    send(election::Lane::renewals, *waiting->movable, std::move(waiting->done));
     open_.erase(waiting);
+    moves_batches_ = true;
   }
 
   [[nodiscard]] bool is_closed(std::size_t member) const {
@@ -191,7 +192,7 @@ class ClientLink {
     for (const election::Answer& answer : answers) {
       if (!answer) fail(exchange.place, answer.error().code);
     }
-    if (is_answered && exchange.place == choice.current()) has_worked = moves_renewals_ = true;
+    if (is_answered && exchange.place == choice.current()) has_worked = moves_batches_ = true;
     exchange.done(answers);
     return true;
   }
@@ -199,7 +200,7 @@ class ClientLink {
   Checkers& checkers_;
   Prng prng_;
   std::list<Exchange> open_;
-  bool moves_renewals_ = false;
+  bool moves_batches_ = false;
 };
 
 }  // namespace rollcall::sim::agreement
