@@ -98,6 +98,11 @@ void AgreementLoop::stop() {
   const auto work = boost::asio::make_work_guard(room_->io);
   room_->work.reset();
   take_turn();  // what has been decided is told as it is
+  // After an exception, the state that they would read may be half updated.
+  for (const Priority priority : all_priorities) {
+    while (is_stopped_ && !answers_.is_empty(priority)) answers_.pop(priority);
+  }
+  give_all_answers();
   is_stopped_ = true;
   timer_.cancel();
   checks_.stop();
@@ -125,6 +130,7 @@ void AgreementLoop::refuse_all() {
   refuse(reads_);
   refuse(heartbeats_);
   resume_readers();
+  give_all_answers();
   for (const auto& [deadline, done] : std::exchange(founders_, {})) done(engine_->founding());
   calls_.clear();  // those of a turn that an exception has ended
   tell_leavers();
@@ -161,6 +167,7 @@ std::optional<AgreementLoop::Job> AgreementLoop::take_job(Priority priority) {
 void AgreementLoop::run_jobs() {
   bool is_first = true;
   for (const Priority priority : all_priorities) {
+    if (!answers_.has_room(priority)) continue;
     const Instant end = current_instant() + job_time_max;
     while (const auto job = take_job(priority)) {
       if (std::exchange(is_first, false) && !is_stopped_ && !pacer_.has_published_open()) {
@@ -177,17 +184,19 @@ bool AgreementLoop::has_jobs() {
   return !jobs_.is_empty();
 }
 
-void AgreementLoop::run_later(std::function<void()> slice) {
+void AgreementLoop::run_later(std::function<bool()> slice) {
   slices_.push_back(std::move(slice));
   if (slices_.size() == 1) post_slice();
 }
 
 void AgreementLoop::post_slice() {
   boost::asio::post(room_->io, [self = shared_from_this()] {
-    const std::function<void()> slice = std::move(self->slices_.front());
+    std::function<bool()> slice = std::move(self->slices_.front());
     self->slices_.pop_front();
-    if (!self->slices_.empty()) self->post_slice();
-    slice();
+    if (!self->slices_.empty()) self->post_slice();  // first, in case the slice throws
+    if (slice()) return;
+    self->slices_.push_front(std::move(slice));
+    if (self->slices_.size() == 1) self->post_slice();
   });
 }
 
@@ -283,14 +292,27 @@ void AgreementLoop::take_turn() {
   if (wants_turn_ || has_jobs()) want_turn();
   if (!news_.empty()) hooks_.tell(std::exchange(news_, {}));
   // Last of all, for they are others' and may do anything.
-  for (auto& call : std::exchange(calls_, {})) std::visit([](auto& one) { one(); }, call);
+  for (const auto& call : std::exchange(calls_, {})) call();
   resume_readers();
+  give_answers(job_time_max);
+  if (!answers_.is_empty()) want_turn();
+}
+
+void AgreementLoop::give_answers(Duration time_max) {
+  for (const Priority priority : all_priorities) {
+    if (answers_.is_empty(priority)) continue;
+    const Instant end = current_instant() + time_max;
+    while (auto answer = answers_.pop(priority)) {
+      std::visit([](auto& one) { one(); }, *answer);
+      if (current_instant() >= end) break;
+    }
+  }
 }
 
 void AgreementLoop::resume_readers() {
   for (auto& [topic, calls] : std::exchange(catching_up_, {})) {
     if (is_stopped_ || !engine_->is_catching_up(topic)) {
-      for (const auto& call : calls) call();
+      for (auto& [priority, call] : calls) answers_.push(priority, std::move(call));
     } else {
       std::ranges::move(calls, std::back_inserter(catching_up_[topic]));
     }

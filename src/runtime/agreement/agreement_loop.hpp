@@ -83,7 +83,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
                             private PeerLinksHost,
                             private ClientChecksHost {
  public:
-  /// For the jobs of each priority in one turn. Raft's frames and timers come before the rest.
+  /// For the jobs of each priority in one turn, and again for their answers.
+  /// Raft's frames and timers come before the rest.
   static constexpr Duration job_time_max = std::chrono::milliseconds(2);
   /// So often agreement and engine go on in one turn; streams and timers come before the rest.
   static constexpr int rounds_max = 16;
@@ -170,13 +171,14 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Calls back, usually at once, when this member has the writes to this topic that it put
   /// off. The loop may have stopped by then.
   template <class Call>
-  void when_caught_up(consensus::Topic topic, Call call) {
+  void when_caught_up(consensus::Topic topic, Priority priority, Call call) {
     engine_->attend(topic);
     if (!engine_->is_catching_up(topic)) return call();
-    catching_up_[topic].emplace_back(std::move(call));
+    catching_up_[topic].emplace_back(priority, std::move(call));
   }
-  /// For work in slices: one of all slices runs between two turns.
-  void run_later(std::function<void()> slice);
+  /// For work in slices: one slice runs between two turns. It is called until it returns
+  /// true, and only then does the next begin.
+  void run_later(std::function<bool()> slice);
   /// At most once in each Timing::warning_interval.
   void warn_of_overload(const std::string& message);
   [[nodiscard]] bool is_stopped() const { return is_stopped_; }
@@ -232,6 +234,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   std::optional<Job> take_job(Priority priority);
   void post_slice();
   void resume_readers();
+  void give_answers(Duration time_max);
+  void give_all_answers() { give_answers(std::chrono::hours(1)); }
   void take_peers();
   void answer_founders(Instant now);
   void take_frame(const std::string& from, consensus::Frame frame);
@@ -243,7 +247,8 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void arm_timer();
   void on_timer();
   template <class Answer, class Result>
-  void answer(Waiting<Answer>& waiting, consensus::RequestToken token, Result result);
+  void answer(Waiting<Answer>& waiting, consensus::RequestToken token, Result result,
+              Priority priority);
 
   // agreement_loop_change.cpp
   void leave_log(const consensus::Ended& ended);
@@ -320,10 +325,12 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   Waiting<OnRead> reads_;
   Waiting<OnHeartbeat> heartbeats_;
   /// Of users, in order; made at the end of a turn.
-  std::vector<std::variant<std::function<void()>, WriteAnswer>> calls_;
-  std::map<consensus::Topic, std::vector<std::function<void()>>> catching_up_;
+  std::vector<std::function<void()>> calls_;
+  /// They follow calls_, as far as there is time. Reads do their work here, and so are not urgent.
+  JobQueue<std::variant<std::function<void()>, WriteAnswer>> answers_;
+  std::map<consensus::Topic, std::vector<std::pair<Priority, std::function<void()>>>> catching_up_;
   Instant attend_at_{};
-  std::deque<std::function<void()>> slices_;
+  std::deque<std::function<bool()>> slices_;
   Instant next_overload_warning_{};
   std::vector<AgreementNews> news_;
   std::vector<std::pair<Instant, std::function<void(consensus::Founding)>>> founders_;

@@ -37,6 +37,7 @@ void AgreementLoop::leave_log(const consensus::Ended& ended) {
               .cluster = setup_.cluster,
               .backup = backup_now(setup_.cluster, ended.what.log, registry()),
               .index = registry().index()});
+  give_all_answers();  // while the registry is the one that they are about
   is_between_logs_ = true;
   forget_log();
   // With `work`, close() waits until the engine has let go of its files.
@@ -90,7 +91,8 @@ void AgreementLoop::put_aside(const consensus::Ended& ended,
 
 void AgreementLoop::forget_log() {
   for (auto& [token, write] : std::exchange(results_, {})) {
-    calls_.emplace_back(
+    answers_.push(
+        Priority::urgent,
         WriteAnswer{std::move(write.done), std::unexpected(consensus::RequestFailure::timeout)});
   }
   const auto why = consensus::RequestFailure::no_leader;

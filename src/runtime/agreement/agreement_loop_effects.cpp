@@ -158,10 +158,12 @@ void AgreementLoop::perform(consensus::SendToMember& effect) {
 }
 
 template <class Answer, class Result>
-void AgreementLoop::answer(Waiting<Answer>& waiting, consensus::RequestToken token, Result result) {
+void AgreementLoop::answer(Waiting<Answer>& waiting, consensus::RequestToken token, Result result,
+                           Priority priority) {
   const auto at = waiting.find(token);
   if (at == waiting.end()) return;
-  calls_.emplace_back([done = std::move(at->second), result = std::move(result)] { done(result); });
+  answers_.push(priority,
+                [done = std::move(at->second), result = std::move(result)] { done(result); });
   waiting.erase(at);
 }
 
@@ -169,16 +171,17 @@ void AgreementLoop::perform(consensus::Answered& effect) {
   const auto at = results_.find(effect.token);
   if (at == results_.end()) return;
   if (effect.result) board_.add_write(current_instant() - at->second.begun);
-  calls_.emplace_back(WriteAnswer{std::move(at->second.done), std::move(effect.result)});
+  answers_.push(Priority::urgent,
+                WriteAnswer{std::move(at->second.done), std::move(effect.result)});
   results_.erase(at);
 }
 
 void AgreementLoop::perform(consensus::ReadAnswered& effect) {
-  answer(reads_, effect.token, effect.result);
+  answer(reads_, effect.token, effect.result, Priority::ordinary);
 }
 
 void AgreementLoop::perform(consensus::HeartbeatAnswered& effect) {
-  answer(heartbeats_, effect.token, effect.result);
+  answer(heartbeats_, effect.token, effect.result, Priority::urgent);
 }
 
 void AgreementLoop::perform(consensus::Changed&) {}  // note_changes() has seen to it

@@ -26,6 +26,9 @@ class JobQueue {
   [[nodiscard]] bool has_room(Priority priority) const {
     return jobs_.at(std::to_underlying(priority)).size() < jobs_max;
   }
+  [[nodiscard]] bool is_empty(Priority priority) const {
+    return jobs_.at(std::to_underlying(priority)).empty();
+  }
   [[nodiscard]] bool is_empty() const { return jobs_[0].empty() && jobs_[1].empty(); }
 
   void push(Priority priority, Job job) {

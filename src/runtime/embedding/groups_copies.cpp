@@ -37,12 +37,21 @@ std::size_t copied_bytes(const registry::ViewDelta& delta) {
   return bytes;
 }
 
-/// One copy under way: step() after step() until it has answered.
+/// One slice of a copy. It returns true when the copy has answered.
+template <class Copy>
+auto slice_of(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
+  return [&loop, copy] {
+    if (!loop.is_stopped()) return copy->step(loop);
+    copy->done(std::unexpected(closed_error()));
+    return true;
+  };
+}
+
+/// A small copy is made at once.
 template <class Copy>
 void run_slices(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
-  if (loop.is_stopped()) return copy->done(std::unexpected(closed_error()));
-  if (copy->step(loop)) return;
-  loop.run_later([&loop, copy] { run_slices(loop, copy); });
+  const auto slice = slice_of(loop, copy);
+  if (!slice()) loop.run_later(slice);
 }
 
 // --- One group -------------------------------------------------------------------------------

@@ -110,7 +110,8 @@ void run_caught_up(const std::shared_ptr<AgreementLoop>& loop, consensus::Topic 
   run<Rank>(loop, std::move(done),
             [topic, work = std::move(work)](AgreementLoop& here, auto answer) mutable {
               here.when_caught_up(
-                  topic, [&here, answer = std::move(answer), work = std::move(work)]() mutable {
+                  topic, Rank,
+                  [&here, answer = std::move(answer), work = std::move(work)]() mutable {
                     if (here.is_stopped()) return answer(std::unexpected(closed_error()));
                     work(here, std::move(answer));
                   });
@@ -128,7 +129,9 @@ inline Subject subject_of(std::string_view group) {
 
 inline void attend_soon(AgreementLoop& loop, consensus::Topic topic) {
   loop.post([&loop, topic](AgreementLoop::Standing standing) {
-    if (standing == AgreementLoop::Standing::open) loop.when_caught_up(topic, [] {});
+    if (standing == AgreementLoop::Standing::open) {
+      loop.when_caught_up(topic, Priority::ordinary, [] {});
+    }
   });
 }
 
