@@ -27,6 +27,12 @@ void HistoryRecall::add(RequestToken token, registry::HistorySearch search, Inst
     moment.effects.emplace_back(ReadAnswered{.token = token});
     return;
   }
+  // Each page that arrives is searched for all of them at once.
+  constexpr std::size_t readers_max = 4096;
+  if (readers_.size() >= readers_max) {
+    moment.effects.emplace_back(ReadAnswered{token, std::unexpected(RequestFailure::overloaded)});
+    return;
+  }
   for (const registry::History& page : pages_) search_page(page, search);
   if (!walk_) walk_.emplace(recent.begins_after());
   if (readers_.empty()) walk_->forgive();

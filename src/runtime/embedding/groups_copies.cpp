@@ -21,10 +21,8 @@ Error gone_error(const std::string& group) {
 }
 
 std::unexpected<Error> refuse_copy(AgreementLoop& loop) {
-  const std::string why = "readers hold " + std::to_string(CopyBudget::bytes_max >> 20U) +
-                          " MiB of groups and changes that they have not taken yet";
-  loop.warn_of_overload(why);
-  return std::unexpected(Error{ErrorCode::overloaded, why + "; try again later"});
+  return overload_error(loop, "readers hold " + std::to_string(CopyBudget::bytes_max >> 20U) +
+                                  " MiB of groups and changes that they have not taken yet");
 }
 
 std::size_t copied_bytes(const registry::ViewDelta& delta) {
@@ -119,21 +117,41 @@ struct ChangesCopy {
   Groups::Callback<Changes> done;
   Changes changes = {};
   std::vector<CopyBudget::Share> shares = {};
+  std::size_t all_bytes = 0;
+  Instant asked_at = current_instant();
+
+  /// A change is checked as it is decoded, which costs more than to copy a member.
+  static constexpr std::size_t slice_max = 256;
+  static constexpr Duration wait_max = std::chrono::seconds(3);
+  /// To tell the members, the changes are decoded again in one slice.
+  static constexpr std::size_t told_bytes_max = std::size_t{8} << 20U;
 
   bool step(AgreementLoop& loop) {
+    if (loop.read_gate().is_open() &&
+        (!changes.empty() || current_instant() - asked_at < wait_max)) {
+      return copy_slice(loop);
+    }
+    done(loop.read_gate().is_open() ? too_many_replays(loop)
+                                    : std::unexpected(closed_gate_error(loop)));
+    return true;
+  }
+
+  bool copy_slice(AgreementLoop& loop) {
     const registry::Registry& registry = loop.registry();
-    const auto deltas = registry.deltas_since(name, after, copy_slice_max + 1, loop.recalled());
+    const auto deltas = registry.deltas_since(name, after, slice_max + 1, loop.recalled());
     if (!deltas) {
       done(std::unexpected(error_of(deltas.error())));
       return true;
     }
-    const std::size_t count = std::min(deltas->size(), copy_slice_max);
+    const std::size_t count = std::min(deltas->size(), slice_max);
     const std::size_t size = registry.find(name)->size();
-    const std::size_t told = size > ViewChange::members_told_max
-                                 ? 0
-                                 : std::min(count * size, GroupsImpl::view_members_max);
-    std::size_t bytes = shares.empty() ? 2 * told * sizeof(std::string) : 0;
+    const std::size_t told = size > ViewChange::members_told_max ? 0 : count * size;
+    std::size_t bytes = 0;
     for (const registry::ViewDelta& delta : *deltas) bytes += copied_bytes(delta);
+    all_bytes += bytes;
+    if (changes.size() * size < GroupsImpl::view_members_max) {
+      bytes += 2 * told * sizeof(std::string);
+    }
     if (!shares.emplace_back(loop.copy_budget().take(bytes))) {
       done(refuse_copy(loop));
       return true;
@@ -161,7 +179,8 @@ struct ChangesCopy {
     const std::size_t size = std::max<std::size_t>(registry.find(name)->size(), 1);
     const bool is_large = name != registry::cluster_group && size > ViewChange::members_told_max;
     if (is_large) return;
-    const std::size_t told = std::min(changes.size(), GroupsImpl::view_members_max / size);
+    const std::size_t told = std::min({changes.size(), GroupsImpl::view_members_max / size,
+                                       1 + (changes.size() * told_bytes_max / (all_bytes + 1))});
     auto change = changes.end() - static_cast<std::ptrdiff_t>(told);
     if (told == 0) return;
     for (registry::View& view :
@@ -260,8 +279,8 @@ void copy_views(AgreementLoop& loop, Groups::Callback<std::vector<View>> done) {
 
 void copy_changes(AgreementLoop& loop, const std::string& group, std::uint64_t after,
                   Groups::Callback<std::vector<std::shared_ptr<const ViewChange>>> done) {
-  run_slices(loop, std::make_shared<ChangesCopy>(
-                       ChangesCopy{.name = group, .after = after, .done = std::move(done)}));
+  loop.run_later(slice_of(loop, std::make_shared<ChangesCopy>(ChangesCopy{
+                                    .name = group, .after = after, .done = std::move(done)})));
 }
 
 }  // namespace rollcall::runtime

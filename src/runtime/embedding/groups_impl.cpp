@@ -353,14 +353,13 @@ void GroupsImpl::changes(const std::string& group, std::uint64_t after,
                          Callback<std::vector<std::shared_ptr<const ViewChange>>> done) {
   run_read(loop_, {Consistency::local, default_timeout, subject_of(group)}, std::move(done),
            [group, after](AgreementLoop& loop, const auto& answer) {
-             loop.recall(group, after, recall_timeout,
-                         [&loop, group, after, answer](const auto& recalled) {
-                           if (!recalled) return answer(std::unexpected(failed_recall_error(loop)));
-                           if (!loop.read_gate().is_open()) {
-                             return answer(std::unexpected(closed_gate_error(loop)));
-                           }
-                           copy_changes(loop, group, after, answer);
-                         });
+             loop.recall(
+                 group, after, recall_timeout, [&loop, group, after, answer](const auto& recalled) {
+                   if (!recalled) {
+                     return answer(std::unexpected(failed_recall_error(loop, recalled.error())));
+                   }
+                   copy_changes(loop, group, after, answer);
+                 });
            });
 }
 

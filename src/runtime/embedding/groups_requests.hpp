@@ -50,8 +50,18 @@ inline Error failed_read_error(AgreementLoop& loop, consensus::RequestFailure fa
 /// The whole history is about a hundred pages, and each takes a round trip.
 inline constexpr Duration recall_timeout = std::chrono::seconds(20);
 
-inline Error failed_recall_error(const AgreementLoop& loop) {
+inline std::unexpected<Error> overload_error(AgreementLoop& loop, const std::string& why) {
+  loop.warn_of_overload(why);
+  return std::unexpected(Error{ErrorCode::overloaded, why + "; try again later"});
+}
+
+inline std::unexpected<Error> too_many_replays(AgreementLoop& loop) {
+  return overload_error(loop, "too many watches resume from old views at once");
+}
+
+inline Error failed_recall_error(AgreementLoop& loop, consensus::RequestFailure failure) {
   if (loop.is_stopped()) return closed_error();
+  if (failure == consensus::RequestFailure::overloaded) return too_many_replays(loop).error();
   return {ErrorCode::no_quorum,
           "only the voters keep changes as old as these, and none has sent them in time; try "
           "again, or start from the group's current state"};
