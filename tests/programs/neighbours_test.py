@@ -57,6 +57,18 @@ class Neighbours(unittest.TestCase):
         self.assertEqual(self.machine.ask("DELETE", member)[0], 200)
         agent.says(r"warn +overloaded .*all 128 connections are in use")
 
+    def add_large_worker(self):
+        self.machine.ask("PUT", f"/v1/groups/orders/members/{WORKERS[0]}",
+                         {"ttl": "1h", "shards": 4096})
+
+    def test_a_batch_lists_the_shards_of_one_worker_only_a_few_times(self):
+        self.add_large_worker()
+        call = {"action": "renew", "group": "orders", "id": WORKERS[0], "incarnation": 1}
+
+        answers = self.machine.ask("POST", "/v1/leases", {"calls": [call] * 256})[1]["answers"]
+
+        self.assertEqual(sum("position" in answer for answer in answers), 3)
+
     def test_slow_routers_share_their_maps_and_skip_to_the_latest(self):
         for worker in WORKERS:
             self.machine.ask("PUT", f"/v1/groups/orders/members/{worker}",

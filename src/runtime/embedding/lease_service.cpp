@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <set>
 #include <utility>
 
 #include "base/leading.hpp"
@@ -33,6 +34,27 @@ struct PositionFollower {
 
   election::PositionFilter filter;
   std::shared_ptr<CallbackSlot<const lease::Backend::News&>> on_news;
+};
+
+/// Bounds the answer to a batch that names one large worker again and again.
+///
+/// Threads: the agreement's, on which alone answers have shards.
+class ListedShards {
+ public:
+  election::Answer pass(std::uint64_t worker, election::Answer answer) {
+    if (!answer || answer->shards.empty() || workers_.insert(worker).second) return answer;
+    repeated_ += answer->shards.size();
+    if (repeated_ <= repeated_max) return answer;
+    return std::unexpected(
+        Error{ErrorCode::timeout,
+              "this batch names one worker too often to list its shards for each call"});
+  }
+
+ private:
+  static constexpr std::size_t repeated_max = 2 * std::size_t{registry::shards_per_group_max};
+
+  std::set<std::uint64_t> workers_;
+  std::size_t repeated_ = 0;
 };
 
 /// One call. `member_` is null for a program's own implementation of Groups, which then gets only
@@ -147,14 +169,17 @@ void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& 
     lease::Answers answers;
     std::atomic<std::size_t> missing;
     lease::OnAnswers done;
+    ListedShards shards = {};
   };
   const std::size_t count = batch.calls.size();
   if (count == 0) return done({});
   const auto all = std::make_shared<Gathering>(lease::Answers(count), count, std::move(done));
   for (std::size_t i = 0; i < count; ++i) {
+    const std::uint64_t worker =
+        hash_bytes(batch.calls[i].member.id, hash_bytes(batch.calls[i].group));
     ServedCall(groups, batch.calls[i], caller, batch.timeout)
-        .start([all, i](election::Answer answer) {
-          all->answers[i] = std::move(answer);
+        .start([all, i, worker](election::Answer answer) {
+          all->answers[i] = all->shards.pass(worker, std::move(answer));
           if (--all->missing == 0) all->done(std::move(all->answers));
         });
   }
