@@ -69,6 +69,19 @@ class Neighbours(unittest.TestCase):
 
         self.assertEqual(sum("position" in answer for answer in answers), 3)
 
+    def test_the_watchers_of_a_worker_share_its_position(self):
+        self.add_large_worker()
+        before, stream = self.peak_megabytes(), self.get("/v1/watches")
+        stream_id = json.loads(next(one for one in stream if one.startswith(b"data:"))[5:])["id"]
+
+        self.machine.ask("PATCH", f"/v1/watches/{stream_id}", {"add": [
+            {"key": key, "type": "group", "name": "orders", "member": WORKERS[0]}
+            for key in range(500)]})
+        for _ in range(500):
+            next(line for line in stream if line == b"event: position\n")
+
+        self.assertLess(self.peak_megabytes() - before, 20)
+
     def test_slow_routers_share_their_maps_and_skip_to_the_latest(self):
         for worker in WORKERS:
             self.machine.ask("PUT", f"/v1/groups/orders/members/{worker}",

@@ -8,7 +8,6 @@
 #include <vector>
 
 #include "agent/api/agreement_json.hpp"
-#include "agent/api/position_stream.hpp"
 #include "base/free_memory.hpp"
 #include "base/watch_order.hpp"
 #include "runtime/embedding/group_reader.hpp"
@@ -232,8 +231,8 @@ void WatchHub::watch(const std::string& group, std::optional<std::uint64_t> sinc
 
 void WatchHub::watch_position(const std::string& group, const std::string& id,
                               const http::Responder& responder) {
-  const auto begin = [&groups = groups_, stale = stale_, group, id, responder] {
-    responder.stream(stale->guard(position_stream(groups, group, id)));
+  const auto begin = [open = positions_.prepare(groups_, group, id), stale = stale_, responder] {
+    responder.stream(stale->guard(open()));
   };
   if (!stale_->error()) return begin();
   runtime::GroupReader(groups_, Consistency::linearizable, Groups::default_timeout)

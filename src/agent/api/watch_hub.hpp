@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "agent/api/position_stream.hpp"
 #include "agent/api/stale_streams.hpp"
 #include "agent/api/watch_feed.hpp"
 #include "http/server.hpp"
@@ -45,6 +46,7 @@ class WatchHub {
   Groups& groups_;
   std::shared_ptr<StaleStreams> stale_;
   runtime::WeakMap<WatchFeed> feeds_;
+  PositionStreams positions_;
 };
 
 }  // namespace rollcall::agent
