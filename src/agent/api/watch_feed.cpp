@@ -6,6 +6,7 @@
 
 #include "agent/api/agreement_json.hpp"
 #include "http/event_stream.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -34,7 +35,9 @@ std::string reset_frame(const Group& group) {
 void WatchFeed::put(Item item) {
   {
     const std::lock_guard lock(mutex_);
-    if (inbox_.size() >= inbox_max) {
+    const Instant now = runtime::current_instant();
+    if (inbox_.empty()) unread_since_ = now;
+    if (inbox_.size() >= inbox_max || now - unread_since_ > lag_max) {
       inbox_.clear();
       inbox_.emplace_back(Skipped{});
     }
@@ -146,8 +149,12 @@ void WatchFeed::end_catching_up() {
 
 void WatchFeed::append(WatchFrame frame) {
   bytes_ += frame.text.size();
+  *all_bytes_ += frame.text.size();
+  const Instant now = frame.added = runtime::current_instant();
   frames_.push_back(std::move(frame));
-  while (frames_.size() > frames_max || (bytes_ > frame_bytes_max && frames_.size() > 1)) {
+  while (frames_.size() > frames_max || (bytes_ > frame_bytes_max && frames_.size() > 1) ||
+         (*all_bytes_ > all_bytes_max && now - frames_.front().added > lag_max)) {
+    *all_bytes_ -= frames_.front().text.size();
     bytes_ -= frames_.front().text.size();
     frames_.pop_front();
     ++oldest_;

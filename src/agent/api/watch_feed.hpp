@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "agent/api/sleepers.hpp"
+#include "base/time.hpp"
 #include "rollcall/groups.hpp"
 
 namespace rollcall::agent {
@@ -24,6 +25,7 @@ struct WatchFrame {
   /// A new beginning: what was between is not known any more.
   bool is_reset = false;
   std::string text;
+  Instant added{};
 };
 
 /// "event: view", with the view and how it differs from the one before.
@@ -39,19 +41,28 @@ std::string reset_frame(const Group& group);
 ///          kept, there is a reset.
 /// Limits:  frames_max and frame_bytes_max (but always the newest); a reader that falls behind
 ///          those has to start again. Beyond inbox_max waiting views, the inbox is dropped and its
-///          views are fetched.
+///          views are fetched. The same happens when nobody has read it for lag_max. Beyond
+///          all_bytes_max in all feeds, frames are only kept for that long.
 /// Threads: the server's; changes arrive on the agreement's.
 class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
  public:
   static constexpr std::size_t frames_max = 1024;
   static constexpr std::size_t frame_bytes_max = std::size_t{4} << 20U;
   static constexpr std::size_t inbox_max = 16'384;
+  static constexpr std::size_t all_bytes_max = std::size_t{64} << 20U;
+  static constexpr Duration lag_max = std::chrono::seconds(3);
 
-  WatchFeed(Groups& groups, std::string group)
+  /// In the frames of all feeds.
+  using AllBytes = std::shared_ptr<std::atomic<std::size_t>>;
+
+  WatchFeed(Groups& groups, std::string group, AllBytes all_bytes)
       : groups_(groups),
         group_(std::move(group)),
+        all_bytes_(std::move(all_bytes)),
         news_(groups.on_change_of(
             group_, [this](const Change& change) { change ? put(change) : put(Skipped{}); })) {}
+
+  ~WatchFeed() { *all_bytes_ -= bytes_; }
 
   void unsubscribe() { news_ = {}; }
   [[nodiscard]] Sleepers& sleepers() { return sleepers_; }
@@ -95,10 +106,12 @@ class WatchFeed : public std::enable_shared_from_this<WatchFeed> {
 
   Groups& groups_;
   std::string group_;
+  AllBytes all_bytes_;
   Sleepers sleepers_;
 
   std::mutex mutex_;
   std::vector<Item> inbox_;
+  Instant unread_since_{};
   std::atomic<bool> has_news_ = false;
 
   std::deque<WatchFrame> frames_;

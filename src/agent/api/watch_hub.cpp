@@ -246,7 +246,7 @@ std::shared_ptr<WatchFeed> WatchHub::feed_of(const std::string& group) {
   auto feed = feeds_.find(group);
   if (!feed || !feed->failure().empty()) {
     if (feed) feed->unsubscribe();
-    feed = std::make_shared<WatchFeed>(groups_, group);
+    feed = std::make_shared<WatchFeed>(groups_, group, feed_bytes_);
     feeds_.set(group, feed);
   }
   return feed;

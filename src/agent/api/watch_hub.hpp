@@ -47,6 +47,7 @@ class WatchHub {
   std::shared_ptr<StaleStreams> stale_;
   runtime::WeakMap<WatchFeed> feeds_;
   PositionStreams positions_;
+  WatchFeed::AllBytes feed_bytes_ = std::make_shared<std::atomic<std::size_t>>();
 };
 
 }  // namespace rollcall::agent
