@@ -13,7 +13,7 @@ writes       2,048 connections that each write 4 kB without a pause
 renewals     2,048 connections that each renew 256 leases without a pause
 
 The client uses the Raft leader, and what it follows changes once a second. Each case has three new
-voters, each with a program that holds a lease, 1 GiB for data (RLIMIT_DATA), and the unit's 8,192
+voters, each with a program that holds a lease, 1 GiB for data (RLIMIT_DATA), and 8,192
 files. /healthz is asked on new connections, and has a second to answer, as in Kubernetes.
 """
 import argparse
@@ -38,7 +38,7 @@ from results import emit
 OPTIONS = [
     Option("kinds", list(loads.KINDS), ["connections"], "of load"),
     Option("times", ["1", "10"], ["1", "10"], "multiples of the limit"),
-    Option("seconds", 30, 12, "of each load"),
+    Option("seconds", 15, 12, "of each load"),
     Option("ttl", 10.0, 10.0, "seconds of the bystanders' leases"),
     Option("readers", 16, 16, "of lists and large-group, before --times"),
     Option("locks", 249_990, 50_000, "above 100,000, election-timeout is 1 s as the manual asks"),
