@@ -4,7 +4,8 @@
 # rollcall_room(NAME [DEPENDS room…] [LINKS target…] [PCH standard|json|asio])
 #
 # Makes src/NAME the library rollcall_NAME, and its *_test.cpp files the program
-# rollcall_NAME_tests; main.cpp, static_start.cpp and *_on_demand.cpp are for a program to name. DEPENDS
+# rollcall_NAME_tests; main.cpp, static_start.cpp, bundled_openssl.cpp and *_on_demand.cpp are for a
+# program to name. DEPENDS
 # are rooms whose headers this room may include; LINKS are third-party targets that stay behind it. A room
 # without sources yet is an empty target, so that the whole picture configures from the first day.
 set_property(GLOBAL PROPERTY rollcall_rooms "")
@@ -20,7 +21,7 @@ function(rollcall_room name)
     list(FILTER sources EXCLUDE REGEX "/quic/ngtcp2_[a-z_]+\\.cpp$")
   endif()
   set(tests ${sources})
-  list(FILTER sources EXCLUDE REGEX "(_test|_on_demand|/static_start|/main)\\.cpp$")
+  list(FILTER sources EXCLUDE REGEX "(_test|_on_demand|/static_start|/bundled_openssl|/main)\\.cpp$")
   list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
   list(TRANSFORM room_DEPENDS PREPEND rollcall_)
 

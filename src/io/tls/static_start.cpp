@@ -4,7 +4,6 @@
 // Keeps the static program from loading code of the host, which was built for another C library and
 // would crash it. Only that program links this file (cmake/rollcall_static.cmake).
 #include <nss.h>
-#include <openssl/crypto.h>
 
 namespace {
 
@@ -14,8 +13,6 @@ namespace {
   for (const char* const database : {"passwd", "group", "initgroups", "services"}) {
     __nss_configure_lookup(database, "files");
   }
-  // The host's openssl.cnf may name providers and engines.
-  OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 }
 
 }  // namespace

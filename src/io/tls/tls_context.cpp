@@ -78,9 +78,10 @@ void forget_sessions(SSL_CTX* context) {
 /// The static program and the wheel carry Debian's OpenSSL, which looks in Debian's place only.
 void trust_system_authorities(Context& context) {
   constexpr std::array bundles = {
-      "/etc/ssl/certs/ca-certificates.crt",  // Debian, Ubuntu, Alpine, Arch
-      "/etc/pki/tls/certs/ca-bundle.crt",    // RHEL, Fedora, Amazon Linux
-      "/etc/ssl/ca-bundle.pem",              // SUSE
+      "/etc/ssl/certs/ca-certificates.crt",                 // Debian, Ubuntu, Alpine, Arch
+      "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // RHEL, Fedora
+      "/etc/pki/tls/certs/ca-bundle.crt",                   // its older name; Amazon Linux
+      "/etc/ssl/ca-bundle.pem",                             // SUSE
       "/etc/ssl/cert.pem"};
   const auto is_readable = [](const char* path) { return ::access(path, R_OK) == 0; };
   Code ignored;
