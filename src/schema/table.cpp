@@ -109,8 +109,9 @@ constexpr auto keys = std::to_array<Key>({
     {"tag", of<&O::tags>(TagsField{}), "A tag that other members see; repeatable.", Scope::local,
      Reload::at_start, tag_aliases},
     {"bind", of<&O::bind>(AddressField{.default_port = default_member_port}),
-     "Address to listen on for other members, UDP and TCP; port 0 picks a free one.", Scope::local,
-     Reload::at_start, bind_aliases},
+     "Address to listen on for other members, UDP and TCP; port 0 picks a free one. A host with "
+     "only IPv6 uses [::]:7420 unless this is set.",
+     Scope::local, Reload::at_start, bind_aliases},
     {"advertise", of<&O::advertise>(AddressField{}),
      "Address that other members send to; default: the bind address, or this host's own.",
      Scope::local, Reload::at_start, advertise_aliases},

@@ -164,6 +164,21 @@ TEST_F(ProcessTest, AnAgentWithoutANetworkDoesNotStart) {
   EXPECT_THAT(result.err, HasSubstr("agent: this machine has no address that 192.0.2.1:7420"));
 }
 
+TEST_F(ProcessTest, AnAgentOnAHostWithOnlyIpv6StartsWithoutBind) {
+  const auto on_ipv6 = [](const std::string& command) {
+    return run({"unshare", "--net", "sh", "-ec",
+                "ip link set lo up; ip link add eth0 up type veth peer nowhere; "
+                "ip link set nowhere up; ip address add fd77::1/64 dev eth0 nodad; " +
+                    command});
+  };
+  if (on_ipv6("true").status != 0) GTEST_SKIP() << "this needs root and IPv6";
+  const std::string program = program_for_shell();
+  const RunResult result = on_ipv6(
+      program + " agent --http '[::]:7480' --join '[fd77::2]' & trap 'kill $!; wait' EXIT; " +
+      program + " health alive --wait 60s; " + program + " members");
+  EXPECT_THAT(result.out, HasSubstr("[fd77::1]:7420")) << result.err;
+}
+
 TEST_F(ProcessTest, ASeedThatComesLaterIsJoinedInTheBackground) {
   AgentProcess& seed = prepare({.name = "seed"});
   AgentProcess& early = start({.name = "early", .join = {seed.bind()}});

@@ -49,3 +49,21 @@ class ForeignKeys(unittest.TestCase):
 
     def test_our_nested_keys_may_begin_like_theirs(self):
         self.assertIn("\nbootstrap-expect: 3", self.answer("bootstrap: {expect: 3}", status=0))
+
+    def test_config_check_warns_of_a_setting_that_founds_clusters(self):
+        for text, warning in (('{"bootstrap_expect": 3}', ":1:2: bootstrap-expect: remove it once"),
+                              ("is-introducer: true", ":1:1: is-introducer: remove it once"),
+                              ("name: db1", "^$")):
+            with tempfile.NamedTemporaryFile("w") as file:
+                print(text, file=file, flush=True)
+                done = subprocess.run([PROGRAM, "config", "check", file.name], capture_output=True,
+                                      text=True, check=True)
+            self.assertRegex(done.stderr, warning)
+
+    def test_a_lost_restriction_is_named(self):
+        self.expect(self.answer(json.dumps({
+            "http_config": {"allow_write_http_from": ["127.0.0.0/8"], "block_endpoints": []},
+            "dns_config": [{"only_passing": True, "allow_stale": True}]})),
+            "http_config: ", "allow_write_http_from: .* restriction is lost.* use token-file",
+            "use dns-ttl", "only_passing: .* restriction is lost.* warning")
+        self.expect(self.answer("dns_config { only_passing = false }"), "HCL", "use dns-ttl")

@@ -160,9 +160,57 @@ class ServiceFiles(unittest.TestCase):
 
     def test_broken_hcl_is_refused_with_its_line(self):
         for text in ('a = "b', "a {", "}", "a = var.b", "a = [1 2]", "a = 1, a = 2", "/* a",
-                     "a = <<END",
+                     "a = <<END", 'a = "${b"', "a = 010", "a = 0x50", "a = 1.2.3", "a = 1e999",
+                     "meta { a = 1 } meta { a = 2 }",
                      "a = 1 a b {}", "a = " + "[" * 100_000, "a " * 100_000):
             self.write("\n" + text, "web.hcl")
             done = run("config", "convert", self.files / "web.hcl")
             self.assertEqual((done.returncode, done.stdout), (2, ""))
             self.assertIn("line 2: expected", done.stderr)
+
+    def convert(self, text, status=0):
+        self.write(text, "web.hcl")
+        done = run("config", "convert", self.files / "web.hcl")
+        self.assertEqual(done.returncode, status, done.stderr)
+        self.write(done.stdout)
+        return done
+
+    def test_the_agent_reads_converted_values_as_they_were_written(self):
+        numbers = ["1.10", "1.0", "2.5", "1e3", "1E+2", "-0", "-7", "0.1000000000000000055",
+                   "18446744073709551616", "9007199254740993", "1e-400", "true"]
+        values = {one: one for one in numbers} | {
+            r'"${join("\n", x)}\n"': r'${join("\n", x)}' + "\n",
+            r'"${a {b} "c"}${"d"} \"$e\u00e9"': '${a {b} "c"}${"d"} "$eé',
+            '"a\tb"': "a\tb"}
+        for written, value in values.items():
+            self.convert(f'service {{ name = "web", port = 80, meta {{ v = {written} }} }}')
+            web, = self.services()
+            self.assertEqual((web["meta"], web["port"]), ({"v": value}, 80), written)
+
+    def test_repeated_maps_are_merged_and_repeated_checks_stay_apart(self):
+        self.convert("""service {
+            name = "web"
+            meta { team = "shop" }
+            meta = { zone = "eu" }
+            check { ttl = "1h" }
+            check {
+              http = "http://localhost/", interval = "5s"
+              header { A = ["1"] }
+              header { B = ["2"] }
+            }}""")
+
+        web, = self.services()
+        self.assertEqual(web["meta"], {"team": "shop", "zone": "eu"})
+        self.assertEqual(web["checks"][1]["check"]["headers"], {"A": "1", "B": "2"})
+
+    def test_convert_fails_if_an_agent_would_refuse_the_result(self):
+        for text, error in (('service { name = "web", port = 80.5 }', "output:2:.*port: found"),
+                            ('service "web" { port = 80 }', "name"),
+                            ('service { name = "web" } service { name = "web" }', "given twice"),
+                            ('check { name = "disk" }', "a check needs")):
+            self.assertRegex(self.convert(text, status=1).stderr, f"would refuse(?s:.*){error}")
+            self.dump(status=2)
+
+    def test_convert_takes_a_check_of_another_file_and_consuls_settings(self):
+        for text in ('check { service_id = "db", ttl = "1h" }', 'datacenter = "eu"'):
+            self.assertEqual(self.convert(text).stderr, "")

@@ -14,6 +14,7 @@
 #include "agent/config/config_yaml.hpp"
 #include "agent/config/foreign_keys.hpp"
 #include "agent/config/hcl.hpp"
+#include "base/letters.hpp"
 #include "base/text.hpp"
 #include "documents/documents.hpp"
 #include "documents/map_reader.hpp"
@@ -85,7 +86,8 @@ class Flattener {
                  int depth) {
     if (is_foreign_entry(name, value)) {
       values_.emplace(name, value);
-      return raw_.assignments.push_back({name, {}, origin(mark)});
+      raw_.assignments.push_back({name, {}, origin(mark)});
+      return add_lost_restrictions(name, value);
     }
     const Key* const key = schema::find_key(name);
     const bool takes_map = key != nullptr && schema::takes_pairs(*key);
@@ -109,6 +111,21 @@ class Flattener {
     if (!raw) return problem(mark, name, std::move(raw).error());
     values_.emplace(name, value);
     raw_.assignments.push_back({name, std::move(*raw), origin(mark)});
+  }
+
+  /// The few keys within a foreign one that have their own answer, unless they are switched off.
+  /// Converters from HCL wrap the map in a list.
+  void add_lost_restrictions(const std::string& name, const YAML::Node& value) {
+    const YAML::Node map = value.IsSequence() && value.size() == 1 ? value[0] : value;
+    if (!map.IsMap()) return;
+    for (const auto& entry : map) {
+      const std::string inner = name + "." + entry.first.Scalar();
+      const std::string_view advice = instead_of(inner);
+      const bool is_on = entry.second.IsScalar() ? lower_case(entry.second.Scalar()) != "false"
+                                                 : entry.second.size() > 0;
+      if (!is_on || advice.empty() || advice == instead_of(name)) continue;
+      raw_.assignments.push_back({inner, {}, origin(entry.first.Mark())});
+    }
   }
 
   static std::expected<RawValue, std::string> raw_value(const YAML::Node& value, const Key* key) {

@@ -98,6 +98,15 @@ constexpr auto replacements = std::to_array<Replacement>({
      "rollcall forwards no DNS queries; have your resolver forward only dns-domain to it"},
     {"watches", "use handler, as in service:web=COMMAND or user:deploy=URL"},
     {"event-handlers", "use event-handler, which runs Serf's scripts unchanged"},
+    // Restrictions within other keys.
+    {"http-config.allow-write-http-from",
+     "this restriction is lost: every client that reaches the API may write; use token-file, and "
+     "give write tokens only to those hosts"},
+    {"http-config.block-endpoints",
+     "this restriction is lost: no path can be blocked; use token-file, with roles and prefixes"},
+    {"dns-config.only-passing",
+     "this restriction is lost: DNS also answers with instances that have a warning; let their "
+     "checks report critical instead"},
     // Logs and metrics.
     {"log-json", "use log-format: json"},
     {"syslog enable-syslog syslog-facility",

@@ -3,16 +3,27 @@
 #include "agent/config/hcl.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <utility>
 
 #include <nlohmann/json.hpp>
 
+#include "base/letters.hpp"
 #include "base/text.hpp"
 #include "base/trim.hpp"
 
 namespace rollcall::agent {
 namespace {
+
+/// Whether repeated blocks of this name are parts of one map, and not a list as `check` blocks are.
+bool is_hcl_map(const std::string& name) {
+  constexpr auto maps = std::to_array<std::string_view>(
+      {"meta", "nodemeta", "header", "headers", "taggedaddresses", "weights"});
+  std::string folded = lower_case(name);
+  std::erase(folded, '_');
+  return std::ranges::count(maps, folded) > 0;
+}
 
 /// After the first error, the rest of the text counts as read.
 class HclParser {
@@ -78,21 +89,53 @@ class HclParser {
     return take(static_cast<std::size_t>(end - rest_.begin()));
   }
 
-  std::string quoted_text() {
-    std::size_t end = 1;
-    while (end < rest_.size() && rest_[end] != '"' && rest_[end] != '\n') {
-      end += rest_[end] == '\\' ? 2U : 1U;
+  /// Appends "${…}" to a JSON string. HCL keeps it as written, with its quotes and backslashes.
+  void copy_interpolation(std::string& literal) {
+    std::size_t end = 2;
+    int braces = 1;
+    for (; end < rest_.size() && braces > 0; ++end) {
+      if (rest_[end] == '{') ++braces;
+      if (rest_[end] == '}') --braces;
     }
-    const Value text = Value::parse(rest_.substr(0, end + 1), nullptr, /*allow_exceptions=*/false);
+    if (braces > 0) fail("the '}' that closes '${'");
+    if (!is_utf8(rest_.substr(0, end))) fail("text in UTF-8");
+    const std::string escaped = Value(take(end)).dump();
+    literal.append(escaped, 1, escaped.size() - 2);
+  }
+
+  std::string quoted_text() {
+    std::string literal(take(1));
+    while (!rest_.empty() && !rest_.starts_with('"') && !rest_.starts_with('\n')) {
+      if (rest_.starts_with("${")) {
+        copy_interpolation(literal);
+      } else {
+        const std::string_view next = take(rest_.starts_with('\\') ? 2 : 1);
+        literal += next == "\t" ? "\\t" : next;
+      }
+    }
+    literal += rest_.substr(0, 1);
+    if (!is_utf8(literal)) fail("text in UTF-8");
+    const Value text = Value::parse(literal, nullptr, /*allow_exceptions=*/false);
     if (!text.is_string()) fail("a closing quote, and only escapes that JSON has");
-    take(end + 1);
+    take(1);
     return text.is_string() ? text.get<std::string>() : "";
+  }
+
+  /// A number that JSON would print differently, such as 1.10, becomes text. HCL reads 010 as 8 and
+  /// 0x10 as 16, which may not be what was meant, so those are refused.
+  Value bare_value() {
+    const std::string_view written = word();
+    Value plain = Value::parse(written, nullptr, /*allow_exceptions=*/false);
+    if (!plain.is_discarded()) return plain.dump() == written ? std::move(plain) : Value(written);
+    if (written.empty()) return fail("text in quotes, a number, true, false, '[' or '{'");
+    return fail("quotes around " + shown(written) + ", or a decimal number, true or false");
   }
 
   /// With "<<-", the lines lose the indentation of the closing word.
   Value heredoc() {
     const bool is_indented = accept("-");
     const std::string_view marker = trim(take_line());
+    if (marker.empty()) return fail("a word after '<<'");
     std::vector<std::string_view> lines;
     while (!rest_.empty()) {
       const std::string_view last = take_line();
@@ -132,8 +175,7 @@ class HclParser {
       const Value block = entries(depth + 1);
       return accept("}") ? block : fail("'}'");
     }
-    const Value plain = Value::parse(word(), nullptr, /*allow_exceptions=*/false);
-    return plain.is_discarded() ? fail("text in quotes, a number, true, false, '[' or '{'") : plain;
+    return bare_value();
   }
 
   /// `a "b" { … }` is `a { b { … } }`.
@@ -148,9 +190,22 @@ class HclParser {
     add_entry(known, depth + 1);
   }
 
+  void merge(Value& known, const Value& given, const std::string& name) {
+    for (const auto& entry : given.items()) {
+      if (known.size() == names_max) fail("fewer names in one block");
+      if (known.contains(entry.key())) {
+        fail("'" + shown(entry.key()) + "' only once in " + shown(name));
+      }
+      if (!error_.empty()) return;
+      known[entry.key()] = entry.value();
+    }
+  }
+
   void add_value(Value& known, Value given, const std::string& name) {
     if (known.is_null()) {
       known = std::move(given);
+    } else if (known.is_object() && given.is_object() && is_hcl_map(name)) {
+      merge(known, given, name);
     } else if (known.is_structured() && given.is_structured()) {
       if (known.is_object()) known = Value::array({known});
       if (given.is_object()) given = Value::array({given});

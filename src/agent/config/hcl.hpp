@@ -11,7 +11,8 @@
 /// HCL as Consul reads it, which is version 1: values and blocks, but no expressions.
 namespace rollcall::agent {
 
-/// The same document as a JSON object. Blocks with the same name become a list.
+/// The same document as a JSON object. Blocks with the same name become a list, except that maps
+/// such as `meta` are merged. A number stays as written, in quotes if JSON would change it.
 ///
 /// Errors: "line 3: expected …".
 std::expected<nlohmann::ordered_json, std::string> parse_hcl(std::string_view text);

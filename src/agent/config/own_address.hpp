@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "agent/config/config.hpp"
+#include "base/address.hpp"
 
 namespace rollcall::agent {
 
@@ -20,5 +21,20 @@ std::string lack_of_network(const Config& config, const std::vector<std::string>
 
 /// Whether a member must listen on IPv6: this host, or one of the seeds, has no IPv4 address.
 bool needs_ipv6(const std::vector<std::string>& seeds);
+
+/// What a member on this host would advertise if it listened on 0.0.0.0, and on [::]. Each is a
+/// loopback address if the host has no better one.
+struct HostAddresses {
+  Address on_ipv4;
+  Address on_both;
+};
+
+HostAddresses host_addresses();
+
+/// Sets bind to [::] if it is not given and the host has only IPv6. May look names up.
+///
+/// The default stays if a seed or the advertised address has only IPv4. The host's IPv4 address is
+/// then probably late, and the other members could not reach the IPv6 address.
+void choose_default_bind(Config& config, const HostAddresses& host = host_addresses());
 
 }  // namespace rollcall::agent

@@ -68,6 +68,16 @@ class ServiceFiles {
     for (const auto& file : files) add_by_extension(file);
   }
 
+  void add_alone(const std::string& file, const std::string& text) {
+    if (text.size() > bytes_max) {
+      return refuse(file, {}, "is longer than " + std::to_string(bytes_max) + " bytes");
+    }
+    add_text(file, text);
+    std::erase_if(checks_, [this](const LooseCheck& one) {
+      return !one.definition.service.empty() && !places_.contains(one.definition.service);
+    });
+  }
+
   ConfigProblems finish() {
     // A service that was refused would be reported again as missing.
     if (problems_.empty()) {
@@ -129,7 +139,11 @@ class ServiceFiles {
     const auto text = documents::read_text(file, bytes_max);
     if (!text) return refuse(file, {}, text.error());
     if (is_hcl(*text)) return refuse(file, {}, hcl_advice(file));
-    const auto root = documents::parse_yaml(*text);
+    add_text(file, *text);
+  }
+
+  void add_text(const std::string& file, const std::string& text) {
+    const auto root = documents::parse_yaml(text);
     if (!root) return refuse(file, root.error().place, root.error().message);
     if (is_empty_node(*root)) return skip(file, "it is empty");
     if (!root->IsMap()) {
@@ -228,6 +242,13 @@ class ServiceFiles {
 ConfigProblems add_service_files(Config& config) {
   ServiceFiles files(config);
   for (const std::string& path : config.settings.service_files) files.add_path(path);
+  return files.finish();
+}
+
+ConfigProblems problems_of_service_file(const std::string& name, const std::string& text) {
+  Config empty;
+  ServiceFiles files(empty);
+  files.add_alone(name, text);
   return files.finish();
 }
 

@@ -10,4 +10,8 @@ namespace rollcall::agent {
 /// it skips.
 ConfigProblems add_service_files(Config& config);
 
+/// Why an agent would refuse a service file with this text. A check may belong to a service in
+/// another file. `name` stands for the file in the problems.
+ConfigProblems problems_of_service_file(const std::string& name, const std::string& text);
+
 }  // namespace rollcall::agent

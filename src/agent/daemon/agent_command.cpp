@@ -20,6 +20,7 @@
 #include "agent/api/value_json.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/founding.hpp"
+#include "agent/config/own_address.hpp"
 #include "agent/daemon/daemon.hpp"
 #include "agent/daemon/main_loop.hpp"
 #include "agent/daemon/memory.hpp"
@@ -111,6 +112,8 @@ std::expected<Launch, int> read_launch(const std::vector<std::string>& arguments
     for (const ConfigProblem& problem : config.error()) complain(to_text(problem));
     return std::unexpected(exit_bad_usage);
   }
+  launch.at_start = launch.as_read = config->settings;
+  choose_default_bind(*config);
   const ConfigProblems problems = problems_at_start(*config);
   for (const ConfigProblem& problem : problems) complain(to_text(problem));
   auto seeds = seeds_of(*config);
@@ -119,7 +122,6 @@ std::expected<Launch, int> read_launch(const std::vector<std::string>& arguments
     const bool may_pass = seeds && std::ranges::all_of(problems, &ConfigProblem::may_pass);
     return std::unexpected(may_pass ? exit_refused : exit_bad_usage);
   }
-  launch.at_start = launch.as_read = config->settings;
   launch.config = std::move(*config);
   launch.seeds = std::move(*seeds);
   return launch;

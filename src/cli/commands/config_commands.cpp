@@ -6,8 +6,12 @@
 #include <nlohmann/json.hpp>
 
 #include "agent/config/config.hpp"
+#include "agent/config/founding.hpp"
 #include "agent/config/hcl.hpp"
+#include "agent/config/own_address.hpp"
+#include "agent/config/service_files.hpp"
 #include "base/text.hpp"
+#include "base/unicode_controls.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/settings_change.hpp"
@@ -120,9 +124,18 @@ Outcome<ExitCode> run_check(const std::string& file) {
   if (config->settings.key_file.empty()) {
     config->settings.keys = agent::process_environment()("ROLLCALL_KEY").value_or("");
   }
+  agent::choose_default_bind(*config);
   const auto problems = agent::problems_at_start(*config);
   if (!problems.empty()) return std::unexpected(failure_of(problems, "config check"));
   for (const std::string& warning : config->warnings) remark("config check", warning);
+  if (agent::risks_second_log(*config)) {
+    const std::string key =
+        config->settings.agreement.is_introducer ? "is-introducer" : "bootstrap-expect";
+    remark("config check",
+           to_text(config->origin_of(key)) + ": " + key +
+               ": remove it once the cluster runs, or use 'rollcall bootstrap' instead; with it, "
+               "members that start with empty disks can create a second Raft log");
+  }
   std::cout << file << " is valid\n";
   return ExitCode::done;
 }
@@ -167,8 +180,14 @@ Outcome<ExitCode> run_convert(const std::string& file) {
   if (!text) return bad_usage("config convert", file + " " + text.error());
   const auto json = agent::parse_hcl(*text);
   if (!json) return bad_usage("config convert", file + " is not valid HCL: " + json.error());
-  print_json(*json);
-  return ExitCode::done;
+  const std::string converted = escape_unicode_controls(json->dump(2)) + '\n';
+  std::cout << converted << std::flush;
+  const auto problems = agent::problems_of_service_file("output", converted);
+  if (problems.empty()) return ExitCode::done;
+  Failure failure{.what = "config convert",
+                  .why = "an agent would refuse this JSON; correct it before you use it"};
+  for (const agent::ConfigProblem& problem : problems) failure.details.push_back(to_text(problem));
+  return std::unexpected(std::move(failure));
 }
 
 void add_convert(CLI::App& family, Invocation& invocation) {
@@ -180,7 +199,7 @@ void add_convert(CLI::App& family, Invocation& invocation) {
 }  // namespace
 
 void add_config_commands(CLI::App& program, Invocation& invocation) {
-  auto& family = add_command(program, "config", "Get, set, check or dump a configuration");
+  auto& family = add_command(program, "config", "Get, set, check, dump or convert a configuration");
   family.require_subcommand(1);
   add_get(family, invocation);
   add_set(family, invocation);
