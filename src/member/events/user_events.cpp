@@ -56,10 +56,14 @@ std::expected<void, Error> UserEvents::check(const UserEvent& event) {
     return std::unexpected(invalid_option(
         "name", "found '" + shown(event.name) + "'; allowed: " + std::string(label_rule)));
   }
-  if (event.payload.size() > payload_bytes_max || !is_utf8(event.payload)) {
+  if (event.payload.size() > payload_bytes_max) {
     return std::unexpected(invalid_option(
         "payload", "it has " + std::to_string(event.payload.size()) + " bytes; allowed: at most " +
-                       std::to_string(payload_bytes_max) + ", of UTF-8"));
+                       std::to_string(payload_bytes_max)));
+  }
+  if (!is_utf8(event.payload)) {
+    return std::unexpected(invalid_option(
+        "payload", "it is not UTF-8; allowed: text, so encode binary data, for example as base64"));
   }
   return {};
 }

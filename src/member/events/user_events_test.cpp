@@ -94,7 +94,9 @@ TEST(UserEventsTest, AreRefusedBeforeOneIsLost) {
 
 TEST(UserEventsTest, AreChecked) {
   EXPECT_EQ(UserEvents::check({.name = "a b"}).error().field, "name");
-  EXPECT_EQ(UserEvents::check({.name = "a", .payload = "\xff"}).error().field, "payload");
+  const auto binary = UserEvents::check({.name = "a", .payload = "\xff"});
+  EXPECT_EQ(binary.error().field, "payload");
+  EXPECT_THAT(binary.error().message, testing::StartsWith("it is not UTF-8; allowed: text"));
   const auto long_one = UserEvents::check({.name = "a", .payload = std::string(4'097, 'x')});
   EXPECT_THAT(long_one.error().message, HasSubstr("4097 bytes; allowed: at most 4096"));
 }
