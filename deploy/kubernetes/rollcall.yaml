@@ -9,25 +9,37 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: rollcall
-  labels: {app: rollcall}
+  name: "rollcall"
+  labels:
+    app: rollcall
+    app.kubernetes.io/component: rollcall-member
+    app.kubernetes.io/instance: rollcall
+    app.kubernetes.io/name: rollcall
 spec:
   maxUnavailable: 1
   # Pods that are not ready must not block a drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
-    matchLabels: {app: rollcall}
+    matchLabels:
+      app: rollcall
 ---
 # Members find each other by this name, also while they are not ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: rollcall
-  labels: {app: rollcall}
+  name: "rollcall"
+  labels:
+    app: rollcall
+    app.kubernetes.io/component: rollcall-member
+    app.kubernetes.io/instance: rollcall
+    app.kubernetes.io/name: rollcall
 spec:
   clusterIP: None
+  # Members that have IPv4 use it, also if the cluster prefers IPv6.
+  ipFamilyPolicy: PreferDualStack
   publishNotReadyAddresses: true
-  selector: {app: rollcall}
+  selector:
+    app: rollcall
   ports:
     - {name: member, port: 7420, protocol: TCP}
     - {name: member-udp, port: 7420, protocol: UDP}
@@ -38,48 +50,70 @@ apiVersion: v1
 kind: Service
 metadata:
   name: rollcall-api
-  labels: {app: rollcall}
+  labels:
+    app: rollcall
+    app.kubernetes.io/component: rollcall-member
+    app.kubernetes.io/instance: rollcall
+    app.kubernetes.io/name: rollcall
 spec:
-  selector: {app: rollcall}
+  selector:
+    app: rollcall
   ports:
     - {name: http, port: 7480, targetPort: http}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: rollcall
-  labels: {app: rollcall}
+  name: "rollcall"
+  labels:
+    app: rollcall
+    app.kubernetes.io/component: rollcall-member
+    app.kubernetes.io/instance: rollcall
+    app.kubernetes.io/name: rollcall
 spec:
-  serviceName: rollcall
+  serviceName: "rollcall"
   replicas: 3
   # No member is ready before a majority runs, so the second must not wait for the first.
   # An update still replaces one member at a time.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app: rollcall}
+    matchLabels: {app: "rollcall"}
   template:
     metadata:
-      labels: {app: rollcall}
+      labels:
+        app: rollcall
+        app.kubernetes.io/component: rollcall-member
+        app.kubernetes.io/instance: rollcall
+        app.kubernetes.io/name: rollcall
     spec:
       # Kubernetes would set variables that begin with ROLLCALL_, as the agent's settings do.
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 30
       securityContext:
+        fsGroup: 7420
+        runAsGroup: 7420
         runAsNonRoot: true
         runAsUser: 7420
-        runAsGroup: 7420
-        fsGroup: 7420
-        seccompProfile: {type: RuntimeDefault}
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          # Voters share a node only if there are fewer nodes than voters.
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
           whenUnsatisfiable: DoNotSchedule
-          # Nodes that take no pods, such as the control plane, do not count.
+          # A cordoned node counts, so an evicted member waits for it and does not join another member.
+          nodeTaintsPolicy: Ignore
+          labelSelector:
+            matchLabels:
+              app: rollcall
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          # DoNotSchedule would exclude every node that has no zone.
+          whenUnsatisfiable: ScheduleAnyway
           nodeTaintsPolicy: Honor
           labelSelector:
-            matchLabels: {app: rollcall}
+            matchLabels:
+              app: rollcall
       containers:
         - name: rollcall
           image: rollcall:0.4.0
@@ -133,8 +167,10 @@ spec:
               memory: 32Mi
           securityContext:
             allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
             readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /var/lib/rollcall}
             - {name: tokens, mountPath: /etc/rollcall, readOnly: true}

@@ -12,6 +12,7 @@ from box import Failed, eventually, run
 ADDRESS = "10.200.0.1"
 SERVER = f"https://{ADDRESS}:6443"
 NAMESPACE = "/api/v1/namespaces/default"
+APPS = "/apis/apps/v1/namespaces/default"
 CERTIFICATE = pathlib.Path("/run/node/node.crt")
 CONFIG = CERTIFICATE.with_name("kubeconfig")
 COMMAND_SECONDS = 300
@@ -34,20 +35,28 @@ def create(description: Object) -> None:
     kubectl("create", f"--filename={file}")
 
 
-def request(path: str) -> Any:
+def request(path: str, method: str = "GET", body: Object | None = None) -> Any:
     """The API server's open response. For polling, this takes far less CPU time than kubectl."""
     token = json.loads(CONFIG.read_text())["users"][0]["user"]["token"]
-    asked = urllib.request.Request(SERVER + path, headers={"Authorization": f"Bearer {token}"})
+    kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
+    asked = urllib.request.Request(
+        SERVER + path, None if body is None else json.dumps(body).encode(),
+        {"Authorization": f"Bearer {token}", "Content-Type": kind}, method=method)
     try:
         return urllib.request.urlopen(asked, timeout=60,
                                       context=ssl.create_default_context(cafile=CERTIFICATE))
     except OSError as error:
-        raise Failed(f"GET {path}: {error}") from error
+        raise Failed(f"{method} {path}: {error}") from error
 
 
 def get(path: str) -> Any:
     with request(path) as response:
         return json.load(response)
+
+
+def send(method: str, path: str, body: Object) -> None:
+    with request(path, method, body) as response:
+        response.read()
 
 
 def is_ready(pod_or_node: Object) -> bool:

@@ -8,8 +8,10 @@ import threading
 import time
 
 import application
+import chart
 import failover
 import kube
+import node
 from box import Failed, expect
 from members import CHART, NAMES, Api
 
@@ -76,3 +78,11 @@ def check(api: Api) -> None:
     for name in NAMES:
         tags = api.ask("GET", "/v1/self", pod=name)["tags"]
         expect(tags.get("rolled") == "yes", f"{name} lacks the new setting: {tags}")
+
+
+def check_from_released_chart(api: Api) -> None:
+    """Only the chart is that of 0.3.0; scripts/upgrade_test covers its program."""
+    tag = kube.pod(NAMES[0])["spec"]["containers"][0]["image"].rpartition(":")[2]
+    kube.command("helm", "upgrade", "rollcall", chart.released(node.HOME), f"--set=image.tag={tag}")
+    kube.kubectl("rollout", "status", "statefulset/rollcall")
+    check(api)

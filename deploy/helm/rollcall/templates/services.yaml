@@ -2,16 +2,19 @@
 SPDX-FileCopyrightText: The rollcall authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
+{{- $name := include "rollcall.fullname" . -}}
 # Members find each other by this name, also while they are not ready.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}
-  labels: {app: {{ .Release.Name }}}
+  name: {{ quote $name }}
+  labels: {{- include "rollcall.labels" (list . "commonLabels") | nindent 4 }}
 spec:
   clusterIP: None
+  # Members that have IPv4 use it, also if the cluster prefers IPv6.
+  ipFamilyPolicy: PreferDualStack
   publishNotReadyAddresses: true
-  selector: {app: {{ .Release.Name }}}
+  selector: {{- include "rollcall.selector" . | nindent 4 }}
   ports:
     - {name: member, port: 7420, protocol: TCP}
     - {name: member-udp, port: 7420, protocol: UDP}
@@ -21,9 +24,9 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ .Release.Name }}-api
-  labels: {app: {{ .Release.Name }}}
+  name: {{ $name }}-api
+  labels: {{- include "rollcall.labels" (list . "commonLabels") | nindent 4 }}
 spec:
-  selector: {app: {{ .Release.Name }}}
+  selector: {{- include "rollcall.selector" . | nindent 4 }}
   ports:
     - {name: http, port: 7480, targetPort: http}

@@ -2,24 +2,27 @@
 SPDX-FileCopyrightText: The rollcall authors
 SPDX-License-Identifier: Apache-2.0
 */ -}}
-{{- $name := .Release.Name }}
+{{- $name := include "rollcall.fullname" . }}
 {{- $secret := .Values.secretName | default $name }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
-  labels: {app: {{ $name }}}
+  name: {{ quote $name }}
+  labels: {{- include "rollcall.labels" (list . "commonLabels") | nindent 4 }}
+  {{- with include "rollcall.inheritedSpread" . }}
+  annotations: {rollcall/spread-nodes: {{ . }}}
+  {{- end }}
 spec:
-  serviceName: {{ $name }}
+  serviceName: {{ quote $name }}
   replicas: {{ .Values.replicas }}
   # No member is ready before a majority runs, so the second must not wait for the first.
   # An update still replaces one member at a time.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app: {{ $name }}}
+    matchLabels: {app: {{ quote $name }}}
   template:
     metadata:
-      labels: {app: {{ $name }}}
+      labels: {{- include "rollcall.labels" (list . "commonLabels" "podLabels") | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -28,12 +31,10 @@ spec:
       enableServiceLinks: false
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: {{ add .Values.stopDelaySeconds 25 }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 7420
-        runAsGroup: 7420
-        fsGroup: 7420
-        seccompProfile: {type: RuntimeDefault}
+      securityContext: {{- include "rollcall.securityContext" (list . "podSecurityContext") | nindent 8 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ quote . }}
+      {{- end }}
       {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
         {{- range . }}
@@ -46,15 +47,10 @@ spec:
       {{- with .Values.tolerations }}
       tolerations: {{- toYaml . | nindent 8 }}
       {{- end }}
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          # Voters share a node only if there are fewer nodes than voters.
-          whenUnsatisfiable: DoNotSchedule
-          # Nodes that take no pods, such as the control plane, do not count.
-          nodeTaintsPolicy: Honor
-          labelSelector:
-            matchLabels: {app: {{ $name }}}
+      {{- with .Values.affinity }}
+      affinity: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      topologySpreadConstraints: {{- include "rollcall.spread" . | nindent 8 }}
       containers:
         - name: rollcall
           image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
@@ -110,10 +106,7 @@ spec:
           {{- with .Values.resources }}
           resources: {{- toYaml . | nindent 12 }}
           {{- end }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          securityContext: {{- include "rollcall.securityContext" (list . "securityContext") | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/rollcall}
             - {name: tokens, mountPath: /etc/rollcall, readOnly: true}
