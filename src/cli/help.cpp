@@ -48,9 +48,11 @@ Logs
 Agreed by all members
   views          show or follow the numbered views of the cluster's members
   leader         show which member leads the cluster
-  groups         list the named groups
-  group          join, leave, remove, heartbeat, members, watch; and lead: run a
-                 command while this client leads a group
+  groups         list the named groups: elections, locks and workers with shards
+  group          join, leave, remove, heartbeat, members, watch;
+                 lead: run a command as a group's leader, or under a lock;
+                 shards, owner: show who owns the shards, or one key;
+                 drain, resume: move work off a member, or give it work again
 
 Act on an agent
   bootstrap      found a new cluster, once, after its agents have started
@@ -60,7 +62,8 @@ Act on an agent
   switch         change the failure detector of the running cluster
   keys           list, add, use, remove or rotate the cluster's keys
   voters         show which members vote, or set how many do
-  config         get, set, check or dump a configuration
+  config         get, set, check or dump a configuration; convert: turn a
+                 service file in Consul's HCL into JSON
 
 Find problems
   doctor         check this machine, its agent, and whether members reach each

@@ -26,6 +26,16 @@ std::vector<std::string> split_words(const std::string& text) {
   return {std::istream_iterator<std::string>(stream), std::istream_iterator<std::string>()};
 }
 
+TEST(CliProgram, LeadsToLocksAndShards) {
+  for (const char* const text : {"under a lock", "shards, owner:", "drain, resume:", "convert:"}) {
+    EXPECT_THAT(run({"help"}).out, HasSubstr(text));
+  }
+  for (const char* const line : {"lock", "lock -n 3 backup true", "group lock backup"}) {
+    EXPECT_THAT(run(split_words(line)).err, HasSubstr("use 'rollcall group lead NAME -- COMMAND'"));
+  }
+  EXPECT_THAT(run({"shards"}).err, HasSubstr("did you mean 'rollcall group shards'?"));
+}
+
 TEST(CliProgram, ExplainsEveryMisuseInOneLine) {
   struct Case {
     std::vector<std::string> words;

@@ -68,14 +68,29 @@ std::string what_of(const CLI::App& app) {
   return path == "rollcall" ? "command line" : path.substr(std::string("rollcall ").size());
 }
 
+/// For words that people try as commands; empty for any other.
+std::string advice_for_word(const std::string& word) {
+  if (word == "lock" || word == "lead") {
+    return "to run a command under a lock, use 'rollcall group lead NAME -- COMMAND'";
+  }
+  if (word == "locks") return "a lock is a group, so 'rollcall groups' lists them";
+  if (word == "shards" || word == "owner") return "did you mean 'rollcall group " + word + "'?";
+  if (word == "drain") return "did you mean 'rollcall group drain' or 'rollcall service drain'?";
+  return {};
+}
+
 Failure unknown_command(const CLI::App& app, const std::string& word) {
   const std::string meant = nearest(word, command_names(app));
   const std::string family = app.get_parent() == nullptr ? "" : " " + what_of(app);
+  std::string todo = family.empty() || family == " group" ? advice_for_word(word) : "";
+  if (todo.empty()) {
+    todo = meant.empty() ? "'rollcall help" + family + "' lists all commands"
+                         : "did you mean 'rollcall" + family + " " + meant + "'?";
+  }
   return {.code = ExitCode::usage,
           .what = what_of(app),
           .why = "unknown command '" + word + "'",
-          .todo = meant.empty() ? "'rollcall help" + family + "' lists all commands"
-                                : "did you mean 'rollcall" + family + " " + meant + "'?"};
+          .todo = std::move(todo)};
 }
 
 /// Finds the long flags of a command and of its families.
