@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/leading.hpp"
 #include "base/text.hpp"
 #include "registry/limits.hpp"
 
@@ -22,8 +23,20 @@ bool is_meta_key(std::string_view key) {
   return !key.empty() && key.size() <= meta_key_bytes_max && is_shown_text(key);
 }
 
+/// A candidate's claim is left out if it does not fit, so it needs no mention.
+bool is_added_by_rollcall(const MetaEntry& entry) {
+  return entry.key == auto_meta_key || entry.key == ends_with_meta_key;
+}
+
 std::optional<SpecProblem> problem_with_meta(const Meta& meta) {
-  if (meta.size() > meta_entries_max) return SpecProblem{"meta", "at most 64 keys"};
+  const bool has_added_keys = std::ranges::any_of(meta, is_added_by_rollcall);
+  if (meta.size() > meta_entries_max) {
+    return SpecProblem{
+        "meta", has_added_keys
+                    ? "at most 64 keys, including those that rollcall adds: auto for a leader or a "
+                      "lock, and rollcall.ends-with for a lease that ends with its member"
+                    : "at most 64 keys"};
+  }
   std::size_t bytes = 0;
   for (const MetaEntry& entry : meta) {
     if (!is_meta_key(entry.key)) {
@@ -34,7 +47,14 @@ std::optional<SpecProblem> problem_with_meta(const Meta& meta) {
     }
     bytes += entry.key.size() + entry.value.size();
   }
-  if (bytes > meta_bytes_max) return SpecProblem{"meta", "at most 4096 bytes of keys and values"};
+  if (bytes > meta_bytes_max) {
+    return SpecProblem{
+        "meta",
+        has_added_keys
+            ? "at most 4096 bytes of keys and values, including those that rollcall adds: auto for "
+              "a leader or a lock, and rollcall.ends-with for a lease that ends with its member"
+            : "at most 4096 bytes of keys and values"};
+  }
   const auto out_of_order = [](const MetaEntry& a, const MetaEntry& b) { return a.key >= b.key; };
   if (std::ranges::adjacent_find(meta, out_of_order) != meta.end()) {
     return SpecProblem{"meta", "each key once, sorted by their bytes"};
