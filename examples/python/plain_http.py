@@ -55,6 +55,7 @@ while True:
     _, joined = ask("PUT", member, json.dumps({"ttl": f"{TTL}s"}))
     if "incarnation" in joined:
         hold(member, joined["incarnation"])
+        ask("DELETE", f"{member}?incarnation={joined['incarnation']}")  # ends a drain early
     else:
         print("cannot join:", joined, flush=True)
         time.sleep(1)

@@ -41,6 +41,10 @@
 
 namespace rollcall {
 
+namespace runtime {
+class AgentMonitor;
+}  // namespace runtime
+
 /// A thread that drives members. Several members, even hundreds, can share one loop.
 /// If the thread cannot start, Agent::create() says so. If it fails later, all its members stop
 /// (Agent::failure). In both cases, try again with a new loop.
@@ -396,6 +400,7 @@ class Agent {
   [[nodiscard]] std::optional<Error> failure() const;
 
  private:
+  friend class runtime::AgentMonitor;
   class Impl;
   explicit Agent(std::shared_ptr<Impl> impl);
   std::shared_ptr<Impl> impl_;

@@ -70,6 +70,19 @@ struct GroupMember {
   std::uint64_t since = 0;
   /// The member of the cluster that checks it; empty if no check is needed.
   std::string responsible = {};
+
+  // These are empty if they are not known, as after a join through an older agent.
+  /// The member of the cluster that it joined through. Only a member with a lease has one.
+  std::string agent = {};
+  /// The name of the API token that it joined with.
+  std::string token_name = {};
+  /// By the clock of `agent`.
+  std::optional<std::chrono::system_clock::time_point> joined_at = {};
+  /// Since when it has led, held or worked; empty while it waits. Reads set this, but changes do
+  /// not.
+  std::optional<std::chrono::system_clock::time_point> held_since = {};
+  /// An operator has asked it to stop, or to release its shards. Only reads set this.
+  bool is_draining = false;
 };
 
 /// An agreed membership: for a given group and number, all members see the same view.
@@ -133,6 +146,9 @@ struct GroupOutcome {
   bool is_watched = false;
   /// For a renewal in a group with shards: those that the member owns, by number.
   std::vector<HeldShard> shards = {};
+  /// GroupMember::token_name of the member before this request; empty if that is not known. A
+  /// Client never knows it.
+  std::optional<std::string> token_name = {};
 };
 
 /// One member of a group, from its join to its end. A late request that names it does not touch a
@@ -176,7 +192,7 @@ enum class Consistency : std::uint8_t {
 
 /// How much of one of the limits of groups is in use.
 struct LimitUsage {
-  std::string name = {};  // "groups", "members", "largest_group" or "bytes"
+  std::string name = {};  // such as "groups", "members" or "shards"
   std::uint64_t used = 0;
   std::uint64_t limit = 0;
 

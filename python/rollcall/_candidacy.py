@@ -61,7 +61,8 @@ class Candidacy:
         self.id: str = plan.id
         self._plan = plan
         self._first_token = 0
-        self._is_active = self._is_loss_logged = False
+        self._is_active = False
+        self._why_lost = ""
 
     @property
     def watched(self) -> bool:
@@ -119,6 +120,8 @@ class Candidacy:
             if not left and state & TRIED:
                 if not error:  # the answer names the present holder
                     yield from self._waits_to_leave()
+                    if not self._state() & LEFT:
+                        error = Timeout("the cluster has stopped answering, so it may be free")
                 raise self._timeout(error)
             if not left:
                 yield TRIED | CLOSED, ERROR_CHECK_SECONDS
@@ -155,15 +158,18 @@ class Candidacy:
 
     def _log_news(self, state: int) -> None:
         if state & LEADING:
-            self._is_loss_logged = False
-        elif not state & CLOSED and not self._is_loss_logged:
-            self._is_loss_logged = True
-            log.warning("%s %s %s: %s", self.id, self._plan.words.lost, self.group,
-                        self._error() or "its lease was not renewed in time")
+            self._why_lost = ""
+        elif not state & CLOSED:
+            self._log_loss()
         if state & UNWATCHED and Candidacy._warned_pid != os.getpid():
             if why := self._status()["why_unwatched"]:
                 Candidacy._warned_pid = os.getpid()
                 log.warning("if this process dies, its leases last until their TTL: %s", why)
+
+    def _log_loss(self) -> None:
+        if not self._why_lost:
+            self._why_lost = str(self._error() or "its lease was not renewed in time")
+            log.warning("%s %s %s: %s", self.id, self._plan.words.lost, self.group, self._why_lost)
 
     def _end(self) -> bool:
         """Returns whether the lease was lost before."""

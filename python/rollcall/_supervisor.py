@@ -23,6 +23,8 @@ from .shards import BaseOwnedShard, BaseWorker, OwnedShard, ShardEvent, Worker
 S = TypeVar("S", bound=BaseOwnedShard)
 # No descriptor tells of a stop event, or of the end of a function.
 POLL_SECONDS = 0.1
+# The cluster shows the shard of a function that hangs as owned, so the warning is repeated.
+WARNING_INTERVAL_SECONDS = 60
 
 
 class Supervisor(Generic[S]):
@@ -113,7 +115,7 @@ class Supervisor(Generic[S]):
                         self._worker.group, self._worker._plan.ttl,
                         ", ".join(map(str, sorted(shard.number for shard in overdue))))
         for shard in overdue:
-            del self._overdue_at[shard]
+            self._overdue_at[shard] = now + WARNING_INTERVAL_SECONDS
 
 
 def run_in_threads(worker: Worker, work: Callable[[OwnedShard], object],

@@ -247,7 +247,7 @@ class Lease(lease.BaseLease):
         for job in self._jobs:
             job.stop()
         work = set(self._jobs.values())
-        if body and kind and not is_lost:
+        if body and kind:
             work.update(call for context, call in running_calls() if body.contains(context))
         if work:
             self._leave_after(work)

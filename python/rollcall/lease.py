@@ -56,7 +56,8 @@ class BaseLease(Candidacy):
     def _loss(self) -> LeadershipLost:
         if not self.token:
             return LeadershipLost(f"this process has not led {self.group}; use lead() in `with`")
-        return LeadershipLost(f"this process {self._plan.words.not_held} {self.group} any more")
+        return LeadershipLost(f"this process {self._plan.words.not_held} {self.group} any more"
+                              + (f": {self._why_lost}" if self._why_lost else ""))
 
     def _start(self, args: Command, options: dict[str, Any]) -> Job:
         self.check()
@@ -71,7 +72,8 @@ class BaseLease(Candidacy):
         try:
             return job.wait()
         except NotAllowed as error:
-            raise LeadershipLost(str(error)) from None
+            why = self._why_lost if self._is_active and self._is_lost() else ""
+            raise LeadershipLost(f"{error}: {why}" if why else str(error)) from None
 
 
 class Lease(BaseLease):

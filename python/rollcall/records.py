@@ -179,6 +179,11 @@ class GroupMember(Record):
     since: int = 0
     ttl: str | None = None
     responsible: str = ""
+    agent: str = ""
+    token_name: str = ""
+    joined_at: str | None = None
+    held_since: str | None = None
+    draining: bool = False
 
 
 class _GroupSource:

@@ -154,7 +154,11 @@ class BaseWorker(Candidacy):
             self._log_news(state)
         if not (result := Result(quick.rollcall_shards_take, self._candidate, 0)):
             return []
-        return [ShardEvent._from_json(one) for one in result.consume()["events"]]
+        events = [ShardEvent._from_json(one) for one in result.consume()["events"]]
+        # The loss may have come after the state was read, or the lease may be back already.
+        if any(event.type == "lost" for event in events) and not self._state() & CLOSED:
+            self._log_loss()
+        return events
 
 
 class Worker(BaseWorker):

@@ -12,7 +12,8 @@ std::vector<rollcall::GroupMember> library_members(const std::vector<GroupMember
     if (const auto& check = one.check) {
       spec.check = {check->type, check->target, check->interval, check->timeout, check->misses};
     }
-    list.push_back({std::move(spec), one.since, one.responsible});
+    list.push_back({std::move(spec), one.since, one.responsible, one.agent, one.token_name,
+                    one.joined_at, one.held_since, one.draining});
   }
   return list;
 }
@@ -53,13 +54,19 @@ LazyList<GroupMember> shown_members(const std::vector<rollcall::GroupMember>& me
   LazyList<GroupMember> list;
   list.count = members.size();
   list.make = [&members, show](std::size_t index, GroupMember& item) {
-    const auto& [spec, since, responsible] = members[index];
+    const rollcall::GroupMember& member = members[index];
+    const GroupMemberSpec& spec = member.spec;
     item.id = spec.id;
     item.address = spec.address;
     item.meta = borrow(spec.meta);
-    item.since = since;
+    item.since = member.since;
     item.ttl = spec.ttl;
-    item.responsible = responsible;
+    item.responsible = member.responsible;
+    item.agent = member.agent;
+    item.token_name = member.token_name;
+    item.joined_at = member.joined_at;
+    item.held_since = member.held_since;
+    item.draining = member.is_draining;
     item.check.reset();
     if (spec.check.type == CheckType::none) return;
     item.check = {.type = spec.check.type,

@@ -136,8 +136,9 @@ TEST(ApiSchema, ListsTheFieldsOfFlatMembersInPlace) {
                      std::string(one.type) + (one.is_nullable ? " or null" : ""));
   }
 
-  EXPECT_THAT(fields, ElementsAre("count integer", "groups array", "consistency? string",
-                                  "stale_ms? number or null"));
+  EXPECT_THAT(fields,
+              ElementsAre("count integer", "total integer", "unknown_leases? integer",
+                          "groups array", "consistency? string", "stale_ms? number or null"));
 }
 
 }  // namespace

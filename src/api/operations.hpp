@@ -104,7 +104,8 @@ inline constexpr Operation<Stream<ViewChange, Views>> list_views{
     "listViews", "GET", "/v1/views", "The latest views of the cluster's members"};
 inline constexpr Operation<View> get_current_view{"getCurrentView", "GET", "/v1/views/current",
                                                   "The newest view"};
-inline constexpr Operation<Groups> list_groups{"listGroups", "GET", "/v1/groups", "All groups"};
+inline constexpr Operation<Groups> list_groups{"listGroups", "GET", "/v1/groups",
+                                               "The groups and their holders"};
 inline constexpr Operation<Group> get_group{"getGroup", "GET", "/v1/groups/{group}", "One group"};
 inline constexpr Operation<Stream<ViewChange>> watch_group{
     "watchGroup", "GET", "/v1/groups/{group}/watch", "Follow a group"};
@@ -126,9 +127,9 @@ inline constexpr Operation<Stream<ShardMap>> watch_shards{"watchShards", "GET",
                                                           "Follow the owners of a group's shards"};
 inline constexpr Operation<GroupChange, ShardRelease> release_shards{
     "releaseShards", "POST", "/v1/groups/{group}/shards/release", "Give up shards"};
-inline constexpr Operation<GroupChange> drain_worker{"drainWorker", "POST",
-                                                     "/v1/groups/{group}/members/{id}/drain",
-                                                     "Ask a worker for all its shards"};
+inline constexpr Operation<GroupChange> drain_worker{
+    "drainWorker", "POST", "/v1/groups/{group}/members/{id}/drain",
+    "Ask a holder to stop, or a worker for all its shards"};
 inline constexpr Operation<GroupChange> resume_worker{"resumeWorker", "DELETE",
                                                       "/v1/groups/{group}/members/{id}/drain",
                                                       "Let a drained worker have shards again"};

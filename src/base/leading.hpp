@@ -21,6 +21,9 @@ inline constexpr std::string_view auto_meta_off = "off";
 inline constexpr std::string_view ends_with_meta_key = "rollcall.ends-with";
 /// In the meta of a candidate, but never shown: a random text by which it recognises its own join.
 inline constexpr std::string_view claim_meta_key = "rollcall.claim";
+/// `group lead --once-for` keeps its last run in this member, of the group with this suffix.
+inline constexpr std::string_view last_run_id = "last";
+inline constexpr std::string_view last_run_suffix = ".done";
 
 /// Why a command is refused while `outdated` runs an earlier release.
 inline std::string version_5_text(const std::string& outdated) {

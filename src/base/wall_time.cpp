@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/wall_time.hpp"
 
+#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
@@ -58,6 +59,20 @@ std::optional<WallTime> parse_time(std::string_view text) {
   if (read != 7 || zone != 'Z' || !is_date || !is_clock) return std::nullopt;
   return std::chrono::sys_days(date) + std::chrono::hours(hour) + std::chrono::minutes(minute) +
          std::chrono::round<std::chrono::microseconds>(std::chrono::duration<double>(seconds));
+}
+
+std::string milliseconds_text(WallTime time) {
+  return std::to_string(
+      std::chrono::floor<std::chrono::milliseconds>(time.time_since_epoch()).count());
+}
+
+std::optional<WallTime> parse_milliseconds(std::string_view text) {
+  constexpr auto latest = std::chrono::floor<std::chrono::milliseconds>(WallTime::duration::max());
+  std::chrono::milliseconds::rep count = 0;
+  const char* const end = text.data() + text.size();
+  const auto read = std::from_chars(text.data(), end, count);
+  if (read.ec != std::errc() || read.ptr != end || count < 0 || count > latest.count()) return {};
+  return WallTime(std::chrono::milliseconds(count));
 }
 
 }  // namespace rollcall

@@ -19,4 +19,8 @@ std::string exact_time_text(WallTime time);
 /// Reads either form, or one without a fraction.
 std::optional<WallTime> parse_time(std::string_view text);
 
+/// The short form that is stored: milliseconds since 1970, as in "1777863721123".
+std::string milliseconds_text(WallTime time);
+std::optional<WallTime> parse_milliseconds(std::string_view text);
+
 }  // namespace rollcall

@@ -28,7 +28,8 @@ api::LeaseCall shown_call(const lease::Call& call) {
           .member = is_join ? std::optional(call.member) : std::nullopt,
           .claim = call.claim,
           .watch = call.wants_witness,
-          .shards = call.request.shards};
+          .shards = call.request.shards,
+          .lapsed = call.request.has_lapsed};
 }
 
 /// An agent that answers that it is stopping, or broken, may still have done the call.
@@ -63,6 +64,15 @@ bool is_beyond_older_agents(const lease::Call& call) {
   const Action action = call.request.action;
   return action == Action::hand_over || action == Action::drain || !is_valid_name(call.group) ||
          call.member.limit != 1 || call.member.shards != 0;
+}
+
+/// For an agent of 0.3, which refuses that field. Returns whether any call had it.
+bool drop_lapses(lease::Batch& batch) {
+  bool had_any = false;
+  for (lease::Call& call : batch.calls) {
+    had_any = std::exchange(call.request.has_lapsed, false) || had_any;
+  }
+  return had_any;
 }
 
 template <class T>
@@ -145,6 +155,9 @@ void RemoteLeases::attempt(const ExchangePtr& exchange) {
   const auto on_reply = [this, exchange](const Reply& reply) {
     exchange->awaits_reply = false;
     if (reply) return on_answers(exchange, api::answer_or_default<api::LeaseAnswers>(*reply));
+    if (reply.error().error.field.ends_with("lapsed") && drop_lapses(exchange->batch)) {
+      return attempt(exchange);
+    }
     if (reply.error().status != 404) return on_refusal(exchange, reply.error());
     older_until_[exchange->agent] = runtime::current_instant() + version_recheck;
     send_next_singly(exchange);

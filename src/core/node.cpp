@@ -148,6 +148,9 @@ Duration Node::probe_interval() const {
 Duration Node::lag() const {
   return state_->context.health.lag();
 }
+Duration Node::paused_time() const {
+  return state_->paused_time();
+}
 const Counters& Node::counters() const {
   return state_->context.counters;
 }

@@ -253,6 +253,8 @@ class Node {
   [[nodiscard]] unsigned health() const;
   /// The recent lateness of this node's own timers.
   [[nodiscard]] Duration lag() const;
+  /// The total length of the pauses that Counters::pauses counts.
+  [[nodiscard]] Duration paused_time() const;
   /// The present one, also with probe-interval auto.
   [[nodiscard]] Duration probe_interval() const;
   [[nodiscard]] const Counters& counters() const;

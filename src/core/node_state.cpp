@@ -75,6 +75,7 @@ void Node::State::note_lateness(Instant last_input, Instant now) {
   }
   if (late < std::max(pause_min, context.pause_budget() / 8)) return;
   ++context.counters.pauses;
+  paused_time_ += late;
   detector_->on_pause(late);
 }
 

@@ -85,6 +85,7 @@ class Node::State final : private Registrar,
     return batch_client_.is_active() && !has_synced();
   }
   [[nodiscard]] bool has_synced() const { return anti_entropy_.has_synced(); }
+  [[nodiscard]] Duration paused_time() const { return paused_time_; }
 
  private:
   // What the parts tell one another.
@@ -219,6 +220,7 @@ class Node::State final : private Registrar,
   /// This node was paused, or received nothing, for so long that waiting updates may be outdated:
   /// anything that arrives before its next deadline has an unknown age.
   bool reads_backlog_ = false;
+  Duration paused_time_{};
   /// Links are read piece by piece, so their backlog may come after that deadline.
   Instant link_backlog_until_{};
   Instant next_foreign_answer_{};

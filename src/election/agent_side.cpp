@@ -7,18 +7,13 @@
 
 #include "base/leading.hpp"
 #include "election/position.hpp"
+#include "registry/marks.hpp"
 #include "registry/rules.hpp"
 
 namespace rollcall::election {
-namespace {
-
-/// The libraries' candidates set `auto`. Any other member with a lease may be a candidate that uses
-/// HTTP, unless a library has made it.
 bool is_plain_member(const registry::Record& spec) {
   return !spec.meta(auto_meta_key) && (spec.ttl() == Duration::zero() || spec.meta(claim_meta_key));
 }
-
-}  // namespace
 
 Position position_after(Action action, const registry::Registry* copy,
                         const registry::MemberName& name) {
@@ -54,6 +49,21 @@ void keep_lease(registry::Join& join, const registry::Registry& copy) {
     whole.meta.insert(at, {std::string(key), std::string(*value)});
   }
   if (!registry::problem_with(whole)) join.member = std::move(whole);
+}
+
+bool would_renew_drained(const registry::Join& join, const registry::Registry& copy) {
+  const registry::Member* const mark =
+      registry::find_mark(copy, registry::MarkKind::drain, join.group, join.member.id);
+  return mark != nullptr && copy.find_member(registry::target_of_mark(mark->spec)) != nullptr;
+}
+
+std::vector<registry::MemberName> drained_by(const registry::ViewDelta& change) {
+  std::vector<registry::MemberName> drained;
+  if (change.group != registry::group_of_marks(registry::MarkKind::drain)) return drained;
+  for (const auto* const marks : {&change.joined, &change.updated}) {
+    for (const auto& mark : *marks) drained.push_back(registry::target_of_mark(mark.spec));
+  }
+  return drained;
 }
 
 std::optional<std::vector<std::string_view>> concerned_ids(const registry::ViewDelta& change,

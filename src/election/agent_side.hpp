@@ -14,6 +14,10 @@
 /// registry, or null while that must not be shown.
 namespace rollcall::election {
 
+/// Whether the entry is known to take no turns. The libraries' candidates set `auto`. Any other
+/// member with a lease may be a candidate that uses HTTP, unless a library has made it.
+bool is_plain_member(const registry::Record& spec);
+
 /// The answer to a write or renewal that has succeeded. After a join, `name` has the incarnation
 /// that the join created, or 0.
 Position position_after(Action action, const registry::Registry* copy,
@@ -27,6 +31,12 @@ bool would_strip_lease(const registry::Join& join, const registry::Registry& cop
 /// Gives such a join the entry's ttl, and the candidate's own keys if the meta has room for them.
 /// Without a lease, the entry would outlive its candidate.
 void keep_lease(registry::Join& join, const registry::Registry& copy);
+
+/// Whether this join would renew a lease that is drained.
+bool would_renew_drained(const registry::Join& join, const registry::Registry& copy);
+
+/// The leases that this view drains, if it is one of the group of those marks.
+std::vector<registry::MemberName> drained_by(const registry::ViewDelta& change);
 
 /// The ids for which a change may be news, or nothing if that may be any. So a hand-over costs the
 /// same however many wait. `group` is as right after the change.

@@ -23,7 +23,8 @@ Candidacy::Candidacy(CandidateOptions options, std::string claim, std::size_t ag
            .needs_turn = options_.needs_turn,
            .progress_timeout = options_.progress_timeout,
            .is_semaphore = options_.limit > 1,
-           .must_show_loss = (options_.needs_turn || options_.shards > 0) && !options_.leads_once},
+           .must_show_loss = (options_.needs_turn || options_.shards > 0) && !options_.leads_once,
+           .has_shards = options_.shards > 0},
           now),
       created_at_(now) {}
 
@@ -50,6 +51,10 @@ bool Candidacy::end_job(Instant now) {
   ROLLCALL_CHECK(jobs_ > 0);
   election_.excuse_progress(--jobs_ > 0);
   election_.on_progress(now);
+  // This long before the deadline, a guard begins to stop its job.
+  if (now >= election_.deadline() - LeaseTerms{options_.ttl}.request_timeout()) {
+    election_.on_lapse(now);
+  }
   return jobs_ == 0 && is_resigning_;
 }
 

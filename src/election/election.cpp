@@ -48,10 +48,16 @@ void Election::check_invariants(Instant now) const {
 
 Request Election::send(Instant now) {
   ROLLCALL_CHECK(!sent_at_);
+  on_deadline(now);
+  if (token_ != 0) sent_late_ = std::max(sent_late_, now - due_at_);
   sent_at_ = now;
   if (action_ == Action::join) stream_ = {};
   if (action_ != Action::read) is_renewal_wanted_ = false;
-  return {.action = action_, .incarnation = incarnation_, .is_unexpired = now < expires_at_};
+  is_lapse_sent_ = is_lapse_unreported_ && (action_ == Action::renew || action_ == Action::release);
+  return {.action = action_,
+          .incarnation = incarnation_,
+          .is_unexpired = now < expires_at_,
+          .has_lapsed = is_lapse_sent_};
 }
 
 void Election::schedule(Action action, Instant at) {
@@ -63,6 +69,10 @@ void Election::schedule(Action action, Instant at) {
 
 void Election::on_answer(Action action, const Answer& answer, Instant now) {
   if (!sent_at_ || action != action_) return;  // a release has taken its place
+  on_deadline(now);
+  const bool is_drain = answer ? answer->is_draining && answer->incarnation == incarnation_
+                               : answer.error().field == drained_field;
+  if (is_drain) note_drain(now);
   halt_if_final_leadership_is_lost(now);
   if (!answer) {
     on_failure(action, answer.error(), now);
@@ -81,6 +91,7 @@ void Election::on_answer(Action action, const Answer& answer, Instant now) {
   }
   sent_at_.reset();
   apply_stream(now);
+  follow_drain();
   halt_if_final_leadership_is_lost(now);
   check_invariants(now);
 }
@@ -118,6 +129,7 @@ void Election::on_failure(Action action, const Error& error, Instant now) {
 /// The incarnation has ended, but a recovery may have given the entry a new one. Or the entry is a
 /// condemned worker, which keeps its shards for the rest of its lease. The read tells which.
 void Election::on_refused(Action action, Instant now) {
+  if (action == Action::renew && lapse_.empty()) is_refused_ = true;
   if (action == Action::renew) report(loss_error(now));
   if (action == Action::release || position_.shards.empty()) {
     token_ = 0;
@@ -178,6 +190,7 @@ void Election::on_joined(const Position& position, Instant now) {
 void Election::on_renewed(const Position& position, Instant now) {
   if (incarnation_ == 0) return schedule(Action::read, now);
   is_watched_ = position.is_watched;
+  if (is_lapse_sent_) is_lapse_unreported_ = false;
   if (now < expires_at_ && position.view != 0) {
     expires_at_ = *sent_at_ + config_.ttl;
     return confirm(position, now);
@@ -223,7 +236,9 @@ std::uint64_t Election::token_in(std::uint64_t view) const {
 void Election::begin_turn(std::uint64_t token, Instant now) {
   ROLLCALL_CHECK(incarnation_ != 0);
   ROLLCALL_CHECK(!is_halted_);
+  if (drained_until_) return;
   token_ = token;
+  has_had_turn_ = true;
   if (std::exchange(doubt_until_, Instant()) != Instant()) error_.reset();
   // Once its program has begun, a worker gets shards whether that asks or not.
   if (!config_.needs_turn) is_token_shown_ = has_shown_token_;
@@ -250,7 +265,10 @@ void Election::confirm(const Position& position, Instant now) {
   if (has_turn && token_ == 0 && !is_ignored) begin_turn(token_in(position.view), now);
   if (position.view >= position_.view) position_ = position;
   has_tried_ = true;
-  error_.reset();
+  if (!drained_until_) error_.reset();
+  lapse_.clear();
+  is_refused_ = false;
+  sent_late_ = {};
   if (token_ == 0) report_doubt(now);
   // All leases with the same TTL are due at the same time, and can share a request.
   const Duration interval = terms_.heartbeat_interval();
@@ -265,9 +283,26 @@ void Election::lose_entry(Instant now) {
                      !is_mutant(ProgramMutant::rejoins_unseen);
   incarnation_ = 0;
   token_ = 0;
+  has_had_turn_ = is_lapse_unreported_ = false;
+  drained_until_.reset();
   renewed_until_.reset();
   stream_ = {};
   halt_if_final_leadership_is_lost(now);
+}
+
+void Election::note_drain(Instant now) {
+  if (config_.has_shards || incarnation_ == 0 || drained_until_) return;
+  drained_until_ =
+      has_had_turn_ && !is_mutant(Mutant::leaves_when_drained) ? now + config_.ttl : now;
+  report(loss_error(now));
+  token_ = 0;
+  halt_if_final_leadership_is_lost(now);
+}
+
+/// The cluster usually ends the lease before this release is due.
+void Election::follow_drain() {
+  if (!drained_until_ || sent_at_ || has_resigned() || action_ == Action::release) return;
+  schedule(Action::release, *drained_until_);
 }
 
 /// The answer to the open request shows the effect of every join that was over when it was sent.
@@ -291,7 +326,9 @@ void Election::report(Error error) {
 void Election::on_position(const Position& position, Instant now) {
   // After a recovery, only a read can tell whether an entry with a new incarnation is the same.
   if (position.view == 0 || position.is_renumbered) return renew_soon(now);
-  if (position.view > stream_.latest.view) stream_.latest = position;
+  // A drain makes no view of the group.
+  const bool is_drain = position.is_draining && position.view == stream_.latest.view;
+  if (position.view > stream_.latest.view || is_drain) stream_.latest = position;
   apply_stream(now);
   check_invariants(now);
 }
@@ -314,12 +351,17 @@ void Election::on_change(const Change& change, Instant now) {
 
 void Election::apply_stream(Instant now) {
   if (incarnation_ == 0 || has_resigned()) return;
+  on_deadline(now);
   const Position& latest = stream_.latest;
   const bool is_gone = latest.view > incarnation_ && latest.incarnation != incarnation_;
   if (is_gone || stream_.left_in > incarnation_) {
     lose_entry(now);
     if (!sent_at_) schedule(Action::read, now);
     return;
+  }
+  if (latest.is_draining && latest.incarnation == incarnation_) {
+    note_drain(now);
+    follow_drain();
   }
   const bool is_unbroken = position_.view != 0 && stream_.from <= position_.view;
   if (token_ == 0 && !is_halted_ && is_unbroken && stream_.leads_in > position_.view) {
@@ -357,7 +399,33 @@ void Election::on_progress(Instant at) {
 }
 
 void Election::on_deadline(Instant now) {
-  if (token_ != 0 && now >= deadline() && is_hung(now) && !has_resigned()) report(loss_error(now));
+  if (token_ == 0 || now < deadline() || has_resigned()) return;
+  if (lapse_.empty()) on_lapse(now);
+  if (is_hung(now)) report(loss_error(now));
+}
+
+/// The last error says it best, unless this process itself has not run.
+std::string Election::on_lapse(Instant now) {
+  if (!lapse_.empty() || token_ == 0) return lapse_;
+  lapse_ = why_not_renewed(now);
+  is_lapse_unreported_ = config_.needs_turn || config_.has_shards;
+  if (!error_ || lapse_ != error_->message) report(loss_error(now));
+  return lapse_;
+}
+
+/// The driver wakes up at deadline(), so a lapse that is noticed much later shows a pause.
+std::string Election::why_not_renewed(Instant now) const {
+  using Tenths = std::chrono::duration<std::int64_t, std::deci>;
+  constexpr Duration lateness_max = std::chrono::milliseconds(500);
+  const auto about = [](Duration time) { return duration_text(std::chrono::ceil<Tenths>(time)); };
+  const Duration silence = now - sent_at_.value_or(due_at_);
+  if (now > deadline() + lateness_max) {
+    return "this process was paused for at least " + about(silence);
+  }
+  if (error_) return error_->message;
+  const Duration late = std::max(sent_late_, sent_at_ ? Duration() : silence);
+  if (sent_at_ && silence > late) return "the agent has not answered for " + about(silence);
+  return "this process was paused or overloaded, and its renewal was " + about(late) + " late";
 }
 
 bool Election::is_hung(Instant at) const {
@@ -367,9 +435,13 @@ bool Election::is_hung(Instant at) const {
 
 Error Election::loss_error(Instant now) const {
   std::string what = " was removed from " + config_.group;
-  if (is_hung(now)) {
+  if (drained_until_) {
+    what = " was drained from " + config_.group;
+  } else if (is_hung(now)) {
     what = " made no progress for " + duration_text(config_.progress_timeout) +
            ", so its lease in " + config_.group + " was not renewed";
+  } else if (!lapse_.empty() && has_had_turn_ && !is_refused_) {
+    what = " could not renew its lease in " + config_.group + " in time: " + lapse_;
   } else if (std::ranges::any_of(position_.shards, &HeldShard::is_asked)) {
     what = " did not release its shards in time, or" + what;
   }
@@ -397,6 +469,7 @@ void Election::halt(Error why) {
 
 void Election::resign(Instant now) {
   if (has_resigned()) return;
+  on_deadline(now);
   give_up_at_ = now + release_time_max;
   if (incarnation_ != 0) {
     sent_at_.reset();

@@ -19,6 +19,9 @@ namespace rollcall::election {
 /// answers alone are enough to find the leader; on_position() and on_change() only make that
 /// sooner.
 ///
+/// A candidate that is drained loses its token at once, and renews no more. Its entry stays until
+/// it resigns or the lease ends, so no successor starts beside its work.
+///
 /// A lease is counted from before the request that renewed it was sent. The cluster counts from a
 /// later moment, so the lease always expires here first.
 ///
@@ -46,6 +49,8 @@ class Election {
     /// After it has lost an entry that the program may work under, it waits for on_shown(). A
     /// program that hangs thus gets no new work.
     bool must_show_loss = false;
+    /// A drain then only asks for the shards, and leaves the lease alone.
+    bool has_shards = false;
   };
 
   /// For how long a candidate that has resigned tries to remove its entry. This is not the TTL,
@@ -83,6 +88,9 @@ class Election {
   void excuse_progress(bool is_excused) { is_progress_excused_ = is_excused; }
   /// Call this at deadline(), so that error() says why a lease has run out.
   void on_deadline(Instant now);
+  /// The work was stopped ahead of deadline(), because no renewal had come. Returns half a sentence
+  /// that says why not.
+  std::string on_lapse(Instant now);
 
   /// Once the present leadership is lost, the candidate neither renews nor joins again.
   void make_leadership_final(Instant now);
@@ -142,6 +150,9 @@ class Election {
   void apply_stream(Instant now);
   void apply_latest_position(Instant now);
   void lose_entry(Instant now);
+  [[nodiscard]] std::string why_not_renewed(Instant now) const;
+  void note_drain(Instant now);
+  void follow_drain();
   void forget_settled_join();
   void report(Error error);
   void halt_if_final_leadership_is_lost(Instant now);
@@ -172,6 +183,17 @@ class Election {
   Position position_;
   Stream stream_;
   bool is_watched_ = false;
+  bool has_had_turn_ = false;  // under this entry
+  /// Set once the entry is drained: by then, its work must have ended.
+  std::optional<Instant> drained_until_;
+  /// Why the latest lease was not renewed in time; empty if it was.
+  std::string lapse_;
+  /// The next renewal or release tells the cluster of a lapse. The open request does so.
+  bool is_lapse_unreported_ = false;
+  bool is_lapse_sent_ = false;
+  bool is_refused_ = false;  // the cluster refused a renewal before any lapse
+  /// How late a request was sent, at most, since the latest renewal.
+  Duration sent_late_{};
 
   std::uint64_t final_token_ = 0;
   Instant give_up_at_ = never;

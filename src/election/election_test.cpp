@@ -548,6 +548,78 @@ TEST_F(ElectionTest, OnlyReleasesAfterAFinalLeadershipHasRunOut) {
   EXPECT_EQ(serve(release).incarnation, 5U);
 }
 
+TEST_F(ElectionTest, StopsWhenItIsDrainedButKeepsItsEntryWhileWorkMayGoOn) {
+  enter(leading());
+  const Instant deadline = election_.deadline();
+  Position drained = leading();
+  election_.on_position(drained, now_);
+  drained.is_draining = true;
+
+  election_.on_position(drained, now_);
+
+  EXPECT_EQ(token(), 0U);
+  EXPECT_EQ(election_.error().value_or(Error()).message, "a was drained from jobs");
+  EXPECT_FALSE(send(release).has_lapsed);
+  EXPECT_GT(now_, deadline);
+}
+
+TEST_F(ElectionTest, GetsNoTokenFromARenewalThatOvertakesItsDrain) {
+  enter(leading());
+  send(renew);
+  election_.on_position({.view = 5, .incarnation = 5, .leads = true, .is_draining = true}, now_);
+
+  receive(renew, leading());
+
+  EXPECT_EQ(token(), 0U);
+  EXPECT_EQ(election_.next_action(), release);
+}
+
+TEST_F(ElectionTest, GivesUpItsPlaceAtOnceIfItIsDrainedAsAWaiter) {
+  enter(waiting());
+  serve(renew, std::unexpected(Error{unknown_member, "", std::string(drained_field)}));
+  const Instant drained_at = now_;
+
+  serve(release);
+  enter(waiting(7));
+
+  EXPECT_EQ(now_, drained_at);
+}
+
+TEST_F(ElectionTest, GivesTheLastErrorAsTheReasonOfALapseAndTellsTheCluster) {
+  enter(leading());
+  serve(renew, std::unexpected(Error{denied, "the token is not valid"}));
+  now_ = election_.deadline() - 2s;
+
+  EXPECT_EQ(election_.on_lapse(now_), "the token is not valid");
+  election_.resign(now_);
+  EXPECT_TRUE(send(release).has_lapsed);
+}
+
+TEST_F(ElectionTest, TellsAPauseFromARemoval) {
+  enter(leading());
+  now_ += 14500ms;
+
+  election_.on_position({.view = 6}, now_);
+
+  EXPECT_EQ(
+      election_.error().value_or(Error()).message,
+      "a could not renew its lease in jobs in time: this process was paused for at least 12s");
+}
+
+TEST_F(ElectionTest, ReportsALapseOnceEvenIfItsLeaseComesBack) {
+  enter(leading());
+  send(renew);
+  now_ = election_.deadline();
+  EXPECT_EQ(election_.on_lapse(now_), "the agent has not answered for 6900ms");
+  receive(renew, leading());
+
+  EXPECT_TRUE(serve(renew, failure(timeout)).has_lapsed);
+  EXPECT_TRUE(serve(renew, leading()).has_lapsed);
+  EXPECT_FALSE(serve(renew, leading()).has_lapsed);
+  election_.resign(now_);
+  EXPECT_FALSE(send(release).has_lapsed);
+}
+
 TEST_F(ElectionTest, KeepsItsLeaseAndTheReasonWhenItIsHalted) {
   enter(leading());
 

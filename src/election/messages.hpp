@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <expected>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "rollcall/error.hpp"
@@ -31,6 +32,9 @@ struct Request {
   bool is_unexpired = false;
   /// For a hand-over: the shards that the worker has released.
   std::vector<HeldShard> shards = {};
+  /// For a renewal or a release: the work was stopped because the lease could not be renewed in
+  /// time.
+  bool has_lapsed = false;
 };
 
 /// Whose join created the entry that has the candidate's id.
@@ -56,11 +60,14 @@ struct Position {
   bool is_watched = false;
   /// What the entry owns in a group with shards, by number.
   std::vector<HeldShard> shards = {};
-  /// It gets no more shards.
+  /// It gets no more shards. Without shards, it should stop, and its lease is not renewed any more.
   bool is_draining = false;
   /// After a join or a renewal: the leader is known not to be a candidate, so it takes no turn.
   bool is_leader_plain = false;
 };
+
+/// Error::field of a renewal that is refused because the lease is drained.
+inline constexpr std::string_view drained_field = "draining";
 
 /// Errors: unknown_member, if the incarnation has ended; timeout, if the outcome is unknown;
 ///         closed, if no request can succeed any more. After all others, nothing has changed.

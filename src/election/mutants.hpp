@@ -16,6 +16,7 @@ enum class Mutant : std::uint8_t {
   disowns_lost_join,    // the entry of a join whose answer was lost counts as a stranger's
   abandons_late_lease,  // after an outage, the candidate waits for its own entry to expire
   adopts_any_entry,     // an entry with the candidate's id counts as its own
+  leaves_when_drained,  // a drained holder releases its entry while its work is still stopping
 };
 
 enum class ChoiceMutant : std::uint8_t {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/leading.hpp"
+#include "registry/marks.hpp"
 
 namespace rollcall::election {
 
@@ -18,7 +19,9 @@ Position position_in(const registry::Registry& registry, const registry::MemberN
                     .leads = member != nullptr && group->is_holder(*member),
                     .leader = leader == nullptr ? "" : std::string(leader->spec.id()),
                     .is_renumbered = group->cause() == registry::Cause::renumbered};
-  if (member == nullptr || group->shards() == nullptr) return position;
+  if (member == nullptr) return position;
+  position.is_draining = registry::is_drained(registry, name.group, *member);
+  if (group->shards() == nullptr) return position;
   const registry::ShardTable::Worker& worker = group->shards()->workers().at(member->standing);
   position.is_draining = worker.state != registry::WorkerState::active;
   position.shards.reserve(worker.shards.size());

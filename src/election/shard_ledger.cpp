@@ -95,7 +95,7 @@ void ShardLedger::note_progress(Instant now) {
   if (!has_progress_timeout_) return;
   Instant slowest = now;
   for (Record& record : records_) {
-    if (has_heeded_loss_ && record.is_lingering()) record.is_excused = true;
+    if (has_heeded_stop_ && record.is_lingering()) record.is_excused = true;
     if (record.working != 0 && !record.is_excused) slowest = std::min(slowest, record.progress_at);
   }
   election_.on_progress(slowest);
@@ -192,7 +192,7 @@ void ShardLedger::begin_work(std::uint32_t shard, std::uint64_t token, Instant n
   if (shard >= records_.size() || token == 0) return;
   if (std::exchange(records_[shard].working, token) == 0) ++work_count_;
   records_[shard].progress_at = now;
-  has_heeded_loss_ = false;
+  has_heeded_stop_ = false;
   check_invariants();
 }
 
@@ -204,7 +204,12 @@ Duration ShardLedger::end_work(std::uint32_t shard, Outcome outcome, Instant now
   const HeldShard* const grant = grant_of(shard);
   const bool is_valid = records_[shard].told == worked && token(shard, now) == worked;
   records_[shard].is_excused = false;
-  if (!is_valid) has_heeded_loss_ = true;
+  if (!is_valid) {
+    has_heeded_stop_ = true;
+  } else if (grant->is_asked) {
+    has_heeded_stop_ = std::ranges::any_of(
+        records_, [](const Record& other) { return other.working != 0 && other.is_ask_told; });
+  }
   note_progress(now);
   Duration backoff{};
   if (is_valid && outcome == Outcome::failed && !grant->is_asked) {

@@ -65,8 +65,9 @@ class ShardLedger {
   /// Whether the program should call take().
   [[nodiscard]] bool has_events(Instant now) const;
   [[nodiscard]] bool has_work() const { return work_count_ > 0; }
-  /// Functions run, and none has returned after a loss. So the whole program may hang.
-  [[nodiscard]] bool may_hang() const { return has_work() && !has_heeded_loss_; }
+  /// Functions run, and none that was told to stop with them has returned. So the whole program
+  /// may hang.
+  [[nodiscard]] bool may_hang() const { return has_work() && !has_heeded_stop_; }
   /// Counts what the program has ordered, so that a driver can tell cheaply that it has more to do.
   [[nodiscard]] std::uint64_t orders() const { return orders_; }
 
@@ -130,7 +131,7 @@ class ShardLedger {
   std::size_t told_count_ = 0;
   std::size_t work_count_ = 0;
   std::uint64_t released_by_ = 0;
-  bool has_heeded_loss_ = false;
+  bool has_heeded_stop_ = false;
   bool wants_drain_ = false;
   std::uint64_t orders_ = 0;
   Instant due_at_{};  // never while a request is open

@@ -296,6 +296,29 @@ TEST_F(ShardLedgerTest, GoesOnWithoutOneFunctionThatHangsAndGivesItsShardUp) {
   EXPECT_EQ(ledger_.send().shards, (std::vector<HeldShard>{{1, 5}}));
 }
 
+TEST_F(ShardLedgerTest, KnowsThatOnlyOneFunctionHangsIfAnotherHeededTheSameAsk) {
+  ledger_.begin_work(0, 5, now_);
+  ledger_.begin_work(1, 5, now_);
+  election_.on_position(owning(6, {{0, 5, true}, {1, 5, true}}), now_);
+  ASSERT_EQ(ledger_.take(now_), (Events{{asked, 0, 5}, {asked, 1, 5}}));
+  ASSERT_TRUE(ledger_.may_hang());
+
+  ledger_.end_work(0, returned, now_);
+
+  EXPECT_FALSE(ledger_.may_hang());
+}
+
+TEST_F(ShardLedgerTest, LearnsNothingAboutALaterHangFromAFinishedHandOver) {
+  ledger_.begin_work(0, 5, now_);
+  ledger_.begin_work(1, 5, now_);
+  election_.on_position(owning(6, {{0, 5, true}, {1, 5}}), now_);
+  ASSERT_EQ(ledger_.take(now_), (Events{{asked, 0, 5}}));
+
+  ledger_.end_work(0, returned, now_);
+
+  EXPECT_TRUE(ledger_.may_hang());
+}
+
 TEST_F(ShardLedgerTest, IgnoresAShardNumberThatTheGroupCannotHave) {
   election_.on_position(owning(6, {{4096, 6}}), now_);
 

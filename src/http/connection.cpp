@@ -17,6 +17,7 @@
 #include "http/date.hpp"
 #include "http/refusals.hpp"
 #include "http/target.hpp"
+#include "io/system/socket_address.hpp"
 #include "io/system/unix_socket.hpp"
 
 namespace rollcall::http {
@@ -51,6 +52,18 @@ bool has_hung_up(int socket) {
   return ::poll(&watched, 1, 0) > 0;
 }
 
+std::string client_text(int socket, Listener listener) {
+  if (listener == Listener::tcp) {
+    runtime::RawAddress raw;
+    if (::getpeername(socket, raw.data(), &raw.size) != 0) return "unknown";
+    return to_text(runtime::from_raw(raw));
+  }
+  ucred process{};
+  socklen_t size = sizeof process;
+  if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &process, &size) != 0) return "unknown";
+  return "pid " + std::to_string(process.pid) + ", uid " + std::to_string(process.uid);
+}
+
 void append_hex(std::string& out, std::size_t number) {
   std::array<char, 16> digits{};
   const auto [end, error] = std::to_chars(digits.data(), digits.data() + digits.size(), number, 16);
@@ -64,7 +77,8 @@ Connection::Connection(ConnectionId id, Socket socket, ConnectionHost& host, Lis
       socket_(std::move(socket)),
       stream_(runtime::make_plain_stream(socket_)),
       host_(host),
-      listener_(listener) {}
+      listener_(listener),
+      peer_(client_text(socket_.native_handle(), listener)) {}
 
 void Connection::enter(State state, SteadyTime deadline) {
   state_ = state;
@@ -254,6 +268,7 @@ void Connection::dispatch() {
   request_.query = std::move(target->query);
   only_reads_ = !request_.changes_something();
   request_.listener = listener_;
+  request_.peer = peer_;
   request_.descriptors.reset();  // of a request that was refused
   if (!descriptors_.empty()) {
     request_.descriptors =

@@ -155,6 +155,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
   bool is_tls_ = false;
   ConnectionHost& host_;
   Listener listener_;
+  std::string peer_;
   std::vector<runtime::UniqueFd> descriptors_;  // of the request being read
 
   State state_ = State::idle;

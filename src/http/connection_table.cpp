@@ -19,11 +19,13 @@ void ConnectionTable::add(const std::shared_ptr<Connection>& connection) {
     newcomers_.emplace(connection->id(), connection.get());
   }
   all_.emplace(connection->id(), connection);
+  size_ = all_.size();
 }
 
 void ConnectionTable::remove(ConnectionId id) {
   newcomers_.erase(id);
   all_.erase(id);
+  size_ = all_.size();
 }
 
 std::shared_ptr<Connection> ConnectionTable::find(ConnectionId id) const {

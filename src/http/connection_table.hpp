@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <unordered_map>
@@ -33,6 +34,8 @@ class ConnectionTable {
 
   [[nodiscard]] std::shared_ptr<Connection> find(ConnectionId id) const;
   [[nodiscard]] bool is_empty() const { return all_.empty(); }
+  /// From any thread.
+  [[nodiscard]] std::size_t size() const { return size_; }
   [[nodiscard]] bool is_newcomer(ConnectionId id) const { return newcomers_.contains(id); }
 
   /// The visit may close the connection that it is given.
@@ -54,6 +57,7 @@ class ConnectionTable {
   Response refusal_;
   std::unordered_map<ConnectionId, std::shared_ptr<Connection>> all_;
   std::map<ConnectionId, Connection*> newcomers_;  // the oldest first
+  std::atomic<std::size_t> size_ = 0;
   SteadyTime next_search_{};
 };
 

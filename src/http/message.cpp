@@ -78,6 +78,13 @@ Response error_response(const Problem& problem) {
                        body.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n");
 }
 
+std::string_view error_code_of(const Response& response) {
+  constexpr std::string_view prefix = R"({"error":{"code":")";
+  if (!response.body || !response.body->starts_with(prefix)) return {};
+  const std::string_view rest = std::string_view(*response.body).substr(prefix.size());
+  return rest.substr(0, rest.find('"'));
+}
+
 std::string_view reason_phrase(unsigned status) {
   const auto* const found = std::ranges::find(reasons, status, &Reason::status);
   return found == reasons.end() ? "Unknown" : found->phrase;

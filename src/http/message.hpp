@@ -38,6 +38,8 @@ struct Request {
   bool is_abandoned = false;
   /// Those that came with it over a Unix socket; null if none did.
   std::shared_ptr<std::vector<runtime::UniqueFd>> descriptors = {};
+  /// The client, for the log: "10.0.0.7:51234", or "pid 4711, uid 1000" on a Unix socket.
+  std::string peer = {};
 
   /// The value of the first header of that name, whatever its case.
   [[nodiscard]] std::optional<std::string_view> header(std::string_view name) const;
@@ -69,6 +71,8 @@ struct Problem {
 
 /// {"error":{"code":…,"message":…,"field":…}}
 Response error_response(const Problem& problem);
+/// The code of an error_response(), which points into its body. Empty for any other response.
+std::string_view error_code_of(const Response& response);
 
 /// "Not Found" for 404.
 std::string_view reason_phrase(unsigned status);

@@ -8,12 +8,12 @@ namespace rollcall::http {
 
 void OverloadReport::on_answer(const Response& response) {
   constexpr std::size_t reasons_max = 16;
-  if (response.status != 503 || !response.body || !policy_.on_overload) return;
+  if (response.status != 503) return;
+  const std::string_view code = error_code_of(response);
+  if (code != "overloaded" && !code.starts_with("too-many-")) return;
+  if (policy_.on_overload_refusal) policy_.on_overload_refusal(code);
+  if (!policy_.on_overload) return;
   const std::string& body = *response.body;
-  if (!body.starts_with(R"({"error":{"code":"overloaded")") &&
-      !body.starts_with(R"({"error":{"code":"too-many-)")) {
-    return;
-  }
   if (by_body_.size() >= reasons_max && !by_body_.contains(body)) return;
   ++by_body_[body].unreported;
   on_tick(std::chrono::steady_clock::now());

@@ -3,6 +3,7 @@
 #include "http/server.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <csignal>
 #include <exception>
 #include <map>
@@ -92,6 +93,9 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
     asio::post(io_, [this, tls = std::move(tls)]() mutable { tls_ = std::move(tls); });
   }
   void disconnect_clients() override;
+  [[nodiscard]] Load load() const override {
+    return {connections_.size(), limits_.connections_max, streams_, limits_.streams_max};
+  }
   [[nodiscard]] const std::string& address() const override { return address_; }
 
  private:
@@ -141,7 +145,7 @@ class Server::Core final : public Server, public ConnectionHost, public AnswerSi
   bool is_ticking_ = false;
   bool is_stopping_ = false;
   std::uint64_t last_id_ = 0;
-  std::size_t streams_ = 0;  // and late answers
+  std::atomic<std::size_t> streams_ = 0;  // and late answers
   OverloadReport overloads_{policy_};
   ConnectionTable connections_{limits_, overloads_};
   Scheduler scheduler_{io_, std::bind_front(&Core::refuse, this)};
@@ -305,6 +309,7 @@ void Server::Core::keep_ticking() {
 }
 
 void Server::Core::on_arrival(Connection& connection, const Request& request) {
+  if (policy_.on_arrival) policy_.on_arrival(request);
   connection.demand = {policy_.classify ? policy_.classify(request) : Work::other,
                        request.body.size()};
   if (connections_.find_place(connection) || is_urgent(connection.demand.work)) {

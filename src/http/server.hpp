@@ -54,11 +54,23 @@ struct Limits {
   std::size_t unsent_bytes_max = std::size_t{128} << 20U;
 };
 
-/// How a server deals with more work than it can do. Both run on its thread, and may be empty.
+/// What a server's clients use of its Limits.
+struct Load {
+  std::size_t connections = 0;
+  std::size_t connections_max = 0;
+  std::size_t streams = 0;
+  std::size_t streams_max = 0;
+};
+
+/// How a server deals with more work than it can do. All run on its thread, and may be empty.
 struct Policy {
   std::function<Work(const Request&)> classify = {};
   /// This many requests were refused for that reason since it was last reported.
   std::function<void(const std::string& reason, std::size_t count)> on_overload = {};
+  /// Sees every request before admission, which may refuse it without calling the handler.
+  std::function<void(const Request&)> on_arrival = {};
+  /// Called at once for each request that on_overload will report, with its error code.
+  std::function<void(std::string_view code)> on_overload_refusal = {};
 };
 
 struct BindError {
@@ -145,6 +157,9 @@ class Server {
 
   /// The sources and late answers that were waiting may have more to give.
   virtual void wake_streams() = 0;
+
+  /// From any thread.
+  [[nodiscard]] virtual Load load() const = 0;
 
   /// "127.0.0.1:7480", with the real port.
   [[nodiscard]] virtual const std::string& address() const = 0;

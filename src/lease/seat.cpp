@@ -160,6 +160,11 @@ std::optional<Error> Seat::error() const {
   return election_.error();
 }
 
+std::string Seat::note_lapse() {
+  const std::lock_guard lock(mutex_);
+  return election_.on_lapse(lease_now());
+}
+
 Duration Seat::overtime(Duration timeout) const {
   const std::lock_guard lock(mutex_);
   return candidacy_.overtime(timeout);

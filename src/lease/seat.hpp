@@ -65,6 +65,8 @@ class Seat final : public election::Participant, public std::enable_shared_from_
   void note_shown();
   [[nodiscard]] Candidate::Status status() const;
   [[nodiscard]] std::optional<Error> error() const;
+  /// As Election::on_lapse().
+  std::string note_lapse();
   [[nodiscard]] Duration overtime(Duration timeout) const;
   /// False if it had resigned before, or has to wait for jobs. The leadership ends in any case.
   bool resign();

@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <cstdio>
-#include <utility>
+#include <string>
+#include <vector>
 
+#include "base/phrases.hpp"
 #include "io/system/exceptions.hpp"
 
 namespace rollcall::lease {
@@ -15,6 +17,8 @@ using election::ShardLedger;
 
 /// How often ended threads are joined, and slow ones reported.
 constexpr Duration task_review_interval = std::chrono::seconds(1);
+/// The cluster shows the shard of a function that hangs as owned, so the warning is repeated.
+constexpr Duration warning_interval = std::chrono::minutes(1);
 
 }  // namespace
 
@@ -103,7 +107,9 @@ void ShardThreads::request_stop(Task& task) {
 }
 
 void ShardThreads::review_tasks() {
-  const Instant overdue = lease_now() - seat_.options().hand_over_time;
+  const Instant now = lease_now();
+  const Instant overdue = now - seat_.options().ttl;
+  std::vector<std::string> hung;
   for (auto next = tasks_.begin(); next != tasks_.end();) {
     auto& [shard, task] = *next;
     if (task.has_ended) {
@@ -111,14 +117,15 @@ void ShardThreads::review_tasks() {
       next = tasks_.erase(next);
       continue;
     }
-    if (task.stopped_at < overdue && !std::exchange(task.has_warned, true)) {
-      std::fprintf(stderr,
-                   "rollcall: the work on shard %u of %s was told to stop, but has not returned; "
-                   "until it does, this worker can neither leave nor serve that shard\n",
-                   shard, seat_.group().c_str());
-    }
+    if (now >= next_warning_at_ && task.stopped_at < overdue) hung.push_back(std::to_string(shard));
     ++next;
   }
+  if (hung.empty()) return;
+  next_warning_at_ = now + warning_interval;
+  std::fprintf(stderr,
+               "rollcall: the work on these shards of %s was told to stop, but has not returned: "
+               "%s; until it does, this worker can neither leave nor serve them\n",
+               seat_.group().c_str(), joined(hung).c_str());
 }
 
 bool ShardThreads::is_held(const OwnedShard& shard) {

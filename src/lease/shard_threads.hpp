@@ -37,7 +37,6 @@ class ShardThreads {
     std::condition_variable stopping;
     Instant stopped_at = never;
     bool has_ended = false;
-    bool has_warned = false;
   };
 
   void start(std::uint32_t shard, std::uint64_t token);
@@ -53,6 +52,7 @@ class ShardThreads {
   std::mutex mutex_;
   std::condition_variable ended_;
   std::map<std::uint32_t, Task> tasks_;
+  Instant next_warning_at_{};
 };
 
 }  // namespace rollcall::lease

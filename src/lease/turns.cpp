@@ -27,7 +27,11 @@ Error give_up(Candidate& candidate, Seat& seat) {
             .message = what + error->message,
             .is_held = error->code == ErrorCode::name_in_use};
   }
-  const std::string leader = candidate.status().leader;
+  const Candidate::Status status = candidate.status();
+  if (!status.has_left) {
+    return {ErrorCode::timeout, what + "the cluster has stopped answering, so it may be free"};
+  }
+  const std::string& leader = status.leader;
   const std::string holder = leader.empty() || leader == options.id ? "another process" : leader;
   const std::string others = options.limit == 1
                                  ? " holds it"

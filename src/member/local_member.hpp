@@ -107,6 +107,7 @@ class LocalMember {
   [[nodiscard]] std::vector<core::Slot> take_changed_members();
   [[nodiscard]] const Services& services() const { return services_.all(); }
   [[nodiscard]] std::vector<DrainInForce> drains() const { return services_.drains(); }
+  [[nodiscard]] ServiceUsage service_usage() const { return services_.usage(); }
   [[nodiscard]] bool knows_services() const { return arrival_.is_over(); }
   [[nodiscard]] bool has_checked_services() const { return services_.has_checked(); }
   /// The members whose services count as critical here.

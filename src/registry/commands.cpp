@@ -9,6 +9,7 @@
 #include "base/check.hpp"
 #include "base/leading.hpp"
 #include "registry/limits.hpp"
+#include "registry/marks.hpp"
 #include "registry/member_codec.hpp"
 #include "registry/rules.hpp"
 
@@ -352,8 +353,12 @@ std::optional<RequestId> peek_request(Bytes bytes) {
 bool concerns_all_members(Bytes command) {
   if (command.size() < 2) return false;
   const auto kind = static_cast<Kind>(command[1]);
-  return kind == Kind::change_cluster || kind == Kind::renumber ||
-         (kind == Kind::join && ends_with_check(command));
+  if (kind != Kind::join) return kind == Kind::change_cluster || kind == Kind::renumber;
+  bool is_drain = false;
+  for_each_group(command, [&is_drain](std::string_view group) {
+    is_drain = group == group_of_marks(MarkKind::drain);
+  });
+  return is_drain || ends_with_check(command);
 }
 
 void for_each_group(Bytes command, const std::function<void(std::string_view)>& visit) {

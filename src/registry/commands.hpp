@@ -93,6 +93,11 @@ inline Evict release_of(const LeaseName& lease) {
   return {Cause::removed, {lease, lease}};
 }
 
+/// The same by a client that could not renew its lease in time; its cause is `expired`.
+inline Evict lapse_of(const LeaseName& lease) {
+  return {Cause::expired, {lease, lease}};
+}
+
 struct ClusterRemoval {
   std::string id;
   Life life;                    // this life alone
@@ -201,8 +206,8 @@ std::expected<void, CommandError> decode_command(Bytes bytes, Command& command);
 /// version. What decode_command() takes has the same request here.
 std::optional<RequestId> peek_request(Bytes bytes);
 
-/// Whether a member without users must act on this command: it changes the cluster, or may give the
-/// member a client to check.
+/// Whether a member without users must act on this command: it changes the cluster, may give the
+/// member a client to check, or drains a lease.
 bool concerns_all_members(Bytes command);
 
 /// Visits the groups of clients that a command names, without decoding the rest of it.

@@ -5,14 +5,26 @@
 #include <algorithm>
 
 #include "base/check.hpp"
+#include "base/ids.hpp"
 #include "base/leading.hpp"
 #include "registry/mutants.hpp"
+#include "registry/origin.hpp"
 
 namespace rollcall::registry {
 namespace {
 
 /// A smaller group, such as a lock, is searched without an index.
 constexpr std::size_t indexed_members_min = 8;
+
+/// The lowest bit is only for unknown agents.
+std::uint32_t bit_of_agent(std::string_view agent) {
+  return agent.empty() ? 1U : 2U << (hash_bytes(agent) % 31);
+}
+
+std::uint32_t bit_of_lease(const Record& spec) {
+  if (spec.ttl() == Duration::zero()) return 0;
+  return bit_of_agent(origin_of(spec).value_or(Origin()).agent);
+}
 
 }  // namespace
 
@@ -30,17 +42,24 @@ const Member* Group::leader() const {
   return members_.empty() ? nullptr : &members_.begin()->second;
 }
 
-View Group::view() const {
+View Group::view(std::size_t listed_max) const {
   View view;
   view.group = name_;
   view.number = number_;
   view.cause = cause_;
   view.term = term_;
   view.index = index_;
-  view.members.reserve(members_.size());
-  for (const auto& [standing, member] : members_) view.members.emplace_back(member.spec.id());
+  const std::size_t count = std::min(members_.size(), listed_max);
+  view.members.reserve(count);
+  for (auto at = members_.begin(); view.members.size() < count; ++at) {
+    view.members.emplace_back(at->second.spec.id());
+  }
   if (!view.members.empty()) view.leader = view.members.front();
   return view;
+}
+
+bool Group::may_have_lease_of(std::string_view agent) const {
+  return (agent_bits_ & bit_of_agent(agent)) != 0;
 }
 
 bool Group::is_holder(const Member& member) const {
@@ -70,6 +89,7 @@ void Group::find_holders() {
 
 void Group::append(Member member) {
   const std::uint64_t place = member.standing;
+  agent_bits_ |= bit_of_lease(member.spec);
   const Member& last = members_.emplace_hint(members_.end(), place, std::move(member))->second;
   if (!by_id_.empty()) {
     by_id_.emplace(last.spec.id(), &last);
@@ -93,6 +113,7 @@ void Group::update(const Member& member, Record spec, std::uint64_t index, ViewD
   Member& mine = members_.at(member.standing);
   auto indexed = by_id_.extract(mine.spec.id());  // its key points into the old record
   mine.spec = std::move(spec);
+  agent_bits_ |= bit_of_lease(mine.spec);
   if (indexed) {
     indexed.key() = mine.spec.id();
     by_id_.insert(std::move(indexed));
@@ -114,7 +135,9 @@ void Group::remove(const Member& member, Cause cause, ViewDelta& draft) {
   by_id_.erase(member.spec.id());
   members_.erase(standing);
   if (shards() != nullptr) shards()->remove_worker(standing);
-  if (members_.empty()) by_id_ = decltype(by_id_)();
+  if (!members_.empty()) return;
+  by_id_ = decltype(by_id_)();
+  agent_bits_ = 0;
 }
 
 void Group::promote(const Member& member, ViewDelta& draft) {

@@ -49,7 +49,10 @@ class Group {
   /// `auto` does not add members to it, because its leader, or the last one that it had, asked for
   /// that (base/leading.hpp), or because its terms are not plain.
   [[nodiscard]] bool is_reserved() const { return is_reserved_; }
-  [[nodiscard]] View view() const;
+  /// False if no member has taken its lease through that agent. An empty name stands for the agents
+  /// that are not known. It reads no member, so it is quick but can be true without reason.
+  [[nodiscard]] bool may_have_lease_of(std::string_view agent) const;
+  [[nodiscard]] View view(std::size_t listed_max = SIZE_MAX) const;
 
   /// An empty group still has the terms of its last members.
   [[nodiscard]] Terms terms() const { return sharing_ ? sharing_->terms : Terms(); }
@@ -115,6 +118,7 @@ class Group {
   std::uint64_t term_ = 0;
   std::uint64_t index_ = 0;
   bool is_reserved_ = false;
+  std::uint32_t agent_bits_ = 0;  // a Bloom filter, cleared when the group is empty
   std::map<std::uint64_t, Member> members_;
   std::unordered_map<std::string_view, const Member*> by_id_;  // has all members or none
   std::unique_ptr<Sharing> sharing_;                           // null for plain terms

@@ -62,10 +62,12 @@ void GroupTable::index_shards(const Group& group, std::size_t size_before) {
   if (count > 0 && size_before > 0) {
     shard_count_ -= count;
     --sharded_in_use_;
+    if (--worker_counts_[size_before] == 0) worker_counts_.erase(size_before);
   }
   if (count > 0 && !group.is_empty()) {
     shard_count_ += count;
     ++sharded_in_use_;
+    ++worker_counts_[group.size()];
   }
   if (size_before > 0) return;
   if (count > 0) {

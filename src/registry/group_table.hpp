@@ -44,6 +44,9 @@ class GroupTable {
   /// How many of them have members, and the shards of those.
   [[nodiscard]] std::size_t sharded_in_use() const { return sharded_in_use_; }
   [[nodiscard]] std::size_t shard_count() const { return shard_count_; }
+  [[nodiscard]] std::size_t most_workers() const {
+    return worker_counts_.empty() ? 0 : worker_counts_.rbegin()->first;
+  }
   /// The name of the group in which `auto` puts this client.
   [[nodiscard]] std::string choose_for(std::string_view id);
 
@@ -62,6 +65,7 @@ class GroupTable {
   std::set<std::string_view> sharded_;
   std::size_t sharded_in_use_ = 0;
   std::size_t shard_count_ = 0;
+  std::map<std::size_t, std::size_t> worker_counts_;  // like sizes_, for the groups with shards
 
   // The groups that `auto` may choose. Most clusters never use it, so its first use fills these.
   bool is_auto_used_ = false;

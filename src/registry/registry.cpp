@@ -10,6 +10,7 @@
 #include "registry/limits.hpp"
 #include "registry/member_codec.hpp"
 #include "registry/mutants.hpp"
+#include "registry/origin.hpp"
 
 namespace rollcall::registry {
 namespace {
@@ -48,6 +49,24 @@ bool condemn(Group& group, const Member& worker, Condemned why, Applied& applied
 bool ends_work(Cause cause) {
   return cause == Cause::left || cause == Cause::expired ||
          is_mutant(SharingMutant::removes_at_once);
+}
+
+/// Of the one client that a request is about.
+std::optional<std::string> token_name_of_target(const Action& action, const Registry& registry) {
+  const auto of = [&registry](std::string_view name, std::string_view id) {
+    const Group* const group = registry.find(name);
+    const Member* const member = group == nullptr ? nullptr : group->find(id);
+    const auto origin = member == nullptr ? std::nullopt : origin_of(member->spec);
+    return origin ? std::optional(std::string(origin->token_name)) : std::nullopt;
+  };
+  if (const auto* const join = std::get_if<Join>(&action)) return of(join->group, join->member.id);
+  if (const auto* const leave = std::get_if<Leave>(&action)) return of(leave->group, leave->id);
+  if (const auto* const evict = std::get_if<Evict>(&action)) {
+    return of(evict->leases.front().group, evict->leases.front().id);
+  }
+  if (const auto* const one = std::get_if<ReleaseShards>(&action)) return of(one->group, one->id);
+  const auto* const change = std::get_if<SetWorker>(&action);
+  return change == nullptr ? std::nullopt : of(change->worker.group, change->worker.id);
 }
 
 }  // namespace
@@ -97,9 +116,14 @@ Applied Registry::run(const Command& command) {
     applied.result = std::move(ruling.result);
     return applied;
   }
+  auto token_name = command.request.client.is_nobody()
+                        ? std::nullopt
+                        : token_name_of_target(command.action, *this);
+  applied.losses = losses_by(command, *this);
   applied.result =
       std::visit([&](const auto& action) { return run(action, applied); }, command.action);
   if (!is_answered) sessions_.record(command.request, applied.result);
+  applied.result.token_name = std::move(token_name);
   ROLLCALL_CHECK(groups_.size() <= groups_max);
   return applied;
 }

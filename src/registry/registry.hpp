@@ -19,6 +19,7 @@
 #include "registry/commands.hpp"
 #include "registry/group_table.hpp"
 #include "registry/history.hpp"
+#include "registry/losses.hpp"
 #include "registry/removed_lives.hpp"
 #include "registry/responsibility.hpp"
 #include "registry/sessions.hpp"
@@ -54,6 +55,7 @@ struct Applied {
   bool is_renumbered = false;
   /// Each worker is named only once in its life.
   std::vector<Condemnation> condemned;
+  std::vector<Loss> losses;
 };
 
 enum class RestoreError : std::uint8_t {

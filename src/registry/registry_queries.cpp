@@ -96,7 +96,10 @@ Usage Registry::usage() const {
           .members = member_count_,
           .cluster_members = cluster().size(),
           .largest_group = groups_.largest_size(),
-          .content_bytes = content_bytes_};
+          .content_bytes = content_bytes_,
+          .shards = groups_.shard_count(),
+          .sharded_groups = groups_.sharded_in_use(),
+          .most_workers = groups_.most_workers()};
 }
 
 void Registry::check_invariants() const {
@@ -104,6 +107,7 @@ void Registry::check_invariants() const {
   std::size_t bytes = 0;
   std::size_t largest = 0;
   std::size_t shards = 0;
+  std::size_t most_workers = 0;
   for (const auto& [name, group] : groups()) {
     ROLLCALL_CHECK(name == group.name());
     ROLLCALL_CHECK(group.index() <= index_ && group.term() <= term_);
@@ -113,6 +117,7 @@ void Registry::check_invariants() const {
     ROLLCALL_CHECK((group.shards() != nullptr) == (group.terms().shards > 0 && !group.is_empty()));
     ROLLCALL_CHECK(groups_.sharded().contains(name) == (group.terms().shards > 0));
     if (group.shards() != nullptr) shards += check_shards(group, *this);
+    if (group.shards() != nullptr) most_workers = std::max(most_workers, group.size());
     for (const auto& [standing, member] : group.members()) {
       bytes += member.spec.content_bytes();
       ROLLCALL_CHECK(member.standing == standing && group.find(member.spec.id()) == &member);
@@ -124,6 +129,7 @@ void Registry::check_invariants() const {
   ROLLCALL_CHECK(groups_.size() <= groups_max && groups().contains(cluster_group));
   ROLLCALL_CHECK(largest == groups_.largest_size());
   ROLLCALL_CHECK(shards == groups_.shard_count() && shards <= shards_max);
+  ROLLCALL_CHECK(most_workers == groups_.most_workers());
   std::size_t results = 0;
   for (const auto& [client, session] : sessions_.all()) results += session.results.size();
   ROLLCALL_CHECK(results == sessions_.results() && results <= results_max);

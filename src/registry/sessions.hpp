@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -48,6 +49,9 @@ struct Result {
   std::uint64_t number = 0;   // the group's view after the command; a join's fencing token
   std::uint64_t granted = 0;  // names the member's lease, after a join
   std::string group;          // where `auto` put the member; else empty
+  /// Origin::token_name of the member that the command names, as it was before. Sessions do not
+  /// keep it, so a repeated request has none.
+  std::optional<std::string> token_name = {};
 
   auto operator<=>(const Result&) const = default;
 };

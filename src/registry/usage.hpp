@@ -14,6 +14,9 @@ struct Usage {
   std::size_t cluster_members = 0;
   std::size_t largest_group = 0;
   std::size_t content_bytes = 0;
+  std::size_t shards = 0;          // of the groups that have workers
+  std::size_t sharded_groups = 0;  // that have workers
+  std::size_t most_workers = 0;    // in one group
 };
 
 }  // namespace rollcall::registry

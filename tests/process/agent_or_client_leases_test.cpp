@@ -1,6 +1,7 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 #include <atomic>
+#include <csignal>
 #include <future>
 #include <mutex>
 #include <thread>
@@ -64,6 +65,50 @@ TEST(ClientLibraryTest, DoesNotCallALockHeldIfItCannotAsk) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, ErrorCode::timeout);
   EXPECT_FALSE(refused.error().is_held);
+}
+
+using WaiterTest = AgreementTest;
+
+TEST_F(WaiterTest, DoesNotCallALockHeldAfterItsAgentHasFallenSilent) {
+  const Agents agents = start_voters(1);
+  auto client = rollcall::Client::create({.http = agents[0]->http()}).value();
+  ASSERT_TRUE(client.wait_until_ready(patience));
+  const auto held = client.lock("orders/42", {.ttl = 1h}).value();
+  auto waiter = std::async(std::launch::async, [&] {
+    return client.lock("orders/42", {.timeout = 5s, .ttl = 1h}).error();
+  });
+  ASSERT_TRUE(eventually(
+      [&] { return client.group("orders/42").value_or(Group()).view.members.size() == 2; }));
+
+  agents[0]->signal(SIGSTOP);
+  const Error error = waiter.get();
+  agents[0]->signal(SIGCONT);
+
+  EXPECT_EQ(error.code, ErrorCode::timeout);
+  EXPECT_FALSE(error.is_held) << error.message;
+}
+
+TYPED_TEST(ProgramLeasesTest, AWarningNamesAShardWhoseFunctionDoesNotStop) {
+  std::atomic<bool> has_begun = false;
+  std::atomic<bool> may_return = false;
+  const ShardWork work = [&](const OwnedShard&) {
+    has_begun = true;
+    may_return.wait(false);
+  };
+  testing::internal::CaptureStderr();
+  std::jthread worker([&](const std::stop_token& stop) {
+    const ShardOptions options{.count = 1, .hand_over_time = 1h, .ttl = 2s};
+    EXPECT_TRUE(this->cluster().run_shards("billing", work, options, stop));
+  });
+  EXPECT_TRUE(eventually([&] { return has_begun.load(); }));
+
+  worker.request_stop();
+
+  EXPECT_TRUE(eventually([] { return read_file("/proc/self/fd/2").contains("not returned: 0;"); }));
+  may_return = true;
+  may_return.notify_all();
+  worker.join();
+  testing::internal::GetCapturedStderr();
 }
 
 TYPED_TEST(ProgramLeasesTest, ACallbackEndsLeasesWithoutWaitingForItself) {

@@ -77,7 +77,15 @@ TEST_F(MetricsTest, AKilledMemberRaisesItsAlert) {
 }
 
 TEST_F(MetricsTest, EveryPanelOfTheDashboardHasAnExpressionThatHolds) {
-  start_prometheus(start_cluster(1, {"--service", "web:80"}));
+  const auto agents = start_cluster(1, {"--service", "web:80"});
+  const http::ClientRequest worker{.method = "PUT",
+                                   .target = "/v1/groups/clicks/members/worker",
+                                   .body = R"({"ttl":"1h","shards":4})"};
+  ASSERT_TRUE(eventually([&] {
+    const auto answer = agents[0]->request(worker);
+    return answer && answer->status == 200;
+  }));
+  start_prometheus(agents);
   ASSERT_TRUE(eventually([&] { return value_of("rollcall_ready") == "1"; })) << read_file(log_);
   const Json dashboard = Json::parse(read_file(deploy_files / "grafana/rollcall.json"));
   std::size_t checked = 0;

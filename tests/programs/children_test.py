@@ -199,6 +199,24 @@ class Children(unittest.TestCase):
                 self.assertFalse(is_running(worker))
         asyncio.run(run())
 
+    def test_a_drained_body_keeps_its_lease_for_its_thread(self):
+        may_end = threading.Event()
+
+        def work():
+            machine.command("group", "drain", self.group, "holder")
+            may_end.wait(PATIENCE)
+
+        async def run():
+            async with rollcall.aio.Client(machine.http, token=machine.token) as it:
+                with self.assertRaises(rollcall.LeadershipLost):
+                    async with it.lead(self.group, "holder", ttl=3600):
+                        await asyncio.to_thread(work)
+                held = machine.ids(self.group)
+                may_end.set()
+                self.assertEqual(held, ["holder"])
+        asyncio.run(run())
+        eventually(lambda: not machine.ids(self.group))
+
     def test_a_cancelled_body_keeps_its_lease_for_its_thread(self):
         may_end = threading.Event()
 

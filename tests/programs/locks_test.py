@@ -7,6 +7,7 @@ import contextlib
 import gc
 import http.client
 import json
+import os
 import signal
 import sys
 import threading
@@ -70,6 +71,15 @@ class LocksTest(unittest.TestCase):
         self.assertEqual([id for id, _ in turns], ["w3", "w1", "w2"])
         tokens = [first.token, *(token for _, token in turns)]
         self.assertEqual(tokens, sorted(set(tokens)))
+
+    def test_the_limit_of_meta_names_the_keys_that_the_library_adds(self):
+        def lead(keys):
+            with self.client.lead(self.name, meta={f"key{n}": "" for n in range(keys)}, timeout=30):
+                pass
+
+        with self.assertRaisesRegex(rollcall.InvalidOption, "64 keys, including .* adds: auto"):
+            lead(64)
+        lead(63)
 
     def test_threads_share_one_lock_again_and_again(self):
         lock, inside, seen = self.client.lock(self.name), set(), []
@@ -143,6 +153,24 @@ class LocksTest(unittest.TestCase):
 
         self.assertIsInstance(waiter.exception(PATIENCE), rollcall.Timeout)
         self.assertLess(time.monotonic() - started, 1 + 2 * 2)
+
+    @unittest.mock.patch("rollcall._candidacy.RELEASE_SECONDS_MAX", 1)
+    def test_a_waiter_whose_agent_falls_silent_does_not_call_the_lock_held(self):
+        self.enterContext(self.client.lock(self.name, ttl="1h"))
+        lease = self.other.client().lead(self.name, ttl="1h", timeout=0)
+        self.addCleanup(self.other.agent.send_signal, signal.SIGCONT)
+
+        def stop_the_agent():
+            self.other.agent.send_signal(signal.SIGSTOP)
+            os.waitid(os.P_PID, self.other.agent.pid, os.WSTOPPED | os.WNOWAIT)
+            return rollcall._waiting.Deadline(0)
+        lease._overtime = stop_the_agent
+
+        with self.assertLogs("rollcall"), self.assertRaises(rollcall.Timeout) as raised, lease:
+            pass
+
+        self.assertIs(type(raised.exception), rollcall.Timeout)
+        self.assertIn("it may be free", str(raised.exception))
 
     def test_a_standby_waits_out_a_token_that_is_wrong(self):
         file = self.rig.directory / "rotated.token"

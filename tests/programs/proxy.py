@@ -21,8 +21,11 @@ class Proxy(socketserver.ThreadingTCPServer):
         self.requests: list[bytes] = []
         #: A request that contains one of these texts gets that status.
         self.refused: dict[bytes, int] = {}
+        self.refusal_body = b""
         #: The next request that contains this text is done, but its answer is lost.
         self.lost: bytes | None = None
+        #: Requests vanish, as on a link that is cut.
+        self.is_silent = False
         self.sockets: list[socket.socket] = []
         threading.Thread(target=self.serve_forever, args=[0.02], daemon=True).start()
 
@@ -55,9 +58,13 @@ class _Connection(socketserver.BaseRequestHandler):
 
     def forward(self, data: bytes, agent: socket.socket) -> bool:
         self.server.requests.append(data)
+        if self.server.is_silent:
+            return True
         for text, status in list(self.server.refused.items()):
             if text in data:
-                self.request.sendall(b"HTTP/1.1 %d No\r\nContent-Length: 0\r\n\r\n" % status)
+                body = self.server.refusal_body
+                self.request.sendall(b"HTTP/1.1 %d No\r\nContent-Length: %d\r\n\r\n%s"
+                                     % (status, len(body), body))
                 return True
         agent.sendall(data)
         if self.server.lost is None or self.server.lost not in data:

@@ -138,13 +138,14 @@ class Threads(unittest.TestCase):
         eventually(other.held)
         self.assertEqual(len(self.calls), 1)
 
+    @unittest.mock.patch("rollcall._supervisor.WARNING_INTERVAL_SECONDS", 0.1)
     def test_after_a_loss_the_worker_joins_again_only_when_its_functions_have_returned(self):
         self.run_shards(self.work, 2, id="hung", ttl=2)
         eventually(lambda: len(self.calls) == 2)
 
         with self.assertLogs("rollcall") as logs:
             machine.ask("DELETE", f"/v1/groups/{self.group}/members/hung?cause=removed")
-            eventually(lambda: "has not returned 2 s after" in "".join(logs.output))
+            eventually(lambda: "".join(logs.output).count("has not returned 2 s after") > 2)
             eventually(lambda: not machine.ids(self.group))
         time.sleep(0.5)  # in which it must not join
 

@@ -13,8 +13,11 @@ import contextlib, os, threading, time, rollcall
 from rig import PATIENCE, eventually
 def assert_is_small(loop_descriptors=0):
     eventually(lambda: len(os.listdir("/proc/self/task")) <= 4)
-    descriptors = len(os.listdir("/proc/self/fd")) - 1
-    assert descriptors <= 16 + loop_descriptors, descriptors
+    def surplus():
+        return len(os.listdir("/proc/self/fd")) - 1 - 16 - loop_descriptors
+    # As docs/programs.md says, slow answers take up to ten more connections for a moment.
+    assert surplus() <= 10, surplus()
+    eventually(lambda: surplus() <= 0, surplus)
 """
 GREEN = """
 import socket

@@ -106,6 +106,18 @@ class ShardCommandsTest(unittest.TestCase):
         self.assertEqual((drain.wait(), drain.said()),
                          (0, f"w1 is draining and has 0 shards of {self.group}\n"))
 
+    def test_drain_says_if_the_worker_has_not_released_its_shards(self):
+        self.machine.ask("PUT", f"{self.path}/members/w1", {"shards": 12, "ttl": "5s"})
+
+        self.assertIn("w1 did not release its lease",
+                      self.group_command("drain", "w1", "--wait", "1m"))
+
+    def test_drain_says_that_a_condemned_worker_can_come_back(self):
+        self.join("w1")
+        self.group_command("remove", "w1")
+
+        self.assertIn("it can then join again and get shards", self.group_command("drain", "w1"))
+
     def test_a_resume_ends_the_wait_for_a_drain(self):
         drain = self.begin_drain()
 
@@ -128,7 +140,7 @@ class ShardCommandsTest(unittest.TestCase):
         self.group_command("join", "w1", "--ttl", "1h")
         self.group_command("heartbeat", "w1")
         self.machine.run(PROGRAM, "group", "watch", self.group).says("w1")
-        self.assertIn(f"\n{self.group} 1 w1 1\n", self.machine.command("groups"))
+        self.assertRegex(self.machine.command("groups"), f"\n{self.group} 1 w1 1\\s")
         self.assertIn("w1 has left", self.group_command("leave", "w1"))
 
     def test_bad_input_is_explained(self):

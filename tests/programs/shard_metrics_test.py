@@ -38,7 +38,7 @@ class ShardMetricsTest(unittest.TestCase):
         self.assertGreater(metrics.pop("shard_stuck_seconds"), 0)
         self.assertEqual(metrics, {
             "shards": 4, "shards_unowned": 0, "shards_asked": 3, "shard_workers": 2,
-            "shard_workers_condemned": 1, "shard_moves_total": 1})
+            "shard_workers_condemned": 1, "shard_workers_draining": 0, "shard_moves_total": 1})
 
     def test_a_group_without_workers_is_unowned_until_its_name_is_used_without_shards(self):
         self.join("retired", "w1", ttl="100ms")

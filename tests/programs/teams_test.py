@@ -101,7 +101,9 @@ class TeamsTest(unittest.TestCase):
                 self.assertEqual(len(client.lookup("BILLING-API")), 1)
 
     def test_no_read_shows_another_teams_names(self):
-        reads = [(path, 19480) for path in ("groups", "shards", "services", "self/drains",
+        self.payments.ask("PUT /v1/groups/payments-lost/members/w1", {"ttl": "100ms"})
+        self.machine.agent.says("lease-lost group=payments-lost")
+        reads = [(path, 19480) for path in ("groups", "shards", "services", "self/drains", "status",
                  "services?format=prometheus", "events?follow=false")]
         reads += [(path, 19500) for path in ("agent/services", "agent/checks", "catalog/services",
                   "health/state/any", f"catalog/node/{self.machine.name}")]
@@ -248,6 +250,22 @@ class TeamsTest(unittest.TestCase):
         for change in ("left left=w0 leader=w1", "expired left=w2 leader=w3"):
             self.machine.agent.says(f"group-leader group=billing-report view=\\d+ cause={change}")
         self.assertEqual(self.machine.agent.said().count("billing-ledger"), 8)
+
+    def test_no_release_of_thousands_of_own_locks_is_logged(self):
+        def send(calls):
+            for first in range(0, len(calls), 250):
+                yield from json.loads(self.payments.ask(
+                    "POST /v1/leases", {"calls": calls[first:first + 250]}))["answers"]
+
+        locks = [{"group": f"payments/order-{n}", "id": f"w{n}"} for n in range(2000)]
+        joins = list(send([lock | {"action": "join", "member": {"ttl": "1h"}} for lock in locks]))
+        releases = [lock | {"action": "release", "incarnation": join["position"]["incarnation"]}
+                    for lock, join in zip(locks, joins)]
+        self.assertEqual([one.get("error") for one in send(releases[1:])], [None] * 1999)
+        self.operator.ask("POST /v1/leases", {"calls": releases[:1]})
+
+        self.logged("on call", "POST /v1/leases", 'order-0 id=w0 holder_token="payments team"')
+        self.assertEqual(self.machine.agent.said().count("action=release group=payments/order"), 1)
 
     def test_consul_waits_for_another_hash_of_an_own_service(self):
         self.billing.ask("PUT /v1/self/services/billing-5", {"port": 8005})

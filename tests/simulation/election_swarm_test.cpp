@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "drain_swarm_test.hpp"
 #include "simulation_test.hpp"
 
 namespace rollcall::sim::agreement {
@@ -16,6 +17,14 @@ TEST_P(Elections, KeepExactlyOneCandidateAtWork) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, Elections, testing::ValuesIn(seeds(60)), seed_name);
+
+class LeaseDrains : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(LeaseDrains, NeverStartASuccessorBesideTheHolder) {
+  EXPECT_EQ(run_drain_swarm(GetParam()), "");
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, LeaseDrains, testing::ValuesIn(seeds(20)), seed_name);
 
 }  // namespace
 }  // namespace rollcall::sim::agreement

@@ -12,6 +12,7 @@
 #include "election/agent_side.hpp"
 #include "election/calls.hpp"
 #include "election/position.hpp"
+#include "registry/marks.hpp"
 #include "sim/agreement/whole_cluster.hpp"
 
 namespace rollcall::sim::agreement {
@@ -46,12 +47,11 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
       case election::Action::read:
         return log().read(timeout_, then(&LeaseCall::on_read));
       case election::Action::join:
-        return log().join(join(), timeout_, then(&LeaseCall::on_joined));
+        return log().join_as("billing", join(), timeout_, then(&LeaseCall::on_joined));
       case election::Action::renew:
         return log().heartbeat(holder(), timeout_, then(&LeaseCall::on_renewed));
       case election::Action::release:
-        return log().remove({holder(), registry::Cause::left}, timeout_,
-                            then(&LeaseCall::on_removed));
+        return log().remove(removal(), timeout_, then(&LeaseCall::on_removed));
       case election::Action::hand_over:
         return log().submit(release(), timeout_, then(&LeaseCall::on_shards_changed));
       case election::Action::drain:
@@ -80,7 +80,16 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     succeed(name(result.status == registry::Status::done ? result.number : 0));
   }
   void on_renewed(const registry::Heartbeat& outcome) {
-    outcome == registry::Heartbeat::renewed ? succeed(holder()) : fail(ErrorCode::unknown_member);
+    if (outcome == registry::Heartbeat::renewed && call_.request.has_lapsed) {
+      world_.after({}, [self = shared_from_this()] {
+        if (self->is_connected()) self->log().report_lapse(self->holder());
+      });
+    }
+    if (outcome == registry::Heartbeat::renewed) return succeed(holder());
+    const registry::Member* const member = log().registry().find_member(holder());
+    const bool is_drained = member && registry::is_drained(log().registry(), call_.group, *member);
+    done_(std::unexpected(Error{
+        ErrorCode::unknown_member, {}, std::string(is_drained ? election::drained_field : "")}));
   }
   void on_removed(const registry::Result& result) {
     result.status == registry::Status::done ? succeed(holder()) : fail(ErrorCode::unknown_member);
@@ -92,7 +101,7 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
   void fail(ErrorCode code) {
     if (call_.request.action == election::Action::release && election::is_release_repeated(code)) {
       world_.after({}, [self = shared_from_this()] {
-        if (self->is_connected()) self->log().end_lease(self->holder());
+        if (self->is_connected()) self->log().end_lease(self->removal());
       });
     }
     done_(std::unexpected(Error{code}));
@@ -121,6 +130,9 @@ class LeaseCall : public std::enable_shared_from_this<LeaseCall> {
     return {call_.group, call_.member.id, incarnation};
   }
   [[nodiscard]] registry::MemberName holder() const { return name(call_.request.incarnation); }
+  [[nodiscard]] consensus::Removal removal() const {
+    return {holder(), registry::Cause::left, call_.request.has_lapsed};
+  }
   [[nodiscard]] LogProcess& log() const { return *world_.log(run_.member); }
 
   WholeCluster& world_;

@@ -10,12 +10,19 @@
 #include "agent/config/config.hpp"
 #include "http/router.hpp"
 
+namespace rollcall::runtime {
+class AgentMonitor;
+}  // namespace rollcall::runtime
+
 /// The HTTP API of an agent. What each path takes and gives is in docs/http.md.
 namespace rollcall::agent {
 
+class AgentLimits;
 class Audit;
 class Metrics;
 class SignIn;
+class TokenLog;
+class TokenTraffic;
 
 /// What the routes work on; it outlives them.
 struct ApiContext {
@@ -39,6 +46,14 @@ struct ApiContext {
   Audit* audit = nullptr;
   /// The abstract socket that takes the descriptors of clients; empty if there is none.
   std::string witness_socket = {};
+  /// Null: nothing is counted by token.
+  TokenTraffic* traffic = nullptr;
+  /// Null: refused tokens are not logged.
+  TokenLog* token_log = nullptr;
+  /// Null: outages, elections and the length of pauses are not counted.
+  const runtime::AgentMonitor* monitor = nullptr;
+  /// Null: the agent's own limits are not reported.
+  AgentLimits* limits = nullptr;
 };
 
 /// The refusal if the client may not operate this agent, for a route that also serves other roles.

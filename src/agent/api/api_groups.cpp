@@ -10,9 +10,11 @@
 
 #include "agent/api/agreement_json.hpp"
 #include "agent/api/call.hpp"
+#include "agent/api/member_audit.hpp"
 #include "agent/api/watch_hub.hpp"
 #include "base/text.hpp"
 #include "runtime/embedding/group_reader.hpp"
+#include "runtime/embedding/lease_service.hpp"
 #include "runtime/network/client_target.hpp"
 
 namespace rollcall::agent {
@@ -92,7 +94,9 @@ http::Response outcome_answer(const GroupOutcome& outcome, Asked asked,
 /// A group that nobody ever joined has no member either; both are the member's matter here.
 http::Response member_failure(const Error& error, const Asked& asked,
                               std::string_view advice = {}) {
-  if (error.code != ErrorCode::unknown_member) return failure_response(error);
+  if (error.code != ErrorCode::unknown_member || error.field == election::drained_field) {
+    return failure_response(error);
+  }
   return http::error_response({.status = 404,
                                .code = "unknown-member",
                                .message = "the group " + asked.group + " has no member " +
@@ -106,19 +110,17 @@ void put_member(Groups& groups, Call& call) {
   const GroupMemberSpec spec = member_in(call, asked.id);
   if (call.is_refused) return;
   const bool may_end_it = spec.ttl > Duration::zero() || spec.check.type != CheckType::none;
-  const Audit* const audit =
-      may_end_it && !call.is_holder(asked.group, asked.id) ? call.context.audit : nullptr;
-  call.note_holder(asked.group, asked.id);
   const Groups::Timeout timeout = asked.timeout;
-  auto answer = [responder = call.responder, audit, token = call.token,
+  auto answer = [responder = call.responder, audit = may_end_it ? MemberAudit(call) : MemberAudit(),
                  asked = std::move(asked)](const Outcome& done) mutable {
-    if (audit != nullptr && done && done->changed && done->incarnation == 0) {
-      audit->record_takeover(*token, done->group, asked.id);
+    if (done && done->changed && done->incarnation == 0) {
+      audit.on_outcome(done, [] { return LogFields{{"cause", "updated"}}; });
     }
     responder.respond(done ? outcome_answer(*done, std::move(asked), done->leads)
                            : failure_response(done.error()));
   };
-  groups.join(call.path.front(), spec, timeout, std::move(answer));
+  runtime::join_as(groups, {call.path.front(), spec, call.token->stored_name(), timeout},
+                   std::move(answer));
 }
 
 /// ?cause=left|removed: by its own word, or by an operator's. With an incarnation,
@@ -131,10 +133,11 @@ void delete_member(Groups& groups, Call& call) {
   call.expect_no_body();
   if (!is_removal) expect_clients(call, asked);
   if (call.is_refused) return;
-  if (is_removal || !call.is_holder(asked.group, asked.id)) {
-    call.audit(AuditKind::important, {{"cause", call.request.parameter("cause").value_or("left")}});
-  } else if (holder.incarnation == 0) {
-    call.audit(AuditKind::routine);
+  MemberAudit audit;
+  if (is_removal) {
+    call.audit(AuditKind::important, {{"cause", "removed"}});
+  } else {
+    audit = holder.incarnation == 0 ? MemberAudit(call, AuditKind::routine) : MemberAudit(call);
   }
   if (asked.group == cluster_group) {
     // It can depose the cluster's leader.
@@ -142,7 +145,10 @@ void delete_member(Groups& groups, Call& call) {
       return call.respond(*refused);
     }
   }
-  auto answer = [responder = call.responder, asked = asked](const Outcome& done) {
+  auto answer = [responder = call.responder, asked = asked, audit = std::move(audit),
+                 has_ended](const Outcome& done) {
+    audit.on_outcome(done,
+                     [has_ended] { return LogFields{{"cause", has_ended ? "expired" : "left"}}; });
     responder.respond(done ? outcome_answer(*done, asked) : member_failure(done.error(), asked));
   };
   if (is_removal) return groups.remove(asked.group, asked.id, asked.timeout, std::move(answer));
@@ -159,13 +165,13 @@ void post_heartbeat(Groups& groups, Call& call) {
   call.expect_no_body();
   const LeaseHolder holder = holder_in(call, asked);
   if (call.is_refused) return;
-  // From now on, the end of that process ends the lease.
-  if (!holder.process.empty() && !call.is_holder(asked.group, asked.id)) {
-    call.audit(AuditKind::important, {{"process", holder.process}});
-    call.note_holder(asked.group, asked.id);
-  }
-  auto answer = [responder = call.responder, asked = asked,
-                 is_named = holder.incarnation != 0](const Outcome& done) {
+  auto answer = [responder = call.responder, asked = asked, is_named = holder.incarnation != 0,
+                 audit = holder.process.empty() ? MemberAudit() : MemberAudit(call),
+                 process = holder.process](const Outcome& done) {
+    // From now on, the end of that process ends the lease.
+    if (done && done->is_watched) {
+      audit.on_outcome(done, [&process] { return LogFields{{"process", process}}; });
+    }
     if (!done) {
       return responder.respond(member_failure(done.error(), asked, "; it must join again"));
     }
@@ -178,25 +184,11 @@ void post_heartbeat(Groups& groups, Call& call) {
 
 // --- Reading ------------------------------------------------------------------------------------
 
-/// A callback that has `show` make the answer on a thread that may take its time.
-template <class Item>
-auto show_later(const Groups& groups, const Call& call,
-                http::Response (*show)(const std::vector<Item>&, const api::Freshness&),
-                Consistency consistency) {
-  return [&groups, responder = call.responder, run_later = call.context.run_later, show,
-          consistency](std::expected<std::vector<Item>, Error> found) {
-    if (!found) return responder.respond(failure_response(found.error()));
-    const api::Freshness freshness = freshness_of(consistency, groups.status().stale_for);
-    run_later([responder, show, freshness, views = std::move(*found)] {
-      responder.respond(show(views, freshness));
-    });
-  };
-}
-
 http::Response group_answer(const runtime::SharedGroup& shared, Consistency consistency) {
   http::Response response = http::json_response(200, {});
-  response.body = shared.text("group", [consistency](const Group& group) {
+  response.body = shared.text("group", [consistency, &shared](const Group& group) {
     api::Group shown = to_api(group);
+    shown.count = shared.size();
     shown.freshness = freshness_of(consistency, group.stale_for);
     return api::to_json(shown) + "\n";
   });
@@ -207,6 +199,7 @@ void get_group(Groups& groups, Call& call) {
   const std::string name = call.group_name();
   const Consistency consistency = call.consistency();
   const Groups::Timeout timeout = call.timeout();
+  const std::size_t limit = call.limit();
   if (call.is_refused) return;
   const auto answer = [responder = call.responder, name, consistency,
                        run_later = call.context.run_later](const auto& found) {
@@ -217,32 +210,7 @@ void get_group(Groups& groups, Call& call) {
     if ((*found)->group().members.size() <= small_group_members_max) return show();
     run_later(show);
   };
-  runtime::GroupReader(groups, consistency, timeout).whole(name, answer);
-}
-
-http::Response groups_answer(const std::vector<runtime::GroupSummary>& groups,
-                             const api::Freshness& freshness) {
-  api::Groups list{.count = groups.size(), .freshness = freshness};
-  for (const runtime::GroupSummary& one : groups) {
-    list.groups.push_back({one.name, one.view, one.leader, one.size});
-  }
-  return json_answer(list);
-}
-
-void list_groups(Groups& groups, Call& call) {
-  const Consistency consistency = call.consistency();
-  const Groups::Timeout timeout = call.timeout();
-  if (call.is_refused) return;
-  const auto answer = [token = call.token,
-                       show = show_later(groups, call, groups_answer, consistency)](auto found) {
-    if (found) {
-      std::erase_if(*found, [&token](const runtime::GroupSummary& one) {
-        return !token->scope.may_read(NameKind::group, one.name);
-      });
-    }
-    show(std::move(found));
-  };
-  runtime::GroupReader(groups, consistency, timeout).summaries(answer);
+  runtime::GroupReader(groups, consistency, timeout).first(name, limit, answer);
 }
 
 void watch_group(const std::shared_ptr<WatchHub>& hub, Call& call) {
@@ -271,7 +239,15 @@ void get_views(const std::shared_ptr<WatchHub>& hub, Groups& groups, Call& call)
                        call.request.header("Accept").value_or("").contains("text/event-stream");
   if (call.is_refused) return;
   if (follows) return hub->watch(cluster_group, since, call.responder);
-  groups.views(since.value_or(0), show_later(groups, call, views_answer, Consistency::local));
+  const auto answer = [&groups, responder = call.responder,
+                       run_later = call.context.run_later](auto found) {
+    if (!found) return responder.respond(failure_response(found.error()));
+    run_later([responder, views = *std::move(found),
+               freshness = freshness_of(Consistency::local, groups.status().stale_for)] {
+      responder.respond(views_answer(views, freshness));
+    });
+  };
+  groups.views(since.value_or(0), answer);
 }
 
 void get_current_view(Groups& groups, Call& call) {
@@ -341,9 +317,9 @@ void add_group_routes(Routes& routes) {
              }));
   if (!hub) return add_refusals(routes);
   constexpr auto write = http::Right::write;
-  routes.add(api::list_groups, with_groups(list_groups),
-             {.parameters = {"consistency", "timeout"}});
-  routes.add(api::get_group, with_groups(get_group), {.parameters = {"consistency", "timeout"}});
+  add_group_list_route(routes);
+  routes.add(api::get_group, with_groups(get_group),
+             {.parameters = {"consistency", "timeout", "limit"}});
   routes.add(api::watch_group, std::bind_front(watch_group, hub),
              {.heeded = {"since", "wait", "member"}});
   routes.add(api::join_group, with_groups(put_member), {.right = write, .parameters = {"timeout"}});

@@ -293,10 +293,13 @@ TEST_F(ApiGroupsTest, AConditionIsRefusedAndNotPassedOver) {
 
 TEST_F(ApiGroupsTest, AMistypedConsistencyIsNotAnsweredWithALocalRead) {
   groups().add("web", "w1"_id);
-  for (const char* const path : {"/v1/groups", "/v1/groups/web"}) {
+  for (const auto& [path, others] : {std::pair("/v1/groups", "prefix, agent, search, order, limit"),
+                                     {"/v1/groups/web", "limit"}}) {
     const json error = refused("GET", path, {{"consistancy", "linearizable"}}, "", 400);
     EXPECT_EQ(error["field"], "consistancy") << path;
-    EXPECT_EQ(error["message"], "this path takes no such parameter; allowed: consistency, timeout");
+    EXPECT_EQ(
+        error["message"],
+        "this path takes no such parameter; allowed: consistency, timeout, " + std::string(others));
   }
 }
 
@@ -376,6 +379,8 @@ TEST_F(ApiGroupsTest, TheStatusTellsHowTheAgreedSideIsDoing) {
           R"("stale_ms":20.0,"trouble":"1 of 3 voters is here",)"
           R"("voters_wanted":3,"voters_in_memory":["<a>"],"unready":"wait",)"
           R"("voters_lack":"<b> is missing",)"
+          R"("leases_lost":{"not-renewed":0,"process-ended":0,"check-failed":0,"condemned":0,)"
+          R"("removed":0,"drained":0},)"
           R"("given_up":[{"log":"1f","successor":"2e","file":"/data/given-up-1f.backup"}]})"_named));
 }
 

@@ -13,6 +13,7 @@
 #include <boost/describe/enum_to_string.hpp>
 
 #include "agent/api/call.hpp"
+#include "agent/api/member_audit.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "base/text.hpp"
 #include "io/system/random_seed.hpp"
@@ -82,8 +83,10 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
 
 void add_to_batch(lease::Batch& batch, api::LeaseCall&& given) {
   lease::Call& added = batch.calls.emplace_back();
-  added.request = {
-      .action = given.action, .incarnation = given.incarnation, .shards = std::move(given.shards)};
+  added.request = {.action = given.action,
+                   .incarnation = given.incarnation,
+                   .shards = std::move(given.shards),
+                   .has_lapsed = given.lapsed};
   added.group = std::move(given.group);
   if (given.member) added.member = *std::move(given.member);
   added.member.id = std::move(given.id);
@@ -102,19 +105,20 @@ api::LeaseAnswer shown_answer(const election::Answer& answer) {
                 : failed_lease_call(failure_problem(answer.error()));
 }
 
-/// Logs the calls that take something away from a member which this token does not hold.
-void audit_lease_calls(Call& call, const lease::Batch& batch) {
-  using election::Action;
-  for (const lease::Call& one : batch.calls) {
-    const Action action = one.request.action;
-    if (action == Action::join || action == Action::renew) {
-      call.note_holder(one.group, one.member.id);
-    } else if (action != Action::read && !call.is_holder(one.group, one.member.id)) {
-      call.audit(AuditKind::important, {{"action", boost::describe::enum_to_string(action, "")},
-                                        {"group", one.group},
-                                        {"id", one.member.id}});
-    }
-  }
+runtime::LeaseCaller caller_of(const Call& call, runtime::WitnessedRequest request) {
+  runtime::LeaseCaller caller{.request = std::move(request),
+                              .token_name = call.token->stored_name()};
+  MemberAudit audit(call);
+  if (!audit.is_active()) return caller;
+  caller.on_given_up = [audit = std::move(audit)](election::Action action,
+                                                  const LeaseHolder& holder, const auto& outcome) {
+    audit.on_outcome(outcome, [&] {
+      return LogFields{{"action", boost::describe::enum_to_string(action, "")},
+                       {"group", holder.group},
+                       {"id", holder.id}};
+    });
+  };
+  return caller;
 }
 
 void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
@@ -124,6 +128,7 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     call.refuse_value("calls", std::to_string(given.calls.size()) + " calls",
                       "at most " + std::to_string(api::LeaseCalls::calls_max));
   }
+  if (auto* const to = call.context.traffic) to->count_lease_calls(*call.token, given.calls.size());
   lease::Batch batch{.timeout = call.timeout()};
   if (call.is_refused) return;
   batch.calls.reserve(given.calls.size());
@@ -145,7 +150,6 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     add_to_batch(batch, std::move(one));
   }
   if (call.is_refused) return;
-  audit_lease_calls(call, batch);
   const std::uint64_t number = next_lease_request_number();
   auto answer = [offers, number, wants_witness, denied = std::move(denied),
                  responder = call.responder,
@@ -165,7 +169,8 @@ void post_leases(const std::shared_ptr<WitnessOffers>& offers, Call& call) {
     }
     responder.respond(json_answer(shown));
   };
-  runtime::serve_leases(*groups, batch, {.request = {given.witness, number}}, std::move(answer));
+  runtime::serve_leases(*groups, batch, caller_of(call, {given.witness, number}),
+                        std::move(answer));
 }
 
 void put_witness(const std::shared_ptr<WitnessOffers>& offers, Call& call) {

@@ -112,6 +112,8 @@ Json query_schema(const http::Route& route, std::string_view name) {
       (name == "since" && route.pattern != api::search_logs.pattern)) {
     return {{"type", "integer"}, {"format", "int64"}, {"minimum", 0}};
   }
+  if (name == "limit") return {{"type", "integer"}, {"format", "int64"}, {"minimum", 1}};
+  if (name == "order") return one_of({"name", "problems"});
   if (name == "cause") return one_of({"left", "removed", "expired"});
   if (name == "consistency") return one_of({"local", "linearizable", "stored"});
   if (name == "scope") return one_of({"cluster", "local"});

@@ -4,7 +4,9 @@
 
 #include "agent/api/agreement_json.hpp"
 #include "agent/api/call.hpp"
+#include "agent/api/member_audit.hpp"
 #include "agent/api/shard_map_hub.hpp"
+#include "runtime/embedding/drain_service.hpp"
 #include "runtime/embedding/group_reader.hpp"
 #include "runtime/embedding/shard_service.hpp"
 
@@ -16,7 +18,8 @@ using runtime::ShardService;
 
 auto answer_with_change(const Call& call, const std::string& id) {
   return call.then([id](const GroupOutcome& done) {
-    return json_answer(api::GroupChange{done.group, id, done.view, done.changed});
+    return json_answer(
+        api::GroupChange{done.group, id, done.view, done.changed, {}, done.incarnation});
   });
 }
 
@@ -30,7 +33,7 @@ void list_shard_groups(Call& call) {
     for (const runtime::ShardSummary& one : summaries) {
       if (!token->scope.may_read(NameKind::group, one.group)) continue;
       list.groups.push_back({one.group, one.view, one.count, one.workers, one.condemned,
-                             one.unowned, one.asked, one.stuck_for, one.moves});
+                             one.unowned, one.asked, one.stuck_for, one.moves, one.draining});
     }
     list.count = list.groups.size();
     return json_answer(list);
@@ -74,18 +77,25 @@ void post_shard_release(Call& call) {
   const auto release = call.read<api::ShardRelease>(call.object("id, shards"));
   const Groups::Timeout timeout = call.timeout();
   if (call.is_refused) return;
-  if (!call.is_holder(name, release.id)) call.audit(AuditKind::important, {{"id", release.id}});
-  ShardService(*groups, timeout)
-      .release(name, release.id, release.shards, answer_with_change(call, release.id));
+  const auto answer = [audit = MemberAudit(call), id = release.id,
+                       respond = answer_with_change(call, release.id)](const auto& done) {
+    audit.on_outcome(done, [&id] { return LogFields{{"id", id}}; });
+    respond(done);
+  };
+  ShardService(*groups, timeout).release(name, release.id, release.shards, answer);
 }
 
-void set_worker_state(ShardMap::WorkerState state, Call& call) {
+void change_drain(ShardMap::WorkerState state, Call& call) {
   Groups* const groups = call.groups();
   const LeaseHolder worker{.group = call.group_name(), .id = call.member_id()};
   const Groups::Timeout timeout = call.timeout();
   call.expect_no_body();
   if (call.is_refused) return;
-  ShardService(*groups, timeout).set_state(worker, state, answer_with_change(call, worker.id));
+  const auto answer = answer_with_change(call, worker.id);
+  if (state == ShardMap::WorkerState::active) {
+    return runtime::resume_member(*groups, worker, timeout, answer);
+  }
+  runtime::drain_member(*groups, worker, timeout, answer);
 }
 
 }  // namespace
@@ -98,8 +108,8 @@ void add_shard_routes(Routes& routes) {
   routes.add(api::watch_shards, std::bind_front(watch_shard_map, routes.stale_streams(),
                                                 std::make_shared<ShardMapHub>()));
   routes.add(api::release_shards, post_shard_release, write);
-  routes.add(api::drain_worker, std::bind_front(set_worker_state, draining), write);
-  routes.add(api::resume_worker, std::bind_front(set_worker_state, active), write);
+  routes.add(api::drain_worker, std::bind_front(change_drain, draining), write);
+  routes.add(api::resume_worker, std::bind_front(change_drain, active), write);
 }
 
 }  // namespace rollcall::agent

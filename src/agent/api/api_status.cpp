@@ -3,15 +3,15 @@
 #include <chrono>
 #include <utility>
 
-#include <sys/resource.h>
-
 #include "agent/api/call.hpp"
 #include "agent/config/founding.hpp"
+#include "agent/telemetry/agent_limits.hpp"
 #include "agent/telemetry/metrics.hpp"
 #include "agent/telemetry/metrics_text.hpp"
 #include "api/types/status.hpp"
 #include "base/version.hpp"
 #include "member/readiness.hpp"
+#include "runtime/embedding/agent_monitor.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -32,16 +32,22 @@ api::Counters counters_of(const Status& status) {
 #undef ROLLCALL_SHOW_COUNTER
 }
 
-api::Agreement agreement_of(const Groups* groups) {
+api::Agreement agreement_of(const Groups* groups, const NameScope& scope) {
   if (groups == nullptr) return {};
   const AgreementStatus now = groups->status();
-  return {.engine = now.engine, .state = now};
+  api::Agreement shown{.engine = now.engine, .state = now};
+  const member::LostLeases lost = runtime::lost_leases(*groups);
+  for (const auto& [reason, count] : lost.counts()) shown.leases_lost.emplace_back(reason, count);
+  for (const auto& [time, loss] : lost.recent()) {
+    if (!scope.may_read(NameKind::group, loss.group)) continue;
+    shown.recent_losses.push_back(
+        {time, loss.group, loss.id, std::string(loss.reason), loss.agent, loss.token_name});
+  }
+  return shown;
 }
 
-/// How many files and connections this process may have open; 0: it is not known.
-std::uint64_t descriptors_max() {
-  rlimit limit{};
-  return ::getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : 0;
+std::vector<LimitUsage> own_limits(const ApiContext& context) {
+  return context.limits == nullptr ? std::vector<LimitUsage>() : context.limits->usage();
 }
 
 /// Who is in, as others see it, and who proves that.
@@ -61,7 +67,7 @@ api::Security security_of(const Status& status, const MemberList& members,
   return security;
 }
 
-api::Status status_of(const AgentPort& agent, const Config& config) {
+api::Status status_of(const AgentPort& agent, const Config& config, const NameScope& scope) {
   const Status status = agent.status();
   const MemberList members = agent.members();
   const auto uptime = std::chrono::round<std::chrono::milliseconds>(status.uptime);
@@ -95,7 +101,7 @@ api::Status status_of(const AgentPort& agent, const Config& config) {
                       .failed = members.count(MemberState::failed),
                       .left = members.count(MemberState::left)},
           .join_tries = join_tries(status),
-          .agreement = agreement_of(agent.groups()),
+          .agreement = agreement_of(agent.groups(), scope),
           .counters = counters_of(status)};
 }
 
@@ -146,7 +152,7 @@ void get_readiness(Call& call) {
 
 http::Response metrics_answer(const MetricsSample& sample) {
   return {.content_type = MetricsText::content_type,
-          .body = std::make_shared<const std::string>(metrics_page(sample))};
+          .body = std::make_shared<const std::string>(metrics_page(sample) + sample.by_token)};
 }
 
 /// What Prometheus reads.
@@ -160,8 +166,17 @@ void get_metrics(Call& call) {
                     .is_ready = reason_not_ready(context).empty(),
                     .is_serving = reason_not_ready(context, "serving").empty(),
                     .may_restart = reason_not_ready(context, "restart").empty()});
+  if (context.traffic != nullptr) {
+    sample->by_token = context.traffic->scrape(TokenTraffic::Clock::now());
+  }
+  sample->agent_limits = own_limits(context);
+  if (context.monitor != nullptr) {
+    sample->incidents = context.monitor->totals();
+    sample->paused_time = context.monitor->paused_time();
+  }
   if (groups == nullptr) return call.respond(metrics_answer(*sample));
   sample->agreement = groups->status();
+  sample->lost_leases = runtime::lost_leases(*groups);
   // A scrape does not wait for this member to catch up.
   runtime::GroupReader(*groups, Consistency::local, Groups::Timeout::zero())
       .totals([sample, groups, responder = call.responder](const auto& totals) {
@@ -179,7 +194,9 @@ void get_metrics(Call& call) {
 
 void add_status_routes(Routes& routes) {
   routes.add(api::get_status, [](Call& call) {
-    call.respond(json_answer(status_of(call.context.agent, *call.context.config())));
+    api::Status status = status_of(call.context.agent, *call.context.config(), call.token->scope);
+    status.limits = own_limits(call.context);
+    call.respond(json_answer(status));
   });
   // Whoever only asks whether all is well has no token.
   constexpr auto open = http::Right::open;

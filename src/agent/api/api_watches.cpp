@@ -13,6 +13,7 @@
 
 #include "agent/api/call.hpp"
 #include "agent/auth/sign_in.hpp"
+#include "agent/telemetry/agent_limits.hpp"
 #include "io/system/clock.hpp"
 #include "io/system/random_seed.hpp"
 
@@ -78,6 +79,7 @@ class WatchTicket final : public http::Responder::Ticket {
   }
 
   bool is_of_group = false;
+  TokenTraffic::Open counted;
   /// The rest may be read once this is set.
   std::atomic<bool> is_answered = false;
   std::unique_ptr<http::StreamSource> source;
@@ -123,6 +125,9 @@ class SharedStream final : public http::StreamSource {
     const auto ticket =
         std::make_shared<WatchTicket>([woken = woken_, key = watch.key] { woken->add(key); });
     tokens_.insert(call.token);
+    if (auto* const traffic = call.context.traffic) {
+      ticket->counted = traffic->open_watch(*call.token);
+    }
     ticket->is_of_group =
         watch.type == api::WatchType::group || watch.type == api::WatchType::shards;
     if (watches_.insert_or_assign(watch.key, ticket).second) ++all_->watches;
@@ -279,6 +284,11 @@ void patch_watches(const std::shared_ptr<SharedStreams>& all, Call& call) {
 void add_watch_routes(Routes& routes, const http::Router& router) {
   const auto all = std::make_shared<SharedStreams>();
   all->stale = routes.stale_streams();
+  if (AgentLimits* const limits = routes.context().limits) {
+    limits->add([all] {
+      return std::vector<LimitUsage>{{"watches", all->watches, SharedStreams::watches_max}};
+    });
+  }
   routes.add(api::open_watches, [all](Call& call) {
     call.responder.stream(std::make_unique<SharedStream>(all, call));
   });

@@ -11,8 +11,10 @@
 #include "agent/api/route_audit.hpp"
 #include "agent/api/route_scope.hpp"
 #include "agent/auth/sign_in.hpp"
+#include "agent/auth/token_log.hpp"
 #include "base/text.hpp"
 #include "http/gated_stream.hpp"
+#include "io/system/clock.hpp"
 
 namespace rollcall::agent {
 namespace {
@@ -48,7 +50,11 @@ void admit(Call& call, SignIn& sign_in, RouteScope scope, bool may_stream) {
 }  // namespace
 
 void Call::respond(http::Response response) const {
-  if (!is_refused) responder.respond(std::move(response));
+  if (is_refused) return;
+  if (context.token_log != nullptr && response.status >= 400) {
+    context.token_log->on_response(request, *token, response, runtime::current_instant());
+  }
+  responder.respond(std::move(response));
 }
 
 void Call::refuse_with(http::Response response) {
@@ -70,14 +76,6 @@ void Call::refuse_value(std::string_view field, std::string_view found, std::str
 void Call::audit(AuditKind kind, LogFields details) {
   if (context.audit == nullptr) return;
   responder = context.audit->record(kind, *token, request, responder, std::move(details));
-}
-
-void Call::note_holder(std::string_view group, std::string_view id) const {
-  if (context.audit != nullptr) context.audit->note_holder(*token, group, id);
-}
-
-bool Call::is_holder(std::string_view group, std::string_view id) const {
-  return context.audit == nullptr || context.audit->is_holder(*token, group, id);
 }
 
 Groups* Call::groups() {
@@ -138,6 +136,15 @@ http::Pairs Call::tags() {
     if (!is_refused) pairs.emplace_back(tag.substr(0, equals), tag.substr(equals + 1));
   }
   return pairs;
+}
+
+std::size_t Call::limit() {
+  constexpr std::string_view allowed = "a whole number, 1 or more";
+  const auto text = request.parameter("limit");
+  if (!text) return SIZE_MAX;
+  const std::uint64_t given = number("limit", *text, allowed);
+  if (given == 0) refuse_value("limit", *text, allowed);
+  return given;
 }
 
 Groups::Timeout Call::timeout() {

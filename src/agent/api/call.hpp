@@ -19,6 +19,7 @@
 #include "agent/auth/audit.hpp"
 #include "agent/auth/service_access.hpp"
 #include "agent/auth/token_file.hpp"
+#include "agent/telemetry/token_traffic.hpp"
 #include "api/operations.hpp"
 #include "http/router.hpp"
 
@@ -67,9 +68,6 @@ struct Call {
 
   /// Logs this request when it is answered. Call it before the responder is copied.
   void audit(AuditKind kind, LogFields details = {});
-  /// As in Audit.
-  void note_holder(std::string_view group, std::string_view id) const;
-  [[nodiscard]] bool is_holder(std::string_view group, std::string_view id) const;
 
   /// Null, and refused, if agreement is off.
   Groups* groups();
@@ -91,6 +89,8 @@ struct Call {
   http::Pairs tags();
   /// ?timeout= of a request to the agreed side, or the default.
   Groups::Timeout timeout();
+  /// ?limit=, or SIZE_MAX.
+  std::size_t limit();
   /// The number after which a reader continues, from Last-Event-ID or ?since=.
   std::optional<std::uint64_t> since(std::string_view allowed = "the number of a view, 0 or more");
   /// `text` as a whole number.
@@ -164,6 +164,7 @@ void add_session_routes(Routes& routes);
 void add_reference_routes(Routes& routes);
 void add_switch_routes(Routes& routes);
 void add_group_routes(Routes& routes);
+void add_group_list_route(Routes& routes);
 void add_lease_routes(Routes& routes);
 void add_shard_routes(Routes& routes);
 /// After the routes of groups, shards, services and events, which it uses.

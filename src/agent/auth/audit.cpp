@@ -13,7 +13,6 @@ namespace rollcall::agent {
 namespace {
 
 constexpr std::size_t audited_text_bytes_max = 512;
-constexpr std::size_t holder_slots = 16'384;
 constexpr std::size_t remembered_max = 4096;
 
 LogLine shortened_line(LogLine line) {
@@ -69,21 +68,31 @@ LogLine audit_line(const Token& token, const std::string& request) {
   return line;
 }
 
-/// The slot depends on the member alone, so the token that joined it last counts.
-std::pair<std::size_t, std::uint32_t> holder_entry(const Token& token, std::string_view group,
-                                                   std::string_view id) {
-  const std::hash<std::string_view> hash;
-  const std::size_t member = (hash(group) * 31) + hash(id);
-  return {member % holder_slots,
-          static_cast<std::uint32_t>((member / holder_slots) ^ hash(token.hash))};
-}
-
 }  // namespace
 
+std::optional<AuditKind> kind_of_change(const Token& token,
+                                        const std::expected<GroupOutcome, Error>& outcome) {
+  if (token.hash.empty()) return std::nullopt;  // without tokens, all clients look the same
+  if (!outcome) {
+    const ErrorCode code = outcome.error().code;
+    const bool may_take_effect = code == ErrorCode::timeout || code == ErrorCode::no_quorum;
+    return may_take_effect ? std::optional(AuditKind::routine) : std::nullopt;
+  }
+  if (!outcome->token_name) return AuditKind::routine;
+  if (outcome->token_name == token.stored_name()) return std::nullopt;
+  return AuditKind::important;
+}
+
+std::string request_text(const http::Request& request) {
+  const auto path = http::percent_decode(request.raw_path, http::Plus::literal);
+  return request.method + " " + path.value_or(request.raw_path);
+}
+
 std::optional<LogLine> Audit::begin_line(AuditKind kind, const Token& token,
-                                         const http::Request& request) {
+                                         const std::string& request) {
   std::uint64_t omitted = 0;
   if (kind != AuditKind::important) {
+    const std::lock_guard lock(allowances_mutex_);
     if (allowances_.size() > remembered_max) allowances_.clear();
     Allowance& allowance = allowances_[{token.hash, kind}];
     if (!allowance.limit.allow(runtime::current_instant())) {
@@ -92,8 +101,7 @@ std::optional<LogLine> Audit::begin_line(AuditKind kind, const Token& token,
     }
     omitted = std::exchange(allowance.omitted, 0);
   }
-  const auto path = http::percent_decode(request.raw_path, http::Plus::literal);
-  LogLine line = audit_line(token, request.method + " " + path.value_or(request.raw_path));
+  LogLine line = audit_line(token, request);
   if (kind == AuditKind::denied) line.level = LogLevel::warn;
   if (omitted > 0) line.fields["omitted"] = omitted;
   return line;
@@ -101,7 +109,7 @@ std::optional<LogLine> Audit::begin_line(AuditKind kind, const Token& token,
 
 http::Responder Audit::record(AuditKind kind, const Token& token, const http::Request& request,
                               const http::Responder& responder, LogFields details) {
-  auto line = begin_line(kind, token, request);
+  auto line = begin_line(kind, token, request_text(request));
   if (!line) return responder;
   return http::Responder(
       std::make_shared<AuditTicket>(log_, *std::move(line), std::move(details), responder));
@@ -128,30 +136,19 @@ http::Responder Audit::record_registration(const Token& token, const http::Reque
 
 void Audit::record_denial(const Token& token, const http::Request& request,
                           const std::string& reason) {
-  auto line = begin_line(AuditKind::denied, token, request);
+  auto line = begin_line(AuditKind::denied, token, request_text(request));
   if (!line) return;
   line->fields.update({{"reason", reason.substr(0, reason.find(';'))}, {"status", 403}});
+  line->fields["peer"] = request.peer;
   log_->add(shortened_line(*std::move(line)));
 }
 
-void Audit::record_takeover(const Token& token, const std::string& group,
-                            const std::string& id) const {
-  LogLine line = audit_line(token, "PUT /v1/groups/" + group + "/members/" + id);
-  line.fields.update({{"cause", "updated"}, {"status", 200}});
-  log_->add(std::move(line));
-}
-
-void Audit::note_holder(const Token& token, std::string_view group, std::string_view id) {
-  if (token.hash.empty()) return;
-  holders_.resize(holder_slots);
-  const auto [slot, fingerprint] = holder_entry(token, group, id);
-  holders_[slot] = fingerprint;
-}
-
-bool Audit::is_holder(const Token& token, std::string_view group, std::string_view id) const {
-  if (token.hash.empty()) return true;  // without tokens, all clients look the same
-  const auto [slot, fingerprint] = holder_entry(token, group, id);
-  return !holders_.empty() && holders_[slot] == fingerprint;
+void Audit::record_change(AuditKind kind, const Token& token, const std::string& request,
+                          const LogFields& details) {
+  auto line = begin_line(kind, token, request);
+  if (!line) return;
+  line->fields.update(details);
+  log_->add(shortened_line(*std::move(line)));
 }
 
 }  // namespace rollcall::agent

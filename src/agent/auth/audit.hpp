@@ -4,18 +4,20 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
-#include <vector>
 
 #include "agent/auth/token_file.hpp"
 #include "agent/telemetry/log_queue.hpp"
 #include "base/rate_limit.hpp"
 #include "http/server.hpp"
+#include "rollcall/groups.hpp"
 #include "rollcall/member.hpp"
 
 namespace rollcall::agent {
@@ -26,9 +28,17 @@ enum class AuditKind : std::uint8_t {
   denied      // a warning, limited likewise
 };
 
+/// How to log a request that takes something away from a member of a group: always if another token
+/// made that member, and not at all if this token did. It is routine if that is not known.
+std::optional<AuditKind> kind_of_change(const Token& token,
+                                        const std::expected<GroupOutcome, Error>& outcome);
+
+/// The method and the decoded path.
+std::string request_text(const http::Request& request);
+
 /// Logs which token asked for a change, and the status that it got.
 ///
-/// Threads: one server's. The responders that it returns may be used on any.
+/// Threads: one server's. record_change(), and the responders that it returns, may be used on any.
 class Audit {
  public:
   explicit Audit(std::shared_ptr<LogQueue> log) : log_(std::move(log)) {}
@@ -46,16 +56,9 @@ class Audit {
                                                     const Member& self, const Service& service);
   /// For a request, or one call of a batch, that is outside the token's prefixes.
   void record_denial(const Token& token, const http::Request& request, const std::string& reason);
-  /// For a join that turned out to change the lease or check of a member that the token did not
-  /// hold. Any thread may call this.
-  void record_takeover(const Token& token, const std::string& group, const std::string& id) const;
-
-  /// Notes that the token has joined or renewed that member of a group. Releasing one's own lock is
-  /// then told apart from ending somebody else's.
-  void note_holder(const Token& token, std::string_view group, std::string_view id);
-  /// The table has a fixed size. If it has forgotten a holder, that only costs a line in the log.
-  [[nodiscard]] bool is_holder(const Token& token, std::string_view group,
-                               std::string_view id) const;
+  /// For a request about a member of a group, once kind_of_change() has its outcome.
+  void record_change(AuditKind kind, const Token& token, const std::string& request,
+                     const LogFields& details);
 
  private:
   struct Allowance {
@@ -64,12 +67,11 @@ class Audit {
   };
 
   /// Nothing if the token has used up its lines of that kind.
-  std::optional<LogLine> begin_line(AuditKind kind, const Token& token,
-                                    const http::Request& request);
+  std::optional<LogLine> begin_line(AuditKind kind, const Token& token, const std::string& request);
 
   std::shared_ptr<LogQueue> log_;
+  std::mutex allowances_mutex_;
   std::map<std::pair<std::string, AuditKind>, Allowance> allowances_;  // by the token's hash
-  std::vector<std::uint32_t> holders_;                                 // fingerprints
   std::map<std::size_t, std::size_t> registrations_;  // hashes of an id and its last body
 };
 

@@ -52,12 +52,18 @@ NameScope parse_scope(Right role, std::string_view text) {
   return scope;
 }
 
+std::string token_label(const Token& token) {
+  if (token.name.empty()) return "#" + token.hash.substr(0, 8);
+  const std::string label = shown(token.name);
+  return label.starts_with('(') ? "'" + label + "'" : label;
+}
+
 /// Errors quote nothing, because somebody may have written the token itself into the file.
 std::expected<Token, std::string> parse_token(std::string_view rights, std::istream& rest) {
   Token token;
   rest >> token.hash;
   std::getline(rest, token.name);
-  token.name = std::string(trim(token.name));
+  token.name = without_tokens(std::string(trim(token.name)));
   const std::size_t colon = rights.find(':');
   const auto* const role = std::ranges::find(roles, rights.substr(0, colon), &NamedRole::first);
   if (role == roles.end() || token.hash.size() != hash_digits || !is_lower_hex(token.hash)) {
@@ -66,6 +72,7 @@ std::expected<Token, std::string> parse_token(std::string_view rights, std::istr
         "and a comment, as `rollcall token create ROLE` prints them");
   }
   token.right = role->second;
+  token.label = token_label(token);
   if (colon != std::string_view::npos) {
     token.scope = parse_scope(token.right, rights.substr(colon + 1));
   }
@@ -77,9 +84,37 @@ std::expected<Token, std::string> parse_token(std::string_view rights, std::istr
 
 }  // namespace
 
+std::string Token::stored_name() const {
+  constexpr std::size_t bytes_max = 128;  // each lease keeps a copy
+  if (hash.empty()) return {};
+  const bool fits = name.size() <= bytes_max && is_utf8(name);
+  return !name.empty() && fits ? name : "#" + hash.substr(0, 8);
+}
+
 const SharedToken& anonymous_token() {
-  static const SharedToken token = std::make_shared<const Token>(Token{.name = "none"});
+  static const SharedToken token =
+      std::make_shared<const Token>(Token{.name = "none", .label = "(none)"});
   return token;
+}
+
+const SharedToken& unknown_token() {
+  static const SharedToken token =
+      std::make_shared<const Token>(Token{.right = Right::open, .label = "(unknown)"});
+  return token;
+}
+
+std::string without_tokens(std::string text) {
+  constexpr std::string_view prefix = "rollcall_";
+  constexpr std::size_t secret_size = 43;
+  constexpr std::size_t token_size = prefix.size() + secret_size;
+  for (auto at = text.find(prefix); at != std::string::npos; at = text.find(prefix, at + 1)) {
+    // A DNS label has the same alphabet as a token.
+    const std::string_view word = std::string_view(text).substr(at, token_size);
+    if (word.size() == token_size && is_valid_label(word)) {
+      text.replace(at + prefix.size(), secret_size, "...");
+    }
+  }
+  return text;
 }
 
 std::string_view role_text(Right role) {

@@ -23,7 +23,13 @@ struct Token {
   NameScope scope = {};
   std::string hash = {};
   std::string name = {};
+  /// The name as metrics and warnings show it: short, printable and never empty. A label in
+  /// parentheses is not from the token file.
+  std::string label = {};
 
+  /// What is stored with its leases: the name, so that a client can rotate its token, or else the
+  /// beginning of the hash. Empty for anonymous_token().
+  [[nodiscard]] std::string stored_name() const;
   /// The scope decides and not the hash, so that a client can rotate its token.
   [[nodiscard]] bool may_use_stream_of(const Token& opener) const {
     return scope.includes(opener.scope);
@@ -35,6 +41,11 @@ using Tokens = std::map<std::string, SharedToken, std::less<>>;
 
 /// Stands for every client of an agent that asks for no token. It has no hash.
 const SharedToken& anonymous_token();
+/// Stands for every token that is not in the file. It has no hash and no rights.
+const SharedToken& unknown_token();
+
+/// Hides anything in the text that has the form of a token.
+std::string without_tokens(std::string text);
 
 /// "read", "write" or "operate".
 std::string_view role_text(http::Right role);

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "agent/auth/token_log.hpp"
 #include "seal/token.hpp"
 
 namespace rollcall::agent {
@@ -18,15 +19,6 @@ http::Response refusal(const http::Problem& problem) {
   return response;
 }
 
-/// What follows "Bearer"; empty if nothing does.
-std::string_view shown_token(const http::Request& request) {
-  constexpr std::string_view scheme = "Bearer ";
-  const std::string_view value = request.header("Authorization").value_or("");
-  const bool is_bearer = value.size() > scheme.size() &&
-                         http::equals_ignoring_case(value.substr(0, scheme.size()), scheme);
-  return is_bearer ? value.substr(scheme.size()) : std::string_view();
-}
-
 /// Takes the same time wherever they differ.
 bool is_same_secret(std::string_view a, std::string_view b) {
   if (a.size() != b.size()) return false;
@@ -37,9 +29,10 @@ bool is_same_secret(std::string_view a, std::string_view b) {
 
 }  // namespace
 
-TokenGate::TokenGate(std::string path, Complain complain, Clock::time_point now)
+TokenGate::TokenGate(std::string path, Complain complain, Clock::time_point now, TokenLog* log)
     : path_(std::move(path)),
-      complain_(std::move(complain)) {
+      complain_(std::move(complain)),
+      log_(log) {
   look(now);
 }
 
@@ -54,6 +47,7 @@ void TokenGate::look(Clock::time_point now) {
     tokens_ = std::move(*tokens);
     verified_.clear();
     ++generation_;
+    if (log_ != nullptr) log_->on_tokens(tokens_);
   } else if (was_there || found) {
     complain_(tokens.error() + "; the previous tokens stay valid");
   }
@@ -62,6 +56,19 @@ void TokenGate::look(Clock::time_point now) {
 std::uint64_t TokenGate::generation(Clock::time_point now) {
   if (now - looked_ >= look_interval) look(now);
   return generation_;
+}
+
+std::string_view TokenGate::shown_token(const http::Request& request) {
+  constexpr std::string_view scheme = "Bearer ";
+  const std::string_view value = request.header("Authorization").value_or("");
+  const bool is_bearer = value.size() > scheme.size() &&
+                         http::equals_ignoring_case(value.substr(0, scheme.size()), scheme);
+  return is_bearer ? value.substr(scheme.size()) : std::string_view();
+}
+
+SharedToken TokenGate::or_placeholder(SharedToken found, const http::Request& request) {
+  if (found) return found;
+  return shows_token(request) ? unknown_token() : anonymous_token();
 }
 
 bool TokenGate::shows_token(const http::Request& request) {

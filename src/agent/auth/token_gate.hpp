@@ -16,6 +16,8 @@
 
 namespace rollcall::agent {
 
+class TokenLog;
+
 /// Admits requests with a token that has the required role. The file is reread soon after it
 /// changes; while it is invalid, the previous tokens stay valid.
 ///
@@ -26,8 +28,8 @@ class TokenGate {
   using Clock = std::chrono::steady_clock;
   static constexpr std::chrono::seconds look_interval{1};
 
-  /// The file was found to be right.
-  TokenGate(std::string path, Complain complain, Clock::time_point now);
+  /// The file was found to be right. `log` gets each valid version of it, and may be null.
+  TokenGate(std::string path, Complain complain, Clock::time_point now, TokenLog* log = nullptr);
 
   /// The refusal; nothing if the request may pass.
   std::optional<http::Response> objection(const http::Request& request, http::Right needed,
@@ -43,6 +45,10 @@ class TokenGate {
   /// How often the tokens were replaced. Reads the file again if that is due.
   std::uint64_t generation(Clock::time_point now);
 
+  /// What follows "Bearer" in the header Authorization; empty if nothing does.
+  static std::string_view shown_token(const http::Request& request);
+  /// For metrics and the log: `found`, or else the token that stands for the request's client.
+  static SharedToken or_placeholder(SharedToken found, const http::Request& request);
   static bool shows_token(const http::Request& request);
   static std::optional<http::Response> objection_to_role(http::Right role, http::Right needed);
 
@@ -56,6 +62,7 @@ class TokenGate {
 
   std::string path_;
   Complain complain_;
+  TokenLog* log_;
   Tokens tokens_;
   /// Those of tokens_ that clients have shown, by std::hash, so that each costs one SHA-256.
   std::unordered_map<std::size_t, Verified> verified_;

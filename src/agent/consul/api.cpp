@@ -45,18 +45,6 @@ const Path* find_path(const std::vector<Path>& paths, std::string_view raw_path,
   return nullptr;
 }
 
-/// Where these clients put their token: the header that rollcall reads is added.
-Request with_token(const Request& request) {
-  Request shown = request;
-  if (request.header("Authorization")) return shown;
-  auto token = request.header("X-Consul-Token");
-  if (!token) token = request.parameter("token");
-  if (token && !token->empty()) {
-    shown.headers.emplace_back("Authorization", "Bearer " + std::string(*token));
-  }
-  return shown;
-}
-
 /// Ignoring these would give a client of "staging" the instances of production.
 std::optional<Response> objection_to_namespace(const Request& request) {
   for (const auto& [parameter, header] :
@@ -140,6 +128,17 @@ Response own_health(const discovery::Catalog& catalog, const Member& self, const
 
 }  // namespace
 
+Request with_token(const Request& request) {
+  Request shown = request;
+  if (request.header("Authorization")) return shown;
+  auto token = request.header("X-Consul-Token");
+  if (!token) token = request.parameter("token");
+  if (token && !token->empty()) {
+    shown.headers.emplace_back("Authorization", "Bearer " + std::string(*token));
+  }
+  return shown;
+}
+
 ConsulApi::ConsulApi(agent::AgentPort& agent, Setup setup)
     : agent_(agent),
       setup_(std::move(setup)),
@@ -217,7 +216,10 @@ void ConsulApi::answer_question(const Request& request, const agent::SharedToken
         read->index == nullptr
             ? token->scope.objection(http::Access::reads, agent::NameKind::service, name)
             : std::nullopt;
-    if (problem) return responder.respond(permission_denied(problem->message));
+    if (problem) {
+      if (setup_.audit != nullptr) setup_.audit->record_denial(*token, request, problem->message);
+      return responder.respond(permission_denied(problem->message));
+    }
     return answer_read(request, *read, std::move(*wanted), directory_,
                        rechecked(request, token, responder));
   }

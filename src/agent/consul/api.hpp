@@ -19,6 +19,9 @@
 
 namespace rollcall::consul {
 
+/// A copy that has the token in the header Authorization, wherever the client has put it.
+http::Request with_token(const http::Request& request);
+
 /// The part of Consul's HTTP API that programs find and offer services with.
 ///
 /// As these clients need it: changes are taken by GET, too, but from no web page; tokens come in

@@ -4,7 +4,9 @@
 
 #include <utility>
 
+#include "agent/auth/token_log.hpp"
 #include "http/guard.hpp"
+#include "io/system/clock.hpp"
 #include "io/system/random_seed.hpp"
 
 namespace rollcall::agent {
@@ -73,17 +75,31 @@ void DiscoveryPorts::start_consul(const Host& host, const schema::Settings& sett
                                  .knows_services = host.knows_services,
                                  .audit = audit_.get()};
   if (!settings.token_file.empty()) {
-    gate_ =
-        std::make_unique<TokenGate>(settings.token_file, host.complain, TokenGate::Clock::now());
+    gate_ = std::make_unique<TokenGate>(settings.token_file, host.complain, TokenGate::Clock::now(),
+                                        &host.token_log);
     setup.token_of = [tokens = gate_.get()](const http::Request& request) {
       return tokens->token_of(request, TokenGate::Clock::now());
     };
-    setup.gate = [tokens = gate_.get()](const http::Request& request, http::Right needed) {
-      return tokens->objection(request, needed, TokenGate::Clock::now());
+    setup.gate = [tokens = gate_.get(), &log = host.token_log](const http::Request& request,
+                                                               http::Right needed) {
+      const auto now = TokenGate::Clock::now();
+      auto refusal = tokens->objection(request, needed, now);
+      if (refusal) {
+        const SharedToken token =
+            TokenGate::or_placeholder(tokens->token_of(request, now), request);
+        log.on_response(request, *token, *refusal, runtime::current_instant());
+      }
+      return refusal;
     };
   }
   consul_ = std::make_unique<consul::ConsulApi>(host.agent, std::move(setup));
-  consul_server_->start(
+  const auto client_of = [tokens = gate_.get()](const http::Request& request) {
+    if (tokens == nullptr) return anonymous_token();
+    const http::Request shown = consul::with_token(request);
+    return TokenGate::or_placeholder(tokens->token_of(shown, TokenGate::Clock::now()), shown);
+  };
+  host.traffic.start(
+      *consul_server_, TokenTraffic::Api::consul, client_of, host.policy,
       [api = consul_.get()](const http::Request& request, const http::Responder& responder) {
         api->handle(request, responder);
       });

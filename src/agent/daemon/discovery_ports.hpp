@@ -12,6 +12,7 @@
 #include "agent/api/agent_port.hpp"
 #include "agent/auth/token_gate.hpp"
 #include "agent/consul/api.hpp"
+#include "agent/telemetry/token_traffic.hpp"
 #include "discovery/dns_server.hpp"
 #include "discovery/group_leaders.hpp"
 #include "http/server.hpp"
@@ -42,6 +43,9 @@ class DiscoveryPorts {
     /// What is wrong with the file of tokens.
     TokenGate::Complain complain;
     std::shared_ptr<LogQueue> log;
+    http::Policy policy;
+    TokenTraffic& traffic;
+    TokenLog& token_log;
   };
   void start(const Host& host, const schema::Settings& settings);
   /// Null if Consul's API is off.

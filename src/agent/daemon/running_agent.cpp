@@ -6,22 +6,19 @@
 #include <array>
 #include <csignal>
 #include <filesystem>
-#include <tuple>
 #include <utility>
-
-#include <sys/resource.h>
 
 #include "agent/api/api.hpp"
 #include "agent/api/route_work.hpp"
 #include "agent/auth/key_file_check.hpp"
-#include "agent/config/founding.hpp"
 #include "agent/config/own_address.hpp"
+#include "agent/daemon/start_log.hpp"
+#include "agent/telemetry/event_fields.hpp"
 #include "agent/telemetry/group_log.hpp"
-#include "base/address.hpp"
-#include "base/address_range.hpp"
+#include "agent/telemetry/incident_log.hpp"
 #include "base/bytes.hpp"
-#include "base/version.hpp"
 #include "http/guard.hpp"
+#include "io/system/clock.hpp"
 #include "io/system/durable_file.hpp"
 #include "io/system/random_seed.hpp"
 #include "member/readiness.hpp"
@@ -45,16 +42,6 @@ constexpr auto same_signal = 100ms;
 /// have told the others; this much later something is wrong.
 constexpr auto leave_margin = 4s;  // a vote is handed over first, within 3 s
 constexpr std::size_t sessions_bytes_max = std::size_t{1} << 20U;
-
-/// ROLLCALL_HTTP says where an agent listens, and to commands which agent they ask: whoever exports
-/// it for the second has an agent listen there too. Says so; empty: the address is from elsewhere.
-std::string surprise_of_http(const Config& config) {
-  const Origin origin = config.origin_of("http");
-  if (origin.source != Origin::Source::environment) return {};
-  return "the API's address is the one that " + origin.name +
-         " says. Commands use that variable too, to find their agent; to set only this agent's "
-         "address, use --http";
-}
 
 StartFailure http_failure(const Config& config, const http::BindError& error) {
   using Kind = http::BindError::Kind;
@@ -89,44 +76,6 @@ Config in_force(Config config, const Agent& agent) {
   return config;
 }
 
-LogLevel level_of(EventType type) {
-  switch (type) {
-    case EventType::member_suspect:
-    case EventType::member_failed:
-    case EventType::protocol_warning:
-      return LogLevel::warn;
-    case EventType::name_conflict:
-      return LogLevel::error;
-    case EventType::member_join:
-    case EventType::member_alive:
-    case EventType::member_leave:
-    case EventType::member_update:
-    case EventType::member_reap:
-    case EventType::protocol_changed:
-    case EventType::view:
-    case EventType::leader_changed:
-    case EventType::user_event:
-      break;
-  }
-  return LogLevel::info;
-}
-
-/// What became of the cluster's settings: from which version to which, and each that changed.
-void append_change(LogFields& fields, const SettingsNews& news) {
-  fields["from"] = news.from.number;
-  fields["to"] = news.to.number;
-  fields["scope"] = news.is_local ? "local" : "cluster";
-  for (const SettingDifference& one : news.differences) {
-    fields[one.name] = one.from + " -> " + one.to;
-  }
-}
-
-/// Whether "HOST:PORT" is on this very host, whichever host reads it.
-bool is_loopback_host(const std::string& host_port) {
-  const auto parsed = parse_host_port(host_port, std::uint16_t{0});
-  return parsed && is_loopback(*parsed);
-}
-
 Clock::time_point after(Clock::time_point now, Duration interval) {
   if (interval == Duration::zero()) return Clock::time_point::max();
   return now + std::chrono::duration_cast<Clock::duration>(interval);
@@ -138,32 +87,6 @@ bool is_at_rest(const Status& status, const MemberList& members) {
          std::ranges::any_of(members, [&](const Member& one) {
            return one.state == MemberState::alive && one.name != status.name;
          });
-}
-
-/// Where clients find the API.
-std::string http_text(const Settings& settings) {
-  if (settings.http.empty()) return "off";
-  return (settings.http_cert_file.empty() ? "" : "https://") + settings.http;
-}
-
-/// Why an API that others than this host reach there is not safe; empty: it is.
-std::string weakness_of_api(const Settings& settings, const std::string& address) {
-  if (address.empty() || is_loopback_host(address)) return {};
-  const bool is_plain = settings.http_cert_file.empty();
-  // A client that shows a certificate is known without a token.
-  const bool is_open = settings.token_file.empty() && settings.http_client_ca_file.empty();
-  std::string text;
-  if (is_plain) {
-    text =
-        "does not use TLS, so its traffic can be read in transit (--http-cert-file, "
-        "--http-key-file)";
-  }
-  if (is_open) {
-    text += std::string(text.empty() ? "" : ", and ") +
-            "does not require a token, so anyone who can reach it can do what an operator can "
-            "(--token-file)";
-  }
-  return text;
 }
 
 std::optional<StartFailure> listen_on_socket_file(http::Server& server, const Settings& settings) {
@@ -186,11 +109,10 @@ std::string listen_for_witnesses(http::Server& server) {
 /// rest.
 http::Limits api_limits(const Settings& settings) {
   http::Limits limits;
-  rlimit descriptors{};
-  if (::getrlimit(RLIMIT_NOFILE, &descriptors) != 0) return limits;
+  const std::uint64_t descriptors = descriptors_max();
+  if (descriptors == 0) return limits;
   const std::size_t share = settings.consul_api.empty() ? 2 : 4;
-  limits.connections_max =
-      std::min<std::size_t>(limits.connections_max, descriptors.rlim_cur / share);
+  limits.connections_max = std::min<std::size_t>(limits.connections_max, descriptors / share);
   limits.streams_max = std::min(limits.streams_max, limits.connections_max * 3 / 4);
   limits.reserve_connections = std::max<std::size_t>(limits.connections_max / 8, 1);
   return limits;
@@ -238,7 +160,7 @@ std::expected<std::unique_ptr<RunningAgent>, StartFailure> RunningAgent::start(
   if (server) running->serve(std::move(server));
   if (identity) running->use_tls(*identity);
   running->begin_to_answer();
-  running->log_start();
+  log_start(log, running->agent_, *running->config_.get(), running->seeds_);
   running->begin_event_log();
   return running;
 }
@@ -267,6 +189,11 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
   if (const auto config = config_.get(); !config->settings.token_file.empty()) {
     ask_for_tokens(config->settings);
   }
+  limits_.add_server("", *server_);
+  if (const http::Server* const consul = ports_.consul_server()) {
+    limits_.add_server("consul_", *consul);
+  }
+  limits_.add([this] { return monitor_.service_limits(); });
   const ApiContext context{
       .agent = port_,
       .config = [this] { return config_.get(); },
@@ -276,17 +203,26 @@ void RunningAgent::serve(std::unique_ptr<http::Server> server) {
       .metrics = &metrics_,
       .sign_in = sign_in_ ? &*sign_in_ : nullptr,
       .audit = &audit_,
-      .witness_socket = listen_for_witnesses(*server_)};
+      .witness_socket = listen_for_witnesses(*server_),
+      .traffic = &traffic_,
+      .token_log = &token_log_,
+      .monitor = &monitor_,
+      .limits = &limits_};
   router_.emplace(make_api(context, http::Guard(server_->address())));
   if (!sign_in_) return;
   router_->set_gate([this](const http::Request& request, http::Right needed) {
-    return sign_in_->objection(request, needed, Clock::now());
+    auto refusal = sign_in_->objection(request, needed, Clock::now());
+    if (refusal) {
+      token_log_.on_response(request, *client_of(request), *refusal, runtime::current_instant());
+    }
+    return refusal;
   });
 }
 
 void RunningAgent::ask_for_tokens(const Settings& settings) {
   gate_.emplace(
-      settings.token_file, [this](const std::string& trouble) { complain(trouble); }, Clock::now());
+      settings.token_file, [this](const std::string& trouble) { complain(trouble); }, Clock::now(),
+      &token_log_);
   using Transport = SignIn::Transport;
   SignIn::Setup setup{
       .bound_address = server_->address(),
@@ -306,6 +242,11 @@ void RunningAgent::ask_for_tokens(const Settings& settings) {
     };
   }
   sign_in_.emplace(*gate_, std::move(setup), Clock::now());
+}
+
+SharedToken RunningAgent::client_of(const http::Request& request) {
+  if (!sign_in_) return anonymous_token();
+  return TokenGate::or_placeholder(sign_in_->token_of(request, Clock::now()), request);
 }
 
 void RunningAgent::use_tls(const runtime::TlsIdentity& identity) {
@@ -335,21 +276,26 @@ void RunningAgent::begin_to_answer() {
   if (Groups* const groups = agent_.groups()) {
     group_changes_ = log_group_changes(*groups, queued_log_);
   }
+  incidents_ = monitor_.on_incident(
+      [log = queued_log_](const member::Incident& one) { log->add(incident_line(one)); });
   wakes_ = agent_.on_new_events([this] { wake_readers(); });
   const auto on_overload = [log = queued_log_](const std::string& reason, std::size_t count) {
     log->add({LogLevel::warn, "overloaded", {{"refused", count}, {"reason", reason}}});
   };
-  if (server_) server_->set_policy({work_of, on_overload});
-  if (http::Server* const consul = ports_.consul_server()) consul->set_policy({{}, on_overload});
   ports_.start({.agent = port_,
                 .knows_services = knows_services,
                 .complain = [this](const std::string& trouble) { complain(trouble); },
-                .log = queued_log_},
+                .log = queued_log_,
+                .policy = {.on_overload = on_overload},
+                .traffic = traffic_,
+                .token_log = token_log_},
                config->settings);
   if (!server_) return;
-  server_->start([this](const http::Request& request, const http::Responder& responder) {
-    router_->handle(request, metrics_.counted(responder));
-  });
+  traffic_.start(*server_, TokenTraffic::Api::rollcall,
+                 std::bind_front(&RunningAgent::client_of, this), {work_of, on_overload},
+                 [this](const http::Request& request, const http::Responder& responder) {
+                   router_->handle(request, metrics_.counted(responder));
+                 });
 }
 
 std::expected<void, Error> RunningAgent::reload(const Settings& settings) {
@@ -376,121 +322,13 @@ void RunningAgent::stop() {
   ports_.stop(http_grace);
   if (server_) server_->stop(http_grace);
   agent_.close();
+  incidents_.clear();
   events_ = {};
   group_changes_ = {};
   queued_log_->flush();
 }
 
 // --- The log ------------------------------------------------------------------------------------
-
-void RunningAgent::log_start() const {
-  const auto config = config_.get();
-  const Settings& settings = config->settings;
-  const MemberList members = agent_.members();
-  LogFields fields = {{"version", version()},
-                      {"commit", build_commit()},
-                      {"name", settings.name},
-                      {"id", members.self().id},
-                      {"cluster", settings.cluster},
-                      {"bind", settings.bind},
-                      {"advertise", settings.advertise},
-                      {"http", http_text(settings)},
-                      {"detector", to_text(agent_.settings()->settings.detector)},
-                      {"profile", schema::value_text(settings, *schema::find_key("profile"))}};
-  append_settings(fields);
-  if (!settings.dns.empty()) fields["dns"] = settings.dns;
-  if (!settings.consul_api.empty()) fields["consul_api"] = settings.consul_api;
-  if (!settings.data_dir.empty()) fields["data_dir"] = settings.data_dir;
-  if (!seeds_.empty()) fields["join"] = seeds_;
-  if (!settings.hosts_file.empty()) fields["hosts"] = settings.hosts_file;
-  if (settings.broadcast) fields["broadcast_port"] = settings.broadcast_port;
-  log_.write(LogLevel::info, "agent started", fields);
-  if (const std::string surprise = surprise_of_http(*config); !surprise.empty()) {
-    log_.write(LogLevel::info, surprise, {{"http", settings.http}});
-  }
-  log_open_ports(settings);
-  log_unheard_addresses(settings);
-  if (settings.allow_faults) {
-    log_.write(LogLevel::warn,
-               "anyone who can reach the API can break this member's network (--allow-faults); do "
-               "not use this in production");
-  }
-  const bool looks_for_others =
-      !seeds_.empty() || !settings.hosts_file.empty() || settings.broadcast;
-  const bool begins = settings.agreement.is_introducer || settings.agreement.bootstrap_expect > 0 ||
-                      is_founder(settings);
-  const bool has_log = agent_.groups() != nullptr && !agent_.groups()->status().log.empty();
-  if (!looks_for_others && !begins && !has_log) {
-    log_.write(LogLevel::warn,
-               "no --join is given, so this member waits for others to find it. If the cluster "
-               "exists, add --join; to create a new one, run 'rollcall bootstrap'");
-  }
-  log_unreachable_address(settings);
-}
-
-/// What others than this host reach, and is not protected.
-void RunningAgent::log_open_ports(const Settings& settings) const {
-  if (!agent_.status().sealed && !is_loopback_host(settings.bind)) {
-    const bool has_key = !settings.key_file.empty() || !settings.keys.empty();
-    log_.write(
-        LogLevel::warn,
-        has_key ? "traffic between members is not encrypted: anyone who can reach a member's port "
-                  "can read it and become a member; if `rollcall keys list` shows a key that all "
-                  "have, run `rollcall keys use ID`"
-                : "this cluster has no key: anyone who can reach a member's port can read its "
-                  "traffic and become a member; give all members the same key with --key-file "
-                  "(`rollcall keygen` prints one)");
-  }
-  for (const auto& [name, key, address] : {std::tuple("the HTTP API ", "http", &settings.http),
-                                           {"Consul's API ", "consul_api", &settings.consul_api}}) {
-    const std::string weakness = weakness_of_api(settings, *address);
-    if (weakness.empty()) continue;
-    log_.write(LogLevel::warn, name + weakness + "; set these, or keep it on loopback",
-               {{key, *address}});
-  }
-}
-
-/// Of names it is not known here which address they will have.
-void RunningAgent::log_unheard_addresses(const Settings& settings) const {
-  const auto allowed = AllowList::parse(settings.allow);
-  if (!allowed || allowed->is_empty()) return;
-  const auto is_unheard = [&allowed](const std::string& text) {
-    const auto address = parse_address(text);
-    return address && !allowed->allows(*address);
-  };
-  if (is_unheard(settings.advertise)) {
-    log_.write(LogLevel::warn,
-               "this member's own address is not in its --allow list, so members with the same "
-               "list ignore it; add it there",
-               {{"advertise", settings.advertise}, {"allow", settings.allow}});
-  }
-  for (const std::string& seed : seeds_) {
-    if (!is_unheard(seed)) continue;
-    log_.write(LogLevel::warn,
-               "a member to join is not in the --allow list, so this member ignores its answers; "
-               "add it there",
-               {{"join", seed}, {"allow", settings.allow}});
-  }
-}
-
-/// Others, told a loopback address, would talk to themselves.
-void RunningAgent::log_unreachable_address(const Settings& settings) const {
-  if (!is_loopback_host(settings.advertise)) return;
-  if (settings.broadcast && !is_loopback_host(settings.bind)) {
-    return log_.write(
-        LogLevel::warn,
-        "this member advertises a loopback address, so members found on the LAN cannot reach it; "
-        "start it when its network is up, or give this host's address with --advertise",
-        {{"advertise", settings.advertise}});
-  }
-  for (const std::string& seed : seeds_) {
-    if (is_loopback_host(seed)) continue;
-    return log_.write(LogLevel::warn,
-                      "this member advertises a loopback address, which only this host can reach, "
-                      "but a seed is on another host; give this host's address with --advertise",
-                      {{"advertise", settings.advertise}, {"seed", seed}});
-  }
-}
 
 /// The member was up before anybody could subscribe, so what it has told already is read from
 /// what it keeps, and the subscription only says that there is more.
@@ -522,44 +360,13 @@ void RunningAgent::log_new_events() {
   }
 }
 
-/// Settings that were kept win over those that the agent was started with: that is said.
-void RunningAgent::append_settings(LogFields& fields) const {
-  const auto now = agent_.settings();
-  if (now->version.number == 0) return;
-  fields["settings_version"] = now->version.number;
-  fields["settings_by"] = now->by;
-}
-
 void RunningAgent::log_event(const Event& event, std::string& lines) {
   if (auto record = views_.on_event(event)) {
     log_.flush(lines);
-    log_.record(level_of(event.type), std::move(*record));
+    log_.record(log_level_of(event), std::move(*record));
   }
   if (event.type == EventType::view) return;  // all of it has been said
-  constexpr std::size_t usual_fields = 8;
-  LogFields fields = LogFields::object();
-  fields.get_ref<LogFields::object_t&>().reserve(usual_fields);
-  fields["member"] = event.member.name;
-  fields["address"] = event.member.address;
-  if (!event.by.empty()) fields["by"] = event.by;
-  if (event.settings) append_change(fields, *event.settings);
-  if (event.type == EventType::leader_changed) {
-    fields["leader"] = event.view ? event.view->leader : std::string();
-  }
-  if (event.user) {
-    fields["event"] = event.user->name;
-    fields["payload"] = event.user->payload;
-    if (event.user->is_replayed) fields["replayed"] = true;
-  }
-  if (!event.message.empty()) fields["reason"] = event.message;
-  fields["id"] = event.member.id;
-  fields["incarnation"] = event.member.incarnation;
-  fields["index"] = event.index;
-  const bool has_failure = std::ranges::any_of(event.services, [](const ServiceEvent& one) {
-    return one.change == ServiceEvent::Change::health && one.health == Health::critical;
-  });
-  log_.collect(lines, has_failure ? LogLevel::warn : level_of(event.type), to_text(event.type),
-               fields);
+  log_.collect(lines, log_level_of(event), to_text(event.type), log_fields_of(event));
 }
 
 void RunningAgent::log_phase(Phase phase) const {

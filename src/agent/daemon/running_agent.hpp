@@ -16,19 +16,23 @@
 #include "agent/auth/certificate_watch.hpp"
 #include "agent/auth/sign_in.hpp"
 #include "agent/auth/token_gate.hpp"
+#include "agent/auth/token_log.hpp"
 #include "agent/config/config.hpp"
 #include "agent/daemon/discovery_ports.hpp"
 #include "agent/daemon/main_loop.hpp"
 #include "agent/handlers/event_handlers.hpp"
 #include "agent/handlers/query_answerers.hpp"
 #include "agent/logs/log_answers.hpp"
+#include "agent/telemetry/agent_limits.hpp"
 #include "agent/telemetry/log.hpp"
 #include "agent/telemetry/metrics.hpp"
 #include "agent/telemetry/stats.hpp"
+#include "agent/telemetry/token_traffic.hpp"
 #include "agent/telemetry/view_log.hpp"
 #include "http/router.hpp"
 #include "http/server.hpp"
 #include "rollcall/agent.hpp"
+#include "runtime/embedding/agent_monitor.hpp"
 
 namespace rollcall::agent {
 
@@ -103,15 +107,12 @@ class RunningAgent {
   void look_whether_alone(const Status& status);
   void serve(std::unique_ptr<http::Server> server);
   void ask_for_tokens(const Settings& settings);
+  /// For metrics and the log; never null. Only the server's thread may call it.
+  SharedToken client_of(const http::Request& request);
   void begin_to_answer();
   /// There may be news for those who wait for them.
   void wake_readers();
   void use_tls(const runtime::TlsIdentity& identity);
-  void log_start() const;
-  void log_open_ports(const Settings& settings) const;
-  void log_unheard_addresses(const Settings& settings) const;
-  void append_settings(LogFields& fields) const;
-  void log_unreachable_address(const Settings& settings) const;
   void begin_event_log();
   void log_new_events();
   void log_event(const Event& event, std::string& lines);
@@ -126,8 +127,12 @@ class RunningAgent {
   MainLoop& loop_;
   std::shared_ptr<LogQueue> queued_log_;
   Audit audit_{queued_log_};
+  TokenTraffic traffic_;
+  TokenLog token_log_{queued_log_};
   std::vector<std::string> seeds_;
   Agent agent_;
+  runtime::AgentMonitor monitor_{agent_};
+  AgentLimits limits_;
   SharedConfig config_;
   AgentPort port_;
   /// The log has no other member, as after `recover`, so the peers that it remembers do not count.
@@ -160,6 +165,7 @@ class RunningAgent {
   MainLoop::Clock::time_point last_event_;
   ViewLog views_;
   // Last, so that no callback finds any of the above gone.
+  std::vector<Subscription> incidents_;
   Subscription wakes_;
   Subscription events_;
   Subscription group_changes_;

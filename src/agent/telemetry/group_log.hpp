@@ -9,7 +9,7 @@
 
 namespace rollcall::agent {
 
-/// Logs the elections, hand-overs and removals that member::GroupTrace picks.
+/// Logs the elections, hand-overs, removals and lost leases that member::GroupTrace picks.
 [[nodiscard]] Subscription log_group_changes(Groups& groups, const std::shared_ptr<LogQueue>& log);
 
 }  // namespace rollcall::agent

@@ -166,12 +166,45 @@ void write_agreement(MetricsText& out, const MetricsSample& sample) {
       .sample(now.write_times);
 }
 
+void write_incidents(MetricsText& out, const MetricsSample& sample) {
+  out.counter("pause_seconds_total", "The length of the pauses of this process that it detected.",
+              Seconds(sample.paused_time).count());
+  if (!sample.agreement) return;
+  const member::IncidentTotals& totals = sample.incidents;
+  out.counter("agreement_outages_total",
+              "Periods of a second or more in which this agent could not write or renew leases.",
+              number(totals.outages));
+  out.counter("agreement_outage_seconds_total",
+              "The length of this agent's outages, including one that still lasts.",
+              Seconds(totals.outage_time).count());
+  out.counter("agreement_elections_total",
+              "Elections of the Raft log's leader that this member has seen.",
+              number(totals.elections));
+}
+
+void write_agent_limits(MetricsText& out, const MetricsSample& sample) {
+  out.family("agent_limit_used_ratio", Type::gauge,
+             "How much of each of this agent's own limits is in use. At 1, it refuses more.");
+  for (const LimitUsage& usage : sample.agent_limits) {
+    out.sample(number(usage.used) / number(usage.limit), {{"limit", usage.name}});
+  }
+}
+
 void write_limits(MetricsText& out, const MetricsSample& sample) {
   if (!sample.agreement) return;
   out.family("limit_used_ratio", Type::gauge,
              "How much of each limit of groups is in use. At 1, joins are refused.");
   for (const LimitUsage& usage : sample.agreement->limits) {
     out.sample(number(usage.used) / number(usage.limit), {{"limit", usage.name}});
+  }
+}
+
+void write_lost_leases(MetricsText& out, const MetricsSample& sample) {
+  if (!sample.agreement) return;
+  out.family("leases_lost_total", Type::counter,
+             "Holders and workers of the whole cluster that had to stop, by reason.");
+  for (const auto& [reason, count] : sample.lost_leases.counts()) {
+    out.sample(number(count), {{"reason", reason}});
   }
 }
 
@@ -192,6 +225,7 @@ std::vector<runtime::ShardSummary> labelled_groups(std::vector<runtime::ShardSum
     rest.count += group.count;
     rest.workers += group.workers;
     rest.condemned += group.condemned;
+    rest.draining += group.draining;
     rest.unowned += group.unowned;
     rest.asked += group.asked;
     rest.stuck_for = std::max(rest.stuck_for, group.stuck_for);
@@ -221,6 +255,8 @@ void write_shards(MetricsText& out, const MetricsSample& sample) {
         &Summary::workers);
   write("shard_workers_condemned", Type::gauge,
         "Workers that keep their shards only until their leases end.", &Summary::condemned);
+  write("shard_workers_draining", Type::gauge, "Workers that are drained, and get no shards.",
+        &Summary::draining);
   write("shard_stuck_seconds", Type::gauge,
         "The longest that a worker has now been asked for shards without releasing one.",
         [](const Summary& group) { return Seconds(group.stuck_for).count(); });
@@ -251,6 +287,13 @@ void write_services(MetricsText& out, const MetricsSample& sample) {
              "Services of this agent's own member: 2 passing, 1 warning, 0 critical.");
   for (const Service& service : sample.members.self().services) {
     out.sample(health_number(service.health), {{"service", service.name}, {"id", service.id}});
+  }
+  out.family("service_drained", Type::gauge,
+             "Whether a service of this agent's own member is drained, which makes it critical.");
+  const Member& self = sample.members.self();
+  for (const Service& service : self.services) {
+    out.sample(service.drained || self.drained ? 1 : 0,
+               {{"service", service.name}, {"id", service.id}});
   }
 }
 
@@ -344,9 +387,12 @@ std::string metrics_page(const MetricsSample& sample) {
   write_detector(out, sample.status, sample.numbers);
   write_traffic(out, sample.status);
   write_agreement(out, sample);
+  write_incidents(out, sample);
   write_groups(out, sample);
+  write_lost_leases(out, sample);
   write_shards(out, sample);
   write_limits(out, sample);
+  write_agent_limits(out, sample);
   write_services(out, sample);
   write_api(out, sample.numbers);
   return out.take();

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "http/server.hpp"
+#include "member/log/incident.hpp"
 #include "rollcall/agent.hpp"
 #include "rollcall/duration_histogram.hpp"
 #include "rollcall/event_type.hpp"
@@ -67,6 +68,11 @@ struct MetricsSample {
   bool is_ready = false;
   bool is_serving = false;
   bool may_restart = false;
+  member::LostLeases lost_leases = {};
+  std::string by_token = {};  // from TokenTraffic::scrape()
+  std::vector<LimitUsage> agent_limits = {};
+  member::IncidentTotals incidents = {};
+  Duration paused_time = {};
 };
 std::string metrics_page(const MetricsSample& sample);
 

@@ -65,6 +65,21 @@ TEST(MetricsTest, ExportsCountersUnderTheNamesOfTheTable) {
   EXPECT_THAT(page, testing::Not(HasSubstr("rollcall_ ")));
 }
 
+TEST(MetricsTest, TellsADrainedServiceFromAFailedOne) {
+  Member self{.name = "a"};
+  self.services = {{.id = "web-1", .name = "web", .drained = "deploy"}, {.id = "db", .name = "db"}};
+  const auto page = [&self] {
+    const auto list =
+        std::make_shared<const MemberList::Storage>(1, std::make_shared<Member>(self));
+    return metrics_page({.members = MemberList("a", list)});
+  };
+
+  EXPECT_THAT(page(), HasSubstr("rollcall_service_drained{service=\"web\",id=\"web-1\"} 1\n"));
+  EXPECT_THAT(page(), HasSubstr("rollcall_service_drained{service=\"db\",id=\"db\"} 0\n"));
+  self.drained = "";
+  EXPECT_THAT(page(), HasSubstr("rollcall_service_drained{service=\"db\",id=\"db\"} 1\n"));
+}
+
 TEST(MetricsTest, CountsAnswersOnTheirWay) {
   Metrics metrics;
   const auto answer = std::make_shared<http::RecordedAnswer>();

@@ -97,15 +97,51 @@ struct GroupSummary {
   std::uint64_t view = 0;
   std::string leader = {};
   std::uint64_t members = 0;
+  std::uint32_t limit = 1;
+  std::uint32_t shards = 0;
+  std::uint64_t waiters = 0;
+  std::string agent = {};
+  std::string token_name = {};
+  std::optional<WallTime> held_since = {};
+  std::optional<WallTime> waiting_since = {};
+  std::string problem = {};
+  std::vector<std::string> ids = {};
+  std::uint64_t holds = 0;
 };
-BOOST_DESCRIBE_STRUCT(GroupSummary, (), (group, view, leader, members));
+BOOST_DESCRIBE_STRUCT(GroupSummary, (),
+                      (group, view, leader, members, limit, shards, waiters, agent, token_name,
+                       held_since, waiting_since, problem, ids, holds));
+ROLLCALL_API_FIELD(GroupSummary::limit, .help = "Left out if 1.", .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::shards, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::waiters, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::agent, .help = "Of the first member.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::token_name, .help = "Of the first member.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::held_since, .help = "Of the first member.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::waiting_since, .help = "Of the first waiter.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::problem, .help = "condemned, stuck, unowned or draining.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::ids, .help = "With ?agent=: its first 8 members.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupSummary::holds,
+                   .help = "With ?agent=: how many of its members are at work.",
+                   .if_default = Default::omitted);
 
 struct Groups {
   std::uint64_t count = 0;
-  std::vector<GroupSummary> groups = {};
+  std::uint64_t total = 0;
+  std::uint64_t unknown_leases = 0;
+  LazyList<GroupSummary> groups = {};
   std::optional<Freshness> freshness = {};
 };
-BOOST_DESCRIBE_STRUCT(Groups, (), (count, groups, freshness));
+BOOST_DESCRIBE_STRUCT(Groups, (), (count, total, unknown_leases, groups, freshness));
+ROLLCALL_API_FIELD(Groups::total, .help = "How many groups match, also beyond ?limit=.");
+ROLLCALL_API_FIELD(Groups::unknown_leases,
+                   .help = "With ?agent=: the leases whose agent is not known.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Groups::freshness, .is_flat = true);
 
 struct GroupMember {
@@ -116,8 +152,24 @@ struct GroupMember {
   Duration ttl = {};
   std::string responsible = {};
   std::optional<MemberCheck> check = {};
+  std::string agent = {};
+  std::string token_name = {};
+  std::optional<WallTime> joined_at = {};
+  std::optional<WallTime> held_since = {};
+  bool draining = false;
 };
-BOOST_DESCRIBE_STRUCT(GroupMember, (), (id, address, meta, since, ttl, responsible, check));
+BOOST_DESCRIBE_STRUCT(GroupMember, (),
+                      (id, address, meta, since, ttl, responsible, check, agent, token_name,
+                       joined_at, held_since, draining));
+ROLLCALL_API_FIELD(GroupMember::agent, .help = "The agent through which it took its lease.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupMember::token_name, .help = "Of the API token that it joined with.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupMember::draining, .help = "It was asked to stop, or for all its shards.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupMember::joined_at, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(GroupMember::held_since, .help = "Left out while it waits, and in changes.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(GroupMember::ttl, .help = "Null if the member has no lease.",
                    .if_default = Default::null);
 ROLLCALL_API_FIELD(GroupMember::check, .if_default = Default::omitted);
@@ -166,7 +218,8 @@ struct GroupChange {
   std::uint64_t incarnation = 0;
 };
 BOOST_DESCRIBE_STRUCT(GroupChange, (), (group, id, view, changed, leads, incarnation));
-ROLLCALL_API_FIELD(GroupChange::incarnation, .help = "Only if this request added the member.",
+ROLLCALL_API_FIELD(GroupChange::incarnation,
+                   .help = "Only if this request added the member, or drained its lease.",
                    .if_default = Default::omitted);
 ROLLCALL_API_FIELD(GroupChange::leads, .help = "Only after joining.",
                    .if_default = Default::omitted);

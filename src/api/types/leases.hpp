@@ -41,9 +41,10 @@ struct LeaseCall {
   std::string claim = {};
   bool watch = false;
   std::vector<HeldShard> shards = {};
+  bool lapsed = false;
 };
 BOOST_DESCRIBE_STRUCT(LeaseCall, (),
-                      (action, group, id, incarnation, member, claim, watch, shards));
+                      (action, group, id, incarnation, member, claim, watch, shards, lapsed));
 template <>
 inline constexpr bool is_sparse<LeaseCall> = true;
 ROLLCALL_API_FIELD(LeaseCall::action, .is_required = true);
@@ -51,6 +52,9 @@ ROLLCALL_API_FIELD(LeaseCall::group, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::id, .is_required = true);
 ROLLCALL_API_FIELD(LeaseCall::incarnation, .help = "Required for all but a read and a join.");
 ROLLCALL_API_FIELD(LeaseCall::shards, .help = "What a hand_over releases.");
+ROLLCALL_API_FIELD(
+    LeaseCall::lapsed,
+    .help = "The holder had to stop for want of a renewal, which counts as a lost lease.");
 ROLLCALL_API_FIELD(LeaseCall::claim,
                    .help = "A random text. A read says whether a join with it created the member.");
 ROLLCALL_API_FIELD(LeaseCall::watch, .help = "End the lease when the witness sees its holder end.");

@@ -46,9 +46,11 @@ struct ShardSummary {
   std::uint32_t asked = 0;
   Duration stuck_ms = {};
   std::uint64_t moves = 0;
+  std::uint32_t draining = 0;
 };
 BOOST_DESCRIBE_STRUCT(ShardSummary, (),
-                      (group, view, shards, workers, condemned, unowned, asked, stuck_ms, moves));
+                      (group, view, shards, workers, condemned, unowned, asked, stuck_ms, moves,
+                       draining));
 ROLLCALL_API_FIELD(ShardSummary::moves, .help = "Since the group was last empty.");
 
 struct ShardSummaries {

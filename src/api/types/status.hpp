@@ -79,11 +79,29 @@ struct MemberCounts {
 };
 BOOST_DESCRIBE_STRUCT(MemberCounts, (), (alive, suspect, failed, left));
 
+struct LostLease {
+  WallTime time = {};
+  std::string group = {};
+  std::string id = {};
+  std::string reason = {};
+  std::string agent = {};
+  std::string token_name = {};
+};
+BOOST_DESCRIBE_STRUCT(LostLease, (), (time, group, id, reason, agent, token_name));
+ROLLCALL_API_FIELD(LostLease::agent, .if_default = Default::omitted);
+ROLLCALL_API_FIELD(LostLease::token_name, .if_default = Default::omitted);
+
 struct Agreement {
   std::string engine = "off";
   std::optional<AgreementStatus> state = {};
+  Entries<std::uint64_t> leases_lost = {};
+  std::vector<LostLease> recent_losses = {};
 };
-BOOST_DESCRIBE_STRUCT(Agreement, (), (engine, state));
+BOOST_DESCRIBE_STRUCT(Agreement, (), (engine, state, leases_lost, recent_losses));
+ROLLCALL_API_FIELD(Agreement::leases_lost, .help = "By reason, since this agent started.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Agreement::recent_losses, .help = "At most 16, the latest first.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Agreement::engine,
                    .help = "raft or etcd; or off, and then there are no other fields.");
 ROLLCALL_API_FIELD(Agreement::state, .is_flat = true);
@@ -114,6 +132,7 @@ struct Status {
   std::uint64_t event_index = 0;
   std::uint64_t faults = 0;
   std::uint64_t descriptors_max = 0;
+  std::vector<LimitUsage> limits = {};
   MemberCounts members = {};
   Entries<std::uint64_t> join_tries = {};
   Agreement agreement = {};
@@ -124,12 +143,14 @@ BOOST_DESCRIBE_STRUCT(Status, (),
                        join_stage, shut_out, risks_second_log, uptime_s, health, loop_lag_ms,
                        transport, links, udp_unreachable, address_trouble, reload_trouble,
                        skipped_files, probe_interval_ms, event_index, faults, descriptors_max,
-                       members, join_tries, agreement, counters));
+                       limits, members, join_tries, agreement, counters));
 ROLLCALL_API_FIELD(Status::commit, .help = "The commit that the agent was built from.");
 ROLLCALL_API_FIELD(Status::join_tries, .help = "How often each stage of joining has begun.");
 ROLLCALL_API_FIELD(Status::reload_trouble, .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Status::skipped_files,
                    .help = "Service files that are not loaded, each with the reason.",
+                   .if_default = Default::omitted);
+ROLLCALL_API_FIELD(Status::limits, .help = "The use of this agent's own limits.",
                    .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Status::counters, .is_flat = true);
 

@@ -7,11 +7,13 @@
 
 #include <fmt/format.h>
 
+#include "base/phrases.hpp"
 #include "base/text.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/client/view_follower.hpp"
 #include "cli/commands.hpp"
 #include "cli/commands/group_options.hpp"
+#include "cli/output/group_text.hpp"
 #include "cli/output/leftovers.hpp"
 #include "cli/output/shown_pairs.hpp"
 #include "terminal/checks.hpp"
@@ -22,32 +24,6 @@
 namespace rollcall::cli {
 namespace {
 
-const char* role_in(const api::Group& group, bool leads) {
-  if (group.shards > 0) return "worker";
-  if (group.limit > 1) return leads ? "holder" : "waiter";
-  return leads ? "leader" : "member";
-}
-
-void print_group_members(const api::Group& group, const ShownPairs& meta) {
-  Table table({{"ID"},
-               {"ROLE"},
-               {"ADDRESS"},
-               {"SINCE", Align::right},
-               {"TTL", Align::right},
-               {"RESPONSIBLE"},
-               {"META"}});
-  std::uint32_t place = 0;
-  for (const api::GroupMember& member : group.members) {
-    const bool leads = group.shards == 0 && ++place <= group.limit;
-    table.add({Cell(member.id, leads ? Paint::bold : Paint::none), role_in(group, leads),
-               member.address, fmt::to_string(member.since),
-               member.ttl == Duration::zero() ? "-" : duration_text(member.ttl), member.responsible,
-               meta.text(*member.meta)});
-  }
-  std::cout << table.text(stdout_colours());
-  tell_staleness(group.freshness, "group members");
-}
-
 struct ReadOptions {
   AgentOptions agent;
   std::string group;
@@ -55,11 +31,22 @@ struct ReadOptions {
   bool stored = false;
   bool all = false;
   ShownPairs shown_meta;
+  std::string prefix;
+  std::string held_at;  // an agent's name
+  bool has_problems_first = false;
+  std::optional<std::uint64_t> limit;
 
+  /// Has only what was asked for, because an older agent refuses the filters.
   [[nodiscard]] client::Parameters query() const {
-    if (stored) return {{"consistency", "stored"}};
-    if (!linearizable) return {};
-    return {{"consistency", "linearizable"}};
+    client::Parameters query;
+    if (stored || linearizable) {
+      query.emplace_back("consistency", stored ? "stored" : "linearizable");
+    }
+    if (!prefix.empty()) query.emplace_back("prefix", prefix);
+    if (!held_at.empty()) query.emplace_back("agent", held_at);
+    if (has_problems_first) query.emplace_back("order", "problems");
+    if (limit) query.emplace_back("limit", std::to_string(*limit));
+    return query;
   }
 };
 
@@ -70,11 +57,18 @@ void add_read_flags(CLI::App& command, ReadOptions& options) {
       .add_flag("--stored", options.stored,
                 "Show this agent's copy even if it has not caught up; it may be far out of date")
       ->excludes("--linearizable");
+  command.add_option("--limit", options.limit, "List only the first N")
+      ->check(whole_number(1, std::numeric_limits<std::uint32_t>::max()))
+      ->type_name("N");
   add_agent_flags(command, options.agent);
 }
 
+void remark_on_limit(const std::string& what, std::uint64_t shown, std::uint64_t total) {
+  if (shown < total) remark(what, fmt::format("the first {} of {} are shown", shown, total));
+}
+
 void print_groups(const api::Groups& answer, const ReadOptions& options) {
-  auto rows = answer.groups;
+  std::vector<api::GroupSummary> rows(answer.groups.begin(), answer.groups.end());
   std::string note;
   if (!options.all) {
     // The queue of deploy/debian/after-upgrade. Groups cannot be deleted.
@@ -82,18 +76,23 @@ void print_groups(const api::Groups& answer, const ReadOptions& options) {
         rows, [](const auto& one) { return one.group == "rollcall-restart" && one.members == 0; });
     note = hide_leftovers(rows, "empty groups", [](const auto& one) { return one.members == 0; });
   }
-  Table table({{"GROUP"}, {"VIEW", Align::right}, {"LEADER"}, {"MEMBERS", Align::right}});
-  for (const api::GroupSummary& group : rows) {
-    table.add(
-        {group.group, fmt::to_string(group.view), group.leader, fmt::to_string(group.members)});
+  std::cout << groups_text(rows, std::chrono::system_clock::now(), stdout_colours());
+  remark_on_limit("groups", answer.count, answer.total);
+  if (answer.unknown_leases > 0) {
+    remark("groups", "not listed: " + counted(answer.unknown_leases, "lease") +
+                         " whose agent is not known, as after an upgrade");
   }
-  std::cout << table.text(stdout_colours());
   if (!note.empty()) remark("groups", note);
   tell_staleness(answer.freshness, "groups");
 }
 
 Outcome<ExitCode> run_groups(const ReadOptions& options) {
   const auto answer = ask(options.agent, "groups", api::list_groups, {.query = options.query()});
+  // An empty list must not make a mistyped host look free.
+  if (answer && answer->total == 0 && !options.held_at.empty()) {
+    const auto member = ask(options.agent, "groups", api::get_member, {.path = {options.held_at}});
+    if (!member) return std::unexpected(member.error());
+  }
   return present(options.agent, answer,
                  [&options](const api::Groups& list) { print_groups(list, options); });
 }
@@ -102,7 +101,10 @@ Outcome<ExitCode> run_group_members(const ReadOptions& options) {
   const auto answer = ask(options.agent, "group members", api::get_group,
                           {.path = {options.group}, .query = options.query()});
   return present(options.agent, answer, [&options](const api::Group& group) {
-    print_group_members(group, options.shown_meta);
+    std::cout << group_members_text(group, options.shown_meta, std::chrono::system_clock::now(),
+                                    stdout_colours());
+    remark_on_limit("group members", group.members.size(), group.count);
+    tell_staleness(group.freshness, "group members");
   });
 }
 
@@ -159,6 +161,11 @@ Outcome<ExitCode> take_out(const MemberOptions& options, const std::string& what
     if (options.agent.json) remark(what, text);
     return present_line(options.agent, answer, text);
   }
+  if (answer && !query.empty() && options.group != "cluster") {
+    remark(what, "this does not wait: if " + options.id +
+                     " still runs, it works beside its successor until it notices; 'rollcall "
+                     "group drain' is the safe way");
+  }
   return present(options.agent, answer, [&](const api::GroupChange& change) {
     std::cout << fmt::format("{} {} {} (view {})\n", options.id, done, options.group, change.view);
   });
@@ -191,9 +198,18 @@ void add_member_command(CLI::App& family, Invocation& invocation, const char* na
 }  // namespace
 
 void add_group_commands(CLI::App& program, Invocation& invocation) {
-  auto& groups = add_command(program, "groups", "List the named groups");
+  auto& groups = add_command(program, "groups", "List the groups and locks, with their holders");
   auto& options = on_run<ReadOptions>(groups, invocation, run_groups);
   groups.add_flag("--all", options.all, "List empty groups, however many there are");
+  groups.add_option("--prefix", options.prefix, "Only the names that begin with this")
+      ->type_name("PREFIX");
+  groups
+      .add_option("--agent", options.held_at,
+                  "Only the groups with a member that took its lease through this agent")
+      ->check(check_name)
+      ->type_name("NAME");
+  groups.add_flag("--problems-first", options.has_problems_first,
+                  "Begin with unowned and stuck shards, drains, and groups with waiters");
   add_read_flags(groups, options);
 
   auto& family = add_command(program, "group", "Join, leave, follow and lead named groups");
@@ -204,7 +220,8 @@ void add_group_commands(CLI::App& program, Invocation& invocation) {
                      run_group_leave);
   add_member_command(family, invocation, "heartbeat", "Renew a client's lease once",
                      run_group_heartbeat);
-  add_member_command(family, invocation, "remove", "Take a client out of a group as an operator",
+  add_member_command(family, invocation, "remove",
+                     "Take a client out of a group at once, even if it still works; see drain",
                      run_group_remove);
   add_members(family, invocation);
   add_watch(family, invocation);

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <csignal>
 #include <iostream>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -26,14 +27,15 @@ void print_joined(const client::Answer<api::GroupChange>& joined, const AgentOpt
 }
 
 /// Whether the client has a lease now. It joins again if it was removed.
-bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place) {
+bool renew_or_rejoin(const AgentOptions& agent, const GroupPlace& place, std::string& last_error) {
   const auto renewed = ask(agent, place.what, api::renew_lease,
                            client::renewal_request({place.group, place.id},
                                                    LeaseTerms{place.spec.ttl}.request_timeout()));
   if (renewed || renewed.error().agent_code != "unknown-member") return renewed.has_value();
-  remark(place.what, "it was removed; joining again");
+  if (last_error.empty()) remark(place.what, "it was removed; joining again");
   const auto joined = take_place(agent, place);
-  if (!joined) std::cerr << to_text(joined.error());
+  const std::string error = joined ? "" : to_text(joined.error());
+  if (std::exchange(last_error, error) != error) std::cerr << error;
   return joined.has_value();
 }
 
@@ -42,8 +44,9 @@ Outcome<ExitCode> keep(const AgentOptions& agent, const GroupPlace& place,
                        const SignalQueue& signals) {
   const LeaseTerms terms{place.spec.ttl};
   bool is_held = true;
+  std::string last_error;
   while (!signals.wait(is_held ? terms.heartbeat_interval() : terms.retry_interval())) {
-    is_held = renew_or_rejoin(agent, place);
+    is_held = renew_or_rejoin(agent, place, last_error);
   }
   const auto left = give_up_place(agent, place, 0, ReleaseCause::left);
   if (!left && left.error().agent_code != "unknown-member") return std::unexpected(left.error());

@@ -106,6 +106,67 @@ Outcome<ExitCode> run_group_owner(ShardCommandOptions& options) {
   return ExitCode::done;
 }
 
+bool is_transient(const Failure& failure) {
+  return failure.code == ExitCode::no_agent || may_be_granted_later(failure);
+}
+
+/// A drained member is usually a holder, so a long queue is only read as far as needed.
+Outcome<bool> has_incarnation(const ShardCommandOptions& options, const std::string& what,
+                              std::uint64_t incarnation) {
+  constexpr std::uint64_t growth = 16;
+  const auto is_meant = [&](const api::GroupMember& one) {
+    return one.id == options.id && one.since == incarnation;
+  };
+  for (std::uint64_t limit = growth;; limit *= growth) {
+    const auto group =
+        ask(options.agent, what, api::get_group,
+            {.path = {options.group},
+             .query = {{"consistency", "linearizable"}, {"limit", std::to_string(limit)}}});
+    if (!group) return std::unexpected(group.error());
+    if (std::ranges::any_of(group->members, is_meant)) return true;
+    if (group->count <= limit) return false;
+  }
+}
+
+/// Reads the group until that incarnation is gone. Outlasts a restart of the agent.
+Outcome<void> await_lease_end(const ShardCommandOptions& options, const std::string& what,
+                              std::uint64_t incarnation) {
+  using Clock = std::chrono::steady_clock;
+  const auto end = Clock::now() + parse_duration(options.wait).value_or(Duration::zero());
+  for (;; std::this_thread::sleep_for(drain_poll_interval)) {
+    const auto is_there = has_incarnation(options, what, incarnation);
+    const bool is_late = Clock::now() >= end;
+    if (!is_there && (is_late || !is_transient(is_there.error()))) {
+      return std::unexpected(is_there.error());
+    }
+    if (is_there && !*is_there) return {};
+    if (is_late) {
+      return refused(what, options.id + " is still in " + options.group + " after --wait",
+                     "it goes when it releases its lease, or when that ends");
+    }
+  }
+}
+
+/// Whether the drained member's lease ran out in a view after that one. False if that is not known.
+bool has_run_out(const ShardCommandOptions& options, std::uint64_t after_view) {
+  const auto agent = client_of(options.agent, "group drain");
+  if (!agent) return false;
+  bool is_expired = false;
+  const auto on_event = [&](const http::StreamEvent& event) {
+    if (event.type != "view") return http::Flow::stop;
+    for (const auto& one : api::answer_or_default<api::ViewChange>(event.data).left) {
+      if (one.id != options.id) continue;
+      is_expired = one.cause == "expired";
+      return http::Flow::stop;
+    }
+    return http::Flow::go_on;
+  };
+  static_cast<void>(agent->follow(
+      api::watch_group, {.path = {options.group}, .query = {{"since", std::to_string(after_view)}}},
+      {.silence = std::chrono::seconds(2)}, on_event));
+  return is_expired;
+}
+
 /// Reads the map until the worker has no shards or is gone. Outlasts a restart of the agent.
 Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOptions& options,
                                                 const std::string& what) {
@@ -115,9 +176,7 @@ Outcome<client::Answer<ShardMap>> await_drained(const ShardCommandOptions& optio
     auto map = read_shard_map(options, what);
     const bool is_late = Clock::now() >= end;
     if (!map) {
-      const bool is_transient =
-          map.error().code == ExitCode::no_agent || may_be_granted_later(map.error());
-      if (is_late || !is_transient) return map;
+      if (is_late || !is_transient(map.error())) return map;
       continue;
     }
     const ShardMap::Worker* const worker = find_worker(*map, options.id);
@@ -139,6 +198,24 @@ Outcome<ExitCode> run_group_drain(ShardCommandOptions& options) {
   const auto answer = ask_about_shards(options.agent, what, api::drain_worker,
                                        {.path = {options.group, options.id}});
   if (!answer) return std::unexpected(answer.error());
+  const auto present_departure = [&] {
+    if (has_run_out(options, answer->view)) {
+      remark(what, options.id +
+                       " did not release its lease, which has run out; if it hangs, it may still "
+                       "be working, so restart it");
+    }
+    return present_line(options.agent, answer, options.id + " has left " + options.group);
+  };
+  if (answer->incarnation != 0 && options.wait.empty()) {
+    return present_line(options.agent, answer,
+                        options.id + " is asked to stop; it stays in " + options.group +
+                            " until it releases its lease, or that ends");
+  }
+  if (answer->incarnation != 0) {
+    const auto ended = await_lease_end(options, what, answer->incarnation);
+    if (!ended) return std::unexpected(ended.error());
+    return present_departure();
+  }
   options.linearizable = true;
   const auto map = await_drained(options, what);
   if (!map) return std::unexpected(map.error());
@@ -146,8 +223,11 @@ Outcome<ExitCode> run_group_drain(ShardCommandOptions& options) {
     remark(what, "no worker of " + options.group + " is active, so released shards have no owner");
   }
   const ShardMap::Worker* const worker = find_worker(*map, options.id);
-  if (worker == nullptr) {
-    return present_line(options.agent, answer, options.id + " has left " + options.group);
+  if (worker == nullptr) return present_departure();
+  if (worker->state == WorkerState::condemned) {
+    remark(what, options.id +
+                     " is condemned, so its lease will end; it can then join again and get "
+                     "shards, unless you stop its process");
   }
   return present_line(options.agent, answer,
                       fmt::format("{} is {} and has {} of {}", options.id,
@@ -212,13 +292,16 @@ void add_group_shard_commands(CLI::App& family, Invocation& invocation) {
   add_shard_reads(family, invocation);
 
   auto& drain =
-      add_command(family, "drain", "Ask a worker for all its shards, and give it no more");
+      add_command(family, "drain", "Safely take away a leadership, a lock or a worker's shards");
   auto& drained = on_run<ShardCommandOptions>(drain, invocation, run_group_drain);
   add_group_word(drain, drained.group);
   add_id_word(drain, drained.id);
   add_duration(drain, "--wait", drained.wait,
-               "Wait up to this long until the worker has no shards; exit with 1 otherwise");
+               "Wait up to this long until it holds nothing; exit with 1 otherwise");
   add_agent_flags(drain, drained.agent);
+  drain.footer(
+      "A holder is asked to stop, and its successor starts after its release or the end of its "
+      "lease.\nA worker is asked for all its shards, and gets no more until 'group resume'.");
 
   auto& resume = add_command(family, "resume", "End the drain of a worker");
   auto& resumed = on_run<ShardCommandOptions>(resume, invocation, run_group_resume);

@@ -19,6 +19,7 @@
 #include "cli/lead/guarded_command.hpp"
 #include "cli/signal_queue.hpp"
 #include "client/agent_link.hpp"
+#include "lease/seat.hpp"
 #include "os/spawn.hpp"
 #include "terminal/text.hpp"
 
@@ -258,7 +259,9 @@ class Leading {
     guard_.start({token_, kill_at()});
     supervise();
     if (!guard_.has_finished()) {
-      remark("the process that guards the command was killed, so the command is killed too");
+      if (loss_.empty()) {
+        remark("the process that guards the command was killed, so the command is killed too");
+      }
       command_.kill_orphans();
     }
     const Stage stage = guard_.page().stage;
@@ -302,17 +305,18 @@ class Leading {
   }
 
   [[nodiscard]] std::string loss_now() const {
-    const std::string& group = plan_.place.group;
     if (token_now() == token_) return {};
-    if (candidate_->status().incarnation == 0) return plan_.place.id + " was removed from " + group;
-    if (LeaseClock::now() + plan_.grace < deadline_) {
-      return plan_.place.id + " no longer leads " + group;
-    }
-    return lapse_text();
+    if (LeaseClock::now() + plan_.grace >= deadline_) return lapse_text();
+    const auto error = candidate_->error();
+    if (error && error->code == ErrorCode::unknown_member) return error->message;
+    return plan_.place.id + " no longer leads " + plan_.place.group;
   }
   [[nodiscard]] std::string lapse_text() const {
+    const std::string why = lease::Seat::of(*candidate_)->note_lapse();
+    const auto error = candidate_->error();
+    if (why.empty() && error) return error->message;  // it was taken away first
     return "the lease of " + plan_.place.id + " in " + plan_.place.group +
-           " could not be renewed in time";
+           " could not be renewed in time" + (why.empty() ? "" : " (" + why + ")");
   }
 
   /// Stops the job as the terminal would have, had the command been one process group with it. The

@@ -11,7 +11,6 @@
 namespace rollcall::cli {
 namespace {
 
-constexpr const char* memory_id = "last";
 /// The longest that a member may have. What counts for longer has none, and stays until the next
 /// run.
 constexpr auto memory_ttl = std::chrono::hours(24);
@@ -38,7 +37,7 @@ Outcome<std::optional<GoodRun>> RunMemory::last() const {
   const auto group = agreed_group(agent_, what_, group_);
   if (!group) return std::unexpected(group.error());
   for (const api::GroupMember& member : group->members) {
-    if (member.id == memory_id) return good_run(*member.meta);
+    if (member.id == last_run_id) return good_run(*member.meta);
   }
   return std::nullopt;
 }
@@ -49,8 +48,9 @@ ChangeAnswer RunMemory::keep(const GoodRun& run, std::chrono::nanoseconds time) 
                                 {"began", time_text(run.began)},
                                 {"view", std::to_string(run.view)}}};
   if (time <= memory_ttl) spec.ttl = memory_ttl;
-  return take_place(agent_,
-                    {.what = what_, .group = group_, .id = memory_id, .spec = std::move(spec)});
+  return take_place(
+      agent_,
+      {.what = what_, .group = group_, .id = std::string(last_run_id), .spec = std::move(spec)});
 }
 
 }  // namespace rollcall::cli

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 
+#include "base/leading.hpp"
 #include "cli/client/agent_client.hpp"
 #include "cli/lead/group_place.hpp"
 #include "terminal/text.hpp"
@@ -37,7 +38,9 @@ class RunMemory {
   [[nodiscard]] ChangeAnswer keep(const GoodRun& run, std::chrono::nanoseconds time) const;
 
   /// The group that has the memory of another.
-  static std::string group_of(const std::string& group) { return group + ".done"; }
+  static std::string group_of(const std::string& group) {
+    return group + std::string(last_run_suffix);
+  }
 
  private:
   AgentOptions agent_;

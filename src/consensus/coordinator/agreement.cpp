@@ -6,9 +6,11 @@
 #include <utility>
 
 #include "base/check.hpp"
+#include "base/leading.hpp"
 #include "consensus/coordinator/agreement_state.hpp"
 #include "consensus/coordinator/leader_choice.hpp"
 #include "consensus/mutants.hpp"
+#include "registry/origin.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -20,14 +22,22 @@ registry::Result refusal(registry::Status status, std::uint64_t number = 0) {
   return result;
 }
 
-registry::Action removal_action(const registry::LeaseName& lease, registry::Cause cause,
+registry::Action removal_action(const registry::LeaseName& lease, const Removal& removal,
                                 bool by_incarnation) {
+  if (removal.has_lapsed) return registry::lapse_of(lease);
+  const registry::Cause cause = removal.cause;
   const bool leaves = cause == registry::Cause::left;
   // An older member would give the view another cause.
   if ((leaves && !by_incarnation) || is_mutant(LeaseMutant::releases_by_id)) {
     return registry::Leave{.group = lease.group, .id = lease.id, .life = {}};
   }
   return leaves ? registry::release_of(lease) : registry::Evict{cause, {lease}};
+}
+
+/// A worker's join is refused if its id is taken, and a candidate reads before it joins again.
+bool only_creates(const registry::Join& join) {
+  return join.terms.shards > 0 ||
+         std::ranges::count(join.member.meta, claim_meta_key, &registry::MetaEntry::key) > 0;
 }
 
 }  // namespace
@@ -61,7 +71,8 @@ Agreement::State::State(const AgreementConfig& config, Instant now)
       checks_(config.self),
       numbers_(config),
       archive_(config),
-      shards_(config) {
+      shards_(config),
+      marks_(config) {
   ROLLCALL_CHECK(config.observers >= 1);
   ROLLCALL_CHECK(Timing::report_interval < config.cut.report_lifetime);
   ROLLCALL_CHECK(config.propose_again > Duration::zero());
@@ -207,8 +218,7 @@ void Agreement::State::submit_removal(RequestToken token, const Removal& removal
   }
   if (name.group != registry::cluster_group) {
     const registry::LeaseName lease{name.group, name.id, member->granted};
-    return submit(token, removal_action(lease, removal.cause, releases_by_incarnation()), until,
-                  effects);
+    return submit(token, removal_action(lease, removal, releases_by_incarnation()), until, effects);
   }
   registry::ChangeCluster change;
   change.removed.push_back({name.id, member->spec.life(), registry::Cause::removed});
@@ -234,6 +244,7 @@ void Agreement::State::on_deadline(AgreementEffects& effects) {
   numbers_.on_deadline(moment);
   archive_.on_deadline(moment);
   shards_.on_deadline(moment);
+  marks_.on_deadline(moment);
   if (picture_.next_deadline() <= now_) {
     picture_.on_deadline(now_);
     on_picture(moment);
@@ -246,7 +257,7 @@ Instant Agreement::State::next_deadline() const {
   return std::min({requests_.next_deadline(), reads_.next_deadline(), heartbeats_.next_deadline(),
                    evictions_.next_deadline(now_), picture_.next_deadline(),
                    reports_.next_deadline(), keeper_.next_deadline(), numbers_.next_deadline(),
-                   archive_.next_deadline(), shards_.next_deadline()});
+                   archive_.next_deadline(), shards_.next_deadline(), marks_.next_deadline(now_)});
 }
 
 std::string Agreement::State::trouble() const {
@@ -305,6 +316,12 @@ void Agreement::submit_removal(RequestToken token, const Removal& removal, Insta
                                Instant now, AgreementEffects& effects) {
   state_->set_now(now);
   state_->submit_removal(token, removal, until, effects);
+}
+void Agreement::report_lapse(const registry::MemberName& holder, Instant now,
+                             AgreementEffects& effects) {
+  if (!older_live_member().empty()) return;
+  submit(own_request, registry::mark(registry::MarkKind::lapse, holder, state_->wall_time(now)),
+         now + std::chrono::minutes(1), now, effects);
 }
 void Agreement::submit_leader(RequestToken token, const std::string& name, Instant until,
                               Instant now, AgreementEffects& effects) {
@@ -378,6 +395,32 @@ const Peer* Agreement::member_before_version_5() const {
 
 bool Agreement::begins_version_6(const registry::Action& action) const {
   return state_->may_begin_version_6() && registry::wants_version_6(action);
+}
+
+void Agreement::set_wall_clock(Instant now, WallTime wall_time) {
+  state_->set_wall_clock(now, wall_time);
+}
+
+const std::string& Agreement::older_live_member() const {
+  return state_->picture().older_live_member();
+}
+
+void Agreement::set_origin(registry::Join& join, std::string_view token_name, Instant now) const {
+  std::optional<registry::Origin> origin;
+  if (older_live_member().empty()) origin = {state_->wall_time(now), state_->self(), token_name};
+  const registry::Group* const group = registry().find(join.group);
+  const bool repeats = group != nullptr && !only_creates(join);
+  registry::set_origin(join, origin, repeats ? group->find(join.member.id) : nullptr);
+}
+
+/// The leader has applied whatever any member has acknowledged.
+bool Agreement::must_read_for_origin(const registry::Join& join) const {
+  return registry::has_timed_origin(join) && !only_creates(join) && !leadership().is_leading;
+}
+
+std::optional<WallTime> Agreement::held_since(const registry::Group& group,
+                                              const registry::Member& member) const {
+  return state_->marks().held_since(registry(), group, member);
 }
 
 Instant Agreement::stuck_since(const std::string& group, std::uint64_t worker) const {

@@ -7,11 +7,13 @@
 #include <cstdint>
 #include <expected>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "base/time.hpp"
+#include "base/wall_time.hpp"
 #include "consensus/frames.hpp"
 #include "consensus/log.hpp"
 #include "registry/commands.hpp"
@@ -45,6 +47,8 @@ struct Removal {
   registry::MemberName member;
   /// removed: by an operator; left: by the holder; expired: by a witness of the holder's end.
   registry::Cause cause = registry::Cause::removed;
+  /// With `left`: the holder has stopped because it could not renew its lease in time.
+  bool has_lapsed = false;
 };
 
 /// Names a request to its asker.
@@ -95,6 +99,7 @@ struct HeartbeatAnswered {
 struct Changed {
   std::vector<registry::ViewDelta> changes;
   std::vector<registry::Condemnation> condemned = {};  // in these views
+  std::vector<registry::Loss> losses = {};             // likewise
 };
 /// The whole registry was replaced by a later one: readers that resume must look anew.
 struct Reset {};
@@ -161,6 +166,8 @@ class Agreement {
   Agreement& operator=(Agreement&&) noexcept;
 
   void on_log(LogEvent event, Instant now, AgreementEffects& effects);
+  /// The times that operators see follow from this. No decision depends on them.
+  void set_wall_clock(Instant now, WallTime wall_time);
   void on_peers(const Peers& peers, Instant now, AgreementEffects& effects);
   void on_status(const LogStatus& status, Instant now, AgreementEffects& effects);
   void on_frame(const std::string& from, const Frame& frame, Instant now,
@@ -178,6 +185,9 @@ class Agreement {
   /// no_such_member: read() before, to be sure. After lease_renewed, ask again.
   void submit_removal(RequestToken token, const Removal& removal, Instant until, Instant now,
                       AgreementEffects& effects);
+  /// Has every member count a holder that had to stop, although its lease has not ended. It is not
+  /// answered, and does nothing beside an older member.
+  void report_lapse(const registry::MemberName& holder, Instant now, AgreementEffects& effects);
   /// Makes a member of the view the cluster's leader. Checked: why_not_leader() is empty.
   void submit_leader(RequestToken token, const std::string& name, Instant until, Instant now,
                      AgreementEffects& effects);
@@ -207,6 +217,16 @@ class Agreement {
   /// Whether submit() would now give this action version 6, which shuts older members out. While
   /// one is known, the action keeps its earlier version. read() before, to know them all.
   [[nodiscard]] bool begins_version_6(const registry::Action& action) const;
+  /// As in ClusterPicture.
+  [[nodiscard]] const std::string& older_live_member() const;
+  /// Adds the origin to a join that this member takes now (registry/origin.hpp). It is left out
+  /// beside an older member, which would show it to programs as a key of the meta.
+  void set_origin(registry::Join& join, std::string_view token_name, Instant now) const;
+  /// Whether to read() before set_origin(), because this copy may lack the entry that is repeated.
+  [[nodiscard]] bool must_read_for_origin(const registry::Join& join) const;
+  /// See MarkKeeper.
+  [[nodiscard]] std::optional<WallTime> held_since(const registry::Group& group,
+                                                   const registry::Member& member) const;
   /// See ShardKeeper.
   [[nodiscard]] Instant stuck_since(const std::string& group, std::uint64_t worker) const;
   /// How many leases it watches; 0 while another leads.

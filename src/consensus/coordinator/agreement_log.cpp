@@ -36,6 +36,7 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
   evictions_.on_entry(committed);
   checks_.on_applied(*applied, moment);
   shards_.on_applied(*applied, moment);
+  marks_.on_applied(*applied, wall_time(now_), moment);
   if (applied->is_renumbered) begin_anew(moment);
   if (is_view) on_cluster_view(moment);
   archive_.shorten(registry_.history(), moment);
@@ -44,10 +45,12 @@ void Agreement::State::on(Committed& committed, AgreementEffects& effects) {
     evictions_.on_committed(committed.command);
     numbers_.on_committed(committed.command);
     shards_.on_committed(committed.command, moment);
+    marks_.on_committed(committed.command);
     keeper_.on_committed(committed.command, picture_, moment);
   }
   if (!applied->changes.empty()) {
-    effects.emplace_back(Changed{std::move(applied->changes), std::move(applied->condemned)});
+    effects.emplace_back(Changed{std::move(applied->changes), std::move(applied->condemned),
+                                 std::move(applied->losses)});
   }
   if (is_view) tell_first_view(moment);
   if (applied->result.status == registry::Status::too_many_groups && picture_.allows_version_4()) {
@@ -93,6 +96,7 @@ void Agreement::State::begin_anew(const Moment& moment) {
   if (!is_mutant(Mutant::reset_not_told)) moment.effects.emplace_back(Reset{});
   checks_.on_reset(moment);
   shards_.restart(moment);
+  marks_.on_reset(moment);
   archive_.on_reset(moment);
   on_cluster_view(moment);
 }
@@ -142,6 +146,8 @@ void Agreement::State::on(const ProposalRefused& refused, AgreementEffects& effe
       return numbers_.on_refused(refused, moment);
     case ProposalOwner::shards:
       return shards_.on_refused(refused, moment);
+    case ProposalOwner::marks:
+      return marks_.on_refused(refused, moment);
   }
 }
 
@@ -168,6 +174,7 @@ void Agreement::State::begin_duties(const Moment& moment) {
   evictions_.on_leading(moment);
   keeper_.on_leading(picture_, moment);
   shards_.restart(moment);
+  marks_.on_leading(moment);
 }
 
 void Agreement::State::end_duties() {
@@ -175,6 +182,7 @@ void Agreement::State::end_duties() {
   keeper_.on_following();
   numbers_.on_following();
   shards_.on_following();
+  marks_.on_following();
 }
 
 void Agreement::State::on_cluster_view(const Moment& moment) {

@@ -15,6 +15,7 @@
 #include "consensus/coordinator/failure_reports.hpp"
 #include "consensus/coordinator/heartbeats.hpp"
 #include "consensus/coordinator/history_archive.hpp"
+#include "consensus/coordinator/mark_keeper.hpp"
 #include "consensus/coordinator/reads.hpp"
 #include "consensus/coordinator/renumbering.hpp"
 #include "consensus/coordinator/requests.hpp"
@@ -61,6 +62,13 @@ class Agreement::State {
 
   /// With every input; must not decrease. A pause that it shows does not count against any lease.
   void set_now(Instant now);
+  void set_wall_clock(Instant now, WallTime wall_time) {
+    wall_offset_ = wall_time.time_since_epoch() - now.time_since_epoch();
+  }
+  [[nodiscard]] WallTime wall_time(Instant at) const {
+    return WallTime(at.time_since_epoch() + wall_offset_);
+  }
+  [[nodiscard]] const std::string& self() const { return self_; }
   [[nodiscard]] const registry::Registry& registry() const { return registry_; }
   [[nodiscard]] Instant writes_wait_since() const { return requests_.waiting_since(); }
   [[nodiscard]] Instant renewals_wait_since() const { return heartbeats_.waiting_since(); }
@@ -71,6 +79,7 @@ class Agreement::State {
   [[nodiscard]] const ClusterPicture& picture() const { return picture_; }
   [[nodiscard]] const HistoryArchive& archive() const { return archive_; }
   [[nodiscard]] const ShardKeeper& shards() const { return shards_; }
+  [[nodiscard]] const MarkKeeper& marks() const { return marks_; }
   [[nodiscard]] bool allows_version_5() const;
   [[nodiscard]] bool may_begin_version_6() const {
     return !registry_.has_version_6() && picture_.allows_version_6();
@@ -108,6 +117,7 @@ class Agreement::State {
   std::string self_;
   LifeId cluster_;
   Instant now_;
+  Duration wall_offset_{};
   registry::Registry registry_;
   std::uint64_t applied_ = 0;
   Leadership leadership_;
@@ -127,6 +137,7 @@ class Agreement::State {
   Renumbering numbers_;
   HistoryArchive archive_;
   ShardKeeper shards_;
+  MarkKeeper marks_;
 };
 
 }  // namespace rollcall::consensus

@@ -176,6 +176,11 @@ class AgreementWorld {
       it.submit(token, registry::Join{group, std::move(spec), terms}, now + within, now, out);
     });
   }
+  /// With the origin that an agent adds.
+  RequestToken join_with_origin(const std::string& at, registry::Join join) {
+    hosts.at(at).agreement->set_origin(join, "billing", now);
+    return this->join(at, join.group, join.member, 5s, join.terms);
+  }
   RequestToken leave(const std::string& at, const std::string& group, const std::string& id,
                      Duration within = 5s) {
     return ask(at, [&](Agreement& it, RequestToken token, AgreementEffects& out) {

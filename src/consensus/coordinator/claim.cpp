@@ -6,6 +6,7 @@
 
 #include "base/leading.hpp"
 #include "registry/limits.hpp"
+#include "registry/origin.hpp"
 
 namespace rollcall::consensus {
 
@@ -14,7 +15,8 @@ std::optional<Claim> Claim::of(const registry::Action& action, const registry::R
   // A worker's join only creates anyway.
   if (join == nullptr || join->terms.shards > 0 || registry::claim_of(*join).empty()) return {};
   const auto is_published = [](const registry::MetaEntry& entry) {
-    return entry.key != claim_meta_key && entry.key != auto_meta_key;
+    return entry.key != claim_meta_key && entry.key != auto_meta_key &&
+           entry.key != registry::origin_meta_key;
   };
   Claim claim(*join);
   const bool has_room = registry.sessions().all().size() < registry::sessions_max / 2 ||

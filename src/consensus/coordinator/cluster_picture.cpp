@@ -39,6 +39,10 @@ bool is_viewed_alike(const Peer& one, const Peer& other) {
 
 void ClusterPicture::set_peers(const Peers& peers, Instant now) {
   peers_ = peers;
+  older_live_member_.clear();
+  for (const Peer& one : peers_) {
+    if (one.takes_part && one.is_live() && !one.applies_version_6) older_live_member_ = one.name;
+  }
   own_life_.reset();
   if (const Peer* const self = peer(self_); self != nullptr && self->is_live()) {
     own_life_ = self->life;

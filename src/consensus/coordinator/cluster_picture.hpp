@@ -59,6 +59,8 @@ class ClusterPicture {
   /// Whether no member is outdated for that version.
   [[nodiscard]] bool allows_version_4() const { return allows_version_4_; }
   [[nodiscard]] bool allows_version_6() const { return allows_version_6_; }
+  /// A running member of a release before 0.4; empty if none is known.
+  [[nodiscard]] const std::string& older_live_member() const { return older_live_member_; }
   /// Of this member itself; null: not told yet, or it is leaving.
   [[nodiscard]] const Life* own_life() const { return own_life_ ? &*own_life_ : nullptr; }
   /// Sentences that name the members whose details keep them out of the view; empty if there are
@@ -89,6 +91,7 @@ class ClusterPicture {
   std::vector<registry::MemberSpec> joining_;
   std::optional<Life> own_life_;
   std::string trouble_;
+  std::string older_live_member_;
   bool allows_version_4_ = false;
   bool allows_version_6_ = false;
 };

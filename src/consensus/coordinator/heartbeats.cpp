@@ -6,6 +6,7 @@
 
 #include "base/check.hpp"
 #include "consensus/mutants.hpp"
+#include "registry/marks.hpp"
 
 namespace rollcall::consensus {
 namespace {
@@ -19,7 +20,8 @@ registry::Heartbeat note_heartbeat(const registry::MemberName& holder,
                                    registry::LeaseKeeper& keeper, const Moment& moment) {
   const registry::Member* const member = moment.registry.find_member(holder);
   if (!has_lease(member)) return registry::Heartbeat::no_such_lease;
-  if (moment.registry.find(holder.group)->is_condemned(*member)) {
+  if (moment.registry.find(holder.group)->is_condemned(*member) ||
+      registry::is_drained(moment.registry, holder.group, *member)) {
     return registry::Heartbeat::expiring;
   }
   return keeper.on_heartbeat(holder.group, holder.id, moment.now);

@@ -81,11 +81,13 @@ void AgreementFront::remove(consensus::RequestToken token, const consensus::Remo
   removals_.start(token, {removal, until}, {*agreement_, now, effects});
 }
 
-void AgreementFront::end_lease(const registry::MemberName& holder, Instant now,
+void AgreementFront::end_lease(const consensus::Removal& removal, Instant now,
                                consensus::AgreementEffects& effects) {
-  const Removals::Request request{.removal = {holder, registry::Cause::expired},
-                                  .until = now + timeout_max,
-                                  .has_caller = false};
+  Removals::Request request{.removal = removal, .until = now + timeout_max, .has_caller = false};
+  // So late, a removal by id could end a successor's lease.
+  if (removal.cause == registry::Cause::left && !agreement_->releases_by_incarnation()) {
+    request.removal.has_lapsed = true;
+  }
   removals_.start(next_token(), request, {*agreement_, now, effects});
 }
 

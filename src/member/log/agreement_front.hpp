@@ -66,7 +66,7 @@ class AgreementFront {
   void remove(consensus::RequestToken token, const consensus::Removal& removal, Instant until,
               Instant now, consensus::AgreementEffects& effects);
   /// Waits up to timeout_max for a majority. If this fails, the lease runs out.
-  void end_lease(const registry::MemberName& holder, Instant now,
+  void end_lease(const consensus::Removal& removal, Instant now,
                  consensus::AgreementEffects& effects);
 
   /// Goes through the effects from `first` on. It removes those that it handles, and may add

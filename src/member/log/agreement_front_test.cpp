@@ -107,7 +107,7 @@ TEST_F(AgreementFrontTest, RepeatsARemovalThatARenewalHasOvertaken) {
   join.member.ttl = std::chrono::seconds(10);
   hear_leader();
   commit({{}, join});
-  front_.end_lease({"db", "primary"}, {}, effects_);
+  front_.end_lease({{"db", "primary"}, registry::Cause::expired}, {}, effects_);
   const registry::Command overtaken = proposal();
 
   commit({{}, join});

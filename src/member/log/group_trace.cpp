@@ -91,6 +91,20 @@ std::optional<GroupNote> GroupTrace::on_condemned(const registry::Condemnation& 
                    .omitted = std::exchange(omitted_, 0)};
 }
 
+std::optional<GroupNote> GroupTrace::on_loss(const registry::Loss& loss,
+                                             const registry::Group& cluster, Instant now) {
+  if (!losses_.allow(now)) {
+    ++omitted_losses_;
+    return std::nullopt;
+  }
+  GroupNote note{.kind = GroupNote::Kind::loss,
+                 .group = loss.group,
+                 .omitted = std::exchange(omitted_losses_, 0),
+                 .loss = LostLease::of(loss)};
+  note.is_agent_gone = !note.loss.agent.empty() && cluster.find(note.loss.agent) == nullptr;
+  return note;
+}
+
 std::size_t GroupTrace::count_change(const std::string& group, Instant now) {
   const auto found = paces_.find(group);
   if (found == paces_.end()) return 1;

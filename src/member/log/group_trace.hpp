@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/rate_limit.hpp"
+#include "member/log/lost_leases.hpp"
 #include "registry/registry.hpp"
 
 namespace rollcall::member {
@@ -18,10 +19,11 @@ namespace rollcall::member {
 /// A change of a group that an operator may look for in the log.
 struct GroupNote {
   enum class Kind : std::uint8_t {
-    leader,       // another member leads, or none does
-    workers,      // a worker has joined or left, so shards move
-    removal,      // another member was removed against its will
-    condemnation  // a worker's lease is not renewed any more
+    leader,        // another member leads, or none does
+    workers,       // a worker has joined or left, so shards move
+    removal,       // another member was removed against its will
+    condemnation,  // a worker's lease is not renewed any more
+    loss           // a holder or worker has to stop
   };
   Kind kind = {};
   std::string group = {};
@@ -37,6 +39,10 @@ struct GroupNote {
   bool is_busy = false;
   /// How many notes of any group the rate limits have dropped since the last one.
   std::uint64_t omitted = 0;
+  /// Only of a loss.
+  LostLease loss = {};
+  /// The agent that it joined through is not in the cluster's view.
+  bool is_agent_gone = false;
 };
 
 /// Picks the changes of clients' groups that are worth a line in the log.
@@ -59,6 +65,9 @@ class GroupTrace {
                                      Instant now);
   /// It counts as a removal.
   std::optional<GroupNote> on_condemned(const registry::Condemnation& condemnation, Instant now);
+  /// `cluster` is that group. Losses have a rate limit and a count of omitted notes of their own.
+  std::optional<GroupNote> on_loss(const registry::Loss& loss, const registry::Group& cluster,
+                                   Instant now);
 
  private:
   struct Pace {
@@ -77,6 +86,8 @@ class GroupTrace {
   RateLimit hand_overs_{100, std::chrono::seconds(1)};
   RateLimit removals_{1000, std::chrono::milliseconds(100)};
   std::uint64_t omitted_ = 0;
+  RateLimit losses_{1000, std::chrono::milliseconds(100)};
+  std::uint64_t omitted_losses_ = 0;
 };
 
 }  // namespace rollcall::member

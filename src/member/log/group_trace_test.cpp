@@ -118,5 +118,17 @@ TEST_F(GroupTraceTest, NotesAnElectionInAFloodOfLockNames) {
   EXPECT_EQ(notes_[21].leader, sample::client_id(2));
 }
 
+TEST_F(GroupTraceTest, CountsTheLossesThatItOmitsInAFlood) {
+  const registry::Loss loss{
+      .group = job_, .member = registry::Record(registry::MemberSpec{.id = sample::client_id(1)})};
+  int noted = 0;
+  for (int i = 0; i < 5000; ++i) noted += trace_.on_loss(loss, registry_.cluster(), now_) ? 1 : 0;
+
+  const auto later = trace_.on_loss(loss, registry_.cluster(), now_ + std::chrono::seconds(1));
+
+  EXPECT_EQ(noted, 1000);
+  EXPECT_EQ(later.value_or(GroupNote()).omitted, 4000U);
+}
+
 }  // namespace
 }  // namespace rollcall::member

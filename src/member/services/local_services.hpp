@@ -15,6 +15,7 @@
 #include "member/services/service_announcer.hpp"
 #include "member/services/service_holds.hpp"
 #include "member/services/service_store.hpp"
+#include "member/services/service_usage.hpp"
 #include "member/services/waiting_drains.hpp"
 
 namespace rollcall::member {
@@ -54,6 +55,7 @@ class LocalServices final : public Extension {
   /// As readers see them; may include whole_member_id.
   [[nodiscard]] const Services& all() const { return announcer_.all(); }
   [[nodiscard]] std::vector<DrainInForce> drains() const;
+  [[nodiscard]] ServiceUsage usage() const { return {holds_.size(), essential_bytes_}; }
   /// Whether every check that it was started with has a result.
   [[nodiscard]] bool has_checked() const { return unchecked_.empty(); }
 

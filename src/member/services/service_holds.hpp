@@ -68,6 +68,7 @@ class ServiceHolds {
   /// The service's hold that began last, or null. A stand-in does not count.
   [[nodiscard]] const Hold* newest(const std::string& id) const;
   [[nodiscard]] bool has_holder(const std::string& id) const { return newest(id) != nullptr; }
+  [[nodiscard]] std::size_t size() const { return holds_.size(); }
   [[nodiscard]] bool is_full() const { return holds_.size() >= holds_max; }
   [[nodiscard]] Instant next_deadline() const { return lapses_.next(); }
 

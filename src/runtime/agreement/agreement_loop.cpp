@@ -30,7 +30,8 @@ AgreementLoop::AgreementLoop(const AgreementSetup& setup)
       links_(room_->io, setup.links, *this),
       resolver_(room_->io),
       checks_(room_->io, resolver_, setup.seed, *this),
-      witness_(room_->io, setup.directory, [this](const auto& holder) { end_lease(holder); }),
+      witness_(room_->io, setup.directory,
+               [this](const auto& holder) { end_lease({holder, registry::Cause::expired}); }),
       setup_(setup),
       timer_(room_->io) {}
 
@@ -363,7 +364,10 @@ void AgreementLoop::on_log(consensus::LogEvent event) {
     // Not from inside a turn of the engine that it ends.
     return post_weakly([ended = *ended](AgreementLoop& loop) { loop.leave_log(ended); });
   }
-  drive([&](Instant now) { agreement_.on_log(std::move(event), now, effects_); });
+  drive([&](Instant now) {
+    agreement_.set_wall_clock(now, std::chrono::system_clock::now());
+    agreement_.on_log(std::move(event), now, effects_);
+  });
   engine_->require_version(registry().needed_version());
 }
 
@@ -396,6 +400,7 @@ void AgreementLoop::on_peer_frame(const std::string& from, consensus::Frame fram
   if (is_stopped_) return;
   auto verdict = detour_.on_frame(from, std::move(frame), current_instant());
   if (auto* const here = std::get_if<member::Detour::Arrived>(&verdict)) {
+    incidents_.on_frame(here->from, from, current_instant());
     take_frame(here->from, std::move(here->frame));
   } else if (const auto* const onward = std::get_if<consensus::SendFrame>(&verdict)) {
     links_.send(onward->to, onward->frame);
@@ -432,18 +437,30 @@ void AgreementLoop::submit(registry::Action action, Duration timeout, OnResult d
   });
 }
 
+void AgreementLoop::submit_join(registry::Join join, std::string_view token_name, Duration timeout,
+                                OnResult done) {
+  const Instant now = current_instant();
+  agreement_.set_wall_clock(now, std::chrono::system_clock::now());
+  agreement_.set_origin(join, token_name, now);
+  submit(std::move(join), timeout, std::move(done));
+}
+
 void AgreementLoop::remove(const consensus::Removal& removal, Duration timeout, OnResult done) {
   const consensus::RequestToken token = front_.next_token();
   results_.emplace(token, Write{std::move(done)});
   drive([&](Instant now) { front_.remove(token, removal, until(timeout, now), now, effects_); });
 }
 
-void AgreementLoop::end_lease(const registry::MemberName& holder) {
-  const auto end = [this, holder, logs = ended_.size()](Standing standing) {
+void AgreementLoop::end_lease(const consensus::Removal& removal) {
+  const auto end = [this, removal, logs = ended_.size()](Standing standing) {
     if (standing == Standing::closed || is_between_logs_ || logs != ended_.size()) return;
-    drive([&](Instant now) { front_.end_lease(holder, now, effects_); });
+    drive([&](Instant now) { front_.end_lease(removal, now, effects_); });
   };
   post(end, Priority::urgent);
+}
+
+void AgreementLoop::report_lapse(const registry::MemberName& holder) {
+  drive([&](Instant now) { agreement_.report_lapse(holder, now, effects_); });
 }
 
 void AgreementLoop::submit_leader(const std::string& name, Duration timeout, OnResult done) {

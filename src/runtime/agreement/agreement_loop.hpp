@@ -32,6 +32,7 @@
 #include "member/commands.hpp"
 #include "member/log/agreement_front.hpp"
 #include "member/log/detour.hpp"
+#include "member/log/incident_trace.hpp"
 #include "member/log/log_rules.hpp"
 #include "member/log/status_pacer.hpp"
 #include "runtime/agreement/agreement_news.hpp"
@@ -132,6 +133,9 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   /// Each calls back once, later; never after a failure that the end of the loop is the cause of,
   /// which is given as no_leader.
   void submit(registry::Action action, Duration timeout, OnResult done);
+  /// The same with the join's origin.
+  void submit_join(registry::Join join, std::string_view token_name, Duration timeout,
+                   OnResult done);
   /// Looks for a member that is not known here yet before it says that there is none.
   void remove(const consensus::Removal& removal, Duration timeout, OnResult done);
   void submit_leader(const std::string& name, Duration timeout, OnResult done);
@@ -157,7 +161,9 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] CopyBudget& copy_budget() { return copy_budget_; }
   [[nodiscard]] LeaseWitness& witness() { return witness_; }
   /// Waits up to an hour for a majority. If this fails, the lease runs out.
-  void end_lease(const registry::MemberName& holder);
+  void end_lease(const consensus::Removal& removal);
+  /// As in consensus::Agreement.
+  void report_lapse(const registry::MemberName& holder);
   /// As `rollcall restore` takes it.
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Only `Consistency::stored` may show registry() while the gate is closed.
@@ -262,9 +268,11 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   void note_changes(Instant now);
   void note_change(const registry::ViewDelta& delta, Instant now);
   void note_condemnation(const registry::Condemnation& condemnation, Instant now);
+  void note_loss(const registry::Loss& loss, Instant now);
   void announce(const member::AgreementFront::News& news);
   [[nodiscard]] consensus::LogStatus status() const;
   void publish(Instant now);
+  void note_incidents(const consensus::LogStatus& status, Instant now);
   void attend_to_watches(Instant now);
   void publish_standing(const consensus::LogId& log);
 
@@ -340,6 +348,7 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   std::optional<LogEngine::Standing> standing_;  // as the others were told
   member::StatusPacer pacer_;
   member::GroupTrace trace_;
+  member::IncidentTrace incidents_{self_};
   boost::asio::steady_timer timer_;
   Instant armed_for_ = never;
 

@@ -4,7 +4,9 @@
 #include <utility>
 #include <variant>
 
+#include "election/agent_side.hpp"
 #include "io/system/clock.hpp"
+#include "registry/marks.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 
@@ -41,6 +43,7 @@ void AgreementLoop::note_changes(Instant now) {
     if (const auto* const changed = std::get_if<consensus::Changed>(&effects_[noted_])) {
       for (const registry::ViewDelta& delta : changed->changes) note_change(delta, now);
       for (const registry::Condemnation& one : changed->condemned) note_condemnation(one, now);
+      for (const registry::Loss& loss : changed->losses) note_loss(loss, now);
     } else if (std::holds_alternative<consensus::Reset>(effects_[noted_])) {
       calls_.emplace_back(read_again);
     }
@@ -48,6 +51,10 @@ void AgreementLoop::note_changes(Instant now) {
 }
 
 void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
+  for (const registry::MemberName& one : election::drained_by(delta)) {
+    if (board_.positions.note(one)) calls_.emplace_back([this] { board_.positions.call_noted(); });
+  }
+  if (registry::is_group_of_marks(delta.group)) return;
   if (board_.notes.size() > 0) {
     if (auto note = trace_.on_change(delta, registry().find(delta.group), now)) {
       calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
@@ -63,6 +70,13 @@ void AgreementLoop::note_change(const registry::ViewDelta& delta, Instant now) {
 
 void AgreementLoop::note_condemnation(const registry::Condemnation& condemnation, Instant now) {
   if (auto note = trace_.on_condemned(condemnation, now)) {
+    calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
+  }
+}
+
+void AgreementLoop::note_loss(const registry::Loss& loss, Instant now) {
+  board_.add_loss(loss);
+  if (auto note = trace_.on_loss(loss, registry().cluster(), now)) {
     calls_.emplace_back([this, found = *std::move(note)] { board_.notes.call(found); });
   }
 }
@@ -126,12 +140,22 @@ void AgreementLoop::publish(Instant now) {
   witness_.forget_ended(registry(), now);
   if (front_.is_open()) witness_.on_log(current.log);
   const consensus::LogId log = current.log;
+  note_incidents(current, now);
   board_.set_status(std::move(current), now);
   publish_standing(log);
   answer_founders(now);
   if (!wanted) return;
   engine_->want_voters(*wanted);
   pacer_.expect_change(now);
+}
+
+/// The trace waits for a subscriber, which would otherwise miss the first leader.
+void AgreementLoop::note_incidents(const consensus::LogStatus& status, Instant now) {
+  if (board_.incidents.size() == 0 || is_closing_) return;
+  for (member::Incident& one : incidents_.on_status(status, peers_, now)) {
+    calls_.emplace_back([this, found = std::move(one)] { board_.incidents.call(found); });
+  }
+  board_.set_incident_totals(incidents_.totals());
 }
 
 void AgreementLoop::publish_standing(const consensus::LogId& log) {

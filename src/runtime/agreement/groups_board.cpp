@@ -19,7 +19,10 @@ std::vector<LimitUsage> limits_in(const consensus::LogStatus& status) {
   return {{"groups", used.groups - used.empty_groups, status.groups_max},
           {"members", used.members, registry::members_max},
           {"largest_group", used.largest_group, registry::members_per_group_max},
-          {"bytes", used.content_bytes, registry::content_bytes_max}};
+          {"bytes", used.content_bytes, registry::content_bytes_max},
+          {"shards", used.shards, registry::shards_max},
+          {"sharded_groups", used.sharded_groups, registry::sharded_groups_max},
+          {"workers", used.most_workers, registry::workers_per_group_max}};
 }
 
 }  // namespace

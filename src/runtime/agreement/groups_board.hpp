@@ -13,6 +13,8 @@
 #include "consensus/log.hpp"
 #include "io/system/callback_slot.hpp"
 #include "member/log/group_trace.hpp"
+#include "member/log/incident.hpp"
+#include "member/log/lost_leases.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/change_subscribers.hpp"
 #include "runtime/agreement/position_subscribers.hpp"
@@ -29,6 +31,10 @@ class GroupsBoard {
   [[nodiscard]] std::expected<ClusterLeader, Error> leader() const;
   /// How stale it is counts on from when it was published.
   [[nodiscard]] AgreementStatus status() const;
+  [[nodiscard]] member::IncidentTotals incident_totals() const {
+    const std::lock_guard lock(mutex_);
+    return incident_totals_;
+  }
 
   void set_leader(std::optional<ClusterLeader> leader);
   void set_status(consensus::LogStatus status, Instant now);
@@ -38,7 +44,20 @@ class GroupsBoard {
     const std::lock_guard lock(mutex_);
     write_times_.add(time);
   }
+  void add_loss(const registry::Loss& loss) {
+    const std::lock_guard lock(mutex_);
+    lost_leases_.add(loss, std::chrono::system_clock::now());
+  }
+  [[nodiscard]] member::LostLeases lost_leases() const {
+    const std::lock_guard lock(mutex_);
+    return lost_leases_;
+  }
+  void set_incident_totals(const member::IncidentTotals& totals) {
+    const std::lock_guard lock(mutex_);
+    incident_totals_ = totals;
+  }
 
+  Subscribers<const member::Incident&> incidents;
   ChangeSubscribers changes;
   PositionSubscribers positions;
   Subscribers<const std::optional<ClusterLeader>&> leaders;
@@ -55,6 +74,8 @@ class GroupsBoard {
   std::shared_ptr<const Published> status_ = std::make_shared<const Published>(
       Published{.status = {.unready = {consensus::Reason::Kind::just_started}}});
   DurationHistogram write_times_;
+  member::LostLeases lost_leases_;
+  member::IncidentTotals incident_totals_;
   bool is_stopped_ = false;
 };
 

@@ -6,8 +6,11 @@
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
+#include "election/messages.hpp"
 #include "registry/limits.hpp"
 #include "registry/local_check.hpp"
+#include "registry/marks.hpp"
+#include "registry/origin.hpp"
 #include "registry/rules.hpp"
 #include "runtime/network/client_target.hpp"
 #include "schema/errors.hpp"
@@ -39,6 +42,11 @@ Error problem_error(const registry::SpecProblem& problem, const registry::Member
                     const std::string& group) {
   return invalid_option(problem.field,
                         found_text(spec, group, problem.field) + std::string(problem.allowed));
+}
+
+std::optional<registry::SpecProblem> problem_with_clients_group(std::string_view group) {
+  if (!registry::is_group_of_marks(group)) return registry::problem_with_group_name(group);
+  return registry::SpecProblem{"group", "another name, because rollcall itself uses this one"};
 }
 
 registry::CheckKind to_kind(CheckType type) {
@@ -127,7 +135,7 @@ GroupMemberSpec public_spec(const registry::MemberSpec& spec) {
   member.address = spec.address;
   member.ttl = spec.ttl;
   for (const registry::MetaEntry& entry : spec.meta) {
-    if (entry.key == claim_meta_key) continue;
+    if (entry.key == claim_meta_key || entry.key == registry::origin_meta_key) continue;
     member.meta.emplace_hint(member.meta.end(), entry.key, entry.value);
   }
   const auto local = registry::parse_local_check(spec.check);
@@ -204,6 +212,11 @@ Error error_of_status(registry::Status status, const std::string& group, const s
   return unknown_client(group, id);
 }
 
+std::string drained_text(const std::string& group, const std::string& id) {
+  return id + " was drained from " + group +
+         "; it must stop its work and leave, and can then join again";
+}
+
 Error other_terms_error(const std::string& group, const registry::Terms& terms) {
   const std::string has = terms.shards > 0
                               ? std::to_string(terms.shards) + " shards"
@@ -254,7 +267,7 @@ std::expected<registry::Join, Error> checked_join(const std::string& group,
                        "only a check of a service has this field, not one of a client in a group"));
   }
   registry::Join join{.group = group, .member = to_spec(member), .terms = to_terms(member)};
-  if (const auto problem = registry::problem_with_group_name(group)) {
+  if (const auto problem = problem_with_clients_group(group)) {
     return std::unexpected(problem_error(*problem, join.member, group));
   }
   if (const auto problem = registry::problem_with(join.member)) {
@@ -328,7 +341,7 @@ std::expected<registry::Check, Error> checked_service_check(GroupCheck check,
 std::expected<void, Error> check_client(const std::string& group, const std::string& id) {
   registry::MemberSpec spec;
   spec.id = id;
-  if (const auto problem = registry::problem_with_group_name(group)) {
+  if (const auto problem = problem_with_clients_group(group)) {
     return std::unexpected(problem_error(*problem, spec, group));
   }
   if (const auto problem = registry::problem_with_id(id)) {
@@ -342,6 +355,10 @@ std::expected<void, Error> check_removal(const std::string& group, const std::st
   return check_client(std::string(registry::default_group), id);
 }
 
+bool is_hidden_group(std::string_view group) {
+  return registry::is_group_of_marks(group);
+}
+
 GroupMember to_public(const registry::Member& member, std::string_view group,
                       const registry::Registry& registry) {
   const bool is_looked_after = member.spec.ttl() > Duration::zero() || member.spec.has_check();
@@ -349,6 +366,11 @@ GroupMember to_public(const registry::Member& member, std::string_view group,
       .spec = public_spec(member.spec.decode()), .since = member.since, .responsible = {}};
   if (is_looked_after) {
     shown.responsible = registry.responsible(group, member.spec.id(), member.spec.check());
+  }
+  if (const auto origin = registry::origin_of(member.spec)) {
+    shown.agent = origin->agent;
+    shown.token_name = origin->token_name;
+    shown.joined_at = origin->joined_at;
   }
   return shown;
 }
@@ -403,7 +425,8 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
   return GroupOutcome{.changed = result.status == Status::done,
                       .group = result.group.empty() ? group : result.group,
                       .view = result.number,
-                      .leads = false};
+                      .leads = false,
+                      .token_name = result.token_name};
 }
 
 std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
@@ -416,6 +439,10 @@ std::expected<GroupOutcome, Error> to_outcome(const registry::Result& result,
     return std::unexpected(other_terms_error(group, found->terms()));
   }
   if (result.status == Status::id_in_use && (found == nullptr || found->terms().shards == 0)) {
+    const registry::Member* const member = found == nullptr ? nullptr : found->find(id);
+    if (member != nullptr && registry::is_drained(agreement.registry(), group, *member)) {
+      return std::unexpected(Error{ErrorCode::name_in_use, drained_text(group, id), "id"});
+    }
     return std::unexpected(Error{ErrorCode::name_in_use,
                                  id + " is in " + group + " already; waiting for its lease to end",
                                  "id"});
@@ -459,6 +486,10 @@ std::expected<void, Error> to_heartbeat_answer(registry::Heartbeat heartbeat,
               "the lease of '" + id + "' in the group '" + group +
                   "' is running out: it was removed, or did not release its shards in time",
               "id"});
+  }
+  if (member != nullptr && registry::is_drained(registry, group, *member)) {
+    return std::unexpected(Error{ErrorCode::unknown_member, drained_text(group, id),
+                                 std::string(election::drained_field)});
   }
   if (member != nullptr && member->spec.ttl() == Duration::zero()) {
     return std::unexpected(

@@ -34,6 +34,9 @@ std::expected<void, Error> check_client(const std::string& group, const std::str
 /// As check_client(), and the group `cluster` too.
 std::expected<void, Error> check_removal(const std::string& group, const std::string& id);
 
+/// Whether rollcall keeps its own records in it, so that no list shows it.
+bool is_hidden_group(std::string_view group);
+
 GroupMember to_public(const registry::Member& member, std::string_view group,
                       const registry::Registry& registry);
 View to_public(registry::View view);

@@ -36,6 +36,11 @@ bool PositionSubscribers::note(const registry::ViewDelta& change, const registry
   return was_empty && !noted_.empty();
 }
 
+bool PositionSubscribers::note(const registry::MemberName& member) {
+  const auto list = by_member_.list_of(position_key(member.group, member.id));
+  return list && noted_.insert(list).second && noted_.size() == 1;
+}
+
 void PositionSubscribers::call_noted() {
   for (const auto& list : std::exchange(noted_, {})) list->call(nullptr);
 }

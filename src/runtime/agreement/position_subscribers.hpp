@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "consensus/topic.hpp"
+#include "registry/commands.hpp"
 #include "registry/group.hpp"
 #include "runtime/agreement/change_subscribers.hpp"
 
@@ -26,6 +27,8 @@ class PositionSubscribers {
 
   /// `group` is as right after the change. Returns true if call_noted() has become due.
   bool note(const registry::ViewDelta& change, const registry::Group* group);
+  /// The same for a change of one member that makes no view of its group.
+  bool note(const registry::MemberName& member);
   void call_noted();
   void call_all() { by_group_.call(nullptr); }
 

@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
 #include <functional>
 #include <map>
 #include <memory>
@@ -22,11 +24,14 @@ class SharedGroup {
   using Ptr = std::shared_ptr<const SharedGroup>;
   using Text = std::shared_ptr<const std::string>;
 
-  explicit SharedGroup(Group group, CopyBudget::Share share = {})
+  /// `size` is that of the whole group, if only its first members are given.
+  explicit SharedGroup(Group group, CopyBudget::Share share = {}, std::size_t size = 0)
       : group_(std::move(group)),
-        share_(std::move(share)) {}
+        share_(std::move(share)),
+        size_(std::max(size, group_.members.size())) {}
 
   [[nodiscard]] const Group& group() const { return group_; }
+  [[nodiscard]] std::size_t size() const { return size_; }
   /// Calls `write` only for the first reader that asks for this form.
   [[nodiscard]] Text text(const std::string& form,
                           const std::function<std::string(const Group&)>& write) const {
@@ -39,6 +44,7 @@ class SharedGroup {
  private:
   Group group_;
   CopyBudget::Share share_;
+  std::size_t size_;
   mutable std::mutex mutex_;
   mutable std::map<std::string, Text> texts_;
 };

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "runtime/embedding/group_reader.hpp"
 
+#include "registry/marks.hpp"
 #include "runtime/embedding/groups_copies.hpp"
 #include "runtime/embedding/groups_impl.hpp"
 #include "runtime/embedding/groups_requests.hpp"
@@ -70,7 +71,10 @@ void read_shared(AgreementLoop& loop, const std::string& group, Consistency cons
   using Tenths = std::chrono::duration<std::int64_t, std::deci>;
   std::optional<Duration> age = age_of_read(loop, consistency);
   if (age) age = std::chrono::ceil<Tenths>(*age);
-  const SharedCopies::Version version{found->number(), loop.registry().cluster().number(), age};
+  const registry::Group* const drains =
+      loop.registry().find(registry::group_of_marks(registry::MarkKind::drain));
+  const SharedCopies::Version version{found->number(), loop.registry().cluster().number(), age,
+                                      drains == nullptr ? 0 : drains->number()};
   loop.copies().read({group, consistency}, version, current_instant(), copy, done);
 }
 
@@ -99,7 +103,12 @@ void GroupReader::totals(const Groups::Callback<GroupTotals>& done) const {
   if (!loop) return groups_.list(consistency_, timeout_, converted(done, count_views));
   const auto count = [](AgreementLoop& here, const auto& answer) {
     const registry::Usage used = here.registry().usage();
-    answer(GroupTotals{used.groups - 1, used.members - used.cluster_members});
+    GroupTotals totals{used.groups - 1, used.members - used.cluster_members};
+    for (const auto kind : registry::all_mark_kinds) {
+      const registry::Group* const marks = here.registry().find(registry::group_of_marks(kind));
+      if (marks != nullptr) totals = {totals.groups - 1, totals.members - marks->size()};
+    }
+    answer(totals);
   };
   run_read(loop, {consistency_, timeout_, cluster_subject}, done, count);
 }
@@ -112,6 +121,22 @@ void GroupReader::whole(const std::string& group,
     read_shared(here, group, consistency, answer);
   };
   run_read(loop, {consistency_, timeout_, subject_of(group)}, done, look);
+}
+
+void GroupReader::first(const std::string& group, std::size_t members_max,
+                        const Groups::Callback<SharedGroup::Ptr>& done) const {
+  const auto loop = loop_behind(groups_);
+  if (!loop || members_max == SIZE_MAX) return whole(group, done);
+  const auto look = [group, members_max, consistency = consistency_](AgreementLoop& here,
+                                                                     const auto& answer) {
+    share_copy(here, group, consistency, answer, members_max);
+  };
+  run_read(loop, {consistency_, timeout_, subject_of(group)}, done, look);
+}
+
+member::LostLeases lost_leases(const Groups& groups) {
+  const auto loop = loop_behind(groups);
+  return loop ? loop->board().lost_leases() : member::LostLeases();
 }
 
 Subscription on_group_notes(Groups& groups,

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "member/log/group_trace.hpp"
+#include "member/log/lost_leases.hpp"
 #include "rollcall/groups.hpp"
 #include "runtime/agreement/shared_group.hpp"
 
@@ -43,12 +44,18 @@ class GroupReader {
   /// For monitoring: it may lack the last second, and does not count as a use of the member.
   void totals(const Groups::Callback<GroupTotals>& done) const;
   void whole(const std::string& group, const Groups::Callback<SharedGroup::Ptr>& done) const;
+  /// With only its first members. Another implementation of Groups gives them all.
+  void first(const std::string& group, std::size_t members_max,
+             const Groups::Callback<SharedGroup::Ptr>& done) const;
 
  private:
   Groups& groups_;
   Consistency consistency_;
   Groups::Timeout timeout_;
 };
+
+/// Does not wait. Another implementation of Groups has none.
+member::LostLeases lost_leases(const Groups& groups);
 
 /// Calls back on the agreement's thread. Unlike Groups::on_change(), it copies no group and does
 /// not count as a use of the member.

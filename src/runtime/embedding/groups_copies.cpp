@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "registry/marks.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/groups_impl.hpp"
 #include "runtime/embedding/groups_requests.hpp"
@@ -35,23 +36,6 @@ std::size_t copied_bytes(const registry::ViewDelta& delta) {
   return bytes;
 }
 
-/// One slice of a copy. It returns true when the copy has answered.
-template <class Copy>
-auto slice_of(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
-  return [&loop, copy] {
-    if (!loop.is_stopped()) return copy->step(loop);
-    copy->done(std::unexpected(closed_error()));
-    return true;
-  };
-}
-
-/// A small copy is made at once.
-template <class Copy>
-void run_slices(AgreementLoop& loop, const std::shared_ptr<Copy>& copy) {
-  const auto slice = slice_of(loop, copy);
-  if (!slice()) loop.run_later(slice);
-}
-
 // --- One group -------------------------------------------------------------------------------
 
 /// Holds the members' records, so that the group may change while they are decoded.
@@ -63,8 +47,15 @@ struct GroupCopy {
   /// True: it has answered.
   bool step(AgreementLoop& loop) {
     const std::size_t end = std::min(members.size(), result.members.size() + copy_slice_max);
+    const registry::Group* const group = loop.registry().find(result.view.group);
     for (std::size_t i = result.members.size(); i < end; ++i) {
-      result.members.push_back(to_public(members[i], result.view.group, loop.registry()));
+      GroupMember& shown =
+          result.members.emplace_back(to_public(members[i], result.view.group, loop.registry()));
+      const registry::Member* const member =
+          group == nullptr ? nullptr : group->find(shown.spec.id);
+      if (member == nullptr || member->since != shown.since) continue;
+      shown.held_since = loop.agreement().held_since(*group, *member);
+      shown.is_draining = registry::is_draining(loop.registry(), *group, *member);
     }
     if (end < members.size()) return false;
     done(std::move(result));
@@ -82,6 +73,7 @@ struct ViewsCopy {
     const auto& groups = loop.registry().groups();
     auto at = views.empty() ? groups.begin() : groups.upper_bound(views.back().group);
     for (std::size_t copied = 0; copied < copy_slice_max && at != groups.end(); ++at) {
+      if (registry::is_group_of_marks(at->first)) continue;
       views.push_back(to_public(at->second.view()));
       copied += 1 + at->second.size();
     }
@@ -99,7 +91,7 @@ struct SummariesCopy {
     const auto& groups = loop.registry().groups();
     auto at = list.empty() ? groups.begin() : groups.upper_bound(list.back().name);
     for (std::size_t copied = 0; copied < copy_slice_max && at != groups.end(); ++at, ++copied) {
-      list.push_back(summary_of(at->second));
+      if (!registry::is_group_of_marks(at->first)) list.push_back(summary_of(at->second));
     }
     if (at != groups.end()) return false;
     done(std::move(list));
@@ -235,38 +227,44 @@ Error missing_group(const AgreementLoop& loop, const std::string& group) {
 }
 
 void copy_group(AgreementLoop& loop, const std::string& group, Consistency consistency,
-                Groups::Callback<Group> done) {
+                Groups::Callback<Group> done, std::size_t members_max) {
   const registry::Group* const found = loop.registry().find(group);
   if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
   const auto copy =
       std::make_shared<GroupCopy>(GroupCopy{.done = std::move(done),
-                                            .result = {.view = to_public(found->view()),
+                                            .result = {.view = to_public(found->view(members_max)),
                                                        .stale_for = age_of_read(loop, consistency),
                                                        .limit = found->terms().limit,
                                                        .shards = found->terms().shards}});
-  copy->result.members.reserve(found->size());
-  copy->members.reserve(found->size());
-  for (const auto& [standing, member] : found->members()) copy->members.push_back(member);
+  const std::size_t count = std::min(found->size(), members_max);
+  copy->result.members.reserve(count);
+  copy->members.reserve(count);
+  for (auto at = found->members().begin(); copy->members.size() < count; ++at) {
+    copy->members.push_back(at->second);
+  }
   run_slices(loop, copy);
 }
 
 void share_copy(AgreementLoop& loop, const std::string& group, Consistency consistency,
-                const Groups::Callback<SharedGroup::Ptr>& done) {
+                const Groups::Callback<SharedGroup::Ptr>& done, std::size_t members_max) {
   const registry::Group* const found = loop.registry().find(group);
   if (found == nullptr) return done(std::unexpected(missing_group(loop, group)));
-  if (!loop.copy_budget().allows(found->size() * CopyBudget::bytes_of_item(0))) {
+  const std::size_t size = found->size();
+  std::size_t left = std::min(size, members_max);
+  if (!loop.copy_budget().allows(left * CopyBudget::bytes_of_item(0))) {
     return done(refuse_copy(loop));
   }
   std::size_t bytes = 0;
-  for (const auto& [standing, member] : found->members()) {
-    bytes += CopyBudget::bytes_of_item(member.spec.content_bytes());
+  for (auto at = found->members().begin(); left > 0; ++at, --left) {
+    bytes += CopyBudget::bytes_of_item(at->second.spec.content_bytes());
   }
   const CopyBudget::Share share = loop.copy_budget().take(bytes);
   if (!share) return done(refuse_copy(loop));
-  copy_group(loop, group, consistency, [share, done](std::expected<Group, Error> copy) {
+  const auto answer = [share, size, done](std::expected<Group, Error> copy) {
     if (!copy) return done(std::unexpected(std::move(copy).error()));
-    done(std::make_shared<const SharedGroup>(*std::move(copy), share));
-  });
+    done(std::make_shared<const SharedGroup>(*std::move(copy), share, size));
+  };
+  copy_group(loop, group, consistency, answer, members_max);
 }
 
 void copy_summaries(AgreementLoop& loop, Groups::Callback<std::vector<GroupSummary>> done) {

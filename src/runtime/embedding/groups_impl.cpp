@@ -7,8 +7,10 @@
 
 #include "base/leading.hpp"
 #include "base/text.hpp"
+#include "election/agent_side.hpp"
 #include "election/position.hpp"
 #include "io/system/clock.hpp"
+#include "registry/origin.hpp"
 #include "registry/registry.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
 #include "runtime/embedding/founding_result.hpp"
@@ -90,6 +92,12 @@ std::expected<GroupOutcome, Error> after_heartbeat(
     AgreementLoop& loop, const LeaseHolder& holder,
     const std::expected<registry::Heartbeat, RequestFailure>& result) {
   if (!result) {
+    if (result.error() == RequestFailure::timeout && !loop.is_stopped()) {
+      const std::string cause = to_text(loop.trouble());
+      return std::unexpected(
+          Error{ErrorCode::timeout, "no majority of voters has confirmed the renewal in time" +
+                                        (cause.empty() ? "" : ": " + cause)});
+    }
     const bool was_sent = result.error() != RequestFailure::no_leader;
     const auto stale = was_sent ? std::nullopt : loop.stale_error();
     return std::unexpected(stale ? *stale : failure_error(loop, result.error()));
@@ -108,11 +116,34 @@ std::expected<GroupOutcome, Error> after_heartbeat(
     const registry::Group& group = *loop.registry().find(holder.group);
     outcome.view = group.number();
     outcome.leads = group.is_holder(*member);
+    const auto origin = holder.process.empty() ? std::nullopt : registry::origin_of(member->spec);
+    if (origin) outcome.token_name = origin->token_name;
     if (group.shards() != nullptr) {
       outcome.shards = election::position_in(loop.registry(), name).shards;
     }
   }
   return outcome;
+}
+
+/// A join waits for a read if it depends on the entry that has its id, which may have changed by
+/// now.
+void join_when_known(AgreementLoop& loop, registry::Action action, const std::string& token_name,
+                     Duration timeout, AgreementLoop::OnResult done) {
+  auto& join = std::get<registry::Join>(action);
+  if (!begins_later_version(loop, action) && !election::would_strip_lease(join, loop.registry()) &&
+      !election::would_renew_drained(join, loop.registry()) &&
+      !loop.agreement().must_read_for_origin(join)) {
+    return loop.submit_join(std::move(join), token_name, timeout, std::move(done));
+  }
+  submit_after_read(
+      loop, timeout, std::move(done),
+      [&loop, join = std::move(join), token_name](Duration left, auto answer) mutable {
+        if (election::would_renew_drained(join, loop.registry())) {
+          return answer(registry::Result{.status = registry::Status::id_in_use, .group = {}});
+        }
+        election::keep_lease(join, loop.registry());
+        loop.submit_join(std::move(join), token_name, left, std::move(answer));
+      });
 }
 
 }  // namespace
@@ -121,6 +152,12 @@ std::expected<GroupOutcome, Error> after_heartbeat(
 
 void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, Timeout timeout,
                       Callback<GroupOutcome> done) {
+  join_as({}, group, member, timeout, std::move(done));
+}
+
+void GroupsImpl::join_as(const std::string& token_name, const std::string& group,
+                         const GroupMemberSpec& member, Timeout timeout,
+                         Callback<GroupOutcome> done) {
   const auto tied_to_self = [this](GroupMemberSpec spec) {
     spec.meta[std::string(ends_with_meta_key)] = loop_->self();
     return spec;
@@ -129,13 +166,13 @@ void GroupsImpl::join(const std::string& group, const GroupMemberSpec& member, T
                                       : checked_join(group, member);
   if (!join) return done(std::unexpected(std::move(join).error()));
   run(loop_, std::move(done),
-      [join = std::move(*join), timeout](AgreementLoop& loop, auto answer) mutable {
+      [join = std::move(*join), token_name, timeout](AgreementLoop& loop, auto answer) mutable {
         if (join.member.check.kind != registry::CheckKind::none) {
           auto tied = tie_to_host(join.member.check, loop.self(), loop.own_address());
           if (!tied) return answer(std::unexpected(std::move(tied).error()));
         }
         auto on_result = outcome_of(loop, join.group, join.member.id, std::move(answer));
-        submit_when_known(loop, std::move(join), timeout, std::move(on_result));
+        join_when_known(loop, std::move(join), token_name, timeout, std::move(on_result));
       });
 }
 
@@ -162,12 +199,16 @@ void GroupsImpl::remove(const std::string& group, const std::string& id, Timeout
 
 void GroupsImpl::release(const LeaseHolder& holder, ReleaseCause cause, Timeout timeout,
                          Callback<GroupOutcome> done) {
-  if (auto checked = check_client(holder.group, holder.id); !checked) {
+  end_lease({{holder.group, holder.id, holder.incarnation},
+             cause == ReleaseCause::left ? registry::Cause::left : registry::Cause::expired},
+            timeout, std::move(done));
+}
+
+void GroupsImpl::end_lease(const consensus::Removal& removal, Timeout timeout,
+                           Callback<GroupOutcome> done) {
+  if (auto checked = check_client(removal.member.group, removal.member.id); !checked) {
     return done(std::unexpected(std::move(checked).error()));
   }
-  const consensus::Removal removal{
-      .member = {holder.group, holder.id, holder.incarnation},
-      .cause = cause == ReleaseCause::left ? registry::Cause::left : registry::Cause::expired};
   run<Priority::urgent>(
       loop_, std::move(done), [removal, timeout](AgreementLoop& loop, auto answer) {
         loop.remove(removal, timeout,

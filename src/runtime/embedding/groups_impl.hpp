@@ -68,8 +68,13 @@ class GroupsImpl final : public Groups {
   [[nodiscard]] const std::shared_ptr<AgreementLoop>& shared_loop() const { return loop_; }
   [[nodiscard]] bool may_wait() const { return may_wait_(); }
 
+  /// join(), for a client with that API token.
+  void join_as(const std::string& token_name, const std::string& group,
+               const GroupMemberSpec& member, Timeout timeout, Callback<GroupOutcome> done);
+
   // For elections; see lease_service.hpp.
   [[nodiscard]] AgreementLoop& loop() const { return *loop_; }
+  void end_lease(const consensus::Removal& removal, Timeout timeout, Callback<GroupOutcome> done);
   void read_position(const registry::MemberName& asker, const std::string& claim, Timeout timeout,
                      Callback<election::Position> done);
   void add_witness(const WitnessedRequest& request,

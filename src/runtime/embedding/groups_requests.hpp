@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "election/agent_side.hpp"
 #include "io/system/always_answered.hpp"
 #include "runtime/agreement/agreement_loop.hpp"
 #include "runtime/agreement/groups_conversion.hpp"
@@ -145,29 +144,37 @@ inline void attend_soon(AgreementLoop& loop, consensus::Topic topic) {
   });
 }
 
-/// On the agreement's thread. Whether all members can apply a command of version 5 or 6 depends on
-/// who is in the cluster, so the first such command waits for a read. So does a join that would
-/// keep the lease of a candidate, which may have left by now.
+/// Whether all members can apply a command of version 5 or 6 depends on who is in the cluster, so
+/// the first such command waits for a read.
+inline bool begins_later_version(const AgreementLoop& loop, const registry::Action& action) {
+  return (!loop.registry().has_version_5() && registry::needs_version_5(action)) ||
+         loop.agreement().begins_version_6(action);
+}
+
+/// On the agreement's thread: reads, and then calls submit(time that is left, done).
+template <class Submit>
+void submit_after_read(AgreementLoop& loop, Duration timeout, AgreementLoop::OnResult done,
+                       Submit submit) {
+  loop.read(timeout, [&loop, start = current_instant(), timeout, done = std::move(done),
+                      submit = std::move(submit)](const auto& read) mutable {
+    if (read && !loop.is_stopped()) {
+      return submit(timeout - (current_instant() - start), std::move(done));
+    }
+    const bool is_overloaded = !read && read.error() == consensus::RequestFailure::overloaded;
+    done(std::unexpected(is_overloaded ? read.error() : consensus::RequestFailure::no_leader));
+  });
+}
+
+/// On the agreement's thread, for any action but a join.
 inline void submit_when_known(AgreementLoop& loop, registry::Action action, Duration timeout,
                               AgreementLoop::OnResult done) {
-  const bool begins_version_5 =
-      !loop.registry().has_version_5() && registry::needs_version_5(action);
-  const auto* const join = std::get_if<registry::Join>(&action);
-  const bool keeps_lease = join != nullptr && election::would_strip_lease(*join, loop.registry());
-  if (!begins_version_5 && !keeps_lease && !loop.agreement().begins_version_6(action)) {
+  if (!begins_later_version(loop, action)) {
     return loop.submit(std::move(action), timeout, std::move(done));
   }
-  loop.read(timeout, [&loop, action = std::move(action), start = current_instant(), timeout,
-                      done = std::move(done)](const auto& read) {
-    if (!read || loop.is_stopped()) {
-      return done(std::unexpected(consensus::RequestFailure::no_leader));
-    }
-    registry::Action known = action;
-    if (auto* const one = std::get_if<registry::Join>(&known)) {
-      election::keep_lease(*one, loop.registry());
-    }
-    loop.submit(std::move(known), timeout - (current_instant() - start), done);
-  });
+  submit_after_read(loop, timeout, std::move(done),
+                    [&loop, action = std::move(action)](Duration left, auto answer) {
+                      loop.submit(action, left, std::move(answer));
+                    });
 }
 
 struct ReadTerms {

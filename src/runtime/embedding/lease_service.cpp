@@ -74,7 +74,8 @@ class ServedCall {
       case election::Action::read:
         return read(done);
       case election::Action::join:
-        return groups_.join(call_.group, claimed_spec(), timeout_, then_locate(done));
+        return join_as(groups_, {call_.group, claimed_spec(), caller_.token_name, timeout_},
+                       then_locate(done));
       case election::Action::renew:
         if (caller_.is_self && !call_.wants_witness && member_) withdraw_own_note();
         return groups_.renew(holder_, timeout_, then_locate(done));
@@ -82,10 +83,10 @@ class ServedCall {
         return release(done);
       case election::Action::hand_over:
         return ShardService(groups_, timeout_)
-            .release(holder_.group, holder_.id, call_.request.shards, then_locate(done));
+            .release(holder_.group, holder_.id, call_.request.shards, reported(then_locate(done)));
       case election::Action::drain:
         return ShardService(groups_, timeout_)
-            .set_state(holder_, ShardMap::WorkerState::draining, then_locate(done));
+            .set_state(holder_, ShardMap::WorkerState::draining, reported(then_locate(done)));
     }
   }
 
@@ -122,8 +123,10 @@ class ServedCall {
 
   /// A member reports success on the agreement's thread.
   [[nodiscard]] Groups::Callback<GroupOutcome> then_locate(const OnPosition& done) const {
-    return [done, here = loop(), name = name(), action = call_.request.action, caller = caller_,
-            wants_witness = call_.wants_witness](const auto& outcome) mutable {
+    return [done, here = loop(), name = name(), action = call_.request.action,
+            is_self = caller_.is_self, request = caller_.request,
+            wants_witness = call_.wants_witness,
+            has_lapsed = call_.request.has_lapsed](const auto& outcome) mutable {
       if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
       if (action == election::Action::join) name.incarnation = outcome->incarnation;
       election::Position position = election::position_after(action, readable_copy(*here), name);
@@ -131,26 +134,38 @@ class ServedCall {
       if (action != election::Action::join && action != election::Action::renew) {
         return done(position);
       }
-      if (caller.is_self) {
+      if (has_lapsed && action == election::Action::renew) here->report_lapse(name);
+      if (is_self) {
         here->witness().set_own(name, wants_witness);
       } else if (wants_witness) {
-        position.is_watched = here->witness().tethers().watch(name, caller.request);
+        position.is_watched = here->witness().tethers().watch(name, request);
       }
       done(position);
     };
   }
 
   void release(const OnPosition& done) const {
-    const auto answer = [done, here = loop(), name = name()](const auto& outcome) {
+    const consensus::Removal removal{name(), registry::Cause::left, call_.request.has_lapsed};
+    const auto answer = [done, here = loop(), removal](const auto& outcome) {
       if (outcome) {
         const registry::Registry* const copy = here ? readable_copy(*here) : nullptr;
-        return done(election::position_after(election::Action::release, copy, name));
+        return done(election::position_after(election::Action::release, copy, removal.member));
       }
       // Such failures come on the agreement's thread.
-      if (here && election::is_release_repeated(outcome.error().code)) here->end_lease(name);
+      if (here && election::is_release_repeated(outcome.error().code)) here->end_lease(removal);
       done(std::unexpected(outcome.error()));
     };
-    groups_.release(holder_, ReleaseCause::left, timeout_, answer);
+    if (member_) return member_->end_lease(removal, timeout_, reported(answer));
+    groups_.release(holder_, ReleaseCause::left, timeout_, reported(answer));
+  }
+
+  [[nodiscard]] Groups::Callback<GroupOutcome> reported(Groups::Callback<GroupOutcome> next) const {
+    if (!caller_.on_given_up) return next;
+    return [report = caller_.on_given_up, action = call_.request.action, holder = holder_,
+            next = std::move(next)](const auto& outcome) {
+      report(action, holder, outcome);
+      next(outcome);
+    };
   }
 
   Groups& groups_;
@@ -162,6 +177,13 @@ class ServedCall {
 };
 
 }  // namespace
+
+void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupOutcome> done) {
+  const auto& [group, member, token_name, timeout] = request;
+  auto* const own = dynamic_cast<GroupsImpl*>(&groups);
+  if (own == nullptr) return groups.join(group, member, timeout, std::move(done));
+  own->join_as(token_name, group, member, timeout, std::move(done));
+}
 
 void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
                   lease::OnAnswers done) {

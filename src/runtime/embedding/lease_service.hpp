@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -21,7 +22,23 @@ struct LeaseCaller {
   WitnessedRequest request = {};
   /// Or the member's own process.
   bool is_self = false;
+  /// See registry::Origin.
+  std::string token_name = {};
+  /// If set, it gets the outcome of each call that gives something up: a release, a hand-over or a
+  /// drain.
+  std::function<void(election::Action, const LeaseHolder&,
+                     const std::expected<GroupOutcome, Error>&)>
+      on_given_up = {};
 };
+
+/// The arguments of Groups::join(), and the name of the client's API token.
+struct JoinRequest {
+  const std::string& group;
+  const GroupMemberSpec& member;
+  const std::string& token_name;
+  Groups::Timeout timeout;
+};
+void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupOutcome> done);
 
 /// Serves all calls at the same time. If a release fails, the member keeps trying by itself,
 /// because its caller may exit.

@@ -33,36 +33,47 @@ std::shared_ptr<AgreementLoop> loop_or_refuse(const Groups& groups,
   return nullptr;
 }
 
-void submit_for_worker(const std::shared_ptr<AgreementLoop>& shared, const LeaseHolder& worker,
-                       registry::Action action, Duration timeout,
-                       Groups::Callback<GroupOutcome> done) {
+/// On the agreement's thread, with a registry that is up to date or has version 5.
+void submit_for_worker(AgreementLoop& loop, const LeaseHolder& worker,
+                       const registry::Action& action, Duration timeout,
+                       const Groups::Callback<GroupOutcome>& answer) {
+  // Then no group has shards, and the command would only shut out older members.
+  if (!loop.registry().has_version_5()) {
+    return answer(std::unexpected(no_shards_error(worker.group)));
+  }
+  submit_when_known(loop, action, timeout, [&loop, worker, answer](const auto& result) {
+    if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
+    if (result->status == registry::Status::other_terms) {
+      return answer(std::unexpected(no_shards_error(worker.group)));
+    }
+    if (result->status == registry::Status::no_such_member) {
+      return answer(std::unexpected(
+          Error{ErrorCode::unknown_member,
+                "the group '" + worker.group + "' has no worker '" + worker.id + "'", "id"}));
+    }
+    answer(to_outcome(*result, worker.group, worker.id));
+  });
+}
+
+void post_for_worker(const std::shared_ptr<AgreementLoop>& shared, const LeaseHolder& worker,
+                     registry::Action action, Duration timeout,
+                     Groups::Callback<GroupOutcome> done) {
   if (auto checked = check_client(worker.group, worker.id); !checked) {
     return done(std::unexpected(std::move(checked).error()));
   }
   const auto submit = [worker, action = std::move(action), timeout](AgreementLoop& loop,
                                                                     const auto& answer) {
-    // Then no group has shards, and the command would only shut out older members.
-    if (!loop.registry().has_version_5()) {
-      return answer(std::unexpected(no_shards_error(worker.group)));
-    }
-    submit_when_known(loop, action, timeout, [&loop, worker, answer](const auto& result) {
-      if (!result) return answer(std::unexpected(failure_error(loop, result.error())));
-      if (result->status == registry::Status::other_terms) {
-        return answer(std::unexpected(no_shards_error(worker.group)));
-      }
-      if (result->status == registry::Status::no_such_member) {
-        return answer(std::unexpected(
-            Error{ErrorCode::unknown_member,
-                  "the group '" + worker.group + "' has no worker '" + worker.id + "'", "id"}));
-      }
-      answer(to_outcome(*result, worker.group, worker.id));
-    });
+    submit_for_worker(loop, worker, action, timeout, answer);
   };
   run<Priority::urgent>(shared, std::move(done),
                         [submit, timeout](AgreementLoop& loop, auto answer) {
                           if (loop.registry().has_version_5()) return submit(loop, answer);
                           after_read(loop, timeout, std::move(answer), submit);
                         });
+}
+
+registry::SetWorker state_command(const LeaseHolder& worker, ShardMap::WorkerState state) {
+  return {{worker.group, worker.id, worker.incarnation}, static_cast<registry::WorkerState>(state)};
 }
 
 Duration stuck_time(const AgreementLoop& loop, const registry::Group& group, std::uint64_t worker) {
@@ -105,6 +116,7 @@ ShardSummary summarise_shards(const registry::Group& group, const AgreementLoop&
   summary.moves = group.shards()->moves();
   for (const auto& [standing, worker] : group.shards()->workers()) {
     if (worker.state == registry::WorkerState::condemned) ++summary.condemned;
+    if (worker.state == registry::WorkerState::draining) ++summary.draining;
     summary.asked += static_cast<std::uint32_t>(worker.asked);
     summary.stuck_for = std::max(summary.stuck_for, stuck_time(loop, group, standing));
   }
@@ -124,16 +136,19 @@ void ShardService::release(const std::string& group, const std::string& id,
   }
   registry::ReleaseShards command{.group = group, .id = id, .grants = {}};
   for (const HeldShard& one : shards) command.grants.push_back({one.shard, one.token});
-  submit_for_worker(loop, {group, id}, std::move(command), timeout_, std::move(done));
+  post_for_worker(loop, {group, id}, std::move(command), timeout_, std::move(done));
 }
 
 void ShardService::set_state(const LeaseHolder& worker, ShardMap::WorkerState state,
                              Groups::Callback<GroupOutcome> done) const {
   const auto loop = loop_or_refuse(groups_, done);
   if (!loop) return;
-  const registry::SetWorker command{{worker.group, worker.id, worker.incarnation},
-                                    static_cast<registry::WorkerState>(state)};
-  submit_for_worker(loop, worker, command, timeout_, std::move(done));
+  post_for_worker(loop, worker, state_command(worker, state), timeout_, std::move(done));
+}
+
+void set_worker_state(AgreementLoop& loop, const LeaseHolder& worker, ShardMap::WorkerState state,
+                      Groups::Timeout timeout, const Groups::Callback<GroupOutcome>& done) {
+  submit_for_worker(loop, worker, state_command(worker, state), timeout, done);
 }
 
 void ShardService::map(const std::string& group, Consistency consistency, IfNone if_none,

@@ -29,6 +29,7 @@ struct ShardSummary {
   Groups::Timeout stuck_for{};
   /// Since the group was last empty.
   std::uint64_t moves = 0;
+  std::uint32_t draining = 0;
 };
 
 class ShardService {
@@ -53,5 +54,10 @@ class ShardService {
   Groups& groups_;
   Groups::Timeout timeout_;
 };
+
+class AgreementLoop;
+/// ShardService::set_state() on the agreement's thread, after a read.
+void set_worker_state(AgreementLoop& loop, const LeaseHolder& worker, ShardMap::WorkerState state,
+                      Groups::Timeout timeout, const Groups::Callback<GroupOutcome>& done);
 
 }  // namespace rollcall::runtime

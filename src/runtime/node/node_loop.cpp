@@ -187,6 +187,17 @@ void NodeLoop::drive(Input input) {
   if (addresses_->follow()) datagrams_.socket().set_source(addresses_->source());
   add_events();
   perform_effects();
+  report_pauses(clocks.steady);
+}
+
+void NodeLoop::report_pauses(Instant now) {
+  member::Incidents found;
+  const Duration total = node().paused_time();
+  if (const Duration length = total - std::exchange(reported_pauses_, total); length > Duration()) {
+    pause_throttle_.add({.kind = member::Incident::Kind::pause, .length = length}, now, found);
+  }
+  pause_throttle_.flush(now, found);
+  for (const member::Incident& one : found) publisher_.board().pauses.call(one);
 }
 
 /// Makes events of what the last input published, while the members are as they were after it.
@@ -270,7 +281,9 @@ void NodeLoop::publish_numbers() {
                                   .checks = checks_.counts(),
                                   .address_trouble = node().address_trouble(),
                                   .probe_interval = node().probe_interval(),
-                                  .has_checked_services = member_.has_checked_services()});
+                                  .has_checked_services = member_.has_checked_services(),
+                                  .paused_time = node().paused_time(),
+                                  .services = member_.service_usage()});
 }
 
 /// Readers see it with the next publish().

@@ -125,6 +125,7 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   void disconnect();
   void refuse_commands();
   void add_events();
+  void report_pauses(Instant now);
   void perform_effects();
   void publish();
   void publish_numbers();
@@ -201,6 +202,8 @@ class NodeLoop final : public std::enable_shared_from_this<NodeLoop>,
   member::Effects effects_;
   /// How many of the node's effects, and of the member's, add_events() has seen.
   std::pair<std::size_t, std::size_t> effects_seen_;
+  Duration reported_pauses_{};
+  member::IncidentThrottle pause_throttle_;
   bool is_stopped_ = false;
 
   /// Null unless faults are allowed. Outlives the sockets, which ask it.

@@ -8,7 +8,10 @@
 #include <utility>
 
 #include "core/node.hpp"
+#include "io/system/callback_slot.hpp"
 #include "io/system/clock.hpp"
+#include "member/log/incident.hpp"
+#include "member/services/service_usage.hpp"
 #include "rollcall/member.hpp"
 #include "rollcall/settings.hpp"
 #include "runtime/network/fault_layer.hpp"
@@ -35,6 +38,8 @@ struct StatusNumbers {
   std::string address_trouble = {};
   Duration probe_interval{};
   bool has_checked_services = false;
+  Duration paused_time{};
+  member::ServiceUsage services = {};
 };
 
 /// Everything that readers see of a running member: who is there, how it goes, what it is tuned
@@ -95,6 +100,9 @@ class NoticeBoard {
   [[nodiscard]] EventLog& events() const { return *events_; }
   [[nodiscard]] std::shared_ptr<EventLog> shared_events() const { return events_; }
   [[nodiscard]] Duration uptime() const { return SteadyClock::now() - started_; }
+
+  /// Called on the loop's thread.
+  Subscribers<const member::Incident&> pauses;
 
  private:
   /// What all who live speak.

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 
+#include "registry/marks.hpp"
 #include "sim/agreement/checkers.hpp"
 
 /// What leaders decide by time and by hearsay: whose lease has run out, and who has failed.
@@ -13,6 +14,13 @@ void Checkers::on_evict(const registry::Evict& evict) {
     const registry::Group* const group = reference_->find(lease.group);
     const registry::Member* const member = group == nullptr ? nullptr : group->find(lease.id);
     if (member == nullptr || member->granted != lease.granted) continue;
+    if (registry::is_group_of_marks(lease.group)) {
+      ++tally("leases").judged;
+      if (!registry::is_spent_mark(*reference_, lease.group, member->spec)) {
+        object("leases", lease.id + " in " + lease.group + " was removed before its lease");
+      }
+      continue;
+    }
     check_lease(lease, *member, evict.cause);
     gone[lease.group].push_back(lease.id);
   }

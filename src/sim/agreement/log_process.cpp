@@ -164,6 +164,9 @@ void LogProcess::publish() {
   to_agreement([&](auto, auto& effects) { wanted = front_.on_status(of_log, now, effects); });
   published_ = front_.status(std::move(of_log), now);
   published_at_ = now;
+  for (member::Incident& one : incident_trace_.on_status(published_, peers_, now)) {
+    incidents_.push_back(std::move(one));
+  }
   pacer_.on_published(published_, front_.is_open(), agreement_.writes_wait_since(), now);
   if (pacer_.take_voter_search(now)) {
     std::vector<std::string> missed = member::missed_voters(published_, peers_);
@@ -200,6 +203,7 @@ void LogProcess::on_frame(const std::string& from, consensus::Frame frame) {
   give([this, from, frame = std::move(frame)]() mutable {
     auto verdict = detour_.on_frame(from, std::move(frame), local());
     if (auto* const here = std::get_if<member::Detour::Arrived>(&verdict)) {
+      incident_trace_.on_frame(here->from, from, local());
       take_frame(here->from, std::move(here->frame));
     } else if (const auto* const onward = std::get_if<consensus::SendFrame>(&verdict)) {
       send(onward->to, onward->frame);
@@ -289,10 +293,29 @@ void LogProcess::remove(consensus::Removal removal, Duration timeout,
       });
 }
 
-void LogProcess::end_lease(const registry::MemberName& holder) {
+void LogProcess::join_as(std::string token_name, registry::Join join, Duration timeout,
+                         Answer<registry::Result> answer) {
+  ask(writes_, timeout, std::move(answer),
+      [this, name = std::move(token_name), join = std::move(join)](auto token, auto&&... rest) {
+        registry::Join whole = join;
+        agreement_.set_origin(whole, name, local());
+        front_.submit(token, std::move(whole), rest...);
+      });
+}
+
+void LogProcess::report_lapse(const registry::MemberName& holder) {
   give(
       [this, holder] {
-        to_agreement([&](auto now, auto& effects) { front_.end_lease(holder, now, effects); });
+        to_agreement(
+            [&](auto now, auto& effects) { agreement_.report_lapse(holder, now, effects); });
+      },
+      From::client);
+}
+
+void LogProcess::end_lease(const consensus::Removal& removal) {
+  give(
+      [this, removal] {
+        to_agreement([&](auto now, auto& effects) { front_.end_lease(removal, now, effects); });
       },
       From::client);
 }

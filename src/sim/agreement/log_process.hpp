@@ -16,6 +16,7 @@
 #include "member/commands.hpp"
 #include "member/log/agreement_front.hpp"
 #include "member/log/detour.hpp"
+#include "member/log/incident_trace.hpp"
 #include "member/log/log_rules.hpp"
 #include "member/log/status_pacer.hpp"
 #include "sim/agreement/disk.hpp"
@@ -88,7 +89,14 @@ class LogProcess {
   /// Any command of a client.
   void submit(registry::Action action, Duration timeout, Answer<registry::Result> answer);
   void remove(consensus::Removal removal, Duration timeout, Answer<registry::Result> answer);
-  void end_lease(const registry::MemberName& holder);
+  void end_lease(const registry::MemberName& holder) {
+    end_lease({holder, registry::Cause::expired});
+  }
+  void end_lease(const consensus::Removal& removal);
+  void report_lapse(const registry::MemberName& holder);
+  /// join(), with the origin that an agent adds.
+  void join_as(std::string token_name, registry::Join join, Duration timeout,
+               Answer<registry::Result> answer);
   void read(Duration timeout, Answer<const registry::Registry*> answer);
   void recall(const std::string& group, std::uint64_t after, Duration timeout,
               Answer<const registry::Registry*> answer);
@@ -109,6 +117,8 @@ class LogProcess {
   }
   /// What /readyz and the other readers see, which can be older than status().
   [[nodiscard]] const consensus::LogStatus& published() const { return published_; }
+  /// What an agent would have logged.
+  [[nodiscard]] const member::Incidents& incidents() const { return incidents_; }
   /// As readers are told it.
   [[nodiscard]] std::optional<Duration> stale_for() const;
   /// Whether readers are given the leader that front() has announced.
@@ -194,6 +204,8 @@ class LogProcess {
   std::deque<std::variant<consensus::LogEvent, raft::TakeSnapshot>> events_;
   consensus::Peers peers_;
   member::Detour detour_{setup_.replica.self};
+  member::IncidentTrace incident_trace_{setup_.replica.self};
+  member::Incidents incidents_;
   std::optional<member::Advertisement> advertised_;
   std::set<registry::LeaseName> checks_;
   std::set<consensus::LogId> met_logs_;

@@ -2,6 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <gtest/gtest.h>
 
+#include "../../drain_swarm_test.hpp"
 #include "../../election_swarm_test.hpp"
 #include "../../holders_test.hpp"
 #include "../../lasting_faults_test.hpp"
@@ -40,12 +41,13 @@ TEST(BadLeases, AreObjectedTo) {
 
 TEST(BadElections, AreObjectedTo) {
   using enum election::Mutant;
-  static_assert(mutant_count<election::Mutant> == 5);
+  static_assert(mutant_count<election::Mutant> == 6);
   expect_objection(ignores_leads, run_election_swarm, "nobody works after a heartbeat");
   expect_objection(releases_once, run_election_swarm, "a release is not settled");
   expect_objection(disowns_lost_join, run_election_swarm, "a join is not settled");
   expect_objection(abandons_late_lease, run_election_swarm, "nobody works after an outage");
   expect_objection(adopts_any_entry, run_election_swarm, "two candidates work");
+  expect_objection(leaves_when_drained, run_drain_swarm, "beside a drained holder");
 }
 
 TEST(BadSharing, IsObjectedTo) {
