@@ -54,7 +54,8 @@ AgentFacts facts_in(const api::Status& status, const api::Config& config,
                    .address_trouble = status.address_trouble,
                    .reload_trouble = status.reload_trouble,
                    .skipped_files = status.skipped_files,
-                   .transport = status.transport};
+                   .transport = status.transport,
+                   .agent_limits = status.limits};
   for (const auto& member : list.members) {
     facts.members.push_back({.name = member->name,
                              .address = member->address,
@@ -109,6 +110,20 @@ void ask_for_services(const AgentOptions& options, AgentFacts& agent) {
                                        std::string(to_text(one.health)) +
                                        (one.note.empty() ? "" : " (" + one.note + ")"));
     }
+  }
+}
+
+void ask_for_shards(const AgentOptions& options, AgentFacts& agent) {
+  const auto list = ask(options, "doctor", api::list_shards);
+  if (!list) return;
+  for (const api::ShardSummary& one : list->groups) {
+    agent.shards.push_back({.group = one.group,
+                            .shards = one.shards,
+                            .unowned = one.unowned,
+                            .workers = one.workers,
+                            .draining = one.draining,
+                            .condemned = one.condemned,
+                            .stuck_for = one.stuck_ms});
   }
 }
 
@@ -173,8 +188,14 @@ Outcome<AgentReport> ask_agent(const AgentOptions& options) {
     report.facts.cannot_apply = log->cannot_apply;
     report.facts.outdated_absent = log->outdated_absent;
     report.facts.limits = log->limits;
+    for (const api::LostLease& one : status->agreement.recent_losses) {
+      const Duration age = std::chrono::system_clock::now() - one.time;
+      report.facts.losses.push_back({one.group, one.reason, std::max(age, Duration())});
+    }
     report.facts.election_timeout = parse_duration(config->election_timeout).value_or(Duration());
     report.facts.farthest_voters = farthest_of(log->voters, options);
+    // Otherwise its copy may be old, and another finding says why.
+    if (log->trouble.empty() && log->stale_for) ask_for_shards(options, report.facts);
   }
   report.facts.not_to_restart = why_not_to_restart(options);
   if (const auto ready = ask(options, "doctor", api::get_readiness); !ready) {

@@ -49,6 +49,7 @@ Outcome<std::optional<agent::Config>> config_of(const Options& options) {
   auto config = agent::load_config(agent::parse_flags(flags), agent::process_environment(),
                                    agent::own_variables());
   if (!config) return std::unexpected(failure_of(config.error(), "doctor"));
+  agent::choose_default_bind(*config);
   agent::appoint_introducer(*config);
   return std::move(*config);
 }

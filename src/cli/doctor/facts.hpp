@@ -52,6 +52,24 @@ struct VoterDistance {
   std::chrono::nanoseconds round_trip{};
 };
 
+/// A group with shards.
+struct ShardFacts {
+  std::string group;
+  std::uint32_t shards = 0;
+  std::uint32_t unowned = 0;
+  std::uint32_t workers = 0;
+  std::uint32_t draining = 0;
+  std::uint32_t condemned = 0;
+  /// The longest that a worker has been asked for shards without releasing one.
+  std::chrono::nanoseconds stuck_for{};
+};
+
+struct LossFacts {
+  std::string group;
+  std::string reason;
+  std::chrono::nanoseconds age{};
+};
+
 /// A running agent, by its own words.
 struct AgentFacts {
   std::string name;
@@ -112,6 +130,11 @@ struct AgentFacts {
   std::chrono::nanoseconds election_timeout{};
   VoterDistance farthest_voters = {};
   std::vector<std::string> voters = {};
+  std::vector<ShardFacts> shards = {};
+  /// The latest lost leases, the latest first.
+  std::vector<LossFacts> losses = {};
+  /// Its own, unlike `limits`.
+  std::vector<LimitUsage> agent_limits = {};
 };
 
 struct DirectoryFacts {

@@ -10,8 +10,11 @@
 #include "base/address.hpp"
 #include "base/peer_address.hpp"
 #include "base/phrases.hpp"
+#include "cli/doctor/leases.hpp"
+#include "cli/doctor/limits.hpp"
 #include "cli/doctor/paths.hpp"
 #include "cli/doctor/raft_log.hpp"
+#include "cli/doctor/shards.hpp"
 #include "terminal/text.hpp"
 
 namespace rollcall::cli::doctor {
@@ -535,6 +538,9 @@ std::vector<Finding> judge(const DoctorFacts& facts) {
     findings.push_back(judge_cluster(agent));
     if (!agent.address_trouble.empty()) findings.back().advice.clear();
     judge_raft_log(agent, findings);
+    judge_limits(agent, findings);
+    judge_shards(agent.shards, findings);
+    judge_losses(agent.losses, findings);
     findings.push_back(judge_members(agent));
     findings.push_back(judge_paths(agent));
     if (agent.instances > 0 || !agent.service_troubles.empty()) {

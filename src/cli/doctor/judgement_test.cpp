@@ -99,6 +99,38 @@ TEST(DoctorJudgement, WarnsBeforeALimitIsReached) {
               HasSubstr("upgraded"));
 }
 
+TEST(DoctorJudgement, WarnsBeforeTheAgentReachesALimitOfItsOwn) {
+  DoctorFacts facts = healthy();
+  facts.agent->agent_limits = {{"watches", 12, 65'536}, {"open_files", 7000, 8192}};
+  EXPECT_EQ(complaints(facts),
+            "warning limits: this agent's limit 'open_files' is 8192, and 7000 are in use\n"
+            "  systemctl edit rollcall\n");
+}
+
+TEST(DoctorJudgement, NamesUnownedShardsOfAGroupInUseBeforeThoseOfRetiredOnes) {
+  DoctorFacts facts = healthy();
+  facts.agent->shards = {{.group = "orders", .shards = 64, .workers = 2, .draining = 1}};
+  EXPECT_EQ(complaints(facts), "");
+
+  facts.agent->shards.resize(100, {.group = "old", .shards = 8, .unowned = 8});
+  facts.agent->shards.push_back(
+      {.group = "clicks", .shards = 4, .unowned = 4, .workers = 1, .draining = 1});
+  EXPECT_THAT(complaints(facts),
+              AllOf(HasSubstr("owner: clicks (4 of 4, all workers are drained), old (8 of 8, no "
+                              "workers)"),
+                    HasSubstr("and 95 more groups"), HasSubstr("group resume")));
+}
+
+TEST(DoctorJudgement, NamesAGroupWhoseShardsDoNotMove) {
+  DoctorFacts facts = healthy();
+  facts.agent->shards = {{.group = "orders", .shards = 64, .workers = 2, .stuck_for = 5s}};
+  EXPECT_EQ(complaints(facts), "");
+  facts.agent->shards[0].stuck_for = 25'500ms;
+  EXPECT_THAT(complaints(facts), HasSubstr("not released in orders (25s)"));
+  facts.agent->shards[0].condemned = 1;
+  EXPECT_THAT(complaints(facts), HasSubstr("orders (1 condemned worker)"));
+}
+
 TEST(DoctorJudgement, NamesAMemberThatCannotApplyTheLog) {
   DoctorFacts facts = healthy();
   facts.agent->cannot_apply = {"db4"};
@@ -325,6 +357,16 @@ TEST(DoctorJudgement, LooksAtThisMachine) {
   EXPECT_THAT(complaints(facts), HasSubstr("wrong data directory: /data/raft.db is damaged"));
   facts.data->trouble = "No such file or directory";
   EXPECT_THAT(complaints(facts), HasSubstr("  install -d -m 700 -o USER /data\n"));
+}
+
+TEST(DoctorJudgement, NamesLeasesThatWereLostLatelyButNoPlannedDrain) {
+  DoctorFacts facts = healthy();
+  facts.agent->losses = {{"scheduler", "drained", 10s}, {"backup", "not-renewed", 2h}};
+  EXPECT_EQ(complaints(facts), "");
+
+  facts.agent->losses.insert(facts.agent->losses.begin(), {"billing-export", "not-renewed", 12s});
+  EXPECT_THAT(complaints(facts),
+              HasSubstr("warning leases: lately lost: billing-export (not-renewed, 12s ago)\n"));
 }
 
 TEST(DoctorJudgement, TellsWhatAnAgentWouldMeetAtItsStart) {

@@ -48,20 +48,6 @@ Finding outdated_absentees(const AgentFacts& agent) {
                  {"if one has failed for good", "rollcall force-leave NAME"}}};
 }
 
-Finding near_limit(const LimitUsage& usage) {
-  Finding finding{.check = "limits",
-                  .verdict = usage.used >= usage.limit ? Verdict::wrong : Verdict::warning,
-                  .text = "the limit '" + usage.name + "' is " + std::to_string(usage.limit) +
-                          ", and " + std::to_string(usage.used) + " are in use",
-                  .advice = {{"joins are refused at the limit; look for members that never leave",
-                              "rollcall groups"}}};
-  constexpr std::size_t limit_of_older_members = 10'000;
-  if (usage.name == "groups" && usage.limit == limit_of_older_members) {
-    finding.advice.push_back({"this limit rises when all members are upgraded"});
-  }
-  return finding;
-}
-
 Finding distant_voters(const AgentFacts& agent) {
   const VoterDistance& far = agent.farthest_voters;
   using Tenths = std::chrono::duration<std::int64_t, std::deci>;
@@ -83,10 +69,6 @@ void judge_raft_log(const AgentFacts& agent, std::vector<Finding>& findings) {
   if (!agent.cannot_apply.empty()) findings.push_back(unfit_members(agent));
   if (!agent.outdated_absent.empty()) findings.push_back(outdated_absentees(agent));
   if (!agent.stuck_learners.empty()) findings.push_back(stuck_learners(agent));
-  constexpr std::uint64_t warning_percent = 80;
-  for (const LimitUsage& usage : agent.limits) {
-    if (100 * usage.used >= warning_percent * usage.limit) findings.push_back(near_limit(usage));
-  }
   const Duration timeout = agent.election_timeout;
   if (timeout > Duration::zero() && 2 * agent.farthest_voters.round_trip > timeout) {
     findings.push_back(distant_voters(agent));
