@@ -30,6 +30,27 @@ groups:
         annotations:
           summary: "No majority of the voters is there: groups and leaders stall"
           runbook_url: docs/metrics.md#rollcallcannotdecide
+      # The counters also show what happened between two scrapes. One agent's short outage is no alert unless a lease was lost.
+      - alert: RollcallOutage
+        expr: >-
+          max by (job) (increase(rollcall_agreement_outage_seconds_total[10m])) > 0
+          and (quantile by (job) (0.5, increase(rollcall_agreement_outage_seconds_total[10m])) >= 5
+          or max by (job) (increase(rollcall_leases_lost_total{reason="not-renewed"}[10m])) > 0)
+        labels: {severity: critical}
+        annotations:
+          summary: "Agents could not write or renew leases within the last ten minutes"
+          runbook_url: docs/metrics.md#rollcalloutage
+      # Every agent counts the whole cluster's losses. After a restart, the first scrape may already have them.
+      - alert: RollcallLeasesLost
+        expr: >-
+          max by (job, reason) (
+            increase(rollcall_leases_lost_total{reason=~"not-renewed|check-failed|condemned"}[10m]) > 0
+            or rollcall_leases_lost_total{reason=~"not-renewed|check-failed|condemned"} > 0
+            and on (job, instance) rollcall_uptime_seconds < 600)
+        labels: {severity: warning}
+        annotations:
+          summary: "Leases were lost within the last ten minutes: {{ $labels.reason }}"
+          runbook_url: docs/metrics.md#rollcallleaseslost
       - alert: RollcallVotersMissing
         expr: max by (job) (rollcall_agreement_voters_wanted) > max by (job) (rollcall_agreement_voters)
         for: 5m
@@ -80,7 +101,7 @@ groups:
           summary: "The process or machine at {{ $labels.instance }} is too slow"
           runbook_url: docs/metrics.md#rollcallslowmember
       - alert: RollcallServiceCritical
-        expr: rollcall_service_health == 0
+        expr: rollcall_service_health == 0 unless rollcall_service_drained == 1
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -93,10 +114,19 @@ groups:
         annotations:
           summary: "The limit {{ $labels.limit }} is {{ $value | humanizePercentage }} used"
           runbook_url: docs/metrics.md#rollcallnearlimit
+      - alert: RollcallAgentNearLimit
+        expr: rollcall_agent_limit_used_ratio >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The agent at {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit {{ $labels.limit }}"
+          runbook_url: docs/metrics.md#rollcallagentnearlimit
       # An agent that cannot write may have an old copy. A group counts as retired after a day without workers.
+      # If all its workers are drained, the shards are unowned on purpose.
       - alert: RollcallShardsUnowned
         expr: >-
-          max by (job, group) (rollcall_shards_unowned and on (job, instance) rollcall_agreement_can_write == 1) > 0
+          max by (job, group) (rollcall_shards_unowned and on (job, instance) rollcall_agreement_can_write == 1
+            unless (rollcall_shard_workers_draining > 0) == rollcall_shard_workers) > 0
           and max by (job, group) (max_over_time(rollcall_shard_workers[1d])) > 0
         for: 1m
         labels: {severity: critical}

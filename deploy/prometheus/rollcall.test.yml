@@ -190,3 +190,128 @@ tests:
               summary: A worker of user:7 was asked for shards and released none for 27s
               runbook_url: docs/metrics.md#rollcallhandoverstuck
       - {eval_time: 8m, alertname: RollcallHandOverStuck}
+  - name: an outage of 15 s between two scrapes costs a lease
+    interval: 1m
+    input_series:
+      - {series: 'rollcall_agreement_can_write{job="rollcall",instance="a"}', values: "1x20"}
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="a"}', values: "0x2 15x17"}
+      - {series: 'rollcall_leases_lost_total{job="rollcall",instance="a",reason="not-renewed"}', values: "0x2 1x17"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RollcallOutage}
+      - {eval_time: 3m, alertname: RollcallCannotDecide}
+      - eval_time: 3m
+        alertname: RollcallOutage
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: critical}
+            exp_annotations:
+              summary: "Agents could not write or renew leases within the last ten minutes"
+              runbook_url: docs/metrics.md#rollcalloutage
+      - eval_time: 3m
+        alertname: RollcallLeasesLost
+        exp_alerts:
+          - exp_labels: {job: rollcall, reason: not-renewed, severity: warning}
+            exp_annotations:
+              summary: "Leases were lost within the last ten minutes: not-renewed"
+              runbook_url: docs/metrics.md#rollcallleaseslost
+      - {eval_time: 14m, alertname: RollcallOutage}
+      - {eval_time: 14m, alertname: RollcallLeasesLost}
+  - name: one agent is cut off, which matters when a lease is lost
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="a"}', values: "0 8x20"}
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="b"}', values: "0x21"}
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="c"}', values: "0x21"}
+      - {series: 'rollcall_leases_lost_total{job="rollcall",instance="b",reason="not-renewed"}', values: "0x8 1x12"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RollcallOutage}
+      - eval_time: 3m
+        alertname: RollcallOutage
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: critical}
+            exp_annotations:
+              summary: "Agents could not write or renew leases within the last ten minutes"
+              runbook_url: docs/metrics.md#rollcalloutage
+  - name: most agents have an outage, so holders may have stopped although no lease has ended
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="a"}', values: "0 9x20"}
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="b"}', values: "0 9x20"}
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="c"}', values: "0x21"}
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: RollcallOutage
+        exp_alerts:
+          - exp_labels: {job: rollcall, severity: critical}
+            exp_annotations:
+              summary: "Agents could not write or renew leases within the last ten minutes"
+              runbook_url: docs/metrics.md#rollcalloutage
+  - name: a lease is lost while the agent restarts, and its counter has the same value again
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_leases_lost_total{job="rollcall",instance="a",reason="not-renewed"}', values: "1x60"}
+      - {series: 'rollcall_uptime_seconds{job="rollcall",instance="a"}', values: "9000+15x4 10+15x55"}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: RollcallLeasesLost}
+      - eval_time: 2m
+        alertname: RollcallLeasesLost
+        exp_alerts:
+          - exp_labels: {job: rollcall, reason: not-renewed, severity: warning}
+            exp_annotations:
+              summary: "Leases were lost within the last ten minutes: not-renewed"
+              runbook_url: docs/metrics.md#rollcallleaseslost
+      - {eval_time: 12m, alertname: RollcallLeasesLost}
+  - name: crashes, removals and drains of holders raise no alert
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_agreement_outage_seconds_total{job="rollcall",instance="a"}', values: "0 2x20"}
+      - {series: 'rollcall_uptime_seconds{job="rollcall",instance="a"}', values: "0+15x21"}
+      - {series: 'rollcall_leases_lost_total{job="rollcall",instance="a",reason="process-ended"}', values: "0+1x21"}
+      - {series: 'rollcall_leases_lost_total{job="rollcall",instance="a",reason="removed"}', values: "0+1x21"}
+      - {series: 'rollcall_leases_lost_total{job="rollcall",instance="a",reason="drained"}', values: "0+1x21"}
+    alert_rule_test:
+      - {eval_time: 3m, alertname: RollcallLeasesLost}
+      - {eval_time: 3m, alertname: RollcallOutage}
+  - name: a service is drained, and is still critical after its drain
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_service_health{job="rollcall",instance="a",service="web",id="web"}', values: "2 0x40"}
+      - {series: 'rollcall_service_drained{job="rollcall",instance="a",service="web",id="web"}', values: "0 1x19 0x20"}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RollcallServiceCritical}
+      - {eval_time: 6m, alertname: RollcallServiceCritical}
+      - eval_time: 7m
+        alertname: RollcallServiceCritical
+        exp_alerts:
+          - exp_labels: {job: rollcall, instance: a, service: web, id: web, severity: warning}
+            exp_annotations:
+              summary: "web at a is critical"
+              runbook_url: docs/metrics.md#rollcallservicecritical
+  - name: all workers are drained, and later stopped
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_agreement_can_write{job="rollcall",instance="a"}', values: "1x40"}
+      - {series: 'rollcall_shards_unowned{job="rollcall",instance="a",group="clicks"}', values: "0 8x39"}
+      - {series: 'rollcall_shard_workers{job="rollcall",instance="a",group="clicks"}', values: "2x20 0x19"}
+      - {series: 'rollcall_shard_workers_draining{job="rollcall",instance="a",group="clicks"}', values: "0 2x19 0x19"}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: RollcallShardsUnowned}
+      - eval_time: 7m
+        alertname: RollcallShardsUnowned
+        exp_alerts:
+          - exp_labels: {job: rollcall, group: clicks, severity: critical}
+            exp_annotations:
+              summary: "Shards of clicks without an owner: 8"
+              runbook_url: docs/metrics.md#rollcallshardsunowned
+  - name: a client leaks connections
+    interval: 15s
+    input_series:
+      - {series: 'rollcall_agent_limit_used_ratio{job="rollcall",instance="a",limit="connections"}', values: "0.79x8 0.9x12"}
+    alert_rule_test:
+      - {eval_time: 2m, alertname: RollcallAgentNearLimit}
+      - eval_time: 4m
+        alertname: RollcallAgentNearLimit
+        exp_alerts:
+          - exp_labels: {job: rollcall, instance: a, limit: connections, severity: warning}
+            exp_annotations:
+              summary: "The agent at a uses 90% of its limit connections"
+              runbook_url: docs/metrics.md#rollcallagentnearlimit
