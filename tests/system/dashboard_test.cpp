@@ -60,6 +60,15 @@ class Page {
         "wait_for\t[...document.querySelectorAll('details')].every((fold) => "
         "(fold.open = true) && fold.children.length > 1 && !fold.innerText.includes('Asking'))");
   }
+  /// The part of the URL from the # on.
+  void is_at(const std::string& hash) { does("wait_for\tlocation.hash === '" + hash + "'"); }
+  /// No answer of the API has been larger.
+  void has_fetched_at_most(int bytes) {
+    does(
+        "wait_for\tperformance.getEntriesByType('resource').every((one) => "
+        "!one.name.includes('/v1/') || one.decodedBodySize <= " +
+        std::to_string(bytes) + ")");
+  }
   void is_loaded_again() { does("reload"); }
   void goes_on_to_show(const std::string& text) { does("stays\t" + text + "\t1"); }
   /// Of what a selector finds, there is this many.
@@ -82,6 +91,14 @@ class Page {
         "const dialog = event.target; event.stopPropagation();"
         "addEventListener('click', () => dialog.dispatchEvent(new Event('close')), {once: true});"
         "}, true)");
+  }
+  /// A browser has only six connections to a host, and keeps left pages for its back button.
+  void closes_its_stream_when_left() {
+    does(
+        "wait_for\t(() => { const {close} = EventSource.prototype; let isClosed = false;"
+        "EventSource.prototype.close = function () { isClosed = true; close.call(this); };"
+        "dispatchEvent(new Event('pagehide')); EventSource.prototype.close = close;"
+        "return isClosed; })()");
   }
   /// That dialog is open.
   void shows_dialog(const std::string& title) {
@@ -224,6 +241,7 @@ TEST_F(DashboardTest, OutlivesItsAgent) {
   }
   start({.name = host_name(3), .join = {agents[0]->bind()}});
   page.shows("All 3 members are alive");
+  page.closes_its_stream_when_left();
 }
 
 TEST_F(DashboardTest, ShowsWhatMembersSayAsTextAlone) {
@@ -275,6 +293,8 @@ TEST_F(DashboardTest, ShowsWhoHasWhichShardsAndWhatIsStuck) {
   const std::string orders = "orders%2F42:eu";
   ASSERT_TRUE(is_done(
       join(agent, orders, client_a, {{"shards", 8}, {"ttl", "1h"}, {"hand_over_time", "1h"}})));
+  ASSERT_TRUE(is_done(join(agent, "scheduler", client_b, {{"ttl", "1h"}})));
+  ASSERT_TRUE(is_done(ask(agent, "POST", member_path("scheduler", client_b) + "/drain")));
   Page page(directory());
   page.opens(agent);
 
@@ -282,17 +302,19 @@ TEST_F(DashboardTest, ShowsWhoHasWhichShardsAndWhatIsStuck) {
   page.clicks("summary", "8 shards");
   page.shows("orders/42:eu");
   page.shows("0–7");
+  page.shows("planned drain");
+  page.has(".problem .mark", "=== 0");
 
   ASSERT_TRUE(is_done(ask(agent, "POST", member_path(orders, client_a) + "/drain")));
-  page.shows("8 being handed over");
-  page.shows("rollcall group remove orders/42:eu " + client_a);
+  page.shows("draining");
 }
 
 TEST_F(DashboardTest, ShowsAllHoldersOfASemaphore) {
   const AgentProcess& agent = *start_voters(1).front();
   for (const std::string& id : {client_a, client_b, client_c}) {
-    ASSERT_TRUE(is_done(join(agent, "user:7%2Fuploads", id, {{"limit", 2}})));
+    ASSERT_TRUE(is_done(join(agent, "user:7%2Fuploads", id, {{"limit", 2}, {"ttl", "1h"}})));
   }
+  for (const std::string& id : {client_a, client_d}) ASSERT_TRUE(is_done(join(agent, "plain", id)));
   Page page(directory());
   page.opens(agent);
 
@@ -301,6 +323,17 @@ TEST_F(DashboardTest, ShowsAllHoldersOfASemaphore) {
 
   page.shows(client_c);
   page.has(".badge", "=== 2");
+  page.shows("semaphore, 2 of 2 held");
+  page.shows("on " + agent.name());
+  page.has(".group-members time", "=== 3");
+  page.shows_no_more("Checked by");
+  page.shows("waits");
+
+  page.clicks("summary", "user:7/uploads");
+  page.clicks("summary", "2 members");
+  page.shows_no_more(client_c);
+  page.shows(client_d);
+  page.shows_no_more("waits");
 }
 
 TEST_F(DashboardTest, PrintsNoTextOverAnotherOnAnyPage) {
@@ -335,6 +368,33 @@ TEST_F(DashboardTest, PrintsNoTextOverAnotherOnAnyPage) {
   page.fits_every_screen();
 }
 
+TEST_F(DashboardTest, FindsOneOfManyServicesAndSaysWhatItLeavesOut) {
+  const AgentProcess& agent = *start_voters(1).front();
+  const std::size_t services_before = agent.get("/v1/services")["services"].size();
+  const auto offer = [&agent](const std::string& id, const Json& service) {
+    EXPECT_EQ(ask(agent, "PUT", "/v1/self/services/" + id, service).status, 200) << id;
+  };
+  for (int i = 0; i < 60; ++i) {
+    offer("api-" + std::to_string(i), {{"port", 8000 + i}});
+    offer("web-" + std::to_string(i),
+          {{"name", "web"}, {"port", 9000 + i}, {"tags", {std::string(250, 't')}}});
+  }
+  Page page(directory());
+  page.opens(agent);
+  page.clicks("nav a", "Services");
+  page.shows("Showing 50 of " + std::to_string(services_before + 61) + " services");
+  page.has("details", "=== 50");
+
+  page.clicks("main input", "");
+  page.types("web");
+  page.has("details", "=== 1");
+  page.clicks("summary", "web");
+  page.shows("Showing 50 of 60 instances");
+  page.fits_every_screen();
+  page.clicks("button", "Show more");
+  page.has("tbody tr", "=== 60");
+}
+
 /// With the agent that web/mock makes up.
 class DashboardMockTest : public DashboardTest {
  protected:
@@ -351,6 +411,10 @@ class DashboardMockTest : public DashboardTest {
     const auto log = directory() / "mock.log";
     mock_ = std::make_unique<Child>(ChildPlan{.command = command, .out = log, .err = log});
     EXPECT_TRUE(eventually([&] { return read_file(log).contains("members"); })) << read_file(log);
+  }
+  void stop_mock() {
+    mock_.reset();
+    std::filesystem::remove(directory() / "mock.log");
   }
 
   FreePort port_;
@@ -393,13 +457,83 @@ TEST_F(DashboardMockTest, FitsAThousandShardsOfWorkersWithLongIds) {
   page.opens(port_.address());
 
   page.clicks("nav a", "Groups");
-  page.shows("64 without an owner");
+  page.shows("shards have no owner");
   page.clicks("summary", "1,024 shards");
 
+  page.shows("rollcall group remove billing/eu:1 billing-worker");
   page.has(".shard-bar", "=== 16");
   for (const auto& [width, height] : {std::pair(1280, 800), {390, 844}}) {
     page.fits(width, height, "light");
     page.shows_whole_names_in(".shards tr");
+  }
+}
+
+TEST_F(DashboardMockTest, FindsOneOfManyLocksWithoutFetchingAll) {
+  start_mock({"--members", "5", "--locks", "5000", "--waiters", "5000", "--unknown-leases", "2"});
+  Page page(directory());
+  page.opens(port_.address());
+
+  page.clicks("nav a", "Groups");
+  page.shows("Showing 50 of 5,008 groups");
+  page.has(".group:nth-of-type(1) .problem.failed", "=== 1");
+  page.clicks("summary", "scheduler");
+  page.shows("Showing 50 of 5,001 members");
+  page.clicks(".group-members button", "Show more");
+  page.has("tbody tr", "=== 200");
+  page.has_fetched_at_most(100'000);
+
+  page.presses("/");
+  page.types("orders/4321");
+  page.has(".group", "=== 1");
+  page.is_at("#groups?search=orders%2F4321");
+  page.is_loaded_again();
+  page.shows("checkout-4321-1");
+  page.has(".group", "=== 1");
+
+  page.clicks("nav a", "Members");
+  page.clicks(".tile", "node2");
+  page.clicks("dialog a", "Show what this agent holds");
+  page.is_at("#groups?agent=node2");
+  page.has("dialog[open]", "=== 0");
+  page.shows("On node2: only waiting upload-5");
+  page.shows("the agent of 2 leases is not known");
+}
+
+TEST_F(DashboardMockTest, ShowsUndoneWorkOnTheFrontPageButNoPlannedDrain) {
+  start_mock({"--members", "5", "--waiters", "80000", "--long-names"});
+  Page page(directory());
+  page.opens(port_.address());
+
+  page.shows("shards have no owner");
+  page.shows("a worker is condemned");
+  page.shows("lease lost on node3: not renewed");
+  page.shows("limit nearly reached: 80,001 of 100,000 (80%)");
+  page.shows_no_more("mail-");
+  page.fits(390, 844, "light");
+
+  page.clicks(".work a", "reports");
+  page.shows("No owner for 64 shards");
+  page.shows("1 drained by an operator");
+  page.has(".limits li", "=== 4");
+  page.fits_every_screen();
+}
+
+TEST_F(DashboardMockTest, NeverShowsAnErrorOrAStaleAgentAsNoGroups) {
+  Page page(directory());
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"--refuse-groups", "The groups cannot be read: no majority"},
+      {"--stale-ms=45000", "out of touch for 45 s"},
+      {"--stale-ms=null", "has not caught up"}};
+
+  for (const auto& [flag, warning] : cases) {
+    start_mock({"--members", "5", "--groups", "none", flag});
+    page.opens(port_.address());
+    page.shows(warning);
+    page.clicks("nav a", "Groups");
+    page.has(".groups-page .doubt", "=== 1");
+    page.shows(warning);
+    page.shows_no_more("No program has joined");
+    stop_mock();
   }
 }
 

@@ -4,10 +4,13 @@
 // An agent that is not there, for work on the page and to measure it: a cluster of any size, made up,
 // in which something goes on happening.
 //   node mock/server.mjs [--overtake] [--port 7480] [--members 1000] [--failed 3] [--suspects 4] [--events-per-s 1] [--seed 1]
-//                        [--name-form node#]
+//                        [--name-form node#] [--groups faults|healthy|none] [--locks 6] [--waiters 2]
+//                        [--shard-groups 0] [--long-names] [--stale-ms 0|null] [--refuse-groups]
+//                        [--unknown-leases 0]
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { parseArgs } from 'node:util';
+import { mockGroups } from './groups.mjs';
 
 const text = (value) => ({ type: 'string', default: value });
 const { values: flags } = parseArgs({
@@ -22,6 +25,16 @@ const { values: flags } = parseArgs({
     'name-form': text('node#'),
     // A member fails while the second list of members is on its way.
     overtake: { type: 'boolean', default: false },
+    groups: text('faults'),
+    locks: text('6'),
+    waiters: text('2'),
+    // More groups whose shards have no owner.
+    'shard-groups': text('0'),
+    // Groups, ids and tokens have the longest names that are allowed.
+    'long-names': { type: 'boolean', default: false },
+    'unknown-leases': text('0'),
+    'stale-ms': text('0'),
+    'refuse-groups': { type: 'boolean', default: false },
   },
 });
 const size = Number(flags.members);
@@ -131,45 +144,12 @@ function happen() {
 const rate = Number(flags['events-per-s']);
 if (rate > 0) setInterval(happen, 1000 / rate);
 
-// --- Groups with shards -------------------------------------------------------------------------
-
-/** Shards lie in runs of four. Worker 3 is stuck, worker 7 is condemned, and worker 11 drains. */
-function shardMap(shardCount, workerCount) {
-  const workers = Array.from({ length: workerCount }, (_, at) => ({
-    id: `billing-worker-7c9d8f6b54-${at}.eu-central-1.compute.internal-48213-3w5e11264sgsf`,
-    address: `10.42.${at}.17:8080`,
-    state: { 7: 'condemned', 11: 'draining' }[at] ?? 'active',
-    stuck_ms: { 3: 21_000, 7: 34_000, 11: 150 }[at] ?? 0,
-  }));
-  const shards = Array.from({ length: shardCount }, (_, shard) => {
-    const owner = workers[(shard >> 2) % workerCount];
-    const asked = owner?.stuck_ms > 0 && (owner.state !== 'active' || shard > shardCount * 0.8);
-    return { shard, owner: owner?.id ?? '', token: owner ? 40 + (shard % 7) : 0, asked };
-  });
-  for (const worker of workers) {
-    const own = shards.filter((shard) => shard.owner === worker.id);
-    Object.assign(worker, { shards: own.length, asked: own.filter((one) => one.asked).length });
-  }
-  return { view: 212, workers, shards };
-}
-const shardMaps = Object.entries({
-  'billing/eu:1': shardMap(1024, 16),
-  mail: shardMap(12, 3),
-  reports: shardMap(64, 0),
-});
-const shardLines = shardMaps.map(([group, { view, workers, shards }]) => ({
-  group,
-  view,
-  shards: shards.length,
-  workers: workers.length,
-  condemned: workers.filter((one) => one.state === 'condemned').length,
-  unowned: shards.filter((one) => !one.owner).length,
-  asked: shards.filter((one) => one.asked).length,
-  stuck_ms: Math.max(0, ...workers.map((one) => one.stuck_ms)),
-}));
-
 // --- The API ------------------------------------------------------------------------------------
 
+const groups = mockGroups(
+  flags,
+  members.map((member) => member.name),
+);
 const protocol = {
   detector: 'pingack',
   suspicion: 'enabled',
@@ -215,9 +195,9 @@ const answers = {
       term: 4,
       voters: members.slice(0, 3).map((one) => one.name),
       voters_wanted: Math.min(3, size),
-      stale_ms: 0,
       trouble: '',
       voters_lack: '',
+      ...groups.status,
     },
   }),
   '/v1/leader': () => ({
@@ -226,24 +206,6 @@ const answers = {
     view,
     term: 4,
   }),
-  '/v1/groups': () => ({
-    count: 3 + shardLines.length,
-    groups: [
-      { group: 'cluster', view, leader, members: counts().alive },
-      { group: 'workers', view: 12, leader: 'w1', members: 4 },
-      { group: 'scheduler', view: 3, leader: 'host7-1', members: 2 },
-      ...shardLines.map(({ group, view, workers }) => ({
-        group,
-        view,
-        leader: '',
-        members: workers,
-      })),
-    ],
-  }),
-  '/v1/shards': () => ({ count: shardLines.length, groups: shardLines }),
-  ...Object.fromEntries(
-    shardMaps.map(([group, map]) => [`/v1/groups/${encodeURIComponent(group)}/shards`, () => map]),
-  ),
   '/v1/services': () => ({
     count: 3,
     services: [
@@ -289,6 +251,10 @@ createServer((request, response) => {
     response.write(kept.map(frame).join('') || ': none yet\n\n');
     streams.add(response);
     return request.on('close', () => streams.delete(response));
+  }
+  if (url.pathname.startsWith('/v1/groups')) {
+    const [status, body] = groups.answer(url);
+    return send(status, 'application/json', JSON.stringify(body));
   }
   if (answer) {
     const body = JSON.stringify(answer());

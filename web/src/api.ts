@@ -41,6 +41,21 @@ export interface Suspects {
   damped: Unsteady[];
 }
 
+export interface Loss {
+  time: string;
+  group: string;
+  id: string;
+  reason: string;
+  agent?: string;
+  token_name?: string;
+}
+
+export interface Limit {
+  name: string;
+  used: number;
+  limit: number;
+}
+
 export interface Agreement {
   engine: string;
   leader: string;
@@ -50,6 +65,11 @@ export interface Agreement {
   stale_ms: number | null;
   trouble: string;
   voters_lack: string;
+  /** By reason, since the agent's start. */
+  leases_lost?: Record<string, number>;
+  /** Newest first. */
+  recent_losses?: Loss[];
+  limits?: Limit[];
 }
 
 export interface Status {
@@ -106,37 +126,61 @@ export interface AgentEvent {
   settings?: { scope: string; changes: { name: string; from: string; to: string }[] };
 }
 
+export interface Fresh {
+  /** How old the agent's copy may be. Null if it was never up to date. */
+  stale_ms: number | null;
+}
+
+/** `draining` is planned, and not a fault. */
+export type Problem = 'unowned' | 'condemned' | 'stuck' | 'draining';
+
 export interface GroupLine {
   group: string;
   view: number;
   leader: string;
   members: number;
-}
-
-export interface Group {
-  group: string;
-  view: number;
-  leader: string;
-  cause: string;
   limit?: number;
-  members: {
-    id: string;
-    address: string;
-    since: number;
-    ttl: string | null;
-    responsible: string;
-  }[];
+  shards?: number;
+  waiters?: number;
+  /** These three describe the first member. */
+  agent?: string;
+  token_name?: string;
+  held_since?: string;
+  waiting_since?: string;
+  problem?: Problem;
+  /** With a filter by agent: its first few members, and how many of its members hold or work. */
+  ids?: string[];
+  holds?: number;
 }
 
-export interface ShardLine {
+export interface GroupList extends Fresh {
+  /** How many match, listed or not. */
+  total: number;
+  /** With a filter by agent: the leases whose agent is not known. */
+  unknown_leases?: number;
+  groups: GroupLine[];
+}
+
+export interface GroupMember {
+  id: string;
+  address: string;
+  since: number;
+  ttl: string | null;
+  responsible: string;
+  check?: unknown;
+  agent?: string;
+  token_name?: string;
+  joined_at?: string;
+  held_since?: string;
+  draining?: boolean;
+}
+
+export interface Group extends Fresh {
   group: string;
-  view: number;
-  shards: number;
-  workers: number;
-  condemned: number;
-  unowned: number;
-  asked: number;
-  stuck_ms: number;
+  limit?: number;
+  /** The whole size, listed or not. */
+  count: number;
+  members: GroupMember[];
 }
 
 export interface ShardWorker {

@@ -1,32 +1,26 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { Member, State } from './api';
 import { clockTime, count, dayOf, duration } from './format';
+import { Groups } from './groups';
 import { MemberDialog } from './member_dialog';
 import type { Model } from './model';
 import { Overview } from './overview';
+import { useRoute } from './route';
 import { SignIn } from './sign_in';
-import { Groups, Services, Settings } from './tables';
+import { Services } from './services';
+import { Settings } from './settings';
 import { applyTheme, theme, themes } from './theme';
 
 const pages = { '': 'Members', groups: 'Groups', services: 'Services', settings: 'Settings' };
 type Page = keyof typeof pages;
 
-function pageNow(): Page {
-  const name = location.hash.slice(1);
-  return name in pages ? (name as Page) : '';
-}
-
 export function App({ model }: { model: Model }) {
-  const [page, setPage] = useState(pageNow);
+  const route = useRoute();
+  const page = Object.hasOwn(pages, route.page) ? (route.page as Page) : '';
   const [open, setOpen] = useState<string | null>(null);
-  useEffect(() => {
-    const onHash = () => setPage(pageNow());
-    addEventListener('hashchange', onHash);
-    return () => removeEventListener('hashchange', onHash);
-  }, []);
   const { status } = model;
   showInTab(model);
   if (model.link === 'signed-out') return <SignIn model={model} />;
@@ -38,7 +32,7 @@ export function App({ model }: { model: Model }) {
       <Notices model={model} />
       <main class={model.isCurrent ? '' : 'is-stale'}>
         {page === '' && <Overview model={model} onOpen={(one: Member) => setOpen(one.name)} />}
-        {page === 'groups' && <Groups />}
+        {page === 'groups' && <Groups model={model} query={route.query} />}
         {page === 'services' && <Services onOpen={setOpen} />}
         {page === 'settings' && <Settings model={model} />}
       </main>

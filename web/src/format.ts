@@ -38,6 +38,9 @@ export function age(time: string): number {
   return Date.now() + clockAhead - Date.parse(time);
 }
 
+/** "3 min", for a time by the agent's clock. */
+export const since = (time: string): string => duration(age(time));
+
 const clock = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' });
 const day = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
 export const clockTime = (time: string | number): string => clock.format(new Date(time));

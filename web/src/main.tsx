@@ -8,6 +8,7 @@ import './style/frame.css';
 import './style/members.css';
 import './style/panels.css';
 import './style/tables.css';
+import './style/groups.css';
 import './style/small_screens.css';
 import { applyTheme } from './theme';
 

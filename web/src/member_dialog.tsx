@@ -8,6 +8,7 @@ import { linesOf } from './history';
 import { Lines } from './history_panel';
 import { Mark, stateNames } from './mark';
 import type { Model } from './model';
+import { linkToAgent } from './route';
 
 const linesMax = 12;
 
@@ -53,6 +54,16 @@ export function MemberDialog({
         <dd class="code">
           {member.id}, incarnation {member.incarnation}
         </dd>
+        {model.status?.agreement?.engine !== 'off' && (
+          <>
+            <dt>Groups</dt>
+            <dd>
+              <a href={linkToAgent(member.name)} onClick={onClose}>
+                Show what this agent holds
+              </a>
+            </dd>
+          </>
+        )}
         {tags.length > 0 && (
           <>
             <dt>Tags</dt>

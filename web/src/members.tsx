@@ -1,12 +1,13 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren, VNode } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import type { Member, State } from './api';
 import { age, compareNames, count, duration, milliseconds, nameLength, plural } from './format';
 import { Mark, stateNames, states, stateSigns } from './mark';
 import { List } from './member_list';
 import type { Model } from './model';
+import { useSearchKey } from './parts';
 
 type Shape = 'tiles' | 'list';
 type OnOpen = (member: Member) => void;
@@ -40,18 +41,7 @@ export function Members({ model, onOpen }: { model: Model; onOpen: OnOpen }) {
   const [wanted, setWanted] = useState<State | null>(null);
   const [text, setText] = useState('');
   const [by, setBy] = useState('');
-  const search = useRef<HTMLInputElement>(null);
-  useEffect(() => {
-    const onKey = (event: KeyboardEvent) => {
-      const isTyping =
-        event.target instanceof HTMLInputElement || document.querySelector('dialog[open]');
-      if (event.key !== '/' || isTyping) return;
-      event.preventDefault();
-      search.current?.focus();
-    };
-    addEventListener('keydown', onKey);
-    return () => removeEventListener('keydown', onKey);
-  }, []);
+  const search = useSearchKey();
 
   const all = sorted(model.members.values());
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);

@@ -96,6 +96,8 @@ export class Model {
       this.hiddenSince = document.hidden ? Date.now() : 0;
       if (!document.hidden) this.askSoon(0);
     });
+    // A page that is kept for the back button would keep its connection, too.
+    addEventListener('pagehide', () => this.closeStream());
     addEventListener('online', () => this.askSoon(0));
     this.askSoon(0);
   }

@@ -9,10 +9,12 @@ import { cardsMax, Members } from './members';
 import type { Model } from './model';
 import { liveMembers, medianOf, RoundTrips, roundTripsOf } from './round_trips';
 import { Trouble } from './trouble';
+import { Work } from './work';
 
 export function Overview({ model, onOpen }: { model: Model; onOpen: (member: Member) => void }) {
   // Beside each other where the members leave room.
   const isSmall = model.members.size <= cardsMax;
+  const agreement = model.status?.agreement;
   const more = (
     <div class="more-panels">
       <RoundTrips model={model} onOpen={onOpen} />
@@ -28,6 +30,7 @@ export function Overview({ model, onOpen }: { model: Model; onOpen: (member: Mem
       <div class="columns">
         <div class="column">
           <Trouble model={model} onOpen={onOpen} />
+          {agreement && agreement.engine !== 'off' && <Work agreement={agreement} />}
           <Members model={model} onOpen={onOpen} />
           {isSmall && more}
         </div>

@@ -1,34 +1,67 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
 import type { ComponentChildren } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import { ask, Refusal } from './api';
 
 const everyMs = 3000;
+const everyMsMax = 15_000;
+/** An answer that is expensive for the agent is requested less often. */
+const pauseFactor = 30;
 
-/** What a path answers, asked again while it is shown; the trouble if it does not answer. */
-export function useAnswer<T>(path: string): { answer?: T; trouble?: string } {
-  const [state, setState] = useState<{ path: string; answer?: T; trouble?: string }>({ path });
+/** With `trouble`, the latest request has failed, and `answer` is from an earlier one. */
+export interface Polled<T> {
+  answer?: T;
+  trouble?: string;
+}
+
+/**
+ * Polls a path while it is shown. If the path changes but `subject` does not, as when more rows are
+ * requested, the old answer stays until the new one arrives.
+ */
+export function useAnswer<T>(path: string, subject = path): Polled<T> {
+  const [state, setState] = useState<Polled<T> & { subject: string }>({ subject });
   useEffect(() => {
     let isShown = true;
     let timer = 0;
     const look = async () => {
+      const begun = performance.now();
+      let pauseMs = everyMs;
       try {
         const answer = document.hidden ? undefined : await ask<T>(path);
-        if (isShown && answer) setState({ path, answer });
+        if (isShown && answer) setState({ subject, answer });
+        pauseMs = Math.min(everyMsMax, pauseFactor * (performance.now() - begun));
       } catch (error) {
         const trouble = error instanceof Refusal ? error.message : 'The agent does not answer.';
-        if (isShown) setState((before) => ({ ...before, trouble }));
+        if (isShown)
+          setState((before) => ({ ...(before.subject === subject && before), subject, trouble }));
       }
-      if (isShown) timer = window.setTimeout(look, everyMs);
+      if (isShown) timer = window.setTimeout(look, Math.max(everyMs, pauseMs));
     };
     void look();
     return () => {
       isShown = false;
       clearTimeout(timer);
     };
-  }, [path]);
-  return state.path === path ? state : {};
+  }, [path, subject]);
+  return state.subject === subject ? state : {};
+}
+
+/** A ref for the input that the key / focuses. */
+export function useSearchKey() {
+  const search = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    const onKey = (event: KeyboardEvent) => {
+      const isTyping =
+        event.target instanceof HTMLInputElement || document.querySelector('dialog[open]');
+      if (event.key !== '/' || isTyping) return;
+      event.preventDefault();
+      search.current?.focus();
+    };
+    addEventListener('keydown', onKey);
+    return () => removeEventListener('keydown', onKey);
+  }, []);
+  return search;
 }
 
 export function Panel(props: {

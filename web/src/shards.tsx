@@ -1,55 +1,54 @@
 // SPDX-FileCopyrightText: The rollcall authors
 // SPDX-License-Identifier: Apache-2.0
-import type { Shard, ShardLine, ShardMap, ShardWorker, State } from './api';
+import { useMemo } from 'preact/hooks';
+import type { Group, GroupLine, GroupMember, Shard, ShardMap, ShardWorker, State } from './api';
 import { compareNames, count, duration, plural } from './format';
+import { Doubt } from './freshness';
+import { AgentLink, pathOfGroup, Since } from './group_members';
 import { Mark } from './mark';
-import { Fold, Table, useAnswer, Waiting } from './parts';
+import { More, usePaging } from './paging';
+import { Table, useAnswer, Waiting } from './parts';
 
-/** A shorter wait for a release is not shown as a problem. */
-const stuckMsMin = 2000;
+/** A shorter wait for a release is not a problem. The agent's list of groups uses the same time. */
+const stuckMsMin = 10_000;
+/** The shard map lacks agents and tokens. They come from this many of the group's members. */
+const membersMax = 500;
 const rangesShownMax = 6;
 
 const isStuck = (one: { stuck_ms: number }) => one.stuck_ms >= stuckMsMin;
 
-/** A group with shards in the list of groups. Its problems show while it is folded. */
-export function ShardGroup({ line }: { line: ShardLine }) {
-  const state =
-    line.unowned > 0 ? 'failed' : line.condemned > 0 || isStuck(line) ? 'suspect' : 'alive';
-  return (
-    <Fold
-      title={line.group}
-      mark={state !== 'alive' && <Mark state={state} />}
-      facts={[
-        plural(line.shards, 'shard'),
-        plural(line.workers, 'worker'),
-        line.unowned > 0 ? `${count(line.unowned)} without an owner` : '',
-        line.asked > 0 ? `${count(line.asked)} being handed over` : '',
-        isStuck(line) ? `stuck for ${duration(line.stuck_ms)}` : '',
-        line.condemned > 0 ? `${count(line.condemned)} condemned` : '',
-        `view ${count(line.view)}`,
-      ]}
-    >
-      <Workers group={line.group} />
-    </Fold>
-  );
+function arrange(map: ShardMap) {
+  const rank = (worker: ShardWorker) =>
+    stateOf(worker) !== 'alive' ? 0 : worker.state === 'draining' ? 1 : 2;
+  return {
+    owned: Map.groupBy(map.shards, (shard) => shard.owner),
+    workers: map.workers.toSorted((a, b) => rank(a) - rank(b) || compareNames(a.id, b.id)),
+  };
 }
 
-function Workers({ group }: { group: string }) {
-  const { answer, trouble } = useAnswer<ShardMap>(`/v1/groups/${encodeURIComponent(group)}/shards`);
-  if (!answer) return <Waiting trouble={trouble} />;
-  const owned = Map.groupBy(answer.shards, (shard) => shard.owner);
+/** The workers of a group with shards, those with problems first. */
+export function Workers({ line }: { line: GroupLine }) {
+  const { group } = line;
+  const paging = usePaging(group);
+  const { answer, trouble } = useAnswer<ShardMap>(`${pathOfGroup(group)}/shards`);
+  const members = useAnswer<Group>(`${pathOfGroup(group)}?limit=${membersMax}`).answer?.members;
+  const arranged = useMemo(() => answer && arrange(answer), [answer]);
+  if (!answer || !arranged) return <Waiting trouble={trouble} />;
+  const { owned, workers } = arranged;
+  const byId = new Map(members?.map((member) => [member.id, member]));
+  const shown = workers.slice(0, paging.limit);
   const unowned = owned.get('');
-  const workers = answer.workers.toSorted(
-    (a, b) =>
-      Number(stateOf(a) === 'alive') - Number(stateOf(b) === 'alive') || compareNames(a.id, b.id),
-  );
+  const isPlanned = line.problem === 'draining';
   const stuck = workers.find((worker) => stateOf(worker) === 'suspect');
   return (
     <div class="shards">
+      <Doubt text={trouble ? `The shards cannot be refreshed: ${trouble}` : ''} />
       {unowned && (
         <p>
-          <Mark state="failed" /> No owner for {plural(unowned.length, 'shard')} ({ranges(unowned)}
-          ), because no worker is active. Start or resume one.
+          {!isPlanned && <Mark state="failed" />} No owner for {plural(unowned.length, 'shard')} (
+          {ranges(unowned)}
+          ), because {isPlanned ? 'all workers are drained' : 'no worker is active'}. Start or
+          resume one.
         </p>
       )}
       {stuck && (
@@ -70,11 +69,27 @@ function Workers({ group }: { group: string }) {
       {workers.length > 0 && (
         <Table
           heads={['Worker', 'State', 'Shards', 'Owns', 'Asked for']}
-          rows={workers.map((worker) =>
-            workerRow(worker, owned.get(worker.id) ?? [], answer.shards.length),
+          rows={shown.map((worker) =>
+            workerRow(
+              worker,
+              byId.get(worker.id),
+              owned.get(worker.id) ?? [],
+              answer.shards.length,
+            ),
           )}
         />
       )}
+      <More
+        paging={paging}
+        shown={shown.length}
+        total={workers.length}
+        noun="worker"
+        advice={
+          <>
+            <code>rollcall group shards {group}</code> lists all.
+          </>
+        }
+      />
     </div>
   );
 }
@@ -84,12 +99,30 @@ function stateOf(worker: ShardWorker): State {
   return isStuck(worker) ? 'suspect' : 'alive';
 }
 
-function workerRow(worker: ShardWorker, shards: Shard[], total: number) {
+function workerRow(
+  worker: ShardWorker,
+  member: GroupMember | undefined,
+  shards: Shard[],
+  total: number,
+) {
   const asked = shards.filter((shard) => shard.asked);
   return [
     <div>
       <b class="name">{worker.id}</b>
-      <div class="soft">{worker.address}</div>
+      <div class="soft origin">
+        {member?.agent && (
+          <span>
+            on <AgentLink name={member.agent} />
+          </span>
+        )}
+        {member?.token_name && <span>token {member.token_name}</span>}
+        {member?.held_since && (
+          <span>
+            for <Since time={member.held_since} />
+          </span>
+        )}
+        {worker.address && <span>{worker.address}</span>}
+      </div>
     </div>,
     <span class="state">
       <Mark state={stateOf(worker)} /> {worker.state}
