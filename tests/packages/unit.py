@@ -4,7 +4,7 @@
 import re
 
 from life import agent_of, check, do, expect, is_sandboxed, wait, wait_until
-from machines import Lan
+from machines import SOURCE, Lan
 
 CONFIG = "/etc/rollcall/rollcall.yaml"
 AS_NOBODY = "setpriv --reuid nobody --regid nogroup --clear-groups"
@@ -29,6 +29,12 @@ until (@got = grep { $pending->ismember($_) } @ARGV) {
   sigpending($pending);
 }
 syswrite $log, "@got ";
+"""
+# Needs longer to stop than an agent does.
+SLOW_JOB = """#!/bin/sh
+trap 'sleep 2; exit 0' TERM
+touch /run/reporting
+while :; do sleep 0.1; done
 """
 
 
@@ -113,6 +119,34 @@ def choose_the_signal(lan: Lan) -> None:
             wait_until(lambda: signals.read_text().count("up") == count, f"{verb} does nothing")
         do(db1, "systemctl stop recorder")
         expect(signals.read_text(), expected)
+
+
+def stop_a_job_before_its_agent(lan: Lan) -> None:
+    """With the manual's unit, the successor does not wait for the lease, which lasts an hour."""
+    db2, db3 = lan.all["db2"], lan.all["db3"]
+    page = (SOURCE / "docs/operations.md").read_text()
+    job = page.partition("# /etc/systemd/system/report.service\n")[2].partition("```")[0]
+    for machine in (db2, db3):
+        machine.files("/run/systemd/system/report.service").write_text(
+            job.replace("lead report", "lead report --ttl 1h"))
+        machine.files("/usr/local/bin").mkdir(parents=True, exist_ok=True)
+        machine.files("/usr/local/bin/report").write_text(SLOW_JOB)
+        do(machine, "chmod 755 /usr/local/bin/report\n"
+                    "systemctl daemon-reload\nsystemctl start report")
+        wait_until(db2.files("/run/reporting").exists, "the job does not start")
+    check(not db3.files("/run/reporting").exists(), "the job runs twice")
+    # Like shutdown.target, it stops both in one transaction.
+    db2.files("/run/systemd/system/down.target").write_text(
+        "[Unit]\nConflicts=rollcall.service report.service\n"
+        "After=rollcall.service report.service\n")
+    do(db2, "rollcall health restart --wait 1m\nrollcall service drain --all\n"
+            "systemctl daemon-reload\nsystemctl start down.target")
+    check(not agent_of(db2), "the agent still runs")
+    wait_until(db3.files("/run/reporting").exists, "the successor waits for the ttl")
+    do(db3, "systemctl stop report")
+    do(db2, "systemctl start rollcall\nrollcall health ready --wait 1m\n"
+            "rollcall service resume --all")
+    wait(lan)
 
 
 def keep_granted_privileges(lan: Lan) -> None:
