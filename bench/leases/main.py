@@ -16,6 +16,7 @@ import hand_over
 import host_loss
 import hot_lock
 import isolated
+import listing
 import many_members
 import restarts
 import round_trips
@@ -26,7 +27,7 @@ from processes import GaveUp
 
 PARTS = {"host-loss": host_loss, "restarts": restarts, "bystander": bystander, "routers": routers,
          "foreign-write": foreign_write, "members": many_members, "hand-over": hand_over,
-         "round-trips": round_trips, "hot-lock": hot_lock}
+         "round-trips": round_trips, "hot-lock": hot_lock, "listing": listing}
 
 
 def parse_arguments() -> argparse.Namespace:
