@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "agent/auth/token_gate.hpp"
 
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "agent/auth/token_log.hpp"
@@ -27,6 +29,14 @@ bool is_same_secret(std::string_view a, std::string_view b) {
   return difference == 0;
 }
 
+/// A program that rewrites a file in place empties it first.
+bool is_just_emptied(const std::string& path, const FileVersion& version) {
+  std::error_code error;
+  const auto written = std::filesystem::last_write_time(path, error);
+  return version.size == 0 && !error &&
+         std::filesystem::file_time_type::clock::now() - written < TokenGate::look_interval;
+}
+
 }  // namespace
 
 TokenGate::TokenGate(std::string path, Complain complain, Clock::time_point now, TokenLog* log)
@@ -40,9 +50,15 @@ void TokenGate::look(Clock::time_point now) {
   looked_ = now;
   const auto found = version_of(path_);
   if (found && found == version_) return;
+  auto tokens = read_token_file(path_);
+  const bool would_revoke_all = tokens && tokens->empty() && !tokens_.empty();
+  const bool may_be_unfinished =
+      would_revoke_all && found && (version_of(path_) != found || is_just_emptied(path_, *found));
+  // Never twice in a row, so that nothing can put off a revocation for long.
+  has_put_off_ = may_be_unfinished && !has_put_off_;
+  if (has_put_off_) return;
   const bool was_there = version_.has_value();
   version_ = found;
-  auto tokens = read_token_file(path_);
   if (tokens) {
     tokens_ = std::move(*tokens);
     verified_.clear();

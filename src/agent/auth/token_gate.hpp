@@ -19,7 +19,8 @@ namespace rollcall::agent {
 class TokenLog;
 
 /// Admits requests with a token that has the required role. The file is reread soon after it
-/// changes; while it is invalid, the previous tokens stay valid.
+/// changes; while it is invalid, the previous tokens stay valid. A file that has just been emptied
+/// counts only at the next look.
 ///
 /// Threads: the HTTP server's only.
 class TokenGate {
@@ -69,6 +70,7 @@ class TokenGate {
   std::uint64_t generation_ = 0;
   std::optional<FileVersion> version_;
   Clock::time_point looked_{};
+  bool has_put_off_ = false;  // the last look has left an empty file for the next one
 };
 
 }  // namespace rollcall::agent

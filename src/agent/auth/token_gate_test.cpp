@@ -28,6 +28,12 @@ class TokenGateTest : public testing::Test {
     return role + " " + seal::token_hash(token) + " who has it\n";
   }
   void write(const std::string& text) const { std::ofstream(path()) << text; }
+  /// With a time in the future, the file counts as new however slowly the test runs.
+  void empty_file(std::chrono::hours from_now) const {
+    write("");
+    std::filesystem::last_write_time(path(),
+                                     std::filesystem::file_time_type::clock::now() + from_now);
+  }
   [[nodiscard]] std::string path() const { return testing::TempDir() + reader_; }
   /// After that the gate looks at the file again.
   void let_it_look() { now_ += TokenGate::look_interval; }
@@ -75,6 +81,39 @@ TEST_F(TokenGateTest, FollowsTheFileAndKeepsTheTokensWhileItIsWrong) {
   EXPECT_EQ(status(gate, "Bearer " + operator_token, Right::operate), 0U);
   EXPECT_THAT(complaints_, ElementsAre(HasSubstr("line 1: malformed line")));
   EXPECT_THAT(complaints_.front(), Not(HasSubstr(operator_token.substr(0, 16))));
+}
+
+TEST_F(TokenGateTest, KeepsTheTokensWhileTheFileIsRewrittenInPlace) {
+  TokenGate gate(path(), [](const std::string&) {}, now_);
+
+  empty_file(std::chrono::hours(1));
+  let_it_look();
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 0U);
+
+  write(line("write", writer_));
+  let_it_look();
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 0U);
+  EXPECT_EQ(status(gate, "Bearer " + reader_, Right::read), 401U);
+}
+
+TEST_F(TokenGateTest, RevokesAllTokensIfTheFileStaysEmpty) {
+  TokenGate gate(path(), [](const std::string&) {}, now_);
+
+  empty_file(std::chrono::hours(1));
+  let_it_look();
+  gate.generation(now_);
+  let_it_look();
+
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 401U);
+}
+
+TEST_F(TokenGateTest, RevokesAllTokensAtOnceIfTheFileHasLongBeenEmpty) {
+  TokenGate gate(path(), [](const std::string&) {}, now_);
+
+  empty_file(-std::chrono::hours(1));
+  let_it_look();
+
+  EXPECT_EQ(status(gate, "Bearer " + writer_, Right::write), 401U);
 }
 
 TEST_F(TokenGateTest, RevokesAndDemotesTokensThatAreInUse) {
