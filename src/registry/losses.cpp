@@ -56,8 +56,11 @@ std::vector<Loss> losses_by(const Command& command, const Registry& registry) {
     for (std::size_t i = 0; reason && i < evict->leases.size(); ++i) {
       const LeaseName& lease = evict->leases[i];
       if (i > 0 && lease == evict->leases[i - 1]) continue;
-      add_if({lease.group, lease.id}, *reason,
-             [&lease](const Group&, const Member& one) { return one.granted == lease.granted; });
+      add_if({lease.group, lease.id}, *reason, [&](const Group& group, const Member& one) {
+        const bool is_counted = reason == LossReason::not_renewed &&
+                                time_of_mark(registry, MarkKind::lapse, group.name(), one);
+        return one.granted == lease.granted && !is_counted;
+      });
     }
   } else if (const auto* const leave = std::get_if<Leave>(&command.action)) {
     add_if({leave->group, leave->id}, LossReason::removed,

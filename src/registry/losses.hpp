@@ -37,7 +37,7 @@ struct Loss {
 std::string_view to_text(Loss::Reason reason);
 
 /// What a command is about to take away from holders and workers. A lease that is drained or
-/// condemned is not named again when it ends.
+/// condemned is not named again when it ends, nor is one whose lapse has just been marked.
 std::vector<Loss> losses_by(const Command& command, const Registry& registry);
 
 }  // namespace rollcall::registry

@@ -172,6 +172,15 @@ TEST_F(StoredLeaseTest, LapsesOnceIfTwoRenewalsReportIt) {
   EXPECT_EQ(losses(ask(mark(MarkKind::lapse, name, joined_time + 3ms))), "");
 }
 
+TEST_F(StoredLeaseTest, LapsesOnceIfARenewalAndTheReleaseReportIt) {
+  for (const char* const id : {"a", "b"}) join(id);
+  ask(mark(MarkKind::lapse, {group_, "a", member("a").since}, joined_time));
+  EXPECT_EQ(losses(ask(lapse_of(lease("a")))), "");
+
+  ask(mark(MarkKind::lapse, {group_, "b", member("b").since}, joined_time));
+  EXPECT_EQ(losses(ask(Evict{Cause::expired, {lease("b")}})), "b process-ended;");
+}
+
 TEST_F(StoredLeaseTest, IsNotLostByAWorkerWithoutShards) {
   for (const char* const id : {"a", "b"}) join(id, {.shards = 1, .hand_over_time = 30s});
 
