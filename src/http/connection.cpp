@@ -11,6 +11,8 @@
 #include <boost/asio/bind_allocator.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/error.hpp>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -47,9 +49,26 @@ bool has_bare_line_end(std::string_view text) {
   return end != std::string_view::npos && (end == 0 || text[end - 1] != '\r');
 }
 
-bool has_hung_up(int socket) {
+/// Data that is still unread counts too. Zero where the kernel does not tell.
+std::chrono::milliseconds time_since_last_data(int socket) {
+  tcp_info info{};
+  socklen_t size = sizeof(info);
+  if (::getsockopt(socket, IPPROTO_TCP, TCP_INFO, &info, &size) != 0) return {};
+  return std::chrono::milliseconds(info.tcpi_last_data_recv);
+}
+
+/// TCP does not show whether a client has closed both directions, so the request's age decides. It
+/// includes the time that the request has spent in the kernel while this process was stalled.
+Presence presence_on(int socket) {
   pollfd watched{.fd = socket, .events = POLLRDHUP, .revents = 0};
-  return ::poll(&watched, 1, 0) > 0;
+  if (::poll(&watched, 1, 0) <= 0) return Presence::waiting;
+  const bool is_gone = watched.revents != POLLRDHUP ||
+                       time_since_last_data(socket) >= Connection::client_timeout_min;
+  return is_gone ? Presence::gone : Presence::half_closed;
+}
+
+bool has_hung_up(int socket) {
+  return presence_on(socket) != Presence::waiting;
 }
 
 std::string client_text(int socket, Listener listener) {
@@ -279,7 +298,10 @@ void Connection::dispatch() {
 }
 
 void Connection::proceed() {
-  request_.is_abandoned = std::string_view(request_.method) == "POST" && has_client_gone();
+  const std::string_view method = request_.method;
+  const bool may_be_join = method == "POST" || method == "PUT";
+  request_.presence = may_be_join ? presence_on(socket_.native_handle()) : Presence::waiting;
+  if (state_ == State::closed) request_.presence = Presence::gone;
   host_.on_request(*this, request_);
   recycle(request_);
 }

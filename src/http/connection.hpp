@@ -53,6 +53,9 @@ class ConnectionHost {
 /// Threads: the server's only.
 class Connection : public std::enable_shared_from_this<Connection> {
  public:
+  /// A client that closes its direction sooner after a request may still wait for the answer.
+  static constexpr std::chrono::milliseconds client_timeout_min{100};
+
   using Socket = boost::asio::ip::tcp::socket;
   using ErrorCode = boost::system::error_code;
 

@@ -24,6 +24,13 @@ enum class Listener : std::uint8_t {
   abstract_socket  // open to all local users, so it serves only routes that say so
 };
 
+/// Whether a client still waits for its answer.
+enum class Presence : std::uint8_t {
+  waiting,
+  half_closed,  // it has just closed its own direction, and may still read, as `nc -N` does
+  gone
+};
+
 /// One request, read whole and checked for form.
 struct Request {
   std::string method;  // "GET"
@@ -34,8 +41,8 @@ struct Request {
   Pairs headers;
   std::string body;
   Listener listener = Listener::tcp;
-  /// Of a POST: the client had closed its side of the connection before this was read.
-  bool is_abandoned = false;
+  /// At the time when the request is handled. Only checked for POST and PUT.
+  Presence presence = Presence::waiting;
   /// Those that came with it over a Unix socket; null if none did.
   std::shared_ptr<std::vector<runtime::UniqueFd>> descriptors = {};
   /// The client, for the log: "10.0.0.7:51234", or "pid 4711, uid 1000" on a Unix socket.

@@ -109,6 +109,14 @@ void put_member(Groups& groups, Call& call) {
   expect_clients(call, asked);
   const GroupMemberSpec spec = member_in(call, asked.id);
   if (call.is_refused) return;
+  // The member would hold its lock for a client that has long given up.
+  if (call.request.presence == http::Presence::gone) {
+    return call.respond(
+        failure_response({ErrorCode::overloaded,
+                          "this join was dropped, because its connection was closed while it "
+                          "waited; repeat it, and keep the connection open until the answer",
+                          {}}));
+  }
   const bool may_end_it = spec.ttl > Duration::zero() || spec.check.type != CheckType::none;
   const Groups::Timeout timeout = asked.timeout;
   auto answer = [responder = call.responder, audit = may_end_it ? MemberAudit(call) : MemberAudit(),

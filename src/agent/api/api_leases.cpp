@@ -75,7 +75,7 @@ void check_lease_call(Call& call, const api::LeaseCall& given, std::size_t place
         invalid_value("give the incarnation from the answer to the join", field("incarnation")));
   }
   // After a pause of this agent, the client may have taken its turn elsewhere long ago.
-  if (given.action == Action::join && call.request.is_abandoned) {
+  if (given.action == Action::join && call.request.presence != http::Presence::waiting) {
     call.refuse(not_allowed("a join needs a connection that stays open until the answer"));
   }
   if (given.member) call.expect_no_command(given.member->check);
