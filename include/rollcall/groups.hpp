@@ -141,6 +141,8 @@ struct GroupOutcome {
   /// For a join or a renewal: whether the member now leads its group, or is within its limit.
   bool leads = false;
   /// For a join that added the member: see LeaseHolder. 0 if the id was in the group already.
+  /// For a renewal that gave no incarnation: the member's, or 0 if the agent cannot tell yet. The
+  /// view, `leads` and the shards are then unknown too.
   std::uint64_t incarnation = 0;
   /// For a renewal: whether the agent watches LeaseHolder::process.
   bool is_watched = false;

@@ -149,6 +149,7 @@ GroupOutcome from_api(const Renewed& renewed) {
   return {.group = renewed.group,
           .view = standing.view,
           .leads = standing.leads,
+          .incarnation = renewed.incarnation,
           .is_watched = standing.watched,
           .shards = standing.shards};
 }

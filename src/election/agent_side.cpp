@@ -27,6 +27,21 @@ Position position_after(Action action, const registry::Registry* copy,
   return position;
 }
 
+Renewal::Renewal(registry::MemberName asked, const registry::Registry* copy)
+    : name_(std::move(asked)) {
+  if (name_.incarnation != 0 || copy == nullptr) return;
+  const registry::Member* const member = copy->find_member(name_);
+  is_guess_ = member != nullptr;
+  if (is_guess_) name_.incarnation = member->since;
+}
+
+bool Renewal::on_answer(registry::Heartbeat answer) {
+  if (!is_guess_ || answer != registry::Heartbeat::no_such_lease) return false;
+  is_guess_ = false;
+  name_.incarnation = 0;
+  return true;
+}
+
 bool is_release_repeated(ErrorCode failure) {
   return failure == ErrorCode::no_quorum || failure == ErrorCode::timeout;
 }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "election/messages.hpp"
+#include "registry/lease_keeper.hpp"
 #include "registry/registry.hpp"
 
 /// What an agent decides when it serves the calls and streams of candidates. `copy` is its
@@ -22,6 +23,30 @@ bool is_plain_member(const registry::Record& spec);
 /// that the join created, or 0.
 Position position_after(Action action, const registry::Registry* copy,
                         const registry::MemberName& name);
+
+/// Chooses what a heartbeat renews if it gives only an id, as after a join whose answer was lost.
+///
+/// The copy may be behind, and show an earlier member with that id as the leader. So the agent
+/// renews the incarnation that the copy has, and tells its position only if that succeeds.
+/// Otherwise it renews whoever has the id, and tells no position.
+class Renewal {
+ public:
+  /// `copy` must also be null if the Raft leader might ignore the incarnation.
+  Renewal(registry::MemberName asked, const registry::Registry* copy);
+
+  /// What to renew. Its position may be told if it has an incarnation.
+  [[nodiscard]] const registry::MemberName& name() const { return name_; }
+  /// That of name(), if the heartbeat did not give it, and otherwise 0.
+  [[nodiscard]] std::uint64_t found_incarnation() const {
+    return is_guess_ ? name_.incarnation : 0;
+  }
+  /// Returns whether name() has changed, and must be renewed in turn.
+  bool on_answer(registry::Heartbeat answer);
+
+ private:
+  registry::MemberName name_;
+  bool is_guess_ = false;
+};
 
 /// Whether the agent repeats a failed release by itself, because its caller may exit.
 bool is_release_repeated(ErrorCode failure);

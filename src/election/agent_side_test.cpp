@@ -60,6 +60,42 @@ TEST_F(KeptLeaseTest, IsNotKeptForAPlainMemberOrAgainstAGivenTtl) {
   EXPECT_EQ(join({}, {}).ttl, Duration::zero());
 }
 
+class RenewalTest : public KeptLeaseTest {
+ protected:
+  void SetUp() override { join(2s, {}); }
+};
+
+TEST_F(RenewalTest, NamesTheIncarnationThatTheCopyHas) {
+  Renewal renewal({"web", "a"}, &registry_);
+
+  EXPECT_FALSE(renewal.on_answer(registry::Heartbeat::renewed));
+  EXPECT_EQ(renewal.name().incarnation, 1U);
+  EXPECT_EQ(renewal.found_incarnation(), 1U);
+}
+
+TEST_F(RenewalTest, RenewsOnceMoreWithoutAPositionIfTheCopyIsBehind) {
+  Renewal renewal({"web", "a"}, &registry_);
+
+  EXPECT_TRUE(renewal.on_answer(registry::Heartbeat::no_such_lease));
+  EXPECT_EQ(renewal.name().incarnation, 0U);
+  EXPECT_FALSE(renewal.on_answer(registry::Heartbeat::no_such_lease));
+}
+
+TEST_F(RenewalTest, NeverTouchesAnotherIncarnationThanTheOneThatWasAskedFor) {
+  Renewal renewal({"web", "a", 7}, &registry_);
+
+  EXPECT_FALSE(renewal.on_answer(registry::Heartbeat::no_such_lease));
+  EXPECT_EQ(renewal.name().incarnation, 7U);
+  EXPECT_EQ(renewal.found_incarnation(), 0U);
+}
+
+TEST_F(RenewalTest, GuessesNothingWithoutTheMemberOrTheCopy) {
+  for (Renewal renewal : {Renewal({"web", "b"}, &registry_), Renewal({"web", "a"}, nullptr)}) {
+    EXPECT_EQ(renewal.name().incarnation, 0U);
+    EXPECT_FALSE(renewal.on_answer(registry::Heartbeat::no_such_lease));
+  }
+}
+
 TEST(ConcernedIds, AreFewAndIncludeEveryIdWithNews) {
   constexpr std::size_t candidates = 20;
   Prng prng(1);

@@ -183,8 +183,10 @@ void post_heartbeat(Groups& groups, Call& call) {
     if (!done) {
       return responder.respond(member_failure(done.error(), asked, "; it must join again"));
     }
-    api::Renewed renewed{.group = asked.group, .id = asked.id};
-    if (is_named) renewed.standing = {done->view, done->leads, done->is_watched, done->shards};
+    api::Renewed renewed{.group = asked.group, .id = asked.id, .incarnation = done->incarnation};
+    if (is_named || done->incarnation != 0) {
+      renewed.standing = {done->view, done->leads, done->is_watched, done->shards};
+    }
     responder.respond(json_answer(renewed));
   };
   groups.renew(holder, asked.timeout, std::move(answer));

@@ -224,7 +224,7 @@ ROLLCALL_API_FIELD(GroupChange::incarnation,
 ROLLCALL_API_FIELD(GroupChange::leads, .help = "Only after joining.",
                    .if_default = Default::omitted);
 
-/// For a renewal that names its incarnation.
+/// Left out if the request gave no incarnation, and the agent cannot tell it yet.
 struct Standing {
   std::uint64_t view = 0;
   bool leads = false;
@@ -240,9 +240,13 @@ struct Renewed {
   std::string group = {};
   std::string id = {};
   bool renewed = true;
+  std::uint64_t incarnation = 0;
   std::optional<Standing> standing = {};
 };
-BOOST_DESCRIBE_STRUCT(Renewed, (), (group, id, renewed, standing));
+BOOST_DESCRIBE_STRUCT(Renewed, (), (group, id, renewed, incarnation, standing));
+ROLLCALL_API_FIELD(Renewed::incarnation,
+                   .help = "Only if the request did not give it, and the agent knows it.",
+                   .if_default = Default::omitted);
 ROLLCALL_API_FIELD(Renewed::standing, .is_flat = true);
 
 struct Founded {

@@ -89,7 +89,7 @@ AgreementLoop::OnResult outcome_of(AgreementLoop& loop, std::string group, std::
 }
 
 std::expected<GroupOutcome, Error> after_heartbeat(
-    AgreementLoop& loop, const LeaseHolder& holder,
+    AgreementLoop& loop, const election::Renewal& renewal, const std::string& process,
     const std::expected<registry::Heartbeat, RequestFailure>& result) {
   if (!result) {
     if (result.error() == RequestFailure::timeout && !loop.is_stopped()) {
@@ -102,27 +102,42 @@ std::expected<GroupOutcome, Error> after_heartbeat(
     const auto stale = was_sent ? std::nullopt : loop.stale_error();
     return std::unexpected(stale ? *stale : failure_error(loop, result.error()));
   }
-  const registry::MemberName name{holder.group, holder.id, holder.incarnation};
+  const registry::MemberName& name = renewal.name();
   if (auto renewed = to_heartbeat_answer(*result, loop.registry(), name); !renewed) {
     return std::unexpected(std::move(renewed).error());
   }
-  GroupOutcome outcome{.group = holder.group};
-  if (!holder.process.empty() && !loop.is_stopped()) {
-    outcome.is_watched = loop.witness().watch(name, *member::parse_process(holder.process));
+  GroupOutcome outcome{.group = name.group, .incarnation = renewal.found_incarnation()};
+  if (!process.empty() && !loop.is_stopped()) {
+    outcome.is_watched = loop.witness().watch(name, *member::parse_process(process));
   }
-  if (!loop.read_gate().is_open()) return outcome;
+  if (!loop.read_gate().is_open() || name.incarnation == 0) return outcome;
   // A member leads until it goes, so an old view that has it first is still right.
   if (const registry::Member* const member = loop.registry().find_member(name)) {
-    const registry::Group& group = *loop.registry().find(holder.group);
+    const registry::Group& group = *loop.registry().find(name.group);
     outcome.view = group.number();
     outcome.leads = group.is_holder(*member);
-    const auto origin = holder.process.empty() ? std::nullopt : registry::origin_of(member->spec);
+    const auto origin = process.empty() ? std::nullopt : registry::origin_of(member->spec);
     if (origin) outcome.token_name = origin->token_name;
     if (group.shards() != nullptr) {
       outcome.shards = election::position_in(loop.registry(), name).shards;
     }
   }
   return outcome;
+}
+
+void send_renewal(AgreementLoop& loop, election::Renewal renewal, std::string process,
+                  Duration timeout, Groups::Callback<GroupOutcome> done) {
+  registry::MemberName name = renewal.name();
+  loop.heartbeat(
+      std::move(name), timeout,
+      [&loop, renewal = std::move(renewal), process = std::move(process),
+       until = current_instant() + timeout, done = std::move(done)](const auto& result) mutable {
+        if (!result || !renewal.on_answer(*result)) {
+          return done(after_heartbeat(loop, renewal, process, result));
+        }
+        const Duration left = std::max(until - current_instant(), Duration::zero());
+        send_renewal(loop, std::move(renewal), {}, left, std::move(done));
+      });
 }
 
 /// A join waits for a read if it depends on the entry that has its id, which may have changed by
@@ -236,10 +251,13 @@ void GroupsImpl::renew(const LeaseHolder& holder, Timeout timeout, Callback<Grou
   run_caught_up<Priority::urgent>(
       loop_, consensus::topic_of(holder.group), std::move(done),
       [holder = holder, timeout](AgreementLoop& loop, auto answer) mutable {
-        registry::MemberName name{holder.group, holder.id, holder.incarnation};
-        loop.heartbeat(std::move(name), timeout,
-                       [&loop, holder = std::move(holder), answer = std::move(answer)](
-                           const auto& result) { answer(after_heartbeat(loop, holder, result)); });
+        const bool may_guess = holder.incarnation == 0 && loop.read_gate().is_open() &&
+                               loop.agreement().releases_by_incarnation();
+        election::Renewal renewal(
+            {std::move(holder.group), std::move(holder.id), holder.incarnation},
+            may_guess ? &loop.registry() : nullptr);
+        send_renewal(loop, std::move(renewal), std::move(holder.process), timeout,
+                     std::move(answer));
       });
 }
 
