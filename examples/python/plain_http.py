@@ -5,24 +5,42 @@ import http.client
 import json
 import os
 import pathlib
+import sys
 import time
 import uuid
 from typing import Any
 
-TTL, MARGIN = 10, 1
+TTL, MARGIN, RETRY = 10, 1, 0.25
 TOKEN = os.environ.get("ROLLCALL_TOKEN", "")
 if TOKEN.startswith("@"):
     TOKEN = pathlib.Path(TOKEN[1:]).read_text().split()[0]
 
 
 def ask(method: str, path: str, body: str | None = None) -> tuple[int, dict[str, Any]]:
-    agent = http.client.HTTPConnection(os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480"), timeout=6)
+    """Returns the status 0 if no answer came. The agent gives up after a quarter of the ttl."""
+    agent = http.client.HTTPConnection(os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480"),
+                                       timeout=TTL / 4 + 0.5)
     try:
-        agent.request(method, path, body, {"Authorization": f"Bearer {TOKEN}"} if TOKEN else {})
+        agent.request(method, f"{path}{'&' if '?' in path else '?'}timeout={TTL * 250}ms", body,
+                      {"Authorization": f"Bearer {TOKEN}"} if TOKEN else {})
         response = agent.getresponse()
-        return response.status, json.load(response)
-    except (OSError, http.client.HTTPException) as error:
-        return 0, {"error": str(error)}
+        status, answer = response.status, json.load(response)
+    except (OSError, ValueError, http.client.HTTPException) as error:
+        status, answer = 0, {"error": str(error)}
+    finally:
+        agent.close()
+    if status not in (200, 404):
+        print(f"{method} failed: {answer}", file=sys.stderr)
+    return status, answer
+
+
+def insist(method: str, path: str, body: str | None = None) -> tuple[int, dict[str, Any]]:
+    """Repeats a request until an agent has decided it."""
+    while True:
+        status, answer = ask(method, path, body)
+        if 0 < status < 500:
+            return status, answer
+        time.sleep(RETRY)
 
 
 def now() -> float:
@@ -36,26 +54,34 @@ def this_process() -> str:
 
 
 def hold(member: str, incarnation: int) -> None:
-    token, until = 0, 0.0
+    """Renews the lease until it has ended, and works while it leads."""
+    token, until, began = 0, 0.0, now()
     while True:
+        query = f"?incarnation={incarnation}&process={this_process()}" if incarnation else ""
         sent = now()
-        status, answer = ask(
-            "POST", f"{member}/heartbeat?incarnation={incarnation}&process={this_process()}")
-        if status == 404:
-            return
-        if status == 200 and answer["leads"]:
+        status, answer = ask("POST", f"{member}/heartbeat{query}")
+        incarnation = incarnation or answer.get("incarnation", 0)
+        if status == 404 or (not incarnation and now() > began + TTL):
+            break
+        if status == 200 and answer.get("leads"):
             token, until = token or answer["view"], sent + TTL - MARGIN
-        if now() < until:
+        if now() < until:  # read the clock before each step, because a timer fires late
             print("working with token", token, flush=True)
-        time.sleep(0.5)
+        time.sleep(0.5 if status == 200 else RETRY)
+    # The work has stopped. Saying so ends a drain early.
+    insist("DELETE", f"{member}?incarnation={incarnation}" if incarnation else member)
 
 
-while True:
-    member = f"/v1/groups/scheduler/members/{uuid.uuid4()}"
-    _, joined = ask("PUT", member, json.dumps({"ttl": f"{TTL}s"}))
-    if "incarnation" in joined:
-        hold(member, joined["incarnation"])
-        ask("DELETE", f"{member}?incarnation={joined['incarnation']}")  # ends a drain early
-    else:
-        print("cannot join:", joined, flush=True)
+def main() -> None:
+    terms = json.dumps({"ttl": f"{TTL}s", "meta": {"auto": "off"}})
+    while True:
+        member = f"/v1/groups/scheduler/members/{uuid.uuid4()}"
+        status, joined = insist("PUT", member, terms)
+        if status == 200:
+            # A repeated join does not tell the incarnation, but the next heartbeat does.
+            hold(member, joined.get("incarnation", 0))
         time.sleep(1)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,210 @@
+# SPDX-FileCopyrightText: The rollcall authors
+# SPDX-License-Identifier: Apache-2.0
+"""Elections with nothing but HTTP, as the manual teaches them."""
+import contextlib
+import http.client
+import importlib.util
+import io
+import json
+import pathlib
+import signal
+import socket
+import sys
+import time
+import unittest
+from unittest import mock
+
+from proxy import Proxy
+from rig import PATIENCE, ROOT, Rig, eventually
+
+EXAMPLE = ROOT / "examples/python/plain_http.py"
+FIRST, SECOND = "0b6f2c1e-5d0a-4c57-9a43-7f1e2b8c9d10", "c91e44a0-73be-4f02-8d6c-15a9e0f3b7d2"
+
+
+class ClusterTest(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.rig = cls.enterClassContext(Rig())
+        cls.machines = cls.rig.cluster(3)
+        cls.here = cls.machines[1]
+
+    def setUp(self):
+        self.group = self.id().rpartition(".")[2]
+
+    def path(self, member):
+        return f"/v1/groups/{self.group}/members/{member}"
+
+
+class LostJoin(ClusterTest):
+    def join(self, member, **terms):
+        return self.here.ask("PUT", self.path(member), {"ttl": "10m", **terms})
+
+    def heartbeat(self, member, machine=None):
+        def told():
+            status, answer = (machine or self.here).ask("POST", f"{self.path(member)}/heartbeat")
+            self.assertEqual(status, 200, answer)
+            return "incarnation" in answer and answer
+
+        return eventually(told)
+
+    def test_a_heartbeat_tells_each_candidate_where_it_stands_at_any_agent(self):
+        lost = [self.join(member)[1] for member in (FIRST, SECOND)]
+
+        # Two processes with one id must not both think that they have added it.
+        self.assertNotIn("incarnation", self.join(FIRST)[1])
+        for machine in self.machines:
+            answers = [self.heartbeat(member, machine) for member in (FIRST, SECOND)]
+            self.assertEqual([(one["incarnation"], one["leads"]) for one in answers],
+                             [(lost[0]["incarnation"], True), (lost[1]["incarnation"], False)])
+
+    def test_a_heartbeat_tells_a_worker_its_shards(self):
+        lost = self.join(FIRST, shards=4)[1]
+
+        status, refusal = self.join(FIRST, shards=4)
+        answer = self.heartbeat(FIRST)
+
+        self.assertEqual((status, refusal["error"]["code"]), (409, "name-in-use"))
+        self.assertEqual(answer["incarnation"], lost["incarnation"])
+        self.assertEqual([one["shard"] for one in answer["shards"]], [0, 1, 2, 3])
+
+    def test_an_id_that_has_joined_again_is_not_told_of_its_earlier_turn(self):
+        self.join(FIRST)
+        self.join(SECOND)
+        self.here.ask("DELETE", self.path(FIRST))
+        again = self.join(FIRST)[1]
+
+        for machine in self.machines:
+            answer = self.heartbeat(FIRST, machine)
+            self.assertEqual(answer["incarnation"], again["incarnation"])
+            self.assertFalse(answer["leads"])
+
+    def test_a_lease_that_has_ended_or_is_drained_is_not_renewed(self):
+        self.join(FIRST)
+        self.assertEqual(self.here.ask("POST", f"{self.path(FIRST)}/drain")[0], 200)
+
+        for member in (FIRST, SECOND):
+            self.assertEqual(self.here.ask("POST", f"{self.path(member)}/heartbeat")[0], 404)
+
+
+class AbandonedJoin(ClusterTest):
+    def send_join(self, method, member, family):
+        """Sends the request, and the end of the client's direction with it."""
+        host, port = self.here.http.split(":")
+        client = self.enterContext(socket.socket(family))
+        client.settimeout(PATIENCE)
+        client.connect((host, int(port)) if family == socket.AF_INET else str(self.here.socket))
+        body = '{"ttl":"10m"}'
+        client.sendall(f"{method} {self.path(member)} HTTP/1.1\r\nHost: localhost\r\n"
+                       f"Authorization: Bearer {self.rig.token}\r\n"
+                       f"Content-Length: {len(body)}\r\n\r\n{body}".encode(), socket.MSG_MORE)
+        client.shutdown(socket.SHUT_WR)
+        return client
+
+    @staticmethod
+    def answer_to(client):
+        with http.client.HTTPResponse(client) as answer:
+            answer.begin()
+            return answer.status, answer.getheader("Retry-After"), json.load(answer)
+
+    @contextlib.contextmanager
+    def stalled(self):
+        self.here.agent.send_signal(signal.SIGSTOP)
+        try:
+            stat = pathlib.Path(f"/proc/{self.here.agent.pid}/stat")
+            eventually(lambda: ") T " in stat.read_text())
+            yield
+            time.sleep(0.2)
+        finally:
+            self.here.agent.send_signal(signal.SIGCONT)
+
+    def test_a_client_that_gave_up_during_a_stall_gets_no_lock(self):
+        with self.stalled():
+            for method in ("PUT", "POST"):
+                for family in (socket.AF_INET, socket.AF_UNIX):
+                    self.send_join(method, f"{method}-{family.name}", family).close()
+            last = self.send_join("PUT", FIRST, socket.AF_INET)
+
+        status, retry_after, answer = self.answer_to(last)
+        self.assertEqual((status, retry_after), (503, "1"))
+        self.assertEqual(answer["error"]["code"], "overloaded")
+        eventually(lambda: self.here.ask("PUT", self.path(SECOND), {"ttl": "10m"})[0] == 200)
+        self.assertEqual(self.here.ids(self.group), [SECOND])
+
+    def test_a_client_that_only_ends_its_own_direction_joins(self):
+        """As `nc -N` does. It is asked to repeat a request that has waited for 100 ms."""
+        def joins(member, family):
+            began = time.monotonic()
+            status = self.answer_to(self.send_join("PUT", member, family))[0]
+            self.assertTrue(status == 200 or time.monotonic() - began > 0.09, status)
+            return status == 200
+
+        eventually(lambda: joins(FIRST, socket.AF_UNIX))
+        eventually(lambda: joins(SECOND, socket.AF_INET))
+
+        self.assertEqual(self.here.ids(self.group), [FIRST, SECOND])
+
+
+class Example(ClusterTest):
+    def test_it_leads_after_a_lost_answer_and_takes_in_no_stranger(self):
+        proxy = self.enterContext(Proxy(self.here.http))
+        proxy.lost = b'"ttl"'
+        program = self.rig.run(sys.executable, EXAMPLE, ROLLCALL_HTTP=proxy.http,
+                               ROLLCALL_TOKEN=self.rig.token)
+        self.addCleanup(program.end)
+
+        # A later view would mean that it has waited behind its own first join.
+        self.assertEqual(program.token(), 1)
+        self.assertIsNone(proxy.lost)
+        stranger = self.here.ask("PUT", "/v1/groups/auto/members/w3", {"address": "10.0.0.7:80"})
+        self.assertEqual(stranger[1]["group"], "default")
+
+
+class ExampleInVirtualTime(unittest.TestCase):
+    LEADS = 200, {"incarnation": 7, "view": 9, "leads": True}
+    BEHIND = 200, {"view": 0, "leads": False}
+    DOWN, DONE, ENDED = (503, {}), (200, {}), (404, {})
+
+    def hold(self, *script):
+        """Each step is how many seconds a request takes, and its answer.
+
+        Returns the requests, and the numbers of those after which the example worked.
+        """
+        spec = importlib.util.spec_from_file_location("plain_http", EXAMPLE)
+        example = importlib.util.module_from_spec(spec)
+        spec.loader.exec_module(example)
+        steps, requests, clock, out = iter(script), [], [100.0], io.StringIO()
+
+        def ask(method, path, *_):
+            seconds, answer = next(steps)
+            requests.append(f"{method} {path}")
+            print("request")
+            clock[0] += seconds
+            return answer
+
+        example.ask, example.now = ask, lambda: clock[0]
+        with mock.patch("time.sleep"), contextlib.redirect_stdout(out):
+            example.hold("/m", 0)
+        self.assertEqual(list(steps), [])
+        after = out.getvalue().split("request\n")[1:]
+        return requests, [number for number, text in enumerate(after) if "token 9" in text]
+
+    def test_it_does_not_work_after_a_pause_beyond_its_lease(self):
+        _, worked = self.hold((0, self.LEADS), (4, self.DOWN), (60, self.DOWN), (0, self.ENDED),
+                              (0, self.ENDED))
+        self.assertEqual(worked, [0, 1])
+
+    def test_a_slow_answer_counts_from_its_request(self):
+        _, worked = self.hold((8, self.LEADS), (1.5, self.BEHIND), (9.5, self.LEADS),
+                              (0, self.ENDED), (0, self.DONE))
+        self.assertEqual(worked, [0])
+
+    def test_it_leaves_if_an_older_agent_never_tells_its_incarnation(self):
+        requests, _ = self.hold((6, self.DONE), (6, self.DONE), (0, self.DONE))
+        self.assertEqual(requests[-1], "DELETE /m")
+
+    def test_it_names_its_incarnation_once_it_knows_it_and_repeats_the_release(self):
+        requests, _ = self.hold((0, self.DONE), (0, self.LEADS), (0, self.ENDED), (0, self.DOWN),
+                                (0, self.ENDED))
+        self.assertEqual([("incarnation=7" in one, one.split()[0]) for one in requests],
+                         [(False, "POST"), (False, "POST"), (True, "POST"), (True, "DELETE"),
+                          (True, "DELETE")])
