@@ -45,16 +45,24 @@ struct Codec<bool> {
 
 template <std::unsigned_integral T>
 struct Codec<T> {
+  static std::uint64_t max_of(const Field& field) {
+    return field.max == 0 ? std::numeric_limits<T>::max() : field.max;
+  }
   static void write(std::string& out, T value, const Field&) {
     append_number(out, std::uint64_t{value});
   }
   static void read(const Reader& in, T& value, const Field& field) {
-    const std::uint64_t max = field.max == 0 ? std::numeric_limits<T>::max() : field.max;
+    const std::uint64_t max = max_of(field);
     const auto number = in.whole_number();
     if (!number || *number < field.min || *number > max) return in.refuse_range(field, max);
     value = static_cast<T>(*number);
   }
-  static Schema schema(const Field&) { return {.type = "integer"}; }
+  /// Generators for Go and Java assume 32 bits unless they are told otherwise.
+  static Schema schema(const Field& field) {
+    const bool is_small =
+        std::cmp_less_equal(max_of(field), std::numeric_limits<std::int32_t>::max());
+    return {.type = "integer", .format = is_small ? "int32" : "int64"};
+  }
 };
 
 template <>
@@ -66,7 +74,7 @@ struct Codec<std::int64_t> {
     if (!in.integer()) return in.refuse(field, "a whole number");
     value = *in.integer();
   }
-  static Schema schema(const Field&) { return {.type = "integer"}; }
+  static Schema schema(const Field&) { return {.type = "integer", .format = "int64"}; }
 };
 
 template <>
