@@ -2,6 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "api/operations.hpp"
 
+#include <utility>
+
 namespace rollcall::api {
 namespace {
 
@@ -22,10 +24,24 @@ std::vector<Content> contents_of(const Binary*) {
   return {{"application/octet-stream", {.type = "string"}}};
 }
 
-template <class Item, class Whole>
-std::vector<Content> contents_of(const Stream<Item, Whole>*) {
+template <class Data>
+void add_event(std::vector<EventSchema>& events, const EventKind<Data>& kind) {
+  events.push_back({kind.name, Codec<Data>::schema(element_field)});
+}
+
+void add_event(std::vector<EventSchema>& events, const ClusterEvents&) {
+  for (int number = 0; number <= static_cast<int>(EventType::user_event); ++number) {
+    add_event(events, EventKind<Event>{to_text(static_cast<EventType>(number))});
+  }
+}
+
+template <const auto&... Kinds, class Whole>
+std::vector<Content> contents_of(const Stream<Events<Kinds...>, Whole>*) {
+  Content stream{"text/event-stream", {.type = "string"}};
+  (add_event(stream.events, Kinds), ...);
+  add_event(stream.events, closed_event);
   std::vector<Content> contents = contents_of(static_cast<const Whole*>(nullptr));
-  contents.push_back({"text/event-stream", Codec<Item>::schema(element_field)});
+  contents.push_back(std::move(stream));
   return contents;
 }
 

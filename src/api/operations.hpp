@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "api/stream_events.hpp"
 #include "api/types/events.hpp"
 #include "api/types/faults.hpp"
 #include "api/types/groups.hpp"
@@ -30,9 +31,9 @@ struct Text {
   std::string text = {};
 };
 struct Binary {};
-/// Server-sent events whose data is mostly an Item. Unless it is None, Whole is the answer when the
+/// Server-sent events, which Kinds lists as Events. Unless it is None, Whole is the answer when the
 /// parameter `follow` is false.
-template <class Item, class Whole = None>
+template <class Kinds, class Whole = None>
 struct Stream {};
 
 struct OpenApi {
@@ -76,7 +77,7 @@ inline constexpr Operation<Config> get_config{"getConfig", "GET", "/v1/config",
                                               "The configuration in use"};
 inline constexpr Operation<ChangedSettings, Entries<std::string>> change_config{
     "changeConfig", "PATCH", "/v1/config", "Change settings of the cluster"};
-inline constexpr Operation<Stream<Event, EventList>> follow_events{
+inline constexpr Operation<Stream<Events<cluster_events, gap_event>, EventList>> follow_events{
     "followEvents", "GET", "/v1/events", "The events of the cluster, in order"};
 inline constexpr Operation<Text> get_metrics{"getMetrics", "GET", "/metrics",
                                              "Metrics for Prometheus"};
@@ -100,14 +101,14 @@ inline constexpr Operation<Binary> get_backup{"getBackup", "GET", "/v1/backup",
                                               "The replicated state, to save in a file"};
 inline constexpr Operation<ClusterLeader> get_leader{"getLeader", "GET", "/v1/leader",
                                                      "The member that leads the cluster"};
-inline constexpr Operation<Stream<ViewChange, Views>> list_views{
+inline constexpr Operation<Stream<ViewEvents, Views>> list_views{
     "listViews", "GET", "/v1/views", "The latest views of the cluster's members"};
 inline constexpr Operation<View> get_current_view{"getCurrentView", "GET", "/v1/views/current",
                                                   "The newest view"};
 inline constexpr Operation<Groups> list_groups{"listGroups", "GET", "/v1/groups",
                                                "The groups and their holders"};
 inline constexpr Operation<Group> get_group{"getGroup", "GET", "/v1/groups/{group}", "One group"};
-inline constexpr Operation<Stream<ViewChange>> watch_group{
+inline constexpr Operation<Stream<GroupEvents>> watch_group{
     "watchGroup", "GET", "/v1/groups/{group}/watch", "Follow a group"};
 inline constexpr Operation<GroupChange, GroupMemberSpec> join_group{
     "joinGroup", "PUT", "/v1/groups/{group}/members/{id}",
@@ -122,9 +123,9 @@ inline constexpr Operation<ShardSummaries> list_shards{"listShards", "GET", "/v1
                                                        "All groups with shards"};
 inline constexpr Operation<ShardMap> get_shards{"getShards", "GET", "/v1/groups/{group}/shards",
                                                 "Who owns each shard of a group"};
-inline constexpr Operation<Stream<ShardMap>> watch_shards{"watchShards", "GET",
-                                                          "/v1/groups/{group}/shards/watch",
-                                                          "Follow the owners of a group's shards"};
+inline constexpr Operation<Stream<Events<shards_event>>> watch_shards{
+    "watchShards", "GET", "/v1/groups/{group}/shards/watch",
+    "Follow the owners of a group's shards"};
 inline constexpr Operation<GroupChange, ShardRelease> release_shards{
     "releaseShards", "POST", "/v1/groups/{group}/shards/release", "Give up shards"};
 inline constexpr Operation<GroupChange> drain_worker{
@@ -137,15 +138,15 @@ inline constexpr Operation<LeaseAnswers, LeaseCalls> call_leases{
     "callLeases", "POST", "/v1/leases", "Take, renew or release many leases"};
 inline constexpr Operation<Registered> add_witness{"addWitness", "PUT", "/v1/witnesses/{id}",
                                                    "Have the agent watch the calling process"};
-inline constexpr Operation<Stream<WatchMark>> open_watches{"openWatches", "GET", "/v1/watches",
-                                                           "Open a stream for many watches"};
+inline constexpr Operation<Stream<SharedEvents>> open_watches{"openWatches", "GET", "/v1/watches",
+                                                              "Open a stream for many watches"};
 inline constexpr Operation<WatchStream, WatchChanges> change_watches{
     "changeWatches", "PATCH", "/v1/watches/{id}", "Add watches to such a stream, or remove them"};
 inline constexpr Operation<ServiceList> list_services{"listServices", "GET", "/v1/services",
                                                       "All services"};
 inline constexpr Operation<Instances> look_up_service{"lookUpService", "GET", "/v1/services/{name}",
                                                       "Where a service is"};
-inline constexpr Operation<Stream<Instances>> watch_service{
+inline constexpr Operation<Stream<Events<service_event>>> watch_service{
     "watchService", "GET", "/v1/services/{name}/watch", "Follow a service"};
 inline constexpr Operation<Registered, Service> register_service{
     "registerService", "PUT", "/v1/self/services/{id}", "Register a service"};
@@ -153,7 +154,7 @@ inline constexpr Operation<Reported, Report> report_service{
     "reportService", "PUT", "/v1/self/services/{id}/health", "Report the health of a service"};
 inline constexpr Operation<Removed> deregister_service{
     "deregisterService", "DELETE", "/v1/self/services/{id}", "Deregister a service"};
-inline constexpr Operation<Stream<Holder>, ServedService> open_serving{
+inline constexpr Operation<Stream<Events<serving_event>>, ServedService> open_serving{
     "openServing", "POST", "/v1/self/serving", "Register services while a stream is open"};
 inline constexpr Operation<Registered, ServedService> hold_service{
     "holdService", "PUT", "/v1/self/serving/{holder}/{key}",
@@ -173,11 +174,12 @@ inline constexpr Operation<DrainList> list_drains{"listDrains", "GET", "/v1/self
                                                   "The drains at this member"};
 inline constexpr Operation<Sent, Text> send_event{"sendEvent", "POST", "/v1/user-events/{name}",
                                                   "Send an event to the handlers on all members"};
-inline constexpr Operation<Stream<QueryAnswer, QueryResult>, Text> send_query{
-    "sendQuery", "POST", "/v1/queries/{name}", "Send a query to the handlers on several members"};
-inline constexpr Operation<Stream<Found>> search_logs{"searchLogs", "GET", "/v1/logs/search",
-                                                      "Search the logs of several members"};
-inline constexpr Operation<Stream<LogAnswer>, LogOrder> generate_logs{
+inline constexpr Operation<Stream<Events<query_answer_event, end_event>, QueryResult>, Text>
+    send_query{"sendQuery", "POST", "/v1/queries/{name}",
+               "Send a query to the handlers on several members"};
+inline constexpr Operation<Stream<Events<found_event, log_answer_event, end_event>>> search_logs{
+    "searchLogs", "GET", "/v1/logs/search", "Search the logs of several members"};
+inline constexpr Operation<Stream<Events<log_answer_event, end_event>>, LogOrder> generate_logs{
     "generateLogs", "POST", "/v1/logs/generate", "Write a log for tests on several members"};
 inline constexpr Operation<Keys> list_keys{"listKeys", "GET", "/v1/keys",
                                            "Which member has which key"};
@@ -209,11 +211,17 @@ inline constexpr std::tuple all_operations{
     watch_shards,     release_shards,   drain_worker,   resume_worker,      open_serving,
     hold_service,     release_service,  list_drains};
 
+struct EventSchema {
+  std::string_view name;
+  Schema data;
+};
+
 /// One form of an answer or a body.
 struct Content {
   std::string_view media_type;
-  /// Of a stream, that of its events' data.
   Schema schema;
+  /// Only of a stream. A name appears once for each type that its data can have.
+  std::vector<EventSchema> events = {};
 };
 
 struct OperationSchema {

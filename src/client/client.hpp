@@ -49,8 +49,8 @@ struct Answer : T {
 /// What call() reads for an operation: of a stream, the answer that does not follow.
 template <class T>
 struct WholeOf : std::type_identity<T> {};
-template <class Item, class Whole>
-struct WholeOf<api::Stream<Item, Whole>> : std::type_identity<Whole> {};
+template <class Kinds, class Whole>
+struct WholeOf<api::Stream<Kinds, Whole>> : std::type_identity<Whole> {};
 template <class T>
 using AnswerOf = Answer<typename WholeOf<T>::type>;
 
@@ -135,10 +135,10 @@ class Client {
   }
 
   /// Reads the events of a stream until the callback stops it or the connection ends.
-  template <class Item, class Whole, class Body>
+  template <class Kinds, class Whole, class Body>
   [[nodiscard]] Result<http::StreamEnd> follow(
-      const api::Operation<api::Stream<Item, Whole>, Body>& operation, const Request<Body>& request,
-      const http::FollowTimeouts& timeouts,
+      const api::Operation<api::Stream<Kinds, Whole>, Body>& operation,
+      const Request<Body>& request, const http::FollowTimeouts& timeouts,
       const std::function<http::Flow(const http::StreamEvent&)>& on_event) const {
     return follow(encode(operation, request), timeouts, {.opened = {}, .event = on_event});
   }

@@ -103,7 +103,7 @@ class EventSource final : public http::StreamSource {
   }
 
   static void append_gap(std::string& out, const api::Gap& gap) {
-    http::append_frame(out, {.event = "gap", .id = {}, .data = api::to_json(gap)});
+    http::append_frame(out, {.event = api::gap_event.name, .id = {}, .data = api::to_json(gap)});
   }
 
   StreamState append(std::string& out, std::size_t bytes, const EventBatch& batch) {

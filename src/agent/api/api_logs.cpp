@@ -93,10 +93,12 @@ std::string answer_text(const QueryAnswer& answer) {
 void write_log_item(std::string& out, const QueryNews::Item& item) {
   const QueryAnswer& answer = item.answer;
   if (!item.is_part) {
-    return http::append_frame(out, {.event = "answer", .data = answer_text(answer)});
+    return http::append_frame(out,
+                              {.event = api::log_answer_event.name, .data = answer_text(answer)});
   }
   if (!is_object(answer.text)) return;
-  http::append_frame(out, {.event = "found", .data = with_member(answer.member, answer.text)});
+  http::append_frame(
+      out, {.event = api::found_event.name, .data = with_member(answer.member, answer.text)});
 }
 
 /// The members will take at least `time_needed`.

@@ -43,12 +43,9 @@ class Schemas {
 
   Json of(const std::vector<api::Content>& contents, Use use) {
     Json json = Json::object();
-    for (const auto& [media_type, schema] : contents) {
-      if (media_type == "text/event-stream") {
-        json[media_type] = {{"schema", {{"type", "string"}}}, {"x-data", of(schema, use)}};
-      } else {
-        json[media_type] = {{"schema", of(schema, use)}};
-      }
+    for (const auto& [media_type, schema, events] : contents) {
+      json[media_type] = {{"schema", of(schema, use)}};
+      if (!events.empty()) json[media_type].update(stream_of(events));
     }
     return json;
   }
@@ -56,6 +53,19 @@ class Schemas {
   Json take() { return std::move(named_); }
 
  private:
+  /// x-events has the data of each event by its name, and x-data fits the data of them all.
+  Json stream_of(const std::vector<api::EventSchema>& events) {
+    Json by_name = Json::object();
+    Json all = Json::array();
+    for (const auto& [name, schema] : events) {
+      const Json data = of(schema, Use::answer);
+      if (std::ranges::find(all, data) == all.end()) all.push_back(data);
+      Json& known = by_name[name];
+      known = known.is_null() ? data : Json{{"anyOf", Json::array({known, data})}};
+    }
+    return {{"x-data", {{"anyOf", std::move(all)}}}, {"x-events", std::move(by_name)}};
+  }
+
   Json definition(const api::Schema& schema, Use use) {
     Json json = Json::object();
     if (!schema.type.empty()) json["type"] = schema.type;
@@ -122,7 +132,7 @@ Json query_schema(const http::Route& route, std::string_view name) {
 }
 
 /// Those in the path, then those behind it.
-Json parameters_of(const http::Route& route) {
+Json parameters_of(const http::Route& route, Schemas& schemas) {
   Json list = Json::array();
   const std::string& path = route.pattern;
   for (std::size_t at = path.find('{'); at != std::string::npos; at = path.find('{', at + 1)) {
@@ -138,6 +148,11 @@ Json parameters_of(const http::Route& route) {
     Json schema = query_schema(route, name);
     if (is_list) schema = {{"type", "array"}, {"items", {{"type", "string"}}}};
     list.push_back({{"name", name}, {"in", "query"}, {"schema", std::move(schema)}});
+    if (route.pattern != api::list_services.pattern || name != "format") continue;
+    // As a second form of the answer, it would change the type that generated clients return.
+    const auto targets = api::Codec<std::vector<api::PrometheusTarget>>::schema(api::element_field);
+    list.back().update({{"description", "With prometheus, the answer is as x-answer describes it."},
+                        {"x-answer", schemas.of(targets, Schemas::Use::answer)}});
   }
   return list;
 }
@@ -146,7 +161,7 @@ Json describe(const http::Route& route, const api::OperationSchema& known, Schem
   using Use = Schemas::Use;
   Json json = {{"operationId", known.operation.id},
                {"summary", known.operation.summary},
-               {"parameters", parameters_of(route)}};
+               {"parameters", parameters_of(route, schemas)}};
   if (!known.body.empty()) json["requestBody"]["content"] = schemas.of(known.body, Use::request);
   const std::vector<api::Content> error = {{http::json_type, api::error_schema()}};
   json["responses"] = {

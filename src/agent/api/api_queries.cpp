@@ -74,7 +74,8 @@ void answer_whole(const Call& call, const Query& query) {
 
 /// An event for each word of each member.
 void write_answer(std::string& out, const QueryNews::Item& item) {
-  http::append_frame(out, {.event = "answer", .data = api::to_json(item.answer)});
+  http::append_frame(out,
+                     {.event = api::query_answer_event.name, .data = api::to_json(item.answer)});
 }
 
 void post_query(Call& call) {

@@ -45,7 +45,7 @@ class HolderStream final : public http::StreamSource {
   http::StreamState fill(std::string& out, std::size_t /*bytes*/) override {
     if (!std::exchange(has_begun_, true)) {
       open_->emplace(names_.holder, token_);
-      http::append_frame(out, {.event = "serving", .data = api::to_json(names_)});
+      http::append_frame(out, {.event = api::serving_event.name, .data = api::to_json(names_)});
     }
     return http::StreamState::waiting;
   }

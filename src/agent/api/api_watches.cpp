@@ -150,7 +150,8 @@ class SharedStream final : public http::StreamSource {
   /// Goes on where it stopped, so that a busy watch does not starve the others.
   http::StreamState fill(std::string& out, std::size_t bytes) override {
     if (!std::exchange(has_begun_, true)) {
-      http::append_frame(out, {.event = "stream", .data = api::to_json(api::WatchStream{id_})});
+      http::append_frame(
+          out, {.event = api::stream_event.name, .data = api::to_json(api::WatchStream{id_})});
     }
     if (unfinished_) fill_from(std::exchange(unfinished_, nullptr), /*is_marked=*/true, out, bytes);
     fill_from_due(out, bytes);
@@ -207,14 +208,15 @@ class SharedStream final : public http::StreamSource {
     if (now < stale_check_at_) return;
     stale_check_at_ = now + http::QuickHeartbeats::interval;
     if (const auto error = all_->stale->error_after_catching_up()) {
-      http::append_frame(out, {.event = "stale", .data = api::to_json(detail_of(*error))});
+      http::append_frame(out,
+                         {.event = api::stale_event.name, .data = api::to_json(detail_of(*error))});
     }
   }
 
   /// For the watch of last_key_, which is removed if it has ended.
   void fill_from(const Ticket& watch, bool is_marked, std::string& out, std::size_t bytes) {
     const auto mark = [&out](const api::WatchMark& data) {
-      http::append_frame(out, {.event = "watch", .data = api::to_json(data)});
+      http::append_frame(out, {.event = api::watch_event.name, .data = api::to_json(data)});
     };
     if (!watch->source) {
       mark({.key = last_key_,

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "agent/api/sleepers.hpp"
+#include "api/stream_events.hpp"
 #include "api/types/leases.hpp"
 #include "election/position.hpp"
 #include "runtime/embedding/lease_service.hpp"
@@ -34,7 +35,7 @@ class PositionStreams::Feed {
     const bool is_new = std::exchange(encoded_, latest_) != latest_;
     lock.unlock();
     if (is_new) json_ = api::to_json(*encoded_);
-    http::append_frame(out, {.event = "position", .data = json_});
+    http::append_frame(out, {.event = api::position_event.name, .data = json_});
   }
 
  private:

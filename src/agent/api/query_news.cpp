@@ -5,6 +5,7 @@
 #include <memory>
 #include <utility>
 
+#include "api/stream_events.hpp"
 #include "api/types/queries.hpp"
 #include "http/event_stream.hpp"
 
@@ -29,7 +30,7 @@ class NewsSource final : public http::StreamSource {
     const auto asked = news_->final_word();
     if (!asked) return out.size() < bytes ? http::StreamState::waiting : http::StreamState::more;
     const api::QueryEnd end{asked->value_or(0), answered_, *asked ? "" : asked->error().message};
-    http::append_frame(out, {.event = "end", .data = api::to_json(end)});
+    http::append_frame(out, {.event = api::end_event.name, .data = api::to_json(end)});
     return http::StreamState::ended;
   }
 

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "api/stream_events.hpp"
+
 namespace rollcall::agent {
 namespace {
 
@@ -71,7 +73,8 @@ class ServiceDirectory::Source final : public http::StreamSource {
     }
     if (!is_known) {
       const std::string id = std::to_string(answer_->index());
-      http::append_frame(out, {.event = "service", .id = id, .data = answer_->text()});
+      http::append_frame(out,
+                         {.event = api::service_event.name, .id = id, .data = answer_->text()});
     }
     told_ = answer_->index();
     return http::StreamState::waiting;

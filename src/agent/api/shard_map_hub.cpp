@@ -8,6 +8,7 @@
 #include <stdexcept>
 
 #include "agent/api/sleepers.hpp"
+#include "api/stream_events.hpp"
 #include "api/types/shards.hpp"
 #include "base/free_memory.hpp"
 #include "io/system/clock.hpp"
@@ -86,7 +87,8 @@ class ShardMapHub::Feed : public std::enable_shared_from_this<Feed> {
     if (frame->is_error) {
       http::append_closed(frame->text, "failed", map->error().message);
     } else {
-      http::append_frame(frame->text, {.event = "shards", .data = api::to_json(**map)});
+      http::append_frame(frame->text,
+                         {.event = api::shards_event.name, .data = api::to_json(**map)});
     }
     frame->text.shrink_to_fit();
     if (latest_.use_count() > 1) outdated_->add(latest_);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "agent/api/agreement_json.hpp"
+#include "api/stream_events.hpp"
 #include "http/event_stream.hpp"
 #include "io/system/clock.hpp"
 
@@ -21,15 +22,15 @@ std::string frame_of(std::string_view event, std::uint64_t number, const std::st
 }  // namespace
 
 std::string view_frame(const ViewChange& change) {
-  return frame_of("view", change.view.number, api::to_json(to_api(change)));
+  return frame_of(api::view_event.name, change.view.number, api::to_json(to_api(change)));
 }
 
 std::string first_frame(const Group& group) {
-  return frame_of("view", group.view.number, api::to_json(first_view(group)));
+  return frame_of(api::view_event.name, group.view.number, api::to_json(first_view(group)));
 }
 
 std::string reset_frame(const Group& group) {
-  return frame_of("reset", group.view.number, api::to_json(to_api(group)));
+  return frame_of(api::reset_event.name, group.view.number, api::to_json(to_api(group)));
 }
 
 void WatchFeed::put(Item item) {
