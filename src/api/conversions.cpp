@@ -19,8 +19,8 @@ std::vector<rollcall::GroupMember> library_members(const std::vector<GroupMember
 }
 
 std::optional<EventType> event_type_named(std::string_view name) {
-  for (int number = 0; number <= static_cast<int>(EventType::user_event); ++number) {
-    if (to_text(static_cast<EventType>(number)) == name) return static_cast<EventType>(number);
+  for (const EventType type : all_event_types) {
+    if (to_text(type) == name) return type;
   }
   return std::nullopt;
 }

@@ -30,9 +30,7 @@ void add_event(std::vector<EventSchema>& events, const EventKind<Data>& kind) {
 }
 
 void add_event(std::vector<EventSchema>& events, const ClusterEvents&) {
-  for (int number = 0; number <= static_cast<int>(EventType::user_event); ++number) {
-    add_event(events, EventKind<Event>{to_text(static_cast<EventType>(number))});
-  }
+  for (const EventType type : all_event_types) add_event(events, EventKind<Event>{to_text(type)});
 }
 
 template <const auto&... Kinds, class Whole>

@@ -2,9 +2,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "api/json.hpp"
@@ -28,6 +30,12 @@ BOOST_DESCRIBE_STRUCT(UserEvent, (), (name, payload, is_replayed));
 
 /// The cluster's events.
 namespace rollcall::api {
+
+inline constexpr auto all_event_types = [] {
+  std::array<EventType, std::to_underlying(EventType::user_event) + 1> all{};
+  for (std::size_t i = 0; i < all.size(); ++i) all[i] = static_cast<EventType>(i);
+  return all;
+}();
 
 ROLLCALL_API_FIELD(SettingsVersion::number, .name = "version");
 ROLLCALL_API_FIELD(SettingsVersion::origin, .if_default = Default::omitted);
