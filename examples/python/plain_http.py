@@ -10,18 +10,19 @@ import time
 import uuid
 from typing import Any
 
-TTL, MARGIN, RETRY = 10, 1, 0.25
+TTL, RETRY = 10, 0.25
+MARGIN, TIMEOUT = TTL / 10, min(max(TTL / 4, 0.1), 5)
 TOKEN = os.environ.get("ROLLCALL_TOKEN", "")
 if TOKEN.startswith("@"):
     TOKEN = pathlib.Path(TOKEN[1:]).read_text().split()[0]
 
 
 def ask(method: str, path: str, body: str | None = None) -> tuple[int, dict[str, Any]]:
-    """Returns the status 0 if no answer came. The agent gives up after a quarter of the ttl."""
+    """Returns the status 0 if no answer came. The agent gives up first, and says why."""
     agent = http.client.HTTPConnection(os.environ.get("ROLLCALL_HTTP", "127.0.0.1:7480"),
-                                       timeout=TTL / 4 + 0.5)
+                                       timeout=TIMEOUT + 0.5)
     try:
-        agent.request(method, f"{path}{'&' if '?' in path else '?'}timeout={TTL * 250}ms", body,
+        agent.request(method, f"{path}{'&' if '?' in path else '?'}timeout={TIMEOUT}s", body,
                       {"Authorization": f"Bearer {TOKEN}"} if TOKEN else {})
         response = agent.getresponse()
         status, answer = response.status, json.load(response)
