@@ -25,7 +25,7 @@ class ClusterTest(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
         cls.rig = cls.enterClassContext(Rig())
-        cls.machines = cls.rig.cluster(3)
+        cls.machines = cls.rig.cluster(4)
         cls.here = cls.machines[1]
 
     def setUp(self):
@@ -67,16 +67,22 @@ class LostJoin(ClusterTest):
         self.assertEqual(answer["incarnation"], lost["incarnation"])
         self.assertEqual([one["shard"] for one in answer["shards"]], [0, 1, 2, 3])
 
-    def test_an_id_that_has_joined_again_is_not_told_of_its_earlier_turn(self):
-        self.join(FIRST)
-        self.join(SECOND)
-        self.here.ask("DELETE", self.path(FIRST))
-        again = self.join(FIRST)[1]
+    def test_an_agent_that_is_behind_never_tells_an_id_of_its_earlier_turn(self):
+        """A member without a vote is behind for a moment after some of these joins."""
+        follower = next(one for one in self.machines if one.name not in
+                        self.here.ask("GET", "/v1/status")[1]["agreement"]["voters"])
+        writer = self.machines[0]
+        for member in (FIRST, SECOND):
+            self.join(member)
 
-        for machine in self.machines:
-            answer = self.heartbeat(FIRST, machine)
-            self.assertEqual(answer["incarnation"], again["incarnation"])
-            self.assertFalse(answer["leads"])
+        for member in (FIRST, SECOND) * 100:
+            writer.ask("DELETE", self.path(member))
+            again = writer.ask("PUT", self.path(member), {"ttl": "10m"})[1]["incarnation"]
+            status, answer = follower.ask("POST", f"{self.path(member)}/heartbeat")
+
+            self.assertEqual(status, 200, answer)
+            self.assertFalse(answer.get("leads"), answer)
+            self.assertEqual(answer.get("incarnation", again), again)
 
     def test_a_lease_that_has_ended_or_is_drained_is_not_renewed(self):
         self.join(FIRST)
@@ -113,7 +119,7 @@ class AbandonedJoin(ClusterTest):
             stat = pathlib.Path(f"/proc/{self.here.agent.pid}/stat")
             eventually(lambda: ") T " in stat.read_text())
             yield
-            time.sleep(0.2)
+            time.sleep(0.2)  # the requests' age is what the agent goes by
         finally:
             self.here.agent.send_signal(signal.SIGCONT)
 
