@@ -168,6 +168,10 @@ class AgreementLoop final : public std::enable_shared_from_this<AgreementLoop>,
   [[nodiscard]] std::string backup(Consistency consistency) const;
   /// Only `Consistency::stored` may show registry() while the gate is closed.
   [[nodiscard]] const member::ReadGate& read_gate() const { return front_.gate(); }
+  /// Null while registry() must not be shown.
+  [[nodiscard]] const registry::Registry* readable_registry() const {
+    return !is_stopped_ && read_gate().is_open() ? &registry() : nullptr;
+  }
   /// Empty if the copy is not known to have been up to date.
   [[nodiscard]] std::optional<Duration> stale_for() const;
   /// Why requests fail here, if this member is stale although the log has a leader.

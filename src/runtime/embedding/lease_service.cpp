@@ -21,14 +21,10 @@ namespace {
 
 using OnPosition = Groups::Callback<election::Position>;
 
-const registry::Registry* readable_copy(const AgreementLoop& loop) {
-  return loop.read_gate().is_open() ? &loop.registry() : nullptr;
-}
-
 /// Threads: the agreement's.
 struct PositionFollower {
   void report(const AgreementLoop& loop) {
-    auto position = filter.next(loop.is_stopped() ? nullptr : readable_copy(loop));
+    auto position = filter.next(loop.readable_registry());
     if (position) on_news->call(*std::move(position));
   }
 
@@ -123,32 +119,33 @@ class ServedCall {
 
   /// A member reports success on the agreement's thread.
   [[nodiscard]] Groups::Callback<GroupOutcome> then_locate(const OnPosition& done) const {
-    return [done, here = loop(), name = name(), action = call_.request.action,
-            is_self = caller_.is_self, request = caller_.request,
-            wants_witness = call_.wants_witness,
-            has_lapsed = call_.request.has_lapsed](const auto& outcome) mutable {
-      if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
-      if (action == election::Action::join) name.incarnation = outcome->incarnation;
-      election::Position position = election::position_after(action, readable_copy(*here), name);
-      if (name.incarnation == 0 || here->is_stopped()) return done(position);
-      if (action != election::Action::join && action != election::Action::renew) {
-        return done(position);
-      }
-      if (has_lapsed && action == election::Action::renew) here->report_lapse(name);
-      if (is_self) {
-        here->witness().set_own(name, wants_witness);
-      } else if (wants_witness) {
-        position.is_watched = here->witness().tethers().watch(name, request);
-      }
-      done(position);
-    };
+    return
+        [done, here = loop(), name = name(), action = call_.request.action,
+         is_self = caller_.is_self, request = caller_.request, wants_witness = call_.wants_witness,
+         has_lapsed = call_.request.has_lapsed](const auto& outcome) mutable {
+          if (!outcome || here == nullptr) return done(lease::after_write(outcome, action));
+          if (action == election::Action::join) name.incarnation = outcome->incarnation;
+          election::Position position =
+              election::position_after(action, here->readable_registry(), name);
+          if (name.incarnation == 0 || here->is_stopped()) return done(position);
+          if (action != election::Action::join && action != election::Action::renew) {
+            return done(position);
+          }
+          if (has_lapsed && action == election::Action::renew) here->report_lapse(name);
+          if (is_self) {
+            here->witness().set_own(name, wants_witness);
+          } else if (wants_witness) {
+            position.is_watched = here->witness().tethers().watch(name, request);
+          }
+          done(position);
+        };
   }
 
   void release(const OnPosition& done) const {
     const consensus::Removal removal{name(), registry::Cause::left, call_.request.has_lapsed};
     const auto answer = [done, here = loop(), removal](const auto& outcome) {
       if (outcome) {
-        const registry::Registry* const copy = here ? readable_copy(*here) : nullptr;
+        const registry::Registry* const copy = here ? here->readable_registry() : nullptr;
         return done(election::position_after(election::Action::release, copy, removal.member));
       }
       // Such failures come on the agreement's thread.
@@ -185,6 +182,11 @@ void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupO
   own->join_as(token_name, group, member, timeout, std::move(done));
 }
 
+void serve_lease(Groups& groups, const lease::Call& call, const LeaseCaller& caller,
+                 Duration timeout, const Groups::Callback<election::Position>& done) {
+  ServedCall(groups, call, caller, timeout).start(done);
+}
+
 void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
                   lease::OnAnswers done) {
   struct Gathering {
@@ -199,11 +201,11 @@ void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& 
   for (std::size_t i = 0; i < count; ++i) {
     const std::uint64_t worker =
         hash_bytes(batch.calls[i].member.id, hash_bytes(batch.calls[i].group));
-    ServedCall(groups, batch.calls[i], caller, batch.timeout)
-        .start([all, i, worker](election::Answer answer) {
-          all->answers[i] = all->shards.pass(worker, std::move(answer));
-          if (--all->missing == 0) all->done(std::move(all->answers));
-        });
+    serve_lease(groups, batch.calls[i], caller, batch.timeout,
+                [all, i, worker](election::Answer answer) {
+                  all->answers[i] = all->shards.pass(worker, std::move(answer));
+                  if (--all->missing == 0) all->done(std::move(all->answers));
+                });
   }
 }
 

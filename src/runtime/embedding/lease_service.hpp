@@ -40,8 +40,10 @@ struct JoinRequest {
 };
 void join_as(Groups& groups, const JoinRequest& request, Groups::Callback<GroupOutcome> done);
 
-/// Serves all calls at the same time. If a release fails, the member keeps trying by itself,
-/// because its caller may exit.
+/// If a release fails, the member keeps trying by itself, because its caller may exit.
+void serve_lease(Groups& groups, const lease::Call& call, const LeaseCaller& caller,
+                 Duration timeout, const Groups::Callback<election::Position>& done);
+/// Serves all calls at the same time.
 void serve_leases(Groups& groups, const lease::Batch& batch, const LeaseCaller& caller,
                   lease::OnAnswers done);
 
