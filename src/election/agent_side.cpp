@@ -106,4 +106,14 @@ std::optional<Position> PositionFilter::next(const registry::Registry* copy) {
   return position;
 }
 
+ToldPosition::ToldPosition(registry::MemberName name, const registry::Registry* copy)
+    : name_(std::move(name)),
+      told_(copy == nullptr ? Position() : position_in(*copy, name_)) {}
+
+/// A copy that was behind may never show the entry at all.
+bool ToldPosition::is_outdated(const registry::Registry* copy) const {
+  if (copy == nullptr) return told_.view != 0;
+  return copy->has_ended(name_) || is_news(told_, position_in(*copy, name_));
+}
+
 }  // namespace rollcall::election

@@ -81,4 +81,17 @@ class PositionFilter {
   std::optional<Position> reported_;
 };
 
+/// Decides when the bell rings for one hold.
+class ToldPosition {
+ public:
+  /// The hold's latest answer was made from this copy.
+  ToldPosition(registry::MemberName name, const registry::Registry* copy);
+
+  [[nodiscard]] bool is_outdated(const registry::Registry* copy) const;
+
+ private:
+  registry::MemberName name_;
+  Position told_;
+};
+
 }  // namespace rollcall::election
